@@ -1,125 +1,156 @@
-//! Turns the sections of an outline into trees.
+//! Turns the sections of an outline into trees, one for each block of the output.
+//!
+//! A section has the changes that reach the same hosts. Its tree has a node for each changed key, with the resources
+//! that change because of that key below it. A resource that follows from no key is at the top level.
 
 use std::collections::BTreeSet;
 use std::path::Path;
+use std::ptr;
 
 use hashbrown::{HashMap, HashSet};
 use strata_diagnostics::{count, one_line};
 
-use super::folding::{arrange, by_module, by_type, folded, grouped};
-use super::node::{Detail, NEVER, Node, NodeKind, Tree};
-use super::{Block, Extent, LayoutOptions, names, peers};
-use crate::model::diff::outline::{Item, Section, SharedDoubt, Weight};
-use crate::model::diff::{Change, Diff, Effect, Kind, Role, WHOLE_HOST};
+use super::folding::{fold_alike, nest_in_modules};
+use super::grouping::{count_by_type, group_by};
+use super::node::{ALWAYS_CUT, Detail, Node, NodeKind, Tree};
+use super::order::sort_and_rank;
+use super::sign::Sign;
+use super::{Block, Extent, LayoutOptions, names, peers, statements};
+use crate::model::diff::outline::{Item, Section, Weight};
+use crate::model::diff::{Change, Diff, Edit, Effect, Kind, WHOLE_HOST};
 use crate::model::records::SENSITIVE;
 use crate::model::{HostId, Location};
 
-/// If more resources follow from a key in which two hosts differ, they are only counted.
+/// The most resources to show below a key in which two hosts differ. More are only counted.
 const MAX_CONSEQUENCES: usize = 3;
 
-struct Builder<'b> {
+struct TreeBuilder<'b> {
     diff: &'b Diff,
     options: &'b LayoutOptions<'b>,
     /// For each change of a key, the hosts that earlier blocks show it for.
-    shown: HashMap<*const Change, HashSet<HostId>>,
+    shown_for_hosts: HashMap<*const Change, HashSet<HostId>>,
 }
 
-pub(super) fn of(diff: &Diff, options: &LayoutOptions<'_>) -> Vec<Tree> {
-    let mut builder = Builder { diff, options, shown: HashMap::new() };
-    if options.extent == Extent::Names && !(diff.groups.is_empty() && diff.resources.is_empty()) {
-        return vec![Tree { heading: Block::default(), nodes: names::of(diff, options) }];
+/// Identifies the resource that a change belongs to.
+#[derive(Clone, PartialEq, Eq, Hash)]
+struct ResourceId<'d> {
+    key: &'d str,
+    /// Tells apart the resources that come or go with a secret title, since hidden titles all look the same.
+    hidden_edit: Option<*const Edit>,
+}
+
+/// Builds the trees of a diff, the worst first.
+pub(super) fn build_trees(diff: &Diff, options: &LayoutOptions<'_>) -> Vec<Tree> {
+    let has_changes = !diff.groups.is_empty() || !diff.resources.is_empty();
+    if options.extent == Extent::Names && has_changes {
+        return vec![Tree { heading: Block::default(), nodes: names::name_nodes(diff, options) }];
     }
     let mut outline = diff.outline(options.is_whole());
-    // Two hosts differ in a key whatever its effect is.
+    // Add the keys that change no resource. Two hosts differ in a key whatever its effect is.
     if options.is_whole() || options.are_peers || outline.sections.is_empty() {
         outline.sections.append(&mut outline.idle_keys);
     }
-    let share_heading = |a: &Section<'_>, b: &Section<'_>| {
-        options.pair.is_some()
-            || a.remainder.is_none()
-                && b.remainder.is_none()
-                && a.hosts == b.hosts
-                && a.outlook.remark() == b.outlook.remark()
-    };
-    let mut trees: Vec<_> =
-        outline.sections.chunk_by(share_heading).map(|it| builder.tree(it)).collect();
+
+    let mut builder = TreeBuilder { diff, options, shown_for_hosts: HashMap::new() };
+    let mut trees = Vec::new();
+    for sections in outline.sections.chunk_by(|one, next| share_block(one, next, options)) {
+        trees.push(builder.tree(sections));
+    }
     if options.are_peers
         && let Some(tree) = trees.pop()
     {
         trees = peers::with_inputs_first(tree.nodes, diff, options);
     }
-    trees.retain(|it| !it.nodes.is_empty());
+    trees.retain(|tree| !tree.nodes.is_empty());
     trees
 }
 
-impl Builder<'_> {
+/// Whether two adjacent sections would have the same heading.
+fn share_block(one: &Section<'_>, next: &Section<'_>, options: &LayoutOptions<'_>) -> bool {
+    // The diff of one pair has no headings.
+    if options.pair.is_some() {
+        return true;
+    }
+    one.remainder.is_none()
+        && next.remainder.is_none()
+        && one.hosts == next.hosts
+        && one.outlook.remark() == next.outlook.remark()
+}
+
+impl TreeBuilder<'_> {
+    /// Builds the tree of one or more sections that share a block.
     fn tree(&mut self, sections: &[Section<'_>]) -> Tree {
-        let options = self.options;
-        let hosts = &sections[0].hosts;
-        let entries = sections.iter().flat_map(|it| &it.entries);
-        let mut items: Vec<_> =
-            entries.flat_map(|it| it.keys.iter().chain(&it.resources)).copied().collect();
-        let mut seen = HashSet::new();
-        items.retain(|it| {
-            (options.is_wanted)(it.change) && seen.insert(std::ptr::from_ref(it.change))
-        });
-        if !options.is_whole() {
+        let first_section = &sections[0];
+        let mut items = self.wanted_items(sections);
+        let closing_node = if self.options.is_whole() {
+            list_assumptions(&items)
+        } else {
             drop_repeated_parameters(&mut items);
-        }
-        let assumptions: BTreeSet<_> = items.iter().flat_map(|it| &it.change.assumes).collect();
+            take_indirect_doubts(&mut items)
+        };
 
-        let indirect = items.extract_if(.., |it| it.change.is_indirect && !options.is_whole());
-        let indirect: BTreeSet<_> = indirect.map(|it| it.change.edit.key.as_str()).collect();
-
-        let mut nodes = Vec::new();
-        let by_cause = grouped(items, |it| {
-            let edit = &it.change.edit;
-            if options.is_resource(edit) { edit.cause.as_ref() } else { Some(&edit.key) }
-        });
-        for (cause, items) in by_cause {
-            let (resources, mut keys): (Vec<_>, Vec<_>) =
-                items.into_iter().partition(|it| options.is_resource(&it.change.edit));
-            if !options.is_whole() {
-                self.drop_shown(&mut keys, hosts);
+        let mut nodes = self.change_nodes(items, &first_section.hosts);
+        sort_and_rank(&mut nodes);
+        for section in sections {
+            for doubt in &section.doubts {
+                nodes.push(statements::shared_doubt(doubt, self.options));
             }
-            let resources = self.resources(resources, hosts);
-            match cause {
-                Some(key) => nodes.extend(self.cause(key, &keys, resources)),
+        }
+        nodes.extend(closing_node);
+        Tree { heading: self.heading(first_section), nodes }
+    }
+
+    /// Lists the changes of some sections that the options select, each change once.
+    fn wanted_items<'d>(&self, sections: &[Section<'d>]) -> Vec<Item<'d>> {
+        let mut items = Vec::new();
+        let mut seen = HashSet::new();
+        for entry in sections.iter().flat_map(|section| &section.entries) {
+            for item in entry.keys.iter().chain(&entry.resources) {
+                if (self.options.is_wanted)(item.change) && seen.insert(ptr::from_ref(item.change))
+                {
+                    items.push(*item);
+                }
+            }
+        }
+        items
+    }
+
+    /// Builds the nodes of some changes, with each resource below the key that causes its change.
+    fn change_nodes(&mut self, items: Vec<Item<'_>>, hosts: &[HostId]) -> Vec<Node> {
+        let options = self.options;
+        let mut nodes = Vec::new();
+        for (root_key, items) in group_by(items, |item| causing_key(&item.change.edit, options)) {
+            let (resource_items, mut key_items): (Vec<_>, Vec<_>) =
+                items.into_iter().partition(|item| options.is_resource(&item.change.edit));
+            if !options.is_whole() {
+                self.drop_already_shown(&mut key_items, hosts);
+            }
+            let resources = self.resource_nodes(resource_items, hosts);
+            match root_key {
+                Some(key) => nodes.extend(self.key_with_resources(key, &key_items, resources)),
                 None => nodes.extend(resources),
             }
         }
-        arrange(&mut nodes);
-        nodes.extend(sections.iter().flat_map(|it| &it.doubts).map(|it| self.shared_doubt(it)));
-        if !indirect.is_empty() {
-            let detail = Detail::list("through other unknown values: ", by_type(indirect), 1);
-            nodes.push(Node::new(NodeKind::Statement, '?', String::new(), detail));
-        }
-        if options.is_whole() && !assumptions.is_empty() {
-            nodes.push(Node::aside(Detail::list(
-                "assumes ",
-                assumptions.iter().map(|it| one_line(&it.to_string())).collect(),
-                1,
-            )));
-        }
-        Tree { heading: self.heading(&sections[0]), nodes }
+        nodes
     }
 
-    /// Drops the changes of a key that the same hosts have in an earlier block, unless it has no others.
-    fn drop_shown(&mut self, changes: &mut Vec<Item<'_>>, hosts: &[HostId]) {
-        let mut new = Vec::new();
-        for item in &*changes {
-            let shown = self.shown.entry(std::ptr::from_ref(item.change)).or_default();
-            let before = shown.len();
-            shown.extend(hosts);
-            if shown.len() > before {
-                new.push(*item);
+    /// Drops the changes of a key that an earlier block shows for the same hosts. If none would be left, all stay.
+    fn drop_already_shown(&mut self, key_items: &mut Vec<Item<'_>>, hosts: &[HostId]) {
+        let mut unshown = Vec::new();
+        for item in &*key_items {
+            let shown_for = self.shown_for_hosts.entry(ptr::from_ref(item.change)).or_default();
+            let count_before = shown_for.len();
+            shown_for.extend(hosts);
+            if shown_for.len() > count_before {
+                unshown.push(*item);
             }
         }
-        if !new.is_empty() {
-            *changes = new;
+        if !unshown.is_empty() {
+            *key_items = unshown;
         }
     }
 
+    /// Returns the block of a section, without its lines.
     fn heading(&self, section: &Section<'_>) -> Block {
         if self.options.pair.is_some() {
             return Block::default();
@@ -131,188 +162,176 @@ impl Builder<'_> {
             (None, Some(remark)) => format!("{hosts} {remark}"),
             (None, None) => hosts,
         };
-        let subject = section.remainder.map(|it| one_line(&it.subject)).unwrap_or_default();
+        let subject = match section.remainder {
+            Some(remainder) => one_line(&remainder.subject),
+            None => String::new(),
+        };
         Block { title, subject, hosts: section.hosts.to_vec(), lines: Vec::new() }
     }
 
-    /// `changes` is empty if the hosts differ in them. Other blocks have them then.
-    fn cause(&self, key: &str, changes: &[Item<'_>], mut resources: Vec<Node>) -> Vec<Node> {
-        let mut nodes = if changes.is_empty() {
-            vec![Node {
-                subjects: vec![key.to_owned()],
-                ..Node::new(NodeKind::Key, '~', one_line(key), Detail::NONE)
-            }]
+    /// Builds the nodes of a root key, and puts the resources that follow from it below the first.
+    ///
+    /// `key_items` is empty if the key changes differently for the hosts of this block. Other
+    /// blocks show its values then.
+    fn key_with_resources(
+        &self,
+        key: &str,
+        key_items: &[Item<'_>],
+        mut resources: Vec<Node>,
+    ) -> Vec<Node> {
+        let mut nodes = if key_items.is_empty() {
+            let name_only = Node::parent(NodeKind::Key, one_line(key));
+            vec![Node { subjects: vec![key.to_owned()], ..name_only }]
         } else {
-            self.options.key(changes, !resources.is_empty())
+            let has_resources = !resources.is_empty();
+            self.options.key_nodes(key_items, has_resources)
         };
-        if let [only] = changes
-            && nodes[0].remark.is_empty()
+        let key_node = &mut nodes[0];
+        if let [only] = key_items
+            && key_node.remark.is_empty()
         {
-            nodes[0].remark = one_line(&self.caveat(only.change).unwrap_or_default());
+            key_node.remark = one_line(&self.caveat(only.change).unwrap_or_default());
         }
-        arrange(&mut resources);
+        sort_and_rank(&mut resources);
         if self.options.are_peers && resources.len() > MAX_CONSEQUENCES {
-            for node in &mut resources {
-                node.turn = NEVER;
+            for resource in &mut resources {
+                resource.cut_rank = ALWAYS_CUT;
             }
         }
-        nodes[0].children.extend(resources);
+        key_node.children.extend(resources);
         nodes
     }
 
     /// Says why a key that comes or goes may change less than it seems to.
     fn caveat(&self, change: &Change) -> Option<String> {
-        let edit = Some(&change.edit).filter(|it| it.is_one_sided())?;
-        let is_new = edit.kind == Kind::Added;
+        let edit = &change.edit;
+        if !edit.is_one_sided() {
+            return None;
+        }
         if let Some([from, to]) = self.diff.moved_keys.get(&edit.key) {
-            return Some(if is_new {
+            return Some(if edit.kind == Kind::Added {
                 format!("(moved here from {from}, so real hosts may have it already)")
             } else {
                 format!("(moved to {to}, so real hosts may keep it)")
             });
         }
-        let is_in_code =
-            |it: &Location| Path::new(&it.file).extension().is_some_and(|it| it == "tf");
         let is_default =
-            edit.key.starts_with("var.") && change.new_locations.iter().any(is_in_code);
-        (is_default && self.diff.destroyed() > 0)
-            .then(|| "(its default; if you set another value, the result may differ)".to_owned())
+            edit.key.starts_with("var.") && change.new_locations.iter().any(is_in_terraform_code);
+        if is_default && self.diff.destroyed() > 0 {
+            return Some(
+                "(its default; if you set another value, the result may differ)".to_owned(),
+            );
+        }
+        None
     }
 
-    fn resources(&self, mut items: Vec<Item<'_>>, hosts: &[HostId]) -> Vec<Node> {
+    /// Builds the nodes of changed resources, followed by the statements about whole hosts.
+    fn resource_nodes(&self, mut items: Vec<Item<'_>>, hosts: &[HostId]) -> Vec<Node> {
         let options = self.options;
-        let mut statements = Vec::new();
-        for item in items.extract_if(.., |it| it.change.edit.key == WHOLE_HOST) {
-            statements.push(self.statement(item, hosts));
+        let mut statement_nodes = Vec::new();
+        for item in items.extract_if(.., |item| item.change.edit.key == WHOLE_HOST) {
+            statement_nodes.push(statements::host_change(item, hosts, self.diff, options));
         }
-
         if !options.is_whole() {
-            statements.extend(self.recoveries(&mut items));
+            statement_nodes.extend(statements::take_shared_recoveries(&mut items, options));
         }
 
         let mut nodes = Vec::new();
-        // Hidden titles all look the same, so a resource that comes or goes is alone.
-        let by_resource = grouped(items, |it| {
-            let edit = &it.change.edit;
-            (
-                &edit.key,
-                (edit.is_one_sided() && edit.key.contains(SENSITIVE))
-                    .then_some(std::ptr::from_ref(edit)),
-            )
-        });
-        for (_, items) in by_resource {
-            let mut node = options.resource(&items);
-            let change = items[0].change;
-            node.cause = items.iter().find_map(|it| self.changed_file(it.change));
-            if change.effect != Effect::Direct
-                && change.edit.parameter_key().is_some()
-                && change.edit.cause.is_none()
-                && !change.edit.is_vague()
-                && !options.are_peers
-            {
-                node.weight = Weight::Input;
-                node.cause = Some(node.name.clone());
-            }
-            nodes.push(node);
+        for (_, items) in group_by(items, |item| ResourceId::of(&item.change.edit)) {
+            nodes.push(self.resource_with_cause(&items));
         }
         if !options.is_whole() {
-            nodes = by_module(folded(nodes, options.columns));
+            nodes = nest_in_modules(fold_alike(nodes, options.columns));
         }
-        nodes.extend(statements);
+        nodes.extend(statement_nodes);
         nodes
     }
 
-    /// Takes the resources that no longer have the same error, and returns one node for them all.
-    fn recoveries(&self, items: &mut Vec<Item<'_>>) -> Vec<Node> {
-        let recovered: Vec<_> =
-            items.extract_if(.., |it| it.change.edit.kind == Kind::Recovers).collect();
-        let mut nodes = Vec::new();
-        for (_, alike) in grouped(recovered, |it| it.change.edit.old.error().map(|it| &it.message))
-        {
-            if alike.len() == 1 {
-                items.extend(alike);
-                continue;
-            }
-            let mut node = self.options.describe(NodeKind::Statement, &alike[..1]);
-            let names = by_type(alike.iter().map(|it| it.change.edit.key.as_str()));
-            node.children.push(Node::aside(Detail::list("in ", names, 1)));
-            nodes.push(node);
+    /// Builds the node of one resource from its changes, and labels it with their cause.
+    fn resource_with_cause(&self, items: &[Item<'_>]) -> Node {
+        let mut node = self.options.resource_node(items);
+        node.cause = items.iter().find_map(|item| self.changed_file(item.change));
+        if is_input_parameter(items[0].change) && !self.options.are_peers {
+            node.weight = Weight::Input;
+            node.cause = Some(node.name.clone());
         }
-        nodes
+        node
     }
 
     /// Finds the changed file in which a change is written.
     fn changed_file(&self, change: &Change) -> Option<String> {
-        let mut files = change
-            .templates
-            .iter()
-            .chain(change.new_locations.iter().chain(&change.old_locations).map(|it| &it.file));
-        // A location starts at the working directory.
-        let is_changed = |file: &&String| {
-            self.diff.changed_files.iter().any(|it| it.ends_with(file.trim_start_matches("../")))
-        };
-        files.find(is_changed).cloned()
-    }
-
-    /// Describes the change of a whole host.
-    fn statement(&self, item: Item<'_>, hosts: &[HostId]) -> Node {
-        let edit = &item.change.edit;
-        let mut node = self.options.describe(NodeKind::Statement, &[item]);
-        if !edit.is_of_presence() {
-            return node;
-        }
-        let mut words = match edit.kind {
-            Kind::Added => format!("new {}", self.diff.noun()),
-            _ if self.options.has_plans() => {
-                "the stack is gone, and nothing destroys its resources".to_owned()
+        let locations = change.new_locations.iter().chain(&change.old_locations);
+        let location_files = locations.map(|location| &location.file);
+        for file in change.templates.iter().chain(location_files) {
+            // A location starts at the working directory, but a changed file at the top of the repository.
+            let path_end = file.trim_start_matches("../");
+            if self.diff.changed_files.iter().any(|changed| changed.ends_with(path_end)) {
+                return Some(file.clone());
             }
-            _ => format!("retired {}", self.diff.noun()),
-        };
-        let leaves = edit.declared.attributes.iter().flat_map(strata_value::Value::leaves);
-        let classes: Vec<_> = leaves.filter_map(|(_, it)| it.as_str().map(str::to_owned)).collect();
-        if !classes.is_empty() {
-            words = format!("{words} with {}", strata_diagnostics::first_of(&classes));
         }
-        let groups = self
-            .diff
-            .resources
-            .iter()
-            .filter(|it| hosts.iter().any(|host| it.hosts.binary_search(host).is_ok()));
-        let changes = groups
-            .flat_map(|it| &it.changes)
-            .filter(|it| it.effect == Effect::Direct && it.edit.role == Role::Own);
-        let absent: BTreeSet<_> =
-            changes.clone().filter(|it| it.edit.makes_absent()).map(|it| &it.edit.key).collect();
-        if !absent.is_empty() {
-            words = format!("{words} ({} absent)", absent.len());
-        }
-        let names: BTreeSet<_> =
-            changes.map(|it| it.edit.key.as_str()).filter(|it| *it != WHOLE_HOST).collect();
-        node.detail = if names.is_empty() {
-            Detail::words(&words)
-        } else {
-            Detail::list(&format!("{words}: "), by_type(names), 1)
-        };
-        node
-    }
-
-    fn shared_doubt(&self, doubt: &SharedDoubt<'_>) -> Node {
-        let mut parts = vec![doubt.subjects(self.options.columns * 3 / 5), doubt.explanation()];
-        parts.retain(|it| !it.is_empty());
-        let mut node =
-            Node::new(NodeKind::Statement, '?', String::new(), Detail::words(&parts.join(": ")));
-        node.place = doubt.vague.first().map(|it| self.options.place(it)).unwrap_or_default();
-        // Listed changes may have their reason here, so a cut keeps at least one.
-        node.cause = Some(String::new());
-        node
+        None
     }
 }
 
-/// Drops the class parameters whose values something else shows.
+impl<'d> ResourceId<'d> {
+    fn of(edit: &'d Edit) -> Self {
+        let is_hidden = edit.is_one_sided() && edit.key.contains(SENSITIVE);
+        Self { key: &edit.key, hidden_edit: is_hidden.then_some(ptr::from_ref(edit)) }
+    }
+}
+
+/// Returns the root key that an edit is listed under: the cause of a resource, or else its own key.
+fn causing_key<'d>(edit: &'d Edit, options: &LayoutOptions<'_>) -> Option<&'d str> {
+    if options.is_resource(edit) { edit.cause.as_deref() } else { Some(&edit.key) }
+}
+
+/// Whether a class parameter changes without a changed key behind it. Like a key, it explains other changes.
+fn is_input_parameter(change: &Change) -> bool {
+    let edit = &change.edit;
+    change.effect != Effect::Direct
+        && edit.parameter_key().is_some()
+        && edit.cause.is_none()
+        && !edit.is_vague()
+}
+
+fn is_in_terraform_code(location: &Location) -> bool {
+    Path::new(&location.file).extension().is_some_and(|extension| extension == "tf")
+}
+
+/// Drops each class parameter whose old and new value another change already shows.
 fn drop_repeated_parameters(items: &mut Vec<Item<'_>>) {
-    let direct = items.iter().map(|it| it.change).filter(|it| it.effect == Effect::Direct);
-    let shown: HashSet<_> = direct.map(|it| (&it.edit.old, &it.edit.new)).collect();
+    let mut shown_values = HashSet::new();
+    for item in &*items {
+        let change = item.change;
+        if change.effect == Effect::Direct {
+            shown_values.insert((&change.edit.old, &change.edit.new));
+        }
+    }
     items.retain(|Item { change, .. }| {
-        change.effect == Effect::Direct || !shown.contains(&(&change.edit.old, &change.edit.new))
+        change.effect == Effect::Direct
+            || !shown_values.contains(&(&change.edit.old, &change.edit.new))
     });
+}
+
+/// Removes the doubts that only follow from other doubts, and returns one node that counts them.
+fn take_indirect_doubts(items: &mut Vec<Item<'_>>) -> Option<Node> {
+    let mut keys = BTreeSet::new();
+    for item in items.extract_if(.., |item| item.change.is_indirect) {
+        keys.insert(item.change.edit.key.as_str());
+    }
+    if keys.is_empty() {
+        return None;
+    }
+    let detail = Detail::list("through other unknown values: ", count_by_type(keys));
+    Some(Node::unnamed(NodeKind::Statement, Sign::Doubtful, detail))
+}
+
+/// Returns a node that lists the assumptions behind some changes, if they have any.
+fn list_assumptions(items: &[Item<'_>]) -> Option<Node> {
+    let assumptions: BTreeSet<_> = items.iter().flat_map(|item| &item.change.assumes).collect();
+    if assumptions.is_empty() {
+        return None;
+    }
+    let texts = assumptions.iter().map(|assumption| one_line(&assumption.to_string())).collect();
+    Some(Node::aside(Detail::list("assumes ", texts)))
 }

@@ -1,208 +1,199 @@
-//! Shortens a long diff, in rounds.
+//! Shortens a long diff by dropping its least important nodes.
 //!
-//! Round 0 has each failure, each removal, the first node of each cause, and all nodes above those. Any other node
-//! comes one round after its parent, plus its turn. The diff keeps as many rounds as fit, and counts the rest.
+//! Each node gets a number, its *round*. The diff keeps as many rounds as fit, starting at 0, and counts the nodes
+//! of later rounds.
+//!
+//! Round 0 has the *essential* nodes: each failure, each removal, the first node of each cause, and their ancestors.
+//! Any other node comes one round after its parent, plus its [cut rank](Node::cut_rank).
 //!
 //! Suppose that one key changes 70 files in 70 ways, and another key stops a service. Round 0 has both keys. Round 1
 //! has the first file and the service, and each later round one more file.
 
 use std::collections::BTreeSet;
 
-use hashbrown::{HashMap, HashSet};
+use hashbrown::HashSet;
 use strata_diagnostics::count;
 
-use super::folding::by_type;
-use super::node::{Detail, NEVER, Node, NodeKind, Tree};
-use super::{Block, fit};
+use super::node::{ALWAYS_CUT, Node, NodeKind, Tree, count_leading_details};
+use super::omitted::{Omitted, count_omitted};
+use super::sign::Sign;
+use super::{Block, fit, repeats};
 use crate::model::diff::outline::Weight;
 use crate::model::diff::subject::type_of;
 
-/// Returns whether it has left anything out.
-pub(super) fn shorten(trees: &mut Vec<Tree>, max_lines: usize, noun: &str) -> bool {
-    // The first node has the answer.
-    if let Some(first) = trees.first_mut().and_then(|it| it.nodes.first_mut()) {
-        first.cause.get_or_insert_with(|| first.name.clone());
-    }
-    let mut causes = HashSet::new();
-    for (at, tree) in trees.iter_mut().enumerate() {
-        for node in &mut tree.nodes {
-            mark_essential(node, &mut causes);
-            set_rounds(node, at / 2);
-        }
-    }
-    let last = last_round(trees, max_lines);
-    let is_cut = trees.iter().flat_map(|it| &it.nodes).flat_map(Node::all).any(|it| it.turn > last);
+/// The last round to keep if the whole diff fits.
+const ALL_ROUNDS: usize = ALWAYS_CUT - 1;
 
-    let dropped: Vec<_> = trees
-        .extract_if(.., |it| {
-            it.nodes.iter().all(|it| it.turn > last) && !it.heading.hosts.is_empty()
-        })
-        .collect();
+/// Cuts the trees to about `max_lines` lines, and returns whether it has left anything out.
+///
+/// `host_noun` is the word for a host in headings.
+pub(super) fn cut_to_fit(trees: &mut Vec<Tree>, max_lines: usize, host_noun: &str) -> bool {
+    assign_rounds(trees);
+    let last_round = last_round_that_fits(trees, max_lines);
+    let is_cut = trees.iter().any(|tree| loses_any(&tree.nodes, last_round));
+
+    let is_dropped =
+        |tree: &mut Tree| !keeps_any(&tree.nodes, last_round) && !tree.heading.hosts.is_empty();
+    let dropped_trees: Vec<_> = trees.extract_if(.., is_dropped).collect();
     for tree in &mut *trees {
-        keep(&mut tree.nodes, last);
+        cut_later_rounds(&mut tree.nodes, last_round);
     }
-    refer_to_earlier(trees);
-    if !dropped.is_empty() {
-        let hosts: BTreeSet<_> = dropped.iter().flat_map(|it| &it.heading.hosts).copied().collect();
-        let title =
-            format!("{} in {}", count(hosts.len(), noun), count(dropped.len(), "more group"));
-        let nodes: Vec<_> = dropped.into_iter().flat_map(|it| it.nodes).collect();
-        let heading = Block { title, hosts: Vec::from_iter(hosts), ..Block::default() };
-        trees.push(Tree { heading, nodes: Vec::from_iter(summary(&nodes, false)) });
+    repeats::refer_to_earlier(trees);
+    if !dropped_trees.is_empty() {
+        trees.push(count_dropped_trees(dropped_trees, host_noun));
     }
     is_cut
 }
 
-/// Returns whether a node is in round 0. It then has the turn 0, and any other node a later one.
-fn mark_essential(node: &mut Node, causes: &mut HashSet<String>) -> bool {
-    let mut is_essential =
-        node.weight <= Weight::Removal || node.kind == NodeKind::Statement && node.sign != '?';
-    is_essential |= node.cause.clone().is_some_and(|it| causes.insert(it));
-    if node.weight == Weight::Unmanaged && node.sign != '-' {
-        is_essential |= node.subjects.iter().any(|it| causes.insert(format!("{}[]", type_of(it))));
+/// Sets the round of every node.
+fn assign_rounds(trees: &mut [Tree]) {
+    // The first node is the main answer. A cause makes it essential.
+    if let Some(tree) = trees.first_mut()
+        && let Some(first) = tree.nodes.first_mut()
+        && first.cause.is_none()
+    {
+        first.cause = Some(first.name.clone());
     }
-    for child in &mut node.children {
-        is_essential |= mark_essential(child, causes);
+    let mut seen_causes = HashSet::new();
+    for (position, tree) in trees.iter_mut().enumerate() {
+        // Later blocks matter less, so they start in later rounds.
+        let block_round = position / 2;
+        for node in &mut tree.nodes {
+            mark_essential(node, &mut seen_causes);
+            set_round(node, block_round);
+        }
     }
-    node.turn = if is_essential { 0 } else { node.turn.saturating_add(1) };
-    is_essential
 }
 
-/// Replaces each turn with its round.
-fn set_rounds(node: &mut Node, of_parent: usize) {
-    // A name alone says little, so its first detail comes with it.
+/// Decides for a node and its descendants whether they are essential.
+fn mark_essential(node: &mut Node, seen_causes: &mut HashSet<String>) {
+    let is_failure_or_removal = node.weight <= Weight::Removal;
+    let is_certain_statement = node.kind == NodeKind::Statement && node.sign != Sign::Doubtful;
+    node.is_essential = is_failure_or_removal || is_certain_statement;
+
+    if let Some(cause) = &node.cause {
+        node.is_essential |= seen_causes.insert(cause.clone());
+    }
+    // Each type of resource that is no longer managed counts as a cause.
+    if node.weight == Weight::Unmanaged && node.sign != Sign::Removed {
+        for subject in &node.subjects {
+            if seen_causes.insert(format!("{}[]", type_of(subject))) {
+                node.is_essential = true;
+                break;
+            }
+        }
+    }
+    for child in &mut node.children {
+        mark_essential(child, seen_causes);
+        node.is_essential |= child.is_essential;
+    }
+}
+
+/// Computes the round of a node and of its descendants.
+fn set_round(node: &mut Node, parent_round: usize) {
+    // A name alone says little, so its first detail comes in the same round.
     let is_detail = matches!(node.kind, NodeKind::Attribute | NodeKind::Text | NodeKind::Aside);
-    if node.turn != 0 && node.turn != NEVER {
-        node.turn = of_parent.saturating_add(node.turn - usize::from(is_detail));
-    }
+    node.cut_round = if node.is_essential {
+        0
+    } else if node.cut_rank == ALWAYS_CUT {
+        ALWAYS_CUT
+    } else if is_detail {
+        parent_round.saturating_add(node.cut_rank)
+    } else {
+        parent_round.saturating_add(node.cut_rank + 1)
+    };
     for child in &mut node.children {
-        set_rounds(child, node.turn);
+        set_round(child, node.cut_round);
     }
 }
 
-fn last_round(trees: &[Tree], max_lines: usize) -> usize {
-    let total = |last: usize| -> usize {
-        let shown = trees.iter().filter(|it| it.nodes.iter().any(|it| it.turn <= last));
-        shown.map(|it| 1 + height(&it.nodes, last)).sum()
-    };
-    if total(NEVER - 1) <= max_lines {
-        return NEVER - 1;
+fn last_round_that_fits(trees: &[Tree], max_lines: usize) -> usize {
+    if total_height(trees, ALL_ROUNDS) <= max_lines {
+        return ALL_ROUNDS;
     }
     // A cut is worth it only if it saves a good part. Many removals must still leave room for the rest.
-    let room = (max_lines * 3 / 5).max(total(0) + max_lines / 5);
-    (1..=max_lines)
-        .take_while(|last| total(last - 1) < room && total(*last) <= room.max(max_lines))
-        .last()
-        .unwrap_or(0)
-}
+    let target = (max_lines * 3 / 5).max(total_height(trees, 0) + max_lines / 5);
+    let limit = target.max(max_lines);
 
-/// Estimates the lines of the nodes up to a round.
-fn height(nodes: &[Node], last: usize) -> usize {
-    let kept = nodes.iter().filter(|it| it.turn <= last);
-    kept.map(|it| fit::height(it) + height(&it.children, last)).sum::<usize>()
-        + usize::from(nodes.iter().any(|it| it.turn > last))
-}
-
-/// Replaces the nodes of later rounds with counts, separately for the details and for the resources below a node.
-fn keep(nodes: &mut Vec<Node>, last: usize) {
-    let details = count_details(nodes);
-    let others = nodes.split_off(details);
-    for siblings in [std::mem::take(nodes), others] {
-        let (mut kept, dropped): (Vec<_>, Vec<_>) =
-            siblings.into_iter().partition(|it| it.turn <= last);
-        for node in &mut kept {
-            keep(&mut node.children, last);
-        }
-        let rest = summary(&dropped, !kept.is_empty()).map(|it| Node { is_count: true, ..it });
-        nodes.extend(kept.into_iter().chain(rest));
+    // Add rounds until the diff reaches the target, but none that takes it over the limit.
+    let mut last_round = 0;
+    while last_round < max_lines
+        && total_height(trees, last_round) < target
+        && total_height(trees, last_round + 1) <= limit
+    {
+        last_round += 1;
     }
+    last_round
 }
 
-/// Counts some siblings. `is_rest` says whether others are shown.
-fn summary(nodes: &[Node], is_rest: bool) -> Option<Node> {
-    let start = if is_rest { "… and " } else { "… " };
-    let more = if is_rest { "more " } else { "" };
-    let mut items = Vec::new();
-    match nodes.first()?.kind {
-        NodeKind::Text => {
-            let kinds = [
-                ("-+~", &*format!("{more}changed line"), ""),
-                ("=", "moved or repeated line", ""),
-                ("?", "line", " that may change"),
-            ];
-            for (signs, noun, end) in kinds {
-                let lines = nodes.iter().filter(|it| signs.contains(it.sign)).count();
-                if lines > 0 {
-                    items.push(count(lines, noun) + end);
-                }
-            }
-            if items.is_empty() {
-                return None;
-            }
-        }
-        NodeKind::Attribute => {
-            let start = format!("{start}{}: ", count(nodes.len(), &format!("{more}change")));
-            items.extend(nodes.iter().map(|it| it.name.clone()).filter(|it| !it.is_empty()));
-            items.dedup();
-            return Some(Node::aside(Detail::list(
-                if items.is_empty() { start.trim_end_matches(": ") } else { &start },
-                items,
-                1,
-            )));
-        }
-        _ => {
-            let all: Vec<_> = nodes.iter().flat_map(Node::all).collect();
-            let subjects = |kind| -> BTreeSet<_> {
-                all.iter()
-                    .filter(|it| it.kind == kind)
-                    .flat_map(|it| &it.subjects)
-                    .map(String::as_str)
-                    .collect()
-            };
-            items.extend(by_type(subjects(NodeKind::Resource)));
-            items.extend(subjects(NodeKind::Key).into_iter().map(strata_diagnostics::one_line));
-            let statements = all.iter().filter(|it| it.kind == NodeKind::Statement).count();
-            if statements > 0 {
-                items.insert(0, count(statements, "doubt"));
-            }
-        }
-    }
-    Some(Node::aside(Detail::list(start, items, 1)))
-}
-
-/// Replaces the long changes that were shown before: those of the same key, and those of the resource right above.
-fn refer_to_earlier(trees: &mut [Tree]) {
-    let mut shown = HashMap::new();
+/// Estimates the number of lines of a diff that is cut after `last_round`.
+fn total_height(trees: &[Tree], last_round: usize) -> usize {
+    const HEADING_LINES: usize = 1;
+    let mut lines = 0;
     for tree in trees {
-        refer_to_neighbors(&mut tree.nodes);
-        for node in tree.nodes.iter_mut().filter(|it| it.kind == NodeKind::Key) {
-            let own = count_details(&node.children);
-            let mut rest = node.children.split_off(own);
-            refer_to_neighbors(&mut rest);
-            if shown.insert(node.name.clone(), node.wording()) == Some(node.wording()) && own > 1 {
-                node.refer_above();
+        if keeps_any(&tree.nodes, last_round) {
+            lines += HEADING_LINES + height(&tree.nodes, last_round);
+        }
+    }
+    lines
+}
+
+/// Estimates the number of lines of some siblings and their descendants, if they are cut after `last_round`.
+fn height(siblings: &[Node], last_round: usize) -> usize {
+    let mut lines = 0;
+    let mut needs_count = false;
+    for node in siblings {
+        if node.cut_round <= last_round {
+            lines += fit::estimated_height(node) + height(&node.children, last_round);
+        } else {
+            needs_count = true;
+        }
+    }
+    if needs_count { lines + 1 } else { lines }
+}
+
+/// Whether a cut after `last_round` keeps any of some siblings.
+fn keeps_any(siblings: &[Node], last_round: usize) -> bool {
+    siblings.iter().any(|node| node.cut_round <= last_round)
+}
+
+/// Whether a cut after `last_round` drops any of some siblings, or any of their descendants.
+fn loses_any(siblings: &[Node], last_round: usize) -> bool {
+    siblings.iter().any(|node| node.cut_round > last_round || loses_any(&node.children, last_round))
+}
+
+/// Replaces the nodes of later rounds with counts. The details and the resources below a node get a count each.
+fn cut_later_rounds(nodes: &mut Vec<Node>, last_round: usize) {
+    let others = nodes.split_off(count_leading_details(nodes));
+    let details = std::mem::take(nodes);
+    for siblings in [details, others] {
+        let mut dropped = Vec::new();
+        let mut omitted = Omitted::AllSiblings;
+        for mut node in siblings {
+            if node.cut_round <= last_round {
+                cut_later_rounds(&mut node.children, last_round);
+                nodes.push(node);
+                omitted = Omitted::FurtherSiblings;
+            } else {
+                dropped.push(node);
             }
-            node.children.extend(rest);
+        }
+        if let Some(count_node) = count_omitted(&dropped, omitted) {
+            nodes.push(Node { is_count: true, ..count_node });
         }
     }
 }
 
-fn refer_to_neighbors(nodes: &mut [Node]) {
-    let mut above = Vec::new();
-    for node in nodes {
-        let wording = node.wording();
-        if node.kind == NodeKind::Resource
-            && node.worst_weight() > Weight::Removal
-            && wording.len() > 2
-            && wording == above
-        {
-            node.refer_above();
-        }
-        above = wording;
+/// Builds the last block of a diff, which counts the blocks that are left out entirely.
+fn count_dropped_trees(trees: Vec<Tree>, host_noun: &str) -> Tree {
+    let groups = count(trees.len(), "more group");
+    let mut hosts = BTreeSet::new();
+    let mut nodes = Vec::new();
+    for tree in trees {
+        hosts.extend(tree.heading.hosts);
+        nodes.extend(tree.nodes);
     }
-}
-
-/// Counts the attributes and the lines of text, which come before any other siblings.
-fn count_details(nodes: &[Node]) -> usize {
-    nodes.iter().take_while(|it| matches!(it.kind, NodeKind::Attribute | NodeKind::Text)).count()
+    let title = format!("{} in {groups}", count(hosts.len(), host_noun));
+    let heading = Block { title, hosts: Vec::from_iter(hosts), ..Block::default() };
+    Tree { heading, nodes: Vec::from_iter(count_omitted(&nodes, Omitted::AllSiblings)) }
 }

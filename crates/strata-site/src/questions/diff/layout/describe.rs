@@ -1,203 +1,224 @@
-//! Finds the words for one change.
+//! Turns one change into a node: it finds the sign, the words or values, the location and any hints.
+//!
+//! The caller gives the node its name. [`super::whole_resource`] has the words for a resource that comes or goes.
 
 use strata_diagnostics::one_line;
+use strata_value::Value;
 
 use super::LayoutOptions;
 use super::node::{Detail, Node, NodeKind};
+use super::sign::Sign;
+use super::values::{is_scalar, is_secret};
 use crate::model::State;
-use crate::model::diff::declared::Declared;
 use crate::model::diff::outline::{Item, Weight};
-use crate::model::diff::subject::type_of;
 use crate::model::diff::{Change, Edit, Kind, ResourceFate};
 use crate::model::records::SENSITIVE;
 
-/// Its sign is `~`, because `-` reads as a removal.
-pub(super) const UNMANAGED: &str = "no longer managed";
+/// The most lines for the members that a list gains or loses.
+const MAX_MEMBER_LINES: usize = 2;
 
 impl LayoutOptions<'_> {
-    /// Returns a node without a name. `run` is one change, or members of one list.
-    pub(super) fn describe(&self, kind: NodeKind, run: &[Item<'_>]) -> Node {
-        let item = run[run.len() - 1];
-        let change = item.change;
+    /// Builds a node without a name. `items` is one change, or several members that one list gains or loses.
+    pub(super) fn describe(&self, kind: NodeKind, items: &[Item<'_>]) -> Node {
+        let last_item = items[items.len() - 1];
+        let change = last_item.change;
         let edit = &change.edit;
-        let detail = if is_of_member(edit) { self.members(run) } else { self.detail(kind, change) };
-        let mut node = Node::new(kind, self.sign(change), String::new(), detail);
+        let detail = if is_member_edit(edit) {
+            self.member_detail(items)
+        } else {
+            self.detail(kind, change)
+        };
+        let mut node = Node::unnamed(kind, self.sign(change), detail);
         node.weight = Weight::as_resource(change, self.is_resource(edit));
+        // Neither of two peers turns into the other, so nothing is removed.
         if self.are_peers && matches!(node.weight, Weight::Removal | Weight::Unmanaged) {
             node.weight = Weight::Change;
         }
         node.place = self.place(change);
-        node.remark = one_line(&item.doubt().unwrap_or_default());
-        node.children = self.rows(edit);
-        if let Some(hint) = edit.new.error().and_then(|it| it.hint.as_ref()) {
+        node.remark = one_line(&last_item.doubt().unwrap_or_default());
+        node.children = self.text_rows(edit);
+        if let Some(error) = edit.new.error()
+            && let Some(hint) = &error.hint
+        {
             node.children.push(Node::aside(Detail::words(&format!("help: {hint}"))));
         }
         if self.is_whole() {
-            if let Some(error) = edit.old.error().filter(|_| edit.kind != Kind::StillFails) {
-                let help = error.hint.as_ref().map(|it| format!("; {it}")).unwrap_or_default();
-                node.children
-                    .push(Node::aside(Detail::words(&format!("was {}{help}", failure(&edit.old)))));
-            }
-            if let Some(old) = edit.old.value().filter(|_| {
-                edit.kind == Kind::Fails || kind == NodeKind::Resource && edit.drops_resource()
-            }) {
-                node.children.push(Node::aside(self.value("was ", old, "")));
-            }
+            self.add_old_state(&mut node, edit);
         }
         node
     }
 
-    fn sign(&self, Change { edit, may_break, .. }: &Change) -> char {
-        match edit.kind {
-            _ if *may_break => '!',
-            _ if edit.doubt.is_some() => '?',
-            Kind::Removed
-                if self.unmanages(edit)
-                    || edit.fate.as_ref().is_some_and(|it| *it != ResourceFate::Destroyed) =>
-            {
-                '~'
+    /// Adds a line that starts with "was", for an old error or value that the node does not show.
+    fn add_old_state(&self, node: &mut Node, edit: &Edit) {
+        if let Some(error) = edit.old.error()
+            && edit.kind != Kind::StillFails
+        {
+            let mut words = format!("was {}", error_with_code(&edit.old));
+            if let Some(hint) = &error.hint {
+                words = format!("{words}; {hint}");
             }
-            kind => sign_of(kind),
+            node.children.push(Node::aside(Detail::words(&words)));
+        }
+        if let Some(old) = edit.old.value() {
+            let is_dropped_resource = node.kind == NodeKind::Resource && edit.drops_resource();
+            if edit.kind == Kind::Fails || is_dropped_resource {
+                node.children.push(Node::aside(self.value_between("was ", old, "")));
+            }
         }
     }
 
-    fn members(&self, run: &[Item<'_>]) -> Detail {
-        let members: Vec<_> = run.iter().flat_map(|it| it.change.edit.values()).collect();
-        let kind = run[0].change.edit.kind;
-        let verb = if kind == Kind::MemberAdded { "gains " } else { "loses " };
+    fn sign(&self, change: &Change) -> Sign {
+        let edit = &change.edit;
+        if change.may_break {
+            Sign::Failing
+        } else if edit.doubt.is_some() {
+            Sign::Doubtful
+        } else if edit.kind == Kind::Removed && self.outlives_removal(edit) {
+            // `-` would read as if the resource were taken off the host.
+            Sign::Changed
+        } else {
+            Sign::of_kind(edit.kind)
+        }
+    }
+
+    /// Whether a resource still exists after an edit has removed it from the configuration.
+    fn outlives_removal(&self, edit: &Edit) -> bool {
+        self.unmanages(edit) || !matches!(edit.fate, None | Some(ResourceFate::Destroyed))
+    }
+
+    /// Describes the members that a list gains or loses, or one member that replaces another.
+    fn member_detail(&self, items: &[Item<'_>]) -> Detail {
+        let members: Vec<_> = items.iter().flat_map(|item| item.change.edit.values()).collect();
+        let first_kind = items[0].change.edit.kind;
+        let verb = if first_kind == Kind::MemberAdded { "gains " } else { "loses " };
         match members[..] {
             [] => Detail::words(&format!("{verb}members that differ by host")),
-            [only] if only.depth() > 0 => self.value(verb, only, ""),
-            [old, new] if run[1].change.edit.kind != kind => {
-                Detail::Pair([self.text(old), self.text(new)])
+            [only] if !is_scalar(only) => self.value_between(verb, only, ""),
+            [lost, gained] if items[1].change.edit.kind != first_kind => {
+                Detail::pair(self.value_text(lost), self.value_text(gained))
             }
-            _ => Detail::list(verb, members.iter().map(|it| self.word(it)).collect(), 2),
+            _ => {
+                let texts = members.iter().map(|member| self.unquoted_text(member)).collect();
+                Detail::wrapped_list(verb, texts, MAX_MEMBER_LINES)
+            }
         }
     }
 
+    /// Describes any change that is not one of the members of a list.
     fn detail(&self, kind: NodeKind, change: &Change) -> Detail {
         let edit = &change.edit;
         if kind == NodeKind::Resource
-            && let Some(detail) = self.of_whole_resource(change)
+            && let Some(detail) = self.whole_resource_detail(change)
         {
             return detail;
         }
-        // A key has a sign for that.
-        let says_unset = kind == NodeKind::Attribute || edit.doubt.is_some();
-        let text = |value| {
-            if edit.attribute() == Some("ensure") { self.word(value) } else { self.text(value) }
+        match edit.kind {
+            Kind::Fails => self.failure_detail(edit),
+            Kind::StillFails => {
+                Detail::words(&format!("on both sides: {}", error_with_code(&edit.new)))
+            }
+            Kind::Recovers => self.recovery_detail(kind, edit),
+            Kind::Reordered => Detail::words("order changed"),
+            _ => self.value_detail(kind, change),
+        }
+    }
+
+    /// Describes a new error.
+    fn failure_detail(&self, edit: &Edit) -> Detail {
+        if !edit.is_of_resource() {
+            return Detail::words(&error_with_code(&edit.new));
+        }
+        let verb = if edit.doubt.is_some() { "may start" } else { "starts" };
+        let error = match edit.new.error() {
+            Some(error) if !self.is_whole() => error.message.clone(),
+            _ => error_with_code(&edit.new),
         };
-        match (edit.kind, edit.old.value(), edit.new.value()) {
-            (Kind::Fails, ..) if edit.is_of_resource() => {
-                let verb = if edit.doubt.is_some() { "may start" } else { "starts" };
-                let error = match edit.new.error() {
-                    Some(error) if !self.is_whole() => error.message.clone(),
-                    _ => failure(&edit.new),
-                };
-                Detail::words(&format!("{verb} failing: {error}"))
+        Detail::words(&format!("{verb} failing: {error}"))
+    }
+
+    /// Describes an error that goes away.
+    fn recovery_detail(&self, kind: NodeKind, edit: &Edit) -> Detail {
+        if kind != NodeKind::Statement {
+            if let Some(new) = edit.new.value() {
+                return self.value_between("no longer fails → ", new, "");
             }
-            (Kind::Fails, ..) => Detail::words(&failure(&edit.new)),
-            (Kind::StillFails, ..) => {
-                Detail::words(&format!("on both sides: {}", failure(&edit.new)))
+            if !edit.is_of_resource() {
+                return Detail::words("no longer fails");
             }
-            (Kind::Recovers, _, Some(new)) if kind != NodeKind::Statement => {
-                self.value("no longer fails → ", new, "")
+        }
+        match edit.old.error() {
+            // A whole layout has the old error in a line of its own.
+            Some(error) if !self.is_whole() => {
+                Detail::words(&format!("stops failing: {}", error.message))
             }
-            (Kind::Recovers, ..) if edit.is_of_resource() || kind == NodeKind::Statement => {
-                match edit.old.error().filter(|_| !self.is_whole()) {
-                    Some(error) => Detail::words(&format!("stops failing: {}", error.message)),
-                    None => Detail::words("stops failing"),
-                }
-            }
-            (Kind::Recovers, ..) => Detail::words("no longer fails"),
-            (Kind::Reordered, ..) => Detail::words("order changed"),
-            (_, Some(old), Some(_)) if !old.marks().is_empty() => match edit.doubt {
+            _ => Detail::words("stops failing"),
+        }
+    }
+
+    /// Describes a value that is added, removed or replaced.
+    fn value_detail(&self, kind: NodeKind, change: &Change) -> Detail {
+        let edit = &change.edit;
+        let old = edit.old.value();
+        let new = edit.new.value();
+        if old.is_some_and(is_secret) && new.is_some() {
+            return match edit.doubt {
                 Some(_) => Detail::words(SENSITIVE),
                 None => Detail::words(&format!("{SENSITIVE} changed")),
-            },
-            (Kind::Added, ..) if edit.has_lines() && says_unset => Detail::words("new"),
-            (Kind::Removed, ..) if edit.has_lines() && says_unset => Detail::words("no longer set"),
-            (_, None, None) if edit.has_lines() => Detail::words("differs by host; on the first"),
-            _ if edit.has_lines() => Detail::NONE,
-            (_, Some(old), Some(new)) if text(old) == text(new) => self.value("", new, " changed"),
-            (_, Some(old), Some(new)) => Detail::Pair([text(old), text(new)]),
-            (_, None, Some(new)) if says_unset && new.depth() == 0 => {
-                Detail::Pair(["unset".to_owned(), text(new)])
+            };
+        }
+
+        // The sign of a key shows that one side has no value. An attribute or a doubt needs words for that.
+        let says_unset = kind == NodeKind::Attribute || edit.doubt.is_some();
+        if edit.has_lines() {
+            // The changed lines follow below the node, so they need no value here.
+            return match edit.kind {
+                Kind::Added if says_unset => Detail::words("new"),
+                Kind::Removed if says_unset => Detail::words("no longer set"),
+                _ if old.is_none() && new.is_none() => {
+                    Detail::words("differs by host; on the first")
+                }
+                _ => Detail::NONE,
+            };
+        }
+
+        let text = |value| self.edited_value_text(edit, value);
+        match (old, new) {
+            (Some(old), Some(new)) if text(old) == text(new) => {
+                self.value_between("", new, " changed")
             }
-            (_, Some(old), None) if says_unset && old.depth() == 0 => {
-                Detail::Pair([text(old), "unset".to_owned()])
+            (Some(old), Some(new)) => Detail::pair(text(old), text(new)),
+            (None, Some(only)) | (Some(only), None) if !says_unset => {
+                self.value_between("", only, "")
             }
-            (_, None, Some(new)) => self.value(if says_unset { "unset → " } else { "" }, new, ""),
-            (_, Some(old), None) => self.value("", old, if says_unset { " → unset" } else { "" }),
-            _ if edit.doubt.is_some() || edit.is_one_sided() => Detail::NONE,
-            _ if change.is_per_host => Detail::words("differs by host"),
-            _ => Detail::words("changed"),
+            (None, Some(new)) if is_scalar(new) => Detail::pair("unset".to_owned(), text(new)),
+            (None, Some(new)) => self.value_between("unset → ", new, ""),
+            (Some(old), None) if is_scalar(old) => Detail::pair(text(old), "unset".to_owned()),
+            (Some(old), None) => self.value_between("", old, " → unset"),
+            (None, None) if edit.doubt.is_some() || edit.is_one_sided() => Detail::NONE,
+            (None, None) if change.is_per_host => Detail::words("differs by host"),
+            (None, None) => Detail::words("changed"),
         }
     }
 
-    /// Says what happens to a resource that comes, goes or moves.
-    fn of_whole_resource(&self, change: &Change) -> Option<Detail> {
-        let edit = &change.edit;
-        let words = match (&edit.fate, edit.kind) {
-            (Some(ResourceFate::MovedFrom(address)), _) => &format!("moved from {address}"),
-            (Some(ResourceFate::MovedTo(address)), _) => &format!("moved to {address}"),
-            (Some(ResourceFate::Forgotten), _) => UNMANAGED,
-            (Some(ResourceFate::Destroyed), _) => "DESTROYED",
-            _ if type_of(&edit.key) == "output" => return None,
-            (_, Kind::Added) => return Some(self.of_new_resource(edit)),
-            (_, Kind::Removed) if self.unmanages(edit) && change.was_absent => {
-                &format!("{UNMANAGED}; it was absent")
-            }
-            (_, Kind::Removed) if self.unmanages(edit) => UNMANAGED,
-            (_, Kind::Removed) if edit.doubt.is_some() && self.are_peers => "only in the first",
-            (_, Kind::Removed) if edit.doubt.is_some() => "gone",
-            (_, Kind::Removed) => {
-                let entries = edit.old.value().map(|it| self.entries("", it));
-                return Some(Detail::list("", entries.unwrap_or_default(), 1));
-            }
-            _ => return None,
-        };
-        Some(Detail::words(words))
-    }
-
-    fn of_new_resource(&self, edit: &Edit) -> Detail {
-        let attributes = edit.declared.map().or_else(|| edit.new.value()?.as_map());
-        let mut detail = match (edit.new.value(), attributes) {
-            (Some(value), _) if self.has_plans() => Detail::list("", self.entries("", value), 2),
-            (_, Some(map)) if !edit.declared.is_absent || Declared::new(map.clone()).is_absent => {
-                self.gist(map, edit.makes_absent())
-            }
-            // The hosts differ in the word, or a secret hides the attributes.
-            _ if edit.declared.is_absent => Detail::list("", vec!["ensure: absent".to_owned()], 1),
-            _ => Detail::list("", Vec::new(), 1),
-        };
-        if let Detail::List { items, .. } = &mut detail {
-            if edit.fate.is_some() {
-                items.insert(0, "imported".to_owned());
-            } else if edit.doubt.is_some() {
-                items.insert(
-                    0,
-                    if self.are_peers { "only in the second" } else { "new" }.to_owned(),
-                );
-            }
+    /// Writes the old or new value of an edit. The value of `ensure` is a keyword, so it gets no quotes.
+    fn edited_value_text(&self, edit: &Edit, value: &Value) -> String {
+        if edit.attribute() == Some("ensure") {
+            self.unquoted_text(value)
+        } else {
+            self.value_text(value)
         }
-        detail
     }
 }
 
-pub(super) const fn is_of_member(edit: &Edit) -> bool {
+/// Whether a list gains or loses a member.
+pub(super) const fn is_member_edit(edit: &Edit) -> bool {
     matches!(edit.kind, Kind::MemberAdded | Kind::MemberRemoved)
 }
 
-pub(super) const fn sign_of(kind: Kind) -> char {
-    match kind {
-        Kind::Added => '+',
-        Kind::Removed => '-',
-        Kind::Fails | Kind::StillFails => '!',
-        _ => '~',
+/// Writes the error of one side as `error[CODE]: MESSAGE`, or nothing if it has none.
+fn error_with_code(state: &State) -> String {
+    match state.error() {
+        Some(error) => format!("error[{}]: {}", error.code, error.message),
+        None => String::new(),
     }
-}
-
-fn failure(state: &State) -> String {
-    state.error().map(|it| format!("error[{}]: {}", it.code, it.message)).unwrap_or_default()
 }

@@ -1,111 +1,163 @@
-//! Finds the changed lines of a text that say something new, so that a cut shows those.
+//! Finds the changed lines of a text that say something new, so that a brief layout shows those.
 //!
-//! A line says nothing new if the other side has it too, apart from its indentation, or if an earlier hunk has the
-//! same change. Suppose that a commit puts 30 lines into a new `if`. The text then loses 30 lines and gains 32, and
-//! only the first and the last one tell. The others are left out, and counted.
+//! A changed line is *redundant* if the other side has it too, apart from its indentation, or if an earlier hunk has
+//! the same change. A *hunk* is a run of removed and added lines.
+//!
+//! Suppose that a commit puts 30 lines into a new `if`. The text then loses 30 lines and gains 32, and only the first
+//! and the last one are new. The others are left out, and counted.
 
 use hashbrown::HashSet;
 
+use super::sign::Sign;
 use crate::model::diff::Excerpt;
 
-/// A text with no more changed lines is shown whole.
-const SHORT: usize = 10;
+/// The most changed lines of a text that is shown whole, even if some are redundant.
+const MAX_SHOWN_WHOLE: usize = 10;
 
-/// Among lines that tell, a shorter run stays. It is often a bracket or a blank line.
-const MIN_RUN: usize = 4;
+/// The fewest redundant lines in a row to leave out of a hunk that has other lines too.
+///
+/// A shorter run is often a bracket or a blank line.
+const MIN_REDUNDANT_RUN: usize = 4;
 
-/// A sign and a text, as in [`Excerpt::rows`].
-type Row = (char, String);
-
-pub(super) struct Focus {
-    /// With a gap where others are left out.
-    pub rows: Vec<Row>,
-    /// The other changed lines. Their sign is `?` if they only may change, and otherwise `=`.
-    pub left_out: Vec<Row>,
+/// One line of the diff of a text, as in [`Excerpt::rows`].
+pub(super) struct TextRow {
+    pub sign: Sign,
+    pub text: String,
 }
 
-impl Focus {
-    pub(super) fn on_all(excerpt: &Excerpt) -> Self {
-        Self { rows: excerpt.rows(), left_out: Vec::new() }
+/// The lines of a text, divided into those to show and those to count.
+pub(super) struct FocusedText {
+    /// The lines to show, with a [`Sign::Gap`] where others are left out.
+    pub rows: Vec<TextRow>,
+    /// The other changed lines. They are [`Sign::Doubtful`] if they only may change, and otherwise [`Sign::Repeated`].
+    pub left_out: Vec<TextRow>,
+}
+
+impl TextRow {
+    /// Whether the line is removed or added. A line that only changes in a hidden piece is neither.
+    pub(super) const fn is_visible_change(&self) -> bool {
+        matches!(self.sign, Sign::Removed | Sign::Added)
+    }
+}
+
+impl FocusedText {
+    /// Keeps every line.
+    pub(super) fn with_all_rows(excerpt: &Excerpt) -> Self {
+        Self { rows: rows_of(excerpt), left_out: Vec::new() }
     }
 
-    pub(super) fn of(mut excerpt: Excerpt) -> Self {
-        let mut left_out = Vec::new();
-        if !excerpt.is_vague() {
-            for hunk in excerpt.hunks.iter().filter(|it| it.is_vague) {
-                left_out.extend(hunk.gained.iter().map(|line| ('?', line.clone())));
-            }
-            excerpt.retain(|hunk| !hunk.is_vague);
-        }
-        let all = excerpt.rows();
-        let is_kept = kept(&all);
+    /// Keeps the lines that say something new, and the unchanged lines next to them.
+    pub(super) fn without_redundant_rows(mut excerpt: Excerpt) -> Self {
+        let mut left_out = take_vague_hunks(&mut excerpt);
+        let all_rows = rows_of(&excerpt);
+        let is_kept = select_rows(&all_rows);
+
         let mut rows = Vec::new();
-        let mut has_gap = false;
-        for (row, is_kept) in all.into_iter().zip(is_kept) {
-            if is_kept && row.0 != '…' {
-                if has_gap && !rows.is_empty() {
-                    rows.push(('…', String::new()));
+        let mut is_after_gap = false;
+        for (row, is_kept) in all_rows.into_iter().zip(is_kept) {
+            // A gap of the excerpt merges with the lines that are left out next to it.
+            if !is_kept || row.sign == Sign::Gap {
+                is_after_gap = true;
+                if row.is_visible_change() {
+                    left_out.push(TextRow { sign: Sign::Repeated, text: row.text });
                 }
-                has_gap = false;
-                rows.push(row);
-            } else {
-                has_gap = true;
-                if is_changed(&row) {
-                    left_out.push(('=', row.1));
-                }
+                continue;
             }
+            if is_after_gap && !rows.is_empty() {
+                rows.push(TextRow { sign: Sign::Gap, text: String::new() });
+            }
+            is_after_gap = false;
+            rows.push(row);
         }
         Self { rows, left_out }
     }
 }
 
-fn kept(rows: &[Row]) -> Vec<bool> {
-    let is_dull = dull(rows);
-    let changed = rows.iter().filter(|it| is_changed(it)).count();
-    if changed <= SHORT || is_dull.iter().filter(|it| **it).count() == changed {
+fn rows_of(excerpt: &Excerpt) -> Vec<TextRow> {
+    let rows = excerpt.rows().into_iter();
+    rows.map(|(symbol, text)| TextRow { sign: Sign::of_row(symbol), text }).collect()
+}
+
+/// Removes the hunks that only may change, and returns their lines. They stay if the excerpt has no others.
+fn take_vague_hunks(excerpt: &mut Excerpt) -> Vec<TextRow> {
+    let mut rows = Vec::new();
+    if excerpt.is_vague() {
+        return rows;
+    }
+    for hunk in &excerpt.hunks {
+        if hunk.is_vague {
+            for line in &hunk.gained {
+                rows.push(TextRow { sign: Sign::Doubtful, text: line.clone() });
+            }
+        }
+    }
+    excerpt.retain(|hunk| !hunk.is_vague);
+    rows
+}
+
+/// Says for each row whether to show it.
+fn select_rows(rows: &[TextRow]) -> Vec<bool> {
+    let is_redundant = find_redundant(rows);
+    let changed_count = rows.iter().filter(|row| row.is_visible_change()).count();
+    let redundant_count = is_redundant.iter().filter(|&&is_redundant| is_redundant).count();
+    if changed_count <= MAX_SHOWN_WHOLE || redundant_count == changed_count {
         return vec![true; rows.len()];
     }
 
     let mut is_kept = Vec::new();
-    for hunk in rows.chunk_by(|a, b| is_changed(a) && is_changed(b)) {
-        let of_hunk = &is_dull[is_kept.len()..][..hunk.len()];
-        for run in of_hunk.chunk_by(|a, b| a == b) {
-            let is_left_out = run[0] && (run.len() >= MIN_RUN || run.len() == hunk.len());
-            is_kept.extend(run.iter().map(|_| !is_left_out));
+    for hunk in rows.chunk_by(are_in_one_hunk) {
+        let start = is_kept.len();
+        for run in is_redundant[start..start + hunk.len()].chunk_by(bool::eq) {
+            let is_redundant_run = run[0];
+            let is_whole_hunk = run.len() == hunk.len();
+            let is_left_out = is_redundant_run && (run.len() >= MIN_REDUNDANT_RUN || is_whole_hunk);
+            is_kept.extend(std::iter::repeat_n(!is_left_out, run.len()));
         }
     }
-    // Unchanged lines stay if they touch a change that does.
-    let mut start = 0;
-    for run in rows.chunk_by(|a, b| a.0 == ' ' && b.0 == ' ') {
-        let end = start + run.len();
-        if matches!(run[0].0, ' ' | '\\') {
-            let stays = |at: usize| rows.get(at).is_some_and(|it| it.0 != '…') && is_kept[at];
-            let has_neighbor = start > 0 && stays(start - 1) || run[0].0 == ' ' && stays(end);
-            is_kept[start..end].fill(has_neighbor);
-        }
-        start = end;
-    }
+    select_context(rows, &mut is_kept);
     is_kept
 }
 
-/// Says for each row whether it is a changed line that says nothing new.
-fn dull(rows: &[Row]) -> Vec<bool> {
-    let trimmed = |(sign, text): &Row| (*sign, text.trim_start().to_owned());
-    let all: HashSet<_> = rows.iter().map(trimmed).collect();
-    let mut earlier = HashSet::new();
-    let mut is_dull = Vec::new();
-    for hunk in rows.chunk_by(|a, b| is_changed(a) && is_changed(b)) {
-        for row in hunk {
-            let (sign, text) = trimmed(row);
-            let other_sign = if sign == '-' { '+' } else { '-' };
-            let is_known = earlier.contains(&trimmed(row)) || all.contains(&(other_sign, text));
-            is_dull.push(is_changed(row) && is_known);
+/// Keeps a run of unchanged lines only if it touches a line that is kept, and a remark only with the line above it.
+fn select_context(rows: &[TextRow], is_kept: &mut [bool]) {
+    let mut start = 0;
+    for run in rows.chunk_by(|row, next| row.sign == Sign::Blank && next.sign == Sign::Blank) {
+        let end = start + run.len();
+        let is_kept_line = |at: usize| at < rows.len() && rows[at].sign != Sign::Gap && is_kept[at];
+        let follows_kept_line = start > 0 && is_kept_line(start - 1);
+        let precedes_kept_line = is_kept_line(end);
+        match rows[start].sign {
+            Sign::Blank => is_kept[start..end].fill(follows_kept_line || precedes_kept_line),
+            Sign::Remark => is_kept[start..end].fill(follows_kept_line),
+            _ => {}
         }
-        earlier.extend(hunk.iter().map(trimmed));
+        start = end;
     }
-    is_dull
 }
 
-const fn is_changed((sign, _): &Row) -> bool {
-    matches!(sign, '-' | '+')
+/// Says for each row whether it is a redundant change.
+fn find_redundant(rows: &[TextRow]) -> Vec<bool> {
+    let all_rows: HashSet<_> = rows.iter().map(without_indentation).collect();
+    let mut earlier_rows = HashSet::new();
+    let mut is_redundant = Vec::new();
+    for hunk in rows.chunk_by(are_in_one_hunk) {
+        for row in hunk {
+            let (sign, text) = without_indentation(row);
+            let opposite_sign = if sign == Sign::Removed { Sign::Added } else { Sign::Removed };
+            let is_repeated = earlier_rows.contains(&(sign, text));
+            let is_moved = all_rows.contains(&(opposite_sign, text));
+            is_redundant.push(row.is_visible_change() && (is_repeated || is_moved));
+        }
+        earlier_rows.extend(hunk.iter().map(without_indentation));
+    }
+    is_redundant
+}
+
+fn without_indentation(row: &TextRow) -> (Sign, &str) {
+    (row.sign, row.text.trim_start())
+}
+
+/// Whether two adjacent rows belong to the same hunk.
+const fn are_in_one_hunk(row: &TextRow, next: &TextRow) -> bool {
+    row.is_visible_change() && next.is_visible_change()
 }

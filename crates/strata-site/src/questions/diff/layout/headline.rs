@@ -1,69 +1,86 @@
-//! The first line of a diff.
+//! Writes the first line of a diff, such as "3 of 40 hosts change, 2 may; 1 new", and chooses the
+//! hosts to list with it.
 
 use std::collections::BTreeSet;
 
 use strata_diagnostics::{count, one_line};
+use strata_files::OldAndNew;
 
 use super::{Block, LayoutOptions};
 use crate::model::diff::subject::type_of;
 use crate::model::diff::{
-    Change, Diff, Effect, Kind, Remainder, RemainderKind, ResourceFate, Role, WHOLE_HOST,
+    Change, Diff, Effect, Group, Kind, Remainder, RemainderKind, ResourceFate, Role, WHOLE_HOST,
     count_hosts,
 };
 use crate::model::{HostId, host_noun};
 
-pub(super) fn of(diff: &Diff, options: &LayoutOptions<'_>) -> String {
-    let mut parts =
-        vec![options.pair.map_or_else(|| of_hosts(diff), |names| of_pair(diff, names, options))];
-    for (kind, word) in [(Kind::Added, "new"), (Kind::Removed, "retired")] {
-        let has_it = |it: &Change| it.edit.is_of_presence() && it.edit.kind == kind;
+/// The number of lines that a reader is taken to see without scrolling.
+const FIRST_SCREEN: usize = 16;
+
+/// Writes the answer, followed by the counts of new and retired hosts, of destructions, and of what was not compared.
+pub(super) fn headline(diff: &Diff, options: &LayoutOptions<'_>) -> String {
+    let answer = match options.pair {
+        Some(names) => answer_for_pair(diff, OldAndNew::from(names), options),
+        None => answer_for_hosts(diff),
+    };
+    let mut clauses = vec![answer];
+    for (kind, adjective) in [(Kind::Added, "new"), (Kind::Removed, "retired")] {
         let groups = diff.resources.iter().chain(&diff.groups);
-        match count_hosts(diff.hosts, groups.filter(|it| it.changes.iter().any(has_it))) {
-            0 => {}
-            hosts => parts.push(format!("{hosts} {word}")),
+        let hosts = count_hosts(diff.hosts, groups.filter(|group| changes_presence(group, kind)));
+        if hosts > 0 {
+            clauses.push(format!("{hosts} {adjective}"));
         }
     }
-    parts.extend(destructions(diff));
+    clauses.extend(destructions(diff));
     if !diff.unknown.is_empty() {
-        parts.push(format!("{} may differ", count(diff.unknown.len(), "unknown value")));
+        clauses.push(format!("{} may differ", count(diff.unknown.len(), "unknown value")));
     }
     if !diff.gaps.is_empty() {
-        parts.push(format!(
-            "{} not compared",
-            count(diff.gaps.values().map(BTreeSet::len).sum(), "item")
-        ));
+        let items = diff.gaps.values().map(BTreeSet::len).sum();
+        clauses.push(format!("{} not compared", count(items, "item")));
     }
     match diff.not_read.len() {
         0 => {}
-        1 => parts.push("1 changed file was not read".to_owned()),
-        files => parts.push(format!("{files} changed files were not read")),
+        1 => clauses.push("1 changed file was not read".to_owned()),
+        files => clauses.push(format!("{files} changed files were not read")),
     }
-    parts.join("; ")
+    clauses.join("; ")
 }
 
 /// Lists the hosts that change, unless the headline or the headings on the first screen say who they are.
-pub(super) fn hosts(diff: &Diff, blocks: &[Block]) -> Vec<HostId> {
-    const FIRST_SCREEN: usize = 16;
-    let mut named: BTreeSet<&HostId> = BTreeSet::new();
-    let mut lines = 0;
+pub(super) fn hosts_to_list(diff: &Diff, blocks: &[Block]) -> Vec<HostId> {
+    let mut on_first_screen = BTreeSet::new();
+    let mut changing = BTreeSet::new();
+    let mut lines_above = 0;
     for block in blocks {
-        if lines < FIRST_SCREEN {
-            named.extend(&block.hosts);
+        for &host in &block.hosts {
+            if lines_above < FIRST_SCREEN {
+                on_first_screen.insert(host);
+            }
+            let changes_for_certain = diff.certainty[host as usize] == Some(true);
+            if changes_for_certain {
+                changing.insert(host);
+            }
         }
-        lines += 1 + block.lines.len();
+        // The heading takes a line too.
+        lines_above += 1 + block.lines.len();
     }
-    let mut all: BTreeSet<&HostId> = BTreeSet::new();
-    for block in blocks {
-        all.extend(block.hosts.iter().filter(|it| diff.certainty[**it as usize] == Some(true)));
-    }
-    if all.len() == diff.hosts || all.is_subset(&named) {
+    let all_hosts_change = changing.len() == diff.hosts;
+    if all_hosts_change || changing.is_subset(&on_first_screen) {
         Vec::new()
     } else {
-        all.into_iter().copied().collect()
+        Vec::from_iter(changing)
     }
 }
 
-/// A module that Strata has not read has any number of resources.
+/// Whether the hosts of a group are new ([`Kind::Added`]) or retired ([`Kind::Removed`]).
+fn changes_presence(group: &Group, kind: Kind) -> bool {
+    group.changes.iter().any(|change| change.edit.is_of_presence() && change.edit.kind == kind)
+}
+
+/// Says how much Terraform destroys, if anything.
+///
+/// Modules are counted separately, because a module that Strata has not read has any number of resources.
 fn destructions(diff: &Diff) -> Option<String> {
     let mut modules = 0;
     for group in diff.resources.iter().chain(&diff.groups) {
@@ -73,76 +90,106 @@ fn destructions(diff: &Diff) -> Option<String> {
             }
         }
     }
-    let words = match (diff.destroyed() - modules, modules) {
+    let resources = diff.destroyed() - modules;
+    let words = match (resources, modules) {
         (0, 0) => return None,
-        (resources, 0) => count(resources, "resource"),
+        (_, 0) => count(resources, "resource"),
         (0, _) => count(modules, "module"),
-        (resources, _) => {
-            format!("{} and {}", count(resources, "resource"), count(modules, "module"))
-        }
+        _ => format!("{} and {}", count(resources, "resource"), count(modules, "module")),
     };
     Some(format!("destroys {words}"))
 }
 
-fn of_hosts(diff: &Diff) -> String {
-    let [certain, may_change] = diff.affected_hosts();
+/// Says how many of the compared hosts change.
+fn answer_for_hosts(diff: &Diff) -> String {
+    let [certain, possible] = diff.affected_hosts();
     let noun = if diff.has_samples { host_noun(true, false) } else { diff.noun() };
     let all = count(diff.hosts, noun);
-    let may = if may_change > 0 { format!(", {may_change} may") } else { String::new() };
-    match certain {
-        0 if may_change > 0 => format!("{may_change} of {all} may change"),
-        0 if diff.remainders.iter().any(Remainder::is_trial) => {
-            format!("hosts may change as follows, though none of {all} does")
-        }
-        0 if diff.remainders.iter().any(|it| it.kind == RemainderKind::Unreached) => {
-            format!("hosts may change: some changed code runs on none of {all}")
-        }
-        0 if !diff.is_conclusive() => {
-            let compared = match diff {
-                _ if diff.about.has_plans => "values",
-                Diff { has_catalogs: true, .. } => "catalogs",
-                _ => "data",
-            };
-            format!("{}s may change: no difference in the {compared} of {all}", diff.noun())
-        }
-        0 => format!("no {noun} changes ({} compared)", diff.hosts),
-        1 => format!("1 of {all} changes{may}"),
-        _ => format!("{certain} of {all} change{may}"),
+    if certain > 0 {
+        let verb = if certain == 1 { "changes" } else { "change" };
+        let others = if possible > 0 { format!(", {possible} may") } else { String::new() };
+        return format!("{certain} of {all} {verb}{others}");
+    }
+    if possible > 0 {
+        return format!("{possible} of {all} may change");
+    }
+
+    // No compared host changes, but that may not be the whole answer.
+    if diff.remainders.iter().any(Remainder::is_trial) {
+        return format!("hosts may change as follows, though none of {all} does");
+    }
+    if diff.remainders.iter().any(|remainder| remainder.kind == RemainderKind::Unreached) {
+        return format!("hosts may change: some changed code runs on none of {all}");
+    }
+    if !diff.is_conclusive() {
+        let compared = if diff.about.has_plans {
+            "values"
+        } else if diff.has_catalogs {
+            "catalogs"
+        } else {
+            "data"
+        };
+        return format!("{}s may change: no difference in the {compared} of {all}", diff.noun());
+    }
+    format!("no {noun} changes ({} compared)", diff.hosts)
+}
+
+/// Says how many differences there are between two named sides.
+fn answer_for_pair(diff: &Diff, names: OldAndNew<&str>, options: &LayoutOptions<'_>) -> String {
+    let both = format!("{} and {}", one_line(names.old), one_line(names.new));
+    let as_samples = if diff.has_samples { ", as samples" } else { "" };
+    let changes = differences(diff);
+    if changes.is_empty() && diff.is_conclusive() {
+        return format!("no differences between {both}{as_samples}");
+    }
+
+    // A doubt without values may be one of a hundred that follow from a single line, so it is not counted.
+    let counted = changes.iter().filter(|change| !change.edit.is_vague()).count();
+    if counted == 0 {
+        return format!("{both} may differ");
+    }
+    let answer = format!("{} between {both}{as_samples}", count(counted, "difference"));
+    if options.are_peers
+        && let Some(subjects) = count_inputs_and_resources(&changes, options)
+    {
+        format!("{answer}: {subjects}")
+    } else if counted < changes.len() {
+        format!("{answer}, and perhaps more")
+    } else {
+        answer
     }
 }
 
-fn of_pair(diff: &Diff, names: [&str; 2], options: &LayoutOptions<'_>) -> String {
-    let [old, new] = names.map(one_line);
-    let sides = format!("{old} and {new}{}", if diff.has_samples { ", as samples" } else { "" });
-    let changes =
-        diff.groups.iter().chain(&diff.resources).chain(&diff.no_effect).flat_map(|it| &it.changes);
-    let changes: Vec<_> = changes
-        .filter(|it| it.edit.kind != Kind::StillFails && it.edit.role != Role::Repeated)
-        .collect();
-    if changes.is_empty() {
-        return if diff.is_conclusive() {
-            format!("no differences between {sides}")
-        } else {
-            format!("{old} and {new} may differ")
-        };
-    }
-    let subjects = |of_resources: bool| {
-        let wanted = changes.iter().filter(|it| {
-            it.effect == Effect::Direct && options.is_resource(&it.edit) == of_resources
-        });
-        wanted.map(|it| &it.edit.key).filter(|it| *it != WHOLE_HOST).collect::<BTreeSet<_>>().len()
-    };
-    // A doubt without values may be one of a hundred that follow from a single line.
-    let shown = changes.iter().filter(|it| !it.edit.is_vague()).count();
-    let text = match shown {
-        0 => return format!("{old} and {new} may differ"),
-        _ => format!("{} between {sides}", count(shown, "difference")),
-    };
-    match [subjects(false), subjects(true)] {
-        [inputs @ (1..), resources @ (1..)] if options.are_peers => {
-            format!("{text}: {} and {}", count(inputs, "input"), count(resources, "resource"))
+/// Lists the changes that are differences: not an error on both sides, and not a repeat of another change.
+fn differences(diff: &Diff) -> Vec<&Change> {
+    let mut changes = Vec::new();
+    for group in diff.groups.iter().chain(&diff.resources).chain(&diff.no_effect) {
+        for change in &group.changes {
+            if change.edit.kind != Kind::StillFails && change.edit.role != Role::Repeated {
+                changes.push(change);
+            }
         }
-        _ if shown < changes.len() => format!("{text}, and perhaps more"),
-        _ => text,
     }
+    changes
+}
+
+/// Writes a count such as "2 inputs and 5 resources". Returns `None` unless both keys and resources differ.
+fn count_inputs_and_resources(changes: &[&Change], options: &LayoutOptions<'_>) -> Option<String> {
+    let mut inputs = BTreeSet::new();
+    let mut resources = BTreeSet::new();
+    for change in changes {
+        let edit = &change.edit;
+        if change.effect != Effect::Direct || edit.key == WHOLE_HOST {
+            continue;
+        }
+        if options.is_resource(edit) {
+            resources.insert(&edit.key);
+        } else {
+            inputs.insert(&edit.key);
+        }
+    }
+    if inputs.is_empty() || resources.is_empty() {
+        return None;
+    }
+    Some(format!("{} and {}", count(inputs.len(), "input"), count(resources.len(), "resource")))
 }

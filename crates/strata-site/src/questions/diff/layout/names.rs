@@ -1,34 +1,40 @@
-//! The shortest form of a diff: the names of the keys and resources, with the number of their hosts.
+//! Builds the shortest form of a diff: the names of the keys and resources, with the number of their hosts.
 
 use hashbrown::HashSet;
 use strata_diagnostics::{count, one_line};
 
 use super::LayoutOptions;
-use super::describe::{UNMANAGED, sign_of};
 use super::node::{Detail, Node, NodeKind};
-use crate::model::diff::{Diff, Kind, WHOLE_HOST};
+use super::sign::Sign;
+use super::whole_resource::UNMANAGED;
+use crate::model::diff::{Change, Diff, Kind, WHOLE_HOST};
 
 /// Returns a node for each root key and each resource.
-pub(super) fn of(diff: &Diff, options: &LayoutOptions<'_>) -> Vec<Node> {
-    let edits =
-        || diff.groups.iter().chain(&diff.resources).flat_map(|it| &it.changes).map(|it| &it.edit);
-    let unmanaged: HashSet<_> =
-        edits().filter(|it| options.unmanages(it)).map(|it| it.key.as_str()).collect();
-    let absent: HashSet<_> = edits()
-        .filter(|it| options.is_resource(it) && it.makes_absent())
-        .map(|it| it.key.as_str())
-        .collect();
+pub(super) fn name_nodes(diff: &Diff, options: &LayoutOptions<'_>) -> Vec<Node> {
+    let mut unmanaged_resources = HashSet::new();
+    let mut absent_resources = HashSet::new();
+    for group in diff.groups.iter().chain(&diff.resources) {
+        for Change { edit, .. } in &group.changes {
+            if options.unmanages(edit) {
+                unmanaged_resources.insert(edit.key.as_str());
+            }
+            if options.is_resource(edit) && edit.makes_absent() {
+                absent_resources.insert(edit.key.as_str());
+            }
+        }
+    }
+
     let mut nodes = Vec::new();
-    for (key, kind, hosts) in [diff.by_key(), diff.by_resource()].concat() {
-        let mut sign = sign_of(kind);
+    for (key, kind, host_count) in [diff.by_key(), diff.by_resource()].concat() {
+        let mut sign = Sign::of_kind(kind);
         let mut remarks = Vec::new();
         if options.pair.is_none() {
-            remarks.push(count(hosts, diff.noun()));
+            remarks.push(count(host_count, diff.noun()));
         }
-        if kind == Kind::Removed && unmanaged.contains(key) {
-            sign = '~';
+        if kind == Kind::Removed && unmanaged_resources.contains(key) {
+            sign = Sign::Changed;
             remarks.push(UNMANAGED.to_owned());
-        } else if absent.contains(key) {
+        } else if absent_resources.contains(key) {
             remarks.push("absent".to_owned());
         }
         let name = match (key, kind) {

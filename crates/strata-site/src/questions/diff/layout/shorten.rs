@@ -3,81 +3,109 @@
 //! `registry.example.com/shop/worker:1.8` and `registry.example.com/shop/worker:1.9` differ in their last word. In 19
 //! columns, the first becomes `regist…p/worker:1.8`, and `8` is highlighted.
 
-use super::{Piece, Style, length};
+use super::length;
 
-/// A difference grows to whole words, but by no more than this on each side.
+/// The most characters by which a difference grows at each end, so that it covers whole words.
 const MAX_WORD: usize = 12;
+
+/// A text in three parts, according to what it shares with another text.
+pub(super) struct SplitText {
+    pub shared_start: String,
+    /// The part that the other text does not have.
+    pub difference: String,
+    pub shared_end: String,
+}
 
 /// Shortens two texts to `room` columns each, so that the place where they differ stays visible.
 pub fn shortened_pair([old, new]: [&str; 2], room: usize) -> [String; 2] {
-    let shortened = |text, other| {
-        beside(text, other, Style::Plain, room).into_iter().map(|it| it.text).collect()
-    };
-    [shortened(old, new), shortened(new, old)]
+    [SplitText::new(old, new, room).joined(), SplitText::new(new, old, room).joined()]
 }
 
-/// Returns `text` in at most `room` columns, with `style` on the part that `other` does not have.
-pub(super) fn beside(text: &str, other: &str, style: Style, room: usize) -> Vec<Piece> {
-    let own: Vec<_> = text.chars().collect();
-    let others: Vec<_> = other.chars().collect();
-    let start = shared(own.iter(), others.iter());
-    let end = shared(own[start..].iter().rev(), others[start..].iter().rev());
-    let [before, middle, after] =
-        [&own[..start], &own[start..own.len() - end], &own[own.len() - end..]]
-            .map(String::from_iter);
+impl SplitText {
+    /// Splits `text` where it differs from `other`, and shortens the parts to at most `room` columns in all.
+    pub(super) fn new(text: &str, other: &str, room: usize) -> Self {
+        let own_chars: Vec<_> = text.chars().collect();
+        let other_chars: Vec<_> = other.chars().collect();
+        let start_length = count_shared(own_chars.iter(), other_chars.iter());
+        let (shared_start, own_rest) = own_chars.split_at(start_length);
+        let other_rest = &other_chars[start_length..];
+        let end_length = count_shared(own_rest.iter().rev(), other_rest.iter().rev());
+        let (difference, shared_end) = own_rest.split_at(own_rest.len() - end_length);
 
-    // Both sides must have the same start, so the longer one decides.
-    let longest = own.len().max(others.len()) - start - end;
-    let for_middle = longest.min(room - (start + end).min(room / 3));
-    let left = room - for_middle;
-    let for_after = end.min((left / 4).max(left.saturating_sub(start)));
-    let before = without_middle(&before, left - for_after);
-    let for_after = for_after + for_middle.saturating_sub(length(&middle));
-    vec![
-        Style::Plain.on(before),
-        style.on(without_middle(&middle, for_middle)),
-        Style::Plain.on(without_end(&after, for_after)),
-    ]
+        // Both texts must show the same start, so the longer difference decides how the room is divided.
+        let longer_difference = own_rest.len().max(other_rest.len()) - end_length;
+        // The difference comes first, but it leaves up to a third of the room to the shared parts.
+        let reserved = (start_length + end_length).min(room / 3);
+        let difference_room = longer_difference.min(room - reserved);
+        let shared_room = room - difference_room;
+        // The end gets a quarter of the rest, or more if the start does not need it.
+        let end_room =
+            end_length.min((shared_room / 4).max(shared_room.saturating_sub(start_length)));
+        let start_room = shared_room - end_room;
+        let unused_room = difference_room.saturating_sub(difference.len());
+
+        Self {
+            shared_start: without_middle(&String::from_iter(shared_start), start_room),
+            difference: without_middle(&String::from_iter(difference), difference_room),
+            shared_end: without_end(&String::from_iter(shared_end), end_room + unused_room),
+        }
+    }
+
+    fn joined(self) -> String {
+        self.shared_start + &self.difference + &self.shared_end
+    }
 }
 
 /// Counts the characters that two texts have in common at their start and at their end.
+///
+/// Spaces around the shared start do not count, since unrelated lines often have the same indentation.
 pub(super) fn shared_length(text: &str, other: &str) -> usize {
-    let parts = beside(text, other, Style::Plain, length(text) + length(other));
-    length(parts[0].text.trim()) + length(&parts[2].text)
+    let ample_room = length(text) + length(other);
+    let split = SplitText::new(text, other, ample_room);
+    length(split.shared_start.trim()) + length(&split.shared_end)
 }
 
-/// Counts the equal characters, up to the start of the word that differs.
-fn shared<'c>(
-    one: impl Iterator<Item = &'c char>,
+/// Counts the equal characters at the start of two sequences, up to the start of the word that differs.
+fn count_shared<'c>(
+    mut own: impl Iterator<Item = &'c char>,
     mut other: impl Iterator<Item = &'c char>,
 ) -> usize {
     let mut equal = 0;
-    let mut in_word = 0;
-    let mut goes_on = None;
-    for own in one {
-        let next = other.next();
-        if next != Some(own) {
-            goes_on = Some(own.is_alphanumeric() || next.is_some_and(|it| it.is_alphanumeric()));
-            break;
+    let mut equal_in_word = 0;
+    let word_goes_on = loop {
+        let own_next = own.next().copied();
+        let other_next = other.next().copied();
+        if own_next.is_none() || own_next != other_next {
+            break is_in_word(own_next) || is_in_word(other_next);
         }
         equal += 1;
-        in_word = if own.is_alphanumeric() { in_word + 1 } else { 0 };
-    }
-    let is_in_word = goes_on.unwrap_or_else(|| other.next().is_some_and(|it| it.is_alphanumeric()));
-    if is_in_word && in_word <= MAX_WORD { equal - in_word } else { equal }
+        equal_in_word = if is_in_word(own_next) { equal_in_word + 1 } else { 0 };
+    };
+    if word_goes_on && equal_in_word <= MAX_WORD { equal - equal_in_word } else { equal }
 }
 
-/// Keeps both ends, and more of the last. The first words name a setting, and the last ones a file.
+/// Whether a character is part of a word. `None` stands for the end of the text.
+fn is_in_word(character: Option<char>) -> bool {
+    character.is_some_and(char::is_alphanumeric)
+}
+
+/// Shortens a text to `room` columns by replacing its middle with `…`.
+///
+/// It keeps both ends, and more of the last. The first words name a setting, and the last ones a file.
 pub(super) fn without_middle(text: &str, room: usize) -> String {
     let total = length(text);
     if total <= room {
         return text.to_owned();
     }
     let kept = room.saturating_sub(1);
-    let start = kept * 2 / 5;
-    text.chars().take(start).chain(['…']).chain(text.chars().skip(total - (kept - start))).collect()
+    let kept_at_start = kept * 2 / 5;
+    let kept_at_end = kept - kept_at_start;
+    let start = text.chars().take(kept_at_start);
+    let end = text.chars().skip(total - kept_at_end);
+    start.chain(['…']).chain(end).collect()
 }
 
+/// Shortens a text to `room` columns by replacing its end with `…`.
 pub(super) fn without_end(text: &str, room: usize) -> String {
     if length(text) <= room {
         text.to_owned()

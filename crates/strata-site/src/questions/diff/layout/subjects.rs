@@ -1,229 +1,216 @@
-//! Names a key or a resource once, and puts its changes below it.
+//! Builds the nodes of one *subject*, which is a root key or a resource, from the [parts](super::parts) that change.
+//!
+//! A resource is named once, with its changed attributes below it. A key usually gets a line for each changed path.
+//! It is written like a resource if its paths have a long common start, or if resources follow below it:
+//!
+//! ```text
+//! ~ users.ann.shell  "sh" → "zsh"        ~ users.ann
+//! ~ users.ann.uid    1000 → 1001             shell  "sh" → "zsh"
+//!                                            uid    1000 → 1001
+//! ```
 
 use hashbrown::HashMap;
 use strata_diagnostics::one_line;
 
-use super::describe::is_of_member;
-use super::node::{Detail, NEVER, Node, NodeKind};
-use super::shorten::shared_length;
-use super::{LayoutOptions, Style, length};
-use crate::model::State;
+use super::node::{ALWAYS_CUT, Detail, Node, NodeKind};
+use super::parts::{ChangedPart, DescribeAs};
+use super::sign::Sign;
+use super::{LayoutOptions, length};
 use crate::model::diff::outline::{Item, Weight};
-use crate::model::diff::{Kind, Refreshes, WHOLE_HOST};
+use crate::model::diff::{Refreshes, WHOLE_HOST};
 
-/// A longer start of several paths gets a line of its own.
+/// The longest common start of several paths to repeat in each line. A longer one gets a line of its own.
 pub(super) const MAX_REPEATED: usize = 30;
 
 /// The most changes of one key to show above its resources.
 const MAX_PARTS: usize = 8;
 
-/// The members of a longer change of a list are not paired, which would take quadratic time.
-const MAX_PAIRED: usize = 40;
+/// The number of a key's changes that share a cut rank.
+///
+/// These changes cause the others, so a cut keeps more of them than it does for a resource.
+const KEY_PARTS_PER_RANK: usize = 3;
 
-/// A change within a key or a resource.
-struct Part {
-    /// Those of its path after the key.
-    steps: Vec<String>,
-    node: Node,
-    /// Whether a list gains it.
-    is_gain: bool,
+/// The next cut ranks for the parts whose paths have the same first step.
+///
+/// Gains have their own count, so that a cut does not show only what a list loses.
+struct NextRanks {
+    for_gains: usize,
+    for_others: usize,
 }
 
 impl LayoutOptions<'_> {
-    /// `items` are the changes of one root key. If it `has_resources`, they are one node.
-    pub(super) fn key(&self, items: &[Item<'_>], has_resources: bool) -> Vec<Node> {
+    /// Builds the nodes for the changes of one root key. A key that `has_resources` gets exactly one node.
+    pub(super) fn key_nodes(&self, items: &[Item<'_>], has_resources: bool) -> Vec<Node> {
         let key = &items[0].change.edit.key;
-        let root = if key == WHOLE_HOST { "(all keys)".to_owned() } else { one_line(key) };
-        let parts = self.parts(items, |_| NodeKind::Key);
-        let first = &parts[0].steps;
-        let shared = (0..first.len())
-            .take_while(|at| parts.iter().all(|it| it.steps.get(*at) == first.get(*at)))
-            .count();
-        let start = root.clone() + &first[..shared].concat();
+        let key_name = if key == WHOLE_HOST { "(all keys)".to_owned() } else { one_line(key) };
+        let parts = self.parts(items, DescribeAs::Keys);
+        let common_steps = common_steps(&parts);
+        let common_path = key_name.clone() + &common_steps.concat();
+        let has_long_start = length(&common_path) > MAX_REPEATED && !self.is_whole();
 
         let mut nodes = Vec::new();
-        if parts.len() > 1 && (has_resources || length(&start) > MAX_REPEATED && !self.is_whole()) {
-            let mut parts = self.parts(items, |_| NodeKind::Attribute);
-            for part in &mut parts {
-                part.steps.drain(..shared);
+        if parts.len() > 1 && (has_resources || has_long_start) {
+            // An attribute is worded differently from a key, so describe the changes again.
+            let mut attributes = self.parts(items, DescribeAs::Attributes);
+            for attribute in &mut attributes {
+                attribute.steps.drain(..common_steps.len());
             }
-            let mut node =
-                self.with_attributes(Node::new(NodeKind::Key, '~', start, Detail::NONE), parts);
+            let mut node = Node::parent(NodeKind::Key, common_path);
+            self.add_attributes(&mut node, attributes);
             if has_resources {
-                let mut by_turn: Vec<_> = node.children.iter_mut().collect();
-                by_turn.sort_by_key(|it| it.turn);
-                for child in by_turn.into_iter().skip(MAX_PARTS) {
-                    child.turn = NEVER;
-                }
+                limit_attributes(&mut node);
             }
             nodes.push(node);
         } else {
-            for Part { steps, node, .. } in parts {
-                nodes.push(Node { name: root.clone() + &steps.concat(), ..node });
+            for part in parts {
+                nodes.push(Node { name: key_name.clone() + &part.steps.concat(), ..part.node });
             }
         }
+
+        let is_stack_variable = self.has_plans() && key.starts_with("var.");
         for node in &mut nodes {
             node.subjects = vec![key.clone()];
-            node.cause = Some(format!("{} {key}", node.sign));
-            if self.has_plans() && key.starts_with("var.") && node.sign != '-' {
+            // The sign is part of the cause, so a cut keeps a node for each way in which the key changes.
+            node.cause = Some(format!("{} {key}", node.sign.symbol()));
+            if is_stack_variable && node.sign != Sign::Removed {
                 node.weight = node.weight.min(Weight::Input);
             }
         }
         nodes
     }
 
-    /// `items` are the changes of one resource.
-    pub(super) fn resource(&self, items: &[Item<'_>]) -> Node {
+    /// Builds the node for the changes of one resource.
+    pub(super) fn resource_node(&self, items: &[Item<'_>]) -> Node {
         let key = &items[0].change.edit.key;
-        let mut parts =
-            self.parts(
-                items,
-                |is_whole| if is_whole { NodeKind::Resource } else { NodeKind::Attribute },
-            );
-        let is_head = |Part { node: it, .. }: &Part| {
-            it.kind == NodeKind::Resource && (parts.len() == 1 || it.weight != Weight::Vague)
-        };
-        let head = match parts.iter().position(is_head) {
-            Some(at) => parts.remove(at).node,
-            None => Node::new(NodeKind::Resource, '~', String::new(), Detail::NONE),
-        };
-        let mut node = self.with_attributes(
-            Node { name: one_line(key), subjects: vec![key.clone()], ..head },
-            parts,
-        );
-        // The lines of a file need no label.
+        let mut parts = self.parts(items, DescribeAs::ResourceWithAttributes);
+        let mut node = take_whole_resource_change(&mut parts)
+            .unwrap_or_else(|| Node::parent(NodeKind::Resource, String::new()));
+        node.name = one_line(key);
+        node.subjects = vec![key.clone()];
+        self.add_attributes(&mut node, parts);
+
+        // The lines of a file need no label, so they move up to the resource.
         if let [only] = &node.children[..]
-            && matches!(&*only.name, "content" | "source")
-            && only.detail == Detail::NONE
-            && !only.children.is_empty()
+            && is_file_content(only)
             && !self.is_whole()
         {
-            let only = node.children.remove(0);
-            node.remark = only.remark;
-            node.children = only.children;
+            let content = node.children.remove(0);
+            node.remark = content.remark;
+            node.children = content.children;
         }
-        node.children.extend(refreshes(items));
+        node.children.extend(refresh_nodes(items));
         node
     }
 
-    /// `kind_of` takes whether a change is that of the whole key.
-    fn parts(&self, items: &[Item<'_>], kind_of: fn(bool) -> NodeKind) -> Vec<Part> {
-        let is_scalar_member = |it: &Item<'_>| {
-            is_of_member(&it.change.edit)
-                && it.change.edit.values().next().is_some_and(|it| it.leaves().nth(1).is_none())
-        };
-        let share_list = |a: &Item<'_>, b: &Item<'_>| {
-            let [one, other] = [&a.change.edit, &b.change.edit];
-            !self.is_whole()
-                && is_scalar_member(a)
-                && is_scalar_member(b)
-                && one.path == other.path
-                && one.doubt == other.doubt
-        };
-        let mut parts = Vec::new();
-        for list in items.chunk_by(share_list) {
-            let steps = self.steps(&list[0].change.edit);
-            let kind = kind_of(steps.is_empty() && !is_of_member(&list[0].change.edit));
-            let mut rest = list.to_vec();
-            for pair in self.take_replacements(&mut rest) {
-                let steps = [&steps[..], &["[]".to_owned()]].concat();
-                parts.push(Part { steps, node: self.describe(kind, &pair), is_gain: false });
-            }
-            for run in rest.chunk_by(|a, b| a.change.edit.kind == b.change.edit.kind) {
-                let is_gain = run[0].change.edit.kind == Kind::MemberAdded;
-                parts.push(Part { steps: steps.clone(), node: self.describe(kind, run), is_gain });
-            }
-        }
-        parts
-    }
-
-    /// Pairs lost and gained members of a list: the only two, or else long ones that differ little.
-    fn take_replacements<'d>(&self, members: &mut Vec<Item<'d>>) -> Vec<[Item<'d>; 2]> {
-        // A member may be a map of one entry, whose key says nothing about likeness.
-        let leaf = |state: &State| Some(self.text(state.value()?.leaves().next()?.1));
-        let old_text = |it: &Item<'_>| leaf(&it.change.edit.old);
-        let new_text = |it: &Item<'_>| leaf(&it.change.edit.new);
-        if let [lost, gained] = members[..]
-            && old_text(&lost).and(new_text(&gained)).is_some()
-        {
-            members.clear();
-            return vec![[lost, gained]];
-        }
-        let mut pairs = Vec::new();
-        if members.len() > MAX_PAIRED {
-            return pairs;
-        }
-        // The lost members come first. Going backwards keeps the positions of those that are left.
-        for from in (0..members.len()).rev() {
-            let Some(old) = old_text(&members[from]).filter(|it| length(it) > MAX_REPEATED) else {
-                continue;
-            };
-            let gained = (from + 1..members.len())
-                .filter_map(|to| Some((shared_length(&old, &new_text(&members[to])?), to)));
-            if let Some((_, to)) = gained.filter(|(shared, _)| 2 * shared > length(&old)).max() {
-                let gained = members.remove(to);
-                pairs.insert(0, [members.remove(from), gained]);
-            }
-        }
-        pairs
-    }
-
-    fn with_attributes(&self, mut head: Node, mut parts: Vec<Part>) -> Node {
-        parts.sort_by_key(|it| it.node.weight);
-        if head.sign == '~'
-            && head.detail == Detail::NONE
+    /// Puts `parts` below a key or a resource, the worst first, and ranks them for a cut.
+    fn add_attributes(&self, parent: &mut Node, mut parts: Vec<ChangedPart>) {
+        parts.sort_by_key(|part| part.node.weight);
+        let only_has_name = parent.sign == Sign::Changed && parent.detail == Detail::NONE;
+        if only_has_name
             && !parts.is_empty()
-            && parts.iter().all(|it| it.node.sign == '?')
+            && parts.iter().all(|part| part.node.sign == Sign::Doubtful)
         {
-            head.sign = '?';
+            parent.sign = Sign::Doubtful;
         }
-        let mut counts = HashMap::new();
-        for Part { steps, mut node, is_gain } in parts {
-            head.weight = head.weight.min(node.weight);
+
+        let mut ranks_by_first_step = HashMap::new();
+        for ChangedPart { steps, mut node, is_gain } in parts {
+            parent.weight = parent.weight.min(node.weight);
             if !self.is_whole() {
-                if head.place.is_empty() {
-                    head.place = std::mem::take(&mut node.place);
-                } else if head.kind == NodeKind::Resource
-                    || file_of(&node).is_none_or(|it| file_of(&head) == Some(it))
-                {
-                    node.place.clear();
-                }
+                move_place_to_parent(parent, &mut node);
             }
-            // Each first step gets lines before one has many. The changes of a key are causes, so they come faster.
-            // Gains have their own count, so that a cut does not show only what a list loses.
-            let others = counts.len();
-            let count = &mut counts.entry(steps.first().cloned()).or_insert([others; 2])
-                [usize::from(is_gain)];
-            let turn = if head.kind == NodeKind::Key { *count / 3 } else { *count };
-            *count += 1;
-            let sign = if node.sign == '?' && head.sign != '?' { '?' } else { ' ' };
-            let name = steps.concat().trim_start_matches('.').to_owned();
-            head.children.push(Node { kind: NodeKind::Attribute, sign, name, turn, ..node });
+
+            // Each first step counts its own ranks, so that each gets a line before one has many.
+            let first_rank = ranks_by_first_step.len();
+            let next_ranks = ranks_by_first_step
+                .entry(steps.first().cloned())
+                .or_insert(NextRanks { for_gains: first_rank, for_others: first_rank });
+            let next_rank =
+                if is_gain { &mut next_ranks.for_gains } else { &mut next_ranks.for_others };
+            node.cut_rank = *next_rank;
+            *next_rank += 1;
+            if parent.kind == NodeKind::Key {
+                node.cut_rank /= KEY_PARTS_PER_RANK;
+            }
+
+            // An attribute only has a sign for a doubt that its parent does not show.
+            let has_own_doubt = node.sign == Sign::Doubtful && parent.sign != Sign::Doubtful;
+            node.sign = if has_own_doubt { Sign::Doubtful } else { Sign::Blank };
+            node.kind = NodeKind::Attribute;
+            steps.concat().trim_start_matches('.').clone_into(&mut node.name);
+            parent.children.push(node);
         }
-        head
     }
 }
 
-pub(super) fn file_of(node: &Node) -> Option<&str> {
-    match &node.place.first()?.style {
-        Style::Place(location) => Some(&location.file),
-        _ => None,
+/// Returns the steps that the paths of all parts start with.
+fn common_steps(parts: &[ChangedPart]) -> &[String] {
+    let Some((first, others)) = parts.split_first() else { return &[] };
+    let mut common = &first.steps[..];
+    for part in others {
+        while !part.steps.starts_with(common) {
+            common = &common[..common.len() - 1];
+        }
+    }
+    common
+}
+
+/// Marks all but the [`MAX_PARTS`] best-ranked attributes of a key as cut.
+fn limit_attributes(key_node: &mut Node) {
+    let mut by_rank: Vec<_> = key_node.children.iter_mut().collect();
+    by_rank.sort_by_key(|attribute| attribute.cut_rank);
+    for attribute in by_rank.into_iter().skip(MAX_PARTS) {
+        attribute.cut_rank = ALWAYS_CUT;
     }
 }
 
-fn refreshes(items: &[Item<'_>]) -> Vec<Node> {
-    let mut all = Refreshes::default();
+/// Removes the part that is about the resource as a whole, and returns its node.
+///
+/// A vague change is only taken if there is no other. Otherwise it stays, and is shown among the attributes.
+fn take_whole_resource_change(parts: &mut Vec<ChangedPart>) -> Option<Node> {
+    let is_only_part = parts.len() == 1;
+    let index = parts.iter().position(|part| {
+        part.node.kind == NodeKind::Resource && (is_only_part || part.node.weight != Weight::Vague)
+    })?;
+    Some(parts.remove(index).node)
+}
+
+/// Whether an attribute says nothing but the changed lines of a file.
+fn is_file_content(attribute: &Node) -> bool {
+    matches!(attribute.name.as_str(), "content" | "source")
+        && attribute.detail == Detail::NONE
+        && !attribute.children.is_empty()
+}
+
+/// Moves the place of an attribute to its parent, if the parent has none yet.
+///
+/// Otherwise the attribute loses its place, unless it belongs to a key and is written in another file.
+fn move_place_to_parent(parent: &mut Node, attribute: &mut Node) {
+    if parent.place.is_empty() {
+        parent.place = std::mem::take(&mut attribute.place);
+        return;
+    }
+    let is_in_other_file = attribute.file().is_some() && attribute.file() != parent.file();
+    if parent.kind == NodeKind::Resource || !is_in_other_file {
+        attribute.place.clear();
+    }
+}
+
+/// Lists the services and commands that the changes of a resource refresh, in a node for each verb.
+fn refresh_nodes(items: &[Item<'_>]) -> Vec<Node> {
+    let mut refreshes = Refreshes::default();
     for item in items {
-        all.certain.extend(item.change.refreshes.certain.iter().cloned());
-        all.possible.extend(item.change.refreshes.possible.iter().cloned());
+        refreshes.certain.extend(item.change.refreshes.certain.iter().cloned());
+        refreshes.possible.extend(item.change.refreshes.possible.iter().cloned());
     }
-    all.possible = &all.possible - &all.certain;
+    refreshes.possible = &refreshes.possible - &refreshes.certain;
+
     let mut nodes = Vec::new();
-    for (verb, names) in all.by_verb() {
-        let mut names: Vec<_> = names.iter().map(|it| one_line(it)).collect();
-        // A restart matters most.
-        names.sort_by_key(|it| !it.starts_with("Service["));
-        nodes.push(Node::aside(Detail::list(&format!("{verb} "), names, 1)));
+    for (verb, resources) in refreshes.by_verb() {
+        let mut names: Vec<_> = resources.iter().map(|resource| one_line(resource)).collect();
+        // Services come first, because a restart matters most.
+        names.sort_by_key(|name| !name.starts_with("Service["));
+        nodes.push(Node::aside(Detail::list(&format!("{verb} "), names)));
     }
     nodes
 }
