@@ -1,373 +1,361 @@
-//! Finds the differences between two states of a stack.
+//! Finds the differences between two evaluated sides of a stack.
 //!
-//! 1. The items give the differences that have values, once the old ones are at the addresses that they move to.
-//! 2. The reviews add each statement that starts to fail, that may read a changed file, or whose code differs
-//!    with an unknown effect. Their other concerns usually repeat a difference, so they wait in [`Found::remaining`].
+//! An *item* is anything with an address, such as a variable or an instance of a resource. A *concern* is a statement
+//! that differs, by the review of the code. A *doubt* is a change that may happen, with the reason why it is not certain.
+//!
+//! 1. Move the old items to their new addresses, and compare the items. This gives the differences that have values.
+//! 2. Add each statement that starts to fail, that may read a changed file, or whose code differs with an unknown
+//!    effect. The other concerns usually repeat a difference, so they wait in [`StackDifferences::fallback`].
 //! 3. `illustrate` gives the doubts values, where it can.
 //!
-//! If the workspace is open, the first two steps are taken again for an unknown one.
+//! If the code reads the workspace and the user has not chosen one, steps 1 and 2 run again for an unknown workspace.
 
-use std::cell::LazyCell;
 use std::collections::{BTreeMap, BTreeSet};
 
-use strata_diagnostics::{Diagnostics, SourceMap};
-use strata_site::diff::{Change, Kind, ResourceFate, Role};
+use strata_diagnostics::{Diagnostics, SourceMap, Span};
+use strata_files::OldAndNew;
+use strata_site::diff::Change;
 use strata_site::{Location, State};
 use strata_terraform::{
     Concern, ConcernKind, Doubt, Item, ItemKind, Mention, doubts, exact_numbers,
 };
-use strata_value::Value;
+use strata_value::{Map, Value};
 
-use super::plan::{Plan, Side};
-use super::{fates, illustrate};
+use super::addresses::{ItemsByAddress, by_address, path_in, without_keys};
+use super::plan::Plan;
+use super::side::EvaluatedSide;
+use super::{any_workspace, block_settings, fates, illustrate};
 
+/// The differences between two sides of a stack. They may still contain secrets.
 #[derive(Default)]
-pub(super) struct Found {
+pub(super) struct StackDifferences {
     pub changes: Vec<Change>,
     /// The doubts that are worth showing only if nothing else differs.
-    pub remaining: Vec<Change>,
-    /// The items that fail on both sides, with their new errors.
+    pub fallback: Vec<Change>,
+    /// The addresses of the items that fail on both sides, with their new errors.
     pub failing: BTreeMap<String, Diagnostics>,
-    /// The doubts about code, with what that is on each side.
-    pub code: Vec<(Change, Concern)>,
-    /// The paths that may read a changed file.
-    pub readers: Vec<Change>,
+    /// The doubts about statements whose code differs. `illustrate` moves them to `changes`.
+    pub code_doubts: Vec<CodeDoubt>,
+    /// The doubts about statements that may read a changed file. `illustrate` moves them to `changes`.
+    pub file_doubts: Vec<Change>,
 }
 
-pub(super) struct Comparer<'c> {
-    /// Says whether a path stands for a changed file. It is `None` unless the sides are revisions.
-    pub is_changed: Option<&'c dyn Fn(&Mention) -> bool>,
+/// A doubt about a statement whose code differs.
+pub(super) struct CodeDoubt {
+    pub change: Change,
+    /// The expressions that only one side has.
+    pub expressions: OldAndNew<Vec<Span>>,
+}
+
+/// The options for comparing two sides of a stack.
+pub(super) struct StackComparer<'c> {
+    /// The paths in the code through which a function may read a changed file. `None` unless the sides are revisions.
+    pub changed_reads: Option<&'c BTreeSet<&'c Mention>>,
+    /// Says whether the user asks for an address.
     pub is_wanted: &'c dyn Fn(&str) -> bool,
     pub sources: &'c SourceMap,
     /// Whether the sides are among the stacks of a repository, which ignore the environment.
     pub has_site: bool,
 }
 
-/// The paths that have a change, without the keys of instances.
-pub(super) struct Shown(BTreeSet<String>);
-
-impl Comparer<'_> {
-    pub(super) fn sides(&self, sides: &[Side; 2]) -> Found {
-        let mut found = self.plans(sides.each_ref().map(|side| &side.plan));
+impl StackComparer<'_> {
+    pub(super) fn compare(&self, sides: &OldAndNew<EvaluatedSide>) -> StackDifferences {
+        let mut found = self.compare_plans(&sides.old.plan, &sides.new.plan);
         illustrate::add_values(&mut found, sides, self);
-        if sides.iter().any(|side| side.in_any_workspace.is_some()) {
-            let plans =
-                sides.each_ref().map(|side| side.in_any_workspace.as_ref().unwrap_or(&side.plan));
-            let Found { mut changes, remaining, code, readers, .. } = self.plans(plans);
-            changes.extend(code.into_iter().map(|(change, _)| change).chain(readers));
-            let doubt = if self.has_site {
-                "it depends on the workspace; give the stack one in `strata.toml`"
-            } else {
-                "it depends on the workspace; set `TF_WORKSPACE`"
-            };
-            if self.has_site {
-                doubt_unconfirmed(&mut found.changes, &changes, doubt);
-            }
-            add_from_other_workspaces(&mut found.changes, changes, doubt);
-            add_from_other_workspaces(&mut found.remaining, remaining, doubt);
+        if sides.old.in_any_workspace.is_some() || sides.new.in_any_workspace.is_some() {
+            self.add_other_workspaces(&mut found, sides);
         }
-        doubt_settings_without_instances(&mut found.changes, sides);
-        mark_settings_of_whole_blocks(&mut found.changes, sides);
+        block_settings::doubt_without_instances(&mut found.changes, sides);
+        block_settings::mark_in_whole_blocks(&mut found.changes, sides);
         fates::doubt_errors_of_unknown_instances(&mut found.changes);
         found
     }
 
-    fn plans(&self, [old, new]: [&Plan; 2]) -> Found {
-        let mut found = self.items([old, new]);
+    const fn compares_revisions(&self) -> bool {
+        self.changed_reads.is_some()
+    }
+
+    /// Compares the sides again with an unknown workspace, and merges the result into `found`.
+    fn add_other_workspaces(&self, found: &mut StackDifferences, sides: &OldAndNew<EvaluatedSide>) {
+        let plans = sides.as_ref().map(EvaluatedSide::plan_for_any_workspace);
+        let mut in_any = self.compare_plans(plans.old, plans.new);
+        for doubt in in_any.code_doubts {
+            in_any.changes.push(doubt.change);
+        }
+        in_any.changes.extend(in_any.file_doubts);
+
+        let reason = if self.has_site {
+            "it depends on the workspace; give the stack one in `strata.toml`"
+        } else {
+            "it depends on the workspace; set `TF_WORKSPACE`"
+        };
+        if self.has_site {
+            any_workspace::doubt_unconfirmed(&mut found.changes, &in_any.changes, reason);
+        }
+        any_workspace::add_as_doubts(&mut found.changes, in_any.changes, reason);
+        any_workspace::add_as_doubts(&mut found.fallback, in_any.fallback, reason);
+    }
+
+    /// Takes steps 1 and 2.
+    fn compare_plans(&self, old: &Plan, new: &Plan) -> StackDifferences {
+        let mut found = self.compare_items(old, new);
         // `--key 'aws_instance.web?0?'` also asks for the statements of that block.
-        let wanted = new.items.iter().filter(|it| (self.is_wanted)(&it.address));
-        let wanted: BTreeSet<_> = wanted.map(|it| without_keys(&it.address)).collect();
+        let mut wanted_blocks = BTreeSet::new();
+        for item in &new.items {
+            if (self.is_wanted)(&item.address) {
+                wanted_blocks.insert(without_keys(&item.address));
+            }
+        }
         let mut concerns = old.review.concerns(&new.review);
-        concerns.extend(self.is_changed.into_iter().flat_map(|it| new.review.readers_of(it)));
+        if let Some(reads) = self.changed_reads {
+            concerns.extend(new.review.readers_of(|mention| reads.contains(mention)));
+        }
         for concern in concerns {
-            let Concern { address, path, span, .. } = &concern;
-            let is_named = (self.is_wanted)(address);
-            if !is_named && !wanted.contains(address) {
-                continue;
-            }
-            let doubt = |reason| {
-                Change::doubtful(address, path, reason, Location::at(span.start, self.sources))
-            };
-            match &concern.kind {
-                ConcernKind::Fails(errors) => {
-                    // One error fails every statement that needs it.
-                    let state = State::failed(errors, self.sources);
-                    if found.changes.iter().all(|it| it.edit.new != state) {
-                        found.changes.extend(Change::between(
-                            address,
-                            [&State::Missing, &state],
-                            [self.sources; 2],
-                        ));
-                    }
-                }
-                ConcernKind::Code => {
-                    found.code.push((doubt("its code differs, and a value is unknown"), concern));
-                }
-                ConcernKind::File => found.readers.push(doubt("a file that it may read differs")),
-                _ if found.failing.contains_key(address)
-                    && concern.code.iter().any(|it| !it.is_empty()) =>
-                {
-                    found.code.push((
-                        doubt("its code differs, and its block fails on both sides"),
-                        concern,
-                    ));
-                }
-                _ if is_named => {
-                    found.remaining.push(doubt("its code, its inputs or its type differ"));
-                }
-                _ => {}
-            }
+            self.add_concern(&mut found, concern, &wanted_blocks);
         }
         found
     }
 
-    fn items(&self, [old_plan, new_plan]: [&Plan; 2]) -> Found {
+    fn add_concern(
+        &self,
+        found: &mut StackDifferences,
+        concern: Concern,
+        wanted_blocks: &BTreeSet<String>,
+    ) {
+        let Concern { address, path, span, kind, code, .. } = concern;
+        let is_wanted_by_name = (self.is_wanted)(&address);
+        if !is_wanted_by_name && !wanted_blocks.contains(&address) {
+            return;
+        }
+        let expressions = OldAndNew::from(code);
+        let has_expressions = !expressions.old.is_empty() || !expressions.new.is_empty();
+        let doubt = |reason| {
+            Change::doubtful(&address, &path, reason, Location::at(span.start, self.sources))
+        };
+        match kind {
+            ConcernKind::Fails(errors) => {
+                // One error fails every statement that needs it, so show it once.
+                let failed = State::failed(&errors, self.sources);
+                if found.changes.iter().all(|change| change.edit.new != failed) {
+                    found.changes.extend(self.changes_between(&address, &State::Missing, &failed));
+                }
+            }
+            ConcernKind::Code => {
+                let change = doubt("its code differs, and a value is unknown");
+                found.code_doubts.push(CodeDoubt { change, expressions });
+            }
+            ConcernKind::File => found.file_doubts.push(doubt("a file that it may read differs")),
+            _ if has_expressions && found.failing.contains_key(&address) => {
+                let change = doubt("its code differs, and its block fails on both sides");
+                found.code_doubts.push(CodeDoubt { change, expressions });
+            }
+            _ if is_wanted_by_name => {
+                found.fallback.push(doubt("its code, its inputs or its type differ"));
+            }
+            _ => {}
+        }
+    }
+
+    /// Takes step 1.
+    fn compare_items(&self, old_plan: &Plan, new_plan: &Plan) -> StackDifferences {
         let new_items = &new_plan.items;
-        let (old_items, former) = new_plan.moves.applied_to(&old_plan.items, new_items);
+        let (old_items, former_addresses) = new_plan.moves.applied_to(&old_plan.items, new_items);
         let old = by_address(&old_items);
         let new = by_address(new_items);
-        let moved: BTreeSet<_> = former.keys().map(|it| without_keys(it)).collect();
-        let mut all_doubts: BTreeMap<String, Vec<Doubt>> = BTreeMap::new();
-        for doubt in doubts(&old_items, new_items, false) {
-            all_doubts.entry(doubt.address.clone()).or_default().push(doubt);
+        let mut moved_blocks = BTreeSet::new();
+        for address in former_addresses.keys() {
+            moved_blocks.insert(without_keys(address));
         }
-        let removed = old_items.iter().filter(|it| !new.contains_key(&*it.address));
-        let mut found = Found::default();
-        for item in new_items.iter().chain(removed).filter(|it| (self.is_wanted)(&it.address)) {
-            let sides = [old.get(&*item.address).copied(), new.get(&*item.address).copied()];
-            match sides {
-                [Some(Item { value: Err(_), .. }), Some(Item { value: Err(errors), .. })] => {
-                    found.failing.insert(item.address.clone(), errors.clone());
-                }
-                [None, _] | [_, None] if fails_around(&old, item) || fails_around(&new, item) => {
-                    continue;
-                }
-                // The moves themselves say more.
-                _ if !moved.is_empty() && item.address.rsplit('.').next() == Some("moved") => {
-                    continue;
-                }
-                _ => {}
+        let mut doubts_by_address: BTreeMap<String, Vec<Doubt>> = BTreeMap::new();
+        for doubt in doubts(&old_items, new_items, false) {
+            doubts_by_address.entry(doubt.address.clone()).or_default().push(doubt);
+        }
+
+        let mut found = StackDifferences::default();
+        let removed = old_items.iter().filter(|item| !new.contains_key(&*item.address));
+        for item in new_items.iter().chain(removed) {
+            let address = item.address.as_str();
+            if !(self.is_wanted)(address) {
+                continue;
             }
-            if let Some(from) = former.get(&item.address) {
+            let versions =
+                OldAndNew { old: old.get(address).copied(), new: new.get(address).copied() };
+            let is_on_one_side = versions.old.is_none() || versions.new.is_none();
+            if let (Some(_), Some(errors)) = (errors_of(versions.old), errors_of(versions.new)) {
+                found.failing.insert(address.to_owned(), errors.clone());
+            } else if is_on_one_side
+                && (is_in_failing_block(&old, item) || is_in_failing_block(&new, item))
+            {
+                // The item is neither new nor gone: one side could not list the instances.
+                continue;
+            } else if !moved_blocks.is_empty() && address.rsplit('.').next() == Some("moved") {
+                // The moves themselves say more than the `moved` blocks.
+                continue;
+            }
+            if let Some(former) = former_addresses.get(address) {
                 let location = Location::at(item.span.start, self.sources);
-                found.changes.push(Change::of_move(from, &item.address, location));
+                found.changes.push(Change::of_move(former, address, location));
             }
-            let doubts = all_doubts.remove(&item.address).unwrap_or_default();
-            let mut changes = self.item(item, sides, &doubts);
-            if let [Some(before), Some(_)] = sides {
-                drop_renamed_references(&mut changes, [before, item], &moved);
+            let doubts = doubts_by_address.remove(address).unwrap_or_default();
+            let mut changes = self.compare_item(item, versions, &doubts);
+            if let (Some(old_item), Some(_)) = (versions.old, versions.new) {
+                doubt_renamed_references(&mut changes, old_item, item, &moved_blocks);
             }
-            if self.is_changed.is_some() && item.has_objects {
-                fates::add(&mut changes, &item.address, &old_items, new_plan);
+            if self.compares_revisions() && item.has_objects {
+                fates::add(&mut changes, address, &old_items, new_plan);
             }
             found.changes.extend(changes);
         }
         found
     }
 
-    fn item(&self, item: &Item, sides: [Option<&Item>; 2], doubts: &[Doubt]) -> Vec<Change> {
-        let states = sides.map(|item| match item.map(Item::with_placeholders) {
-            Some(Ok(value)) => State::Value(exact_numbers(&value)),
-            Some(Err(errors)) => State::failed(errors, self.sources),
-            None => State::Missing,
-        });
-        let mut changes = Change::between_blocks(&item.address, states.each_ref(), self.sources);
+    /// Compares the two `versions` of one item. `item` is the new version, or the old one if it is gone.
+    fn compare_item(
+        &self,
+        item: &Item,
+        versions: OldAndNew<Option<&Item>>,
+        doubts: &[Doubt],
+    ) -> Vec<Change> {
+        let states = versions.map(|version| self.state_of(version));
+        let mut changes =
+            Change::between_blocks(&item.address, states.as_ref().into_array(), self.sources);
         if item.kind == ItemKind::Text && !changes.is_empty() {
-            return self.text(item, sides, changes);
+            return self.compare_as_written(item, versions, changes);
         }
-        if changes.is_empty() && item.kind == ItemKind::Value {
-            changes.extend(self.sensitivity(&item.address, &states));
+        if item.kind == ItemKind::Value && changes.is_empty() {
+            changes.extend(self.compare_sensitivity(&item.address, &states));
         }
-        let Some(whole) = states[1].value() else { return changes };
-        for doubt in doubts {
-            let (path, part) = match doubt.path.get(whole) {
-                Some(part) => (path_in(item, doubt.path.steps()), part),
-                // A path into a secret would show its shape.
-                None => (item.address.clone(), whole),
-            };
-            if changes.iter().all(|it| it.edit.path != path) {
-                let location =
-                    part.origin().address().and_then(|it| Location::at(it, self.sources));
-                let mut change = Change::doubtful(&item.address, &path, &doubt.reason, location);
-                change.is_indirect = doubt.is_indirect;
-                changes.push(change);
+        if let Some(value) = states.new.value() {
+            for doubt in doubts {
+                self.add_doubt(&mut changes, item, value, doubt);
             }
         }
         changes
     }
 
-    /// Shows what differs in a block such as `lifecycle`, or else only that its digests do.
-    fn text(
+    fn state_of(&self, item: Option<&Item>) -> State {
+        match item.map(Item::with_placeholders) {
+            Some(Ok(value)) => State::Value(exact_numbers(&value)),
+            Some(Err(errors)) => State::failed(errors, self.sources),
+            None => State::Missing,
+        }
+    }
+
+    /// Adds a doubt about a part of an item's new `value`, unless that part already has a change.
+    fn add_doubt(&self, changes: &mut Vec<Change>, item: &Item, value: &Value, doubt: &Doubt) {
+        let (path, part) = match doubt.path.get(value) {
+            Some(part) => (path_in(item, doubt.path.steps()), part),
+            // A path into a secret would show its shape.
+            None => (item.address.clone(), value),
+        };
+        if changes.iter().any(|change| change.edit.path == path) {
+            return;
+        }
+        let location = part.origin().address().and_then(|start| Location::at(start, self.sources));
+        let mut change = Change::doubtful(&item.address, &path, &doubt.reason, location);
+        change.is_indirect = doubt.is_indirect;
+        changes.push(change);
+    }
+
+    /// Compares the text of a block such as `lifecycle`, whose value is only a digest.
+    ///
+    /// If the text shows no difference, this returns `digest_changes` without the digests.
+    fn compare_as_written(
         &self,
         item: &Item,
-        sides: [Option<&Item>; 2],
-        mut of_digests: Vec<Change>,
+        versions: OldAndNew<Option<&Item>>,
+        mut digest_changes: Vec<Change>,
     ) -> Vec<Change> {
-        let mut values = sides.map(|it| Some(exact_numbers(it?.written.as_ref()?)));
+        let mut written = versions.map(written_value);
         // An empty block on the other side makes each setting a change of its own.
-        if let [Some(only), other @ None] | [other @ None, Some(only)] = &mut values {
-            *other = match (only.as_map(), only.as_seq()) {
-                (Some(_), _) => Some(Value::object(strata_value::Map::default())),
-                (_, Some(_)) => Some(Value::tuple(Vec::new())),
-                _ => None,
-            };
+        match (&written.old, &written.new) {
+            (Some(old), None) => written.new = empty_like(old),
+            (None, Some(new)) => written.old = empty_like(new),
+            _ => {}
         }
-        let states = values.map(|it| it.map_or(State::Missing, State::Value));
-        let changes = Change::between(&item.address, states.each_ref(), [self.sources; 2]);
+        let states = written.map(|value| value.map_or(State::Missing, State::Value));
+        let changes = self.changes_between(&item.address, &states.old, &states.new);
         if !changes.is_empty() {
             return changes;
         }
-        for change in &mut of_digests {
+        for change in &mut digest_changes {
             change.edit.old = State::Missing;
             change.edit.new = State::Missing;
         }
-        of_digests
+        digest_changes
     }
 
-    /// A value that stops being sensitive appears in plans and logs.
-    fn sensitivity(&self, address: &str, states: &[State; 2]) -> Option<Change> {
-        let values = [states[0].value()?, states[1].value()?];
-        let flags = values
+    /// Returns a change if a value starts or stops being sensitive. If it stops, it appears in plans and logs.
+    fn compare_sensitivity(&self, address: &str, states: &OldAndNew<State>) -> Option<Change> {
+        let values = OldAndNew { old: states.old.value()?, new: states.new.value()? };
+        let is_sensitive = values
             .map(|value| State::Value(Value::bool(value.contains_marks()).at(value.origin())));
-        let mut change = Change::between(address, flags.each_ref(), [self.sources; 2]).pop()?;
+        let mut change =
+            self.changes_between(address, &is_sensitive.old, &is_sensitive.new).pop()?;
         change.edit.path = format!("{address}.sensitive");
         Some(change)
     }
-}
 
-impl Shown {
-    pub(super) fn of<'c>(changes: impl IntoIterator<Item = &'c Change>) -> Self {
-        let of_values = changes
-            .into_iter()
-            .filter(|it| it.edit.fate.is_none() || it.edit.kind != Kind::Changed);
-        Self(of_values.map(|it| without_keys(&it.edit.path)).collect())
-    }
-
-    /// Whether there is a change at, above or below the path of another.
-    pub(super) fn covers(&self, other: &Change) -> bool {
-        let below = format!("{}.", without_keys(&other.edit.path));
-        below.match_indices('.').any(|(at, _)| self.0.contains(&below[..at]))
-            || self.0.range(below.clone()..).next().is_some_and(|it| it.starts_with(&below))
+    fn changes_between(&self, address: &str, old: &State, new: &State) -> Vec<Change> {
+        Change::between(address, [old, new], [self.sources; 2])
     }
 }
 
-pub(super) fn path_in(item: &Item, steps: &[strata_value::Step]) -> String {
-    if steps.is_empty() {
-        return item.address.clone();
-    }
-    format!("{}.{}", item.address, steps.iter().copied().collect::<strata_value::Path>())
+fn errors_of(item: Option<&Item>) -> Option<&Diagnostics> {
+    item?.value.as_ref().err()
 }
 
-/// A reference to a resource that moves has other code, but the same value. The move keeps the diff from being clear.
-fn drop_renamed_references(
+/// Returns the settings of a block such as `lifecycle`, with each reference as a string.
+fn written_value(item: Option<&Item>) -> Option<Value> {
+    item?.written.as_ref().map(exact_numbers)
+}
+
+/// Returns an empty map for a map, and an empty list for a list.
+fn empty_like(value: &Value) -> Option<Value> {
+    if value.as_map().is_some() {
+        Some(Value::object(Map::default()))
+    } else if value.as_seq().is_some() {
+        Some(Value::tuple(Vec::new()))
+    } else {
+        None
+    }
+}
+
+/// Whether a side has an error for a block around an item, such as `module.net` for `module.net[0].aws_vpc.main`.
+fn is_in_failing_block(side: &ItemsByAddress<'_>, item: &Item) -> bool {
+    for (end, _) in item.address.match_indices(['[', '.']) {
+        let block = side.get(&item.address[..end]).copied();
+        if errors_of(block).is_some() {
+            return true;
+        }
+    }
+    false
+}
+
+/// Replaces the values of a change with a doubt, if it refers to a resource that moves.
+///
+/// Such a reference has other code, but the same value. The move itself still keeps the diff from being clear.
+fn doubt_renamed_references(
     changes: &mut [Change],
-    [old, new]: [&Item; 2],
-    moved: &BTreeSet<String>,
+    old: &Item,
+    new: &Item,
+    moved_blocks: &BTreeSet<String>,
 ) {
     for steps in new.unknown_paths() {
-        let blocks = [old, new].map(|it| it.blocks_behind(steps).count());
-        if blocks[0] == blocks[1]
-            && new.blocks_behind(steps).any(|it| moved.contains(&without_keys(it)))
-        {
-            let path = path_in(new, steps);
-            for change in changes.iter_mut().filter(|it| it.edit.path == path) {
-                change.edit.old = State::Missing;
-                change.edit.new = State::Missing;
-                change.edit.doubt = Some("it refers to a resource that moves".to_owned());
+        let reads_as_many_blocks =
+            old.blocks_behind(steps).count() == new.blocks_behind(steps).count();
+        let is_renamed = reads_as_many_blocks
+            && new.blocks_behind(steps).any(|block| moved_blocks.contains(&without_keys(block)));
+        if !is_renamed {
+            continue;
+        }
+        let path = path_in(new, steps);
+        for Change { edit, .. } in &mut *changes {
+            if edit.path == path {
+                edit.old = State::Missing;
+                edit.new = State::Missing;
+                edit.doubt = Some("it refers to a resource that moves".to_owned());
             }
-        }
-    }
-}
-
-/// A stack without a workspace need not be in `default`. So a change there is certain only if any other has it too.
-fn doubt_unconfirmed(changes: &mut [Change], in_any: &[Change], doubt: &str) {
-    let certain = in_any.iter().map(|it| &it.edit).filter(|it| it.doubt.is_none());
-    let certain: BTreeMap<_, _> = certain.map(|it| (&it.path, it)).collect();
-    for Change { edit, .. } in changes.iter_mut().filter(|it| it.edit.doubt.is_none()) {
-        let other =
-            certain.get(&edit.path).filter(|it| it.kind == edit.kind && it.fate == edit.fate);
-        // A resource that comes or goes in any workspace may have other arguments in each.
-        if other.is_none_or(|it| edit.kind == Kind::Changed && it.new != edit.new) {
-            edit.doubt = Some(doubt.to_owned());
-            edit.fate.take_if(|it| *it == ResourceFate::Destroyed);
-        }
-    }
-}
-
-/// Adds the changes for an unknown workspace as doubts, unless `default` has one at the same place.
-fn add_from_other_workspaces(changes: &mut Vec<Change>, others: Vec<Change>, doubt: &str) {
-    let shown = Shown::of(&*changes);
-    let is_move = |it: &Change| matches!(it.edit.fate, Some(ResourceFate::MovedFrom(_)));
-    let has_moves = changes.iter().any(is_move);
-    let mut paths = BTreeSet::new();
-    for mut change in others {
-        let is_repeated =
-            change.edit.doubt.is_some() && !paths.insert(without_keys(&change.edit.path));
-        if !(shown.covers(&change) || is_repeated || has_moves && is_move(&change)) {
-            change.edit.doubt = Some(doubt.to_owned());
-            change.edit.fate.take_if(|it| *it == ResourceFate::Destroyed);
-            changes.push(change);
-        }
-    }
-}
-
-/// Turns `module.net["a"].aws_subnet.all[0]` into `module.net.aws_subnet.all`.
-pub(super) fn without_keys(address: &str) -> String {
-    let mut plain = String::new();
-    let mut rest = address;
-    while let Some((before, key)) = rest.split_once('[') {
-        plain.push_str(before);
-        let end = if key.starts_with('"') { "\"]" } else { "]" };
-        rest = key.split_once(end).map_or("", |(_, after)| after);
-    }
-    plain + rest
-}
-
-pub(super) fn by_address(items: &[Item]) -> BTreeMap<&str, &Item> {
-    items.iter().map(|item| (item.address.as_str(), item)).collect()
-}
-
-/// Whether an item belongs to a block whose instances fail on a side. It is then neither new nor gone.
-fn fails_around(side: &BTreeMap<&str, &Item>, item: &Item) -> bool {
-    let mut starts = item.address.match_indices(['[', '.']).map(|(at, _)| &item.address[..at]);
-    starts.any(|start| side.get(start).is_some_and(|it| it.value.is_err()))
-}
-
-/// The `lifecycle` and the like of a resource are items of their own, which say nothing if all of it comes or goes.
-fn mark_settings_of_whole_blocks(changes: &mut [Change], sides: &[Side; 2]) {
-    let blocks = LazyCell::new(|| {
-        sides.each_ref().map(|side| {
-            let items = side.plan.items.iter().filter(|it| it.kind == ItemKind::Block);
-            items.map(|it| without_keys(&it.address)).collect::<BTreeSet<_>>()
-        })
-    });
-    // A block that moves has its address on only one side too, but its settings still count.
-    let mut new_or_gone = BTreeSet::new();
-    for Change { edit, .. } in &*changes {
-        if matches!(edit.kind, Kind::Added | Kind::Removed) && edit.path == edit.key {
-            new_or_gone.insert(without_keys(&edit.key));
-        }
-    }
-    for Change { edit, .. } in changes {
-        if let Some(block) = edit.block_of_setting().map(without_keys)
-            && new_or_gone.contains(&block)
-            && blocks[0].contains(&block) != blocks[1].contains(&block)
-        {
-            edit.role = Role::Repeated;
-        }
-    }
-}
-
-/// Terraform still validates those.
-fn doubt_settings_without_instances(changes: &mut [Change], sides: &[Side; 2]) {
-    for change in changes {
-        let Some(block) = change.edit.block_of_setting().map(without_keys) else { continue };
-        let mut items = sides.iter().flat_map(|it| &it.plan.items);
-        let is_resource = block.rsplit('.').nth(1) != Some("module");
-        let is_setting =
-            items.clone().any(|it| it.address == change.edit.key && it.kind == ItemKind::Text);
-        if is_resource && is_setting && !items.any(|it| without_keys(&it.address) == block) {
-            change.edit.doubt = Some("the block has no instances".to_owned());
         }
     }
 }

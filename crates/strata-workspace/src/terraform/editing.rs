@@ -1,4 +1,7 @@
 //! Finds the stacks that an editor needs for one file, and checks a module while it is typed.
+//!
+//! A *fleet* is a set of stacks whose variables can be looked up. The *identity* of a path is that path with its
+//! links resolved.
 
 use std::path::Path;
 use std::sync::Arc;
@@ -14,7 +17,9 @@ use crate::Workspace;
 use crate::version::Version;
 
 impl Workspace {
-    /// Like [`Self::fleet_around`], to evaluate the names of a module. The settings in the code of stacks are left out.
+    /// Returns the stacks with which to evaluate the names of a module.
+    ///
+    /// Unlike [`Self::fleet_around`], it leaves out the settings in the code of stacks.
     pub(crate) fn fleet_for_module(
         &self,
         directory: &str,
@@ -33,22 +38,20 @@ impl Workspace {
 
     /// Returns the stacks of all root modules that read a variable file, if there are several.
     pub(crate) fn fleet_of_shared_file(&self, file: &str) -> Option<Arc<dyn AnyFleet>> {
-        let repository = &self.stack_site().ok()?.repository;
-        let roots = Some(self.root_modules_of(file.as_ref())).filter(|it| it.len() > 1)?;
+        let site = self.stack_site().ok()?;
+        let roots = self.root_modules_of(file.as_ref());
+        if roots.len() < 2 {
+            return None;
+        }
         let mut hosts = self.hosts().ok()?.all.to_vec();
-        hosts.retain(|it| {
-            roots.contains(&repository.locate(&stack_of_host(it, repository).directory))
+        hosts.retain(|host| {
+            let stack = stack_of_host(host, &site.repository);
+            roots.contains(&site.repository.locate(&stack.directory))
         });
-        Some(Arc::new(LayeredFleet::new(
-            &self.stack_site().ok()?.project,
-            &self.reading(),
-            &hosts.into(),
-        )))
+        Some(Arc::new(LayeredFleet::new(&site.project, &self.reading(), &hosts.into())))
     }
 
-    /// A file that modules share through links may use their names. So it gets the errors that it has in one of those.
-    ///
-    /// Terragrunt may add files to any module. Only a unit knows them, and evaluating all takes too long for a keystroke.
+    /// Checks the module of a file of code. It avoids errors about names that may be declared elsewhere.
     pub(super) fn findings_in_terraform(
         &self,
         repository: &Repository,
@@ -57,25 +60,39 @@ impl Workspace {
         let identity = self.identity_in_site(path);
         let mut findings = self.findings_in_module(repository, path::parent(&identity));
         let is_undeclared =
-            |it: &Diagnostic| it.code == "module-undeclared" && self.is_in(it, &identity);
+            |error: &Diagnostic| error.code == "module-undeclared" && self.is_in(error, &identity);
         if !findings.iter().any(is_undeclared) {
             return findings;
         }
-        if Listing::read(self.files(), repository).is_ok_and(|it| !it.terragrunt_units.is_empty()) {
-            findings.retain(|it| !is_undeclared(it));
+        // Terragrunt may add files to any module. Only a unit knows them, and evaluating all units takes too long
+        // for a keystroke.
+        if let Ok(listing) = Listing::read(self.files(), repository)
+            && !listing.terragrunt_units.is_empty()
+        {
+            findings.retain(|error| !is_undeclared(error));
             return findings;
         }
-        let is_link_to_it =
-            |file: &String| Path::new(file).is_symlink() && self.files().identity(file) == identity;
-        let mut modules = self.first_modules().into_iter();
-        match modules.find(|it| self.module_files(it).iter().any(is_link_to_it)) {
+        // A file that modules share through links may use their names. So check it as a part of one such module.
+        match self.module_linking_to(&identity) {
             Some(module) => self.findings_in_module(repository, &self.files().identity(&module)),
             None => findings,
         }
     }
 
+    /// Finds a module that has a symbolic link to a file, given the identity of the file.
+    fn module_linking_to(&self, identity: &str) -> Option<String> {
+        for module in self.first_modules() {
+            for file in self.module_files(&module) {
+                if Path::new(&file).is_symlink() && self.files().identity(&file) == identity {
+                    return Some(module);
+                }
+            }
+        }
+        None
+    }
+
     fn findings_in_module(&self, repository: &Repository, directory: &str) -> Vec<Diagnostic> {
-        // With the path that the stacks use, it is parsed only once.
+        // Use the same path as the stacks do, so that the module is parsed only once.
         let top = self.files().identity(&repository.top);
         let directory = repository.locate(below(&top, directory).unwrap_or(directory));
         let modules = &self.version.modules;
@@ -84,21 +101,27 @@ impl Workspace {
         errors.into_iter().collect()
     }
 
-    /// Lists the stacks whose root module is a directory, or that read a variable file.
+    /// Lists the stacks for the identity of a path: the directory of their root module, or one of their variable files.
     pub(super) fn stacks_of(
         &self,
         repository: &Repository,
         identity: &str,
     ) -> Result<Vec<Facts>, Diagnostics> {
         let top = self.files().identity(&repository.top);
-        let is_concerned = |host: &&Facts| {
+        let mut hosts = Vec::new();
+        for host in self.hosts()?.all.iter() {
             let stack = stack_of_host(host, repository);
-            let directory = path::join(&top, &stack.directory);
-            directory == identity
-                || directory == path::parent(identity) && identity.contains(".tfvars")
+            let root = path::join(&top, &stack.directory);
+            let is_var_file_in_root =
+                root == path::parent(identity) && identity.contains(".tfvars");
+            if root == identity
+                || is_var_file_in_root
                 || stack.var_files.iter().any(|file| path::join(&top, file) == identity)
-        };
-        Ok(self.hosts()?.all.iter().filter(is_concerned).cloned().collect())
+            {
+                hosts.push(host.clone());
+            }
+        }
+        Ok(hosts)
     }
 
     /// Lists the stacks that may call the module in a directory, given its identity.
@@ -115,20 +138,25 @@ impl Workspace {
             let reach = |host| survey.reach(&stack_of_host(host, &site.repository));
             self.reaches.get_or_init(|| parallel::map_deep(hosts, reach));
         }
-        let reaches = hosts.iter().zip(self.reaches.get().into_iter().flatten());
-        let callers =
-            reaches.filter(|(_, it)| it.directories.contains(directory) || it.may_name(directory));
-        Ok(callers.map(|(host, _)| host.clone()).collect())
+        let reaches = self.reaches.get().into_iter().flatten();
+        let mut callers = Vec::new();
+        for (host, reach) in hosts.iter().zip(reaches) {
+            if reach.directories.contains(directory) || reach.may_name(directory) {
+                callers.push(host.clone());
+            }
+        }
+        Ok(callers)
     }
 
-    /// A link to a file is part of the module that has the link.
+    /// Returns the identity of a path, but does not follow a link to a file. Such a link is part of the module that has it.
     pub(super) fn identity_in_site(&self, file: &Path) -> String {
-        let name = file.slashed();
-        match file.file_name().filter(|_| file.is_file()) {
-            Some(own) => {
-                path::join(&self.files().identity(path::parent(&name)), &own.to_string_lossy())
-            }
-            None => self.files().identity(&name),
+        let written = file.slashed();
+        if let Some(name) = file.file_name()
+            && file.is_file()
+        {
+            let directory = self.files().identity(path::parent(&written));
+            return path::join(&directory, &name.to_string_lossy());
         }
+        self.files().identity(&written)
     }
 }

@@ -1,29 +1,26 @@
 //! Says what happens to the objects at an address that only one revision has, or may have.
+//!
+//! That is their *fate*: Terraform destroys, forgets, moves or imports them. If Strata cannot tell, the change gets a
+//! doubt instead. In an address, `[*]` stands for instances that are known only after apply.
 
-use strata_site::diff::{Change, Kind, ResourceFate};
+use strata_site::diff::{Change, Edit, Kind, ResourceFate};
 use strata_terraform::Item;
 
-use super::compare::without_keys;
+use super::addresses::without_keys;
 use super::plan::Plan;
 
 const UNKNOWN_INSTANCES: &str = "the instances are known only after apply";
 
-/// Gives the removal or the addition of a whole item its fate, or a doubt.
-pub(super) fn add(changes: &mut [Change], address: &str, old: &[Item], new: &Plan) {
-    for Change { edit, .. } in changes.iter_mut().filter(|it| it.edit.path == address) {
+/// Gives the removal or the addition of the whole item at `address` its fate, or a doubt.
+pub(super) fn add(changes: &mut [Change], address: &str, old_items: &[Item], new: &Plan) {
+    for Change { edit, .. } in changes {
+        if edit.path != address {
+            continue;
+        }
         match edit.kind {
-            Kind::Removed => match of_removed(address, new) {
-                Ok(fate) => edit.fate = Some(fate),
-                Err(doubt) => {
-                    let destination = new.moves.destination(address);
-                    if destination != address {
-                        edit.fate = Some(ResourceFate::MovedTo(destination));
-                    }
-                    edit.doubt = Some(doubt.to_owned());
-                }
-            },
+            Kind::Removed => add_to_removal(edit, address, new),
             Kind::Added if new.moves.imports(address) => edit.fate = Some(ResourceFate::Imported),
-            Kind::Added if old.iter().any(|it| may_be_same(&it.address, address)) => {
+            Kind::Added if old_items.iter().any(|old| may_be_same(&old.address, address)) => {
                 edit.doubt = Some(UNKNOWN_INSTANCES.to_owned());
             }
             _ => {}
@@ -31,44 +28,77 @@ pub(super) fn add(changes: &mut [Change], address: &str, old: &[Item], new: &Pla
     }
 }
 
-/// An error in an instance that may not exist may never happen.
+/// Puts an error in doubt if its instance may not exist, because it may then never happen.
 pub(super) fn doubt_errors_of_unknown_instances(changes: &mut [Change]) {
     for Change { edit, .. } in changes {
-        if edit.kind == Kind::Fails && edit.key.contains("[*]") {
-            edit.doubt.get_or_insert_with(|| UNKNOWN_INSTANCES.to_owned());
+        if edit.kind == Kind::Fails && has_unknown_instances(&edit.key) && edit.doubt.is_none() {
+            edit.doubt = Some(UNKNOWN_INSTANCES.to_owned());
         }
     }
 }
 
-fn of_removed(address: &str, new: &Plan) -> Result<ResourceFate, &'static str> {
+fn add_to_removal(edit: &mut Edit, address: &str, new: &Plan) {
+    match fate_of_removed(address, new) {
+        Ok(fate) => edit.fate = Some(fate),
+        Err(doubt) => {
+            let destination = new.moves.destination(address);
+            if destination != address {
+                edit.fate = Some(ResourceFate::MovedTo(destination));
+            }
+            edit.doubt = Some(doubt.to_owned());
+        }
+    }
+}
+
+/// Returns the fate of an address that the new side lacks, or else the reason why it is in doubt.
+fn fate_of_removed(address: &str, new: &Plan) -> Result<ResourceFate, &'static str> {
     let block = without_keys(address);
     if new.moves.forgets(address) || new.moves.forgets(&block) {
         return Ok(ResourceFate::Forgotten);
     }
     let destination = new.moves.destination(address);
-    let has = |test: &dyn Fn(&str) -> bool| {
-        new.items.iter().any(|it| it.has_objects && test(&it.address))
-    };
-    if has(&|call| destination.strip_prefix(call).is_some_and(|rest| rest.starts_with('.'))) {
+    // An item with objects inside it is the call of a module that Strata has not entered.
+    let ends_in_unread_module = has_objects_at(new, |call| is_inside(&destination, call));
+    if ends_in_unread_module {
         if destination == address {
             return Err("Strata has not read the new source of its module");
         }
         return Ok(ResourceFate::MovedTo(destination));
     }
-    if address.contains("[*]") || has(&|other| may_be_same(other, &destination)) {
+    if has_unknown_instances(address)
+        || has_objects_at(new, |other| may_be_same(other, &destination))
+    {
         return Err(UNKNOWN_INSTANCES);
     }
     if new.moves.takes_from(address) || new.moves.takes_from(&block) {
         return Err("a `moved` or a `removed` block keeps some of its resources");
     }
-    let without_first = |it: &str| it.replace("[0].", ".");
-    if has(&|other| without_first(other) == without_first(address)) {
+    if has_objects_at(new, |other| without_module_count(other) == without_module_count(address)) {
         return Err("OpenTofu moves a module that gains or loses `count`, but Terraform may not");
     }
     Ok(ResourceFate::Destroyed)
 }
 
-/// Whether two addresses are of one block, whose instances are unknown for one of them.
+/// Whether a plan has an item with objects whose address passes a test.
+fn has_objects_at(plan: &Plan, test: impl Fn(&str) -> bool) -> bool {
+    plan.items.iter().any(|item| item.has_objects && test(&item.address))
+}
+
+fn is_inside(address: &str, call: &str) -> bool {
+    address.strip_prefix(call).is_some_and(|rest| rest.starts_with('.'))
+}
+
+/// Turns `module.net[0].aws_vpc.main` into `module.net.aws_vpc.main`.
+fn without_module_count(address: &str) -> String {
+    address.replace("[0].", ".")
+}
+
+fn has_unknown_instances(address: &str) -> bool {
+    address.contains("[*]")
+}
+
+/// Whether two addresses belong to one block, and at least one of them has unknown instances.
 fn may_be_same(one: &str, other: &str) -> bool {
-    (one.contains("[*]") || other.contains("[*]")) && without_keys(one) == without_keys(other)
+    (has_unknown_instances(one) || has_unknown_instances(other))
+        && without_keys(one) == without_keys(other)
 }

@@ -1,51 +1,60 @@
-//! Brings the modules that stacks call from git or a registry into the cache, and gives them to their evaluation.
+//! Handles the modules that stacks call from git or a registry.
+//!
+//! A *package* is one download, which may hold several modules. This file lists the packages for `strata fetch modules`,
+//! finds them in the cache for an evaluation, and writes the notes of a diff about them.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::{Arc, Mutex, PoisonError};
 
 use strata_diagnostics::{Diagnostic, Diagnostics, first_of};
 use strata_fetch::Cache;
-use strata_files::Files;
+use strata_files::{Files, OldAndNew};
 use strata_site::parallel;
 use strata_sources::ConfigurationFiles;
-use strata_terraform::{FetchedPackage, FetchedPackages, Package, RemoteCall};
+use strata_terraform::{FetchedPackage, FetchedPackages, Package};
 
 use super::ASSUMED;
-use super::plan::Recipe;
+use super::plan::LoadRecipe;
+use super::side::EvaluatedSide;
 use crate::{Sides, Workspace};
 
-/// Reads each record of the cache once.
+/// The packages in the cache. It reads the record of each package only once.
 pub(crate) struct InCache {
     cache: Cache,
     found: Mutex<BTreeMap<Package, Option<FetchedPackage>>>,
 }
 
 impl InCache {
+    /// Returns `None` if there is no cache, or if it has no modules.
     pub(crate) fn of(cache: Option<&Cache>) -> Option<Arc<dyn FetchedPackages>> {
-        let cache = cache.filter(|it| it.has_modules())?.clone();
-        Some(Arc::new(Self { cache, found: Mutex::default() }))
+        let cache = cache?;
+        if !cache.has_modules() {
+            return None;
+        }
+        Some(Arc::new(Self { cache: cache.clone(), found: Mutex::default() }))
+    }
+
+    fn read(&self, package: &Package) -> Option<FetchedPackage> {
+        let (module, directory) = self.cache.package(package)?;
+        let files = Arc::new(ConfigurationFiles::open(&module.directory).ok()?);
+        let mut fetched = FetchedPackage::new(files, module.version);
+        fetched.directory = directory;
+        fetched.is_pinned = module.is_pinned;
+        Some(fetched)
     }
 }
 
 impl FetchedPackages for InCache {
     fn find(&self, package: &Package) -> Option<FetchedPackage> {
-        let read = || {
-            let (module, directory) = self.cache.package(package)?;
-            let files = Arc::new(ConfigurationFiles::open(&module.directory).ok()?);
-            let mut found = FetchedPackage::new(files, module.version);
-            found.directory = directory;
-            found.is_pinned = module.is_pinned;
-            Some(found)
-        };
         let mut found = self.found.lock().unwrap_or_else(PoisonError::into_inner);
-        found.entry(package.clone()).or_insert_with(read).clone()
+        found.entry(package.clone()).or_insert_with(|| self.read(package)).clone()
     }
 }
 
 impl Workspace {
     /// Lists the packages that the stacks call in a revision, or else in the working tree, each with one such stack.
     ///
-    /// Those in the cache may call further ones. A stack that does not load has none.
+    /// A package in the cache may call further packages. A stack that does not load calls none.
     pub fn remote_packages(
         &self,
         revision: Option<&str>,
@@ -53,15 +62,19 @@ impl Workspace {
         let site = self.stack_site()?;
         let files: Arc<dyn Files> = match revision {
             Some(name) => {
-                let both = [name, name].map(str::to_owned);
-                Sides::open(site.repository.top.as_ref(), &both, false)?.files()[0].clone()
+                // Open the revision as both sides of a comparison, and take one of them.
+                let arguments = [name, name].map(str::to_owned);
+                let [files, _] =
+                    Sides::open(site.repository.top.as_ref(), &arguments, false)?.files();
+                files
             }
             None => Arc::clone(&self.version.files),
         };
         let checkout = site.checkout(&files, &Arc::default(), &Arc::default());
         let stacks = site.find(&files, &checkout.parsed, &checkout.sources)?.stacks;
         let calls = parallel::map_deep(&stacks, |stack| {
-            Recipe::of_stack(stack, &checkout).map(|it| it.remote_calls()).unwrap_or_default()
+            let Ok(recipe) = LoadRecipe::of_stack(stack, &checkout) else { return Vec::new() };
+            recipe.remote_calls()
         });
         let mut packages = BTreeMap::new();
         for (stack, calls) in stacks.iter().zip(calls) {
@@ -73,25 +86,32 @@ impl Workspace {
     }
 }
 
-/// What a diff should say about the modules of the stacks that change.
+/// The notes of a diff about the remote modules of the stacks that change.
 #[derive(Default)]
 pub(super) struct ModuleNotes {
-    /// Those with another source on the other side, whose code was not compared.
+    /// The packages whose source has changed, and whose new code Strata has not read.
     unread: BTreeSet<String>,
-    /// The ranges and branches, with the versions that stand for them.
+    /// The packages that name a range or a branch, each with the version that Strata took for it.
     unpinned: BTreeSet<String>,
 }
 
 impl ModuleNotes {
-    pub(super) fn of([old, new]: [&[RemoteCall]; 2]) -> Self {
+    pub(super) fn of(sides: &OldAndNew<EvaluatedSide>) -> Self {
+        let old_calls = &sides.old.plan.remote_calls;
+        let new_calls = &sides.new.plan.remote_calls;
         let mut notes = Self::default();
-        for call in new.iter().filter(|it| it.read.is_none()) {
-            if old.iter().any(|it| it.place == call.place && it.source != call.source) {
+        for call in new_calls {
+            if call.read.is_some() {
+                continue;
+            }
+            if old_calls.iter().any(|old| old.place == call.place && old.source != call.source) {
                 notes.unread.insert(call.source.package.to_string());
             }
         }
-        for call in old.iter().chain(new) {
-            if let Some((version, false)) = &call.read {
+        for call in old_calls.iter().chain(new_calls) {
+            if let Some((version, is_pinned)) = &call.read
+                && !is_pinned
+            {
                 notes.unpinned.insert(format!("{} as {version}", call.source.package));
             }
         }

@@ -1,10 +1,15 @@
 //! Hides the secrets in a diff of Terraform, and the inputs that go unchanged into them.
 //!
 //! Only a provider knows which arguments are secrets. So here, names such as `password` count in any format.
+//!
+//! 1. Show a filter all values of both sides, so that it learns which are secrets.
+//! 2. Let the filter hide these wherever they appear in the diff.
+//! 3. Hide the secret numbers, for which the filter does not search.
 
 use std::collections::{BTreeSet, HashSet};
 use std::convert::Infallible;
 
+use strata_files::OldAndNew;
 use strata_site::State;
 use strata_site::diff::{Diff, Edit};
 use strata_site::secrets::{PublishingFilter, has_kubernetes_data, secrets_with_sources};
@@ -12,114 +17,160 @@ use strata_terraform::Item;
 use strata_terraform::stacks::{Checkout, StackDefinition};
 use strata_value::{Key, Map, Marks, Path, Value};
 
-use super::compare::without_keys;
-use super::plan::{Plan, Recipe, Side};
+use super::addresses::{is_module_call, without_keys};
+use super::plan::{LoadRecipe, Plan};
+use super::side::{EvaluatedSide, all_plans, has_unread_code};
 use crate::Settings;
 
-/// Gives the result of [`secret_inputs_of`], which takes time.
+/// A function that returns the result of [`secret_inputs_of`]. That takes time, so it runs only on demand.
 pub(super) type SecretInputs<'s> = dyn Fn() -> BTreeSet<String> + Sync + 's;
 
-/// Lists the variables that the module of any stack declares sensitive. Units often share their inputs.
+/// Lists the variables that the root module of any stack declares sensitive.
+///
+/// Units of Terragrunt often share their inputs, so these names also count for a unit whose module was not read.
 pub(super) fn secret_inputs_of(
     stacks: &[StackDefinition],
     checkout: &Checkout,
 ) -> BTreeSet<String> {
-    let modules = stacks.iter().filter_map(|it| Recipe::of_stack(it, checkout).ok()?.load().ok());
-    modules.flat_map(|it| it.module.secret_variables().swap_remove(0)).collect()
+    let mut names = BTreeSet::new();
+    for stack in stacks {
+        let Ok(recipe) = LoadRecipe::of_stack(stack, checkout) else { continue };
+        let Ok(loaded) = recipe.load() else { continue };
+        // There is a list for each module, and the root module is the first.
+        names.extend(loaded.module.secret_variables().swap_remove(0));
+    }
+    names
 }
 
+/// Hides the secrets of both sides in their diff.
 pub(super) fn hide(
     diff: &mut Diff,
-    sides: &[Side; 2],
+    sides: &OldAndNew<EvaluatedSide>,
     settings: &Settings,
-    of_others: &SecretInputs<'_>,
+    secret_inputs: &SecretInputs<'_>,
 ) {
     if diff.is_empty() {
         return;
     }
     let mut filter = PublishingFilter::new(settings.secret_names());
-    let mut secret_names = &sides[0].secret_variables | &sides[1].secret_variables;
-    if sides.iter().any(|it| it.plan.has_unread_code) {
-        secret_names.extend(of_others());
+    let mut secret_variables = &sides.old.secret_variables | &sides.new.secret_variables;
+    if has_unread_code(sides) {
+        secret_variables.extend(secret_inputs());
     }
-    add_secrets(&mut filter, sides, &secret_names);
+    add_secrets(&mut filter, sides, &secret_variables);
     let marker = filter.marker();
     for side in sides {
         filter.add_computed(&side.marked_values(&marker));
     }
-    let before: Vec<_> = edits(diff).map(|edit| numbers_in(edit)).collect();
+
+    let numbers_before: Vec<_> = edits(diff).map(|edit| numbers_in(edit)).collect();
     filter.hide(diff);
 
-    // A filter does not search for small numbers, which equal too many counts. One that changes with a secret is that secret.
-    let [old, new] =
-        sides.each_ref().map(|side| numbers(side.plans().flat_map(|it| &it.review.secrets)));
-    let mut secret = &old ^ &new;
-    for (edit, before) in edits(diff).zip(before) {
-        secret.extend(&before - &numbers_in(edit));
+    // The filter does not search for small numbers, because they equal too many counts.
+    // But a number that changes together with a secret is that secret.
+    let sensitive = sides.as_ref().map(sensitive_numbers);
+    let mut secret_numbers = &sensitive.old ^ &sensitive.new;
+    // A number that the filter has hidden in one edit is a secret in the others too.
+    for (edit, before) in edits(diff).zip(numbers_before) {
+        secret_numbers.extend(&before - &numbers_in(edit));
     }
     for edit in edits(diff) {
-        hide_numbers(&mut edit.old, &secret);
-        hide_numbers(&mut edit.new, &secret);
+        hide_numbers(&mut edit.old, &secret_numbers);
+        hide_numbers(&mut edit.new, &secret_numbers);
     }
 }
 
-fn add_secrets(filter: &mut PublishingFilter<'_>, sides: &[Side; 2], names: &BTreeSet<String>) {
-    let mut add = |key: &str, value: &Value| {
-        filter.add_resources(&Map::from_iter([(Key::new(key), value.clone())]));
-    };
-    // The plans have most of their values in common.
-    let mut items = HashSet::new();
-    let mut arguments = HashSet::new();
+/// Shows the filter the values of both sides, and then the parts of them that are known to be secrets.
+fn add_secrets(
+    filter: &mut PublishingFilter<'_>,
+    sides: &OldAndNew<EvaluatedSide>,
+    secret_variables: &BTreeSet<String>,
+) {
+    // The plans have most of their values in common, so skip repetitions.
+    let mut seen_items = HashSet::new();
+    let mut seen_arguments = HashSet::new();
     let mut secrets = Vec::new();
-    for plan in sides.iter().flat_map(Side::plans) {
+    for plan in all_plans(sides) {
         for Item { address, written, value, .. } in &plan.items {
-            if !items.insert((address, written, value.as_ref().ok())) {
+            if !seen_items.insert((address, written, value.as_ref().ok())) {
                 continue;
             }
             if let Some(written) = written {
-                add(address, written);
+                add_value(filter, address, written);
             }
             if let Ok(value) = value {
-                add(address, value);
+                add_value(filter, address, value);
                 secrets.push(secrets_in(address, value));
-                secrets.push(secret_arguments(address, value, names));
+                secrets.push(secret_arguments(address, value, secret_variables));
             }
         }
         for (name, value) in &plan.review.arguments {
-            let is_state = name.as_str() == Some("key") && is_in_backend(plan, value);
-            if !is_state && arguments.insert((name, value)) {
-                add(&format!("var.{name}"), value);
+            // The `key` of a backend is not a secret, but the path of the state.
+            let is_state_path = name.as_str() == Some("key") && is_in_backend(plan, value);
+            if !is_state_path && seen_arguments.insert((name, value)) {
+                add_value(filter, &format!("var.{name}"), value);
             }
         }
         secrets.extend(plan.review.secrets.iter().cloned());
     }
     // A sketch shows the known parts of a string that is unknown as a whole.
-    for item in sides.iter().filter_map(|side| side.sketched.get()).flatten() {
-        secrets.extend(item.value.iter().map(|it| secrets_in(&item.address, it)));
+    for side in sides {
+        for item in side.sketch_if_made() {
+            if let Ok(value) = &item.value {
+                secrets.push(secrets_in(&item.address, value));
+            }
+        }
     }
-    add("sensitive", &Value::tuple(secrets));
+    add_value(filter, "sensitive", &Value::tuple(secrets));
 }
 
-/// Lists those arguments of a module that was not read which another copy of it, or another module, declares secret.
-fn secret_arguments(address: &str, arguments: &Value, names: &BTreeSet<String>) -> Value {
-    let is_call = address == "inputs" || without_keys(address).rsplit('.').nth(1) == Some("module");
-    let all = arguments.as_map().filter(|_| is_call).into_iter().flatten();
-    let secret = all.filter(|it| it.key.as_str().is_some_and(|name| names.contains(name)));
-    Value::tuple(secret.map(|it| it.value.clone()).collect::<Vec<_>>()).marked(Marks::SENSITIVE)
+fn add_value(filter: &mut PublishingFilter<'_>, key: &str, value: &Value) {
+    filter.add_resources(&Map::from_iter([(Key::new(key), value.clone())]));
 }
 
-/// The `key` of a backend is the path of the state.
+/// Lists the secret arguments of a module that was not read, as a sensitive tuple.
+///
+/// An argument is secret if another copy of the module, or another module, declares a sensitive variable of its name.
+fn secret_arguments(
+    address: &str,
+    arguments: &Value,
+    secret_variables: &BTreeSet<String>,
+) -> Value {
+    let is_call = address == "inputs" || is_module_call(&without_keys(address));
+    let mut secrets = Vec::new();
+    if is_call && let Some(arguments) = arguments.as_map() {
+        for argument in arguments {
+            if let Some(name) = argument.key.as_str()
+                && secret_variables.contains(name)
+            {
+                secrets.push(argument.value.clone());
+            }
+        }
+    }
+    Value::tuple(secrets).marked(Marks::SENSITIVE)
+}
+
+/// Whether a `backend` block of a plan contains a value.
 fn is_in_backend(plan: &Plan, value: &Value) -> bool {
-    let blocks =
-        plan.items.iter().filter_map(|it| it.written.as_ref()?.as_map()?.get(Key::new("backend")));
-    blocks.flat_map(Value::leaves).any(|(_, leaf)| leaf == value)
+    for item in &plan.items {
+        if let Some(block) = item.written.as_ref().and_then(Value::as_map)
+            && let Some(backend) = block.get(Key::new("backend"))
+            && backend.leaves().any(|(_, leaf)| leaf == value)
+        {
+            return true;
+        }
+    }
+    false
 }
 
-/// Lists the secrets of providers, and each whole string that has a secret of Kubernetes.
+/// Lists the secrets of providers in a value, and each whole string with a secret of Kubernetes, as a sensitive tuple.
 fn secrets_in(address: &str, value: &Value) -> Value {
     let mut secrets = secrets_with_sources(address, value);
-    let leaves = value.leaves().map(|(_, leaf)| leaf);
-    secrets.extend(leaves.filter(|it| it.as_str().is_some_and(has_kubernetes_data)).cloned());
+    for (_, leaf) in value.leaves() {
+        if leaf.as_str().is_some_and(has_kubernetes_data) {
+            secrets.push(leaf.clone());
+        }
+    }
     Value::tuple(secrets).marked(Marks::SENSITIVE)
 }
 
@@ -127,26 +178,40 @@ fn edits(diff: &mut Diff) -> impl Iterator<Item = &mut Edit> {
     diff.groups.iter_mut().flat_map(|group| &mut group.changes).map(|change| &mut change.edit)
 }
 
+/// Lists the numbers in the values that the code of a side declares sensitive.
+fn sensitive_numbers(side: &EvaluatedSide) -> BTreeSet<String> {
+    numbers(side.plans().flat_map(|plan| &plan.review.secrets))
+}
+
 fn numbers_in(edit: &Edit) -> BTreeSet<String> {
     numbers(edit.old.value().into_iter().chain(edit.new.value()))
 }
 
-/// Strings count too, because the type of a variable can make one of a number.
+/// Lists the numbers in some values, as text. Strings count too, because a variable's type can turn a number into one.
 fn numbers<'v>(values: impl Iterator<Item = &'v Value>) -> BTreeSet<String> {
-    let mut all = BTreeSet::new();
+    let mut texts = BTreeSet::new();
     for value in values {
-        for (_, leaf) in value.unmark_deep().0.leaves() {
-            all.extend(leaf.number_text().or_else(|| leaf.as_str().map(str::to_owned)));
+        let (plain, _) = value.unmark_deep();
+        for (_, leaf) in plain.leaves() {
+            if let Some(number) = leaf.number_text() {
+                texts.insert(number);
+            } else if let Some(string) = leaf.as_str() {
+                texts.insert(string.to_owned());
+            }
         }
     }
-    all
+    texts
 }
 
-fn hide_numbers(state: &mut State, secret: &BTreeSet<String>) {
+fn hide_numbers(state: &mut State, secret_numbers: &BTreeSet<String>) {
     let State::Value(value) = state else { return };
     let Ok(hidden) = value.replace_leaves::<Infallible>(&mut |_: &Path, leaf| {
-        let is_secret = leaf.number_text().is_some_and(|it| secret.contains(&it));
-        Ok(is_secret.then(|| Value::NULL.marked(Marks::SENSITIVE)))
+        Ok(match leaf.number_text() {
+            Some(number) if secret_numbers.contains(&number) => {
+                Some(Value::NULL.marked(Marks::SENSITIVE))
+            }
+            _ => None,
+        })
     });
     *value = hidden;
 }

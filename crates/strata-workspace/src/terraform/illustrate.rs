@@ -1,201 +1,312 @@
 //! Gives values to the doubts of a comparison, because "may differ" says less than git.
 //!
-//! The best is a [sketch](strata_terraform::Purpose::Sketch) of each side, such as `${aws_s3_bucket.logs.arn}/*`.
-//! Where the sketches are equal or fail, a statement with other code shows that code. The doubt stays in both cases.
+//! In a plan, a value that is known only after apply is a *placeholder*, which only names the addresses that it
+//! depends on. A [sketch](strata_terraform::Purpose::Sketch) is another evaluation that keeps the known parts around a
+//! *stand-in*, as in `${aws_s3_bucket.logs.arn}/*`.
+//!
+//! So a doubt shows the sketch of each side. Where the sketches are equal or fail, a statement with other code shows
+//! that code. The doubt stays in both cases.
 
 use std::cell::LazyCell;
 
 use strata_diagnostics::{SourceMap, Span};
+use strata_files::OldAndNew;
 use strata_site::State;
 use strata_site::diff::{Change, Kind, Role};
 use strata_terraform::{Item, addresses_in_placeholder, exact_numbers};
 use strata_value::{Path, Step, Value};
 
-use super::compare::{Comparer, Found, Shown, by_address, path_in};
-use super::plan::Side;
+use super::addresses::{ShownPaths, by_address, path_in};
+use super::compare::{CodeDoubt, StackComparer, StackDifferences};
+use super::side::EvaluatedSide;
 
-const REASON: &str = "a part is known only after apply";
+const PARTLY_UNKNOWN: &str = "a part is known only after apply";
 
-/// Moves the doubts about code and files to the changes, unless something there says more.
-pub(super) fn add_values(found: &mut Found, sides: &[Side; 2], comparer: &Comparer<'_>) {
-    let code = std::mem::take(&mut found.code);
-    let readers = std::mem::take(&mut found.readers);
-    let mut sketched = Vec::new();
-    if !code.is_empty()
-        || !readers.is_empty()
-        || found.changes.iter().any(|it| is_vague(it) || has_placeholder(it))
-    {
-        sketched = of_sketches(sides, comparer);
+/// Adds the sketches, and the doubts about code and files, to the changes. At each path, the most telling ones stay.
+pub(super) fn add_values(
+    found: &mut StackDifferences,
+    sides: &OldAndNew<EvaluatedSide>,
+    comparer: &StackComparer<'_>,
+) {
+    let code_doubts = std::mem::take(&mut found.code_doubts);
+    let file_doubts = std::mem::take(&mut found.file_doubts);
+    let changes = &mut found.changes;
+
+    let needs_sketches = !code_doubts.is_empty()
+        || !file_doubts.is_empty()
+        || changes.iter().any(|change| is_bare_doubt(change) || has_placeholder(change));
+    let mut additions = if needs_sketches { compare_sketches(sides, comparer) } else { Vec::new() };
+
+    let telling_changes = changes.iter().filter(|change| says_what_changes(change));
+    let shown = ShownPaths::of(telling_changes.chain(&additions));
+    // A template has its effect elsewhere than at the local or the argument that reads it.
+    // So a sketch at any path replaces the doubts about files.
+    if additions.is_empty() {
+        additions.extend(file_doubts.into_iter().filter(|doubt| !shown.covers(doubt)));
     }
-    let shown = Shown::of(found.changes.iter().filter(|it| says_what_changes(it)).chain(&sketched));
-    // A template has its effect elsewhere than the local or the argument of a call that reads it.
-
-    let readers = readers.into_iter().filter(|it| sketched.is_empty() && !shown.covers(it));
-    let mut others: Vec<_> = readers.collect();
-    for (mut change, concern) in code.into_iter().filter(|(it, _)| !shown.covers(it)) {
-        if let [Some(old), Some(new)] = concern.code.map(|it| text_of(&it, comparer.sources)) {
-            change.edit.old = State::Value(old);
-            change.edit.new = State::Value(new);
-        }
-        others.push(change);
-    }
-    sketched.extend(others);
-    let better = Shown::of(&sketched);
-    found.changes.retain(|it| !is_vague(it) || !better.covers(it));
-    sketched.retain(|sketch| !found.changes.iter().any(|known| says_as_much(known, sketch)));
-    for known in found.changes.iter_mut().filter(|it| has_placeholder(it)) {
-        let below = format!("{}.", known.edit.path);
-        if sketched
-            .iter()
-            .any(|it| it.edit.path == known.edit.path || it.edit.path.starts_with(&below))
-        {
-            known.edit.role = Role::Repeated;
+    for doubt in code_doubts {
+        if !shown.covers(&doubt.change) {
+            additions.push(with_code_as_values(doubt, comparer.sources));
         }
     }
-    sketched.extend(of_new_items(&found.changes, &sides[1], comparer));
-    found.changes.extend(sketched);
+
+    remove_overlap(changes, &mut additions);
+    additions.extend(sketch_new_items(changes, &sides.new, comparer));
+    changes.extend(additions);
 }
 
-fn is_vague(change: &Change) -> bool {
+/// Where a change and an addition are about the same path, drops or demotes the one that says less.
+fn remove_overlap(changes: &mut Vec<Change>, additions: &mut Vec<Change>) {
+    let added_paths = ShownPaths::of(&*additions);
+    changes.retain(|change| !(is_bare_doubt(change) && added_paths.covers(change)));
+    additions.retain(|addition| !changes.iter().any(|change| says_as_much(change, addition)));
+    for change in changes {
+        if has_placeholder(change) && has_change_at_or_below(additions, &change.edit.path) {
+            change.edit.role = Role::Repeated;
+        }
+    }
+}
+
+fn has_change_at_or_below(changes: &[Change], path: &str) -> bool {
+    let prefix = format!("{path}.");
+    changes.iter().any(|change| change.edit.path == path || change.edit.path.starts_with(&prefix))
+}
+
+/// Whether a change is a doubt without a new value.
+fn is_bare_doubt(change: &Change) -> bool {
     change.edit.doubt.is_some() && change.edit.new.value().is_none()
 }
 
 /// Whether a value or a member of a list is unknown as a whole on some side.
 fn has_placeholder(change: &Change) -> bool {
     !matches!(change.edit.kind, Kind::Added | Kind::Removed)
-        && strings(change).any(|it| addresses_in_placeholder(it).is_some())
+        && strings(change).any(|text| addresses_in_placeholder(text).is_some())
 }
 
 /// Whether a placeholder in the new value names several addresses, which says little.
 fn has_many_causes(change: &Change) -> bool {
-    let leaves = change.edit.new.value().into_iter().flat_map(Value::leaves);
-    leaves.filter_map(|(_, it)| addresses_in_placeholder(it.as_str()?)).any(|it| it.len() > 1)
+    let Some(value) = change.edit.new.value() else { return false };
+    for (_, leaf) in value.leaves() {
+        if let Some(addresses) = leaf.as_str().and_then(addresses_in_placeholder)
+            && addresses.len() > 1
+        {
+            return true;
+        }
+    }
+    false
 }
 
 fn says_what_changes(change: &Change) -> bool {
-    !(is_vague(change) || has_placeholder(change) && has_many_causes(change))
+    if is_bare_doubt(change) {
+        return false;
+    }
+    !(has_placeholder(change) && has_many_causes(change))
 }
 
+/// Yields the old value and the new one, if they are strings.
 fn strings(change: &Change) -> impl Iterator<Item = &str> {
-    [&change.edit.old, &change.edit.new].into_iter().filter_map(|it| it.value()?.as_str())
+    [&change.edit.old, &change.edit.new].into_iter().filter_map(|state| state.value()?.as_str())
 }
 
-/// Whether a change of the plans makes one of the sketches needless.
-fn says_as_much(known: &Change, sketch: &Change) -> bool {
-    if is_vague(known) || known.edit.path != sketch.edit.path || known.edit.kind != sketch.edit.kind
+/// Whether a change between the plans makes a change between the sketches needless.
+fn says_as_much(planned: &Change, sketched: &Change) -> bool {
+    if is_bare_doubt(planned)
+        || planned.edit.path != sketched.edit.path
+        || planned.edit.kind != sketched.edit.kind
     {
         return false;
     }
-    let has_stand_in = |text: &str| text.contains("${");
-    if !has_placeholder(known) {
-        return known.edit.kind == Kind::Changed
-            || !strings(sketch).any(has_stand_in)
-            || strings(known).eq(strings(sketch));
+    if has_placeholder(planned) {
+        // A placeholder names a plain reference just as well.
+        return planned.edit.kind == Kind::Changed
+            && strings(sketched).all(is_literal_or_reference);
     }
-    // A placeholder names a plain reference too.
-    let is_plain =
-        |text: &str| !has_stand_in(text) || text.rfind("${") == Some(0) && text.ends_with('}');
-    known.edit.kind == Kind::Changed && strings(sketch).all(is_plain)
+    planned.edit.kind == Kind::Changed
+        || !strings(sketched).any(has_stand_in)
+        || strings(planned).eq(strings(sketched))
+}
+
+fn has_stand_in(text: &str) -> bool {
+    text.contains("${")
+}
+
+/// Whether a sketched string has no stand-in, or is nothing but one, as `${aws_vpc.main.id}` is.
+fn is_literal_or_reference(text: &str) -> bool {
+    let is_one_stand_in = text.rfind("${") == Some(0) && text.ends_with('}');
+    is_one_stand_in || !has_stand_in(text)
+}
+
+/// An item that both sides have, as planned and as sketched.
+struct SketchedItem<'i> {
+    planned: OldAndNew<&'i Item>,
+    sketched: OldAndNew<Option<&'i Item>>,
+}
+
+/// The sketches of one part of an item's value.
+struct SketchedPart<'i> {
+    steps: &'i [Step],
+    values: OldAndNew<&'i Value>,
 }
 
 /// Compares the sketches of the values that are unknown on some side.
-fn of_sketches(sides: &[Side; 2], comparer: &Comparer<'_>) -> Vec<Change> {
-    let sketches = sides.each_ref().map(|side| by_address(side.sketch()));
-    let old_items = by_address(&sides[0].plan.items);
+fn compare_sketches(sides: &OldAndNew<EvaluatedSide>, comparer: &StackComparer<'_>) -> Vec<Change> {
+    let sketches = sides.as_ref().map(|side| by_address(side.sketch()));
+    let old_items = by_address(&sides.old.plan.items);
     let mut changes = Vec::new();
-    for item in sides[1].plan.items.iter().filter(|it| (comparer.is_wanted)(&it.address)) {
-        let Some(&before) = old_items.get(&*item.address) else { continue };
-        let drawn = |steps: &[Step]| {
-            if part(before, steps)?.contains_marks() || part(item, steps)?.contains_marks() {
+    for new in &sides.new.plan.items {
+        let address = new.address.as_str();
+        if !(comparer.is_wanted)(address) {
+            continue;
+        }
+        let Some(&old) = old_items.get(address) else { continue };
+        let mut unknown_paths: Vec<_> = new.unknown_paths().chain(old.unknown_paths()).collect();
+        if unknown_paths.is_empty() {
+            continue;
+        }
+        unknown_paths.sort_by_key(|steps| steps.len());
+        let item = SketchedItem {
+            planned: OldAndNew { old, new },
+            sketched: sketches.as_ref().map(|items| items.get(address).copied()),
+        };
+        let mut compared_paths: Vec<&[Step]> = Vec::new();
+        for steps in unknown_paths {
+            if compared_paths.iter().any(|outer| steps.starts_with(outer)) {
+                continue;
+            }
+            let Some(part) = item.part_around(steps) else { continue };
+            compared_paths.push(part.steps);
+            let states = part.values.map(|value| State::Value(exact_numbers(value)));
+            changes.extend(doubts_between(new, part.steps, &states, comparer));
+        }
+    }
+    changes
+}
+
+impl<'i> SketchedItem<'i> {
+    /// Returns the outermost list around a path that has sketches, or else the value at the path itself.
+    ///
+    /// The members of a list may shift, so it is best compared as a whole.
+    fn part_around(&self, steps: &'i [Step]) -> Option<SketchedPart<'i>> {
+        for (depth, step) in steps.iter().enumerate() {
+            if matches!(step, Step::Index(_))
+                && let Some(list) = self.part_at(&steps[..depth])
+            {
+                return Some(list);
+            }
+        }
+        self.part_at(steps)
+    }
+
+    /// Returns both sketches at a path, unless the value has a secret or a sketch is incomplete.
+    fn part_at(&self, steps: &'i [Step]) -> Option<SketchedPart<'i>> {
+        for item in self.planned {
+            if value_at(item, steps)?.contains_marks() {
                 return None;
             }
-            let [old, new] = sketches.each_ref().map(|all| {
-                part(all.get(&*item.address)?, steps).filter(|it| !it.contains_unknown())
-            });
-            Some([old?, new?])
-        };
-        let mut done: Vec<&[Step]> = Vec::new();
-        let mut unknown: Vec<_> = item.unknown_paths().chain(before.unknown_paths()).collect();
-        unknown.sort_by_key(|it| it.len());
-        for steps in unknown {
-            if done.iter().any(|it| steps.starts_with(it)) {
-                continue;
-            }
-            // Members may shift, so the outermost list around the value is compared as a whole.
-            let lists = (0..steps.len()).filter(|at| matches!(steps[*at], Step::Index(_)));
-            let mut outer = lists.map(|end| &steps[..end]).chain([steps]);
-            let Some((steps, values)) = outer.find_map(|it| Some((it, drawn(it)?))) else {
-                continue;
-            };
-            done.push(steps);
-            let states = values.map(|it| State::Value(exact_numbers(it)));
-            changes.extend(doubts(item, steps, &states, comparer));
         }
+        let old = value_at(self.sketched.old?, steps)?;
+        let new = value_at(self.sketched.new?, steps)?;
+        if old.contains_unknown() || new.contains_unknown() {
+            return None;
+        }
+        Some(SketchedPart { steps, values: OldAndNew { old, new } })
     }
-    changes
 }
 
-fn of_new_items(known: &[Change], side: &Side, comparer: &Comparer<'_>) -> Vec<Change> {
-    let items = LazyCell::new(|| [by_address(&side.plan.items), by_address(side.sketch())]);
-    let mut changes = Vec::new();
-    for change in known.iter().filter(|it| it.edit.kind == Kind::Added && has_many_causes(it)) {
-        if let [Some(item), Some(sketch)] = items.each_ref().map(|all| all.get(&*change.edit.path))
-        {
-            changes.extend(of_new_item(item, sketch, comparer));
+/// Sketches the arguments of the added items whose placeholders say little.
+fn sketch_new_items(
+    changes: &[Change],
+    new_side: &EvaluatedSide,
+    comparer: &StackComparer<'_>,
+) -> Vec<Change> {
+    let items = LazyCell::new(|| by_address(&new_side.plan.items));
+    let sketches = LazyCell::new(|| by_address(new_side.sketch()));
+    let mut additions = Vec::new();
+    for change in changes {
+        if change.edit.kind != Kind::Added || !has_many_causes(change) {
+            continue;
+        }
+        let path = change.edit.path.as_str();
+        if let (Some(item), Some(sketch)) = (items.get(path), sketches.get(path)) {
+            additions.extend(sketch_arguments(item, sketch, comparer));
         }
     }
-    changes
+    additions
 }
 
-/// Sketches the plain arguments of a new resource for which a placeholder says little.
-fn of_new_item(item: &Item, sketch: &Item, comparer: &Comparer<'_>) -> Vec<Change> {
-    let unclear = item.unknown_paths().filter(|it| item.has_objects && item.causes(it).len() > 1);
-    let mut arguments: Vec<_> = unclear.filter_map(|it| it.get(..1)).collect();
+/// Sketches the flat arguments of a new resource that have a placeholder with several causes.
+fn sketch_arguments(item: &Item, sketch: &Item, comparer: &StackComparer<'_>) -> Vec<Change> {
+    if !item.has_objects {
+        return Vec::new();
+    }
+    let mut arguments = Vec::new();
+    for steps in item.unknown_paths() {
+        if item.causes(steps).len() > 1 {
+            // The first step names the argument.
+            arguments.extend(steps.get(..1));
+        }
+    }
     arguments.dedup();
+
     let mut changes = Vec::new();
-    for steps in arguments {
-        if part(item, steps).is_some_and(|it| !it.contains_marks())
-            && let Some(value) =
-                part(sketch, steps).filter(|it| it.depth() <= 1 && !it.contains_unknown())
+    for argument in arguments {
+        if let Some(planned) = value_at(item, argument)
+            && !planned.contains_marks()
+            && let Some(value) = value_at(sketch, argument)
+            && value.depth() <= 1
+            && !value.contains_unknown()
         {
-            changes.extend(doubts(
-                item,
-                steps,
-                &[State::Missing, State::Value(exact_numbers(value))],
-                comparer,
-            ));
+            let states = OldAndNew { old: State::Missing, new: State::Value(exact_numbers(value)) };
+            changes.extend(doubts_between(item, argument, &states, comparer));
         }
     }
     changes
 }
 
-fn doubts(
+/// Compares two sketches of a part of an item, and returns the differences as doubts.
+fn doubts_between(
     item: &Item,
     steps: &[Step],
-    states: &[State; 2],
-    comparer: &Comparer<'_>,
+    states: &OldAndNew<State>,
+    comparer: &StackComparer<'_>,
 ) -> Vec<Change> {
-    let mut changes =
-        Change::between_blocks(&path_in(item, steps), states.each_ref(), comparer.sources);
+    let path = path_in(item, steps);
+    let mut changes = Change::between_blocks(&path, states.as_ref().into_array(), comparer.sources);
     for change in &mut changes {
         change.edit.key.clone_from(&item.address);
-        change.edit.doubt = Some(REASON.to_owned());
+        change.edit.doubt = Some(PARTLY_UNKNOWN.to_owned());
     }
     changes
 }
 
-fn part<'i>(item: &'i Item, steps: &[Step]) -> Option<&'i Value> {
-    steps.iter().copied().collect::<Path>().get(item.value.as_ref().ok()?)
+fn value_at<'i>(item: &'i Item, steps: &[Step]) -> Option<&'i Value> {
+    let path: Path = steps.iter().copied().collect();
+    path.get(item.value.as_ref().ok()?)
 }
 
-/// Joins some expressions. Their comments are left out, because one may have an old secret.
-fn text_of(spans: &[Span], sources: &SourceMap) -> Option<Value> {
-    let mut texts = Vec::new();
+/// Shows the old code and the new code as the values of a doubt, if both sides have some.
+fn with_code_as_values(doubt: CodeDoubt, sources: &SourceMap) -> Change {
+    let CodeDoubt { mut change, expressions } = doubt;
+    let code = expressions.map(|spans| code_at(&spans, sources));
+    if let OldAndNew { old: Some(old), new: Some(new) } = code {
+        change.edit.old = State::Value(old);
+        change.edit.new = State::Value(new);
+    }
+    change
+}
+
+/// Joins the code of some expressions. It leaves out their comments, because one may have an old secret.
+fn code_at(spans: &[Span], sources: &SourceMap) -> Option<Value> {
+    let mut lines = Vec::new();
     for span in spans {
         let (file, range) = sources.resolve(*span)?;
         let code = strata_terraform::without_comments(file.text().get(range)?);
-        texts.extend(code.lines().map(|it| it.trim_end().to_owned()));
+        for line in code.lines() {
+            lines.push(line.trim_end().to_owned());
+        }
     }
-    let text = Value::text(&texts.join("\n"));
-    (!texts.is_empty()).then(|| strata_site::secrets::content::mark(&text))
+    if lines.is_empty() {
+        return None;
+    }
+    Some(strata_site::secrets::content::mark(&Value::text(&lines.join("\n"))))
 }

@@ -1,6 +1,7 @@
-//! The stacks of a Terraform repository as a site.
+//! Makes a Terraform repository a kind of site: detects one, and answers the questions that all kinds answer.
 //!
-//! Their variable files are the layers of a fleet. Their diffs hide guessed secrets from any audience.
+//! The hosts of the site are its stacks, and their variable files are the layers. Its diffs hide guessed secrets
+//! from any audience.
 
 use std::path::{Path, PathBuf};
 
@@ -11,8 +12,9 @@ use strata_site::About;
 use strata_site::layered::{ABOUT_STACKS, Project, host_of_stack, stack_of_host};
 use strata_terraform::stacks::{Listing, StackDefinition};
 
-use super::module::{check, of_pair};
-use super::site::{FoundStacks, StackSite};
+use super::module::{refuse_data_only, site_diff_of};
+use super::paths::is_terraform_or_terragrunt_file;
+use super::site::{FoundStacks, StackSite, is_code};
 use crate::compare::Wanted;
 use crate::kinds::{Draft, Kind, Search, SiteKind, literals};
 use crate::settings::quoted;
@@ -27,31 +29,35 @@ pub(crate) const KIND: Kind = Kind {
     find,
 };
 
+/// Looks for Terraform code in the start directory of the search, and then in the directories above it.
 #[expect(clippy::unnecessary_wraps, reason = "all kinds have this signature")]
 fn find(search: &Search<'_>, mut tree: TreeOptions) -> Result<Option<TreeOptions>, Diagnostics> {
     let is_listed = !search.settings.stacks.is_empty();
-    let has_code = |names: &[String]| names.iter().any(|name| Listing::is_code(name));
-    for (steps, directory) in search.directories().into_iter().enumerate() {
-        // The user may be among the variable files of a module. Other code above counts only beside another site.
-        if steps > 0
-            && search.earlier.is_empty()
-            && !has_code(&search.listing.directory(&directory).files)
-        {
+    for (steps_up, directory) in search.directories().into_iter().enumerate() {
+        let is_start = steps_up == 0;
+        // A directory above counts if it is a module, because the user may be among its variable files.
+        // Other code above counts only beside another site.
+        let is_beside_other_site = !search.earlier.is_empty();
+        let is_candidate = is_start
+            || is_beside_other_site
+            || has_code(&search.listing.directory(&directory).files);
+        if !is_candidate {
             continue;
         }
         let walk = search.listing.walk(&directory);
         if is_listed || walk.directories.iter().any(|(_, names)| has_code(&names.files)) {
-            let settings = if steps == 0 {
-                search.settings.clone()
-            } else {
-                Settings::without_file(&directory)
-            };
+            let settings =
+                if is_start { search.settings.clone() } else { Settings::without_file(&directory) };
             let site = StackSite::new(settings, &walk.inner_sites, tree.cache.clone());
-            tree.guess = (!is_listed).then(|| "Terraform stacks".to_owned());
+            tree.guess = if is_listed { None } else { Some("Terraform stacks".to_owned()) };
             return Ok(Some(tree.with_site(site)));
         }
     }
     Ok(None)
+}
+
+fn has_code(file_names: &[String]) -> bool {
+    file_names.iter().any(|name| Listing::is_code(name))
 }
 
 impl SiteKind for StackSite {
@@ -69,9 +75,9 @@ impl SiteKind for StackSite {
         request: &DiffRequest<'_>,
         _: Wanted<'_>,
     ) -> Result<SiteDiff, Diagnostics> {
-        check(request)?;
+        refuse_data_only(request)?;
         let comparison = site.review_stacks(request)?;
-        let names = comparison.stacks.into_iter().map(|it| it.name).collect();
+        let names = comparison.stacks.into_iter().map(|stack| stack.name).collect();
         let mut result = SiteDiff::new(ABOUT_STACKS, comparison.diff, names);
         result.label.clone_from(&site.label);
         result.notes.extend(site.unless_told(comparison.notes));
@@ -85,11 +91,9 @@ impl SiteKind for StackSite {
         names: [&str; 2],
         _: Wanted<'_>,
     ) -> Result<SiteDiff, Diagnostics> {
-        check(request)?;
-        Ok(of_pair(
-            site.diff_between_stacks(names, &|address| request.wants(address))?,
-            site.sources(),
-        ))
+        refuse_data_only(request)?;
+        let comparison = site.diff_between_stacks(names, &|address| request.wants(address))?;
+        Ok(site_diff_of(comparison, site.sources()))
     }
 
     fn project(&self) -> Option<&Project> {
@@ -97,9 +101,9 @@ impl SiteKind for StackSite {
     }
 
     fn own_hosts(&self, site: &Workspace) -> Result<(Vec<Facts>, Diagnostics), Diagnostics> {
-        let FoundStacks { stacks, note } =
+        let FoundStacks { stacks, note, .. } =
             self.find(&site.version.files, &site.version.modules, site.sources())?;
-        let hosts = stacks.iter().map(|it| host_of_stack(it, &self.repository)).collect();
+        let hosts = stacks.iter().map(|stack| host_of_stack(stack, &self.repository)).collect();
         Ok((hosts, note.map(Diagnostics::from).unwrap_or_default()))
     }
 
@@ -108,20 +112,19 @@ impl SiteKind for StackSite {
     }
 
     fn reads(&self, site: &Workspace, paths: &[PathBuf]) -> Vec<PathBuf> {
-        let own = paths.iter().filter(|path| super::account::is_own_file(path)).cloned();
+        let own = paths.iter().filter(|path| is_terraform_or_terragrunt_file(path)).cloned();
         own.chain(literals::named_in_modules(site, paths)).collect()
     }
 
     fn draft(&self, site: &Workspace) -> Result<Option<Draft>, Diagnostics> {
         let found = self.find(&site.version.files, &site.version.modules, site.sources())?.stacks;
+        if found.is_empty() {
+            return Ok(None);
+        }
         let stacks: Vec<_> =
-            found.into_iter().map(|it| it.seen_from(&self.repository.scope)).collect();
+            found.into_iter().map(|stack| stack.seen_from(&self.repository.scope)).collect();
         let description = format!("{} of Terraform", count(stacks.len(), "stack"));
-        Ok((!stacks.is_empty()).then(|| Draft {
-            description,
-            tables: tables(&stacks),
-            is_main: false,
-        }))
+        Ok(Some(Draft { description, tables: stack_tables(&stacks), is_main: false }))
     }
 
     fn hosts_around(
@@ -131,17 +134,16 @@ impl SiteKind for StackSite {
     ) -> Result<Option<Vec<Facts>>, Diagnostics> {
         let identity = site.identity_in_site(path);
         let hosts = site.stacks_of(&self.repository, &identity)?;
-        let is_directory =
-            || site.files().list(&identity, Entries::Files).is_ok_and(|it| it.is_some());
-        Ok(Some(if hosts.is_empty() && is_directory() {
-            site.stacks_calling(&identity)?
-        } else {
-            hosts
-        }))
+        if !hosts.is_empty() {
+            return Ok(Some(hosts));
+        }
+        // A directory that is the root of no stack may be a module that stacks call.
+        let is_directory = matches!(site.files().list(&identity, Entries::Files), Ok(Some(_)));
+        Ok(Some(if is_directory { site.stacks_calling(&identity)? } else { hosts }))
     }
 
     fn findings_in(&self, site: &Workspace, path: &Path) -> Result<Vec<Diagnostic>, Diagnostics> {
-        if path.file_name().is_some_and(|name| Listing::is_code(&name.to_string_lossy())) {
+        if is_code(path) {
             return Ok(site.only_in(path, site.findings_in_terraform(&self.repository, path)));
         }
         Ok(site.findings_in_layer(&*site.layers_around(path)?, path))
@@ -150,16 +152,22 @@ impl SiteKind for StackSite {
     fn root_modules_of(&self, site: &Workspace, file: &Path) -> Vec<String> {
         let identity = site.identity_in_site(file);
         let hosts = site.stacks_of(&self.repository, &identity).unwrap_or_default();
-        let stacks = hosts.iter().map(|host| stack_of_host(host, &self.repository));
-        let mut all: Vec<_> = stacks.map(|it| self.repository.locate(&it.directory)).collect();
-        all.sort_unstable();
-        all.dedup();
-        if all.is_empty() { vec![path::parent(&identity).to_owned()] } else { all }
+        if hosts.is_empty() {
+            return vec![path::parent(&identity).to_owned()];
+        }
+        let mut roots = Vec::new();
+        for host in &hosts {
+            let stack = stack_of_host(host, &self.repository);
+            roots.push(self.repository.locate(&stack.directory));
+        }
+        roots.sort_unstable();
+        roots.dedup();
+        roots
     }
 
     fn first_modules(&self, site: &Workspace) -> Vec<String> {
-        let listed = Listing::read(site.files(), &self.repository).map(|it| it.modules);
-        listed.unwrap_or_default().iter().map(|it| self.repository.locate(it)).collect()
+        let Ok(listing) = Listing::read(site.files(), &self.repository) else { return Vec::new() };
+        listing.modules.iter().map(|directory| self.repository.locate(directory)).collect()
     }
 
     fn module_files(&self, site: &Workspace, directory: &str) -> Vec<String> {
@@ -167,7 +175,8 @@ impl SiteKind for StackSite {
     }
 }
 
-fn tables(stacks: &[StackDefinition]) -> String {
+/// Writes a `[[stack]]` table for each stack, for the site file that `strata init` drafts.
+fn stack_tables(stacks: &[StackDefinition]) -> String {
     let mut text = "
 # A stack is a root module of Terraform or a unit of Terragrunt, with the options that you plan it with.
 # The last of its `var-files` wins. Without a `workspace`, it stands for any."
@@ -177,11 +186,13 @@ fn tables(stacks: &[StackDefinition]) -> String {
             vec![format!("name = {}", quoted(name)), format!("directory = {}", quoted(directory))];
         for (setting, list) in [("var-files", var_files), ("vars", vars)] {
             if !list.is_empty() {
-                let list: Vec<_> = list.iter().map(|it| quoted(it)).collect();
+                let list: Vec<_> = list.iter().map(|entry| quoted(entry)).collect();
                 lines.push(format!("{setting} = [{}]", list.join(", ")));
             }
         }
-        lines.extend(workspace.iter().map(|it| format!("workspace = {}", quoted(it))));
+        if let Some(workspace) = workspace {
+            lines.push(format!("workspace = {}", quoted(workspace)));
+        }
         text.extend(["\n[[stack]]\n", &lines.join("\n"), "\n"]);
     }
     text

@@ -1,14 +1,31 @@
-//! Evaluates a root module of Terraform, and compares two states of it.
+//! Evaluates the root modules of Terraform, and compares two states of them.
 //!
-//! `plan` evaluates each side, and `compare` finds the differences. `account` tells the ledger what each
-//! changed file is to the module, and `hiding` removes the secrets. `fates` and `illustrate` add to the differences.
+//! A *stack* is a root module with the options that set its variables. A *unit* is a stack that Terragrunt defines.
+//! The two *sides* of a comparison are two revisions, two variable files or two stacks. A *doubt* is a change that may
+//! happen, with the reason why it is not certain. This file has the entry points.
 //!
-//! `kind` makes a repository a site, and `module` one module. `site` finds the stacks. `revisions` compares them all, each as a `pair`. `unseen` adds the
-//! doubts that no pair shows, and `rest` judges the files that none has read. `fetched` gives them remote modules.
+//! To compare one stack:
+//!
+//! * `plan` evaluates one state, and `side` evaluates two so that they can be compared.
+//! * `compare` finds the differences. `any_workspace`, `block_settings`, `fates` and `illustrate` refine them.
+//! * `account` decides whether the differences cover each changed file, and `verdicts` holds its answers.
+//! * `hiding` removes the secrets.
+//!
+//! To compare all stacks of a repository:
+//!
+//! * `site` finds the stacks, and `fetched` gives them their remote modules.
+//! * `revisions` leads through the steps, and names the file for each.
+//!
+//! `kind` makes a repository a site, and `module` makes one module a site. `editing` answers an editor's questions.
 
 mod account;
+mod addresses;
+mod any_workspace;
+mod block_settings;
+mod changed;
 mod compare;
 mod continuity;
+mod coverage;
 mod editing;
 mod fates;
 mod fetched;
@@ -16,12 +33,16 @@ mod hiding;
 mod illustrate;
 mod kind;
 mod module;
+mod outcome;
 mod pair;
+mod pairing;
+mod paths;
 mod plan;
-mod rest;
 mod revisions;
+mod side;
 mod site;
 mod unseen;
+mod verdicts;
 mod wrappers;
 
 use std::collections::BTreeSet;
@@ -30,23 +51,24 @@ use std::sync::Arc;
 
 use strata_diagnostics::{Diagnostic, Diagnostics, SourceMap, full_name};
 use strata_fetch::Cache;
-use strata_files::Files;
 use strata_files::path::PathExt as _;
+use strata_files::{Files, OldAndNew};
 use strata_site::diff::{Diff, Differences, Ledger};
 use strata_site::secrets::Audience;
 use strata_terraform::{Host, Input, Item, has_module};
 use strata_value::Map;
 
 use crate::{DiffRequest, Options, Settings, Sides, Workspace, input};
-use account::Account;
-use compare::{Comparer, Found};
+use account::FileAccount;
+use compare::{StackComparer, StackDifferences};
 pub(crate) use fetched::InCache;
 use fetched::ModuleNotes;
 use hiding::{SecretInputs, secret_inputs_of};
 pub(crate) use kind::KIND;
-use plan::{Recipe, Side};
-use revisions::Chosen;
+use pairing::StackChoice;
+use plan::LoadRecipe;
 pub use revisions::StacksComparison;
+use side::EvaluatedSide;
 pub(crate) use site::is_deleted_code;
 
 /// The code of a note that says what a result rests on.
@@ -78,13 +100,13 @@ pub enum VariableOption {
 pub struct StackComparison {
     /// The differences, without secrets. Its only host is the stack.
     pub diff: Diff,
-    /// What to call the old side and the new one.
+    /// The names of the old side and the new one, for messages.
     pub names: [String; 2],
     /// The warnings of the new side, and the errors that keep a value from being compared.
     pub messages: Diagnostics,
     /// The changed files of code and variables that were compared.
     pub changed_code: BTreeSet<String>,
-    /// The changed modules below it that are not part of it, such as examples.
+    /// The changed modules below the stack that are not part of it, such as examples.
     pub other_modules: BTreeSet<String>,
 }
 
@@ -123,14 +145,19 @@ impl Stack {
         is_wanted: &dyn Fn(&str) -> bool,
         settings: &Settings,
     ) -> Result<StackComparison, Diagnostics> {
+        let files = OldAndNew::from(files);
         let recipes = files.map(|file| {
             let mut stack = self.clone();
             stack.variables.push(VariableOption::File(file.into()));
             stack.recipe(None)
         });
-        let comparer =
-            Comparer { is_changed: None, is_wanted, sources: &self.sources, has_site: false };
-        between(recipes, files, &comparer, settings, &BTreeSet::new)
+        let comparer = StackComparer {
+            changed_reads: None,
+            is_wanted,
+            sources: &self.sources,
+            has_site: false,
+        };
+        compare_recipes(recipes, files, &comparer, settings, &BTreeSet::new)
     }
 
     /// Compares the wanted addresses in two revisions. `arguments` are as for git-diff(1).
@@ -142,45 +169,50 @@ impl Stack {
         settings: &Settings,
     ) -> Result<StackComparison, Diagnostics> {
         let revisions = Sides::open(&self.directory, arguments, is_staged)?;
-        let files = revisions.files();
+        let files = OldAndNew::from(revisions.files());
         let name = self.directory.slashed();
-        let exists = files.each_ref().map(|files| has_module(&**files, &name));
-        // A module that is new or gone is empty on the other side.
-        let recipes = [0, 1].map(|side| {
-            (exists[side] || !exists[1 - side]).then(|| self.recipe(Some(&files[side])))
+        let exists = files.as_ref().map(|files| has_module(&**files, &name));
+        let recipes = OldAndNew::from_fn(|side| {
+            // A module that is new or gone is empty on the other side. If neither side has it, loading reports that.
+            let is_only_on_other_side = !exists[side] && exists[side.other()];
+            if is_only_on_other_side { None } else { Some(self.recipe(Some(&files[side]))) }
         });
-        let [old, new] = Side::pair(recipes, Some(&revisions));
+        let sides = EvaluatedSide::evaluate_both(recipes, Some(&revisions));
+        // A failure of git comes first, because it may have caused the errors of a side.
         revisions.check()?;
-        let sides = [old?, new?];
+        let sides = both_ok(sides)?;
 
-        let account = Account::new(&sides, &revisions);
-        let is_changed = account.changed_reads();
-        let comparer = Comparer {
-            is_changed: Some(&is_changed),
+        let account = FileAccount::new(&sides, &revisions);
+        let changed_reads = account.changed_reads();
+        let comparer = StackComparer {
+            changed_reads: Some(&changed_reads),
             is_wanted,
             sources: &self.sources,
             has_site: false,
         };
-        let found = comparer.sides(&sides);
-        let verdicts = account.verdicts(!found.changes.is_empty() || !found.remaining.is_empty());
+        let found = comparer.compare(&sides);
+        let has_differences = !found.changes.is_empty() || !found.fallback.is_empty();
+        let verdicts = account.verdicts(has_differences);
         let mut ledger = Ledger::of_changes(&revisions.changes, &[&name]);
         verdicts.enter(&mut ledger);
         revisions.check()?;
+        let names = OldAndNew::from(revisions.names.clone());
         Ok(StackComparison {
             changed_code: verdicts.changed_code(),
             other_modules: account.other_modules(),
-            ..settle(ledger, found, &sides, revisions.names.clone(), settings, &BTreeSet::new)
+            ..finish_comparison(ledger, found, &sides, names, settings, &BTreeSet::new)
         })
     }
 
     /// Refuses the options of a site, which would have no effect on a stack.
     pub fn check_options(options: &Options) -> Result<(), Diagnostics> {
-        let selection = [
-            ("--node", !options.select.names.is_empty()),
-            ("--where", options.select.condition.is_some()),
-        ];
-        let given = selection.into_iter().find(|(_, is_given)| *is_given).map(|(name, _)| name);
-        let Some(name) = given.or_else(|| options.given().next()) else {
+        let name = if !options.select.names.is_empty() {
+            "--node"
+        } else if options.select.condition.is_some() {
+            "--where"
+        } else if let Some(name) = options.given().next() {
+            name
+        } else {
             return Ok(());
         };
         Err(Diagnostic::error("usage", format!("`{name}` does not apply to a Terraform module"))
@@ -188,8 +220,8 @@ impl Stack {
             .into())
     }
 
-    /// Without a `revision`, the files are those of the machine.
-    fn recipe(&self, revision: Option<&Arc<dyn Files>>) -> Result<Recipe, Diagnostics> {
+    /// Reads the variables, and returns the recipe to load the stack from a `revision`, or else from the disk.
+    fn recipe(&self, revision: Option<&Arc<dyn Files>>) -> Result<LoadRecipe, Diagnostics> {
         let mut inputs = strata_terraform::Inputs::default();
         for option in &self.variables {
             inputs.options.push(match (option, revision) {
@@ -201,12 +233,12 @@ impl Stack {
         }
         let fetched = InCache::of(self.cache.as_ref());
         let revision = revision.map(|files| inputs.enter_fetched(Arc::clone(files), fetched));
-        Ok(Recipe {
+        Ok(LoadRecipe {
             stack: None,
             directory: self.directory.slashed().into_owned(),
             machine: Arc::clone(&self.machine),
             revision,
-            absent: Vec::new(),
+            absent_submodules: Vec::new(),
             inputs,
             sources: Arc::clone(&self.sources),
         })
@@ -228,6 +260,7 @@ impl Workspace {
         self.review_stacks(&request)
     }
 
+    /// Compares two revisions of the stacks that the request names, or else of those that the options select.
     pub(crate) fn review_stacks(
         &self,
         request: &DiffRequest<'_>,
@@ -236,16 +269,12 @@ impl Workspace {
         let top = site.repository.top.as_ref();
         let revisions = Sides::open(top, request.revisions, request.is_staged)?;
         let Some(hosts) = request.hosts else {
-            return site.compare(
-                &revisions,
-                Chosen::By(&self.options.select),
-                request,
-                self.sources(),
-            );
+            let choice = StackChoice::Selected(&self.options.select);
+            return site.compare(&revisions, choice, request, self.sources());
         };
         // A server compares again and again, so the files must not pile up in its sources.
         let names: Vec<_> = hosts.iter().map(strata_site::host_name).collect();
-        site.compare(&revisions, Chosen::Exactly(&names), request, &Arc::default())
+        site.compare(&revisions, StackChoice::Exactly(&names), request, &Arc::default())
     }
 
     /// Compares the wanted addresses of two stacks.
@@ -258,43 +287,47 @@ impl Workspace {
         let files = &self.version.files;
         let checkout = site.checkout(files, &Arc::default(), self.sources());
         let all = site.find(files, &checkout.parsed, self.sources())?.stacks;
+        let known_names: Vec<_> = all.iter().map(|stack| stack.name.as_str()).collect();
+        let names = OldAndNew::from(names);
         let recipes = names.map(|name| {
-            let known: Vec<_> = all.iter().map(|it| it.name.as_str()).collect();
-            let full = full_name(name.trim_end_matches('/'), known.iter().copied());
-            let Some(stack) = all.iter().find(|it| Some(&*it.name) == full) else {
-                return Err(self.selection()?.unmatched(name, &known).into());
+            let full = full_name(name.trim_end_matches('/'), known_names.iter().copied());
+            let Some(stack) = all.iter().find(|stack| Some(&*stack.name) == full) else {
+                return Err(self.selection()?.unmatched(name, &known_names).into());
             };
-            Recipe::of_stack(stack, &checkout)
+            LoadRecipe::of_stack(stack, &checkout)
         });
-        let comparer =
-            Comparer { is_changed: None, is_wanted, sources: self.sources(), has_site: true };
-        between(recipes, names, &comparer, &self.settings, &|| secret_inputs_of(&all, &checkout))
+        let comparer = StackComparer {
+            changed_reads: None,
+            is_wanted,
+            sources: self.sources(),
+            has_site: true,
+        };
+        let secret_inputs = || secret_inputs_of(&all, &checkout);
+        compare_recipes(recipes, names, &comparer, &self.settings, &secret_inputs)
     }
 
     fn stack_site(&self) -> Result<&site::StackSite, Diagnostics> {
-        let error = || Diagnostic::error("usage", "the site is not a Terraform repository").into();
-        self.site_of_kind().ok_or_else(error)
+        match self.site_of_kind() {
+            Some(site) => Ok(site),
+            None => {
+                Err(Diagnostic::error("usage", "the site is not a Terraform repository").into())
+            }
+        }
     }
 }
 
-fn between(
-    recipes: [Result<Recipe, Diagnostics>; 2],
-    names: [&str; 2],
-    comparer: &Comparer<'_>,
+/// Evaluates and compares two stacks in the same version of the files.
+fn compare_recipes(
+    recipes: OldAndNew<Result<LoadRecipe, Diagnostics>>,
+    names: OldAndNew<&str>,
+    comparer: &StackComparer<'_>,
     settings: &Settings,
     secret_inputs: &SecretInputs<'_>,
 ) -> Result<StackComparison, Diagnostics> {
-    let [old, new] = Side::pair(recipes.map(Some), None);
-    let sides = [old?, new?];
-    let found = comparer.sides(&sides);
-    Ok(settle(
-        Ledger::of_hosts(&[names[1]]),
-        found,
-        &sides,
-        names.map(str::to_owned),
-        settings,
-        secret_inputs,
-    ))
+    let sides = both_ok(EvaluatedSide::evaluate_both(recipes.map(Some), None))?;
+    let found = comparer.compare(&sides);
+    let ledger = Ledger::of_hosts(&[names.new]);
+    Ok(finish_comparison(ledger, found, &sides, names.map(str::to_owned), settings, secret_inputs))
 }
 
 impl VariableOption {
@@ -303,11 +336,11 @@ impl VariableOption {
         match self {
             Self::File(path) => input::source(path, sources).map(Input::File),
             Self::Assignment(text) => {
-                // The text is not quoted, because it may be a secret.
-                let (name, value) = text.split_once('=').ok_or_else(|| {
-                    Diagnostic::error("usage", "`-var` needs a name and a value")
-                        .hint("write `-var zone=eu`")
-                })?;
+                // The error does not quote the text, because it may be a secret.
+                let Some((name, value)) = text.split_once('=') else {
+                    let error = Diagnostic::error("usage", "`-var` needs a name and a value");
+                    return Err(error.hint("write `-var zone=eu`").into());
+                };
                 Ok(Input::Variable(
                     name.to_owned(),
                     sources.add_private(format!("-var {name}"), value.into()),
@@ -324,31 +357,42 @@ pub fn no_module(directory: &str) -> Diagnostics {
         .into()
 }
 
-fn settle(
+/// Makes the diff of one stack from its differences, hides the secrets, and collects the messages.
+fn finish_comparison(
     mut ledger: Ledger<'_>,
-    found: Found,
-    sides: &[Side; 2],
-    names: [String; 2],
+    found: StackDifferences,
+    sides: &OldAndNew<EvaluatedSide>,
+    names: OldAndNew<String>,
     settings: &Settings,
     secret_inputs: &SecretInputs<'_>,
 ) -> StackComparison {
+    // The stack is the only host of the ledger.
     ledger.close_host(0);
-    let changes = if found.changes.is_empty() { found.remaining } else { found.changes };
-    let mut diff =
-        ledger.settle(Differences::of_pair(changes, found.failing.keys().cloned().collect()));
+    let changes = if found.changes.is_empty() { found.fallback } else { found.changes };
+    let failing_addresses = found.failing.keys().cloned().collect();
+    let mut diff = ledger.settle(Differences::of_pair(changes, failing_addresses));
     hiding::hide(&mut diff, sides, settings, secret_inputs);
-    let mut messages = sides[1].plan.warnings.clone();
+
+    let mut messages = sides.new.plan.warnings.clone();
     if !diff.is_empty() {
-        messages.extend(ModuleNotes::of(sides.each_ref().map(|it| &*it.plan.calls)).diagnostics());
+        messages.extend(ModuleNotes::of(sides).diagnostics());
     }
-    for error in diff.unknown.iter().filter_map(|address| found.failing.get(address)).flatten() {
-        messages.push_once(error.clone());
+    for address in &diff.unknown {
+        let Some(errors) = found.failing.get(address) else { continue };
+        for error in errors {
+            messages.push_once(error.clone());
+        }
     }
     StackComparison {
         diff,
-        names,
+        names: names.into_array(),
         messages,
         changed_code: BTreeSet::new(),
         other_modules: BTreeSet::new(),
     }
+}
+
+/// Returns the values of both sides, or else the errors of the first side that has failed.
+fn both_ok<T>(results: OldAndNew<Result<T, Diagnostics>>) -> Result<OldAndNew<T>, Diagnostics> {
+    Ok(OldAndNew { old: results.old?, new: results.new? })
 }

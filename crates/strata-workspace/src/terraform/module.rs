@@ -1,4 +1,6 @@
-//! One module with the variables that Terraform would get, as a site that can only be compared.
+//! Makes a site of one module, with the variables that Terraform would get.
+//!
+//! Such a site has no hosts, and can only be compared. `kind` does the same for a whole repository.
 
 use std::collections::BTreeSet;
 use std::panic::AssertUnwindSafe;
@@ -14,7 +16,7 @@ use crate::compare::Wanted;
 use crate::kinds::SiteKind;
 use crate::{DiffRequest, Options, Settings, SiteDiff, TreeOptions, Workspace};
 
-/// A comparison changes nothing in it, so a panic leaves it whole.
+/// A stack is safe to use after a panic, because a comparison changes nothing in it.
 impl SiteKind for AssertUnwindSafe<Stack> {
     fn about(&self) -> &'static About {
         ABOUT_STACKS
@@ -56,7 +58,7 @@ impl std::fmt::Debug for Stack {
 }
 
 impl Stack {
-    /// Returns it as a site, for [`Workspace::review`]. That site has its own sources.
+    /// Returns the stack as a site, for [`Workspace::review`]. That site has its own sources.
     pub fn into_site(self, settings: Settings) -> Workspace {
         let options = Options {
             tree: TreeOptions::default().with_site(AssertUnwindSafe(self)),
@@ -65,23 +67,23 @@ impl Stack {
         Workspace::with_options(settings, Options::default(), options)
     }
 
-    /// Like [`Workspace::review`]. The names in `between` are those of variable files.
+    /// Like [`Workspace::review`]. The names in `between` are paths of variable files.
     pub fn review(
         &self,
         request: &DiffRequest<'_>,
         settings: &Settings,
     ) -> Result<SiteDiff, Diagnostics> {
-        check(request)?;
+        refuse_data_only(request)?;
         let is_wanted = |address: &str| request.wants(address);
         let comparison = match request.between {
             Some(files) => self.diff_between(files, &is_wanted, settings),
             None => self.diff_revisions(request.revisions, request.is_staged, &is_wanted, settings),
         }?;
-        Ok(of_pair(comparison, &self.sources))
+        Ok(site_diff_of(comparison, &self.sources))
     }
 }
 
-pub(super) fn check(request: &DiffRequest<'_>) -> Result<(), Diagnostics> {
+pub(super) fn refuse_data_only(request: &DiffRequest<'_>) -> Result<(), Diagnostics> {
     if request.is_data_only {
         let error =
             Diagnostic::error("usage", "`--data-only` does not apply to a Terraform module");
@@ -90,11 +92,12 @@ pub(super) fn check(request: &DiffRequest<'_>) -> Result<(), Diagnostics> {
     Ok(())
 }
 
-pub(super) fn of_pair(comparison: StackComparison, sources: &SourceMap) -> SiteDiff {
+/// Converts the comparison of one stack to the result that all kinds of site share, and adds its notes.
+pub(super) fn site_diff_of(comparison: StackComparison, sources: &SourceMap) -> SiteDiff {
     let StackComparison { diff, names, messages, changed_code, other_modules } = comparison;
     let mut notes = Vec::new();
     if diff.verdict() == Verdict::Clear && !changed_code.is_empty() {
-        notes.push(no_effect(&changed_code));
+        notes.push(no_effect_note(&changed_code));
     }
     if !other_modules.is_empty() {
         let message =
@@ -103,11 +106,12 @@ pub(super) fn of_pair(comparison: StackComparison, sources: &SourceMap) -> SiteD
             Diagnostic::info("diff-unread", message).hint("compare each with `--module DIR`"),
         );
     }
-    let plain = SiteDiff::new(ABOUT_STACKS, diff, vec![names[1].clone()]);
+    let [_, new_name] = &names;
+    let plain = SiteDiff::new(ABOUT_STACKS, diff, vec![new_name.clone()]);
     SiteDiff { pair: Some(names), notes, warnings: vec![Report::new(messages, sources)], ..plain }
 }
 
-fn no_effect(files: &BTreeSet<String>) -> Diagnostic {
+fn no_effect_note(files: &BTreeSet<String>) -> Diagnostic {
     let message = format!("the changes in {} have no effect with these variables", first_of(files));
     Diagnostic::info("diff-unread", message)
         .note("a block without instances, as with `count = 0`, has nothing to compare")

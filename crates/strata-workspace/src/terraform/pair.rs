@@ -1,4 +1,7 @@
 //! Compares the two revisions of one stack of a repository.
+//!
+//! The result separates the *planned* changes, which `terraform plan` shows, from the changes of *inputs*: the
+//! variables and locals of the root module. Only a planned change means that the stack needs a plan.
 
 use std::collections::BTreeSet;
 use std::path::Path;
@@ -6,150 +9,126 @@ use std::sync::Arc;
 
 use strata_diagnostics::{Diagnostics, SourceMap, first_of};
 use strata_files::path::{self, PathExt as _};
+use strata_files::{Contents, DiffSide, Files, OldAndNew};
 use strata_site::State;
-use strata_site::diff::{
-    Change, Diff, Evidence, Gap, Kind, Ledger, Role, StackChanges, WHOLE_HOST,
-};
-use strata_terraform::locked_versions;
+use strata_site::diff::{Change, Diff, Evidence, Gap, Kind, Role, StackChanges, WHOLE_HOST};
 use strata_terraform::stacks::{Checkout, StackDefinition, below};
+use strata_terraform::{Footprint, is_same_code, locked_versions};
 use strata_value::Value;
 
-use super::account::{Account, AllStacks, Verdicts, aliases};
-use super::compare::{Comparer, Found};
+use super::account::{FileAccount, StackPaths};
+use super::compare::{StackComparer, StackDifferences};
 use super::fetched::ModuleNotes;
-use super::hiding;
-use super::plan::{Recipe, Side};
+use super::hiding::{self, SecretInputs};
+use super::outcome::StackOutcome;
+use super::paths::{LOCK_FILE, aliases, has_extension};
+use super::plan::LoadRecipe;
+use super::side::{EvaluatedSide, SideRecipe, all_items, all_units, has_unread_code};
 use super::site::StackSite;
-use super::unseen::unseen_read;
+use super::unseen::may_read_unseen;
+use super::verdicts::FileVerdicts;
 use crate::Sides;
 
-const LOCK_FILE: &str = ".terraform.lock.hcl";
-
-/// What the stacks of one comparison share.
-pub(super) struct Revised<'r> {
+/// The data that all stacks of one comparison share.
+pub(super) struct DiffContext<'r> {
     pub site: &'r StackSite,
     pub revisions: &'r Sides,
-    pub checkouts: &'r [Checkout; 2],
-    pub all: AllStacks,
+    pub checkouts: &'r OldAndNew<Checkout>,
+    pub stack_paths: StackPaths,
+    /// Says whether the user asks for an address.
     pub is_wanted: &'r (dyn Fn(&str) -> bool + Sync),
-    pub secret_inputs: &'r hiding::SecretInputs<'r>,
+    pub secret_inputs: &'r SecretInputs<'r>,
     pub sources: &'r Arc<SourceMap>,
 }
 
-/// A stack as each side defines it.
-pub(super) struct Pair<'p> {
-    pub revised: &'p Revised<'p>,
-    pub stacks: [Option<&'p StackDefinition>; 2],
-}
-
-#[derive(Default)]
-pub(super) struct Outcome {
-    pub changes: StackChanges,
-    pub modules: ModuleNotes,
-    verdicts: Verdicts,
-    /// If the stack has code that Strata has not read, the addresses of the outputs that it has read.
-    known_outputs: Option<BTreeSet<String>>,
-}
-
-impl Outcome {
-    /// Puts each stack without a difference in doubt, if a changed file may reach it in a way that Strata cannot see.
-    pub(super) fn add_doubts(all: &mut [Self]) {
-        let read = all.iter().flat_map(|it| it.verdicts.read_by_functions()).cloned().collect();
-        for outcome in all {
-            outcome.verdicts.leave_to_others(&read);
-            if let Some(reason) = outcome.verdicts.doubt() {
-                outcome.add_doubt(&reason);
-            }
+impl DiffContext<'_> {
+    /// Whether a changed file is HCL, and has the same code in both revisions.
+    pub(super) fn differs_only_in_comments(&self, path: &str) -> bool {
+        if !has_extension(Path::new(path), &["tf", "tofu", "tfvars", "hcl"]) {
+            return false;
         }
-    }
-
-    /// Whether the stack changes, or may.
-    pub(super) fn changes(&self) -> bool {
-        !self.changes.planned.is_empty()
-    }
-
-    /// Puts the whole stack in doubt, unless it needs a plan anyway.
-    pub(super) fn add_doubt(&mut self, reason: &str) {
-        if !self.changes() {
-            self.changes.planned.push(Change::doubtful(WHOLE_HOST, WHOLE_HOST, reason, None));
-        }
-    }
-
-    /// Without a name, any change counts.
-    pub(super) fn may_change_output(&self, name: Option<&str>) -> bool {
-        let Some(address) = name.map(|it| format!("output.{it}")) else { return self.changes() };
-        let reaches_it = |key: &str| match &self.known_outputs {
-            // These two stand for the code that was not read, on which any output may depend.
-            Some(_) if matches!(key, "inputs" | "terragrunt") => true,
-            Some(known) if !known.contains(&address) => true,
-            _ => key == WHOLE_HOST || key == address,
-        };
-        self.changes.planned.iter().any(|it| reaches_it(&it.edit.key))
-    }
-
-    pub(super) fn enter(self, ledger: &mut Ledger<'_>) -> StackChanges {
-        self.verdicts.enter(ledger);
-        self.changes
-    }
-
-    fn of_whole(kind: Kind, old: State, new: State) -> Self {
-        let mut outcome = Self::default();
-        outcome.changes.planned.push(Change::of_host(kind, old, new));
-        outcome
+        let texts = self.revisions.files().map(|files| {
+            let contents = files.read(path, u64::MAX).ok()??;
+            String::from_utf8(contents.into_vec()).ok()
+        });
+        let [Some(old), Some(new)] = texts else { return false };
+        is_same_code(&old, &new)
     }
 }
 
-impl Pair<'_> {
-    pub(super) fn compare(&self) -> Outcome {
-        let Revised { revisions, sources, .. } = self.revised;
-        let recipes = [0, 1].map(|side| self.recipe(side));
-        let exists = recipes.each_ref().map(Option::is_some);
-        let failed = |errors: &Diagnostics| State::failed(errors, sources);
-        let sides = match Side::pair(recipes, Some(revisions)) {
-            [Ok(_), Ok(_)] if !exists[1] && exists[0] => {
-                return Outcome::of_whole(Kind::Removed, State::Missing, State::Missing);
+/// One stack in two revisions, ready to be compared.
+pub(super) struct StackPair<'p> {
+    pub context: &'p DiffContext<'p>,
+    /// The stack as each revision defines it.
+    pub stacks: OldAndNew<Option<&'p StackDefinition>>,
+}
+
+impl StackPair<'_> {
+    pub(super) fn compare(&self) -> StackOutcome {
+        let recipes = self.recipes();
+        let exists = recipes.as_ref().map(Option::is_some);
+        let failed = |errors: &Diagnostics| State::failed(errors, self.context.sources);
+        let evaluated = EvaluatedSide::evaluate_both(recipes, Some(self.context.revisions));
+        let sides = match (evaluated.old, evaluated.new) {
+            (Ok(_), Ok(_)) if exists.old && !exists.new => {
+                return StackOutcome::of_whole_stack(Kind::Removed, State::Missing, State::Missing);
             }
-            [Ok(old), Ok(new)] => [old, new],
-            [Ok(_), Err(errors)] => {
-                return Outcome::of_whole(Kind::Fails, State::Missing, failed(&errors));
+            (Ok(old), Ok(new)) => OldAndNew { old, new },
+            (Ok(_), Err(errors)) => {
+                return StackOutcome::of_whole_stack(Kind::Fails, State::Missing, failed(&errors));
             }
-            [Err(errors), Ok(_)] => {
-                let kind = if exists[1] { Kind::Recovers } else { Kind::Removed };
-                return Outcome::of_whole(kind, failed(&errors), State::Missing);
+            (Err(errors), Ok(_)) => {
+                let kind = if exists.new { Kind::Recovers } else { Kind::Removed };
+                return StackOutcome::of_whole_stack(kind, failed(&errors), State::Missing);
             }
-            [Err(_), Err(errors)] => {
-                let mut outcome = Outcome::default();
-                outcome.add_doubt(&format!("it loads on neither side: {}", message_of(&errors)));
+            (Err(_), Err(errors)) => {
+                let mut outcome = StackOutcome::default();
+                outcome.add_doubt(&format!("it loads on neither side: {}", first_message(&errors)));
                 return outcome;
             }
         };
         let mut outcome = self.compare_sides(&sides, exists);
-        if !outcome.changes() {
+        if !outcome.needs_plan() {
             self.add_other_environments(&mut outcome, &sides, exists);
         }
         outcome
     }
 
-    /// Asks about each address of each side that loads, and compares nothing.
+    /// Passes each address of each side that loads to `is_wanted`, and compares nothing.
+    ///
+    /// This lets a caller check that the keys which it asks for exist.
     pub(super) fn offer_addresses(&self) {
-        let recipes = [0, 1].map(|side| self.recipe(side));
-        for side in Side::pair(recipes, Some(self.revised.revisions)).into_iter().flatten() {
+        let sides = EvaluatedSide::evaluate_both(self.recipes(), Some(self.context.revisions));
+        for side in sides.into_iter().flatten() {
             for item in &side.plan.items {
-                (self.revised.is_wanted)(&item.address);
+                (self.context.is_wanted)(&item.address);
             }
         }
     }
 
-    /// A default of `get_env` is an assumption. Without it, a unit may take a branch that has changed.
-    fn add_other_environments(&self, outcome: &mut Outcome, sides: &[Side; 2], exists: [bool; 2]) {
-        let Some(others) = Side::in_any_environment(sides) else { return };
-        let assumed = sides.iter().flat_map(|it| &it.plan.unit).flat_map(|it| &it.assumed);
-        let names = first_of(&assumed.cloned().collect::<BTreeSet<_>>());
+    /// Compares a unit again without the defaults of `get_env`, and adds the differences as doubts.
+    ///
+    /// Such a default is an assumption. With another value, the unit may take a branch that has changed.
+    fn add_other_environments(
+        &self,
+        outcome: &mut StackOutcome,
+        sides: &OldAndNew<EvaluatedSide>,
+        exists: OldAndNew<bool>,
+    ) {
+        let Some(other_sides) = EvaluatedSide::in_any_environment(sides) else { return };
+        let mut assumed = BTreeSet::new();
+        for unit in all_units(sides) {
+            assumed.extend(&unit.assumed);
+        }
+        let names = first_of(assumed);
         let reason = format!("it depends on {names}; give the stack an `env` in `strata.toml`");
-        let [Ok(old), Ok(new)] = others else { return outcome.add_doubt(&reason) };
-        let Outcome { changes, verdicts, .. } = self.compare_sides(&[old, new], exists);
-        outcome.verdicts.files.extend(verdicts.files);
-        for mut change in changes.planned {
+        let OldAndNew { old: Ok(old), new: Ok(new) } = other_sides else {
+            outcome.add_doubt(&reason);
+            return;
+        };
+        let other = self.compare_sides(&OldAndNew { old, new }, exists);
+        outcome.verdicts.files.extend(other.verdicts.files);
+        for mut change in other.changes.planned {
             if change.edit.key != WHOLE_HOST {
                 change.edit.doubt = Some(reason.clone());
             }
@@ -158,159 +137,247 @@ impl Pair<'_> {
         }
     }
 
-    fn compare_sides(&self, sides: &[Side; 2], exists: [bool; 2]) -> Outcome {
-        let Revised { revisions, sources, .. } = self.revised;
-        let account = Account::new(sides, revisions).among(&self.revised.all);
-        let is_changed = account.changed_reads();
-        let comparer = Comparer {
-            is_changed: Some(&is_changed),
-            is_wanted: self.revised.is_wanted,
-            sources,
-            has_site: true,
-        };
-        let Found { mut changes, remaining, failing, .. } = comparer.sides(sides);
-        let has_unread_code = sides.iter().any(|it| it.plan.has_unread_code);
-        // The block `inputs` has the same.
-        changes.retain(|it| !(has_unread_code && is_input(it)));
-
-        let mut verdicts = account.verdicts(!changes.is_empty());
-        changes.extend(self.providers(&mut verdicts));
-        if changes.iter().all(is_input) {
-            changes.extend(remaining.into_iter().map(as_planned));
-        }
-        if let Some(errors) = failing.values().next().filter(|_| verdicts.has_compared()) {
-            if changes.iter().all(is_input) {
-                let reason = format!("a value fails on both sides: {}", message_of(errors));
-                let location =
-                    State::failed(errors, sources).error().and_then(|it| it.location.clone());
-                changes.push(Change::doubtful(WHOLE_HOST, WHOLE_HOST, &reason, location));
-            }
-            verdicts.gaps.extend(self.stacks[1].map(|it| (Gap::FailingStack, it.name.clone())));
-        }
+    /// Compares two sides that have loaded. `exists` says which revisions have the stack.
+    fn compare_sides(
+        &self,
+        sides: &OldAndNew<EvaluatedSide>,
+        exists: OldAndNew<bool>,
+    ) -> StackOutcome {
+        let context = self.context;
+        let (changes, verdicts) = self.changes_and_verdicts(sides);
 
         let mut diff = Diff::of_changes(changes);
-        hiding::hide(&mut diff, sides, &self.revised.site.settings, self.revised.secret_inputs);
-        let mut changes = sorted(diff.groups.into_iter().flat_map(|it| it.changes), &verdicts);
-        let mut items = sides.iter().flat_map(|side| &side.plan.items);
-        changes.is_partial = items.any(|item| !(self.revised.is_wanted)(&item.address));
-        if !exists[0] && exists[1] {
-            // Everything is new, and the resources say what that is.
-            changes.inputs.clear();
-            changes
-                .planned
-                .retain(|it| it.edit.kind == Kind::Fails || is_resource(&it.edit.key, &sides[1]));
-            changes.planned.insert(0, Change::of_host(Kind::Added, State::Missing, State::Missing));
+        hiding::hide(&mut diff, sides, &context.site.settings, context.secret_inputs);
+        let mut changes = separate_inputs(diff);
+        tidy(&mut changes);
+        if verdicts.has_compared_only_variable_files() {
+            name_single_cause(&mut changes);
         }
-        let modules = ModuleNotes::of(sides.each_ref().map(|it| &*it.plan.calls));
-        let outputs = sides[1].plan.items.iter().filter(|it| it.address.starts_with("output."));
-        let known_outputs = has_unread_code.then(|| outputs.map(|it| it.address.clone()).collect());
-        let mut outcome = Outcome { changes, modules, verdicts, known_outputs };
+        changes.is_partial = all_items(sides).any(|item| !(context.is_wanted)(&item.address));
+        if exists.new && !exists.old {
+            show_as_new_stack(&mut changes, &sides.new);
+        }
+
+        let has_unread_code = has_unread_code(sides);
+        let mut outcome = StackOutcome {
+            changes,
+            module_notes: ModuleNotes::of(sides),
+            verdicts,
+            has_unread_code,
+            known_outputs: if has_unread_code {
+                output_addresses(&sides.new)
+            } else {
+                BTreeSet::new()
+            },
+        };
         if let Some(path) = self.unseen_change(sides) {
             outcome.add_doubt(&format!("it may read `{path}`, with a result that is unknown"));
         }
         outcome
     }
 
-    /// Finds a changed file that a unit may read, and names it from the top.
-    fn unseen_change(&self, sides: &[Side; 2]) -> Option<&str> {
-        let changes = &self.revised.revisions.changes;
-        let units = || sides.iter().filter_map(|it| it.plan.unit.as_ref());
-        let path = changes.changed.iter().find(|path| {
-            units().any(|unit| {
-                aliases(Path::new(path), changes)
-                    .iter()
-                    .any(|it| unseen_read(&unit.unseen, &it.slashed(), &changes.root))
-            }) && !self.revised.differs_only_in_comments(path)
-        })?;
-        Some(below(&changes.root, path).unwrap_or(path))
+    /// Finds all changes, still with their secrets, and judges the changed files.
+    fn changes_and_verdicts(
+        &self,
+        sides: &OldAndNew<EvaluatedSide>,
+    ) -> (Vec<Change>, FileVerdicts) {
+        let DiffContext { revisions, sources, stack_paths, .. } = self.context;
+        let account = FileAccount::new(sides, revisions).among(stack_paths);
+        let changed_reads = account.changed_reads();
+        let comparer = StackComparer {
+            changed_reads: Some(&changed_reads),
+            is_wanted: self.context.is_wanted,
+            sources,
+            has_site: true,
+        };
+        let StackDifferences { mut changes, fallback, failing, .. } = comparer.compare(sides);
+        if has_unread_code(sides) {
+            // The item `inputs` shows the same changes.
+            changes.retain(|change| !is_input(change));
+        }
+
+        let mut verdicts = account.verdicts(!changes.is_empty());
+        changes.extend(self.compare_lock_files(&mut verdicts));
+        if changes.iter().all(is_input) {
+            changes.extend(fallback.into_iter().map(as_planned));
+        }
+        // A value that fails on both sides may hide the effect of a changed file.
+        if let Some(errors) = failing.values().next()
+            && verdicts.has_compared_a_file()
+        {
+            if changes.iter().all(is_input) {
+                changes.push(doubt_about_failure(errors, sources));
+            }
+            if let Some(stack) = self.stacks.new {
+                verdicts.add_gap(Gap::FailingStack, stack.name.clone());
+            }
+        }
+        (changes, verdicts)
     }
 
-    /// Returns `None` if the side does not have the stack.
-    fn recipe(&self, side: usize) -> Option<Result<Recipe, Diagnostics>> {
-        let (stack, checkout) = (self.stacks[side]?, &self.revised.checkouts[side]);
-        // The site file may be newer than the revision.
-        let lacks_file = |file: &String| !checkout.files.exists(&checkout.repository.locate(file));
-        let is_absent = !checkout.has(stack) || side == 0 && stack.var_files.iter().any(lacks_file);
-        (!is_absent).then(|| Recipe::of_stack(stack, checkout))
+    /// Finds a changed file that a unit may read without Strata seeing the effect. Returns its path from the top.
+    fn unseen_change(&self, sides: &OldAndNew<EvaluatedSide>) -> Option<&str> {
+        let changes = &self.context.revisions.changes;
+        for path in &changes.changed {
+            let may_be_read = all_units(sides).any(|unit| self.unit_may_read(unit, path));
+            if may_be_read && !self.context.differs_only_in_comments(path) {
+                return Some(below(&changes.root, path).unwrap_or(path));
+            }
+        }
+        None
     }
 
-    /// Compares the versions in the lock file. Its other content only verifies the downloads.
-    fn providers(&self, verdicts: &mut Verdicts) -> Vec<Change> {
-        let Revised { site, revisions, sources, .. } = self.revised;
-        let Some(stack) = self.stacks[1] else { return Vec::new() };
-        let name = site.repository.locate(&path::join(&stack.directory, LOCK_FILE));
+    fn unit_may_read(&self, unit: &Footprint, path: &str) -> bool {
+        let changes = &self.context.revisions.changes;
+        let aliases = aliases(Path::new(path), changes);
+        aliases.iter().any(|alias| may_read_unseen(&unit.unseen, &alias.slashed(), &changes.root))
+    }
+
+    fn recipes(&self) -> OldAndNew<SideRecipe> {
+        OldAndNew::from_fn(|side| self.recipe(side))
+    }
+
+    /// Returns the recipe of one side, or `None` if that side lacks the stack.
+    fn recipe(&self, side: DiffSide) -> SideRecipe {
+        let stack = self.stacks[side]?;
+        let checkout = &self.context.checkouts[side];
+        if !checkout.has(stack) {
+            return None;
+        }
+        // The site file may be newer than the old revision, and list a variable file that did not exist yet.
+        let is_missing = |file: &String| !checkout.files.exists(&checkout.repository.locate(file));
+        if side == DiffSide::Old && stack.var_files.iter().any(is_missing) {
+            return None;
+        }
+        Some(LoadRecipe::of_stack(stack, checkout))
+    }
+
+    /// Compares the versions of providers in the lock file, if it has changed, and marks the file as compared.
+    ///
+    /// The rest of the file only verifies the downloads.
+    fn compare_lock_files(&self, verdicts: &mut FileVerdicts) -> Vec<Change> {
+        let DiffContext { site, revisions, sources, .. } = self.context;
+        let Some(stack) = self.stacks.new else { return Vec::new() };
+        let lock_file = site.repository.locate(&path::join(&stack.directory, LOCK_FILE));
         let files = revisions.files();
-        let identities = files.each_ref().map(|it| it.identity(&name));
-        let Some(verdict) = verdicts.files.iter_mut().find(|it| identities.contains(&it.path))
+        let identities = files.each_ref().map(|files| files.identity(&lock_file));
+        let Some(verdict) = verdicts.files.iter_mut().find(|file| identities.contains(&file.path))
         else {
             return Vec::new();
         };
-        let versions = files.map(|files| {
-            let text = String::from_utf8(
-                files
-                    .read(&name, u64::MAX)
-                    .ok()?
-                    .map_or_else(Vec::new, strata_files::Contents::into_vec),
-            );
-            let versions = locked_versions(&sources.add(name.as_str(), text.ok()?.into()))?;
-            Some(State::Value(Value::object(versions)))
-        });
+        let versions = files.map(|files| read_locked_versions(&*files, &lock_file, sources));
         let [Some(old), Some(new)] = &versions else { return Vec::new() };
         verdict.result = Ok(Evidence::Compared);
         Change::between("locked_providers", [old, new], [sources; 2])
     }
 }
 
-/// Whether a change is that of a variable or a local of the root module, which a plan does not show.
+/// Reads the version of each provider. A missing lock file counts as empty, and an invalid one gives `None`.
+fn read_locked_versions(files: &dyn Files, lock_file: &str, sources: &SourceMap) -> Option<State> {
+    let contents = files.read(lock_file, u64::MAX).ok()?;
+    let text = String::from_utf8(contents.map_or_else(Vec::new, Contents::into_vec)).ok()?;
+    let versions = locked_versions(&sources.add(lock_file, text.into()))?;
+    Some(State::Value(Value::object(versions)))
+}
+
+/// Whether a change is in a variable or a local of the root module, which a plan does not show.
 fn is_input(change: &Change) -> bool {
     (change.edit.key.starts_with("var.") || change.edit.key.starts_with("local."))
         && !matches!(change.edit.kind, Kind::Fails | Kind::Recovers)
 }
 
-/// The type of an unset variable can fail a plan, although it is an input.
+/// Turns a doubt about an input into one about the whole stack, because the type of an unset variable can fail a plan.
 fn as_planned(mut change: Change) -> Change {
-    if is_input(&change) {
-        let reason = format!("`{}` may differ, or fail", change.edit.path);
-        change =
-            Change::doubtful(WHOLE_HOST, WHOLE_HOST, &reason, change.new_locations.pop_first());
+    if !is_input(&change) {
+        return change;
     }
-    change
+    let reason = format!("`{}` may differ, or fail", change.edit.path);
+    Change::doubtful(WHOLE_HOST, WHOLE_HOST, &reason, change.new_locations.pop_first())
 }
 
-fn is_resource(address: &str, side: &Side) -> bool {
-    address == "inputs" || side.plan.items.iter().any(|it| it.address == address && it.has_objects)
+fn doubt_about_failure(errors: &Diagnostics, sources: &SourceMap) -> Change {
+    let reason = format!("a value fails on both sides: {}", first_message(errors));
+    let location = State::failed(errors, sources).error().and_then(|error| error.location.clone());
+    Change::doubtful(WHOLE_HOST, WHOLE_HOST, &reason, location)
 }
 
-fn message_of(errors: &Diagnostics) -> &str {
-    errors.iter().next().map_or("", |it| &it.message)
+fn first_message(errors: &Diagnostics) -> &str {
+    match errors.iter().next() {
+        Some(error) => &error.message,
+        None => "",
+    }
 }
 
-/// Separates what a plan shows from its inputs.
-fn sorted(all: impl Iterator<Item = Change>, verdicts: &Verdicts) -> StackChanges {
-    let mut changes = StackChanges::default();
-    for change in all {
-        let repeats_error = change.edit.kind == Kind::Fails
-            && changes.planned.iter().any(|it| it.edit.new == change.edit.new);
-        if is_input(&change) {
-            changes.inputs.push(change);
-        } else if !repeats_error {
-            changes.planned.push(change);
+fn output_addresses(side: &EvaluatedSide) -> BTreeSet<String> {
+    let mut addresses = BTreeSet::new();
+    for item in &side.plan.items {
+        if item.address.starts_with("output.") {
+            addresses.insert(item.address.clone());
         }
     }
+    addresses
+}
+
+/// Separates the planned changes from the inputs, and keeps each error only once.
+fn separate_inputs(diff: Diff) -> StackChanges {
+    let mut changes = StackChanges::default();
+    for group in diff.groups {
+        for change in group.changes {
+            let repeats_error = change.edit.kind == Kind::Fails
+                && changes.planned.iter().any(|earlier| earlier.edit.new == change.edit.new);
+            if is_input(&change) {
+                changes.inputs.push(change);
+            } else if !repeats_error {
+                changes.planned.push(change);
+            }
+        }
+    }
+    changes
+}
+
+/// Drops the changes that only repeat others, and puts the least interesting ones last.
+fn tidy(changes: &mut StackChanges) {
+    changes.planned.retain(|change| !is_repeated_setting(change));
+    // These blocks come last, because people remove them once they have had their effect.
     changes
         .planned
-        .retain(|it| it.edit.role != Role::Repeated || it.edit.block_of_setting().is_none());
-    // People remove these blocks once they have had their effect.
-    changes.planned.sort_by_key(|it| matches!(&*it.edit.key, "import" | "moved" | "removed"));
-    // A local only passes a change on.
-    if changes.planned.iter().any(|it| it.edit.doubt.is_none() || it.edit.new.value().is_some()) {
-        changes.inputs.retain(|it| it.edit.key.starts_with("var."));
+        .sort_by_key(|change| matches!(&*change.edit.key, "import" | "moved" | "removed"));
+    // A local only passes a change on, so it is worth showing only if the planned changes say nothing definite.
+    if changes.planned.iter().any(is_certain_or_has_value) {
+        changes.inputs.retain(|change| change.edit.key.starts_with("var."));
     }
-    let variables: BTreeSet<_> = changes.inputs.iter().map(|it| it.edit.key.clone()).collect();
-    if variables.len() == 1 && verdicts.has_only_variable_files() {
+}
+
+fn is_repeated_setting(change: &Change) -> bool {
+    change.edit.role == Role::Repeated && change.edit.block_of_setting().is_some()
+}
+
+fn is_certain_or_has_value(change: &Change) -> bool {
+    change.edit.doubt.is_none() || change.edit.new.value().is_some()
+}
+
+/// If exactly one input changes, names it as the cause of all planned changes.
+fn name_single_cause(changes: &mut StackChanges) {
+    let Some(first) = changes.inputs.first() else { return };
+    let key = &first.edit.key;
+    if changes.inputs.iter().all(|input| input.edit.key == *key) {
         for change in &mut changes.planned {
-            change.edit.cause = variables.first().cloned();
+            change.edit.cause = Some(key.clone());
         }
     }
-    changes
+}
+
+/// Reduces the changes of a new stack to its resources and errors. Everything is new, and the resources say what that is.
+fn show_as_new_stack(changes: &mut StackChanges, new_side: &EvaluatedSide) {
+    changes.inputs.clear();
+    changes.planned.retain(|change| {
+        change.edit.kind == Kind::Fails || is_resource(&change.edit.key, new_side)
+    });
+    changes.planned.insert(0, Change::of_host(Kind::Added, State::Missing, State::Missing));
+}
+
+/// Whether an address stands for resources. `inputs` does, for a unit whose module was not read.
+fn is_resource(address: &str, side: &EvaluatedSide) -> bool {
+    address == "inputs"
+        || side.plan.items.iter().any(|item| item.address == address && item.has_objects)
 }

@@ -1,4 +1,7 @@
-//! A Terraform repository as a site. The site file lists its stacks, or else a survey guesses them.
+//! Finds the stacks of a Terraform repository.
+//!
+//! The site file, `strata.toml`, may list them. Otherwise, Strata guesses them from a *survey*, which reads the code of
+//! all modules. The *top* is the top directory of the repository, and the *scope* is the site's directory below it.
 
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
@@ -13,30 +16,46 @@ use strata_terraform::ParsedModules;
 use strata_terraform::stacks::{Checkout, Listing, Repository, StackDefinition, Survey, below};
 
 use super::InCache;
+use super::paths::is_in_any;
 use crate::repository::real;
 use crate::{Settings, Sides, Workspace, settings};
 
-/// Where the stacks are.
+/// A site whose hosts are the stacks of a Terraform repository.
 #[derive(Clone, Debug)]
 pub(crate) struct StackSite {
     pub repository: Repository,
     pub project: Project,
-    /// From the top of the repository.
+    /// The directories that have a site file of their own, from the top.
     inner_sites: Vec<String>,
     pub settings: Settings,
-    /// It has the modules that were fetched.
+    /// The cache with the modules that were fetched.
     pub cache: Option<Cache>,
 }
 
 /// The stacks of one version of the files.
 pub(crate) struct FoundStacks {
     pub stacks: Vec<StackDefinition>,
-    /// Says what was guessed. It is `None` if the site file lists them.
+    /// Whether the stacks come from a survey, and not from the site file.
+    pub is_guessed: bool,
+    /// Tells the user what was guessed.
     pub note: Option<Diagnostic>,
 }
 
+impl FoundStacks {
+    pub(super) const fn listed(stacks: Vec<StackDefinition>) -> Self {
+        Self { stacks, is_guessed: false, note: None }
+    }
+}
+
+/// Says which guessed stacks count as further stacks beside the site's own module.
+#[derive(Clone, Copy)]
+enum CountedStacks {
+    All,
+    WithBackend,
+}
+
 impl StackSite {
-    /// `inner_sites` are the directories that have a site file of their own.
+    /// Describes the site that has these `settings`. `inner_sites` are the directories that have a site file of their own.
     pub(super) fn new(settings: Settings, inner_sites: &[PathBuf], cache: Option<Cache>) -> Self {
         let home = settings.home();
         let top = settings::find(home, ".git").unwrap_or_else(|| home.to_owned());
@@ -47,7 +66,7 @@ impl StackSite {
         let here = from_top(Path::new("."));
         let mut repository = Repository::new(&top.slashed(), &scope, here.as_deref());
         repository.has_guessed_stacks = settings.stacks.is_empty();
-        let inner_sites = inner_sites.iter().filter_map(|it| from_top(it)).collect();
+        let inner_sites = inner_sites.iter().filter_map(|directory| from_top(directory)).collect();
         Self {
             project: Project::Stacks(repository.clone()),
             repository,
@@ -63,9 +82,10 @@ impl StackSite {
     }
 
     pub(super) fn is_in_inner_site(&self, path: &str) -> bool {
-        self.inner_sites.iter().any(|inner| below(inner, path).is_some())
+        is_in_any(&self.inner_sites, path)
     }
 
+    /// Prepares one version of the files for opening stacks, with the fetched modules.
     pub(super) fn checkout(
         &self,
         files: &Arc<dyn Files>,
@@ -77,7 +97,7 @@ impl StackSite {
         checkout
     }
 
-    /// Reads the listed modules and units on all cores.
+    /// Surveys the modules and units of a listing. It first reads them on all cores, to fill the caches.
     pub(super) fn survey<'s>(
         &'s self,
         files: &'s Arc<dyn Files>,
@@ -95,6 +115,7 @@ impl StackSite {
         Survey::new(files, &self.repository, listing, parsed, sources)
     }
 
+    /// Returns the stacks that the site file lists, or else guesses them.
     pub(crate) fn find(
         &self,
         files: &Arc<dyn Files>,
@@ -102,34 +123,35 @@ impl StackSite {
         sources: &Arc<SourceMap>,
     ) -> Result<FoundStacks, Diagnostics> {
         if let Some(stacks) = self.listed(&self.settings) {
-            return Ok(FoundStacks { stacks, note: None });
+            return Ok(FoundStacks::listed(stacks));
         }
         let listing = Listing::read(&**files, &self.repository)?;
         self.guessed(&self.survey(files, &listing, parsed, sources))
     }
 
-    /// Returns the stacks of a site file, with their paths from the top.
+    /// Returns the stacks of a site file, with their paths from the top. Returns `None` if it lists none.
     pub(super) fn listed(&self, settings: &Settings) -> Option<Vec<StackDefinition>> {
-        let all = settings.stacks.iter().cloned();
-        let stacks: Vec<_> = all.map(|it| it.seen_from_top(&self.repository.scope)).collect();
+        let mut stacks = Vec::new();
+        for stack in &settings.stacks {
+            stacks.push(stack.clone().seen_from_top(&self.repository.scope));
+        }
         (!stacks.is_empty()).then_some(stacks)
     }
 
+    /// Guesses the stacks in the scope, and writes a note that says from what.
     pub(super) fn guessed(&self, survey: &Survey<'_>) -> Result<FoundStacks, Diagnostics> {
         let (mut stacks, has_atlantis) = survey.stacks_below(&self.repository.scope)?;
-        stacks.retain(|stack| {
-            self.inner_sites.iter().all(|inner| below(inner, &stack.directory).is_none())
-        });
+        stacks.retain(|stack| !self.is_in_inner_site(&stack.directory));
         for stack in &mut stacks {
             stack.name_from(&self.repository.scope);
         }
         let mut signs = vec!["directories"];
-        if stacks.iter().any(|it| !it.var_files.is_empty()) {
+        if stacks.iter().any(|stack| !stack.var_files.is_empty()) {
             signs.push("variable files");
         }
         if has_atlantis {
             signs.push("`atlantis.yaml`");
-        } else if stacks.iter().any(|it| it.workspace.is_some()) {
+        } else if stacks.iter().any(|stack| stack.workspace.is_some()) {
             signs.push("the workspaces in the code");
         }
         let stacks_in_words = count(stacks.len(), "stack");
@@ -137,7 +159,49 @@ impl StackSite {
             "guessed {stacks_in_words} from {}; `strata init` saves them",
             signs.join(", ")
         );
-        Ok(FoundStacks { stacks, note: Some(Diagnostic::info("site-found", message)) })
+        let note = Diagnostic::info("site-found", message);
+        Ok(FoundStacks { stacks, is_guessed: true, note: Some(note) })
+    }
+
+    /// Whether a version has no stack but the directory of the site itself.
+    ///
+    /// The repository may be large, so this surveys all of it only if the files in or near that directory do not tell.
+    fn has_only_own_module(&self, files: &Arc<dyn Files>) -> bool {
+        let scope = &self.repository.scope;
+        let Ok(whole_repository) = Listing::read(&**files, &self.repository) else { return false };
+        let parsed = Arc::default();
+        let sources = Arc::default();
+        let has_other_stack = |listing: &Listing, counted| {
+            self.has_other_stack(&self.survey(files, listing, &parsed, &sources), counted)
+        };
+
+        let mut nearby = whole_repository.clone();
+        nearby.keep_near(scope);
+        if !has_other_stack(&nearby, CountedStacks::All) {
+            return true;
+        }
+        let mut in_scope = whole_repository.clone();
+        in_scope.keep_below(scope);
+        if has_other_stack(&in_scope, CountedStacks::WithBackend) {
+            return false;
+        }
+        // A module without a backend is not a root if a module elsewhere calls it.
+        !has_other_stack(&whole_repository, CountedStacks::All)
+    }
+
+    /// Whether a survey finds a stack other than the site's directory without options. A failed guess counts as one.
+    fn has_other_stack(&self, survey: &Survey<'_>, counted: CountedStacks) -> bool {
+        let Ok(found) = self.guessed(survey) else { return true };
+        for stack in found.stacks {
+            let is_counted = match counted {
+                CountedStacks::All => true,
+                CountedStacks::WithBackend => survey.has_backend(&stack.directory),
+            };
+            if is_counted && stack.seen_from(&self.repository.scope) != StackDefinition::new(".") {
+                return true;
+            }
+        }
+        false
     }
 }
 
@@ -157,13 +221,18 @@ impl Workspace {
         }
 
         match Sides::open(site.repository.top.as_ref(), arguments, is_staged) {
-            Ok(revisions) => revisions.files().iter().all(|it| site.has_only_own_module(it)),
+            Ok(revisions) => revisions.files().iter().all(|files| site.has_only_own_module(files)),
             Err(_) => site.has_only_own_module(&self.version.files),
         }
     }
 }
 
-/// Whether a path is that of code which the working tree lacks. If no stack is left, nothing compares it.
+/// Whether a path names a file of code that the working tree lacks. If no stack is left, nothing compares that file.
 pub(crate) fn is_deleted_code(path: &Path) -> bool {
-    path.file_name().is_some_and(|name| Listing::is_code(&name.to_string_lossy())) && !path.exists()
+    is_code(path) && !path.exists()
+}
+
+/// Whether a file has code, by its name.
+pub(super) fn is_code(path: &Path) -> bool {
+    path.file_name().is_some_and(|name| Listing::is_code(&name.to_string_lossy()))
 }

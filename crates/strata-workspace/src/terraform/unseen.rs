@@ -2,137 +2,232 @@
 //!
 //! Each rule here covers a guess or an unknown value. If it is wrong, that costs a plan that shows nothing.
 //!
-//! For example, a root may change if it declares a variable that changes in another file, and gets
-//! it from no file of its own. Against the `terraform.tfvars` of another root, a default is enough.
+//! For example, a root module may change if it declares a variable that changes in another file, and gets it from no
+//! file of its own. But if that file is the `terraform.tfvars` of another root, a default is enough to rule this out.
+//!
+//! A *unit* is a stack that Terragrunt defines. The slices `all`, `footprints` and `outcomes` have one entry for each
+//! stack, in the same order. Only a unit has a footprint.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::Path;
 
+use strata_files::{DiffSide, OldAndNew};
 use strata_terraform::stacks::{StackDefinition, Survey};
 use strata_terraform::{Footprint, Mention, MentionKind, changed_names};
 
-use super::account::{is_incidental, is_of_terraform, is_variable_file};
-use super::pair::{Outcome, Revised};
-use super::revisions::Paired;
+use super::changed::ChangedPaths;
+use super::outcome::StackOutcome;
+use super::pair::DiffContext;
+use super::pairing::PairedStack;
+use super::paths::{has_extension, is_incidental, is_terraform_file, is_variable_file};
+use super::site::FoundStacks;
 
-/// A changed file of variables.
-pub(super) struct ChangedValues {
-    /// From the top.
-    pub path: String,
-    /// `None` stands for any, because the file cannot be read.
-    names: Option<BTreeSet<String>>,
-    /// Whether Terraform loads it by itself, or a unit reads it. Then a variable with a default is hardly for it.
-    has_owner: bool,
-    /// Whether any stack gets it.
-    is_taken: bool,
+/// Puts each stack without a difference in doubt, if its verdicts leave a changed file open.
+pub(super) fn doubt_readers_of_open_files(outcomes: &mut [StackOutcome]) {
+    let mut read_by_functions = BTreeSet::new();
+    for outcome in &*outcomes {
+        outcome.verdicts.collect_function_reads(&mut read_by_functions);
+    }
+    for outcome in outcomes {
+        outcome.verdicts.leave_to_others(&read_by_functions);
+        if let Some(reason) = outcome.verdicts.doubt() {
+            outcome.add_doubt(&reason);
+        }
+    }
 }
 
-impl ChangedValues {
-    pub(super) fn among<'p>(
-        paths: impl Iterator<Item = &'p str>,
-        revised: &Revised<'_>,
-        surveys: &[Survey<'_>; 2],
-        stacks: [&[StackDefinition]; 2],
+/// A changed file of variables, which the user may pass to more stacks than Strata has guessed.
+pub(super) struct ChangedVariableFile {
+    /// The path from the top of the repository.
+    pub path: String,
+    /// The variables whose values differ. `None` stands for any, because the file cannot be read.
+    changed_names: Option<BTreeSet<String>>,
+    known_use: KnownUse,
+}
+
+/// Says how the guessed stacks get a file of variables.
+#[derive(Clone, Copy)]
+enum KnownUse {
+    /// No stack gets it.
+    Unused,
+    /// Some stack gets it with `-var-file`.
+    Passed,
+    /// Terraform loads it by itself, or a unit reads it.
+    Automatic,
+}
+
+impl KnownUse {
+    fn of(path: &str, surveys: &OldAndNew<Survey<'_>>, found: &OldAndNew<FoundStacks>) -> Self {
+        for stack in found.old.stacks.iter().chain(&found.new.stacks) {
+            if stack.var_files.iter().any(|file| file == path) {
+                return Self::Passed;
+            }
+        }
+        for side in DiffSide::BOTH {
+            let survey = &surveys[side];
+            for stack in &found[side].stacks {
+                if survey.assignments(stack).any(|(file, _)| file == path)
+                    || survey.reach(stack).files.contains(path)
+                {
+                    return Self::Automatic;
+                }
+            }
+        }
+        Self::Unused
+    }
+}
+
+impl ChangedVariableFile {
+    /// Lists the site's variable files among the changed files.
+    pub(super) fn among(
+        changed: &ChangedPaths<'_>,
+        context: &DiffContext<'_>,
+        surveys: &OldAndNew<Survey<'_>>,
+        found: &OldAndNew<FoundStacks>,
     ) -> Vec<Self> {
-        let files = revised.revisions.files();
-        let mut all = Vec::new();
-        for path in paths.filter(|it| is_variable_file(it) && !is_incidental(Path::new(it))) {
-            if revised.site.is_in_inner_site(path) {
+        let site = context.site;
+        let [old_files, new_files] = context.revisions.files();
+        let mut files = Vec::new();
+        for path in changed.all() {
+            if !is_variable_file(path)
+                || is_incidental(Path::new(path))
+                || site.is_in_inner_site(path)
+            {
                 continue;
             }
-            let names =
-                changed_names([&*files[0], &*files[1]], &revised.site.repository.locate(path));
-            let all_stacks = || {
-                surveys
-                    .iter()
-                    .zip(stacks)
-                    .flat_map(|(survey, all)| all.iter().map(move |it| (survey, it)))
-            };
-            let is_passed = all_stacks().any(|(_, it)| it.var_files.iter().any(|it| it == path));
-            let has_owner = !is_passed
-                && all_stacks().any(|(survey, stack)| {
-                    survey.assignments(stack).any(|(it, _)| it == path)
-                        || survey.reach(stack).files.contains(path)
-                });
-            let is_taken = is_passed || has_owner;
-            all.push(Self { path: path.to_owned(), names, has_owner, is_taken });
+            files.push(Self {
+                path: path.to_owned(),
+                changed_names: changed_names(
+                    [&*old_files, &*new_files],
+                    &site.repository.locate(path),
+                ),
+                known_use: KnownUse::of(path, surveys, found),
+            });
         }
-        all
+        files
     }
 
-    /// Puts the stacks of each root in doubt that may get a changed value from it. Returns whether there are any.
+    /// Puts all stacks of a root module in doubt, if that root may get a changed value from this file.
+    ///
+    /// Returns whether there is such a root.
     pub(super) fn add_doubts(
         &self,
-        all: &[Paired<'_>],
-        units: &[Option<Footprint>],
-        survey: &Survey<'_>,
-        outcomes: &mut [Outcome],
+        all: &[PairedStack<'_>],
+        footprints: &[Option<Footprint>],
+        new_survey: &Survey<'_>,
+        outcomes: &mut [StackOutcome],
     ) -> bool {
-        let mut has_any = false;
-        // The files of a unit say which others it gets.
-        let roots =
-            || all.iter().zip(units).map(|(it, unit)| it.stacks[1].filter(|_| unit.is_none()));
-        for (stack, outcome) in
-            roots().zip(outcomes).filter_map(|(it, outcome)| Some((it?, outcome)))
-        {
-            let of_root: Vec<_> =
-                roots().flatten().filter(|it| it.directory == stack.directory).collect();
-            if let Some(reason) = self.doubt(survey, &of_root) {
-                outcome.add_doubt(&reason);
-                has_any = true;
+        let mut stacks = Vec::new();
+        let mut their_outcomes = Vec::new();
+        for ((paired, footprint), outcome) in all.iter().zip(footprints).zip(outcomes) {
+            // Skip the units, because their own files say which others they get.
+            if let (Some(stack), None) = (paired.stacks.new, footprint) {
+                stacks.push(stack);
+                their_outcomes.push(outcome);
             }
         }
-        has_any
+        let mut has_doubts = false;
+        for (stack, outcome) in stacks.iter().zip(their_outcomes) {
+            if let Some(name) = self.variable_for_root(&stack.directory, &stacks, new_survey) {
+                outcome.add_doubt(&format!("it may get `var.{name}` from `{}`", self.path));
+                has_doubts = true;
+            }
+        }
+        has_doubts
     }
 
-    fn doubt(&self, survey: &Survey<'_>, of_root: &[&StackDefinition]) -> Option<String> {
-        let own: BTreeMap<_, _> = of_root.iter().flat_map(|it| survey.assignments(it)).collect();
-        if own.contains_key(&*self.path) {
+    /// Finds a variable that the root module in `directory` may get from this file, although none of its stacks does.
+    fn variable_for_root<'s>(
+        &self,
+        directory: &'s str,
+        stacks: &[&'s StackDefinition],
+        survey: &'s Survey<'_>,
+    ) -> Option<&'s str> {
+        // These are the files that any stack of the root gets, each with the variables that it sets.
+        let mut own_files = BTreeMap::new();
+        for stack in stacks {
+            if stack.directory == directory {
+                own_files.extend(survey.assignments(stack));
+            }
+        }
+        if own_files.contains_key(&*self.path) {
             return None;
         }
-        let is_open = |&(name, has_default): &(&str, bool)| {
-            let is_unset = own.values().all(|it| !it.contains(name));
-            self.names.as_ref().is_none_or(|it| it.contains(name))
-                && (!self.is_taken || is_unset && !(has_default && self.has_owner))
-        };
-        let (name, _) = survey.variables(&of_root.first()?.directory).find(is_open)?;
-        Some(format!("it may get `var.{name}` from `{}`", self.path))
+        for (name, has_default) in survey.variables(directory) {
+            let is_unset = own_files.values().all(|names| !names.contains(name));
+            let may_come_from_here = match self.known_use {
+                KnownUse::Unused => true,
+                KnownUse::Passed => is_unset,
+                // The file has an owner, so it is hardly meant for a variable that has a default.
+                KnownUse::Automatic => is_unset && !has_default,
+            };
+            if may_come_from_here && self.may_change(name) {
+                return Some(name);
+            }
+        }
+        None
+    }
+
+    fn may_change(&self, variable: &str) -> bool {
+        self.changed_names.as_ref().is_none_or(|names| names.contains(variable))
     }
 }
 
-/// Whether a unit may read a changed file through a command, a key or an unknown path. Both paths are absolute.
-pub(super) fn unseen_read(unseen: &BTreeSet<Mention>, changed: &str, top: &str) -> bool {
+/// Whether a unit may read a changed file through a command, a key or an unknown path.
+///
+/// `unseen` lists such reads of the unit. The paths of the file and of the repository's `top` are absolute.
+pub(super) fn may_read_unseen(unseen: &BTreeSet<Mention>, changed: &str, top: &str) -> bool {
     let is_for_people = Path::new(changed).strip_prefix(top).is_ok_and(is_incidental);
-    let is_hcl = Path::new(changed).extension().is_some_and(|it| it == "hcl");
-    let is_code = is_of_terraform(changed) && !is_variable_file(changed)
+    let is_hcl = has_extension(Path::new(changed), &["hcl"]);
+    let is_code = (is_terraform_file(changed) && !is_variable_file(changed))
         || changed.ends_with("/terragrunt.hcl")
         || changed.ends_with("/.terraform.lock.hcl");
-    unseen.iter().any(|it| {
-        // A path that says nothing about its file is not for one that has another use.
-        let has_other_use = if it.kind == MentionKind::Module { is_hcl } else { is_code };
-        it.covers(changed, top) && !(it.is_vague && (is_for_people || has_other_use))
-    })
+    for mention in unseen {
+        // A vague path says nothing about its file, so it does not stand for a file that has another use.
+        let has_other_use = if mention.kind == MentionKind::Module { is_hcl } else { is_code };
+        let is_unlikely = mention.is_vague && (is_for_people || has_other_use);
+        if !is_unlikely && mention.covers(changed, top) {
+            return true;
+        }
+    }
+    false
 }
 
-/// Puts the units in doubt that read an output which may change, and then those that read theirs.
-pub(super) fn follow_outputs(
-    all: &[Paired<'_>],
-    units: &[Option<Footprint>],
-    outcomes: &mut [Outcome],
+/// Puts the units in doubt that read an output which may change, and then the units that read their outputs.
+pub(super) fn doubt_readers_of_outputs(
+    all: &[PairedStack<'_>],
+    footprints: &[Option<Footprint>],
+    outcomes: &mut [StackOutcome],
 ) {
-    let mut pending: Vec<_> = (0..outcomes.len()).filter(|it| outcomes[*it].changes()).collect();
-    while let Some(changed) = pending.pop() {
-        let (name, Some(unit)) = (all[changed].name, &units[changed]) else { continue };
-        for (reader, other) in units.iter().enumerate() {
-            let read = other.iter().flat_map(|it| &it.outputs);
-            let mut of_changed = read.filter(|(it, _)| *it == unit.directory);
-            if !outcomes[reader].changes()
-                && of_changed.any(|(_, it)| outcomes[changed].may_change_output(it.as_deref()))
+    // These are the positions of the changing stacks whose readers have not been checked yet.
+    let mut pending = Vec::new();
+    for (position, outcome) in outcomes.iter().enumerate() {
+        if outcome.needs_plan() {
+            pending.push(position);
+        }
+    }
+    while let Some(source) = pending.pop() {
+        let Some(source_unit) = &footprints[source] else { continue };
+        for (reader, reader_unit) in footprints.iter().enumerate() {
+            if let Some(reader_unit) = reader_unit
+                && !outcomes[reader].needs_plan()
+                && reads_changing_output(reader_unit, source_unit, &outcomes[source])
             {
+                let name = all[source].name;
                 outcomes[reader]
                     .add_doubt(&format!("it reads an output of `{name}` that may change"));
                 pending.push(reader);
             }
         }
     }
+}
+
+fn reads_changing_output(
+    reader: &Footprint,
+    source: &Footprint,
+    source_outcome: &StackOutcome,
+) -> bool {
+    reader.outputs.iter().any(|(directory, output)| {
+        *directory == source.directory && source_outcome.may_change_output(output.as_deref())
+    })
 }

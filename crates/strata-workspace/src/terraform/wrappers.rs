@@ -1,62 +1,78 @@
-//! Knows the files that Atmos and Terramate pass to Terraform. Strata does not read them.
+//! Recognizes the files that the wrappers Atmos and Terramate pass to Terraform.
+//!
+//! Strata does not evaluate these files, so a diff must report a change in one as not compared.
 
 use std::sync::Arc;
 
 use strata_codec::Limits;
 use strata_codec::yaml::{self, Flavor};
 use strata_diagnostics::SourceFile;
-use strata_files::Files;
 use strata_files::path::clean;
+use strata_files::{DiffSide, Files, OldAndNew};
 use strata_terraform::stacks::{Listing, Repository};
 
-const ATMOS: [&str; 4] = ["atmos.yaml", "atmos.yml", ".atmos.yaml", ".atmos.yml"];
-const OF_TERRAMATE: [&str; 4] = [".tm", ".tm.hcl", ".tmgen", ".tm.yml"];
-const OF_ATMOS: [&str; 4] = [".yaml", ".yml", ".yaml.tmpl", ".yml.tmpl"];
+use super::paths::{has_suffix, last_name};
 
-pub(super) struct Wrappers {
+const ATMOS_CONFIGS: [&str; 4] = ["atmos.yaml", "atmos.yml", ".atmos.yaml", ".atmos.yml"];
+const ATMOS_STACK_SUFFIXES: [&str; 4] = [".yaml", ".yml", ".yaml.tmpl", ".yml.tmpl"];
+const TERRAMATE_SUFFIXES: [&str; 4] = [".tm", ".tm.hcl", ".tmgen", ".tm.yml"];
+
+/// The files of wrappers in two revisions of a repository.
+pub(super) struct WrapperFiles {
     /// For each `atmos.yaml`, the last name of the directory with its stacks.
     ///
     /// That file is often installed elsewhere, so its own place does not say where the directory is.
-    atmos_stacks: Vec<String>,
+    atmos_directories: Vec<String>,
 }
 
-impl Wrappers {
+impl WrapperFiles {
     pub(super) fn of(
-        listings: &[Listing; 2],
-        files: &[Arc<dyn Files>; 2],
+        listings: &OldAndNew<Listing>,
+        files: &OldAndNew<Arc<dyn Files>>,
         repository: &Repository,
     ) -> Self {
-        let mut atmos_stacks = Vec::new();
-        for (listing, files) in listings.iter().zip(files) {
-            for config in listing.other_files().iter().filter(|it| ATMOS.contains(&name_of(it))) {
-                let path = stacks_path(&**files, &repository.locate(config));
-                atmos_stacks.push(name_of(&clean(path.as_deref().unwrap_or("stacks"))).to_owned());
+        let mut atmos_directories = Vec::new();
+        for side in DiffSide::BOTH {
+            for file in listings[side].other_files() {
+                if is_atmos_config(file) {
+                    let configured = stacks_path(&*files[side], &repository.locate(file));
+                    let directory = clean(configured.as_deref().unwrap_or("stacks"));
+                    atmos_directories.push(last_name(&directory).to_owned());
+                }
             }
         }
-        Self { atmos_stacks }
+        Self { atmos_directories }
     }
 
-    /// Whether one of them passes a file to Terraform, given its path from the top.
-    pub(super) fn passes(&self, path: &str) -> bool {
-        let is_below = |stacks: &String| {
-            stacks == "." || path.split('/').any(|name| name == stacks || name == "atmos.d")
-        };
-        let is_of_atmos = ATMOS.contains(&name_of(path))
-            || OF_ATMOS.iter().any(|end| path.ends_with(end))
-                && self.atmos_stacks.iter().any(is_below);
-        is_of_atmos || OF_TERRAMATE.iter().any(|end| path.ends_with(end))
+    /// Whether a wrapper passes a file to Terraform, given its path from the top of the repository.
+    pub(super) fn contains(&self, path: &str) -> bool {
+        is_atmos_config(path) || self.is_atmos_stack(path) || has_suffix(path, &TERRAMATE_SUFFIXES)
+    }
+
+    fn is_atmos_stack(&self, path: &str) -> bool {
+        if !has_suffix(path, &ATMOS_STACK_SUFFIXES) {
+            return false;
+        }
+        for directory in &self.atmos_directories {
+            if directory == "."
+                || path.split('/').any(|name| name == directory || name == "atmos.d")
+            {
+                return true;
+            }
+        }
+        false
     }
 }
 
-/// Reads `stacks.base_path`.
+fn is_atmos_config(path: &str) -> bool {
+    ATMOS_CONFIGS.contains(&last_name(path))
+}
+
+/// Reads `stacks.base_path` from an `atmos.yaml`.
 fn stacks_path(files: &dyn Files, config: &str) -> Option<String> {
     let bytes = files.read(config, 1 << 20).ok()??.into_vec();
     let file = SourceFile::new(config, strata_codec::decode(config, bytes).ok()?);
     let root = yaml::read(&file, Flavor::Core, &Limits::default()).ok()?.value;
     let stacks = root.as_map()?.get("stacks".into())?;
     Some(stacks.as_map()?.get("base_path".into())?.as_str()?.to_owned())
-}
-
-fn name_of(path: &str) -> &str {
-    path.rsplit('/').next().unwrap_or(path)
 }
