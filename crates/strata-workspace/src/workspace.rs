@@ -6,7 +6,7 @@ use std::path::{Path, PathBuf};
 use std::sync::{Arc, Mutex, OnceLock, PoisonError};
 use std::time::SystemTime;
 
-use strata_diagnostics::{Diagnostics, Report, SourceMap};
+use strata_diagnostics::{Diagnostic, Diagnostics, Report, Severity, SourceMap};
 use strata_files::path::PathExt as _;
 use strata_hiera::{Dialect, Facts, Tree};
 use strata_site::layered::LayeredFleet;
@@ -283,10 +283,10 @@ impl Workspace {
     }
 
     pub(crate) fn unless_told(&self, messages: Diagnostics) -> Diagnostics {
+        let is_guess =
+            |note: &Diagnostic| note.code == "site-found" && note.severity == Severity::Note;
         let mut kept = Diagnostics::new();
-        kept.extend(
-            messages.into_iter().filter(|it| !self.is_guess_told || it.code != "site-found"),
-        );
+        kept.extend(messages.into_iter().filter(|it| !self.is_guess_told || !is_guess(it)));
         kept
     }
 

@@ -8,7 +8,7 @@
 
 use std::path::{Path, PathBuf};
 
-use strata_diagnostics::{Diagnostic, Diagnostics, SourceMap};
+use strata_diagnostics::{Diagnostic, Diagnostics, Report, SourceMap};
 use strata_files::path::{PathExt as _, clean};
 use strata_site::About;
 
@@ -90,6 +90,7 @@ impl Sites {
         if is_enough(&sites[0]) {
             sites.truncate(1);
         }
+        sites[0].add_warnings(listing.warning().map(Report::from));
         for site in &mut sites[1..] {
             // After a change of the site file, it must find itself again.
             site.given.tree.kind = Some(site.about().name);

@@ -3,8 +3,10 @@
 use std::collections::HashMap;
 use std::fs;
 use std::path::{Path, PathBuf};
+use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::{Arc, Mutex, PoisonError};
 
+use strata_diagnostics::Diagnostic;
 use strata_files::path::{self, PathExt as _};
 use strata_files::{Contents, Disk, Entries, FileError, Files};
 use strata_site::diff::FileClass;
@@ -16,7 +18,11 @@ use crate::Settings;
 const MAX_DIRECTORIES: usize = 100_000;
 
 #[derive(Default)]
-pub(crate) struct Listing(Mutex<HashMap<String, Arc<Directory>>>);
+pub(crate) struct Listing {
+    directories: Mutex<HashMap<String, Arc<Directory>>>,
+    /// Whether a walk has stopped at its limit.
+    is_cut: AtomicBool,
+}
 
 /// The names in one directory, sorted. A link is among the files.
 #[derive(Default)]
@@ -38,8 +44,16 @@ impl Listing {
     /// A directory that may not be read, such as the volume of a database, is empty.
     pub(crate) fn directory(&self, path: &Path) -> Arc<Directory> {
         let name = path::join(".", &path.slashed());
-        let mut known = self.0.lock().unwrap_or_else(PoisonError::into_inner);
+        let mut known = self.directories.lock().unwrap_or_else(PoisonError::into_inner);
         Arc::clone(known.entry(name).or_insert_with(|| Arc::new(Directory::read(path))))
+    }
+
+    /// Says so if a search may have missed sites.
+    pub(super) fn warning(&self) -> Option<Diagnostic> {
+        let message = format!("the search for sites stopped after {MAX_DIRECTORIES} directories");
+        let warning =
+            Diagnostic::warning("site-found", message).hint("run Strata inside each site");
+        self.is_cut.load(Ordering::Relaxed).then_some(warning)
     }
 
     pub(crate) fn walk(&self, top: &Path) -> Walk {
@@ -60,6 +74,7 @@ impl Listing {
             pending.extend(children.rev().map(|name| inside.join(name)));
             walk.directories.push((path, directory));
             if walk.directories.len() > MAX_DIRECTORIES {
+                self.is_cut.store(true, Ordering::Relaxed);
                 break;
             }
         }

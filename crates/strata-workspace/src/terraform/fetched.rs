@@ -86,20 +86,24 @@ impl Workspace {
     }
 }
 
-/// The notes of a diff about the remote modules of the stacks that change.
+/// The notes of a diff about the modules of the stacks that change.
 #[derive(Default)]
 pub(super) struct ModuleNotes {
     /// The packages whose source has changed, and whose new code Strata has not read.
     unread: BTreeSet<String>,
     /// The packages that name a range or a branch, each with the version that Strata took for it.
     unpinned: BTreeSet<String>,
+    /// Whether a stack calls more modules than Strata reads.
+    is_past_limit: bool,
 }
 
 impl ModuleNotes {
     pub(super) fn of(sides: &OldAndNew<EvaluatedSide>) -> Self {
         let old_calls = &sides.old.plan.remote_calls;
         let new_calls = &sides.new.plan.remote_calls;
-        let mut notes = Self::default();
+        let is_past_limit =
+            sides.new.plan.warnings.iter().any(|warning| warning.code == "module-limit");
+        let mut notes = Self { is_past_limit, ..Self::default() };
         for call in new_calls {
             if call.read.is_some() {
                 continue;
@@ -121,6 +125,7 @@ impl ModuleNotes {
     pub(super) fn add(&mut self, other: &Self) {
         self.unread.extend(other.unread.iter().cloned());
         self.unpinned.extend(other.unpinned.iter().cloned());
+        self.is_past_limit |= other.is_past_limit;
     }
 
     pub(super) fn diagnostics(&self) -> Vec<Diagnostic> {
@@ -134,6 +139,10 @@ impl ModuleNotes {
             let message = format!("took {}", first_of(&self.unpinned));
             let hint = "a range or a branch may have moved since `strata fetch modules`";
             notes.push(Diagnostic::info(ASSUMED, message).hint(hint));
+        }
+        if self.is_past_limit {
+            let message = "a stack has more modules than Strata reads, so some outputs are unknown";
+            notes.push(Diagnostic::info("module-limit", message).hint("split its root module"));
         }
         notes
     }
