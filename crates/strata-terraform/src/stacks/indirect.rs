@@ -1,8 +1,9 @@
-//! Says whether a stack can get the path of a file from its data or its templates.
+//! Checks whether a stack can get the path of a file from its data or its templates.
 //!
-//! Suppose that `shop/main.tf` reads `shop/config.json`, which has the string `../dns/zone.txt`. No code of the shop has
-//! an [exit](super::outlook), and yet it may read that file. So this takes the exits of every file in the directories of
-//! the stack, then those of the files to which these lead, and so on.
+//! Suppose that `shop/main.tf` reads `shop/config.json`, which has the string `../dns/zone.txt`. No
+//! code of the shop has an [exit](super::outlook), and yet it may read that file. So this module
+//! collects the exits of every file in the directories of the stack, then the exits of the files
+//! that these lead to, and so on.
 
 use std::collections::BTreeSet;
 
@@ -11,73 +12,83 @@ use strata_files::{Entries, path};
 use super::outlook::{Exits, Outlook};
 use super::{Reach, StackDefinition, Survey, below};
 
-/// The entries below a hidden or linked directory, beyond which its files may name any path.
+/// The most entries to read below a hidden or linked directory. If it has more, assume that its
+/// files name any path.
 const MAX_ENTRIES: usize = 500;
 
 impl Survey<'_> {
     /// Whether the data or the templates of a stack may name one of some paths outside its directories.
     pub fn may_name_in_data(&self, stack: &StackDefinition, reach: &Reach, paths: &[&str]) -> bool {
-        let has_absolute_path = |directory: &String| {
-            let module = self.modules.get(directory.as_str());
-            module.is_none_or(|it| Outlook::of(&it.declared).has_absolute_path)
-        };
         // Code can cut an absolute path instead of adding `..`, and Terragrunt has functions for any directory.
-        if self.listing.terragrunt_units.contains(&stack.directory)
-            || reach.directories.iter().any(has_absolute_path)
-        {
+        if self.has_unit_file(&stack.directory) || self.may_have_absolute_path(reach) {
             return true;
         }
         let mut exits = reach.exits.clone();
         for text in stack.vars.iter().chain(stack.environment.values()) {
             exits.extend(&Exits::of(text));
         }
+        // These are positions in `other_files`.
         let mut unread: BTreeSet<usize> = (0..self.listing.other_files.len()).collect();
         loop {
-            if paths.iter().any(|it| exits.may_lead_to(it)) {
+            if paths.iter().any(|path| exits.may_lead_to(path)) {
                 return true;
             }
-            let is_reached = |at: &usize| {
-                let path = &self.listing.other_files[*at];
-                reach.directories.iter().any(|it| below(it, path).is_some())
-                    || !exits.is_empty() && exits.may_lead_to(path)
-            };
-            let reached: Vec<usize> = unread.iter().copied().filter(is_reached).collect();
+            let mut reached = Vec::new();
+            for &position in &unread {
+                let path = &self.listing.other_files[position];
+                let is_own =
+                    reach.directories.iter().any(|directory| below(directory, path).is_some());
+                if is_own || (!exits.is_empty() && exits.may_lead_to(path)) {
+                    reached.push(position);
+                }
+            }
             if reached.is_empty() {
                 return false;
             }
-            for at in reached {
-                unread.remove(&at);
-                exits.extend(self.exits_of_file(at));
+            for position in reached {
+                unread.remove(&position);
+                exits.extend(self.exits_of_file(position));
             }
         }
     }
 
-    fn exits_of_file(&self, at: usize) -> &Exits {
-        self.exits_of_files[at].get_or_init(|| {
+    /// Whether a module of a stack may get an absolute path. A module that the survey has not read may.
+    fn may_have_absolute_path(&self, reach: &Reach) -> bool {
+        reach.directories.iter().any(|directory| match self.modules.get(directory.as_str()) {
+            Some(module) => Outlook::of(&module.declared).has_absolute_path,
+            None => true,
+        })
+    }
+
+    /// Returns the exits of one of the listing's other files. For a directory, they cover all files below it.
+    fn exits_of_file(&self, position: usize) -> &Exits {
+        self.exits_of_files[position].get_or_init(|| {
             let mut exits = Exits::default();
-            let mut pending = vec![self.repository.locate(&self.listing.other_files[at])];
+            let mut pending = vec![self.repository.locate(&self.listing.other_files[position])];
             for _ in 0..MAX_ENTRIES {
                 let Some(path) = pending.pop() else { return exits };
                 if let Ok(Some(bytes)) = self.files.read(&path, u64::MAX) {
                     // Terraform's functions refuse a text that is not UTF-8.
                     exits.extend(&exits_of_text(std::str::from_utf8(&bytes).unwrap_or_default()));
                 } else if let Ok(Some(names)) = self.files.list(&path, Entries::All) {
-                    pending.extend(names.iter().map(|it| path::join(&path, it)));
+                    pending.extend(names.iter().map(|name| path::join(&path, name)));
                 } else {
                     break;
                 }
             }
-            exits.open();
+            // There are too many entries, or one cannot be read.
+            exits.allow_any_path();
             exits
         })
     }
 }
 
+/// Finds the exits of a file. A template that computes directories may name any path.
 fn exits_of_text(text: &str) -> Exits {
     let mut exits = Exits::of(text);
     let may_be_template = text.contains("${") || text.contains("%{");
-    if may_be_template && ["dirname(", "abspath("].iter().any(|it| text.contains(it)) {
-        exits.open();
+    if may_be_template && (text.contains("dirname(") || text.contains("abspath(")) {
+        exits.allow_any_path();
     }
     exits
 }

@@ -3,7 +3,7 @@
 use strata_diagnostics::{Diagnostic, Diagnostics};
 use strata_files::{Entries, Files, path};
 
-use super::variants::is_automatic;
+use super::tfvars::is_automatic;
 use super::{Repository, below};
 use crate::declarations::{names, stem, unreadable};
 use crate::limits::MAX_DIRECTORIES;
@@ -11,8 +11,8 @@ use crate::terragrunt::UNIT_FILE;
 
 const STACK_FILE: &str = "terragrunt.stack.hcl";
 
-/// These hold the files of other people. A module there counts only through its calls.
-const SKIPPED: [&str; 3] = ["node_modules", "site-packages", "vendor"];
+/// Directories that hold the files of other people. A module there counts only through its calls.
+const SKIPPED_DIRECTORIES: [&str; 3] = ["node_modules", "site-packages", "vendor"];
 
 /// The files of a repository that may belong to stacks. All paths start at its top, and are sorted.
 #[derive(Clone, Debug, Default)]
@@ -22,7 +22,7 @@ pub struct Listing {
     pub modules: Vec<String>,
     /// The directories with `terragrunt.hcl`.
     pub terragrunt_units: Vec<String>,
-    /// Those with `terragrunt.stack.hcl`, from which Terragrunt generates further units.
+    /// The directories with `terragrunt.stack.hcl`, from which Terragrunt generates further units.
     pub(super) terragrunt_stacks: Vec<String>,
     /// All `.tfvars` and `.tfvars.json` files.
     pub(super) variable_files: Vec<String>,
@@ -49,7 +49,7 @@ impl Listing {
             };
             let full = repository.locate(&directory);
             let names = names(files, &full)?;
-            if names.iter().any(|it| it == Self::CACHE_TAG) {
+            if names.iter().any(|name| name == Self::CACHE_TAG) {
                 continue;
             }
             listing.add(&directory, &names);
@@ -68,35 +68,44 @@ impl Listing {
             .into())
     }
 
-    /// The files that are neither code nor variables.
+    /// Lists the files that are neither code nor variables.
     pub fn other_files(&self) -> &[String] {
         &self.other_files
     }
 
-    /// Drops the modules and the units outside a directory.
+    /// Drops the modules, the units and the variable files outside a directory.
     pub fn keep_below(&mut self, directory: &str) {
         for paths in [&mut self.modules, &mut self.terragrunt_units, &mut self.variable_files] {
-            paths.retain(|it| below(directory, it).is_some());
+            paths.retain(|path| below(directory, path).is_some());
         }
     }
 
-    /// Keeps what can give a root at or below a directory its variable files and its workspaces.
+    /// Keeps only the files that can give a root at or below a directory its variable files and its workspaces.
     ///
-    /// A survey of the rest may take a module for a root although one elsewhere calls it, and give a root more files.
+    /// A survey of the result may take a module for a root although a module elsewhere calls it.
+    /// It may also give a root more files.
     pub fn keep_near(&mut self, directory: &str) {
         let is_inside = |path: &str| below(directory, path).is_some();
-        let is_module = |path: &str| self.modules.binary_search_by(|it| (**it).cmp(path)).is_ok();
         let mut files = std::mem::take(&mut self.variable_files);
-        files.retain(|it| is_inside(it) || !(is_automatic(it) && is_module(path::parent(it))));
-        let is_near =
-            |it: &String| is_inside(it) || files.iter().any(|file| below(it, file).is_some());
+        files.retain(|file| is_inside(file) || !self.is_loaded_by_own_module(file));
+        // A module around a variable file may be the owner of that file.
+        let is_near = |module: &String| {
+            is_inside(module) || files.iter().any(|file| below(module, file).is_some())
+        };
         (self.modules, self.distant_modules) = self.modules.drain(..).partition(is_near);
         self.variable_files = files;
     }
 
+    /// Whether a variable file is in a module that loads it automatically.
+    fn is_loaded_by_own_module(&self, file: &str) -> bool {
+        let directory = path::parent(file);
+        is_automatic(file)
+            && self.modules.binary_search_by(|module| module.as_str().cmp(directory)).is_ok()
+    }
+
     /// Whether the walk goes into a directory with this name.
     pub fn enters(name: &str) -> bool {
-        !name.starts_with('.') && !SKIPPED.contains(&name)
+        !name.starts_with('.') && !SKIPPED_DIRECTORIES.contains(&name)
     }
 
     /// Whether a file with this name makes its directory a module or a unit.
@@ -104,8 +113,9 @@ impl Listing {
         stem(name).is_some() || name == UNIT_FILE || name == STACK_FILE
     }
 
+    /// Sorts the files of one directory into the lists.
     fn add(&mut self, directory: &str, names: &[String]) {
-        if names.iter().any(|it| stem(it).is_some()) {
+        if names.iter().any(|name| stem(name).is_some()) {
             self.modules.push(directory.to_owned());
         }
         for name in names {

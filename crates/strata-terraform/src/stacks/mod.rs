@@ -10,17 +10,28 @@
 //! live/db/terragrunt.hcl    a unit of Terragrunt: the stack live/db
 //! ```
 //!
-//! A [`Listing`] has the files, and a [`Survey`] what they declare. `variants` pairs root modules with variable
-//! files, `workspaces` reads the names of workspaces from the code, and `atlantis` takes the word of its file.
-//! `units` finds those of Terragrunt. A [`Checkout`] opens a stack of either kind. `outlook` and `indirect` say which files one can read.
+//! A [`Listing`] has the paths of the files, and a [`Survey`] has their declarations. The survey
+//! finds the stacks:
+//!
+//! 1. `roots` picks the root modules, and `units` finds the units of Terragrunt.
+//! 2. `variants` gives each root module its variable files, and `labels` groups them into stacks.
+//! 3. `workspaces` reads the names of workspaces from the code.
+//! 4. `atlantis` replaces these guesses for the root modules that `atlantis.yaml` lists.
+//!
+//! A [`Checkout`] opens a stack of either kind. `reach`, `outlook` and `indirect` find the files
+//! that a stack can read.
 
 mod atlantis;
 mod indirect;
+mod labels;
 mod listing;
 mod open;
 mod outlook;
+mod reach;
 mod repository;
+mod roots;
 mod survey;
+mod tfvars;
 mod units;
 mod variants;
 mod workspaces;
@@ -35,8 +46,9 @@ use strata_value::{Key, Map, Value};
 pub use listing::Listing;
 pub use open::{Checkout, OpenStack};
 pub(crate) use outlook::Outlook;
+pub use reach::Reach;
 pub use repository::{Repository, RepositoryHost, below, from_directory};
-pub use survey::{Reach, Survey};
+pub use survey::Survey;
 
 use crate::inputs::WorkspaceChoice;
 use crate::variable_files::variable_file;
@@ -51,20 +63,20 @@ pub const ATLANTIS_FILE: &str = "atlantis.yaml";
 pub struct StackDefinition {
     /// For example `envs/live`, or `app:live` if the root module has several.
     pub name: String,
-    /// That of the root module, or of the unit of Terragrunt.
+    /// The directory of the root module, or of the unit of Terragrunt.
     pub directory: String,
-    /// Those for `-var-file`. The last one wins.
+    /// The files for `-var-file`. The last one wins.
     pub var_files: Vec<String>,
-    /// Those for `-var`, as `NAME=VALUE`. They win over the files. A name alone has an unknown value.
+    /// The arguments for `-var`, as `NAME=VALUE`. They win over the files. A name alone has an unknown value.
     pub vars: Vec<String>,
-    /// `None` stands for any.
+    /// The name of the workspace. `None` stands for any.
     pub workspace: Option<String>,
     /// The environment variables that are known, for `get_env` and as `TF_VAR_…`.
     pub environment: BTreeMap<String, String>,
 }
 
 impl StackDefinition {
-    /// Returns the stack of a root module alone, which has its name.
+    /// Returns the stack of a root module without variable files. It is named after the directory.
     pub fn new(directory: &str) -> Self {
         let directory = path::clean(directory);
         Self {
@@ -77,7 +89,7 @@ impl StackDefinition {
         }
     }
 
-    /// Reads its variable files.
+    /// Reads the variable files and the variables of the stack.
     pub fn inputs(
         &self,
         files: &dyn Files,
@@ -90,11 +102,8 @@ impl StackDefinition {
         inputs.workspace =
             self.workspace.clone().map_or(WorkspaceChoice::None, WorkspaceChoice::Named);
         for file in &self.var_files {
-            inputs.options.push(Input::File(variable_file(
-                files,
-                &repository.locate(file),
-                sources,
-            )?));
+            let source = variable_file(files, &repository.locate(file), sources)?;
+            inputs.options.push(Input::File(source));
         }
         let mut unknown = Vec::new();
         for assignment in &self.vars {
@@ -133,16 +142,22 @@ impl StackDefinition {
     /// Shortens a name that starts with its directory, for a user in `start`.
     pub fn name_from(&mut self, start: &str) {
         let directory = from_directory(start, &self.directory);
-        match self.name.strip_prefix(&self.directory).map(|rest| (rest, rest.strip_prefix(':'))) {
-            Some(("", _)) => self.name = directory,
-            Some((_, Some(label))) => self.name = with_label(&directory, label),
-            _ => {}
+        let Some(rest) = self.name.strip_prefix(&self.directory) else { return };
+        if rest.is_empty() {
+            self.name = directory;
+        } else if let Some(label) = rest.strip_prefix(':') {
+            self.name = with_label(&directory, label);
         }
     }
 
+    /// Names the stack `DIRECTORY:LABEL`, to tell it from the other stacks of its root module.
     fn labeled(mut self, label: &str) -> Self {
         self.name = with_label(&self.directory, label);
         self
+    }
+
+    fn has_var_file(&self, path: &str) -> bool {
+        self.var_files.iter().any(|file| file == path)
     }
 }
 

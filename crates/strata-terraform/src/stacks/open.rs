@@ -1,20 +1,34 @@
 //! Makes a stack ready to be loaded, whether it is a root module or a unit of Terragrunt.
+//!
+//! Terragrunt copies the files of a unit over its module, and generates further files there. Strata
+//! does the same in an [`Overlay`], without writing to disk.
 
 use std::collections::BTreeSet;
 use std::sync::Arc;
 
 use strata_diagnostics::{Diagnostics, SourceMap};
 use strata_files::{Files, path};
-use strata_value::{Key, Map, Value};
+use strata_value::{Map, Value};
 
 use super::{Repository, RepositoryHost, StackDefinition, below};
 use crate::declarations::has_module;
 use crate::overlay::Overlay;
-use crate::terragrunt::{Footprint, Guess, ModuleOfUnit, UNIT_FILE, Unit};
+use crate::terragrunt::{EnvFallback, Footprint, ModuleOfUnit, UNIT_FILE, Unit};
 use crate::{FetchedPackages, Host, Inputs, Mention, MentionKind, ParsedModules, RemoteCall};
 
-/// Where Terragrunt puts the source of a unit.
+/// The directory in a unit where Terragrunt puts the source.
 const PLACE_OF_SOURCE: &str = ".terragrunt-cache";
+
+/// The result of looking for the module of a unit.
+#[derive(Default)]
+struct ModuleSearch {
+    /// The directory of the module, if Strata can and should read it.
+    directory: Option<String>,
+    /// The source, if it is remote.
+    call: Option<RemoteCall>,
+    /// The absolute path of a local source that has no module in the repository.
+    missing_path: Option<String>,
+}
 
 /// One version of the files of a repository.
 #[derive(Clone)]
@@ -24,11 +38,11 @@ pub struct Checkout {
     pub files: Arc<dyn Files>,
     /// Where the repository is among them.
     pub repository: Repository,
-    /// What was read from them before.
+    /// The cache of the files that were parsed before.
     pub parsed: Arc<ParsedModules>,
-    /// Gets each file that is read.
+    /// The map that gets each file that is read.
     pub sources: Arc<SourceMap>,
-    /// Without it, calls enter only local and installed modules.
+    /// The remote modules that were fetched. Without them, calls enter only local and installed modules.
     pub fetched: Option<Arc<dyn FetchedPackages>>,
 }
 
@@ -36,21 +50,21 @@ pub struct Checkout {
 #[derive(Clone)]
 #[non_exhaustive]
 pub struct OpenStack {
-    /// It has the files that Terraform would see, and the environment of the stack.
+    /// The host, which has the files that Terraform would see, and the environment of the stack.
     pub host: Arc<dyn Host>,
-    /// That of the root module.
+    /// The directory of the root module.
     pub directory: String,
-    /// The options, and what a unit passes.
+    /// The options, and the values that a unit passes.
     pub inputs: Inputs,
-    /// What Terragrunt has read, if the stack is a unit.
+    /// The files that Terragrunt has read, if the stack is a unit.
     pub unit: Option<Footprint>,
     checkout: Checkout,
     stack: StackDefinition,
-    guess: Guess,
+    env_fallback: EnvFallback,
 }
 
 impl Checkout {
-    /// Describes one without fetched modules.
+    /// Creates a checkout without fetched modules.
     pub fn new(
         files: &Arc<dyn Files>,
         repository: &Repository,
@@ -68,7 +82,7 @@ impl Checkout {
 
     /// Reads the variable files of a stack. For a unit, it evaluates the files of Terragrunt.
     pub fn open(&self, stack: &StackDefinition) -> Result<OpenStack, Diagnostics> {
-        self.open_with(stack, Guess::Defaults, BTreeSet::new())
+        self.open_with(stack, EnvFallback::Default, BTreeSet::new())
     }
 
     /// Whether a stack is a unit of Terragrunt.
@@ -85,17 +99,18 @@ impl Checkout {
     ///
     /// The result is kept, so that a caller can spread the work over threads.
     pub fn render(&self, stack: &StackDefinition) -> Result<Map, Diagnostics> {
-        self.unit(stack, Guess::Defaults).rendered()
+        self.unit(stack, EnvFallback::Default).rendered()
     }
 
-    pub(super) fn unit(&self, stack: &StackDefinition, guess: Guess) -> Arc<Unit> {
-        Unit::of(self, &stack.directory, &stack.environment, guess)
+    pub(super) fn unit(&self, stack: &StackDefinition, env_fallback: EnvFallback) -> Arc<Unit> {
+        Unit::of(self, &stack.directory, &stack.environment, env_fallback)
     }
 
+    /// Opens a stack without the modules at the [places](RemoteCall::place) in `opaque`.
     fn open_with(
         &self,
         stack: &StackDefinition,
-        guess: Guess,
+        env_fallback: EnvFallback,
         opaque: BTreeSet<String>,
     ) -> Result<OpenStack, Diagnostics> {
         let mut inputs =
@@ -113,7 +128,7 @@ impl Checkout {
             unit: None,
             checkout: self.clone(),
             stack: stack.clone(),
-            guess,
+            env_fallback,
         };
         if self.is_unit(stack) {
             open.add_unit(&overlay, &top)?;
@@ -125,76 +140,108 @@ impl Checkout {
 impl OpenStack {
     /// Whether a unit has code that Strata has not read, such as a module that was not fetched.
     pub fn has_unread_code(&self) -> bool {
-        self.inputs.unit.as_ref().is_some_and(|it| it.has_unread_code)
+        self.inputs.unit.as_ref().is_some_and(|unit| unit.has_unread_code)
     }
 
-    /// Opens it again, with an unknown value wherever `get_env` has taken a default.
+    /// Opens the stack again, with an unknown value wherever `get_env` has taken a default.
     pub fn in_any_environment(&self) -> Result<Self, Diagnostics> {
-        self.checkout.open_with(&self.stack, Guess::Nothing, self.inputs.opaque.clone())
+        self.checkout.open_with(&self.stack, EnvFallback::Unknown, self.inputs.opaque.clone())
     }
 
-    /// Opens it again, without the modules at some [places](RemoteCall::place).
+    /// Opens the stack again, without the modules at some [places](RemoteCall::place).
     pub fn without_modules(&self, places: BTreeSet<String>) -> Result<Self, Diagnostics> {
-        self.checkout.open_with(&self.stack, self.guess, places)
+        self.checkout.open_with(&self.stack, self.env_fallback, places)
     }
 
-    /// Leaves the directory of the unit as the module if there is no other that Strata can read.
+    /// Evaluates the unit, and makes its module the root module. `top` is the absolute path of the repository.
+    ///
+    /// If Strata cannot read that module, the directory of the unit stays the root module.
     fn add_unit(&mut self, overlay: &Overlay, top: &str) -> Result<(), Diagnostics> {
-        let Checkout { files, repository, sources, .. } = &self.checkout;
-        let unit = self.checkout.unit(&self.stack, self.guess);
-        unit.check_cycle(|it| {
-            Some(Unit::of(&self.checkout, below(top, it)?, &self.stack.environment, self.guess))
+        let unit = self.checkout.unit(&self.stack, self.env_fallback);
+        unit.check_cycle(|absolute| {
+            let directory = below(top, absolute)?;
+            Some(Unit::of(&self.checkout, directory, &self.stack.environment, self.env_fallback))
         })?;
-        let is_wanted = !self.inputs.opaque.contains(PLACE_OF_SOURCE);
-        let mut call = None;
-        let mut missing = Vec::new();
-        let module = match &unit.module {
-            ModuleOfUnit::Local(directory) => {
-                let inside = below(top, directory).map(|it| repository.locate(it));
-                let found = inside.filter(|it| *it == self.directory || has_module(&**files, it));
-                if found.is_none() {
-                    missing.push(directory.clone());
-                }
-                found.filter(|it| is_wanted || *it == self.directory)
-            }
-            ModuleOfUnit::Remote(source) => {
-                let place = PLACE_OF_SOURCE.to_owned();
-                let call = call.insert(RemoteCall { place, source: source.clone(), read: None });
-                let inside = is_wanted.then(|| overlay.mount(&self.directory, call)).flatten();
-                inside.map(|it| path::join(&self.directory, &it))
-            }
-            ModuleOfUnit::Unknown => None,
-        };
-        let lacks_module = module.is_none();
-        let module = module.unwrap_or_else(|| self.directory.clone());
+        let ModuleSearch { directory, call, missing_path } = self.find_module(&unit, overlay, top);
+        let lacks_module = directory.is_none();
+        let module = directory.unwrap_or_else(|| self.directory.clone());
         overlay.copy(&self.directory, &module);
         overlay.generate(unit.generated(overlay, &module)?);
 
-        let mut handover = unit.handover(overlay, &module, sources)?;
+        let mut handover = unit.handover(overlay, &module, &self.checkout.sources)?;
         handover.has_unread_code |= lacks_module || !has_module(overlay, &module);
         handover.call = call;
         if lacks_module {
             self.inputs.opaque.insert(PLACE_OF_SOURCE.to_owned());
         }
-        let is_absent = |path: &String| {
-            below(top, path).is_some_and(|it| !files.exists(&repository.locate(it)))
-        };
-        missing.extend(unit.dependency_files().into_iter().filter(is_absent));
-        // Terragrunt would fail, unless a submodule or a script brings them.
+        // Show missing files as a setting. Terragrunt would fail, unless a submodule or a script brings them.
+        let missing = self.missing_paths(&unit, missing_path.as_deref(), top);
         if !missing.is_empty() {
-            let paths = missing.iter().map(|it| Value::text(below(top, it).unwrap_or(it)));
-            let note = (Key::new("missing"), Value::tuple(paths.collect::<Vec<_>>()));
-            let settings = handover.settings.as_map().into_iter().flatten();
-            let settings = settings.map(|it| (it.key, it.value.clone()));
-            handover.settings = Value::object(settings.chain([note]).collect::<Map>());
+            handover.add_setting("missing", Value::tuple(missing));
         }
         let mut footprint = unit.footprint.clone();
-        for path in unit.paths_in_inputs(top).iter().filter(|_| handover.has_unread_code) {
-            footprint.unseen.insert(Mention::of_pattern(MentionKind::Function, path));
+        if handover.has_unread_code {
+            // That code may read any file that an input names.
+            for path in unit.paths_in_inputs(top) {
+                footprint.unseen.insert(Mention::of_pattern(MentionKind::Function, &path));
+            }
         }
         self.inputs.unit = Some(Arc::new(handover));
         self.unit = Some(footprint);
         self.directory = module;
         Ok(())
+    }
+
+    /// Looks for the module of a unit. A remote module that was fetched is mounted in the overlay.
+    fn find_module(&self, unit: &Unit, overlay: &Overlay, top: &str) -> ModuleSearch {
+        let Checkout { files, repository, .. } = &self.checkout;
+        let should_read_source = !self.inputs.opaque.contains(PLACE_OF_SOURCE);
+        let mut search = ModuleSearch::default();
+        match &unit.module {
+            ModuleOfUnit::Local(absolute) => {
+                match below(top, absolute).map(|path| repository.locate(path)) {
+                    Some(directory) if directory == self.directory => {
+                        search.directory = Some(directory);
+                    }
+                    Some(directory) if has_module(&**files, &directory) => {
+                        if should_read_source {
+                            search.directory = Some(directory);
+                        }
+                    }
+                    _ => search.missing_path = Some(absolute.clone()),
+                }
+            }
+            ModuleOfUnit::Remote(source) => {
+                let place = PLACE_OF_SOURCE.to_owned();
+                let mut call = RemoteCall { place, source: source.clone(), read: None };
+                if should_read_source
+                    && let Some(mounted) = overlay.mount(&self.directory, &mut call)
+                {
+                    search.directory = Some(path::join(&self.directory, &mounted));
+                }
+                search.call = Some(call);
+            }
+            ModuleOfUnit::Unknown => {}
+        }
+        search
+    }
+
+    /// Lists the missing module of a unit, and the files of its dependencies that the repository lacks.
+    ///
+    /// A path inside the repository starts at its top.
+    fn missing_paths(&self, unit: &Unit, missing_module: Option<&str>, top: &str) -> Vec<Value> {
+        let Checkout { files, repository, .. } = &self.checkout;
+        let mut missing = Vec::new();
+        if let Some(module) = missing_module {
+            missing.push(Value::text(below(top, module).unwrap_or(module)));
+        }
+        for file in unit.dependency_files() {
+            if let Some(path) = below(top, &file)
+                && !files.exists(&repository.locate(path))
+            {
+                missing.push(Value::text(path));
+            }
+        }
+        missing
     }
 }

@@ -1,58 +1,66 @@
-//! What the text of a module says about the files that it can read.
+//! Scans the text of a module for signs of the files that it can read. The result is the module's *outlook*.
 //!
-//! A path leaves the directories of a stack only through `..`. What follows the last `..` is then part of the path of
-//! the file. So `"${path.module}/../shared/${var.name}.json"` has the *exit* `shared/`, and cannot name `dns/main.tf`.
+//! A path leaves the directories of a stack only through `..`. The text after the last `..` is then
+//! part of the path of the file, and is called an *exit*. For example,
+//! `"${path.module}/../shared/${var.name}.json"` has the exit `shared/`, so it cannot name
+//! `dns/main.tf`.
 
 use std::collections::BTreeSet;
 
 use strata_eval::Scope;
+use strata_value::Value;
 
 use crate::declarations::Declarations;
 use crate::early;
 
-/// The same for all stacks that have the module.
+/// The signs in the text of one module. They are the same for all stacks that have the module.
 #[derive(Debug, Default)]
 pub(crate) struct Outlook {
-    /// Those of its local calls, as written.
-    pub(super) sources: Vec<String>,
+    /// The `source` of each call of a local module, as written.
+    pub(super) local_sources: Vec<String>,
     pub(super) exits: Exits,
+    /// Whether the module may call a function that reads files.
     pub(super) reads_files: bool,
-    /// Whether it gets the absolute path of a directory, for more than to name a file below it.
+    /// Whether the module gets the absolute path of a directory, other than to name a file below it.
     pub(super) has_absolute_path: bool,
     pub(super) uses_workspace: bool,
 }
 
-/// The starts of what follows each `..`. An empty one may lead anywhere.
+/// A set of exits: the known start of the path after each `..`. An empty exit may lead anywhere.
 #[derive(Clone, Debug, Default)]
 pub(super) struct Exits(BTreeSet<String>);
 
 impl Outlook {
+    /// Returns the outlook of a module, which is computed on first use.
     pub(super) fn of(declared: &Declarations) -> &Self {
         declared.outlook.get_or_init(|| Self::read(declared))
     }
 
     fn read(declared: &Declarations) -> Self {
         let mut outlook = Self::default();
-        let mut local_calls = Vec::new();
+        let mut spans_of_local_sources = Vec::new();
         for expression in declared.module_sources.values() {
             let value = expression.evaluate(&Scope::new()).ok();
-            match value.as_ref().and_then(|it| it.as_str()).map(|it| it.replace('\\', "/")) {
-                Some(source) if early::is_local(&source) => {
-                    local_calls.push(expression.span);
-                    outlook.sources.push(source);
-                }
-                Some(_) => {}
-                None => outlook.exits.open(),
+            let Some(source) = value.as_ref().and_then(Value::as_str) else {
+                // A source that is not constant may be any directory.
+                outlook.exits.allow_any_path();
+                continue;
+            };
+            let source = source.replace('\\', "/");
+            if early::is_local(&source) {
+                spans_of_local_sources.push(expression.span);
+                outlook.local_sources.push(source);
             }
         }
         for (file, _) in &declared.texts {
             let text = file.text();
+            // A `..` in the source of a local module is not an exit, because that module is part of the stack.
             outlook.exits.add_where(text, |offset| {
                 let address = file.span(offset..offset).start;
-                !local_calls.iter().any(|it| (it.start..it.end).contains(&address))
+                !spans_of_local_sources.iter().any(|span| (span.start..span.end).contains(&address))
             });
             if text.contains("dirname(") {
-                outlook.exits.open();
+                outlook.exits.allow_any_path();
             }
             outlook.reads_files |= text.contains("file");
             outlook.has_absolute_path |= text.contains("abspath(")
@@ -65,14 +73,15 @@ impl Outlook {
 }
 
 impl Exits {
+    /// Finds the exits in a text.
     pub(super) fn of(text: &str) -> Self {
         let mut exits = Self::default();
         exits.add_where(text, |_| true);
         exits
     }
 
-    /// Lets it lead anywhere.
-    pub(super) fn open(&mut self) {
+    /// Adds the exit that may lead anywhere.
+    pub(super) fn allow_any_path(&mut self) {
         self.0.insert(String::new());
     }
 
@@ -84,33 +93,56 @@ impl Exits {
         self.0.is_empty()
     }
 
-    /// The path may also be that of a link or a submodule on the way.
+    /// Whether an exit may lead to a path, or through it: the path may be a link or a submodule on the way.
     pub(super) fn may_lead_to(&self, path: &str) -> bool {
-        let starts = path.match_indices('/').map(|(at, _)| at + 1).chain([0]);
-        starts.map(|at| &path[at..]).any(|end| {
-            let is_on_the_way =
-                |exit: &str| exit.strip_prefix(end).is_some_and(|it| it.starts_with('/'));
-            self.0.iter().any(|exit| end.starts_with(exit) || is_on_the_way(exit))
-        })
-    }
-
-    fn add_where(&mut self, text: &str, counts: impl Fn(usize) -> bool) {
-        for (at, _) in text.match_indices("..") {
-            let (before, after) = (&text[..at], &text[at + 2..]);
-            // The `...` of HCL, the end of a sentence and a range are no steps.
-            let follows_word = before.ends_with(|c: char| c.is_alphanumeric() || c == '.')
-                && !after.starts_with(['/', '\\']);
-            let starts_word = after.starts_with(|c: char| c.is_alphanumeric() || ".*".contains(c));
-            if follows_word || starts_word || !counts(at) || after.starts_with("/..") {
-                continue;
+        // The `..` may end in any directory above the path, so try `a/b/c`, `b/c` and `c`.
+        let mut tail = path;
+        loop {
+            if self.0.iter().any(|exit| tail.starts_with(exit) || leads_through(exit, tail)) {
+                return true;
             }
-            let is_in_path = |c: char| c.is_alphanumeric() || "_-./".contains(c);
-            let path = after.split(|c| !is_in_path(c)).next().unwrap_or_default();
-            // `/./` and `//` are not part of the file's own path.
-            let plain = path.split("/.").next().and_then(|it| it.split("//").next());
-            self.0.insert(plain.unwrap_or_default().trim_start_matches('/').to_owned());
+            let Some((_, shorter)) = tail.split_once('/') else { return false };
+            tail = shorter;
         }
     }
+
+    /// Adds the exit of each `..` in a text whose offset `is_wanted` accepts.
+    fn add_where(&mut self, text: &str, is_wanted: impl Fn(usize) -> bool) {
+        for (offset, _) in text.match_indices("..") {
+            let before = &text[..offset];
+            let after = &text[offset + 2..];
+            // In `../..`, only the last step has the exit.
+            if is_step_up(before, after) && is_wanted(offset) && !after.starts_with("/..") {
+                self.0.insert(exit_at_start_of(after).to_owned());
+            }
+        }
+    }
+}
+
+fn leads_through(exit: &str, directory: &str) -> bool {
+    exit.strip_prefix(directory).is_some_and(|rest| rest.starts_with('/'))
+}
+
+/// Whether the `..` between two texts may be a step of a path. The `...` of HCL, the end of a
+/// sentence and a range are not.
+fn is_step_up(before: &str, after: &str) -> bool {
+    let follows_word = before.ends_with(is_word_or_dot) && !after.starts_with(['/', '\\']);
+    let starts_word = after.starts_with(is_word_or_dot) || after.starts_with('*');
+    !follows_word && !starts_word
+}
+
+fn is_word_or_dot(character: char) -> bool {
+    character.is_alphanumeric() || character == '.'
+}
+
+/// Returns the exit in the text after a `..`. For example, `/shared/${name}` gives `shared/`.
+fn exit_at_start_of(text: &str) -> &str {
+    let ends_path = |character: char| !character.is_alphanumeric() && !"_-./".contains(character);
+    let path = text.split(ends_path).next().unwrap_or_default();
+    // Stop at `/./` and `//`, which are not part of the file's own path.
+    let path = path.split("/.").next().unwrap_or_default();
+    let path = path.split("//").next().unwrap_or_default();
+    path.trim_start_matches('/')
 }
 
 #[cfg(test)]

@@ -1,4 +1,7 @@
-//! Where a repository is, and what a stack may read in it.
+//! Converts between the paths in a repository, and limits a stack to reading the files in it.
+//!
+//! The *top* is the outermost directory of the repository. The paths of stacks start there, while the paths
+//! that a user writes start at the working directory.
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -7,7 +10,8 @@ use strata_files::{Files, path};
 
 use crate::Host;
 
-/// Turns the paths of stacks, which start at the top of their repository, into those that the user would write.
+/// Turns the paths of stacks, which start at the top of their repository, into the paths that the
+/// user would write.
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[non_exhaustive]
 pub struct Repository {
@@ -21,19 +25,24 @@ pub struct Repository {
     here: Option<String>,
 }
 
-/// A machine that has only a repository. It has only the environment of a stack, so its results are the same for everybody.
+/// A host that has only the files of a repository and the environment of a stack.
+///
+/// Its results are therefore the same for everybody.
 pub struct RepositoryHost {
     files: Arc<dyn Files>,
     working_directory: String,
-    /// Absolute, and without links.
+    /// The top of the repository, as an absolute path without links.
     pub(crate) top: String,
     pub(super) environment: BTreeMap<String, String>,
 }
 
 impl Repository {
-    /// `top` starts at the working directory. `scope` and `here`, which is the working directory, start at the top.
+    /// Describes a repository.
+    ///
+    /// `top` starts at the working directory. `scope` and `here`, which is the working directory,
+    /// start at the top.
     pub fn new(top: &str, scope: &str, here: Option<&str>) -> Self {
-        let clean = |it: &str| path::join(".", it);
+        let clean = |written: &str| path::join(".", written);
         Self {
             top: clean(top),
             scope: clean(scope),
@@ -42,7 +51,7 @@ impl Repository {
         }
     }
 
-    /// Returns the shortest way from the working directory to a path that starts at the top.
+    /// Returns the shortest path from the working directory to a path that starts at the top.
     pub fn locate(&self, path: &str) -> String {
         match &self.here {
             Some(here) if !path::is_absolute(path) => from_directory(here, &path::join(".", path)),
@@ -50,14 +59,16 @@ impl Repository {
         }
     }
 
-    /// Leaves out the names up to the scope. A user in `examples` does not mean that all is an example.
-    pub(super) fn own_part<'p>(&self, path: &'p str) -> &'p str {
+    /// Returns the part of a path below the scope, or all of a path outside it.
+    ///
+    /// Guesses use only this part. If the user is in `examples`, not every module there is an example.
+    pub(super) fn below_scope<'p>(&self, path: &'p str) -> &'p str {
         below(&self.scope, path).unwrap_or(path)
     }
 }
 
 impl RepositoryHost {
-    /// Lets functions read all files of the repository, except for those of git.
+    /// Lets functions read all files of the repository, except for the files in `.git`.
     pub fn new(files: Arc<dyn Files>, repository: &Repository) -> Self {
         let working_directory = path::join("/", &files.identity("."));
         let top = path::join(&working_directory, &files.identity(&repository.top));
@@ -72,7 +83,8 @@ impl Host for RepositoryHost {
 
     fn may_read(&self, path: &str) -> bool {
         let real = path::join(&self.working_directory, &self.files.identity(path));
-        below(&self.top, &real).is_some_and(|rest| rest.split('/').all(|name| name != ".git"))
+        let Some(from_top) = below(&self.top, &real) else { return false };
+        from_top.split('/').all(|name| name != ".git")
     }
 
     fn working_directory(&self) -> String {
@@ -88,7 +100,9 @@ impl Host for RepositoryHost {
     }
 }
 
-/// Returns the rest of a path that is in a directory or is that directory. Both must be clean.
+/// Returns the part of a path below a directory, or `None` if the path is outside it. Both must be clean.
+///
+/// For the directory itself, that part is empty.
 pub fn below<'p>(directory: &str, path: &'p str) -> Option<&'p str> {
     if directory == "." {
         return Some(if path == "." { "" } else { path });
@@ -97,7 +111,7 @@ pub fn below<'p>(directory: &str, path: &'p str) -> Option<&'p str> {
     if rest.is_empty() { Some(rest) } else { rest.strip_prefix('/') }
 }
 
-/// Returns the way from a directory to a path. Both must be clean, and start at the same place.
+/// Returns the relative path from a directory to a path. Both must be clean, and start at the same place.
 pub fn from_directory(directory: &str, path: &str) -> String {
     let mut up = String::new();
     let mut start = directory;

@@ -1,4 +1,6 @@
-//! Finds the units of Terragrunt, and says what each can read.
+//! Finds the units of Terragrunt, and the files that each can read.
+//!
+//! A *unit* is a directory whose `terragrunt.hcl` names a module and gives it inputs. Each unit is one stack.
 
 use std::collections::BTreeSet;
 
@@ -6,72 +8,109 @@ use strata_files::path;
 
 use super::survey::SurveyedModule;
 use super::{Reach, RepositoryHost, StackDefinition, Survey, below};
-use crate::terragrunt::{Footprint, Guess, ModuleOfUnit, UNIT_FILE};
+use crate::terragrunt::{EnvFallback, Footprint, ModuleOfUnit, UNIT_FILE};
 
 impl Survey<'_> {
-    /// Lists the directories of the units that Strata cannot evaluate, because `terragrunt.stack.hcl` makes them.
+    /// Lists the directories of the units that Strata cannot evaluate, because
+    /// `terragrunt.stack.hcl` makes them.
     pub fn generated_units(&self) -> &[String] {
         &self.listing.terragrunt_stacks
     }
 
-    /// Returns what a unit has read with the defaults of its environment, or `None` for another stack.
+    /// Returns the files that a unit reads with the defaults of its environment, or `None` for another stack.
     pub fn footprint(&self, stack: &StackDefinition) -> Option<Footprint> {
-        let is_unit = self.listing.terragrunt_units.contains(&stack.directory);
-        is_unit.then(|| self.checkout.unit(stack, Guess::Defaults).footprint.clone())
+        if !self.has_unit_file(&stack.directory) {
+            return None;
+        }
+        Some(self.checkout.unit(stack, EnvFallback::Default).footprint.clone())
     }
 
-    /// A `terragrunt.hcl` above others has only what they share, unless it has an include or a module of its own.
+    /// Whether the listing has a `terragrunt.hcl` in a directory.
+    pub(super) fn has_unit_file(&self, directory: &String) -> bool {
+        self.listing.terragrunt_units.contains(directory)
+    }
+
+    /// Lists the units.
     pub(super) fn units(&self) -> Vec<StackDefinition> {
-        let all = &self.listing.terragrunt_units;
-        let is_unit = |directory: &&String| {
-            let path = self.repository.locate(&path::join(directory, UNIT_FILE));
-            let file = self.parsed.terragrunt.file(&**self.files, &path, self.sources).ok();
-            let has_others =
-                all.iter().any(|it| it != *directory && below(directory, it).is_some());
-            let is_complete = file.as_ref().is_some_and(|it| it.has_includes())
-                || self
-                    .modules
-                    .get(directory.as_str())
-                    .is_some_and(SurveyedModule::declares_anything);
-            (is_complete || !has_others) && file.is_none_or(|it| !it.needs_values())
-        };
-        all.iter().filter(is_unit).map(|it| StackDefinition::new(it)).collect()
+        let mut units = Vec::new();
+        for directory in &self.listing.terragrunt_units {
+            if self.is_real_unit(directory) {
+                units.push(StackDefinition::new(directory));
+            }
+        }
+        units
     }
 
-    /// Returns the local module of a unit, from the top.
-    pub(super) fn module_of(&self, stack: &StackDefinition, guess: Guess) -> Option<String> {
-        let ModuleOfUnit::Local(module) = &self.checkout.unit(stack, guess).module else {
+    /// Whether the `terragrunt.hcl` in a directory is a unit, and neither a template nor the shared
+    /// settings of others.
+    ///
+    /// A file above other units only holds their settings, unless it has an include or a module of its own.
+    fn is_real_unit(&self, directory: &str) -> bool {
+        let path = self.repository.locate(&path::join(directory, UNIT_FILE));
+        if let Ok(file) = self.parsed.terragrunt.file(&**self.files, &path, self.sources) {
+            if file.needs_values() {
+                return false;
+            }
+            if file.has_includes() {
+                return true;
+            }
+        }
+        let has_own_module =
+            self.modules.get(directory).is_some_and(SurveyedModule::declares_anything);
+        let is_below = |other: &String| other != directory && below(directory, other).is_some();
+        has_own_module || !self.listing.terragrunt_units.iter().any(is_below)
+    }
+
+    /// Returns the directory of a unit's local module, from the top of the repository.
+    pub(super) fn module_of(
+        &self,
+        stack: &StackDefinition,
+        env_fallback: EnvFallback,
+    ) -> Option<String> {
+        let ModuleOfUnit::Local(module) = &self.checkout.unit(stack, env_fallback).module else {
             return None;
         };
-        below(&self.top(), module).map(|it| path::join(".", it))
+        from_top(&self.absolute_top(), module)
     }
 
-    /// Adds what Terragrunt reads for a unit in any environment, and returns the directories of its modules.
+    /// Adds the files that Terragrunt reads for a unit in any environment. Returns the directories
+    /// of the unit's modules.
     pub(super) fn reach_of_unit(&self, stack: &StackDefinition, reach: &mut Reach) -> Vec<String> {
-        let top = self.top();
+        let top = self.absolute_top();
         let mut modules = BTreeSet::new();
-        for guess in [Guess::Defaults, Guess::Nothing] {
-            let unit = self.checkout.unit(stack, guess);
+        for env_fallback in [EnvFallback::Default, EnvFallback::Unknown] {
+            let unit = self.checkout.unit(stack, env_fallback);
             let footprint = &unit.footprint;
             let named = [unit.paths_in_inputs(&top), unit.dependency_files()].concat();
-            let read = footprint.loaded.iter().chain(&footprint.looked_at).chain(&named);
-            reach.files.extend(read.filter_map(|it| below(&top, it)).map(|it| path::join(".", it)));
+            for path in footprint.loaded.iter().chain(&footprint.looked_at).chain(&named) {
+                reach.files.extend(from_top(&top, path));
+            }
             reach.unseen.extend(footprint.unseen.iter().cloned());
             if unit.fails() {
-                reach.exits.open();
+                reach.exits.allow_any_path();
             }
-            modules.extend(self.module_of(stack, guess));
+            modules.extend(self.module_of(stack, env_fallback));
+            // If the unit has taken no default, the second round would give the same result.
             if footprint.assumed.is_empty() {
                 break;
             }
         }
-        modules.insert(stack.directory.clone());
         reach.files.insert(stack.directory.clone());
-        modules.retain(|it| *it != stack.directory || self.modules.contains_key(it.as_str()));
+        // The unit's own directory is a module only if it has code.
+        if self.modules.contains_key(stack.directory.as_str()) {
+            modules.insert(stack.directory.clone());
+        } else {
+            modules.remove(&stack.directory);
+        }
         modules.into_iter().collect()
     }
 
-    fn top(&self) -> String {
+    fn absolute_top(&self) -> String {
         RepositoryHost::new(self.files.clone(), self.repository).top
     }
+}
+
+/// Makes an absolute path start at the top of the repository. Returns `None` for a path outside it.
+fn from_top(top: &str, absolute: &str) -> Option<String> {
+    Some(path::join(".", below(top, absolute)?))
 }

@@ -1,7 +1,7 @@
 //! Reads the names of workspaces from the code of a root module and its children.
 //!
-//! `terraform.workspace == "live"` names one, and leaves the rest to a stack without a workspace. `local.sizes[terraform.workspace]`
-//! names all that can work.
+//! * `terraform.workspace == "live"` names one workspace. Others may exist, so a stack without a workspace stays.
+//! * `local.sizes[terraform.workspace]` names all workspaces that can work: the keys of that map.
 
 use std::collections::BTreeSet;
 use std::sync::Arc;
@@ -16,85 +16,101 @@ use super::{RepositoryHost, StackDefinition, Survey};
 use crate::declarations::Declarations;
 use crate::{Expression, Module, functions};
 
+/// The workspaces that the code names.
 #[derive(Default)]
-struct Workspaces {
+struct FoundWorkspaces {
     names: BTreeSet<String>,
     /// Whether any other name is an error.
-    are_all: bool,
+    is_complete: bool,
 }
 
-/// The code of one module.
-struct Reader<'r> {
-    /// The expressions that stand for the workspace.
+/// Searches the code of one module for the names of workspaces.
+struct NameFinder<'r> {
+    /// The expressions that stand for the workspace, such as `terraform.workspace` and a local with that value.
     aliases: BTreeSet<String>,
     evaluate: &'r mut dyn FnMut(&Expression) -> Option<Value>,
-    found: &'r mut Workspaces,
+    found: &'r mut FoundWorkspaces,
 }
 
-/// Gives the stacks of a root module their workspaces. One without a label becomes one stack for each.
+/// Gives the stacks of a root module their workspaces.
+///
+/// A stack with a label, such as `app:live`, gets the workspace with that name. If the root has only one stack,
+/// without a label, that becomes one stack for each workspace.
 pub(super) fn add(
     survey: &Survey<'_>,
     root: &str,
     mut stacks: Vec<StackDefinition>,
 ) -> Vec<StackDefinition> {
-    let Some(first) = stacks.first().filter(|it| survey.reach(it).uses_workspace) else {
+    let Some(first) = stacks.first() else { return stacks };
+    if !survey.reach(first).uses_workspace {
         return stacks;
-    };
-    let Workspaces { names, are_all } = read(survey, first);
-    if first.name != root || stacks.len() > 1 {
+    }
+    let FoundWorkspaces { names, is_complete } = find_workspaces(survey, first);
+    let has_labels = first.name != root || stacks.len() > 1;
+    if has_labels {
         for stack in &mut stacks {
             let mut words = stack.name.rsplit([':', '/']);
-            stack.workspace = words.find(|it| names.contains(*it)).map(str::to_owned);
+            stack.workspace = words.find(|word| names.contains(*word)).map(str::to_owned);
         }
         return stacks;
     }
-    let in_workspace = |name: String| StackDefinition {
-        workspace: Some(name.clone()),
-        ..first.clone().labeled(&name)
-    };
-    let named: Vec<_> = names.into_iter().map(in_workspace).collect();
-    if are_all {
-        return named;
+    let mut in_workspaces = Vec::new();
+    for name in names {
+        let mut stack = first.clone().labeled(&name);
+        stack.workspace = Some(name);
+        in_workspaces.push(stack);
     }
-    stacks.extend(named);
+    if is_complete {
+        return in_workspaces;
+    }
+    stacks.extend(in_workspaces);
     stacks
 }
 
-fn read(survey: &Survey<'_>, stack: &StackDefinition) -> Workspaces {
-    let mut found = Workspaces::default();
+/// Loads a stack, and searches all its modules. If it does not load, the stack itself reports why.
+fn find_workspaces(survey: &Survey<'_>, stack: &StackDefinition) -> FoundWorkspaces {
+    let mut found = FoundWorkspaces::default();
     let host = Arc::new(RepositoryHost::new(Arc::clone(survey.files), survey.repository));
     let directory = survey.repository.locate(&stack.directory);
-    let inputs = stack.inputs(&**survey.files, survey.repository, survey.parsed, survey.sources);
-    // The stack reports why it does not load.
-    let Ok(mut module) =
-        inputs.and_then(|it| Module::load(&*host, &directory, &it, survey.sources))
+    let Ok(inputs) =
+        stack.inputs(&**survey.files, survey.repository, survey.parsed, survey.sources)
     else {
+        return found;
+    };
+    let Ok(mut root) = Module::load(&*host, &directory, &inputs, survey.sources) else {
         return found;
     };
     let functions = functions(host, &directory, Arc::clone(survey.sources));
     let scope = Scope::new().with_functions(&functions);
-    let all: Vec<_> =
-        module.configuration.modules.iter().map(|it| Arc::clone(&it.declarations)).collect();
-    for (at, declared) in all.iter().enumerate() {
-        // The names of a child differ from call to call, so only its constants count.
-        let mut evaluate = |expression: &Expression| match at {
-            0 => module.evaluate(expression, &scope).ok(),
-            _ => expression.evaluate(&scope).ok(),
+    let mut all_declarations = Vec::new();
+    for module in &root.configuration.modules {
+        all_declarations.push(Arc::clone(&module.declarations));
+    }
+    for (position, declared) in all_declarations.iter().enumerate() {
+        let is_root = position == 0;
+        // The variables and locals of a child differ from call to call, so only its constants count.
+        let mut evaluate = |expression: &Expression| {
+            if is_root {
+                root.evaluate(expression, &scope).ok()
+            } else {
+                expression.evaluate(&scope).ok()
+            }
         };
-        let mut reader =
-            Reader { aliases: aliases(declared), evaluate: &mut evaluate, found: &mut found };
+        let mut finder =
+            NameFinder { aliases: aliases(declared), evaluate: &mut evaluate, found: &mut found };
         for (file, _) in &declared.texts {
-            reader.file(file);
+            finder.search_file(file);
         }
     }
     found
 }
 
+/// Lists the expressions that stand for the workspace in a module.
 fn aliases(declared: &Declarations) -> BTreeSet<String> {
     let mut all = BTreeSet::from(["terraform.workspace".to_owned(), "tofu.workspace".to_owned()]);
     for (name, expression) in &declared.locals {
         // `lower(replace(terraform.workspace, "_", "-"))` leaves usual names as they are.
-        let mut code = bare(expression.source_at(&[]));
+        let mut code = without_quotes(expression.source_at(&[]));
         while let Some(inner) =
             code.strip_prefix("lower(").or_else(|| code.strip_prefix("replace("))
         {
@@ -108,37 +124,39 @@ fn aliases(declared: &Declarations) -> BTreeSet<String> {
 }
 
 /// Turns `"${a}"` into `a`.
-fn bare(code: &str) -> &str {
-    code.strip_prefix("\"${").and_then(|it| it.strip_suffix("}\"")).unwrap_or(code)
+fn without_quotes(code: &str) -> &str {
+    let Some(rest) = code.strip_prefix("\"${") else { return code };
+    rest.strip_suffix("}\"").unwrap_or(code)
 }
 
-impl Reader<'_> {
-    fn file(&mut self, file: &Arc<SourceFile>) {
-        if !self.aliases.iter().any(|it| file.text().contains(it)) {
+impl NameFinder<'_> {
+    fn search_file(&mut self, file: &Arc<SourceFile>) {
+        if !self.aliases.iter().any(|alias| file.text().contains(alias)) {
             return;
         }
         let parsed = Parsed::body(Arc::clone(file));
         for expression in parsed.root().descendants().filter_map(ast::Expression::cast) {
             match expression {
-                ast::Expression::Binary(it) => self.comparison(it, file),
-                ast::Expression::Call(it) => self.call(it, file),
-                ast::Expression::Traversal(it) => self.index(it, file),
+                ast::Expression::Binary(chain) => self.search_comparison(chain, file),
+                ast::Expression::Call(call) => self.search_call(call, file),
+                ast::Expression::Traversal(traversal) => self.search_index(traversal, file),
                 _ => {}
             }
         }
     }
 
     fn is_workspace(&self, code: &str) -> bool {
-        self.aliases.contains(bare(code))
+        self.aliases.contains(without_quotes(code))
     }
 
-    fn comparison(&mut self, chain: ast::Binary<'_>, file: &SourceFile) {
+    /// Finds the name in `terraform.workspace == "live"`, with `==` or `!=` and in either order.
+    fn search_comparison(&mut self, chain: ast::Binary<'_>, file: &SourceFile) {
         let Some(mut left) = chain.first() else { return };
         for (operator, _, right) in chain.rest() {
             if matches!(operator, BinaryOperator::Equal | BinaryOperator::NotEqual) {
                 for [one, other] in [[left, right], [right, left]] {
                     if self.is_workspace(one.node().text()) {
-                        self.add(&Expression::new(schema::Expression::Native(other), file));
+                        self.add_names(&Expression::new(schema::Expression::Native(other), file));
                     }
                 }
             }
@@ -146,40 +164,49 @@ impl Reader<'_> {
         }
     }
 
-    fn call(&mut self, call: ast::Call<'_>, file: &SourceFile) {
+    /// Finds the names in `lookup(MAP, terraform.workspace)` and `contains(LIST, terraform.workspace)`.
+    fn search_call(&mut self, call: ast::Call<'_>, file: &SourceFile) {
         let arguments: Vec<_> = call.arguments().collect();
         if let ("lookup" | "contains", [collection, key, default @ ..]) =
             (&*call.name(), &arguments[..])
             && self.is_workspace(key.node().text())
         {
             let has_names =
-                self.add(&Expression::new(schema::Expression::Native(*collection), file));
-            self.found.are_all |= has_names && call.name() == "lookup" && default.is_empty();
+                self.add_names(&Expression::new(schema::Expression::Native(*collection), file));
+            // Without a default, `lookup` fails for any other name.
+            self.found.is_complete |= has_names && call.name() == "lookup" && default.is_empty();
         }
     }
 
-    fn index(&mut self, traversal: ast::Traversal<'_>, file: &SourceFile) {
+    /// Finds the names in `MAP[terraform.workspace]`.
+    fn search_index(&mut self, traversal: ast::Traversal<'_>, file: &SourceFile) {
         for (node, step) in traversal.steps() {
-            if matches!(step, ast::Step::Index(key) if self.is_workspace(key.text())) {
-                let before = &file.text()[traversal.range().start..node.range().start];
-                let parsed = Parsed::expression(SourceFile::new("", format!("({before}\n)")));
-                let line = file.text()[..traversal.range().start].rsplit('\n').next();
-                let is_tried = line.is_some_and(|it| it.contains("try("));
-                let has_names = parsed.errors().is_empty()
-                    && self.add(&Expression::of_tree(&parsed, parsed.file()));
-                self.found.are_all |= has_names && !is_tried;
+            if !matches!(step, ast::Step::Index(key) if self.is_workspace(key.text())) {
+                continue;
             }
+            // The syntax tree has no node for the part before the index, so parse that text again.
+            let start = traversal.range().start;
+            let collection = &file.text()[start..node.range().start];
+            let parsed = Parsed::expression(SourceFile::new("", format!("({collection}\n)")));
+            let has_names = parsed.errors().is_empty()
+                && self.add_names(&Expression::of_tree(&parsed, parsed.file()));
+            // The index fails for any other name, unless `try` catches that.
+            let start_of_line = file.text()[..start].rsplit('\n').next().unwrap_or_default();
+            self.found.is_complete |= has_names && !start_of_line.contains("try(");
         }
     }
 
     /// Adds a string, the strings of a list or the keys of a map. Returns whether there are any.
-    fn add(&mut self, expression: &Expression) -> bool {
+    fn add_names(&mut self, expression: &Expression) -> bool {
         let Some(value) = (self.evaluate)(expression) else { return false };
-        let elements = value.as_seq().into_iter().flat_map(|it| it.iter());
-        let keys = value.as_map().into_iter().flatten().filter_map(|it| it.key.as_str());
-        let names: Vec<_> =
-            elements.chain([&value]).filter_map(Value::as_str).chain(keys).collect();
-        self.found.names.extend(names.iter().map(|it| (*it).to_owned()));
+        let names: Vec<&str> = if let Some(list) = value.as_seq() {
+            list.iter().filter_map(Value::as_str).collect()
+        } else if let Some(map) = value.as_map() {
+            map.iter().filter_map(|entry| entry.key.as_str()).collect()
+        } else {
+            Vec::from_iter(value.as_str())
+        };
+        self.found.names.extend(names.iter().copied().map(str::to_owned));
         !names.is_empty()
     }
 }

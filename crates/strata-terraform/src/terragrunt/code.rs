@@ -1,4 +1,8 @@
-//! An expression of Terragrunt, with what its form says about a result that is unknown.
+//! Compiles an expression of Terragrunt, and keeps the facts about its syntax that help if its
+//! result is unknown.
+//!
+//! For example, `file("${local.region}.yaml")` does not run if the region is unknown. The syntax
+//! still shows that it reads a file whose name ends with `.yaml`.
 
 use strata_diagnostics::SourceFile;
 use strata_syntax::{ast, schema};
@@ -7,85 +11,108 @@ use crate::Expression;
 
 pub(super) const READ_CONFIG: &str = "read_terragrunt_config";
 
+/// The expression of an attribute, or of an argument of `merge` in it.
 #[derive(Debug)]
-pub(super) struct Code {
+pub(super) struct AttributeCode {
     pub expression: Expression,
-    /// The arguments, if it is a call of `merge`. Those after an unknown one still decide their members.
-    pub merged: Vec<Self>,
-    /// Whether it only returns what another file has computed.
-    pub passes_on: bool,
-    pub reads: Vec<Read>,
+    /// The arguments, if the expression is a call of `merge`.
+    ///
+    /// An unknown argument makes that whole call unknown, but the arguments after it still decide
+    /// their members.
+    pub merge_arguments: Vec<Self>,
+    /// Whether the expression only returns what another file has computed.
+    pub only_reads_config: bool,
+    pub file_reads: Vec<FileRead>,
 }
 
 /// A call of a function that reads files.
 #[derive(Debug)]
-pub(super) struct Read {
+pub(super) struct FileRead {
     pub function: String,
+    /// The first argument.
     pub path: Expression,
-    pub branches: Vec<Branch>,
+    pub branches: Vec<PathBranch>,
 }
 
-/// One of the expressions that a path may come from.
+/// One of the expressions that a path may come from, such as one arm of a conditional.
 #[derive(Debug)]
-pub(super) struct Branch {
+pub(super) struct PathBranch {
     pub expression: Expression,
-    /// The text that its value is sure to end with.
+    /// The text that the path is sure to end with.
     pub ending: String,
-    /// Whether `find_in_parent_folders` decides where it starts.
-    pub is_searched: bool,
+    /// Whether `find_in_parent_folders` decides where the path starts.
+    pub is_searched_upwards: bool,
 }
 
-impl Code {
-    /// The parser's limit on nesting bounds the recursion.
+impl AttributeCode {
+    /// Compiles an expression. The parser's limit on nesting bounds the recursion.
     pub(super) fn new(syntax: ast::Expression<'_>, file: &SourceFile) -> Self {
-        let mut merged = Vec::new();
+        let mut merge_arguments = Vec::new();
         if let ast::Expression::Call(call) = syntax
             && call.name() == "merge"
             && !call.is_expanding()
         {
-            merged.extend(call.arguments().map(|it| Self::new(it, file)));
+            for argument in call.arguments() {
+                merge_arguments.push(Self::new(argument, file));
+            }
         }
-        let mut reads = Vec::new();
+        let mut file_reads = Vec::new();
         for inner in syntax.node().descendants().filter_map(ast::Expression::cast) {
             if let ast::Expression::Call(call) = inner
                 && reads_files(&call.name())
                 && let Some(path) = call.arguments().next()
             {
-                let (function, branches) = (call.name().into_owned(), Branch::all(path, file));
-                reads.push(Read { function, path: compiled(path, file), branches });
+                file_reads.push(FileRead {
+                    function: call.name().into_owned(),
+                    branches: PathBranch::split(path, file),
+                    path: compiled(path, file),
+                });
             }
         }
-        Self { expression: compiled(syntax, file), merged, passes_on: passes_on(syntax), reads }
+        Self {
+            expression: compiled(syntax, file),
+            merge_arguments,
+            only_reads_config: only_reads_config(syntax),
+            file_reads,
+        }
     }
 }
 
-impl Branch {
-    /// Turns `"${live ? "a.yaml" : "${name}.json"}"` into `"a.yaml"` and `"${name}.json"`.
-    pub(super) fn all(syntax: ast::Expression<'_>, file: &SourceFile) -> Vec<Self> {
-        let all_of = |inner: Option<_>| inner.map(|it| Self::all(it, file)).unwrap_or_default();
+impl PathBranch {
+    /// Splits the expression of a path into its branches.
+    ///
+    /// For example, `"${live ? "a.yaml" : "${name}.json"}"` gives `"a.yaml"` and `"${name}.json"`.
+    pub(super) fn split(syntax: ast::Expression<'_>, file: &SourceFile) -> Vec<Self> {
+        let split_inner = |inner: Option<_>| match inner {
+            Some(inner) => Self::split(inner, file),
+            None => Vec::new(),
+        };
         let mut ending = String::new();
         match syntax {
-            ast::Expression::Parenthesised(it) => return all_of(it.expression()),
-            ast::Expression::Conditional(it) => {
-                return all_of(it.if_true()).into_iter().chain(all_of(it.if_false())).collect();
+            ast::Expression::Parenthesised(group) => return split_inner(group.expression()),
+            ast::Expression::Conditional(conditional) => {
+                let mut branches = split_inner(conditional.if_true());
+                branches.extend(split_inner(conditional.if_false()));
+                return branches;
             }
             ast::Expression::Call(call) if call.name() == "find_in_parent_folders" => {
                 let mut arguments = call.arguments();
-                let mut all = all_of(arguments.next());
-                for name in &mut all {
-                    name.is_searched = true;
+                let mut branches = split_inner(arguments.next());
+                for branch in &mut branches {
+                    branch.is_searched_upwards = true;
                 }
-                all.extend(all_of(arguments.next()));
-                return all;
+                // The second argument is a fallback, which the function returns as it is.
+                branches.extend(split_inner(arguments.next()));
+                return branches;
             }
-            ast::Expression::Template(it) => match it.parts().collect::<Vec<_>>()[..] {
-                [ast::Part::Interpolation(only)] => return all_of(only.expression()),
+            ast::Expression::Template(template) => match template.parts().collect::<Vec<_>>()[..] {
+                [ast::Part::Interpolation(only)] => return split_inner(only.expression()),
                 [.., ast::Part::Text(last)] => ending = last.value().into_owned(),
                 _ => {}
             },
             _ => {}
         }
-        vec![Self { expression: compiled(syntax, file), ending, is_searched: false }]
+        vec![Self { expression: compiled(syntax, file), ending, is_searched_upwards: false }]
     }
 }
 
@@ -101,11 +128,11 @@ fn reads_files(function: &str) -> bool {
         )
 }
 
-/// Whether it is `read_terragrunt_config(…)`, perhaps with a step such as `.locals`.
-fn passes_on(syntax: ast::Expression<'_>) -> bool {
-    let call = match syntax {
-        ast::Expression::Traversal(it) if it.steps().count() == 1 => it.base(),
+/// Whether an expression is `read_terragrunt_config(…)`, perhaps with one step such as `.locals`.
+fn only_reads_config(syntax: ast::Expression<'_>) -> bool {
+    let base = match syntax {
+        ast::Expression::Traversal(traversal) if traversal.steps().count() == 1 => traversal.base(),
         other => Some(other),
     };
-    matches!(call, Some(ast::Expression::Call(it)) if it.name() == READ_CONFIG)
+    matches!(base, Some(ast::Expression::Call(call)) if call.name() == READ_CONFIG)
 }

@@ -1,9 +1,9 @@
 //! Evaluates a file of Terragrunt with its includes (Terragrunt, "Configuration parsing order").
 //!
 //! 1. The paths of the includes, which can use no variable.
-//! 2. The locals of each include, and then those of the file, which can use an include that is exposed.
-//! 3. The `dependency` blocks of all, merged. Every file sees all of them.
-//! 4. All else in each include, and then in the file. The results merge from the last include to the first.
+//! 2. The locals of each include, and then the locals of the file, which can use an exposed include.
+//! 3. The `dependency` blocks of all files, merged. Every file sees all of them.
+//! 4. Everything else in each include, and then in the file. The results merge from the last include to the first.
 
 use std::sync::Arc;
 
@@ -11,278 +11,161 @@ use strata_diagnostics::{Diagnostics, SourceFile};
 use strata_files::path;
 use strata_value::{Key, Map, Value};
 
-use super::file::{Block, error};
 use super::frame::Frame;
-use super::functions::Place;
-use super::merge::{Members, Merger, Strategy, span_of};
+use super::functions::FunctionContext;
+use super::include::{self, Include};
+use super::merge::{Merger, PartialObject, Strategy};
 use super::session::Session;
-use super::{member, resolved, text_at};
-use crate::configuration::object;
-use crate::traces::Trace;
-use crate::{Cause, Source};
+use super::{cloned_entries, dependency, entries_of, member};
 
-/// The result of a file.
+/// An evaluated file of Terragrunt.
 #[derive(Clone, Debug, Default)]
 pub(super) struct Config {
     pub locals: Map,
-    pub inputs: Members,
-    /// What the inputs were merged from, the lowest first, each with the file that has `inputs`.
+    pub inputs: PartialObject,
+    /// The objects that the inputs were merged from, lowest first, each with the file that has `inputs`.
     pub layers: Vec<(Arc<SourceFile>, Map)>,
     /// All other attributes and blocks.
     pub settings: Map,
-    /// If `source` is unknown, the local ones that it may be, and some others.
-    pub sources: Vec<String>,
-    /// Whether the path of an include is unknown.
-    pub lacks_include: bool,
+    /// Patterns for a `source` that is unknown. They cover each local source that it may be, and
+    /// some remote ones.
+    pub possible_sources: Vec<String>,
+    /// Whether the path of an include is unknown, so that its file was not read.
+    pub has_unknown_include: bool,
 }
 
-struct Include {
-    name: String,
-    path: Value,
-    /// `None` if the path is unknown.
-    frame: Option<Frame>,
-    is_exposed: bool,
-    /// `None` for `no_merge`.
-    strategy: Option<Strategy>,
-    config: Config,
-}
-
+/// Evaluates the file at `path`, and merges its includes into the result.
 pub(super) fn config(session: &Arc<Session>, path: &str) -> Result<Config, Diagnostics> {
     let directory = path::parent(path);
-    let mut own = Frame::new(path, place(session, directory, Vec::new()))?;
-    let file = Arc::clone(&own.file);
-    let includes = file.includes.iter().map(|it| Include::open(it, &own, directory));
-    let mut includes = includes.collect::<Result<Vec<_>, _>>()?;
-    own.set_includes(includes.iter().map(Include::name_and_directory).collect());
-    own.define("include", exposed(session, &includes));
-    let locals = own.locals()?;
+    let mut own_frame = Frame::new(path, FunctionContext::new(session, directory, Vec::new()))?;
+    let file = Arc::clone(&own_frame.file);
 
-    let mut blocks = own.blocks(&file.dependencies)?;
-    for Include { frame, strategy, .. } in includes.iter().rev() {
-        if let (Some(frame), Some(strategy)) = (frame, *strategy) {
-            let lower = frame.blocks(&frame.file.dependencies)?;
-            let traces = &mut session.notes().traces;
-            blocks = Merger { strategy, traces }.settings(&lower, &blocks)?;
-        }
+    // Steps 1 and 2: the paths of the includes, and the locals.
+    let mut includes = Vec::new();
+    for block in &file.includes {
+        includes.push(Include::open(block, &own_frame, directory)?);
     }
-    let lacks_include = includes.iter().any(|it| it.frame.is_none());
-    let dependency = if lacks_include { Value::dynamic() } else { dependencies(session, &blocks) };
+    own_frame.set_includes(includes.iter().map(Include::location).collect());
+    own_frame.define("include", include::variable(session, &includes));
+    let locals = own_frame.locals()?;
+
+    // Step 3: the dependencies.
+    let dependency_blocks = merged_dependency_blocks(&own_frame, &includes)?;
+    let has_unknown_include = includes.iter().any(|include| include.frame.is_none());
+    let dependencies = if has_unknown_include {
+        Value::dynamic()
+    } else {
+        dependency::variable(session, &dependency_blocks)
+    };
+
+    // Step 4: everything else.
     for Include { frame, config, strategy, .. } in &mut includes {
         let Some(frame) = frame else { continue };
-        // One that is not merged keeps the dependencies that it has declared for itself.
+        // An include that is not merged keeps the dependencies that it has declared for itself.
         if strategy.is_some() {
-            frame.define("dependency", dependency.clone());
-            *config = rest_of(frame, config.locals.clone())?;
+            frame.define("dependency", dependencies.clone());
+            *config = inputs_and_settings(frame, config.locals.clone())?;
         }
-        note_outputs(frame, &blocks, directory);
+        dependency::note_outputs(frame, &dependency_blocks, directory);
     }
-    own.define("include", exposed(session, &includes));
-    own.define("dependency", dependency);
-    note_outputs(&own, &blocks, directory);
+    own_frame.define("include", include::variable(session, &includes));
+    own_frame.define("dependency", dependencies);
+    dependency::note_outputs(&own_frame, &dependency_blocks, directory);
 
-    let mut config = rest_of(&own, locals.as_map().cloned().unwrap_or_default())?;
+    let mut config = inputs_and_settings(&own_frame, locals)?;
     for include in includes.into_iter().rev() {
         include.merge_into(&mut config, session)?;
     }
-    Ok(Config { lacks_include, ..config })
+    Ok(Config { has_unknown_include, ..config })
+}
+
+/// Merges the `dependency` blocks of a file over the blocks of its includes.
+fn merged_dependency_blocks(own_frame: &Frame, includes: &[Include]) -> Result<Map, Diagnostics> {
+    let mut blocks = own_frame.blocks(&own_frame.file.dependencies)?;
+    for Include { frame, strategy, .. } in includes.iter().rev() {
+        if let (Some(frame), Some(strategy)) = (frame, *strategy) {
+            let lower = frame.blocks(&frame.file.dependencies)?;
+            let traces = &mut own_frame.session.notes().traces;
+            blocks = Merger { strategy, traces }.settings(&lower, &blocks)?;
+        }
+    }
+    Ok(blocks)
 }
 
 /// Returns the result of `read_terragrunt_config`.
-pub(super) fn for_reader(session: &Arc<Session>, path: &str) -> Result<Value, Diagnostics> {
+pub(super) fn config_as_value(session: &Arc<Session>, path: &str) -> Result<Value, Diagnostics> {
     let config = config(session, path)?;
-    // The reader may take any output.
-    for (_, directory) in awaited(&config.settings, path::parent(path)) {
-        session.notes().footprint.outputs.insert((directory, None));
+    // The caller may take any output of these dependencies.
+    for dependency in dependency::unmocked(&config.settings, path::parent(path)) {
+        session.notes().footprint.outputs.insert((dependency.directory, None));
     }
     Ok(config.to_value(session))
 }
 
-/// Lists the names and the directories of the dependencies whose real outputs count.
-pub(super) fn awaited(settings: &Map, start: &str) -> Vec<(Key, String)> {
-    let real = dependency_paths(settings, start).into_iter().filter(|(_, it, _)| !is_mocked(it));
-    real.map(|(name, _, directory)| (name, directory)).collect()
-}
-
-/// Lists the name, the block and the directory of each dependency that is enabled.
-pub(super) fn dependency_paths<'s>(
-    settings: &'s Map,
-    start: &str,
-) -> Vec<(Key, &'s Value, String)> {
-    let blocks = settings.get(Key::new("dependency")).and_then(Value::as_map);
-    let mut all = Vec::new();
-    for entry in blocks.into_iter().flatten().filter(|it| !is_disabled(&it.value)) {
-        let path = text_at(&entry.value, "config_path").map(|it| resolved(start, it));
-        all.extend(path.map(|it| (entry.key, &entry.value, it)));
-    }
-    all
-}
-
-impl Config {
-    pub(super) fn source(&self) -> Option<&Value> {
-        member(self.settings.get(Key::new("terraform"))?, "source")
-    }
-
-    fn to_value(&self, session: &Session) -> Value {
-        let inputs = self.inputs.to_value(&mut session.notes().traces);
-        let own = [
-            ("locals", Value::object(self.locals.clone())),
-            ("inputs", inputs),
-            ("dependency", dependencies(session, &self.settings)),
-        ];
-        let settings = self.settings.iter().map(|it| (it.key, it.value.clone()));
-        Value::object(settings.chain(own.map(|(name, it)| (Key::new(name), it))).collect::<Map>())
-    }
-}
-
-impl Include {
-    fn open(block: &Block, unit: &Frame, directory: &str) -> Result<Self, Diagnostics> {
-        let settings = Value::object(unit.body(&block.body)?);
-        let invalid = |message: &str, hint: &str| error(message).at(block.span, "").hint(hint);
-        let strategy = match text_at(&settings, "merge_strategy").unwrap_or("shallow") {
-            "shallow" => Some(Strategy::Shallow),
-            "deep" => Some(Strategy::Deep),
-            "no_merge" => None,
-            _ => {
-                let hint = "write `shallow`, `deep` or `no_merge`";
-                return Err(invalid("the `merge_strategy` is not valid", hint).into());
-            }
-        };
-        let path = member(&settings, "path")
-            .filter(|it| !it.is_known() || it.as_str().is_some())
-            .ok_or_else(|| invalid("the include has no `path`", "name a file"))?;
-        let mut include = Self {
-            name: block.label.map(|it| it.to_string()).unwrap_or_default(),
-            path: path.as_str().map_or(path.clone(), |it| Value::string(resolved(directory, it))),
-            frame: None,
-            is_exposed: member(&settings, "expose").and_then(Value::as_bool) == Some(true),
-            strategy,
-            config: Config::default(),
-        };
-        let Some(path) = include.path.as_str() else {
-            block.branches.iter().for_each(|it| unit.may_evaluate(it));
-            include.config.inputs.rest = Some(Value::dynamic().at(include.path.origin()));
-            return Ok(include);
-        };
-        let place = place(&unit.session, directory, vec![include.name_and_directory()]);
-        let mut frame = Frame::new(path, place)?;
-        if frame.file.has_includes() {
-            let hint = "includes do not nest; put both into the unit";
-            return Err(invalid("the included file has an `include` itself", hint).into());
-        }
-        include.config.locals = frame.locals()?.as_map().cloned().unwrap_or_default();
-        if include.is_exposed {
-            let blocks = frame.blocks(&frame.file.dependencies)?;
-            frame.define("dependency", dependencies(&unit.session, &blocks));
-            note_outputs(&frame, &blocks, directory);
-            match rest_of(&frame, include.config.locals.clone()) {
-                Ok(config) => include.config = config,
-                Err(errors) if strategy.is_none() => return Err(errors),
-                // It may need a dependency of the unit. The last step reports what still fails with these.
-                Err(_) => {}
-            }
-        }
-        include.frame = Some(frame);
-        Ok(include)
-    }
-
-    fn name_and_directory(&self) -> (String, Option<String>) {
-        (self.name.clone(), self.path.as_str().map(|it| path::parent(it).to_owned()))
-    }
-
-    fn merge_into(self, upper: &mut Config, session: &Session) -> Result<(), Diagnostics> {
-        let Some(strategy) = self.strategy else { return Ok(()) };
-        if upper.source().is_none() {
-            upper.sources = self.config.sources;
-        }
-        let mut merger = Merger { strategy, traces: &mut session.notes().traces };
-        upper.inputs = merger.inputs(&self.config.inputs, &upper.inputs)?;
-        upper.settings = merger.settings(&self.config.settings, &upper.settings)?;
-        upper.layers.splice(..0, self.config.layers);
-        Ok(())
-    }
-}
-
-fn place(
-    session: &Arc<Session>,
-    directory: &str,
-    includes: Vec<(String, Option<String>)>,
-) -> Place {
-    Place { session: Arc::clone(session), directory: directory.to_owned(), includes }
-}
-
-/// Evaluates all of a file that comes after its locals.
-fn rest_of(frame: &Frame, locals: Map) -> Result<Config, Diagnostics> {
+/// Evaluates everything in one file that comes after its locals.
+pub(super) fn inputs_and_settings(frame: &Frame, locals: Map) -> Result<Config, Diagnostics> {
     let file = &frame.file;
-    let layers = frame.inputs()?;
-    let parts = [frame.body(&file.settings)?, frame.blocks(&file.dependencies)?];
-    let settings = parts.iter().flatten().map(|it| (it.key, it.value.clone())).collect();
+    let input_layers = frame.inputs()?;
+    let settings = frame.body(&file.settings)?;
+    let dependencies = frame.blocks(&file.dependencies)?;
+    let settings = cloned_entries(&settings).chain(cloned_entries(&dependencies)).collect();
     let inputs = {
         let traces = &mut frame.session.notes().traces;
-        Merger { strategy: Strategy::Shallow, traces }.all(&layers)?
+        Merger { strategy: Strategy::Shallow, traces }.layers(&input_layers)?
     };
-    let layers = layers.into_iter().map(|it| (Arc::clone(&file.source), it.known)).collect();
-    let mut config = Config { locals, inputs, layers, settings, ..Config::default() };
-    if config.source().is_some_and(|it| !it.is_known()) {
-        let branches = file.settings.blocks.iter().flat_map(|it| &it.branches);
-        // Only a remote source has a query.
-        let branches = branches.filter(|it| !it.expression.source_at(&[]).contains("?ref="));
-        config.sources = branches.filter_map(|it| frame.pattern(it)).collect();
+    let mut config = Config { locals, inputs, settings, ..Config::default() };
+    for layer in input_layers {
+        config.layers.push((Arc::clone(&file.source), layer.known));
+    }
+    if let Some(source) = config.source()
+        && !source.is_known()
+    {
+        config.possible_sources = possible_sources(frame);
     }
     Ok(config)
 }
 
-/// Returns the variable `include`. A single include without a name is that itself.
-fn exposed(session: &Session, includes: &[Include]) -> Value {
-    let value = |it: &Include| match it.frame {
-        Some(_) => it.config.to_value(session),
-        None => Value::dynamic().at(it.path.origin()),
-    };
-    match includes {
-        [only] if only.name.is_empty() && only.is_exposed => value(only),
-        _ => object(includes.iter().filter(|it| it.is_exposed).map(|it| (&*it.name, value(it)))),
-    }
-}
-
-/// Returns the variable `dependency`.
-fn dependencies(session: &Session, settings: &Map) -> Value {
-    let blocks = settings.get(Key::new("dependency")).and_then(Value::as_map);
-    let with_outputs = |entry: &strata_value::Entry| {
-        let block = &entry.value;
-        let traces = &mut session.notes().traces;
-        let address = format!("dependency.{}.outputs", entry.key);
-        let cause = Cause { source: Source::Name, address, span: span_of(block) };
-        // Mocks count only while the other unit has no outputs, or if a setting that is unknown says so.
-        let path = member(block, "config_path").filter(|_| !block.contains_unknown());
-        let trace = Trace { causes: vec![cause], ..traces.of(path.unwrap_or(block)) };
-        let unknown = traces.attach(Value::dynamic(), block.origin(), trace);
-        let mocks = || member(block, "mock_outputs").cloned().unwrap_or_else(|| object([]));
-        let outputs = if is_mocked(block) { mocks() } else { unknown.clone() };
-        let own = block.as_map().into_iter().flatten().map(|it| (it.key, it.value.clone()));
-        let more = [(Key::new("outputs"), outputs), (Key::new("inputs"), unknown)];
-        Value::object(own.chain(more).collect::<Map>())
-    };
-    Value::object(blocks.map(|all| all.map_values(|_, it| with_outputs(it))).unwrap_or_default())
-}
-
-/// Notes the outputs of other units that a file reads.
-fn note_outputs(frame: &Frame, blocks: &Map, start: &str) {
-    let awaited = awaited(blocks, start);
-    let references = frame.file.all_code().into_iter().flat_map(|it| &it.expression.references);
-    for reference in references.filter(|it| it.root == Key::new("dependency")) {
-        let output = reference.name(2).filter(|_| reference.name(1) == Some(Key::new("outputs")));
-        for (name, directory) in &awaited {
-            if reference.name(0).is_none_or(|it| it == *name) {
-                let read = (directory.clone(), output.map(|it| it.to_string()));
-                frame.session.notes().footprint.outputs.insert(read);
+/// Returns a pattern for each branch of the `source` that may be local.
+fn possible_sources(frame: &Frame) -> Vec<String> {
+    let mut patterns = Vec::new();
+    for block in &frame.file.settings.blocks {
+        for branch in &block.path_branches {
+            // Only a remote source has a query.
+            let is_remote = branch.expression.source_at(&[]).contains("?ref=");
+            if !is_remote {
+                patterns.extend(frame.pattern(branch));
             }
         }
     }
+    patterns
 }
 
-fn is_disabled(block: &Value) -> bool {
-    member(block, "enabled").and_then(Value::as_bool) == Some(false)
-}
+impl Config {
+    /// Returns the `source` in the `terraform` block.
+    pub(super) fn source(&self) -> Option<&Value> {
+        self.in_terraform_block("source")
+    }
 
-fn is_mocked(block: &Value) -> bool {
-    is_disabled(block) || member(block, "skip_outputs").and_then(Value::as_bool) == Some(true)
+    /// Lists the labeled blocks of one type in the `terraform` block.
+    pub(super) fn terraform_blocks<'c>(
+        &'c self,
+        kind: &str,
+    ) -> impl Iterator<Item = &'c Value> + use<'c> {
+        entries_of(self.in_terraform_block(kind)).iter().map(|entry| &entry.value)
+    }
+
+    fn in_terraform_block(&self, name: &str) -> Option<&Value> {
+        member(self.settings.get(Key::new("terraform"))?, name)
+    }
+
+    /// Returns the object that another file gets through `include` or `read_terragrunt_config`.
+    pub(super) fn to_value(&self, session: &Session) -> Value {
+        let inputs = self.inputs.to_value(&mut session.notes().traces);
+        let added = [
+            (Key::new("locals"), Value::object(self.locals.clone())),
+            (Key::new("inputs"), inputs),
+            (Key::new("dependency"), dependency::variable(session, &self.settings)),
+        ];
+        Value::object(cloned_entries(&self.settings).chain(added).collect::<Map>())
+    }
 }

@@ -1,4 +1,7 @@
 //! Compiles a file of Terragrunt (Terragrunt, "Blocks" and "Attributes").
+//!
+//! It checks the names at the top level, and separates the parts that Terragrunt evaluates in steps
+//! of their own.
 
 use std::sync::Arc;
 
@@ -6,11 +9,12 @@ use strata_diagnostics::{Diagnostic, Diagnostics, SourceFile, Span, did_you_mean
 use strata_syntax::schema;
 use strata_value::Key;
 
-use super::code::{Branch, Code};
+use super::code::{AttributeCode, PathBranch};
 use crate::blocks::{Member, members};
 use crate::declarations::with_body;
+use crate::expression::Reference;
 
-/// With those that versions before 1.0 had.
+/// The attributes at the top level, including some that only versions before 1.0 have.
 const ATTRIBUTES: [&str; 16] = [
     "download_dir",
     "generate",
@@ -30,6 +34,7 @@ const ATTRIBUTES: [&str; 16] = [
     "terragrunt_version_constraint",
 ];
 
+/// The blocks without a label.
 const SINGLE_BLOCKS: [&str; 8] = [
     "catalog",
     "dependencies",
@@ -41,22 +46,24 @@ const SINGLE_BLOCKS: [&str; 8] = [
     "terraform",
 ];
 
+/// The blocks with a label.
 const NAMED_BLOCKS: [&str; 4] = ["dependency", "feature", "generate", "include"];
 
+/// A compiled file of Terragrunt.
 #[derive(Debug)]
-pub(crate) struct File {
+pub(crate) struct TerragruntFile {
     pub(super) source: Arc<SourceFile>,
     pub(super) includes: Vec<Block>,
-    pub(super) locals: Vec<(Key, Code)>,
+    pub(super) locals: Vec<(Key, AttributeCode)>,
     pub(super) dependencies: Vec<Block>,
-    pub(super) inputs: Option<Code>,
-    /// All else.
+    pub(super) inputs: Option<AttributeCode>,
+    /// All other attributes and blocks.
     pub(super) settings: Body,
 }
 
 #[derive(Debug, Default)]
 pub(super) struct Body {
-    pub attributes: Vec<(Key, Code)>,
+    pub attributes: Vec<(Key, AttributeCode)>,
     pub blocks: Vec<Block>,
 }
 
@@ -66,11 +73,11 @@ pub(super) struct Block {
     pub label: Option<Key>,
     pub span: Span,
     pub body: Body,
-    /// What the `path` of an include may be, or the `source` of a module.
-    pub branches: Vec<Branch>,
+    /// The branches of the `path` of an `include` block, or of the `source` of a `terraform` block.
+    pub path_branches: Vec<PathBranch>,
 }
 
-impl File {
+impl TerragruntFile {
     pub(crate) fn read(source: Arc<SourceFile>) -> Result<Self, Diagnostics> {
         // Only the module says which inputs are secrets.
         source.hide_values();
@@ -81,34 +88,48 @@ impl File {
                 return Err(error(message).hint("write it in the native syntax").into());
             }
             let members = members(&body);
-            check(&members, &source).map(|()| Body::read(members, &source))
+            check_top_level(&members, &source)?;
+            Ok::<_, Diagnostics>(Body::read(members, &source))
         })??;
-        let mut take = |kind: &str| -> Vec<_> {
-            settings.blocks.extract_if(.., |it| it.kind == Key::new(kind)).collect()
+        let includes = settings.take_blocks("include");
+        let dependencies = settings.take_blocks("dependency");
+        let locals = match settings.take_blocks("locals").pop() {
+            Some(block) => block.body.attributes,
+            None => Vec::new(),
         };
-        let includes = take("include");
-        let dependencies = take("dependency");
-        let locals = take("locals").pop().map(|it| it.body.attributes).unwrap_or_default();
-        let inputs = settings.attributes.extract_if(.., |(it, _)| *it == Key::new("inputs")).next();
-        let inputs = inputs.map(|(_, code)| code);
+        let inputs = settings.take_attribute("inputs");
         Ok(Self { source, includes, locals, dependencies, inputs, settings })
     }
 
-    pub(super) fn all_code(&self) -> Vec<&Code> {
-        let mut all: Vec<_> = self.locals.iter().map(|(_, it)| it).chain(&self.inputs).collect();
-        let mut bodies = vec![&self.settings];
-        bodies.extend(self.includes.iter().chain(&self.dependencies).map(|it| &it.body));
-        while let Some(body) = bodies.pop() {
-            all.extend(body.attributes.iter().map(|(_, it)| it));
-            bodies.extend(body.blocks.iter().map(|it| &it.body));
+    /// Lists the references to variables in the whole file.
+    pub(super) fn references(&self) -> impl Iterator<Item = &Reference> {
+        self.all_code().into_iter().flat_map(|code| &code.expression.references)
+    }
+
+    fn all_code(&self) -> Vec<&AttributeCode> {
+        let mut all = Vec::new();
+        for (_, code) in &self.locals {
+            all.push(code);
+        }
+        all.extend(&self.inputs);
+        let mut pending = vec![&self.settings];
+        for block in self.includes.iter().chain(&self.dependencies) {
+            pending.push(&block.body);
+        }
+        while let Some(body) = pending.pop() {
+            for (_, code) in &body.attributes {
+                all.push(code);
+            }
+            for block in &body.blocks {
+                pending.push(&block.body);
+            }
         }
         all
     }
 
-    /// Whether it is a template for `terragrunt.stack.hcl`, which gives it `values`.
+    /// Whether the file uses `values`. It is then a template for `terragrunt.stack.hcl`, which passes them.
     pub(crate) fn needs_values(&self) -> bool {
-        let mut references = self.all_code().into_iter().flat_map(|it| &it.expression.references);
-        references.any(|it| it.root == Key::new("values"))
+        self.references().any(|reference| reference.root == Key::new("values"))
     }
 
     pub(crate) fn has_includes(&self) -> bool {
@@ -117,59 +138,92 @@ impl File {
 }
 
 impl Body {
-    /// The parser's limit on nesting bounds the recursion.
-    fn read(all: Vec<Member<'_>>, file: &SourceFile) -> Self {
+    /// Compiles the members of a body. The parser's limit on nesting bounds the recursion.
+    fn read(own_members: Vec<Member<'_>>, file: &SourceFile) -> Self {
         let mut body = Self::default();
-        for Member { name, range, expression, labels, body: inner } in all {
-            if let Some(schema::Expression::Native(syntax)) = expression {
-                body.attributes.push((Key::new(&name), Code::new(syntax, file)));
+        for member in own_members {
+            if let Some(schema::Expression::Native(syntax)) = member.expression {
+                body.attributes.push((Key::new(&member.name), AttributeCode::new(syntax, file)));
             }
-            let Some(inner) = inner.as_ref().map(members) else { continue };
-            let path = inner.iter().find(|it| {
-                matches!((&*name, &*it.name), ("include", "path") | ("terraform", "source"))
-            });
-            let branches = match path.and_then(|it| it.expression) {
-                Some(schema::Expression::Native(syntax)) => Branch::all(syntax, file),
-                _ => Vec::new(),
-            };
+            let Some(inner_members) = member.body.as_ref().map(members) else { continue };
+            let path_branches = path_branches(&member.name, &inner_members, file);
             body.blocks.push(Block {
-                kind: Key::new(&name),
-                label: labels.first().map(|it| Key::new(it)),
-                span: file.span(range.start..range.start + name.len()),
-                body: Self::read(inner, file),
-                branches,
+                kind: Key::new(&member.name),
+                label: member.labels.first().map(|label| Key::new(label)),
+                span: span_of_name(&member, file),
+                body: Self::read(inner_members, file),
+                path_branches,
             });
         }
         body
     }
+
+    fn take_blocks(&mut self, kind: &str) -> Vec<Block> {
+        self.blocks.extract_if(.., |block| block.kind == Key::new(kind)).collect()
+    }
+
+    fn take_attribute(&mut self, name: &str) -> Option<AttributeCode> {
+        let position = self.attributes.iter().position(|(key, _)| *key == Key::new(name))?;
+        let (_, code) = self.attributes.remove(position);
+        Some(code)
+    }
+}
+
+/// Returns the [`Block::path_branches`] of a block with this type and these members.
+fn path_branches(kind: &str, members: &[Member<'_>], file: &SourceFile) -> Vec<PathBranch> {
+    let attribute = match kind {
+        "include" => "path",
+        "terraform" => "source",
+        _ => return Vec::new(),
+    };
+    if let Some(member) = members.iter().find(|member| member.name == attribute)
+        && let Some(schema::Expression::Native(syntax)) = member.expression
+    {
+        return PathBranch::split(syntax, file);
+    }
+    Vec::new()
 }
 
 pub(super) fn error(message: impl Into<String>) -> Diagnostic {
     Diagnostic::error("module-terragrunt", message)
 }
 
-/// Checks the names at the top of a file.
-fn check(all: &[Member<'_>], file: &SourceFile) -> Result<(), Diagnostics> {
-    let is_block = |name: &str| SINGLE_BLOCKS.contains(&name) || NAMED_BLOCKS.contains(&name);
-    for (at, Member { name, range, body, labels, .. }) in all.iter().enumerate() {
-        let (problem, hint) = match (body.is_some(), is_block(name), ATTRIBUTES.contains(&&**name))
-        {
-            (true, false, true) => ("is not a block", format!("write `{name} = …`")),
-            (false, true, false) => ("is a block", "remove the `=`".to_owned()),
-            (_, false, false) => {
-                let known = ATTRIBUTES.into_iter().chain(SINGLE_BLOCKS).chain(NAMED_BLOCKS);
-                let hint = did_you_mean(name, known).map(|it| format!("did you mean `{it}`?"));
-                ("is no setting of Terragrunt", hint.unwrap_or("move it into `locals`".into()))
-            }
-            _ if name != "dependency"
-                && all[..at].iter().any(|it| it.name == *name && it.labels == *labels) =>
-            {
-                ("is written twice", "join them, or remove one".to_owned())
-            }
-            _ => continue,
+/// Checks that Terragrunt knows each member at the top level of a file, and that none is repeated.
+fn check_top_level(members: &[Member<'_>], file: &SourceFile) -> Result<(), Diagnostics> {
+    for (position, member) in members.iter().enumerate() {
+        let name = member.name.as_str();
+        let is_block = member.body.is_some();
+        let may_be_block = SINGLE_BLOCKS.contains(&name) || NAMED_BLOCKS.contains(&name);
+        let may_be_attribute = ATTRIBUTES.contains(&name);
+        let (problem, hint) = if !may_be_block && !may_be_attribute {
+            ("is no setting of Terragrunt", hint_for_unknown_name(name))
+        } else if is_block && !may_be_block {
+            ("is not a block", format!("write `{name} = …`"))
+        } else if !is_block && !may_be_attribute {
+            ("is a block", "remove the `=`".to_owned())
+        } else if name != "dependency" && repeats(member, &members[..position]) {
+            ("is written twice", "join them, or remove one".to_owned())
+        } else {
+            continue;
         };
-        let span = file.span(range.start..range.start + name.len());
+        let span = span_of_name(member, file);
         return Err(error(format!("`{name}` {problem}")).at(span, "").hint(hint).into());
     }
     Ok(())
+}
+
+fn hint_for_unknown_name(name: &str) -> String {
+    let known = ATTRIBUTES.into_iter().chain(SINGLE_BLOCKS).chain(NAMED_BLOCKS);
+    match did_you_mean(name, known) {
+        Some(similar) => format!("did you mean `{similar}`?"),
+        None => "move it into `locals`".to_owned(),
+    }
+}
+
+fn repeats(member: &Member<'_>, earlier: &[Member<'_>]) -> bool {
+    earlier.iter().any(|other| other.name == member.name && other.labels == member.labels)
+}
+
+fn span_of_name(member: &Member<'_>, file: &SourceFile) -> Span {
+    file.span(member.range.start..member.range.start + member.name.len())
 }

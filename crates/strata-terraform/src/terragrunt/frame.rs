@@ -1,4 +1,6 @@
-//! Evaluates the expressions of one file, for one unit.
+//! Evaluates the expressions of one file of Terragrunt, for one unit.
+//!
+//! A *frame* is the file together with the variables and the functions that its expressions can use.
 
 use std::cell::OnceCell;
 use std::sync::Arc;
@@ -8,76 +10,83 @@ use strata_eval::{Functions, Scope};
 use strata_files::path;
 use strata_value::{Key, Kind, Map, Value};
 
-use super::code::{Branch, Code, READ_CONFIG, Read};
-use super::file::{Block, Body, File, error};
-use super::functions::{self, Place};
-use super::merge::{Members, Merger, Strategy};
-use super::result::Tracer;
+use super::code::{AttributeCode, FileRead, PathBranch, READ_CONFIG};
+use super::file::{Block, Body, TerragruntFile, error};
+use super::functions::{self, FunctionContext};
+use super::include::IncludeLocation;
+use super::merge::{Merger, PartialObject, Strategy};
 use super::session::Session;
+use super::tracer::Tracer;
+use super::{cloned_entries, entries_of};
 use crate::MentionKind;
 use crate::located::origin;
 use crate::review::ANY;
 
+/// The name and the expression of a local.
+type Local = (Key, AttributeCode);
+
 pub(super) struct Frame {
     pub session: Arc<Session>,
-    pub file: Arc<File>,
-    /// Where `file("x")` starts.
-    home: String,
-    /// Where Terragrunt's own functions start.
-    directory: String,
-    /// See [`Place::includes`].
-    includes: Vec<(String, Option<String>)>,
-    /// Making a table takes longer than evaluating a usual file, and many files call no function.
-    of_terraform: OnceCell<Arc<Functions>>,
-    of_terragrunt: OnceCell<Functions>,
-    names: Map,
+    pub file: Arc<TerragruntFile>,
+    /// The directory of the file. Terraform's functions, such as `file("x")`, start there.
+    file_directory: String,
+    /// The directory where Terragrunt's own functions start. See [`FunctionContext::directory`].
+    terragrunt_directory: String,
+    /// See [`FunctionContext::includes`].
+    includes: Vec<IncludeLocation>,
+    // The tables are made on first use. That takes longer than evaluating a usual file, and many files
+    // call no function.
+    terraform_functions: OnceCell<Arc<Functions>>,
+    terragrunt_functions: OnceCell<Functions>,
+    variables: Map,
 }
 
 impl Frame {
-    pub(super) fn new(path: &str, place: Place) -> Result<Self, Diagnostics> {
-        let Place { session, directory, includes } = place;
-        // An option of the command line can change a feature, and only a stack file has the values.
-        let names = ["feature", "values"].map(|it| (Key::new(it), Value::dynamic()));
+    /// Loads the file at `path`.
+    pub(super) fn new(path: &str, context: FunctionContext) -> Result<Self, Diagnostics> {
+        let FunctionContext { session, directory, includes } = context;
+        let variables = [
+            // An option on the command line can change a feature.
+            (Key::new("feature"), Value::dynamic()),
+            // Only a stack file has the values.
+            (Key::new("values"), Value::dynamic()),
+        ];
         Ok(Self {
             file: session.file(path)?,
-            home: path::parent(path).to_owned(),
-            of_terraform: OnceCell::new(),
-            of_terragrunt: OnceCell::new(),
-            names: Map::from_iter(names),
+            file_directory: path::parent(path).to_owned(),
+            terraform_functions: OnceCell::new(),
+            terragrunt_functions: OnceCell::new(),
+            variables: Map::from_iter(variables),
             session,
-            directory,
+            terragrunt_directory: directory,
             includes,
         })
     }
 
-    pub(super) fn set_includes(&mut self, includes: Vec<(String, Option<String>)>) {
+    pub(super) fn set_includes(&mut self, includes: Vec<IncludeLocation>) {
         self.includes = includes;
-        self.of_terragrunt.take();
+        // The table has a copy of the old includes.
+        self.terragrunt_functions.take();
     }
 
+    /// Adds or replaces a variable.
     pub(super) fn define(&mut self, name: &str, value: Value) {
-        let others = self.names.iter().map(|it| (it.key, it.value.clone()));
-        self.names = others.chain([(Key::new(name), value)]).collect();
+        self.variables = cloned_entries(&self.variables).chain([(Key::new(name), value)]).collect();
     }
 
-    /// Evaluates the locals in rounds, each time those that need no further ones, and defines `local`.
-    pub(super) fn locals(&mut self) -> Result<Value, Diagnostics> {
+    /// Evaluates the locals, and defines the variable `local`.
+    ///
+    /// It works in rounds. Each round evaluates the locals that need no pending one.
+    pub(super) fn locals(&mut self) -> Result<Map, Diagnostics> {
         let file = Arc::clone(&self.file);
-        let mut pending: Vec<_> = file.locals.iter().collect();
+        let mut pending: Vec<&Local> = file.locals.iter().collect();
         let mut done = Vec::new();
         loop {
-            let locals = Value::object(done.iter().cloned().collect::<Map>());
-            self.define("local", locals.clone());
+            let locals: Map = done.iter().cloned().collect();
+            self.define("local", Value::object(locals.clone()));
             let Some((first, code)) = pending.first() else { return Ok(locals) };
             let (ready, waiting): (Vec<_>, Vec<_>) =
-                pending.iter().copied().partition(|(own, code)| {
-                    let references = code.expression.references.iter();
-                    let mut needed = references.filter(|it| it.root == Key::new("local"));
-                    needed.all(|it| match it.name(0) {
-                        Some(name) => pending.iter().all(|(other, _)| *other != name),
-                        None => pending.iter().all(|(other, _)| other == own),
-                    })
-                });
+                pending.iter().copied().partition(|local| is_ready(local, &pending));
             if ready.is_empty() {
                 return Err(error(format!("`local.{first}` needs a local that depends on itself"))
                     .at(code.expression.span, "")
@@ -91,40 +100,48 @@ impl Frame {
         }
     }
 
-    /// Returns the objects that `inputs` is merged from, the lowest first.
-    pub(super) fn inputs(&self) -> Result<Vec<Members>, Diagnostics> {
+    /// Returns the objects that `inputs` is merged from, lowest first.
+    pub(super) fn inputs(&self) -> Result<Vec<PartialObject>, Diagnostics> {
         let Some(code) = &self.file.inputs else { return Ok(Vec::new()) };
-        if let Some(all) = self.merged(code)? {
-            return Ok(all);
+        if let Some(layers) = self.merge_arguments(code)? {
+            return Ok(layers);
         }
-        let members = Members::of(&self.value(code)?).ok_or_else(|| {
-            let error = error("`inputs` must be an object").at(code.expression.span, "");
-            error.hint("write `inputs = { name = … }`")
-        })?;
-        Ok(vec![members])
+        let Some(inputs) = PartialObject::of(&self.value(code)?) else {
+            return Err(error("`inputs` must be an object")
+                .at(code.expression.span, "")
+                .hint("write `inputs = { name = … }`")
+                .into());
+        };
+        Ok(vec![inputs])
     }
 
-    /// Returns an object, in which a block with a label is below its type. Null is the same as no attribute.
+    /// Evaluates the attributes and the blocks of a body. An attribute that is null is left out.
     pub(super) fn body(&self, body: &Body) -> Result<Map, Diagnostics> {
         let mut entries = Vec::new();
         for (name, code) in &body.attributes {
-            entries.extend(Some((*name, self.value(code)?)).filter(|(_, it)| !it.is_null()));
+            let value = self.value(code)?;
+            if !value.is_null() {
+                entries.push((*name, value));
+            }
         }
-        let blocks = self.blocks(&body.blocks)?;
-        entries.extend(blocks.iter().map(|it| (it.key, it.value.clone())));
+        entries.extend(cloned_entries(&self.blocks(&body.blocks)?));
         Ok(Map::from_iter(entries))
     }
 
+    /// Evaluates blocks, and returns them by type. For example, `a "x" {}` and `a "y" {}` give
+    /// `a = { x = {}, y = {} }`.
+    ///
     /// The parser's limit on nesting bounds the recursion.
     pub(super) fn blocks(&self, blocks: &[Block]) -> Result<Map, Diagnostics> {
         let mut entries: Vec<(Key, Value)> = Vec::new();
         for block in blocks {
             let mut value = Value::object(self.body(&block.body)?).at(origin(block.span));
             if let Some(label) = block.label {
+                // The last entry of a type has all its labels so far, and wins in the map.
                 let earlier = entries.iter().rfind(|(kind, _)| *kind == block.kind);
-                let earlier = earlier.and_then(|(_, it)| it.as_map()).into_iter().flatten();
-                let all = earlier.map(|it| (it.key, it.value.clone())).chain([(label, value)]);
-                value = Value::object(all.collect::<Map>()).at(origin(block.span));
+                let earlier = entries_of(earlier.map(|(_, by_label)| by_label));
+                let by_label: Map = cloned_entries(earlier).chain([(label, value)]).collect();
+                value = Value::object(by_label).at(origin(block.span));
             }
             entries.push((block.kind, value));
         }
@@ -132,84 +149,110 @@ impl Frame {
     }
 
     /// Returns the path of a branch, with [`ANY`] for its unknown part. Returns `None` if it is null.
-    pub(super) fn pattern(&self, branch: &Branch) -> Option<String> {
-        // Inside a `for`, it lacks names.
+    pub(super) fn pattern(&self, branch: &PathBranch) -> Option<String> {
+        // A branch inside a `for` may fail, because the variables of the loop are missing here.
         let value = self.evaluate(&branch.expression).unwrap_or_else(|_| Value::dynamic());
         let mut pattern = pattern_of(&value)?;
         if pattern.ends_with(ANY) {
             pattern += &branch.ending;
         }
-        if branch.is_searched {
+        if branch.is_searched_upwards {
+            // The file may be in any directory above.
             let name = pattern.rsplit("..").next().unwrap_or_default();
             pattern = format!("{ANY}/{}", name.trim_start_matches("./").trim_start_matches('/'));
         }
         Some(pattern)
     }
 
-    /// Notes a file of Terragrunt that was not evaluated. It may read any further one.
-    pub(super) fn may_evaluate(&self, branch: &Branch) {
+    /// Notes a file of Terragrunt that was not evaluated, because its path is unknown. That file
+    /// may read any other.
+    pub(super) fn may_evaluate(&self, branch: &PathBranch) {
         for pattern in self.pattern(branch).into_iter().chain([ANY.to_string()]) {
-            self.session.may_read_unseen(MentionKind::Function, &self.directory, &pattern);
+            self.session.may_read_unseen(
+                MentionKind::Function,
+                &self.terragrunt_directory,
+                &pattern,
+            );
         }
     }
 
-    fn value(&self, code: &Code) -> Result<Value, Diagnostics> {
-        if let Some(all) = self.merged(code)? {
+    /// Evaluates an attribute, and gives the result its origins and traces.
+    fn value(&self, code: &AttributeCode) -> Result<Value, Diagnostics> {
+        if let Some(layers) = self.merge_arguments(code)? {
             let traces = &mut self.session.notes().traces;
-            let members = Merger { strategy: Strategy::Shallow, traces }.all(&all)?;
-            let value = members.to_value(traces);
-            return Ok(value.clone().at(value.origin().or(origin(code.expression.span))));
+            let merged = Merger { strategy: Strategy::Shallow, traces }.layers(&layers)?;
+            let value = merged.to_value(traces);
+            let origin = value.origin().or(origin(code.expression.span));
+            return Ok(value.at(origin));
         }
-        let start = self.session.notes().events.len();
+        let first_event = self.session.notes().events.len();
         let value = self.evaluate(&code.expression)?;
-        let events = self.session.notes().events[start..].to_vec();
+        let events = self.session.notes().events[first_event..].to_vec();
         if value.contains_unknown() {
             self.note_unknown_paths(code);
         }
         let traces = &mut self.session.notes().traces;
-        Ok(Tracer { traces, code, names: &self.names, events: &events }
+        Ok(Tracer { traces, code, variables: &self.variables, events: &events }
             .traced(&value, &mut Vec::new()))
     }
 
-    /// Evaluates the arguments of a call of `merge`. Returns `None` for other code, and if that call would fail.
-    fn merged(&self, code: &Code) -> Result<Option<Vec<Members>>, Diagnostics> {
-        let mut all = Vec::new();
-        for argument in &code.merged {
-            let Some(members) = Members::of(&self.value(argument)?) else { return Ok(None) };
-            all.push(members);
+    /// Evaluates the arguments of a call of `merge`. Returns `None` for other code, and if that
+    /// call would fail.
+    fn merge_arguments(
+        &self,
+        code: &AttributeCode,
+    ) -> Result<Option<Vec<PartialObject>>, Diagnostics> {
+        if code.merge_arguments.is_empty() {
+            return Ok(None);
         }
-        Ok(Some(all).filter(|it| !it.is_empty()))
+        let mut objects = Vec::new();
+        for argument in &code.merge_arguments {
+            let Some(object) = PartialObject::of(&self.value(argument)?) else { return Ok(None) };
+            objects.push(object);
+        }
+        Ok(Some(objects))
     }
 
     fn evaluate(&self, expression: &crate::Expression) -> Result<Value, Diagnostics> {
-        if !expression.source_at(&[]).contains('(') {
+        let may_call_function = expression.source_at(&[]).contains('(');
+        if !may_call_function {
             let scope = Scope::new().keeping_marks();
-            return expression.evaluate(&scope.with_variables(self.names.clone()));
+            return expression.evaluate(&scope.with_variables(self.variables.clone()));
         }
-        let of_terraform = self.of_terraform.get_or_init(|| {
+        let terraform_functions = self.terraform_functions.get_or_init(|| {
             let sources = Arc::clone(&self.session.checkout.sources);
-            crate::functions(self.session.clone(), &self.home, sources)
+            crate::functions(self.session.clone(), &self.file_directory, sources)
         });
-        let of_terragrunt = self.of_terragrunt.get_or_init(|| {
-            functions::table(Place {
-                session: Arc::clone(&self.session),
-                directory: self.directory.clone(),
-                includes: self.includes.clone(),
-            })
+        let terragrunt_functions = self.terragrunt_functions.get_or_init(|| {
+            let includes = self.includes.clone();
+            functions::table(FunctionContext::new(
+                &self.session,
+                &self.terragrunt_directory,
+                includes,
+            ))
         });
-        let outer = Scope::new().with_functions(of_terraform).keeping_marks();
-        let scope = outer.child().with_functions(of_terragrunt);
-        expression.evaluate(&scope.with_variables(self.names.clone()))
+        let outer = Scope::new().with_functions(terraform_functions).keeping_marks();
+        let scope = outer.child().with_functions(terragrunt_functions);
+        expression.evaluate(&scope.with_variables(self.variables.clone()))
     }
 
-    /// A function does not run for a path that is unknown, or that an unknown condition chooses.
-    fn note_unknown_paths(&self, code: &Code) {
-        for Read { function, path, branches } in &code.reads {
-            if self.evaluate(path).is_ok_and(|it| !it.contains_unknown()) {
+    /// Notes the files that calls with an unknown path may read.
+    ///
+    /// The session sees nothing of such a call: a function does not run if its path is unknown, or if an
+    /// unknown condition chooses the path.
+    fn note_unknown_paths(&self, code: &AttributeCode) {
+        for FileRead { function, path, branches } in &code.file_reads {
+            if let Ok(path) = self.evaluate(path)
+                && !path.contains_unknown()
+            {
                 continue;
             }
-            let is_of_terragrunt = function.ends_with("_file");
-            let start = if is_of_terragrunt { &self.directory } else { &self.home };
+            let is_terragrunt_function = function.ends_with("_file");
+            let start = if is_terragrunt_function {
+                &self.terragrunt_directory
+            } else {
+                &self.file_directory
+            };
             for branch in branches {
                 if function == READ_CONFIG {
                     self.may_evaluate(branch);
@@ -224,12 +267,30 @@ impl Frame {
     }
 }
 
-/// Returns a string, or else its known start and [`ANY`].
+/// Whether a local needs none of the locals that are still pending.
+fn is_ready((own_name, code): &Local, pending: &[&Local]) -> bool {
+    for reference in &code.expression.references {
+        if reference.root != Key::new("local") {
+            continue;
+        }
+        let must_wait = match reference.name(0) {
+            Some(needed) => pending.iter().any(|(name, _)| *name == needed),
+            // Without a constant name, the reference may need any other local.
+            None => pending.iter().any(|(name, _)| name != own_name),
+        };
+        if must_wait {
+            return false;
+        }
+    }
+    true
+}
+
+/// Returns a string as it is, and an unknown value as its known start and [`ANY`]. Other values give `None`.
 pub(super) fn pattern_of(value: &Value) -> Option<String> {
-    let plain = value.unmark().0;
+    let (plain, _) = value.unmark();
     match plain.kind() {
-        Kind::Unknown(it) => {
-            let start = it.refinements.string_prefix.as_deref().unwrap_or_default();
+        Kind::Unknown(unknown) => {
+            let start = unknown.refinements.string_prefix.as_deref().unwrap_or_default();
             // The known start of `"../${name}"` may lack its last character.
             let slash = if matches!(start.rsplit('/').next(), Some("." | "..")) { "/" } else { "" };
             Some(format!("{start}{slash}{ANY}"))

@@ -1,4 +1,7 @@
-//! The functions that Terragrunt adds to those of Terraform (Terragrunt, "Functions").
+//! Implements the functions that Terragrunt adds to Terraform's (Terragrunt, "Functions").
+//!
+//! Strata runs no command and decrypts no file. Such a function notes the files that it would read, and returns
+//! an unknown value.
 
 use std::sync::Arc;
 
@@ -8,17 +11,19 @@ use strata_files::{Files as _, path};
 use strata_value::{Type, Value, convert};
 
 use super::code::READ_CONFIG;
-use super::result::Event;
+use super::include::IncludeLocation;
 use super::session::Session;
-use super::{Guess, UNIT_FILE, evaluate, resolved};
+use super::tracer::FunctionEvent;
+use super::{EnvFallback, UNIT_FILE, evaluate, resolved};
 use crate::installed::allows_all;
 use crate::limits::MAX_READ_CONFIGS;
 use crate::stacks::{below, from_directory};
 use crate::variable_files::{values_in, variable_file};
 use crate::{Host as _, MentionKind, functions::json_text};
 
-/// Only a cloud, a program or the machine that plans could answer these.
-const UNKNOWN: [&str; 12] = [
+/// The functions whose result is always unknown. Only a cloud, a program or the machine that plans
+/// could answer them.
+const UNKNOWN_FUNCTIONS: [&str; 12] = [
     "deep_merge",
     "get_aws_account_alias",
     "get_aws_account_id",
@@ -33,91 +38,80 @@ const UNKNOWN: [&str; 12] = [
     "pathexpand",
 ];
 
-const COMMANDS: [(&str, &str); 4] = [
+/// The functions that return a constant list of commands, each with that list.
+const COMMAND_LISTS: [(&str, &str); 4] = [
     ("get_terraform_commands_that_need_input", "apply import init plan refresh"),
     ("get_terraform_commands_that_need_locking", "apply destroy import plan refresh taint untaint"),
     ("get_terraform_commands_that_need_parallelism", "apply plan destroy"),
     ("get_terraform_commands_that_need_vars", "apply console destroy import plan push refresh"),
 ];
 
-/// What the functions in one file know.
-pub(super) struct Place {
+/// The facts about one file that its functions depend on.
+pub(super) struct FunctionContext {
     pub session: Arc<Session>,
-    /// The directory of the unit, or that of a file of `read_terragrunt_config`.
+    /// The directory of the unit, or of the file that `read_terragrunt_config` reads.
     pub directory: String,
-    /// The names and the directories of the includes. In an included file, that is the only one.
-    pub includes: Vec<(String, Option<String>)>,
+    /// The includes of the file. An included file has just one here: the include that names it.
+    pub includes: Vec<IncludeLocation>,
 }
 
-type Outcome = Result<Value, FunctionError>;
+type CallResult = Result<Value, FunctionError>;
 
-pub(super) fn table(place: Place) -> Functions {
-    let mut table = Table { functions: Functions::new(), place: Arc::new(place) };
-    table.define("get_terragrunt_dir", |place, _| Ok(Value::text(&place.directory)));
-    table.define("get_original_terragrunt_dir", |place, _| Ok(Value::text(&place.session.unit)));
-    table.define("get_repo_root", |place, _| Ok(Value::text(place.top())));
-    table.define("get_path_from_repo_root", |place, _| Ok(way(place.top(), &place.directory)));
-    table.define("get_path_to_repo_root", |place, _| Ok(way(&place.directory, place.top())));
-    table.define("get_parent_terragrunt_dir", |place, it| place.of_include(it, Value::text));
-    table.define("path_relative_to_include", |place, arguments| {
-        place.of_include(arguments, |parent| way(parent, &place.directory))
+/// Returns Terragrunt's functions for one file.
+pub(super) fn table(context: FunctionContext) -> Functions {
+    let mut table = TableBuilder { functions: Functions::new(), context: Arc::new(context) };
+    table.define("get_terragrunt_dir", |context, _| Ok(Value::text(&context.directory)));
+    table.define("get_original_terragrunt_dir", |context, _| {
+        Ok(Value::text(&context.session.unit_directory))
     });
-    table.define("path_relative_from_include", |place, arguments| {
-        place.of_include(arguments, |parent| way(&place.directory, parent))
+    table.define("get_repo_root", |context, _| Ok(Value::text(context.top())));
+    table.define("get_path_from_repo_root", |context, _| {
+        Ok(relative_path(context.top(), &context.directory))
     });
-    table.define("find_in_parent_folders", Place::find_in_parents);
-    table.define("get_env", Place::variable);
-    table.define(READ_CONFIG, Place::read_config);
-    table.define("read_tfvars_file", Place::read_variables);
+    table.define("get_path_to_repo_root", |context, _| {
+        Ok(relative_path(&context.directory, context.top()))
+    });
+    table.define("get_parent_terragrunt_dir", FunctionContext::get_parent_terragrunt_dir);
+    table.define("path_relative_to_include", FunctionContext::path_relative_to_include);
+    table.define("path_relative_from_include", FunctionContext::path_relative_from_include);
+    table.define("find_in_parent_folders", FunctionContext::find_in_parent_folders);
+    table.define("get_env", FunctionContext::get_env);
+    table.define(READ_CONFIG, FunctionContext::read_terragrunt_config);
+    table.define("read_tfvars_file", FunctionContext::read_tfvars_file);
     table.define("get_terragrunt_source_cli_flag", |_, _| Ok(Value::text("")));
-    table.define("constraint_check", |_, arguments| {
-        let version = text(arguments, 0)?;
-        Ok(Value::bool(allows_all(&text(arguments, 1)?, version.trim_start_matches('v'))))
+    table.define("constraint_check", |_, arguments| constraint_check(arguments));
+    table.define("mark_as_read", FunctionContext::mark_as_read);
+    table.define("sops_decrypt_file", FunctionContext::sops_decrypt_file);
+    table.define("run_cmd", |context, arguments| {
+        context.session.may_run(&context.directory, arguments);
+        Ok(context.unknown_result("run_cmd"))
     });
-    table.define("mark_as_read", |place, arguments| {
-        place.session.may_read_unseen(
-            MentionKind::Function,
-            &place.directory,
-            &text(arguments, 0)?,
-        );
-        Ok(arguments[0].clone())
-    });
-    table.define("sops_decrypt_file", |place, arguments| {
-        place.session.may_read_unseen(
-            MentionKind::Function,
-            &place.directory,
-            &text(arguments, 0)?,
-        );
-        Ok(place.unknown(Event::Unknown("sops_decrypt_file")))
-    });
-    table.define("run_cmd", |place, arguments| {
-        place.session.may_run(&place.directory, arguments);
-        Ok(place.unknown(Event::Unknown("run_cmd")))
-    });
-    for name in UNKNOWN {
-        table.define(name, move |place, _| Ok(place.unknown(Event::Unknown(name))));
+    for name in UNKNOWN_FUNCTIONS {
+        table.define(name, move |context, _| Ok(context.unknown_result(name)));
     }
-    for (name, commands) in COMMANDS {
+    for (name, commands) in COMMAND_LISTS {
         let list = Value::list(commands.split(' ').map(Value::text).collect::<Vec<_>>());
         table.define(name, move |_, _| Ok(list.clone()));
     }
     table.functions
 }
 
-struct Table {
+struct TableBuilder {
     functions: Functions,
-    place: Arc<Place>,
+    context: Arc<FunctionContext>,
 }
 
-impl Table {
-    /// As in Terragrunt, each function checks its own arguments. An unknown first one makes the result unknown.
+impl TableBuilder {
+    /// Adds a function that accepts any arguments. As in Terragrunt, `body` checks them.
+    ///
+    /// If `body` fails and an argument is unknown, the result is unknown instead.
     fn define(
         &mut self,
         name: &'static str,
-        body: impl Fn(&Place, &[Value]) -> Outcome + Send + Sync + 'static,
+        body: impl Fn(&FunctionContext, &[Value]) -> CallResult + Send + Sync + 'static,
     ) {
-        let place = Arc::clone(&self.place);
-        let any = OwnedParameter {
+        let context = Arc::clone(&self.context);
+        let any_argument = OwnedParameter {
             name: "argument".to_owned(),
             description: String::new(),
             ty: Type::Dynamic,
@@ -126,10 +120,10 @@ impl Table {
         let function = Custom {
             description: String::new(),
             parameters: Vec::new(),
-            variadic: Some(any),
+            variadic: Some(any_argument),
             result: Box::new(|_| Ok(Type::Dynamic)),
-            body: Box::new(move |arguments| match body(&place, arguments) {
-                Err(_) if arguments.iter().any(|it| !it.is_known()) => Ok(Value::dynamic()),
+            body: Box::new(move |arguments| match body(&context, arguments) {
+                Err(_) if !arguments.iter().all(Value::is_known) => Ok(Value::dynamic()),
                 result => result,
             }),
         };
@@ -137,44 +131,82 @@ impl Table {
     }
 }
 
-impl Place {
+impl FunctionContext {
+    pub(super) fn new(
+        session: &Arc<Session>,
+        directory: &str,
+        includes: Vec<IncludeLocation>,
+    ) -> Self {
+        Self { session: Arc::clone(session), directory: directory.to_owned(), includes }
+    }
+
+    /// Returns the absolute path of the repository.
     fn top(&self) -> &str {
         &self.session.machine.top
     }
 
-    fn unknown(&self, event: Event) -> Value {
-        self.session.notes().events.push(event);
+    /// Returns an unknown value, and notes the function as its cause.
+    fn unknown_result(&self, function: &'static str) -> Value {
+        self.session.notes().events.push(FunctionEvent::Unknown(function));
         Value::dynamic()
     }
 
-    fn of_include(&self, arguments: &[Value], result: impl Fn(&str) -> Value) -> Outcome {
-        let directory = match &self.includes[..] {
-            [] => return Ok(result(&self.directory)),
-            [(_, only)] => only,
-            all => {
+    /// Returns the directory of the include that a call means, or `None` if that is unknown.
+    ///
+    /// Without includes, it returns [`Self::directory`].
+    fn include_directory(&self, arguments: &[Value]) -> Result<Option<&str>, FunctionError> {
+        match &self.includes[..] {
+            [] => Ok(Some(&self.directory)),
+            [only] => Ok(only.directory.as_deref()),
+            several => {
                 let hint = "with several includes, pass the name of one";
-                let name = text(arguments, 0).map_err(|it| it.hint(hint))?;
-                let found = all.iter().find(|(it, _)| *it == name);
-                &found.ok_or_else(|| FunctionError::argument(0, "no include has this name"))?.1
+                let name = string_argument(arguments, 0).map_err(|error| error.hint(hint))?;
+                match several.iter().find(|include| include.name == name) {
+                    Some(include) => Ok(include.directory.as_deref()),
+                    None => Err(FunctionError::argument(0, "no include has this name")),
+                }
             }
-        };
-        Ok(directory.as_deref().map_or_else(Value::dynamic, result))
+        }
     }
 
-    /// The search ends at the top of the repository, so that everybody gets the same result.
-    fn find_in_parents(&self, arguments: &[Value]) -> Outcome {
-        let name = if arguments.is_empty() { UNIT_FILE.to_owned() } else { text(arguments, 0)? };
+    fn get_parent_terragrunt_dir(&self, arguments: &[Value]) -> CallResult {
+        let Some(parent) = self.include_directory(arguments)? else { return Ok(Value::dynamic()) };
+        Ok(Value::text(parent))
+    }
+
+    fn path_relative_to_include(&self, arguments: &[Value]) -> CallResult {
+        let Some(parent) = self.include_directory(arguments)? else { return Ok(Value::dynamic()) };
+        Ok(relative_path(parent, &self.directory))
+    }
+
+    fn path_relative_from_include(&self, arguments: &[Value]) -> CallResult {
+        let Some(parent) = self.include_directory(arguments)? else { return Ok(Value::dynamic()) };
+        Ok(relative_path(&self.directory, parent))
+    }
+
+    /// Searches the directories above for a file. It stops at the top of the repository, so that
+    /// everybody gets the same result.
+    fn find_in_parent_folders(&self, arguments: &[Value]) -> CallResult {
+        let name = if arguments.is_empty() {
+            UNIT_FILE.to_owned()
+        } else {
+            string_argument(arguments, 0)?
+        };
         let mut directory = self.directory.as_str();
-        while below(self.top(), directory).is_some_and(|it| !it.is_empty()) {
+        while let Some(from_top) = below(self.top(), directory)
+            && !from_top.is_empty()
+        {
             directory = path::parent(directory);
             let path = resolved(directory, &name);
-            // A revision does not have that one.
-            if name == ".git" && directory == self.top() || self.session.exists(&path) {
+            // The files of a revision do not include `.git`.
+            let is_git_directory = name == ".git" && directory == self.top();
+            if is_git_directory || self.session.exists(&path) {
                 return Ok(Value::text(&path));
             }
         }
-        if arguments.len() > 1 {
-            return text(arguments, 1).map(Value::string);
+        let has_fallback = arguments.len() > 1;
+        if has_fallback {
+            return string_argument(arguments, 1).map(Value::string);
         }
         Err(FunctionError::new("no directory above has this file")
             .detail(format!(
@@ -184,51 +216,68 @@ impl Place {
             .hint("correct the name, or pass a fallback"))
     }
 
-    fn variable(&self, arguments: &[Value]) -> Outcome {
-        let name = text(arguments, 0)?;
+    fn get_env(&self, arguments: &[Value]) -> CallResult {
+        let name = string_argument(arguments, 0)?;
         if let Some(value) = self.session.environment.get(&name) {
             return Ok(Value::text(value));
         }
-        if arguments.len() > 1 && self.session.guess == Guess::Defaults {
+        let has_default = arguments.len() > 1;
+        if has_default && self.session.env_fallback == EnvFallback::Default {
             self.session.notes().footprint.assumed.insert(name);
-            return text(arguments, 1).map(Value::string);
+            return string_argument(arguments, 1).map(Value::string);
         }
-        self.unknown(Event::Unset(name));
+        self.session.notes().events.push(FunctionEvent::Unset(name));
         Ok(Value::unknown_not_null(Type::String))
     }
 
-    fn read_config(&self, arguments: &[Value]) -> Outcome {
+    fn mark_as_read(&self, arguments: &[Value]) -> CallResult {
+        let path = string_argument(arguments, 0)?;
+        self.session.may_read_unseen(MentionKind::Function, &self.directory, &path);
+        Ok(arguments[0].clone())
+    }
+
+    fn sops_decrypt_file(&self, arguments: &[Value]) -> CallResult {
+        let path = string_argument(arguments, 0)?;
+        self.session.may_read_unseen(MentionKind::Function, &self.directory, &path);
+        Ok(self.unknown_result("sops_decrypt_file"))
+    }
+
+    fn read_terragrunt_config(&self, arguments: &[Value]) -> CallResult {
         let session = &self.session;
-        let mut path = resolved(&self.directory, &text(arguments, 0)?);
+        let mut path = resolved(&self.directory, &string_argument(arguments, 0)?);
         if session.is_unavailable(&path) {
-            return Ok(self.unknown(Event::Unknown(READ_CONFIG)));
+            return Ok(self.unknown_result(READ_CONFIG));
         }
+        // The path may name the directory of a unit.
         if session.exists(&resolved(&path, UNIT_FILE)) {
             path = resolved(&path, UNIT_FILE);
         }
-        if let Some(default) = arguments.get(1).filter(|_| !session.exists(&path)) {
+        if let Some(default) = arguments.get(1)
+            && !session.exists(&path)
+        {
             return Ok(default.clone());
         }
-        let known = session.notes().configs.get(&path).cloned();
-        let value = match known {
-            Some(value) => {
-                value.ok_or_else(|| FunctionError::argument(0, "the file reads itself"))?
-            }
+        let cached = session.notes().configs.get(&path).cloned();
+        let value = match cached {
+            Some(Some(value)) => value,
+            Some(None) => return Err(FunctionError::argument(0, "the file reads itself")),
             None => self.read_new_config(path)?,
         };
         let notes = &mut *session.notes();
-        notes.events.push(Event::Read(notes.traces.of(&value).identity));
+        notes.events.push(FunctionEvent::Read(notes.traces.of(&value).identity));
         Ok(value)
     }
 
-    fn read_new_config(&self, path: String) -> Outcome {
+    /// Evaluates a file for `read_terragrunt_config`, and caches the result unless it fails.
+    fn read_new_config(&self, path: String) -> CallResult {
         let session = &self.session;
-        if session.notes().configs.values().filter(|it| it.is_none()).count() == MAX_READ_CONFIGS {
+        let depth = session.notes().configs.values().filter(|result| result.is_none()).count();
+        if depth == MAX_READ_CONFIGS {
             let message = format!("files read each other more than {MAX_READ_CONFIGS} deep");
             return Err(FunctionError::new(message).code(FunctionError::REFUSED));
         }
         session.notes().configs.insert(path.clone(), None);
-        let value = evaluate::for_reader(session, &path);
+        let value = evaluate::config_as_value(session, &path);
         let configs = &mut session.notes().configs;
         match &value {
             Ok(value) => configs.insert(path, Some(value.clone())),
@@ -237,32 +286,48 @@ impl Place {
         value.map_err(unreadable)
     }
 
-    fn read_variables(&self, arguments: &[Value]) -> Outcome {
+    fn read_tfvars_file(&self, arguments: &[Value]) -> CallResult {
         let session = &self.session;
-        let path = resolved(&self.directory, &text(arguments, 0)?);
+        let path = resolved(&self.directory, &string_argument(arguments, 0)?);
         if session.is_unavailable(&path) {
-            return Ok(self.unknown(Event::Unknown("read_tfvars_file")));
+            return Ok(self.unknown_result("read_tfvars_file"));
         }
-        let file = variable_file(&**session, &path, &session.checkout.sources);
-        let Some(values) = file.and_then(|it| values_in(&it)).map_err(unreadable)? else {
-            return Ok(self.unknown(Event::Unknown("read_tfvars_file")));
+        let file =
+            variable_file(&**session, &path, &session.checkout.sources).map_err(unreadable)?;
+        let Some(values) = values_in(&file).map_err(unreadable)? else {
+            return Ok(self.unknown_result("read_tfvars_file"));
         };
         let values = Value::object(values);
-        session.notes().events.push(Event::Data(values.clone()));
+        session.notes().events.push(FunctionEvent::Data(values.clone()));
         Ok(json_text(&values))
     }
 }
 
-fn way(from: &str, to: &str) -> Value {
-    // `from_directory` stops at the root.
-    let [from, to] = [from, to].map(|it| path::join(".", it.trim_start_matches('/')));
+fn constraint_check(arguments: &[Value]) -> CallResult {
+    let version = string_argument(arguments, 0)?;
+    let constraints = string_argument(arguments, 1)?;
+    Ok(Value::bool(allows_all(&constraints, version.trim_start_matches('v'))))
+}
+
+/// Returns the path that leads from one absolute path to another.
+fn relative_path(from: &str, to: &str) -> Value {
+    // Make both relative, because `from_directory` stops at the root.
+    let from = path::join(".", from.trim_start_matches('/'));
+    let to = path::join(".", to.trim_start_matches('/'));
     Value::string(from_directory(&from, &to))
 }
 
-fn text(arguments: &[Value], at: usize) -> Result<String, FunctionError> {
-    let argument = arguments.get(at).ok_or_else(|| FunctionError::new("an argument is missing"))?;
-    let text = convert(argument, &Type::String).ok().and_then(|it| it.as_str().map(str::to_owned));
-    text.ok_or_else(|| FunctionError::argument(at, "it must be a string"))
+/// Converts an argument to a string. Fails if it is missing or unknown.
+fn string_argument(arguments: &[Value], position: usize) -> Result<String, FunctionError> {
+    let Some(argument) = arguments.get(position) else {
+        return Err(FunctionError::new("an argument is missing"));
+    };
+    if let Ok(converted) = convert(argument, &Type::String)
+        && let Some(string) = converted.as_str()
+    {
+        return Ok(string.to_owned());
+    }
+    Err(FunctionError::argument(position, "it must be a string"))
 }
 
 fn unreadable(errors: Diagnostics) -> FunctionError {

@@ -1,80 +1,91 @@
 //! Evaluates a *unit* of Terragrunt: a directory whose `terragrunt.hcl` names a module and gives it inputs.
 //!
-//! `file` and `code` compile each file once. `evaluate` takes the steps of Terragrunt, with a `frame` for each file
-//! and the `functions`; `result` and `merge` keep the origins of the values. The `session` notes what was read.
-//! `handover` turns the result into what the module gets.
+//! 1. `file` and `code` compile each file, and `parsed` caches the result.
+//! 2. `evaluate` follows the steps of Terragrunt, with help from `include`, `dependency` and `merge`.
+//!    A `frame` evaluates the expressions of one file, and calls the `functions`. The `tracer` gives
+//!    each value its origin, and the `session` records what was read.
+//! 3. `handover` turns the result into what the module gets, with `generate` and `extra_arguments`.
 //!
-//! Nothing runs, and no cloud is asked. Such results are unknown, as are the outputs of other units.
+//! Strata runs no command and asks no cloud. Such results are unknown, as are the outputs of other units.
 
 mod code;
+mod dependency;
 mod evaluate;
+mod extra_arguments;
 mod file;
 mod frame;
 mod functions;
+mod generate;
 mod handover;
+mod include;
 mod merge;
 mod parsed;
-mod result;
 mod session;
+mod tracer;
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::{Arc, Mutex};
 
 use strata_diagnostics::Diagnostics;
 use strata_files::path;
-use strata_value::{Key, Map, Value};
+use strata_value::{Entry, Key, Map, Value};
 
 use crate::review::ANY;
 use crate::stacks::{Checkout, RepositoryHost};
 use crate::traces::Traces;
 use crate::{Mention, MentionKind, RemoteSource};
+use dependency::DependencyBlock;
 use evaluate::Config;
-use file::{File, error};
-pub(crate) use handover::{Argument, Handover};
+pub(crate) use extra_arguments::Argument;
+use file::{TerragruntFile, error};
+pub(crate) use handover::Handover;
 use merge::span_of;
 pub(crate) use parsed::ParsedUnits;
+use parsed::UnitKey;
 use session::Session;
 
 pub(crate) const UNIT_FILE: &str = "terragrunt.hcl";
 
-/// What `get_env` returns for a variable that the stack does not set.
+/// The result of `get_env` for a variable that the stack does not set.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
-pub(crate) enum Guess {
-    /// Its default, if the call has one.
-    Defaults,
+pub(crate) enum EnvFallback {
+    /// The default of the call, if it has one.
+    Default,
     /// An unknown value.
-    Nothing,
+    Unknown,
 }
 
-/// What a unit of Terragrunt has read, apart from its module. The paths are absolute.
+/// Everything that a unit of Terragrunt has read, apart from its module. The paths are absolute.
 #[derive(Clone, Default)]
 #[non_exhaustive]
 pub struct Footprint {
-    /// Its own.
+    /// The directory of the unit.
     pub directory: String,
-    /// The files of Terragrunt.
+    /// The files of Terragrunt that were loaded.
     pub loaded: BTreeSet<String>,
     /// The files and directories that functions have looked at.
     pub looked_at: BTreeSet<String>,
-    /// What it may read without Strata seeing the effect: through a command, a key or an unknown path.
+    /// The files that the unit may read without Strata seeing the effect: through a command, a key
+    /// or an unknown path.
     pub unseen: BTreeSet<Mention>,
-    /// The environment variables for which it has taken the default.
+    /// The environment variables for which `get_env` has taken the default.
     pub assumed: BTreeSet<String>,
-    /// Whether its source depends on an unknown condition, and it has taken the local one.
+    /// Whether the `source` depends on an unknown condition, and Strata has taken the local one.
     pub has_assumed_source: bool,
-    /// The directories of other units, each with an output that it reads, or else for all.
+    /// The outputs of other units that the unit reads: a directory and a name. `None` stands for all outputs.
     pub outputs: BTreeSet<(String, Option<String>)>,
 }
 
-/// The result of a unit.
+/// An evaluated unit.
 pub(crate) struct Unit {
-    file: Result<Arc<File>, Diagnostics>,
+    file: Result<Arc<TerragruntFile>, Diagnostics>,
     config: Result<Config, Diagnostics>,
     traces: Traces,
     pub(crate) module: ModuleOfUnit,
     pub(crate) footprint: Footprint,
 }
 
+/// The module that the `source` of a unit names.
 pub(crate) enum ModuleOfUnit {
     /// The absolute path of its directory.
     Local(String),
@@ -83,38 +94,43 @@ pub(crate) enum ModuleOfUnit {
 }
 
 impl Unit {
-    /// `directory` starts at the top of the repository.
+    /// Evaluates a unit, or returns the cached result. `directory` starts at the top of the repository.
     pub(crate) fn of(
         checkout: &Checkout,
         directory: &str,
         environment: &BTreeMap<String, String>,
-        guess: Guess,
+        env_fallback: EnvFallback,
     ) -> Arc<Self> {
-        let key = (directory.to_owned(), environment.clone(), guess);
+        let key = UnitKey {
+            directory: directory.to_owned(),
+            environment: environment.clone(),
+            env_fallback,
+        };
         checkout.parsed.terragrunt.unit(key, || {
             let machine = RepositoryHost::new(Arc::clone(&checkout.files), &checkout.repository);
             Self::evaluate(&Arc::new(Session {
-                unit: resolved(&machine.top, directory),
+                unit_directory: resolved(&machine.top, directory),
                 checkout: checkout.clone(),
                 machine,
                 environment: environment.clone(),
-                guess,
+                env_fallback,
                 notes: Mutex::default(),
             }))
         })
     }
 
     fn evaluate(session: &Arc<Session>) -> Self {
-        let path = resolved(&session.unit, UNIT_FILE);
-        let (file, config) = (session.file(&path), evaluate::config(session, &path));
-        let config = config.and_then(|it| handover::check(&it).map(|()| it));
+        let path = resolved(&session.unit_directory, UNIT_FILE);
+        let file = session.file(&path);
+        let config = checked_config(session, &path);
         let mut module = ModuleOfUnit::Unknown;
         if let Ok(config) = &config {
             module = module_of(config, session);
-            handover::note_files(config, session);
+            extra_arguments::note_variable_files(config, session);
+            note_files_of_hooks(config, session);
         }
         let notes = std::mem::take(&mut *session.notes());
-        let footprint = Footprint { directory: session.unit.clone(), ..notes.footprint };
+        let footprint = Footprint { directory: session.unit_directory.clone(), ..notes.footprint };
         Self { file, config, traces: notes.traces, module, footprint }
     }
 
@@ -122,95 +138,142 @@ impl Unit {
         self.config.is_err()
     }
 
-    /// Lists the paths among its inputs, which the module may read.
+    /// Lists the inputs that look like paths, because the module may read those files.
     pub(crate) fn paths_in_inputs(&self, top: &str) -> Vec<String> {
-        let inputs = self.config.iter().flat_map(|it| &it.inputs.known);
+        let Ok(config) = &self.config else { return Vec::new() };
         let mut paths = Vec::new();
-        for input in inputs.map(|it| it.value.unmark_deep().0) {
-            let texts = input.leaves().filter_map(|(_, leaf)| leaf.as_str());
-            let is_path = |it: &&str| it.starts_with(top) || it.contains("./") && !it.contains(' ');
-            paths.extend(texts.filter(is_path).map(|it| resolved(&self.footprint.directory, it)));
+        for input in &config.inputs.known {
+            let (value, _) = input.value.unmark_deep();
+            for (_, leaf) in value.leaves() {
+                let Some(text) = leaf.as_str() else { continue };
+                if text.starts_with(top) || looks_like_relative_path(text) {
+                    paths.push(resolved(&self.footprint.directory, text));
+                }
+            }
         }
         paths
     }
 
-    /// Fails if a chain of dependencies leads back to it. `other` evaluates the unit in a directory.
+    /// Fails if a chain of dependencies leads back to this unit. `unit_in` evaluates the unit in a directory.
     pub(crate) fn check_cycle(
         &self,
-        other: impl Fn(&str) -> Option<Arc<Self>>,
+        unit_in: impl Fn(&str) -> Option<Arc<Self>>,
     ) -> Result<(), Diagnostics> {
         let mut seen = BTreeSet::new();
-        for (span, first) in self.dependencies() {
-            let mut pending = vec![first];
+        for direct in self.dependencies() {
+            let mut pending = vec![direct.directory];
             while let Some(directory) = pending.pop() {
                 if directory == self.footprint.directory {
                     return Err(error("the unit depends on itself through this dependency")
-                        .at(span, "")
+                        .at(span_of(direct.block), "")
                         .hint("remove one of the dependencies in the cycle")
                         .into());
                 }
-                let next = Some(directory).filter(|it| seen.insert(it.clone()));
-                let next = next.and_then(|it| other(&it)).map(|it| it.dependencies());
-                pending.extend(next.into_iter().flatten().map(|(_, it)| it));
+                if seen.insert(directory.clone())
+                    && let Some(unit) = unit_in(&directory)
+                {
+                    for indirect in unit.dependencies() {
+                        pending.push(indirect.directory);
+                    }
+                }
             }
         }
         Ok(())
     }
 
-    /// Lists the files of the units that it depends on.
+    /// Lists the files of the units that this one depends on.
     pub(crate) fn dependency_files(&self) -> Vec<String> {
-        let is_file = |path: &str| path.rsplit('/').next().is_some_and(|it| it.contains(".hcl"));
-        let all = self.dependencies().into_iter().map(|(_, path)| path);
-        all.map(|it| if is_file(&it) { it } else { resolved(&it, UNIT_FILE) }).collect()
+        self.dependencies().into_iter().map(DependencyBlock::into_unit_file).collect()
     }
 
-    fn dependencies(&self) -> Vec<(strata_diagnostics::Span, String)> {
+    fn dependencies(&self) -> Vec<DependencyBlock<'_>> {
         let Ok(config) = &self.config else { return Vec::new() };
-        let all = evaluate::dependency_paths(&config.settings, &self.footprint.directory);
-        all.into_iter().map(|(_, block, directory)| (span_of(block), directory)).collect()
+        dependency::enabled(&config.settings, &self.footprint.directory)
     }
 
-    /// Returns its `locals`, its `inputs` and its other settings.
+    /// Returns the `locals`, the `inputs` and the other settings of the unit.
     pub(crate) fn rendered(&self) -> Result<Map, Diagnostics> {
         let config = self.config.as_ref().map_err(Clone::clone)?;
-        let own = [
+        let locals_and_inputs = [
             (Key::new("locals"), Value::object(config.locals.clone())),
             (Key::new("inputs"), config.inputs.to_value(&mut self.traces.clone())),
         ];
-        Ok(config.settings.iter().map(|it| (it.key, it.value.clone())).chain(own).collect())
+        Ok(cloned_entries(&config.settings).chain(locals_and_inputs).collect())
     }
 }
 
-/// If a condition that is unknown chooses the source, this takes the first one that is local. That shows the most.
+fn checked_config(session: &Arc<Session>, path: &str) -> Result<Config, Diagnostics> {
+    let config = evaluate::config(session, path)?;
+    generate::check_if_exists(&config)?;
+    Ok(config)
+}
+
+fn looks_like_relative_path(text: &str) -> bool {
+    text.contains("./") && !text.contains(' ')
+}
+
+/// Notes the files that the commands of hooks name.
+fn note_files_of_hooks(config: &Config, session: &Session) {
+    for kind in ["before_hook", "after_hook"] {
+        for hook in config.terraform_blocks(kind) {
+            if let Some(words) = member(hook, "execute").and_then(Value::as_seq) {
+                session.may_run(&session.unit_directory, words);
+            }
+        }
+    }
+}
+
+/// Finds the module of a unit. Without a `source`, that is the unit's own directory.
 fn module_of(config: &Config, session: &Session) -> ModuleOfUnit {
-    let of_text = |text: &str| match RemoteSource::of_unit(text) {
+    let Some(source) = config.source() else {
+        // An include that was not read may set any `source`.
+        return if config.has_unknown_include {
+            guess_module(&[ANY.to_string()], session)
+        } else {
+            module_at(".", session)
+        };
+    };
+    let (source, _) = source.unmark();
+    if source.is_known() {
+        module_at(source.as_str().unwrap_or("."), session)
+    } else {
+        guess_module(&config.possible_sources, session)
+    }
+}
+
+fn module_at(source: &str, session: &Session) -> ModuleOfUnit {
+    match RemoteSource::of_unit(source) {
         Some(remote) => ModuleOfUnit::Remote(remote),
-        None => ModuleOfUnit::Local(resolved(&session.unit, text)),
-    };
-    let anything = [ANY.to_string()];
-    let patterns = match config.source().map(|it| it.unmark().0) {
-        Some(source) if source.is_known() => return of_text(source.as_str().unwrap_or(".")),
-        Some(_) => &config.sources[..],
-        None if config.lacks_include => &anything,
-        None => return of_text("."),
-    };
+        None => ModuleOfUnit::Local(resolved(&session.unit_directory, source)),
+    }
+}
+
+/// Picks the first local source among those that an unknown condition chooses from, because it shows the most.
+///
+/// Notes the other local sources as unseen. [`ANY`] stands for the unknown part of a source.
+fn guess_module(possible_sources: &[String], session: &Session) -> ModuleOfUnit {
     let mut chosen = ModuleOfUnit::Unknown;
-    for pattern in patterns.iter().filter(|it| RemoteSource::of_unit(it).is_none()) {
-        if !pattern.contains(ANY) && matches!(chosen, ModuleOfUnit::Unknown) {
-            chosen = of_text(pattern);
+    for source in possible_sources {
+        if RemoteSource::of_unit(source).is_some() {
+            continue;
+        }
+        let is_known = !source.contains(ANY);
+        if is_known && matches!(chosen, ModuleOfUnit::Unknown) {
+            chosen = module_at(source, session);
             session.notes().footprint.has_assumed_source = true;
         } else {
-            // That module may call any other in the part before `//`.
-            let copied = pattern.split("//").next().unwrap_or(pattern).trim_end_matches(ANY);
-            let separator = if pattern.contains(ANY) { "" } else { "/" };
-            let all = format!("{copied}{separator}{ANY}");
-            session.may_read_unseen(MentionKind::Module, &session.unit, &all);
+            // Terragrunt copies the directory before `//`, so the module may call any other in it.
+            let copied = source.split("//").next().unwrap_or(source).trim_end_matches(ANY);
+            let separator = if is_known { "/" } else { "" };
+            let pattern = format!("{copied}{separator}{ANY}");
+            session.may_read_unseen(MentionKind::Module, &session.unit_directory, &pattern);
         }
     }
     chosen
 }
 
-/// Unlike [`path::join`], this also cleans an absolute path, such as `"${get_terragrunt_dir()}/../a.hcl"`.
+/// Joins two paths. Unlike [`path::join`], it also cleans an absolute path, such as
+/// `"${get_terragrunt_dir()}/../a.hcl"`.
 fn resolved(start: &str, path: &str) -> String {
     path::clean(&path::join(start, path))
 }
@@ -219,6 +282,22 @@ fn member<'v>(value: &'v Value, name: &str) -> Option<&'v Value> {
     value.as_map()?.get(Key::new(name))
 }
 
-fn text_at<'v>(value: &'v Value, name: &str) -> Option<&'v str> {
+fn string_member<'v>(value: &'v Value, name: &str) -> Option<&'v str> {
     member(value, name)?.as_str()
+}
+
+fn bool_member(value: &Value, name: &str) -> Option<bool> {
+    member(value, name)?.as_bool()
+}
+
+/// Returns the entries of an object. A missing value, or one of another type, has none.
+fn entries_of(value: Option<&Value>) -> &[Entry] {
+    value.and_then(Value::as_map).map(Map::entries).unwrap_or_default()
+}
+
+/// Yields the keys and values of a map or of its entries, to build another map from.
+fn cloned_entries<'m>(
+    entries: impl IntoIterator<Item = &'m Entry>,
+) -> impl Iterator<Item = (Key, Value)> {
+    entries.into_iter().map(|entry| (entry.key, entry.value.clone()))
 }

@@ -1,4 +1,5 @@
-//! Reads each file of Terragrunt once, and evaluates each unit once.
+//! Caches the files and the units of Terragrunt, so that Strata reads each file once and evaluates
+//! each unit once.
 
 use std::collections::{BTreeMap, HashMap};
 use std::fmt;
@@ -11,39 +12,51 @@ use strata_diagnostics::{Diagnostics, SourceMap};
 use strata_files::Files;
 use strata_value::Value;
 
-use super::file::File;
-use super::{Guess, Unit};
+use super::file::TerragruntFile;
+use super::{EnvFallback, Unit};
 use crate::declarations::source;
 use crate::located::{located, span_in};
 
-/// The directory and the environment.
-type UnitKey = (String, BTreeMap<String, String>, Guess);
-
-#[derive(Default)]
-pub(crate) struct ParsedUnits {
-    files: Once<String, Result<Arc<File>, Diagnostics>>,
-    data: Once<String, Option<Value>>,
-    units: Once<UnitKey, Arc<Unit>>,
+/// The arguments that the result of a unit depends on.
+#[derive(PartialEq, Eq, Hash)]
+pub(super) struct UnitKey {
+    pub directory: String,
+    pub environment: BTreeMap<String, String>,
+    pub env_fallback: EnvFallback,
 }
 
-struct Once<K, V>(Mutex<HashMap<K, Arc<OnceLock<V>>>>);
+/// The cache for one version of a repository.
+#[derive(Default)]
+pub(crate) struct ParsedUnits {
+    files: OnceMap<String, Result<Arc<TerragruntFile>, Diagnostics>>,
+    data: OnceMap<String, Option<Value>>,
+    units: OnceMap<UnitKey, Arc<Unit>>,
+}
+
+/// A map that computes the value of each key once, even if several threads ask for it.
+struct OnceMap<K, V>(Mutex<HashMap<K, Arc<OnceLock<V>>>>);
 
 impl ParsedUnits {
+    /// Reads and compiles a file of Terragrunt.
     pub(crate) fn file(
         &self,
         files: &dyn Files,
         path: &str,
         sources: &SourceMap,
-    ) -> Result<Arc<File>, Diagnostics> {
-        self.files.get(path.to_owned(), || File::read(source(files, path, sources)?).map(Arc::new))
+    ) -> Result<Arc<TerragruntFile>, Diagnostics> {
+        self.files.get_or_init(path.to_owned(), || {
+            TerragruntFile::read(source(files, path, sources)?).map(Arc::new)
+        })
     }
 
-    /// Reads a file of YAML or JSON only for the origins of its values. A function decodes it by its own rules.
+    /// Reads a YAML or JSON file, only to learn the origins of its values.
+    ///
+    /// The values themselves come from a function such as `yamldecode`, which has its own rules.
     pub(super) fn data(&self, files: &dyn Files, path: &str, sources: &SourceMap) -> Option<Value> {
         if !matches!(path.rsplit('.').next(), Some("yaml" | "yml" | "json")) {
             return None;
         }
-        self.data.get(path.to_owned(), || {
+        self.data.get_or_init(path.to_owned(), || {
             let file = source(files, path, sources).ok()?;
             file.hide_values();
             let value = yaml::read(&file, Flavor::Goccy, &Limits::default()).ok()?.value;
@@ -52,7 +65,7 @@ impl ParsedUnits {
     }
 
     pub(super) fn unit(&self, key: UnitKey, evaluate: impl FnOnce() -> Unit) -> Arc<Unit> {
-        self.units.get(key, || Arc::new(evaluate()))
+        self.units.get_or_init(key, || Arc::new(evaluate()))
     }
 }
 
@@ -62,17 +75,18 @@ impl fmt::Debug for ParsedUnits {
     }
 }
 
-impl<K, V> Default for Once<K, V> {
+impl<K, V> Default for OnceMap<K, V> {
     fn default() -> Self {
         Self(Mutex::default())
     }
 }
 
-impl<K: Eq + Hash, V: Clone> Once<K, V> {
-    fn get(&self, key: K, make: impl FnOnce() -> V) -> V {
-        let mut all = self.0.lock().unwrap_or_else(PoisonError::into_inner);
-        let slot = Arc::clone(all.entry(key).or_default());
-        drop(all);
+impl<K: Eq + Hash, V: Clone> OnceMap<K, V> {
+    fn get_or_init(&self, key: K, make: impl FnOnce() -> V) -> V {
+        let mut slots = self.0.lock().unwrap_or_else(PoisonError::into_inner);
+        let slot = Arc::clone(slots.entry(key).or_default());
+        // Unlock first, so that other threads can compute other keys meanwhile.
+        drop(slots);
         slot.get_or_init(make).clone()
     }
 }

@@ -1,0 +1,118 @@
+//! Reads the `dependency` blocks of a unit, each of which names another unit by its `config_path`.
+//!
+//! Only the state of the other unit has its outputs, so they are unknown. The exception is a *mocked*
+//! dependency: one that is disabled or sets `skip_outputs`. Its outputs are its `mock_outputs`.
+
+use strata_value::{Entry, Key, Map, Value};
+
+use super::frame::Frame;
+use super::merge::span_of;
+use super::session::Session;
+use super::{UNIT_FILE, bool_member, cloned_entries, entries_of, member, resolved, string_member};
+use crate::configuration::object;
+use crate::traces::Trace;
+use crate::{Cause, Source};
+
+/// An evaluated `dependency` block.
+pub(super) struct DependencyBlock<'s> {
+    name: Key,
+    pub block: &'s Value,
+    /// The `config_path`, made absolute. It may also name the file in that directory.
+    pub directory: String,
+}
+
+impl DependencyBlock<'_> {
+    /// Returns the path of the other unit's file.
+    pub(super) fn into_unit_file(self) -> String {
+        let last_name = self.directory.rsplit('/').next().unwrap_or_default();
+        if last_name.contains(".hcl") {
+            self.directory
+        } else {
+            resolved(&self.directory, UNIT_FILE)
+        }
+    }
+}
+
+/// Lists the dependencies that are enabled and have a known path. A relative path starts at `start`.
+pub(super) fn enabled<'s>(settings: &'s Map, start: &str) -> Vec<DependencyBlock<'s>> {
+    let mut dependencies = Vec::new();
+    for entry in entries_of(settings.get(Key::new("dependency"))) {
+        let block = &entry.value;
+        if !is_disabled(block)
+            && let Some(path) = string_member(block, "config_path")
+        {
+            dependencies.push(DependencyBlock {
+                name: entry.key,
+                block,
+                directory: resolved(start, path),
+            });
+        }
+    }
+    dependencies
+}
+
+/// Lists the dependencies whose real outputs are used.
+pub(super) fn unmocked<'s>(settings: &'s Map, start: &str) -> Vec<DependencyBlock<'s>> {
+    let mut dependencies = enabled(settings, start);
+    dependencies.retain(|dependency| !is_mocked(dependency.block));
+    dependencies
+}
+
+/// Returns the value of the variable `dependency`.
+pub(super) fn variable(session: &Session, settings: &Map) -> Value {
+    let Some(blocks) = settings.get(Key::new("dependency")).and_then(Value::as_map) else {
+        return Value::object(Map::default());
+    };
+    Value::object(blocks.map_values(|_, entry| with_outputs(session, entry)))
+}
+
+/// Returns the attributes of a block, with the `outputs` and the `inputs` of the other unit.
+fn with_outputs(session: &Session, entry: &Entry) -> Value {
+    let block = &entry.value;
+    let traces = &mut session.notes().traces;
+    let address = format!("dependency.{}.outputs", entry.key);
+    let cause = Cause { source: Source::Name, address, span: span_of(block) };
+    // Mocks apply only while the other unit has no outputs, so the path alone identifies the outputs.
+    // But a setting that is unknown may turn the mocks on, and then the whole block matters.
+    let identifying = match member(block, "config_path") {
+        Some(path) if !block.contains_unknown() => path,
+        _ => block,
+    };
+    let trace = Trace { causes: vec![cause], ..traces.of(identifying) };
+    let unknown = traces.attach(Value::dynamic(), block.origin(), trace);
+    let outputs = if is_mocked(block) {
+        member(block, "mock_outputs").cloned().unwrap_or_else(|| object([]))
+    } else {
+        unknown.clone()
+    };
+    let added = [(Key::new("outputs"), outputs), (Key::new("inputs"), unknown)];
+    Value::object(cloned_entries(entries_of(Some(block))).chain(added).collect::<Map>())
+}
+
+/// Notes the outputs of other units that the file of a frame reads.
+pub(super) fn note_outputs(frame: &Frame, blocks: &Map, start: &str) {
+    let dependencies = unmocked(blocks, start);
+    for reference in frame.file.references() {
+        if reference.root != Key::new("dependency") {
+            continue;
+        }
+        // A full reference is `dependency.NAME.outputs.OUTPUT`. A part that is missing may be any.
+        let name = reference.name(0);
+        let is_output = reference.name(1) == Some(Key::new("outputs"));
+        let output = if is_output { reference.name(2) } else { None };
+        for dependency in &dependencies {
+            if name.is_none() || name == Some(dependency.name) {
+                let read = (dependency.directory.clone(), output.as_ref().map(Key::to_string));
+                frame.session.notes().footprint.outputs.insert(read);
+            }
+        }
+    }
+}
+
+fn is_disabled(block: &Value) -> bool {
+    bool_member(block, "enabled") == Some(false)
+}
+
+fn is_mocked(block: &Value) -> bool {
+    is_disabled(block) || bool_member(block, "skip_outputs") == Some(true)
+}
