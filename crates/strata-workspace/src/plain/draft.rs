@@ -1,4 +1,4 @@
-//! Writes a guess as the tables of a site file.
+//! Writes the guessed environments as `[[settings]]` tables of a site file, for `strata init`.
 
 use strata_diagnostics::Diagnostics;
 
@@ -13,6 +13,7 @@ const HEAD: &str = "
 # A table without it is one environment, and needs a `name`.";
 
 impl PlainSite {
+    /// Returns the tables for the current guess, or `None` if it finds no base.
     pub(super) fn tables_of_guess(&self) -> Result<Option<Draft>, Diagnostics> {
         let files = disk();
         let bases = self.bases(&*files)?;
@@ -22,24 +23,29 @@ impl PlainSite {
         let mut text = HEAD.to_owned();
         for base in &bases {
             let mut own = environments.clone();
-            own.retain(|it| it.files.starts_with(&base.files));
+            own.retain(|environment| environment.files.starts_with(&base.files));
             let patterns = base.files.iter().chain(&base.patterns).cloned().collect();
             let name = base.prefix_among(&bases) + PLACEHOLDER;
-            // A pattern also takes the environments to come, but it may fit other files too.
-            match EnvironmentTable::new(Some(&name), patterns) {
-                Ok(all) if all.environments(&*files, self.directory()) == own => {
-                    text += &table(&all.name, &all.files);
+            // Prefer one table with patterns, which also covers future environments. But the patterns may match
+            // other files too, and then each environment needs its own table.
+            if let Ok(general) = EnvironmentTable::new(Some(&name), patterns)
+                && general.environments(&*files, self.directory()) == own
+            {
+                text += &table(&general.name, &general.files);
+            } else {
+                for environment in &own {
+                    text += &table(&environment.name, &environment.files);
                 }
-                _ => text.extend(own.iter().map(|it| table(&it.name, &it.files))),
             }
         }
         Ok(Some(Draft { description, tables: text, is_main: false }))
     }
 }
 
+/// Formats one table. It omits the `name` if that is the default.
 fn table(name: &str, files: &[String]) -> String {
     let name =
         if name == PLACEHOLDER { String::new() } else { format!("name = {}\n", quoted(name)) };
-    let files: Vec<_> = files.iter().map(|it| quoted(it)).collect();
+    let files: Vec<_> = files.iter().map(|file| quoted(file)).collect();
     format!("\n[[settings]]\n{name}files = [{}]\n", files.join(", "))
 }

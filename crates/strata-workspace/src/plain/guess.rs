@@ -1,13 +1,15 @@
 //! Guesses the environments from the names of files.
 //!
+//! A *base* is a file with shared values, and the file of each environment overrides some of them:
+//!
 //! | base | environment `live` |
 //! | --- | --- |
 //! | `values.yaml` | `values-live.yaml` or `values.live.yaml`, beside it or beside its directory |
 //! | `settings.yml` | `settings/live.yml` |
 //! | `config/default.yaml`, `base` or `common` | `config/live.yaml`, if that sets some key of the base |
 //!
-//! A directory has at most one base, which is the first of these that has an environment. So the directory is enough
-//! to tell the environments of several bases apart.
+//! A directory has at most one base, which is the first of these that has an environment. So the
+//! directory is enough to tell the environments of several bases apart.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::ops::ControlFlow;
@@ -21,41 +23,42 @@ use strata_terraform::stacks::Listing;
 use super::Environment;
 use super::listed::PLACEHOLDER;
 
-/// The directories that are searched for settings. More are an error, which ends the search in a
-/// directory that is not a repository, such as a home.
+/// The most directories to search for settings. More are an error, which ends the search in a
+/// directory that is not a repository, such as a home directory.
 const MAX_DIRECTORIES: usize = 100_000;
 
 const YAML: [&str; 2] = ["yaml", "yml"];
 pub(super) const ANY_FORMAT: [&str; 3] = ["json", "yaml", "yml"];
 
-/// All paths start at the top of the search.
+/// A base with its environments. All paths start at the top of the search.
 pub(super) struct Base {
     pub directory: String,
-    /// There is one for each format that it is written in.
+    /// The files of the base: one for each format that it is written in.
     pub files: Vec<String>,
-    /// The files above it, by the name of their environment.
+    /// The files on top of the base, by the name of their environment.
     pub environments: BTreeMap<String, Vec<String>>,
-    /// Those files, each with a [`PLACEHOLDER`] for the name.
+    /// The paths of the files on top, each with a [`PLACEHOLDER`] for the name.
     pub patterns: BTreeSet<String>,
 }
 
 /// The file of an environment.
-struct Override {
-    name: String,
-    /// Its path, with a [`PLACEHOLDER`] for the name.
+struct EnvironmentFile {
+    environment: String,
+    /// The path, with a [`PLACEHOLDER`] for the name.
     pattern: String,
 }
 
-struct Search<'s> {
+/// A walk that collects the bases at `top` and below.
+struct BaseSearch<'s> {
     files: &'s dyn Files,
     top: &'s str,
-    /// By directory.
+    /// The bases found so far, by directory.
     bases: BTreeMap<String, Base>,
 }
 
 /// Lists the bases at `top` and below, in the order of their directories.
 pub(super) fn bases(files: &dyn Files, top: &str) -> Result<Vec<Base>, Diagnostics> {
-    let mut search = Search { files, top, bases: BTreeMap::new() };
+    let mut search = BaseSearch { files, top, bases: BTreeMap::new() };
     if search.walk().is_break() {
         let message =
             format!("there are more than {MAX_DIRECTORIES} directories to search for settings");
@@ -65,7 +68,7 @@ pub(super) fn bases(files: &dyn Files, top: &str) -> Result<Vec<Base>, Diagnosti
     Ok(search.bases.into_values().collect())
 }
 
-/// Names the environments. If there are several bases, each name starts with the directory of its own.
+/// Names the environments. If there are several bases, each name starts with the directory of its base.
 pub(super) fn environments(bases: &[Base]) -> Vec<Environment> {
     let mut all = Vec::new();
     for base in bases {
@@ -78,6 +81,8 @@ pub(super) fn environments(bases: &[Base]) -> Vec<Environment> {
 }
 
 impl Base {
+    /// Returns the start of the names of its environments, such as `config:`. It is empty if this
+    /// is the only base.
     pub(super) fn prefix_among(&self, bases: &[Self]) -> String {
         if bases.len() > 1 { format!("{}:", self.directory) } else { String::new() }
     }
@@ -87,115 +92,147 @@ impl Base {
     }
 }
 
-impl Override {
-    /// The name of the file is `before`, the name of the environment, and an extension.
-    fn of(directory: &str, file: &str, before: &str, extensions: &[&str]) -> Option<Self> {
-        let stem = stem(file, extensions).filter(|_| !file.starts_with('.'))?;
-        let name = stem.strip_prefix(before).filter(|it| !it.is_empty())?;
-        let pattern = format!("{before}{PLACEHOLDER}{}", &file[stem.len()..]);
-        Some(Self { name: name.to_owned(), pattern: path::join(directory, &pattern) })
+impl EnvironmentFile {
+    /// Recognizes a file whose name is `prefix`, the name of an environment, and one of the extensions.
+    fn of(directory: &str, file: &str, prefix: &str, extensions: &[&str]) -> Option<Self> {
+        let stem = stem(file, extensions)?;
+        let environment = stem.strip_prefix(prefix)?;
+        if file.starts_with('.') || environment.is_empty() {
+            return None;
+        }
+        let pattern = format!("{prefix}{PLACEHOLDER}{}", &file[stem.len()..]);
+        Some(Self { environment: environment.to_owned(), pattern: path::join(directory, &pattern) })
     }
 
     fn path(&self) -> String {
-        self.pattern.replace(PLACEHOLDER, &self.name)
+        self.pattern.replace(PLACEHOLDER, &self.environment)
     }
 }
 
-impl Search<'_> {
-    /// Follows no links. It breaks off at the limit.
+impl BaseSearch<'_> {
+    /// Visits the directories without following links. Returns `Break` if there are too many.
     fn walk(&mut self) -> ControlFlow<()> {
         let mut pending = vec![".".to_owned()];
         for _ in 0..MAX_DIRECTORIES {
             let Some(directory) = pending.pop() else { return ControlFlow::Continue(()) };
             let names = self.list(&directory, Entries::Files);
             let mut children = self.list(&directory, Entries::Directories);
-            if directory != "." && self.is_not_own(&directory, &names, &children) {
+            if directory != "." && self.should_skip(&directory, &names, &children) {
                 continue;
             }
-            children.retain(|it| Listing::enters(it) && !["fixtures", "testdata"].contains(&&**it));
+            children
+                .retain(|name| Listing::enters(name) && name != "fixtures" && name != "testdata");
 
             self.find_values(&directory, &names, &children);
             self.find_settings(&directory, &names, &children);
             self.find_defaults(&directory, &names);
-            pending.extend(children.iter().map(|it| path::join(&directory, it)));
+            for child in &children {
+                pending.push(path::join(&directory, child));
+            }
         }
         ControlFlow::Break(())
     }
 
     /// Whether a directory is the result of a build, or a module of Puppet, whose files are for hosts.
-    fn is_not_own(&self, directory: &str, names: &[String], children: &[String]) -> bool {
-        names.iter().any(|it| it == Listing::CACHE_TAG)
-            || children.iter().any(|it| it == "manifests")
-                && self.files.exists(&self.locate(&path::join(directory, "manifests/init.pp")))
+    fn should_skip(&self, directory: &str, names: &[String], children: &[String]) -> bool {
+        if has_name(names, Listing::CACHE_TAG) {
+            return true;
+        }
+        has_name(children, "manifests")
+            && self.files.exists(&self.locate(&path::join(directory, "manifests/init.pp")))
     }
 
+    /// Looks for Helm's layout: `values.yaml` with `values-live.yaml` or `values.live.yaml`.
     fn find_values(&mut self, directory: &str, names: &[String], children: &[String]) {
-        let as_override = |file: &String| {
-            let with_prefix = |prefix| Override::of(directory, file, prefix, &YAML);
-            with_prefix("values-")
-                .or_else(|| with_prefix("values.").filter(|it| it.name != "schema"))
-        };
-        let overrides: Vec<_> = names.iter().filter_map(as_override).collect();
+        let mut overrides = Vec::new();
+        for name in names {
+            if let Some(file) = EnvironmentFile::of(directory, name, "values-", &YAML) {
+                overrides.push(file);
+            } else if let Some(file) = EnvironmentFile::of(directory, name, "values.", &YAML)
+                && file.environment != "schema"
+            {
+                overrides.push(file);
+            }
+        }
         if overrides.is_empty() {
             return;
         }
-        let own = named(directory, names, "values", &YAML);
-        if !own.is_empty() {
-            return self.add(&own, overrides);
+        let base = paths_with_stem(directory, names, "values", &YAML);
+        if !base.is_empty() {
+            return self.add(&base, overrides);
         }
 
+        // The base may be in a chart one level down.
         let mut charts = Vec::new();
-        for child in children.iter().map(|it| path::join(directory, it)) {
-            charts.push(named(&child, &self.list(&child, Entries::Files), "values", &YAML));
+        for child in children {
+            let child = path::join(directory, child);
+            let base = paths_with_stem(&child, &self.list(&child, Entries::Files), "values", &YAML);
+            if !base.is_empty() {
+                charts.push(base);
+            }
         }
-        charts.retain(|files| !files.is_empty());
         if charts.len() > 1 {
             // The files are for the chart that has most of their keys. The first one wins a tie.
-            let keys = self.keys(&overrides.iter().map(Override::path).collect::<Vec<_>>());
-            charts.sort_by_cached_key(|files| keys.difference(&self.keys(files)).count());
+            let keys = self.keys(&overrides.iter().map(EnvironmentFile::path).collect::<Vec<_>>());
+            charts.sort_by_cached_key(|base| keys.difference(&self.keys(base)).count());
         }
-        if let Some(files) = charts.first() {
-            self.add(files, overrides);
+        if let Some(base) = charts.first() {
+            self.add(base, overrides);
         }
     }
 
+    /// Looks for `settings.yml` with `settings/live.yml`.
     fn find_settings(&mut self, directory: &str, names: &[String], children: &[String]) {
-        let base = named(directory, names, "settings", &YAML);
-        if !base.is_empty() && children.iter().any(|it| it == "settings") {
-            let inner = path::join(directory, "settings");
-            let names = self.list(&inner, Entries::Files);
-            let overrides = names.iter().filter_map(|it| Override::of(&inner, it, "", &YAML));
-            self.add(&base, overrides.collect());
-        }
-    }
-
-    fn find_defaults(&mut self, directory: &str, names: &[String]) {
-        let is_top = directory == ".";
-        let whole = if is_top { self.files.identity(self.top) } else { directory.to_owned() };
-        let stems: &[&'static str] = match whole.rsplit('/').next() {
-            Some("config") => &["default", "base", "common"],
-            // The user is in the directory of the files, whatever its name is.
-            _ if is_top => &["default"],
-            _ => return,
-        };
-        let with_files = |stem: &&'static str| (*stem, named(directory, names, stem, &ANY_FORMAT));
-        let Some((stem, base)) = stems.iter().map(with_files).find(|it| !it.1.is_empty()) else {
+        let base = paths_with_stem(directory, names, "settings", &YAML);
+        if base.is_empty() || !has_name(children, "settings") {
             return;
-        };
-        let keys = self.keys(&base);
-        let mut overrides: Vec<_> =
-            names.iter().filter_map(|it| Override::of(directory, it, "", &ANY_FORMAT)).collect();
-        overrides.retain(|it| {
-            // The values in that file of node-config are the names of environment variables.
-            it.name != stem
-                && it.name != "custom-environment-variables"
-                && self.overrides(it, &keys)
-        });
+        }
+        let inner = path::join(directory, "settings");
+        let mut overrides = Vec::new();
+        for name in self.list(&inner, Entries::Files) {
+            overrides.extend(EnvironmentFile::of(&inner, &name, "", &YAML));
+        }
         self.add(&base, overrides);
     }
 
-    /// Whether a file sets one of the keys, or has yet to set any.
-    fn overrides(&self, file: &Override, keys: &BTreeSet<String>) -> bool {
+    /// Looks for `config/default.yaml` with `config/live.yaml`.
+    fn find_defaults(&mut self, directory: &str, names: &[String]) {
+        for &stem in self.stems_of_defaults(directory) {
+            let base = paths_with_stem(directory, names, stem, &ANY_FORMAT);
+            if base.is_empty() {
+                continue;
+            }
+            let keys = self.keys(&base);
+            let mut overrides = Vec::new();
+            for name in names {
+                let Some(file) = EnvironmentFile::of(directory, name, "", &ANY_FORMAT) else {
+                    continue;
+                };
+                // In node-config, the values in this file are the names of environment variables.
+                let maps_variables = file.environment == "custom-environment-variables";
+                if file.environment != stem && !maps_variables && self.may_override(&file, &keys) {
+                    overrides.push(file);
+                }
+            }
+            return self.add(&base, overrides);
+        }
+    }
+
+    /// Lists the stems that a base such as `default.yaml` may have in a directory. The first one
+    /// that exists wins.
+    fn stems_of_defaults(&self, directory: &str) -> &'static [&'static str] {
+        let is_top = directory == ".";
+        let path = if is_top { self.files.identity(self.top) } else { directory.to_owned() };
+        match path.rsplit('/').next() {
+            Some("config") => &["default", "base", "common"],
+            // The user is in the directory of the files, whatever its name is.
+            _ if is_top => &["default"],
+            _ => &[],
+        }
+    }
+
+    /// Whether a file sets one of the keys of its base. An empty file counts if the base has keys.
+    fn may_override(&self, file: &EnvironmentFile, keys: &BTreeSet<String>) -> bool {
         let Some(source) = self.source(&file.path()) else { return false };
         match merge_settings(std::slice::from_ref(&source), None) {
             Ok((values, _)) if values.is_empty() => !keys.is_empty(),
@@ -203,11 +240,19 @@ impl Search<'_> {
         }
     }
 
+    /// Lists the root keys of some files.
     fn keys(&self, files: &[String]) -> BTreeSet<String> {
-        files.iter().filter_map(|it| self.source(it)).flat_map(|it| keys_of(&it)).collect()
+        let mut keys = BTreeSet::new();
+        for file in files {
+            if let Some(source) = self.source(file) {
+                keys.extend(keys_of(&source));
+            }
+        }
+        keys
     }
 
-    /// A wrong encoding is an error of the environment, so it must not hide that.
+    /// Reads a file, and tolerates a wrong encoding. The guess must keep such an environment, which
+    /// then reports the error.
     fn source(&self, file: &str) -> Option<Arc<SourceFile>> {
         let limit = strata_codec::Limits::BYTES as u64;
         let bytes = self.files.read(&self.locate(file), limit).ok()??;
@@ -215,26 +260,30 @@ impl Search<'_> {
         Some(Arc::new(SourceFile::without_place(file, text.into())))
     }
 
-    fn add(&mut self, files: &[String], overrides: Vec<Override>) {
+    /// Records a base with the files of its environments, unless its directory already has another base.
+    fn add(&mut self, base_files: &[String], overrides: Vec<EnvironmentFile>) {
         if overrides.is_empty() {
             return;
         }
-        let directory = path::parent(&files[0]).to_owned();
+        let directory = path::parent(&base_files[0]).to_owned();
         let base = self.bases.entry(directory.clone()).or_insert_with(|| Base {
             directory,
-            files: files.to_vec(),
+            files: base_files.to_vec(),
             environments: BTreeMap::new(),
             patterns: BTreeSet::new(),
         });
-        if base.files == files {
+        if base.files == base_files {
             for file in overrides {
-                base.environments.entry(file.name.clone()).or_default().push(file.path());
+                base.environments.entry(file.environment.clone()).or_default().push(file.path());
                 base.patterns.insert(file.pattern);
             }
         }
     }
 
-    /// A directory that may not be read, such as the volume of a database, has no settings that a user could edit.
+    /// Lists a directory, and ignores errors.
+    ///
+    /// A directory that cannot be read, such as the volume of a database, has no settings that a
+    /// user could edit.
     fn list(&self, directory: &str, entries: Entries) -> Vec<String> {
         self.files.list(&self.locate(directory), entries).ok().flatten().unwrap_or_default()
     }
@@ -244,27 +293,47 @@ impl Search<'_> {
     }
 }
 
-/// Lists the root keys of a file. If it is broken, that is all that looks like one, so that the user gets to see its error.
+/// Lists the root keys of a file.
+///
+/// For a broken file, it lists everything that looks like a key, so that the user gets to see the error.
 fn keys_of(source: &Arc<SourceFile>) -> BTreeSet<String> {
-    if let Ok((values, _)) = merge_settings(std::slice::from_ref(source), None) {
-        return values.iter().map(|entry| entry.key.to_string()).collect();
+    match merge_settings(std::slice::from_ref(source), None) {
+        Ok((values, _)) => values.iter().map(|entry| entry.key.to_string()).collect(),
+        Err(_) => source.text().lines().filter_map(apparent_key).collect(),
     }
-    let key = |line: &str| {
-        // JSON indents its root keys.
-        let quoted = line.trim_start_matches([' ', '\t', '{']).strip_prefix('"');
-        let (name, _) = quoted.map_or_else(|| line.split_once(':'), |it| it.split_once("\":"))?;
-        (!name.starts_with([' ', '\t', '#', '-'])).then(|| name.to_owned())
+}
+
+/// Returns the root key that a line of YAML or JSON seems to set.
+fn apparent_key(line: &str) -> Option<String> {
+    // JSON indents its root keys.
+    let (key, _) = match line.trim_start_matches([' ', '\t', '{']).strip_prefix('"') {
+        Some(quoted) => quoted.split_once("\":")?,
+        None => line.split_once(':')?,
     };
-    source.text().lines().filter_map(key).collect()
+    if key.starts_with([' ', '\t', '#', '-']) { None } else { Some(key.to_owned()) }
 }
 
-/// Lists the paths of the files in a directory that have this stem.
-fn named(directory: &str, names: &[String], wanted: &str, extensions: &[&str]) -> Vec<String> {
-    let is_wanted = |name: &&String| stem(name, extensions) == Some(wanted);
-    names.iter().filter(is_wanted).map(|name| path::join(directory, name)).collect()
+fn has_name(names: &[String], wanted: &str) -> bool {
+    names.iter().any(|name| name == wanted)
 }
 
-/// Returns the name of a file without its extension, if that is one of these.
+/// Lists the paths of the files in a directory that have this stem and one of the extensions.
+fn paths_with_stem(
+    directory: &str,
+    names: &[String],
+    wanted: &str,
+    extensions: &[&str],
+) -> Vec<String> {
+    let mut paths = Vec::new();
+    for name in names {
+        if stem(name, extensions) == Some(wanted) {
+            paths.push(path::join(directory, name));
+        }
+    }
+    paths
+}
+
+/// Returns the name of a file without its extension, or `None` if the extension is not one of these.
 pub(super) fn stem<'n>(name: &'n str, extensions: &[&str]) -> Option<&'n str> {
     let (stem, extension) = name.rsplit_once('.')?;
     extensions.contains(&extension).then_some(stem)

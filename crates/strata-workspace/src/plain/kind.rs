@@ -1,4 +1,7 @@
-//! The environments of plain settings as a site. Their files are the layers of a fleet.
+//! Registers plain settings as a kind of site: how to find one, and how it answers the questions of
+//! a workspace.
+//!
+//! Each environment is a host, and its files are its layers.
 
 use std::collections::BTreeSet;
 use std::path::{Path, PathBuf};
@@ -9,7 +12,7 @@ use strata_hiera::Facts;
 use strata_site::About;
 use strata_site::layered::{ABOUT_SETTINGS, Project, files_of_environment};
 
-use super::revisions::Chosen;
+use super::revisions::EnvironmentChoice;
 use super::{PlainSite, in_environment};
 use crate::compare::Wanted;
 use crate::kinds::{Draft, Kind, Search, SiteKind};
@@ -24,6 +27,7 @@ pub(crate) const KIND: Kind = Kind {
     find,
 };
 
+/// Finds a site: the environments that the site file lists, or else the first directory with a guess.
 fn find(search: &Search<'_>, mut tree: TreeOptions) -> Result<Option<TreeOptions>, Diagnostics> {
     let tables = search.settings.environments.clone();
     if !tables.is_empty() {
@@ -31,7 +35,7 @@ fn find(search: &Search<'_>, mut tree: TreeOptions) -> Result<Option<TreeOptions
     }
     for directory in search.directories() {
         let mut site = PlainSite::new(&directory, Vec::new());
-        let bases = site.own_bases(search)?;
+        let bases = site.claim_bases(search)?;
         if bases.is_empty() {
             continue;
         }
@@ -65,11 +69,17 @@ impl SiteKind for PlainSite {
         request: &DiffRequest<'_>,
         keys: Wanted<'_>,
     ) -> Result<SiteDiff, Diagnostics> {
-        let select =
-            |all| Ok(site.selected(&in_environment(all, site.environment())?.into())?.to_vec());
-        let chosen = request.hosts.map_or(Chosen::By(&select), |hosts| Chosen::Exactly(hosts));
-        let comparison = self.compare(&site.settings, &site.sides(request)?, chosen, keys)?;
-        site.warn(self.hosts(site.files())?.1);
+        let select = |all| {
+            let hosts = in_environment(all, site.environment())?;
+            Ok(site.selected(&hosts.into())?.to_vec())
+        };
+        let choice = match request.hosts {
+            Some(hosts) => EnvironmentChoice::Exactly(hosts),
+            None => EnvironmentChoice::By(&select),
+        };
+        let comparison = self.compare(&site.settings, &site.sides(request)?, choice, keys)?;
+        let (_, notes) = self.hosts(site.files())?;
+        site.warn(notes);
         Ok(SiteDiff::of(comparison, site, request))
     }
 
@@ -87,15 +97,22 @@ impl SiteKind for PlainSite {
     }
 
     fn reads(&self, site: &Workspace, paths: &[PathBuf]) -> Vec<PathBuf> {
-        let is_read = |path: &&PathBuf| matches!(self.hosts_around(site, path), Ok(Some(hosts)) if !hosts.is_empty());
-        paths.iter().filter(is_read).cloned().collect()
+        let mut read = Vec::new();
+        for path in paths {
+            if let Ok(Some(hosts)) = self.hosts_around(site, path)
+                && !hosts.is_empty()
+            {
+                read.push(path.clone());
+            }
+        }
+        read
     }
 
     fn draft(&self, _: &Workspace) -> Result<Option<Draft>, Diagnostics> {
         self.tables_of_guess()
     }
 
-    /// These are all that share a base with one that reads the file.
+    /// Lists the environments that share a base with an environment that reads the file.
     fn hosts_around(
         &self,
         site: &Workspace,
@@ -104,14 +121,25 @@ impl SiteKind for PlainSite {
         let identity = site.files().identity(&path.slashed());
         let all = &site.hosts()?.all;
         let name = Path::new(&identity).file_name();
-        // Resolving a path is slow, and the site may have a thousand.
-        let is_it = |file: &&str| {
+        // Compare the names first. Resolving a path is slow, and the site may have a thousand.
+        let is_same_file = |file: &&str| {
             Path::new(file).file_name() == name && site.files().identity(file) == identity
         };
-        let readers = all.iter().map(files_of_environment).filter(|files| files.iter().any(is_it));
-        let bases: BTreeSet<_> = readers.map(|files| files[0]).collect();
-        let is_around =
-            |host: &&Facts| files_of_environment(host).first().is_some_and(|it| bases.contains(it));
-        Ok(Some(all.iter().filter(is_around).cloned().collect()))
+        let mut bases = BTreeSet::new();
+        for host in all.iter() {
+            let files = files_of_environment(host);
+            if files.iter().any(is_same_file) {
+                bases.extend(files.first().copied());
+            }
+        }
+        let mut around = Vec::new();
+        for host in all.iter() {
+            if let Some(base) = files_of_environment(host).first()
+                && bases.contains(base)
+            {
+                around.push(host.clone());
+            }
+        }
+        Ok(Some(around))
     }
 }

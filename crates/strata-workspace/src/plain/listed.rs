@@ -1,4 +1,4 @@
-//! The environments that the site file lists.
+//! Finds the environments that the site file lists in its `[[settings]]` tables.
 //!
 //! ```toml
 //! [[settings]]
@@ -21,33 +21,31 @@ use super::Environment;
 /// Stands for the name of each environment.
 pub(super) const PLACEHOLDER: &str = "{environment}";
 
-/// A table `[[settings]]`.
+/// One `[[settings]]` table.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) struct EnvironmentTable {
+    /// The name of the environment. It has the [`PLACEHOLDER`] if the table gives several.
     pub(super) name: String,
     /// Paths and patterns from the site file's directory. The last one wins.
     pub(super) files: Vec<String>,
 }
 
 impl EnvironmentTable {
-    /// The error is a message and its help.
+    /// Checks the settings of a table. The error is a message and its help.
     pub(crate) fn new(
         name: Option<&str>,
         files: Vec<String>,
     ) -> Result<Self, (&'static str, &'static str)> {
-        let is_for_many = files.iter().any(|it| it.contains(PLACEHOLDER));
+        let is_for_many = files.iter().any(|file| file.contains(PLACEHOLDER));
         let name = name.unwrap_or(PLACEHOLDER);
-        let is_unclear =
-            |part: &str| part.matches('*').count() + part.matches(PLACEHOLDER).count() > 1;
-        let has_other_braces = |file: &String| file.replace(PLACEHOLDER, "").contains(['{', '}']);
         if files.is_empty() {
             Err((
                 "the table has no `files`",
                 "list them, such as `files = [\"base.yaml\", \"{environment}.yaml\"]`",
             ))
-        } else if files.iter().any(has_other_braces) {
+        } else if files.iter().any(|file| has_unknown_placeholder(file)) {
             Err(("a path has an unknown placeholder", "the only one is `{environment}`"))
-        } else if files.iter().flat_map(|it| it.split('/')).any(is_unclear) {
+        } else if files.iter().any(|file| file.split('/').any(has_several_wildcards)) {
             Err((
                 "a name in a path has several wildcards",
                 "use one `*` or `{environment}` in each name",
@@ -67,26 +65,25 @@ impl EnvironmentTable {
         }
     }
 
+    /// Lists the environments of this table, sorted by the text that the placeholder matches.
     pub(super) fn environments(&self, files: &dyn Files, top: &str) -> Vec<Environment> {
-        let matches: Vec<_> = self.files.iter().map(|it| matches(it, files, top)).collect();
-        // Each file is for one environment: `live.secret.yaml` for `live`, if some pattern takes it so.
-        // A file that all of them have, as they do `default.yaml`, is for none.
-        let mut owners: BTreeMap<&str, Option<&str>> = BTreeMap::new();
-        for Match { path, environment } in matches.iter().flatten() {
-            let owner = owners.entry(path).or_insert(environment.as_deref());
-            if environment.as_ref().map(String::len) < owner.map(str::len) {
-                *owner = environment.as_deref();
-            }
+        let mut matches = Vec::new();
+        for pattern in &self.files {
+            matches.extend(matching_paths(pattern, files, top));
         }
+        let owners = owners_of(&matches);
 
+        let mut layers: BTreeMap<&str, Vec<String>> = BTreeMap::new();
+        for name in owners.values().flatten() {
+            layers.insert(name, Vec::new());
+        }
         // Without a placeholder, the only environment has an empty name here.
-        let mut layers: BTreeMap<&str, Vec<String>> =
-            owners.values().flatten().map(|name| (*name, Vec::new())).collect();
         if !self.name.contains(PLACEHOLDER) {
             layers.insert("", Vec::new());
         }
-        for Match { path, environment } in matches.iter().flatten() {
+        for MatchedPath { path, environment } in &matches {
             match environment.as_deref() {
+                // A pattern without a placeholder gives its files to every environment.
                 None => {
                     for files in layers.values_mut() {
                         files.push(path.clone());
@@ -98,68 +95,111 @@ impl EnvironmentTable {
                 Some(_) => {}
             }
         }
-        let environment =
-            |(name, files)| Environment { name: self.name.replace(PLACEHOLDER, name), files };
-        layers.into_iter().map(environment).collect()
+        let mut environments = Vec::new();
+        for (name, files) in layers {
+            environments.push(Environment { name: self.name.replace(PLACEHOLDER, name), files });
+        }
+        environments
     }
 }
 
+fn has_unknown_placeholder(pattern: &str) -> bool {
+    pattern.replace(PLACEHOLDER, "").contains(['{', '}'])
+}
+
+fn has_several_wildcards(name: &str) -> bool {
+    name.matches('*').count() + name.matches(PLACEHOLDER).count() > 1
+}
+
+/// Gives each path to at most one environment. If several patterns match the path, the shortest name wins.
+///
+/// For example, `live.secret.yaml` is for `live` and not for `live.secret`, if some pattern takes it so.
+/// A file that all environments have, such as `default.yaml`, gets `None`.
+fn owners_of(matches: &[MatchedPath]) -> BTreeMap<&str, Option<&str>> {
+    let mut owners: BTreeMap<&str, Option<&str>> = BTreeMap::new();
+    for MatchedPath { path, environment } in matches {
+        let environment = environment.as_deref();
+        let owner = owners.entry(path).or_insert(environment);
+        // `None` is less than any length.
+        if environment.map(str::len) < owner.map(str::len) {
+            *owner = environment;
+        }
+    }
+    owners
+}
+
+/// Lists the environments of all tables. Fails if two have the same name.
 pub(super) fn environments(
     tables: &[EnvironmentTable],
     files: &dyn Files,
     top: &str,
 ) -> Result<Vec<Environment>, Diagnostics> {
-    let all: Vec<_> = tables.iter().flat_map(|table| table.environments(files, top)).collect();
-    let mut names = BTreeSet::new();
-    if let Some(twice) = all.iter().find(|it| !names.insert(&it.name)) {
-        let message = format!("`strata.toml` has two environments `{}`", one_line(&twice.name));
-        let hint = "give each table its own `name`, such as `api:{environment}`";
-        return Err(Diagnostic::error("site-setting", message).hint(hint).into());
+    let mut environments = Vec::new();
+    for table in tables {
+        environments.extend(table.environments(files, top));
     }
-    Ok(all)
+    let mut names = BTreeSet::new();
+    for Environment { name, .. } in &environments {
+        if !names.insert(name) {
+            let message = format!("`strata.toml` has two environments `{}`", one_line(name));
+            let hint = "give each table its own `name`, such as `api:{environment}`";
+            return Err(Diagnostic::error("site-setting", message).hint(hint).into());
+        }
+    }
+    Ok(environments)
 }
 
-#[derive(Clone)]
-struct Match {
+/// A path that matches a pattern, or the start of one.
+struct MatchedPath {
     path: String,
-    /// What the [`PLACEHOLDER`] stands for, if the pattern has one.
+    /// The text that the [`PLACEHOLDER`] stands for, if the pattern has one.
     environment: Option<String>,
 }
 
-/// Lists the files that fit a pattern, by name. A plain path counts even if it is missing, which is then an error.
-fn matches(pattern: &str, files: &dyn Files, top: &str) -> Vec<Match> {
+/// Lists the files that match a pattern, sorted by name.
+///
+/// A path without wildcards is listed even if it is missing, which is then an error of the environment.
+fn matching_paths(pattern: &str, files: &dyn Files, top: &str) -> Vec<MatchedPath> {
     let root = path::root(pattern);
-    let mut found = vec![Match { path: path::join(".", root), environment: None }];
+    let mut found = vec![MatchedPath { path: path::join(".", root), environment: None }];
     let mut parts = pattern[root.len()..].split('/').peekable();
     while let Some(part) = parts.next() {
         let entries = if parts.peek().is_some() { Entries::All } else { Entries::Files };
-        found = found.iter().flat_map(|it| it.followed_by(part, entries, files, top)).collect();
+        let mut longer = Vec::new();
+        for start in &found {
+            longer.extend(start.followed_by(part, entries, files, top));
+        }
+        found = longer;
     }
     if pattern.contains('*') || pattern.contains(PLACEHOLDER) {
-        found.retain(|it| files.exists(&path::join(top, &it.path)));
+        found.retain(|matched| files.exists(&path::join(top, &matched.path)));
     }
     found
 }
 
-impl Match {
-    /// Goes on by one name of a pattern.
+impl MatchedPath {
+    /// Extends the path by each name that matches the next part of the pattern.
     fn followed_by(&self, part: &str, entries: Entries, files: &dyn Files, top: &str) -> Vec<Self> {
+        // A second placeholder must stand for the same name as the first.
         let part = match &self.environment {
             Some(name) => part.replace(PLACEHOLDER, name),
             None => part.to_owned(),
         };
         let Some((before, after)) = part.split_once(PLACEHOLDER).or_else(|| part.split_once('*'))
         else {
-            return vec![Self { path: path::join(&self.path, &part), ..self.clone() }];
+            return vec![self.joined(&part)];
         };
-        let names = files.list(&path::join(top, &self.path), entries).ok().flatten();
+        let Ok(Some(names)) = files.list(&path::join(top, &self.path), entries) else {
+            return Vec::new();
+        };
         let mut found = Vec::new();
-        for name in names.iter().flatten().filter(|it| !it.starts_with('.')) {
-            let Some(middle) = name.strip_prefix(before).and_then(|it| it.strip_suffix(after))
-            else {
+        for name in &names {
+            if name.starts_with('.') {
                 continue;
-            };
-            let mut next = Self { path: path::join(&self.path, name), ..self.clone() };
+            }
+            let Some(rest) = name.strip_prefix(before) else { continue };
+            let Some(middle) = rest.strip_suffix(after) else { continue };
+            let mut next = self.joined(name);
             if part.contains(PLACEHOLDER) {
                 next.environment = Some(middle.to_owned());
             }
@@ -168,6 +208,10 @@ impl Match {
             }
         }
         found
+    }
+
+    fn joined(&self, name: &str) -> Self {
+        Self { path: path::join(&self.path, name), environment: self.environment.clone() }
     }
 }
 
@@ -178,10 +222,10 @@ mod tests {
     use super::EnvironmentTable;
 
     fn listed(name: Option<&str>, patterns: &[&str], paths: &[&'static str]) -> Vec<String> {
-        let patterns = patterns.iter().map(|it| (*it).to_owned()).collect();
+        let patterns = patterns.iter().map(|pattern| (*pattern).to_owned()).collect();
         let files: Memory = paths.iter().map(|path| (*path, "")).collect();
         let all = EnvironmentTable::new(name, patterns).unwrap().environments(&files, ".");
-        all.iter().map(|it| format!("{}: {}", it.name, it.files.join(" "))).collect()
+        all.iter().map(|found| format!("{}: {}", found.name, found.files.join(" "))).collect()
     }
 
     #[test]

@@ -1,11 +1,17 @@
-//! Plain settings as a site: a base file, and a file for each environment.
+//! Reads plain settings as a site.
 //!
-//! The site file [lists](listed) the environments, or else Strata [guesses](guess) them from the names of files.
+//! A *base*, such as `config/default.yaml`, has the shared values. Each *environment* adds a file on top of it,
+//! such as `config/live.yaml`. The rest of Strata sees an environment as a host, and its files as layers.
+//!
+//! The site file [lists](listed) the environments, or else Strata [guesses](guess) them from the
+//! names of files.
 
+mod account;
 mod draft;
 mod guess;
 mod kind;
 mod listed;
+mod pairing;
 mod revisions;
 
 use std::collections::BTreeSet;
@@ -24,17 +30,17 @@ use guess::Base;
 pub(crate) use kind::KIND;
 pub(crate) use listed::EnvironmentTable;
 
-/// What a message calls a host of this kind.
+/// The word for a host of this kind in messages.
 pub(crate) const NOUN: &str = "environment";
 
-/// Where the environments are.
+/// A site of plain settings. It knows how to find the environments.
 #[derive(Clone, Debug)]
 pub(crate) struct PlainSite {
     project: Project,
-    /// Those of the site file. Without any, the environments are guessed.
+    /// The `[[settings]]` tables of the site file. Without any, the environments are guessed.
     tables: Vec<EnvironmentTable>,
-    /// The directories of the bases that another site reads, from that of this site.
-    foreign: BTreeSet<String>,
+    /// The directories of the bases that another site reads. They start at this site's directory.
+    foreign_bases: BTreeSet<String>,
     /// The directories that have a site file of their own.
     inner_sites: Vec<PathBuf>,
 }
@@ -42,38 +48,56 @@ pub(crate) struct PlainSite {
 #[derive(Clone, Debug, PartialEq, Eq)]
 struct Environment {
     name: String,
-    /// Lowest first. Their paths start at the directory of the site.
+    /// The files, lowest first. Their paths start at the directory of the site.
     files: Vec<String>,
 }
 
 impl PlainSite {
     fn new(directory: &Path, tables: Vec<EnvironmentTable>) -> Self {
         let project = Project::Settings(path::join(".", &directory.slashed()));
-        Self { project, tables, foreign: BTreeSet::new(), inner_sites: Vec::new() }
+        Self { project, tables, foreign_bases: BTreeSet::new(), inner_sites: Vec::new() }
     }
 
-    /// That of the site file, or else where the guess starts.
+    /// Returns the directory of the site file, or else the directory where the guess starts.
     fn directory(&self) -> &str {
         self.project.file()
     }
 
-    /// Guesses the bases. From now on, it leaves out those that belong to an earlier or an inner site.
-    fn own_bases(&mut self, search: &Search<'_>) -> Result<Vec<Base>, Diagnostics> {
+    /// Guesses the bases, without the ones that belong to an earlier or an inner site.
+    ///
+    /// It remembers what it has left out, so that [`Self::bases`] leaves out the same.
+    fn claim_bases(&mut self, search: &Search<'_>) -> Result<Vec<Base>, Diagnostics> {
         let inner_sites = search.listing.walk(self.directory().as_ref()).inner_sites;
-        self.inner_sites = inner_sites.iter().map(|it| path::clean(&it.slashed()).into()).collect();
-        let mut bases = self.bases(search.listing)?;
+        self.inner_sites =
+            inner_sites.iter().map(|site| path::clean(&site.slashed()).into()).collect();
+        let bases = self.bases(search.listing)?;
         if bases.is_empty() {
             return Ok(bases);
         }
-        let files_of = |base: &Base| -> Vec<PathBuf> {
-            base.all_files().map(|file| real(self.locate(file))).collect()
-        };
-        let all: Vec<_> = bases.iter().flat_map(files_of).collect();
-        let read: BTreeSet<_> =
-            search.earlier.iter().flat_map(|it| it.kind().reads(it, &all)).collect();
-        let is_read = |base: &mut Base| files_of(base).iter().any(|file| read.contains(file));
-        self.foreign = bases.extract_if(.., is_read).map(|it| it.directory).collect();
-        Ok(bases)
+        let mut all_files = Vec::new();
+        for base in &bases {
+            all_files.extend(self.real_paths(base));
+        }
+        let mut read_by_others = BTreeSet::new();
+        for earlier in search.earlier {
+            read_by_others.extend(earlier.kind().reads(earlier, &all_files));
+        }
+        let mut own_bases = Vec::new();
+        let mut foreign_bases = BTreeSet::new();
+        for base in bases {
+            if self.real_paths(&base).iter().any(|file| read_by_others.contains(file)) {
+                foreign_bases.insert(base.directory);
+            } else {
+                own_bases.push(base);
+            }
+        }
+        self.foreign_bases = foreign_bases;
+        Ok(own_bases)
+    }
+
+    /// Lists the files of a base and of its environments, with links resolved.
+    fn real_paths(&self, base: &Base) -> Vec<PathBuf> {
+        base.all_files().map(|file| real(self.locate(file))).collect()
     }
 
     /// Returns the environments as hosts, and a note about what was guessed.
@@ -87,16 +111,17 @@ impl PlainSite {
         } else {
             (listed::environments(&self.tables, files, self.directory())?, None)
         };
-        let hosts = environments.iter().map(|it| self.host(&it.name, &it.files));
+        let hosts = environments.iter().map(|environment| self.host(environment));
         Ok((hosts.collect(), note.map(Diagnostics::from).unwrap_or_default()))
     }
 
+    /// Guesses the bases of this site.
     fn bases(&self, files: &dyn Files) -> Result<Vec<Base>, Diagnostics> {
         let mut bases = guess::bases(files, self.directory())?;
         bases.retain(|base| {
             let directory = PathBuf::from(path::clean(&self.locate(&base.directory)));
-            !self.foreign.contains(&base.directory)
-                && !self.inner_sites.iter().any(|it| directory.starts_with(it))
+            !self.foreign_bases.contains(&base.directory)
+                && !self.inner_sites.iter().any(|site| directory.starts_with(site))
         });
         Ok(bases)
     }
@@ -106,42 +131,45 @@ impl PlainSite {
         Some(Diagnostic::info("site-found", message))
     }
 
-    /// For example "2 environments on top of `config/default.yaml`".
+    /// Describes a guess, for example as "2 environments on top of `config/default.yaml`".
     fn description(&self, bases: &[Base]) -> Option<String> {
-        let first = one_line(&self.locate(&bases.first()?.files[0]));
-        let environments = count(bases.iter().map(|it| it.environments.len()).sum(), NOUN);
+        let first = one_line(&self.locate(bases.first()?.files.first()?));
+        let environments = count(bases.iter().map(|base| base.environments.len()).sum(), NOUN);
         Some(match bases.len() {
             1 => format!("{environments} on top of `{first}`"),
             all => format!("{environments} on top of {all} files such as `{first}`"),
         })
     }
 
-    fn host(&self, name: &str, files: &[String]) -> Facts {
-        host_of_environment(name, &files.iter().map(|it| self.locate(it)).collect::<Vec<_>>())
+    fn host(&self, environment: &Environment) -> Facts {
+        let files: Vec<_> = environment.files.iter().map(|file| self.locate(file)).collect();
+        host_of_environment(&environment.name, &files)
     }
 
+    /// Turns a path from the site's directory into a path from the working directory.
     fn locate(&self, file: &str) -> String {
         path::join(self.directory(), file)
     }
 }
 
-/// Keeps the hosts that `--environment` names. With several bases, each may have one.
+/// Keeps the hosts that `--environment` names. With several bases, a short name may match one host of each.
 pub(crate) fn in_environment(
     mut hosts: Vec<Facts>,
     name: Option<&str>,
 ) -> Result<Vec<Facts>, Diagnostics> {
     let Some(name) = name else { return Ok(hosts) };
-    let is_meant =
-        |host: &Facts| [&host.environment, &host.name].iter().any(|it| it.as_deref() == Some(name));
-    if !hosts.iter().any(is_meant) {
-        let names: Vec<_> = hosts.iter().filter_map(|it| it.environment.as_deref()).collect();
+    let has_name = |host: &Facts| {
+        host.environment.as_deref() == Some(name) || host.name.as_deref() == Some(name)
+    };
+    if !hosts.iter().any(has_name) {
+        let names: Vec<_> = hosts.iter().filter_map(|host| host.environment.as_deref()).collect();
         return Err(Selection::default().with_noun(NOUN).unmatched(name, &names).into());
     }
-    hosts.retain(is_meant);
+    hosts.retain(has_name);
     Ok(hosts)
 }
 
-/// Whether a file has the name of one that can be a layer.
+/// Whether a file has the extension of a format that a layer can have.
 pub(crate) fn is_data_file(name: &str) -> bool {
     guess::stem(name, &guess::ANY_FORMAT).is_some()
 }
