@@ -1,13 +1,16 @@
 //! Accounts for the changed files of a layered manifest or a CCM document.
 //!
+//! Each changed file is an entry of the [`Ledger`]. To *close* it is to say that the diff covers it. A file that
+//! stays open is reported as not compared. Paths are *identities*, as in [`Changes`].
+//!
 //! A layered project reads its manifest, its layers, the files of its modules, and the files that their
 //! functions name. No path leaves a module or follows a link, so any other file is not an input.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::{Path, PathBuf};
 
-use strata_files::Changes;
 use strata_files::path::PathExt as _;
+use strata_files::{Changes, OldAndNew};
 use strata_manifest::Footprint;
 
 use super::ChangedFiles;
@@ -16,26 +19,50 @@ use crate::model::diff::ledger::from_root;
 use crate::model::diff::{Evidence, Gap, Ledger, is_document};
 use crate::questions::diff::names::uncommented_lines;
 
-/// One state of a project. Paths are identities, as in [`Changes`].
-struct Side<'f> {
+/// The files of a project on one side of the comparison.
+struct ProjectFiles<'f> {
     fleet: &'f LayeredFleet,
     /// The manifest or the document, unless the project is broken.
     main_file: Option<String>,
-    /// The layers and the data files beside them, each with its name and whether a host reads it.
-    layers: BTreeMap<String, (&'f str, bool)>,
-    /// The directory of the root module, and the files that the configuration depends on.
-    code: Option<(String, Footprint<'f>)>,
-    /// The directories above that have modules, each with the way to it.
-    above: Vec<(String, String)>,
+    /// The layers and the data files beside them, by identity. It has only those that may have changed.
+    layers: BTreeMap<String, LayerFile<'f>>,
+    /// `None` if the project has no HCL configuration.
+    code: Option<ProjectCode<'f>>,
 }
 
-/// Closes the changed paths that the comparison covers, and says how much it must evaluate for that.
+struct LayerFile<'f> {
+    /// The path as the user knows it.
+    name: &'f str,
+    /// Whether some host reads it.
+    is_read: bool,
+}
+
+/// Where the HCL configuration of a project is.
+struct ProjectCode<'f> {
+    /// The directory of the root module.
+    root: String,
+    /// The files that the configuration depends on, by their paths from `root`.
+    footprint: Footprint<'f>,
+    /// The directories above `root` that have modules.
+    directories_above: Vec<DirectoryAbove>,
+}
+
+struct DirectoryAbove {
+    identity: String,
+    /// The path to it from the root module, such as `../../`.
+    prefix: String,
+}
+
+/// Closes the changed paths that the comparison covers, and says what kinds of file they are.
+///
+/// Those kinds decide how much the comparison must evaluate.
 pub(super) fn account(
-    fleets: [&LayeredFleet; 2],
-    has_catalogs: bool,
+    fleets: OldAndNew<&LayeredFleet>,
+    compares_catalogs: bool,
     ledger: &mut Ledger<'_>,
 ) -> ChangedFiles {
     let Some(changes) = ledger.changes() else {
+        // Without a list of changed files, anything may differ.
         return ChangedFiles {
             has_other_than_layers: true,
             has_other_than_code: true,
@@ -43,44 +70,38 @@ pub(super) fn account(
         };
     };
     let paths = ledger.open_paths();
-    let sides = fleets.map(|fleet| Side::new(fleet, &paths));
-    let is_same_code = match [&sides[0].code, &sides[1].code] {
-        [Some((old_root, old)), Some((new_root, new))] => {
-            old_root == new_root && old.is_same_code(new)
-        }
-        _ => false,
-    };
-    // The site file may name another manifest.
-    let has_code = !is_same_code || sides[0].main_file != sides[1].main_file;
-    // The comments of a document can have rules, but those of a manifest cannot.
-    let is_same_manifest = match fleets.map(LayeredFleet::form) {
-        [Some(ManifestForm { file: old, .. }), Some(ManifestForm { file: new, .. })] => {
-            old.name() == new.name()
-                && uncommented_lines(old.text()).eq(uncommented_lines(new.text()))
-        }
-        _ => false,
-    };
-    let mut files = ChangedFiles { has_code, ..ChangedFiles::default() };
-    if let [Some((_, old)), Some((_, new))] = [&sides[0].code, &sides[1].code] {
+    let sides = fleets.map(|fleet| ProjectFiles::new(fleet, &paths));
+    let is_same_manifest = is_same_manifest(fleets);
+
+    let mut files = ChangedFiles::default();
+    let mut is_same_code = false;
+    if let (Some(old), Some(new)) = (&sides.old.code, &sides.new.code) {
+        is_same_code = old.root == new.root && old.footprint.is_same_code(&new.footprint);
         // Any file of another commit may differ.
-        files.has_other_than_code = !old.has_same_commits(new);
+        files.has_other_than_code = !old.footprint.has_same_commits(&new.footprint);
     }
+    // The site file may name another manifest.
+    files.has_code = !is_same_code || sides.old.main_file != sides.new.main_file;
+
     for side in &sides {
         for path in &paths {
-            let is_code = !is_same_code && side.in_code(path, Footprint::has_code_in);
-            let is_read = side.in_code(path, Footprint::may_read);
-            let is_main = !is_same_manifest && side.main_file.as_deref() == Some(path);
-            files.has_other_than_code |= is_read;
-            files.has_code |= is_main;
-            if side.in_code(path, Footprint::has_code_in) || side.main_file.as_deref() == Some(path)
-            {
+            let is_code = side.footprint_has(path, Footprint::has_code_in);
+            let is_main_file = side.main_file.as_deref() == Some(path);
+            if is_code || is_main_file {
                 ledger.mark_read(path);
             }
 
-            if is_main || has_catalogs && (is_code || is_read) {
+            let is_changed_code = is_code && !is_same_code;
+            let is_changed_main_file = is_main_file && !is_same_manifest;
+            let is_read_by_function = side.footprint_has(path, Footprint::may_read);
+            files.has_other_than_code |= is_read_by_function;
+            files.has_code |= is_changed_main_file;
+
+            // Only catalogs show what these files do.
+            let needs_catalogs = is_changed_code || is_read_by_function;
+            if is_changed_main_file || (needs_catalogs && compares_catalogs) {
                 ledger.close(path, Evidence::Compared);
-            } else if is_code || is_read {
-                // Only catalogs show what these do.
+            } else if needs_catalogs {
                 ledger.leave_open(path, Gap::File);
             } else {
                 side.account_for_other(path, changes, ledger);
@@ -91,79 +112,82 @@ pub(super) fn account(
     files
 }
 
-/// Names the files that were read, and that are the same on both sides only because git does not have them.
+/// Whether both sides have the same manifest, apart from its comments.
+///
+/// Two CCM documents never count as the same, because their comments can have rules.
+fn is_same_manifest(fleets: OldAndNew<&LayeredFleet>) -> bool {
+    let Some(ManifestForm { file: old, .. }) = fleets.old.form() else { return false };
+    let Some(ManifestForm { file: new, .. }) = fleets.new.form() else { return false };
+    old.name() == new.name() && uncommented_lines(old.text()).eq(uncommented_lines(new.text()))
+}
+
+/// Adds a gap for each file that was read, and is the same on both sides only because git does not have it.
 pub(super) fn add_untracked(new: &LayeredFleet, changes: &Changes, ledger: &mut Ledger<'_>) {
     if !changes.has_working_tree {
         return;
     }
-    let mut add = |path: &Path| {
+    let mut add_gap = |path: &Path| {
         ledger.add_gap(Gap::Untracked, from_root(&path.slashed(), changes).slashed());
     };
     let untracked: BTreeSet<_> = changes.untracked.iter().map(Path::new).collect();
-    let untracked_around = |file: &Path| file.ancestors().find_map(|it| untracked.get(it).copied());
-    for host in new.inventory().iter().flat_map(|it| it.hosts()) {
-        let file = PathBuf::from(new.files.identity(&host.file));
-        if !file.starts_with(&changes.root) {
-            add(file.parent().unwrap_or(&file));
-        } else if let Some(around) = untracked_around(&file) {
-            add(around);
+    if let Some(inventory) = new.inventory() {
+        for host in inventory.hosts() {
+            let file = PathBuf::from(new.files.identity(&host.file));
+            if !file.starts_with(&changes.root) {
+                add_gap(file.parent().unwrap_or(&file));
+            } else if let Some(around) = untracked_around(&file, &untracked) {
+                add_gap(around);
+            }
         }
     }
     if untracked.is_empty() {
         return;
     }
     for name in new.sources.names() {
-        if let Some(around) = untracked_around(new.files.identity(&name).as_ref()) {
-            add(around);
+        if let Some(around) = untracked_around(new.files.identity(&name).as_ref(), &untracked) {
+            add_gap(around);
         }
     }
     // Without a change, no host is evaluated, so the files that functions read are not among the sources.
-    let side = Side::new(new, &[]);
-    for path in changes.untracked.iter().filter(|it| side.in_code(it, Footprint::names)) {
-        add(path.as_ref());
+    let project = ProjectFiles::new(new, &[]);
+    for path in &changes.untracked {
+        if project.footprint_has(path, Footprint::names) {
+            add_gap(path.as_ref());
+        }
     }
 }
 
-impl<'f> Side<'f> {
-    fn new(fleet: &'f LayeredFleet, changed: &[&str]) -> Self {
-        let identity = |name: &str| fleet.files.identity(name);
-        let main_file = fleet.main_file().map(|file| identity(file.name()));
+/// Returns the file itself if it is untracked, or else the nearest untracked directory above it.
+fn untracked_around<'u>(file: &Path, untracked: &BTreeSet<&'u Path>) -> Option<&'u Path> {
+    file.ancestors().find_map(|path| untracked.get(path).copied())
+}
 
-        // Resolving a path is slow, so only the files with a changed name are.
-        let names: BTreeSet<_> = changed.iter().map(|path| Path::new(path).file_name()).collect();
-        let unread = fleet.unread_files().into_iter().map(|name| (name, false));
-        let read =
-            fleet.table.layers.iter().zip(&fleet.readers).filter(|(_, hosts)| !hosts.is_empty());
-        let mut layers = BTreeMap::new();
-        for (name, is_read) in unread.chain(read.map(|(layer, _)| (layer.file.as_str(), true))) {
-            if names.contains(&Path::new(name).file_name()) {
-                layers.insert(identity(name), (name, is_read));
-            }
+impl<'f> ProjectFiles<'f> {
+    fn new(fleet: &'f LayeredFleet, changed_paths: &[&str]) -> Self {
+        Self {
+            fleet,
+            main_file: fleet.main_file().map(|file| fleet.files.identity(file.name())),
+            layers: layers_named_like(fleet, changed_paths),
+            code: ProjectCode::of(fleet),
         }
-
-        let footprint = fleet.configuration().map(Footprint::of);
-        let above = footprint.iter().flat_map(Footprint::directories_above);
-        let above =
-            above.map(|(way, directory)| (identity(&directory), format!("{way}/"))).collect();
-        let code = footprint.map(|it| (identity(&it.directory()), it));
-        Self { fleet, main_file, layers, code, above }
     }
 
-    /// Asks about each name that a path has from the root module.
-    fn in_code(&self, path: &str, ask: impl Fn(&Footprint<'f>, &str) -> bool) -> bool {
-        let Some((root, footprint)) = &self.code else { return false };
-        let ask_from = |directory: &str, way: &str| {
-            let inside = Path::new(path).strip_prefix(directory);
-            inside.is_ok_and(|inside| ask(footprint, &format!("{way}{}", inside.slashed())))
+    /// Whether a test of the footprint holds for a file, under any path that it has from the root module.
+    fn footprint_has(&self, path: &str, test: impl Fn(&Footprint<'f>, &str) -> bool) -> bool {
+        let Some(code) = &self.code else { return false };
+        let holds_from = |directory: &str, prefix: &str| {
+            let Ok(inside) = Path::new(path).strip_prefix(directory) else { return false };
+            test(&code.footprint, &format!("{prefix}{}", inside.slashed()))
         };
-        ask_from(root, "") || self.above.iter().any(|(directory, way)| ask_from(directory, way))
+        holds_from(&code.root, "")
+            || code.directories_above.iter().any(|above| holds_from(&above.identity, &above.prefix))
     }
 
     /// Accounts for a file that the configuration does not depend on.
     fn account_for_other(&self, path: &str, changes: &Changes, ledger: &mut Ledger<'_>) {
-        if let Some((name, is_read)) = self.layers.get(path) {
-            ledger.rename(path, name);
-            ledger.close(path, if *is_read { Evidence::Compared } else { Evidence::Unread });
+        if let Some(layer) = self.layers.get(path) {
+            ledger.rename(path, layer.name);
+            ledger.close(path, if layer.is_read { Evidence::Compared } else { Evidence::Unread });
         } else if self.is_incidental(path, changes) {
             ledger.close(path, Evidence::NoInput);
         } else if self.fleet.has_ccm_resources() {
@@ -177,7 +201,7 @@ impl<'f> Side<'f> {
         }
     }
 
-    /// Whether a file belongs to git or its host, or is a document at the top or beside the main file.
+    /// Whether a file belongs to git or its forge, or is a README or the like at the top or beside the main file.
     fn is_incidental(&self, path: &str, changes: &Changes) -> bool {
         let inside = from_root(path, changes);
         let name = inside.file_name().unwrap_or_default().to_string_lossy();
@@ -187,8 +211,52 @@ impl<'f> Side<'f> {
             // A resource may have it as its source.
             return false;
         }
-        let is_beside = |file: &String| Path::new(file).parent() == Path::new(path).parent();
-        let is_at_top = inside.iter().count() == 1 || self.main_file.as_ref().is_none_or(is_beside);
-        inside.slashed().starts_with(".git") || is_at_top && is_document(inside)
+        let is_at_top = inside.iter().count() == 1;
+        let may_be_beside_main_file = match &self.main_file {
+            Some(main_file) => Path::new(main_file).parent() == Path::new(path).parent(),
+            None => true,
+        };
+        inside.slashed().starts_with(".git")
+            || ((is_at_top || may_be_beside_main_file) && is_document(inside))
     }
+}
+
+impl<'f> ProjectCode<'f> {
+    fn of(fleet: &'f LayeredFleet) -> Option<Self> {
+        let footprint = Footprint::of(fleet.configuration()?);
+        let mut directories_above = Vec::new();
+        for (way_up, directory) in footprint.directories_above() {
+            let identity = fleet.files.identity(&directory);
+            directories_above.push(DirectoryAbove { identity, prefix: format!("{way_up}/") });
+        }
+        let root = fleet.files.identity(&footprint.directory());
+        Some(Self { root, footprint, directories_above })
+    }
+}
+
+/// Finds the identities of the data files that have the file name of a changed path.
+///
+/// Resolving a path is slow, so the other files are skipped.
+fn layers_named_like<'f>(
+    fleet: &'f LayeredFleet,
+    changed_paths: &[&str],
+) -> BTreeMap<String, LayerFile<'f>> {
+    let changed_names: BTreeSet<_> =
+        changed_paths.iter().map(|path| Path::new(path).file_name()).collect();
+    let mut layers = BTreeMap::new();
+    let mut add = |file: LayerFile<'f>| {
+        if changed_names.contains(&Path::new(file.name).file_name()) {
+            layers.insert(fleet.files.identity(file.name), file);
+        }
+    };
+    for name in fleet.unread_files() {
+        add(LayerFile { name, is_read: false });
+    }
+    // These come last, so that a file counts as read if any layer reads it.
+    for (layer, readers) in fleet.table.layers.iter().zip(&fleet.readers) {
+        if !readers.is_empty() {
+            add(LayerFile { name: &layer.file, is_read: true });
+        }
+    }
+    layers
 }
