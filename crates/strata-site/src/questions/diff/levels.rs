@@ -1,27 +1,27 @@
-//! The changes of a hierarchy that act only on the server, so that no lookup here can show them.
+//! Reports the changes of a hierarchy that act only on the Puppet server.
+//!
+//! The server has private data and decryption keys that the checkout lacks. No lookup here can show a
+//! change in how a level uses them, so each such change is a *gap*: something that was not compared.
 
+use strata_files::OldAndNew;
 use strata_hiera::index::{Level, Reader};
 
 use crate::kinds::puppet::Site;
 use crate::kinds::puppet::hierarchy::absent;
 use crate::model::diff::{Gap, Ledger};
 
-/// The sites are the old and the new one.
-pub(super) fn add_gaps(sites: [&Site; 2], ledger: &mut Ledger<'_>) {
-    let [old, new] = sites.map(private_locations);
-    if old != new {
-        for location in old.iter().chain(&new) {
+/// Adds a gap for each change in how the levels find private data, or decrypt their files.
+pub(super) fn add_gaps(sites: OldAndNew<&Site>, ledger: &mut Ledger<'_>) {
+    let locations = sites.map(private_locations);
+    if locations.old != locations.new {
+        for location in locations.iter().flatten() {
             ledger.add_gap(Gap::PrivateData, &location.path);
         }
     }
 
-    let [old, new] = sites.map(encrypted_levels);
-    for level in new {
-        let has_same_files = |other: &Level| {
-            other.paths().any(|(path, _)| level.paths().any(|(own, _)| own == path))
-        };
-        let earlier: Vec<_> = old.iter().filter(|it| has_same_files(it)).collect();
-        if !earlier.is_empty() && !earlier.iter().any(|it| it.has_same_options(level)) {
+    let encrypted = sites.map(encrypted_levels);
+    for level in encrypted.new {
+        if has_new_options(level, &encrypted.old) {
             ledger.add_gap(Gap::Decryption, level.name());
         }
     }
@@ -31,27 +31,49 @@ pub(super) fn add_gaps(sites: [&Site; 2], ledger: &mut Ledger<'_>) {
 #[derive(PartialEq)]
 struct PrivateLocation<'s> {
     path: String,
+    /// The path as `hiera.yaml` has it, with its tokens.
     template: &'s str,
+    /// The name of the function that reads it.
     function: &'s str,
 }
 
-/// Lists them in the order of the search. A missing `datadir` is a gap in any case.
+/// Lists the private locations in search order. It skips a missing `datadir`, which is a gap in any case.
 fn private_locations(site: &Site) -> Vec<PrivateLocation<'_>> {
-    let mut all = Vec::new();
+    let mut locations = Vec::new();
     for level in site.hierarchy.levels.iter() {
         for data in absent(&site.tree, level) {
             if let Some((template, _)) = level.paths().find(|(_, span)| *span == data.span) {
-                all.push(PrivateLocation {
-                    path: data.path,
-                    template,
-                    function: level.function().0,
-                });
+                let (function, _) = level.function();
+                locations.push(PrivateLocation { path: data.path, template, function });
             }
         }
     }
-    all
+    locations
 }
 
 fn encrypted_levels(site: &Site) -> Vec<&Level> {
-    site.hierarchy.levels.iter().filter(|it| it.reader() == Some(Reader::Eyaml)).collect()
+    site.hierarchy.levels.iter().filter(|level| level.reader() == Some(Reader::Eyaml)).collect()
+}
+
+/// Whether some old levels read files of `level`, but none of them with the same options.
+fn has_new_options(level: &Level, old_levels: &[&Level]) -> bool {
+    let mut was_read = false;
+    for old in old_levels {
+        if share_a_path(old, level) {
+            if old.has_same_options(level) {
+                return false;
+            }
+            was_read = true;
+        }
+    }
+    was_read
+}
+
+fn share_a_path(old: &Level, new: &Level) -> bool {
+    for (old_path, _) in old.paths() {
+        if new.paths().any(|(new_path, _)| new_path == old_path) {
+            return true;
+        }
+    }
+    false
 }

@@ -2,6 +2,7 @@
 
 use std::sync::{Mutex, PoisonError};
 
+use strata_files::OldAndNew;
 use strata_value::{Map, Value};
 
 use crate::model::diff::compare::{compare, keys_of_both};
@@ -19,7 +20,9 @@ impl Diff {
         names: &[&str],
         read: impl Fn(HostId) -> Result<[Option<Map>; 2], E> + Sync,
     ) -> Result<Self, E> {
-        Self::of_digested_maps(names, |host| Ok(read(host)?.map(|map| Some((map?, ())))))
+        // All digests are `()`, so they never differ.
+        let with_digest = |map: Option<Map>| Some((map?, ()));
+        Self::of_digested_maps(names, |host| Ok(read(host)?.map(with_digest)))
     }
 
     /// Like [`Self::of_maps`], with a digest of all that each map stands for.
@@ -34,7 +37,8 @@ impl Diff {
         let hosts: Vec<_> = ledger.host_ids().collect();
         let are_explained = parallel::map(&hosts, |host| {
             let [(old, old_digest), (new, new_digest)] = read(*host)?.map(Option::unzip);
-            let edits = edits_of_maps([old, new]);
+            let edits = edits_of_host(OldAndNew { old, new });
+            // A changed digest without any edit means that something outside the map has changed.
             let is_explained = old_digest == new_digest || !edits.is_empty();
             tally.lock().unwrap_or_else(PoisonError::into_inner).add(&[*host], edits, None);
             Ok(is_explained)
@@ -51,22 +55,33 @@ impl Diff {
     }
 }
 
-fn edits_of_maps(maps: [Option<Map>; 2]) -> Vec<Edit> {
-    let of_host = |kind| vec![Edit::whole(WHOLE_HOST, kind, State::Missing, State::Missing)];
-    let [old, new] = match maps {
-        [Some(old), Some(new)] if old == new => return Vec::new(),
-        [Some(old), Some(new)] => with_copies_marked([old, new]),
-        [None, Some(_)] => return of_host(Kind::Added),
-        [Some(_), None] => return of_host(Kind::Removed),
-        [None, None] => return Vec::new(),
+/// Compares the two maps of a host. A side has no map if the host does not exist there.
+fn edits_of_host(maps: OldAndNew<Option<Map>>) -> Vec<Edit> {
+    let [old, new] = match (maps.old, maps.new) {
+        (Some(old), Some(new)) if old == new => return Vec::new(),
+        (Some(old), Some(new)) => with_copies_marked([old, new]),
+        (None, Some(_)) => return vec![edit_of_whole_host(Kind::Added)],
+        (Some(_), None) => return vec![edit_of_whole_host(Kind::Removed)],
+        (None, None) => return Vec::new(),
     };
-    let state =
-        |value: Option<&Value>| value.map(content::mark).map_or(State::Missing, State::Value);
     let mut edits = Vec::new();
     for key in keys_of_both(&old, &new) {
         if old.get(key) != new.get(key) {
-            edits.extend(compare(&key.to_string(), [&state(old.get(key)), &state(new.get(key))]));
+            let states = [&marked_state(old.get(key)), &marked_state(new.get(key))];
+            edits.extend(compare(&key.to_string(), states));
         }
     }
     edits
+}
+
+fn edit_of_whole_host(kind: Kind) -> Edit {
+    Edit::whole(WHOLE_HOST, kind, State::Missing, State::Missing)
+}
+
+/// Returns the state of an entry, with any content that looks like a secret marked.
+fn marked_state(value: Option<&Value>) -> State {
+    match value {
+        Some(value) => State::Value(content::mark(value)),
+        None => State::Missing,
+    }
 }

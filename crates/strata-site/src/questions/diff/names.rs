@@ -11,48 +11,54 @@ use std::path::Path;
 #[derive(Default)]
 pub(super) struct Names {
     files: BTreeSet<String>,
-    /// For the name of a directory, those of the changed files below it.
-    directories: BTreeMap<String, BTreeSet<String>>,
+    /// Maps the name of a directory to the names of the changed files below it.
+    files_below: BTreeMap<String, BTreeSet<String>>,
 }
 
 impl Names {
-    /// Adds a file by its name, and by each directory of this path.
+    /// Adds a file by its own name, and by the name of each directory in its path.
     pub(super) fn add(&mut self, path: &Path) {
-        let mut parts = path.iter().rev().map(|part| part.to_string_lossy().into_owned());
+        let mut parts = path.iter().rev();
         let Some(file) = parts.next() else { return };
+        let file = file.to_string_lossy().into_owned();
         for directory in parts {
-            self.directories.entry(directory).or_default().insert(file.clone());
+            let directory = directory.to_string_lossy().into_owned();
+            self.files_below.entry(directory).or_default().insert(file.clone());
         }
         self.files.insert(file);
     }
 
-    /// Adds the names of the files that a path, or the paths in some code, may lead to.
+    /// Adds to `found` the names of the files that `text` may lead to. It is a path, or code with paths.
     pub(super) fn find_in<'n>(&'n self, text: &str, found: &mut BTreeSet<&'n String>) {
-        let ends_path = |it: char| it.is_whitespace() || matches!(it, '"' | '\'' | '`' | '=');
         for path in text.split(ends_path) {
             let mut parts = path.split(['/', '\\']).peekable();
             while let Some(part) = parts.next() {
                 found.extend(self.files.get(part));
                 // A single word is too common to take for a directory.
-                if part != path && parts.peek().is_none_or(|next| is_any_name(next)) {
-                    found.extend(self.directories.get(part).into_iter().flatten());
+                let is_single_word = part == path;
+                if !is_single_word && parts.peek().is_none_or(|next| matches_any_name(next)) {
+                    found.extend(self.files_below.get(part).into_iter().flatten());
                 }
             }
         }
     }
 }
 
-/// Lists the lines that are neither empty nor only a comment. In a template, such a line may have code.
+/// Lists the lines that are neither empty nor only a comment.
 pub(super) fn uncommented_lines(text: &str) -> impl Iterator<Item = &str> {
-    text.lines().filter(|line| {
-        let is_comment = line.trim_start_matches(' ').starts_with('#')
-            && !line.contains("<%")
-            && !line.contains('\r');
-        !line.is_empty() && !is_comment
-    })
+    text.lines().filter(|line| !line.is_empty() && !is_only_comment(line))
 }
 
-/// Whether a part of a path is left out, a pattern, or computed.
-fn is_any_name(part: &str) -> bool {
+fn is_only_comment(line: &str) -> bool {
+    // In a template, a line that starts with `#` may still have code. A lone `\r` may end the comment.
+    line.trim_start_matches(' ').starts_with('#') && !line.contains("<%") && !line.contains('\r')
+}
+
+fn ends_path(character: char) -> bool {
+    character.is_whitespace() || matches!(character, '"' | '\'' | '`' | '=')
+}
+
+/// Whether a part of a path can stand for any name, because it is left out, a pattern, or computed.
+fn matches_any_name(part: &str) -> bool {
     part.is_empty() || part.contains(['*', '?', '{', '$', '%'])
 }

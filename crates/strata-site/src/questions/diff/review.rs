@@ -1,14 +1,22 @@
-//! The diff that people read. For samples, it is that of their typical hosts.
+//! Makes the diff that people read. For samples, it compares their typical hosts.
+//!
+//! A *sample* stands for all hosts that fit a few known facts. Its *typical host* is one example of them, with
+//! usual values for the other facts.
 //!
 //! An example can show a change, but cannot rule one out. So if the typical hosts stay as they are, the samples
 //! themselves are compared, with all that they lack as opaque. Only that comparison can give an all-clear.
 
 use std::collections::BTreeSet;
 
+use strata_files::OldAndNew;
+
 use super::sites::Merges;
 use crate::kinds::puppet::Fleet;
-use crate::model::Assumption;
-use crate::model::diff::{Diff, Gap, Ledger};
+use crate::model::diff::{Diff, Differences, Gap, Ledger, Verdict};
+use crate::model::{Assumption, HostId};
+
+/// The gaps that already tell the reader why the typical hosts show no change.
+const EXPLAINING_GAPS: [Gap; 3] = [Gap::Unreached, Gap::Skipped, Gap::PrivateData];
 
 impl Fleet {
     /// Like [`Self::diff_in`]. For samples, it shows typical hosts, and says what they [assume](super::Change::assumes).
@@ -20,65 +28,85 @@ impl Fleet {
         ledger: Ledger<'_>,
         is_wanted: Option<&dyn Fn(&str) -> bool>,
     ) -> Diff {
-        let Some(twins) = Self::typical_pair([self, new]) else {
+        let Some(typical) = Self::typical_pair([self, new]) else {
             return self.diff_in(new, ledger, is_wanted);
         };
-        let has_catalogs = is_wanted.is_none() && twins.iter().any(|it| it.has_catalogs());
-        let merges = if has_catalogs { Merges::OfCode } else { Merges::OfOptions };
-        let of_samples = self.diff_keys(new, is_wanted.unwrap_or(&|_| true), merges);
-        let doubtful = of_samples.groups.iter().filter(|it| !it.is_certain()).map(|it| &it.hosts);
-        let doubtful: BTreeSet<_> =
-            doubtful.chain(of_samples.possible.values()).flatten().collect();
-        let mut own_ledger = ledger.clone();
+        let typical = OldAndNew::from(typical);
+        let compares_catalogs =
+            is_wanted.is_none() && (typical.old.has_catalogs() || typical.new.has_catalogs());
+        let merges = if compares_catalogs { Merges::OfCode } else { Merges::OfOptions };
+        let sample_keys = self.diff_keys(new, is_wanted.unwrap_or(&|_| true), merges);
+
+        // Where a sample cannot tell how its keys change, the result rests on the typical facts.
+        let mut typical_ledger = ledger.clone();
         let variables = new.variables();
-        for &host in doubtful {
-            let mut assumptions = twins[1].assumptions(host, variables.iter().copied());
+        for host in doubtful_hosts(&sample_keys) {
+            let mut assumptions = typical.new.assumptions(host, variables.iter().copied());
             if assumptions.is_empty() {
-                // The variable is in a token.
+                // The variable that the sample lacks is in a token.
                 assumptions.insert(Assumption::Machine("typical facts".to_owned()));
             }
-            own_ledger.assume_for_keys(host, assumptions);
+            typical_ledger.assume_for_keys(host, assumptions);
         }
 
-        let mut typical = twins[0].compare(twins[1], own_ledger, is_wanted, Some([self, new]));
-        typical.has_typical_hosts = true;
-        let is_explained = [Gap::Unreached, Gap::Skipped, Gap::PrivateData]
-            .iter()
-            .any(|it| typical.gaps.contains_key(it));
-        typical.possible = of_samples.possible;
-        if !typical.is_empty() || is_explained {
-            return typical;
+        let samples = OldAndNew { old: self, new };
+        let mut typical_diff =
+            typical.old.compare(typical.new, typical_ledger, is_wanted, Some(samples));
+        typical_diff.has_typical_hosts = true;
+        typical_diff.possible = sample_keys.possible;
+        let is_explained = EXPLAINING_GAPS.iter().any(|gap| typical_diff.gaps.contains_key(gap));
+        if !typical_diff.is_empty() || is_explained {
+            return typical_diff;
         }
-        let mut of_all_hosts = self.diff_in(new, ledger, is_wanted);
-        of_all_hosts.drop_blind_spots(&new.names());
-        if of_all_hosts.verdict() != super::Verdict::Clear {
-            of_all_hosts.remainders = typical.remainders;
+
+        let mut sample_diff = self.diff_in(new, ledger, is_wanted);
+        sample_diff.drop_blind_spots(&new.names());
+        if sample_diff.verdict() != Verdict::Clear {
+            sample_diff.remainders = typical_diff.remainders;
         }
-        of_all_hosts
+        sample_diff
     }
 }
 
+/// Lists the samples that have an uncertain change, or a key that may differ unseen.
+fn doubtful_hosts(found: &Differences) -> BTreeSet<HostId> {
+    let mut hosts = BTreeSet::new();
+    for group in &found.groups {
+        if !group.is_certain() {
+            hosts.extend(&group.hosts);
+        }
+    }
+    hosts.extend(found.possible.values().flatten());
+    hosts
+}
+
 impl Diff {
-    /// Most samples may run any code, which says nothing about a change. One gap stands for all of them.
+    /// Replaces the changes that only say "this sample may run the changed code" with one gap.
+    ///
+    /// Most samples may run any code, so such a *blind spot* says nothing about a change.
     fn drop_blind_spots(&mut self, names: &[&str]) {
-        let mut hosts = BTreeSet::new();
+        let mut blind_hosts = BTreeSet::new();
         for group in &mut self.resources {
-            if group.changes.extract_if(.., |it| it.is_of_blind_spot).count() > 0 {
-                hosts.extend(group.hosts.iter().copied());
+            let count_before = group.changes.len();
+            group.changes.retain(|change| !change.is_of_blind_spot);
+            if group.changes.len() < count_before {
+                blind_hosts.extend(group.hosts.iter().copied());
             }
         }
-        if hosts.is_empty() {
+        if blind_hosts.is_empty() {
             return;
         }
         self.resources.retain(|group| !group.changes.is_empty());
-        self.gaps.insert(
-            Gap::Untypical,
-            hosts.iter().map(|it| names[*it as usize].to_owned()).collect(),
-        );
-        for host in self.resources.iter().chain(&self.groups).flat_map(|it| &it.hosts) {
-            hosts.remove(host);
+        let blind_names = blind_hosts.iter().map(|host| names[*host as usize].to_owned());
+        self.gaps.insert(Gap::Untypical, blind_names.collect());
+
+        // A host with no other change no longer counts as affected.
+        for group in self.resources.iter().chain(&self.groups) {
+            for host in &group.hosts {
+                blind_hosts.remove(host);
+            }
         }
-        for host in hosts {
+        for host in blind_hosts {
             self.certainty[host as usize] = None;
         }
     }

@@ -1,4 +1,6 @@
 //! Joins the differences of many Terraform stacks into one diff.
+//!
+//! Each stack takes the place of a host. Its variables and locals are the keys, and its plan is the catalog.
 
 use std::sync::Arc;
 
@@ -17,15 +19,16 @@ use crate::secrets::content;
 #[derive(Debug, Default)]
 #[non_exhaustive]
 pub struct StackChanges {
-    /// Those of its variables and locals. They count only through the others.
+    /// The changes of its variables and locals. They matter only if they lead to a planned change.
     pub inputs: Vec<Change>,
-    /// Those that a plan shows, or may.
+    /// The changes that a plan shows, or may show.
     pub planned: Vec<Change>,
-    /// Whether some addresses were not compared, so that an input may have an effect that is not among these.
+    /// Whether some addresses were not compared. An input may then have an effect that `planned` lacks.
     pub is_partial: bool,
 }
 
 impl StackChanges {
+    /// Says how far the stack was compared, and which changed inputs are *idle*: known to have no effect.
     fn evidence(&self) -> HostEvidence {
         if !self.planned.is_empty() {
             return HostEvidence::Catalogs { idle_keys: Arc::default() };
@@ -33,24 +36,24 @@ impl StackChanges {
         if self.is_partial {
             return HostEvidence::Values;
         }
-        let idle_keys = self.inputs.iter().map(|it| it.edit.key.clone()).collect();
+        let idle_keys = self.inputs.iter().map(|change| change.edit.key.clone()).collect();
         HostEvidence::Catalogs { idle_keys: Arc::new(idle_keys) }
     }
 }
 
 impl Ledger<'_> {
-    /// Like [`Self::settle`], for one item for each host. It closes all hosts.
+    /// Closes all hosts and makes the diff, as [`Self::settle`] does. `stacks` has one item for each host.
     pub fn settle_stacks(mut self, stacks: Vec<StackChanges>) -> Diff {
         let mut inputs = Tally::default();
         let mut planned = Tally::default();
         for (host, stack) in (0 as HostId..).zip(stacks) {
             self.close_host_with(host, stack.evidence());
-            for (at, change) in stack.inputs.into_iter().enumerate() {
-                inputs.merge(Tallied::new(vec![host], change, at));
+            for (position, change) in stack.inputs.into_iter().enumerate() {
+                inputs.merge(Tallied::new(vec![host], change, position));
             }
-            for (at, mut change) in stack.planned.into_iter().enumerate() {
+            for (position, mut change) in stack.planned.into_iter().enumerate() {
                 change.edit.is_of_resource = true;
-                planned.merge(Tallied::new(vec![host], change, at));
+                planned.merge(Tallied::new(vec![host], change, position));
             }
         }
         let groups = Groups::default();
@@ -62,7 +65,7 @@ impl Ledger<'_> {
 }
 
 impl Change {
-    /// Like [`Self::between`], for the arguments of a block. A nested one shows what changes inside it.
+    /// Compares the arguments of a block, like [`Self::between`]. A nested block shows what changes inside it.
     pub fn between_blocks(key: &str, [old, new]: [&State; 2], sources: &SourceMap) -> Vec<Self> {
         if old == new {
             return Vec::new();

@@ -3,6 +3,7 @@
 //! A key is unchanged if it and the keys in its tokens have the same values and options, in sources that
 //! are searched in the same way, and if its variables are the same for every host.
 //!
+//! A *source* is a data file as one level reads it, and a *link* points to an entry of a source.
 //! Sources are compared by their *signature* instead of their path: the layer, the kind of level and the
 //! hosts that read them. So `port: 80` may move from `common.yaml` to `defaults.yaml` without a lookup,
 //! but not to `roles/web.yaml`, which fewer hosts read.
@@ -10,6 +11,7 @@
 use std::collections::BTreeSet;
 
 use hashbrown::HashSet;
+use strata_files::{DiffSide, OldAndNew};
 use strata_value::{Entry, Value};
 
 use crate::kinds::puppet::Site;
@@ -18,37 +20,32 @@ use crate::kinds::puppet::question::Question;
 use crate::model::hosts::numbered;
 use crate::model::parallel;
 
-/// Two sites with the same number of hosts, old and new.
+/// Two sites with the same number of hosts.
 pub(super) struct SitePair<'s> {
-    sites: [&'s Site; 2],
-    /// For each source of each site, the number of its signature.
-    signatures: [Vec<u32>; 2],
+    sites: OldAndNew<&'s Site>,
+    /// One number for each source of each site. Sources with equal signatures have equal numbers.
+    signatures: OldAndNew<Vec<u32>>,
     /// The variables in data that differ for some host.
     changed_variables: HashSet<&'s str>,
 }
 
+/// Where a link is in the search for a key.
+#[derive(PartialEq)]
+struct SearchPosition {
+    signature: u32,
+    /// Whether the link above has the same level. Values merge within a level first.
+    shares_level: bool,
+    /// Whether the link above has the same source. Options merge within a file first.
+    shares_source: bool,
+}
+
 impl<'s> SitePair<'s> {
-    pub(super) fn new(sites: [&'s Site; 2]) -> Self {
-        let mut signatures = Vec::new();
-        for site in sites {
-            for (id, source) in (0..).zip(site.hierarchy.sources.iter()) {
-                let level = &site.hierarchy.levels[source.level];
-                let kind = (level.section(), level.reader(), level.is_only(), source.slot.is_only);
-                // All samples may read two files that no host reads together.
-                let choice = site.is_open(id).then(|| site.hierarchy.choice_of(id));
-                signatures.push((
-                    level.layer(),
-                    kind,
-                    &source.hosts,
-                    choice,
-                    site.absent_places_above(id),
-                ));
-            }
+    pub(super) fn new(sites: OldAndNew<&'s Site>) -> Self {
+        Self {
+            sites,
+            signatures: number_signatures(sites),
+            changed_variables: changed_variables(sites),
         }
-        // Both sides are numbered together, so that their numbers can be compared.
-        let mut old = numbered(signatures.into_iter());
-        let new = old.split_off(sites[0].hierarchy.sources.len());
-        Self { sites, signatures: [old, new], changed_variables: changed_variables(sites) }
     }
 
     /// Whether every host gets the same result on both sides, unless the key's own layers are broken.
@@ -65,57 +62,98 @@ impl<'s> SitePair<'s> {
         old.keys.iter().zip(&new.keys).all(|(old, new)| self.is_written_alike(old, new))
     }
 
+    /// Whether a key has the same values and the same options on both sides.
     fn is_written_alike(&self, old: &IndexedKey, new: &IndexedKey) -> bool {
-        let value = |site: &'s Site, link| Some(site.definition(link)?.entry);
-        let options = |site: &'s Site, link| Some(site.options_entry(link)?.written());
-        self.are_same(&old.values, &new.values, value)
-            && self.are_same(&old.options, &new.options, options)
+        self.have_same_entries(&old.values, &new.values, value_entry)
+            && self.have_same_entries(&old.options, &new.options, options_entry)
     }
 
-    /// Compares two chains of links. `entry` follows one link, and gives `None` for unknown data.
-    fn are_same(
+    /// Compares two chains of links. `follow` returns the entry of a link, or `None` for unknown data.
+    fn have_same_entries(
         &self,
         old: &[Link],
         new: &[Link],
-        entry: impl Fn(&'s Site, Link) -> Option<&'s Entry>,
+        follow: impl Fn(&'s Site, Link) -> Option<&'s Entry>,
     ) -> bool {
         if old.len() != new.len() {
             return false;
         }
-        (0..old.len()).all(|at| {
-            self.position(0, old, at) == self.position(1, new, at)
-                && is_same_entry(entry(self.sites[0], old[at]), entry(self.sites[1], new[at]))
-        })
+        for at in 0..old.len() {
+            if self.position(DiffSide::Old, old, at) != self.position(DiffSide::New, new, at) {
+                return false;
+            }
+            if !is_same_entry(follow(self.sites.old, old[at]), follow(self.sites.new, new[at])) {
+                return false;
+            }
+        }
+        true
     }
 
-    /// Returns the signature of a link's source, and whether the link above it has the same level and
-    /// the same source. That matters because values merge within a level first, and options within a file.
-    fn position(&self, side: usize, links: &[Link], at: usize) -> (u32, bool, bool) {
+    fn position(&self, side: DiffSide, links: &[Link], at: usize) -> SearchPosition {
         let hierarchy = &self.sites[side].hierarchy;
         let source = links[at].source;
+        // The first link is compared with itself.
         let above = links[at.saturating_sub(1)].source;
-        let is_same_level = hierarchy.source(source).level == hierarchy.source(above).level;
-        (self.signatures[side][source as usize], is_same_level, source == above)
+        SearchPosition {
+            signature: self.signatures[side][source as usize],
+            shares_level: hierarchy.source(source).level == hierarchy.source(above).level,
+            shares_source: source == above,
+        }
     }
 }
 
-fn changed_variables([old, new]: [&Site; 2]) -> HashSet<&str> {
+fn value_entry(site: &Site, link: Link) -> Option<&Entry> {
+    Some(site.definition(link)?.entry)
+}
+
+fn options_entry(site: &Site, link: Link) -> Option<&Entry> {
+    Some(site.options_entry(link)?.written())
+}
+
+/// Gives each source of each site the number of its signature.
+fn number_signatures(sites: OldAndNew<&Site>) -> OldAndNew<Vec<u32>> {
+    let mut signatures = Vec::new();
+    for site in sites {
+        for (id, source) in (0..).zip(site.hierarchy.sources.iter()) {
+            let level = &site.hierarchy.levels[source.level];
+            let kind = (level.section(), level.reader(), level.is_only(), source.slot.is_only);
+            // All samples may read two files that no host reads together, so the hosts are not enough.
+            let choice = if site.is_open(id) { Some(site.hierarchy.choice_of(id)) } else { None };
+            let absent_above = site.absent_places_above(id);
+            signatures.push((level.layer(), kind, &source.hosts, choice, absent_above));
+        }
+    }
+    // Both sides are numbered together, so that their numbers can be compared.
+    let mut old = numbered(signatures.into_iter());
+    let new = old.split_off(sites.old.hierarchy.sources.len());
+    OldAndNew { old, new }
+}
+
+/// Lists the variables that the new data uses in tokens, and that differ for some host.
+fn changed_variables(sites: OldAndNew<&Site>) -> HashSet<&str> {
     let mut used = BTreeSet::new();
-    for tokens in new.hierarchy.files_in_use().flat_map(|file| file.tokens.iter()) {
-        used.extend(tokens.variables.iter().map(|variable| variable.name.as_str()));
+    for file in sites.new.hierarchy.files_in_use() {
+        for tokens in file.tokens.iter() {
+            for variable in &tokens.variables {
+                used.insert(variable.name.as_str());
+            }
+        }
     }
     let changed = parallel::map(&Vec::from_iter(used), |name| {
-        let mut hosts = old.hosts.iter().zip(new.hosts.iter());
-        let differs = hosts.any(|(old, new)| !old.agrees_with(new, name));
-        differs.then_some(*name)
+        differs_for_some_host(sites, name).then_some(*name)
     });
     changed.into_iter().flatten().collect()
 }
 
-/// Whether a lookup may or may not reach a broken layer. Only running it can tell.
+fn differs_for_some_host(sites: OldAndNew<&Site>, variable: &str) -> bool {
+    let mut hosts = sites.old.hosts.iter().zip(sites.new.hosts.iter());
+    hosts.any(|(old, new)| !old.agrees_with(new, variable))
+}
+
+/// Whether a token refers to a key of a broken layer. Only running the lookup tells if it gets that far.
 fn refers_to_broken_layer(question: &Question<'_>) -> bool {
-    let own_key = &question.keys[0].name;
-    question.failures.iter().any(|failure| !failure.breaks(own_key))
+    let asked_key = &question.keys[0].name;
+    question.failures.iter().any(|failure| !failure.breaks(asked_key))
 }
 
 fn is_same_entry(old: Option<&Entry>, new: Option<&Entry>) -> bool {
@@ -128,6 +166,8 @@ fn is_same_entry(old: Option<&Entry>, new: Option<&Entry>) -> bool {
     }
 }
 
+/// Whether all maps in two equal values have their keys in the same order.
+///
 /// Equal maps give different strings in a token if their keys are in another order.
 pub(crate) fn is_same_order(a: &Value, b: &Value) -> bool {
     if let (Some(a), Some(b)) = (a.as_map(), b.as_map()) {
