@@ -1,4 +1,6 @@
-//! The JSON form of a diff. It is written group by group, because the lists of hosts can be large.
+//! Writes the JSON form of a diff. It writes group by group, because the lists of hosts can be large.
+//!
+//! A *group* is a list of changes, with the hosts that all of them reach.
 
 use std::io::{self, Write};
 
@@ -8,117 +10,175 @@ use strata_value::Value;
 
 use super::{Changes, FormatOptions};
 
+/// Says which changes of a group to write. Files that are assembled from fragments have a field of their own.
+#[derive(Clone, Copy)]
+enum Selection {
+    Ordinary,
+    Assembled,
+}
+
+impl Selection {
+    fn includes(self, change: &Change) -> bool {
+        match self {
+            Self::Ordinary => change.edit.role != Role::Assembled,
+            Self::Assembled => change.edit.role == Role::Assembled,
+        }
+    }
+
+    fn has_some_of(self, group: &Group) -> bool {
+        group.changes.iter().any(|change| self.includes(change))
+    }
+}
+
+/// Writes one object for the first site. It has the `further` sites of the repository as fields.
 pub(super) fn write(
     changes: &Changes<'_>,
     further: &[Changes<'_>],
     options: FormatOptions,
     out: &mut dyn Write,
 ) -> io::Result<()> {
-    let diff @ Diff { hosts, changed, unknown, .. } = changes.diff;
+    write!(out, "{{")?;
+    write_summary(changes, out)?;
+    if !further.is_empty() {
+        write_sites(changes, further, FormatOptions { repeats_resources: false, ..options }, out)?;
+    }
+    if options.stat {
+        write_counts(changes.diff, options, out)?;
+    } else {
+        write_changes(changes, options, out)?;
+    }
+    write!(out, "}}")
+}
+
+/// Writes the numbers of hosts, and all that was not compared. Each field ends with a comma.
+fn write_summary(changes: &Changes<'_>, out: &mut dyn Write) -> io::Result<()> {
+    let diff = changes.diff;
+    let Diff { hosts, changed, unknown, .. } = diff;
     let unknown = json(&list(unknown.iter().map(Value::string)));
-    write!(out, r#"{{"hosts":{hosts},"changed":{changed},"unknown":{unknown},"#)?;
-    for (name, value) in
-        [records::omissions(diff), records::of_samples(diff, changes.names)].concat()
-    {
+    write!(out, r#""hosts":{hosts},"changed":{changed},"unknown":{unknown},"#)?;
+    let fields = [records::omissions(diff), records::of_samples(diff, changes.names)].concat();
+    for (name, value) in fields {
         write!(out, r#""{name}":{},"#, json(&value))?;
     }
     if diff.has_catalogs || diff.has_samples {
         write!(out, r#""may_change":{},"#, diff.may_change)?;
     }
-    if !further.is_empty() {
-        write_sites(changes, further, FormatOptions { repeats_resources: false, ..options }, out)?;
-    }
-    if options.stat {
-        if diff.has_catalogs {
-            write!(out, r#""changed_resources":{},"#, counts(diff.by_resource()))?;
-        }
-        let mut keys = diff.by_key();
-        if options.repeats_resources {
-            keys.extend(diff.by_resource());
-        }
-        return write!(out, r#""keys":{}}}"#, counts(keys));
-    }
-    let names: Vec<_> = changes.names.iter().map(|name| json(&Value::string(*name))).collect();
-    let repeated = if options.repeats_resources { &diff.resources[..] } else { &[] };
-    write_groups("groups", diff.groups.iter().chain(repeated), false, &names, out)?;
-    if diff.has_catalogs {
-        for (name, groups) in [("resources", &diff.resources), ("no_effect", &diff.no_effect)] {
-            write!(out, ",")?;
-            write_groups(name, groups, false, &names, out)?;
-        }
-        if diff.resources.iter().flat_map(|it| &it.changes).any(is_assembled) {
-            write!(out, ",")?;
-            write_groups("assembled", &diff.resources, true, &names, out)?;
-        }
-    }
-    write!(out, "}}")
+    Ok(())
 }
 
-/// Writes the field `sites`, and before it the released field of each further kind.
+/// Writes the field `sites`, which has the result of every site. Each field ends with a comma.
+///
+/// Before it, the first further site of each kind without facts gets a field with the name of that kind.
+/// Those fields are released, so scripts may read them.
 fn write_sites(
     first: &Changes<'_>,
     further: &[Changes<'_>],
     options: FormatOptions,
     out: &mut dyn Write,
 ) -> io::Result<()> {
-    let mut sites = Vec::new();
-    let mut kinds = Vec::new();
+    let mut entries = Vec::new();
+    let mut kinds_with_field = Vec::new();
     for changes in std::iter::once(first).chain(further) {
         let Some(site) = changes.site else { continue };
         let mut result = Vec::new();
         write(changes, &[], options, &mut result)?;
         let result = String::from_utf8_lossy(&result);
-        if !sites.is_empty() && !site.about.has_facts && !kinds.contains(&site.kind) {
-            write!(out, r#""{}":{result},"#, site.kind)?;
-            kinds.push(site.kind);
+        let kind = site.kind;
+        let is_further = !entries.is_empty();
+        if is_further && !site.about.has_facts && !kinds_with_field.contains(&kind) {
+            write!(out, r#""{kind}":{result},"#)?;
+            kinds_with_field.push(kind);
         }
         let directory = json(&site.label.as_ref().map_or(Value::NULL, Value::string));
-        sites.push(format!(
-            r#"{{"kind":"{}","directory":{directory},"result":{result}}}"#,
-            site.kind
-        ));
+        entries.push(format!(r#"{{"kind":"{kind}","directory":{directory},"result":{result}}}"#));
     }
-    write!(out, r#""sites":[{}],"#, sites.join(","))
+    write!(out, r#""sites":[{}],"#, entries.join(","))
+}
+
+/// Writes the last fields for `--stat`: how many hosts each resource and each key changes for.
+fn write_counts(diff: &Diff, options: FormatOptions, out: &mut dyn Write) -> io::Result<()> {
+    if diff.has_catalogs {
+        write!(out, r#""changed_resources":{},"#, counts(diff.by_resource()))?;
+    }
+    let mut keys = diff.by_key();
+    if options.repeats_resources {
+        keys.extend(diff.by_resource());
+    }
+    write!(out, r#""keys":{}"#, counts(keys))
 }
 
 fn counts(rows: Vec<(&str, Kind, usize)>) -> String {
-    let row = |(key, kind, hosts)| {
+    let records = rows.into_iter().map(|(key, kind, hosts)| {
         record([
             ("key", Value::string(key)),
             ("change", records::kind(kind)),
             ("hosts", number(hosts)),
         ])
-    };
-    json(&list(rows.into_iter().map(row)))
+    });
+    json(&list(records))
 }
 
-fn is_assembled(change: &Change) -> bool {
-    change.edit.role == Role::Assembled
-}
-
-/// `names` are those of all hosts, as JSON.
-fn write_groups<'g>(
-    name: &str,
-    groups: impl IntoIterator<Item = &'g Group>,
-    of_assembled: bool,
-    names: &[String],
+/// Writes the last fields: the groups of changed keys, and of changed resources.
+fn write_changes(
+    changes: &Changes<'_>,
+    options: FormatOptions,
     out: &mut dyn Write,
 ) -> io::Result<()> {
-    write!(out, r#""{name}":["#)?;
-    let is_wanted = |change: &&Change| is_assembled(change) == of_assembled;
-    let groups = groups.into_iter().filter(|group| group.changes.iter().any(|it| is_wanted(&it)));
-    for (at, group) in groups.enumerate() {
-        let hosts: Vec<_> = group.hosts.iter().map(|host| names[*host as usize].as_str()).collect();
-        write!(out, r#"{}{{"hosts":[{}],"#, if at == 0 { "" } else { "," }, hosts.join(","))?;
-        if group.changes.iter().any(|it| it.edit.is_of_resource()) {
-            write!(out, r#""certain":{},"#, group.is_certain())?;
+    let diff = changes.diff;
+    let names: Vec<_> = changes.names.iter().map(|name| json(&Value::string(*name))).collect();
+    let repeated = if options.repeats_resources { &diff.resources[..] } else { &[] };
+    write_groups("groups", diff.groups.iter().chain(repeated), Selection::Ordinary, &names, out)?;
+    if !diff.has_catalogs {
+        return Ok(());
+    }
+    write!(out, ",")?;
+    write_groups("resources", &diff.resources, Selection::Ordinary, &names, out)?;
+    write!(out, ",")?;
+    write_groups("no_effect", &diff.no_effect, Selection::Ordinary, &names, out)?;
+    if diff.resources.iter().any(|group| Selection::Assembled.has_some_of(group)) {
+        write!(out, ",")?;
+        write_groups("assembled", &diff.resources, Selection::Assembled, &names, out)?;
+    }
+    Ok(())
+}
+
+/// Writes a field with the groups that have selected changes. `json_names` has the name of each host, as JSON.
+fn write_groups<'g>(
+    field: &str,
+    groups: impl IntoIterator<Item = &'g Group>,
+    selection: Selection,
+    json_names: &[String],
+    out: &mut dyn Write,
+) -> io::Result<()> {
+    write!(out, r#""{field}":["#)?;
+    let mut separator = "";
+    for group in groups {
+        if selection.has_some_of(group) {
+            write!(out, "{separator}")?;
+            write_group(group, selection, json_names, out)?;
+            separator = ",";
         }
-        if let Some((name, value)) = records::assumes(&group.changes[0].assumes) {
-            write!(out, r#""{name}":{},"#, json(&value))?;
-        }
-        let changes =
-            json(&list(group.changes.iter().filter(is_wanted).map(records::change).map(record)));
-        write!(out, r#""changes":{changes}}}"#)?;
     }
     write!(out, "]")
+}
+
+fn write_group(
+    group: &Group,
+    selection: Selection,
+    json_names: &[String],
+    out: &mut dyn Write,
+) -> io::Result<()> {
+    let hosts: Vec<_> =
+        group.hosts.iter().map(|host| json_names[*host as usize].as_str()).collect();
+    write!(out, r#"{{"hosts":[{}],"#, hosts.join(","))?;
+    if group.changes.iter().any(|change| change.edit.is_of_resource()) {
+        write!(out, r#""certain":{},"#, group.is_certain())?;
+    }
+    // The first change says what the whole group assumes.
+    if let Some((name, value)) = records::assumes(&group.changes[0].assumes) {
+        write!(out, r#""{name}":{},"#, json(&value))?;
+    }
+    let selected = group.changes.iter().filter(|change| selection.includes(change));
+    let changes = json(&list(selected.map(records::change).map(record)));
+    write!(out, r#""changes":{changes}}}"#)
 }

@@ -1,4 +1,7 @@
-//! A comment for a pull request, in GitHub Flavored Markdown.
+//! Writes a diff as a comment for a pull request, in GitHub Flavored Markdown.
+//!
+//! A comment has a limit of characters. To fit, the diff is laid out again with half as many lines, which only
+//! counts the less important changes. If even the shortest layout is too long, its last lines are left out.
 //!
 //! Keys and values appear only in code blocks. No line there can end its block, because each starts
 //! with a sign, a word or four spaces (section 4.5 of the specification).
@@ -13,8 +16,9 @@ use super::lines;
 use crate::output::brief::{Brief, count, width};
 use crate::output::junit::escape;
 use crate::report::one_line;
+use crate::terminal;
 
-const END: &str = "```\n\n</details>\n";
+const BLOCK_END: &str = "```\n\n</details>\n";
 
 /// A longer comment is cut, even if it is within the limit.
 const MAX_LINES: usize = 400;
@@ -22,109 +26,137 @@ const MAX_LINES: usize = 400;
 /// The blocks after this many lines are folded.
 const OPEN_LINES: usize = 20;
 
-const CUT: &str = "\nSome changes are only counted; `strata diff --verbose` shows all.\n";
+const CUT_NOTICE: &str = "\nSome changes are only counted; `strata diff --verbose` shows all.\n";
 
-/// Returns at most `limit` characters. `layout` takes the most lines.
+/// One attempt to write the comment.
+struct Draft {
+    text: String,
+    /// Whether it has all lines of its layout.
+    is_whole: bool,
+}
+
+/// The number of characters that a comment may still take.
+struct Room(usize);
+
+impl Room {
+    /// Takes the room for `text` and returns `true`, unless it does not fit.
+    fn try_take(&mut self, text: &str) -> bool {
+        let Some(left) = self.0.checked_sub(length(text)) else { return false };
+        self.0 = left;
+        true
+    }
+}
+
+/// Returns a comment of at most `limit` characters. `layout_within` gets the most lines that the layout may have.
 pub(super) fn comment(
-    layout: impl Fn(usize) -> Layout,
+    layout_within: impl Fn(usize) -> Layout,
     notes: Vec<Note>,
     brief: Brief<'_>,
     limit: usize,
 ) -> String {
-    let notes = closing(notes);
+    let notes = notes_section(notes);
     let mut max_lines = MAX_LINES;
     loop {
-        let (text, is_whole) = within(&layout(max_lines), &notes, brief, limit);
-        if is_whole || max_lines == 0 {
-            return text;
+        let draft = draft(&layout_within(max_lines), &notes, brief, limit);
+        if draft.is_whole || max_lines == 0 {
+            return draft.text;
         }
         max_lines /= 2;
     }
 }
 
-/// Leaves out the last lines to fit, and counts them. Also returns whether it has all.
-fn within(layout: &Layout, notes: &str, brief: Brief<'_>, limit: usize) -> (String, bool) {
-    let mut out = format!("**{}**\n", plain(&layout.headline));
-    let mut room = limit.saturating_sub(length(&out) + length(CUT));
-    let mut fits = |text: &str| room.checked_sub(length(text)).map(|left| room = left).is_some();
-    let notes = if fits(notes) { notes } else { "" };
-    let mut left_out = 0;
-    let mut above = 0;
+/// Writes one layout within `limit`. It leaves out the last lines to fit, and counts them.
+fn draft(layout: &Layout, notes: &str, brief: Brief<'_>, limit: usize) -> Draft {
+    let mut out = format!("**{}**\n", escape_markup(&layout.headline));
+    let mut room = Room(limit.saturating_sub(length(&out) + length(CUT_NOTICE)));
+    // The notes come last, but get their room first.
+    let notes = if room.try_take(notes) { notes } else { "" };
+    let mut lines_left_out = 0;
+    let mut lines_above = 0;
     let mut names = HostNames::new(brief);
     for block in &layout.blocks {
-        if left_out > 0 {
-            left_out += block.lines.len();
+        if lines_left_out > 0 {
+            lines_left_out += block.lines.len();
             continue;
         }
         // The answer must not need a click.
-        let state = if above < OPEN_LINES { " open" } else { "" };
-        above += block.lines.len();
-        let start = format!(
-            "\n<details{state}><summary>{}</summary>\n\n```diff\n",
-            summary(block, &mut names)
-        );
+        let open = if lines_above < OPEN_LINES { " open" } else { "" };
+        lines_above += block.lines.len();
+        let summary = summary(block, &mut names);
+        let block_start = format!("\n<details{open}><summary>{summary}</summary>\n\n```diff\n");
         let mut body = String::new();
-        for line in lines::with_signs_first(block) {
-            let text = line + "\n";
-            let needed = if body.is_empty() { &format!("{start}{text}{END}") } else { &text };
-            if left_out == 0 && fits(needed) {
-                body += &text;
+        for mut line in lines::for_markdown(block) {
+            line.push('\n');
+            // The first line also needs room for the markup around its block.
+            let needed =
+                if body.is_empty() { &format!("{block_start}{line}{BLOCK_END}") } else { &line };
+            if lines_left_out == 0 && room.try_take(needed) {
+                body += &line;
             } else {
-                left_out += 1;
+                lines_left_out += 1;
             }
         }
         if !body.is_empty() {
-            out.extend([&start, &body, END]);
+            out.extend([&block_start, &body, BLOCK_END]);
         }
     }
-    if left_out > 0 {
-        let _ =
-            writeln!(out, "\n{} left out; the text format has them.", count(left_out, "more line"));
+    if lines_left_out > 0 {
+        let more_lines = count(lines_left_out, "more line");
+        let _ = writeln!(out, "\n{more_lines} left out; the text format has them.");
     } else if layout.is_cut {
-        out += CUT;
+        out += CUT_NOTICE;
     }
-    (out.chars().chain(notes.chars()).take(limit).collect(), left_out == 0)
+    let text = out.chars().chain(notes.chars()).take(limit).collect();
+    Draft { text, is_whole: lines_left_out == 0 }
 }
 
+/// Returns the heading of a block, as HTML.
 fn summary(block: &Block, names: &mut HostNames<'_>) -> String {
     let title = escape(block.title.trim_end_matches(':'));
-    match &*lines::subject(block, names) {
+    match lines::subject(block, names).as_str() {
         "" if title.is_empty() => "Changes".to_owned(),
         "" => title,
         subject => format!("{title}: <code>{}</code>", escape(subject)),
     }
 }
 
-fn closing(notes: Vec<Note>) -> String {
+/// Writes the most important notes, and folds the others.
+fn notes_section(notes: Vec<Note>) -> String {
+    // Each note counts as one line, however long it is.
     let FittedNotes { shown, rest, .. } = FittedNotes::new(notes, |_| 1);
+    let shown = notes_block(&shown);
     if rest.is_empty() {
-        return block_of(&shown);
+        return shown;
     }
     let summary = count(rest.len(), "more note");
-    format!(
-        "{}\n<details><summary>{summary}</summary>\n{}\n</details>\n",
-        block_of(&shown),
-        block_of(&rest)
-    )
+    let folded = notes_block(&rest);
+    format!("{shown}\n<details><summary>{summary}</summary>\n{folded}\n</details>\n")
 }
 
-fn block_of(notes: &[Note]) -> String {
+/// Writes notes as a code block. Without notes, there is no block.
+fn notes_block(notes: &[Note]) -> String {
+    if notes.is_empty() {
+        return String::new();
+    }
     let mut text = String::new();
     for note in notes {
-        let start = if note.diagnostic.is_some() { "note: " } else { "" };
-        let _ = writeln!(
-            text,
-            "{}",
-            crate::terminal::wrapped(&one_line(&format!("{start}{}", note.text)), width())
-        );
+        let label = if note.diagnostic.is_some() { "note: " } else { "" };
+        let line = one_line(&format!("{label}{}", note.text));
+        let _ = writeln!(text, "{}", terminal::wrapped(&line, width()));
     }
-    if text.is_empty() { text } else { format!("\n```text\n{text}```\n") }
+    format!("\n```text\n{text}```\n")
 }
 
 /// Escapes the characters that could start markup in a name (section 6.1).
-fn plain(text: &str) -> String {
-    let escaped = |c| "\\`*_[]<>&~@#$".contains(c).then_some('\\').into_iter().chain([c]);
-    text.chars().flat_map(escaped).collect()
+fn escape_markup(text: &str) -> String {
+    let mut escaped = String::new();
+    for character in text.chars() {
+        if "\\`*_[]<>&~@#$".contains(character) {
+            escaped.push('\\');
+        }
+        escaped.push(character);
+    }
+    escaped
 }
 
 fn length(text: &str) -> usize {

@@ -1,15 +1,19 @@
-//! Prints the result of `strata diff` and `strata bundle diff`.
+//! Prints the result of `strata diff` and `strata bundle diff`, as text, Markdown or JSON.
+//!
+//! A repository may have several *sites*, each with a diff of its own. All but the first are *further* sites.
+//! A site is *clear* if everything in it was compared, and nothing changes.
 
 mod hosts;
 mod json;
 mod lines;
 mod markdown;
 mod notes;
+mod text;
 
 use std::io::{self, Write};
 
 use clap::ValueEnum;
-use strata_diagnostics::{Diagnostic, Diagnostics};
+use strata_diagnostics::{Diagnostic, Diagnostics, SourceMap};
 use strata_site::diff::layout::{Extent, Layout, LayoutOptions};
 use strata_site::diff::outline::Note;
 use strata_site::diff::{Diff, Verdict};
@@ -17,15 +21,15 @@ use strata_site::secrets::Audience;
 use strata_workspace::SiteDiff;
 
 use crate::global::Global;
-use crate::output::brief::{Brief, count, painted, width};
+use crate::output::brief::{Brief, count, width};
 use crate::report::{Failure, Report, Status, one_line};
 use crate::terminal::{self, Lines};
-use notes::Closing;
+use notes::ClosingNotes;
 
 /// GitHub takes 65,536 characters in a comment. The rest is for the text around the diff.
 const DEFAULT_LIMIT: usize = 60_000;
 
-/// A longer diff of resources is cut.
+/// A diff of resources is cut to this many lines.
 const MAX_LINES: usize = 50;
 
 #[derive(clap::Args, Clone, Copy, Debug)]
@@ -55,21 +59,24 @@ enum Format {
     Json,
 }
 
+/// The diff of one site or of two bundles, with all that is needed to print it.
 pub(crate) struct Changes<'a> {
     /// `None` for bundles.
     pub(crate) site: Option<&'a SiteDiff>,
     /// The number of further sites that are clear, and so not shown.
     pub(crate) clear_sites: usize,
     pub(crate) diff: &'a Diff,
+    /// The name of each host of the diff.
     pub(crate) names: &'a [&'a str],
     pub(crate) layout: LayoutOptions<'a>,
-    /// What the command has to say besides the notes of the diff.
+    /// The notes of the command, besides the notes of the diff itself.
     pub(crate) notes: &'a [Diagnostic],
     /// The messages from reading the inputs. They are never part of a comment.
     pub(crate) warnings: &'a [strata_diagnostics::Report],
 }
 
 impl FormatOptions {
+    /// Says who may read the output, which decides how much of it is hidden.
     pub(crate) const fn audience(self) -> Audience {
         match self.format {
             // Even `--stat` has the titles of resources.
@@ -83,13 +90,13 @@ impl FormatOptions {
     }
 
     /// Returns the options for one of several diffs that share a comment, with an empty line between them.
-    fn shared_by(self, diffs: usize) -> Self {
-        Self {
-            limit: Some(self.limit.unwrap_or(DEFAULT_LIMIT).saturating_sub(diffs - 1) / diffs),
-            ..self
-        }
+    fn shared_by(self, diff_count: usize) -> Self {
+        let empty_lines = diff_count - 1;
+        let room = self.limit.unwrap_or(DEFAULT_LIMIT).saturating_sub(empty_lines);
+        Self { limit: Some(room / diff_count), ..self }
     }
 
+    /// Rejects options that do not go together.
     pub(crate) fn check(self) -> Result<(), Diagnostics> {
         if self.limit.is_some() && self.format != Format::Markdown {
             let error = Diagnostic::error("usage", "`--limit` requires `--format markdown`");
@@ -101,7 +108,7 @@ impl FormatOptions {
     }
 }
 
-/// Prints the diffs of one or more sites. People see a further site unless it is clear, and JSON has it as a field.
+/// Prints the diffs of one or more sites. `is_between` says that two hosts are compared, with `--between`.
 pub(crate) fn print_sites(
     sites: &[SiteDiff],
     is_between: bool,
@@ -109,56 +116,93 @@ pub(crate) fn print_sites(
     global: Global,
     report: &Report,
 ) -> Result<Status, Failure> {
-    let names: Vec<Vec<_>> =
-        sites.iter().map(|it| it.names.iter().map(String::as_str).collect()).collect();
-    let mut all: Vec<_> =
-        sites.iter().zip(&names).map(|(it, names)| Changes::of(it, names, is_between)).collect();
-    let [first, further @ ..] = &mut all[..] else { return Ok(Status::Success) };
-    first.clear_sites = further.iter().filter(|site| site.status() == Status::Success).count();
-    let (first, further) = (&*first, &*further);
-    let mut status = Status::Success;
-    if options.is_json() {
-        for changes in further {
-            for note in changes.diff.notes() {
-                report.show(&note.into(), &strata_diagnostics::SourceMap::default());
-            }
-            status = status.joined(changes.status());
-        }
-        return Ok(status.joined(first.print_with(further, options, global, report)?));
+    let mut names_by_site: Vec<Vec<&str>> = Vec::new();
+    for site in sites {
+        names_by_site.push(site.names.iter().map(String::as_str).collect());
     }
+    let mut all = Vec::new();
+    for (site, names) in sites.iter().zip(&names_by_site) {
+        all.push(Changes::of_site(site, names, is_between));
+    }
+    let [first, further @ ..] = &mut all[..] else { return Ok(Status::Success) };
+    first.clear_sites = further.iter().filter(|site| site.is_clear()).count();
+    if options.is_json() {
+        print_sites_as_json(first, further, options, global, report)
+    } else {
+        print_sites_for_people(first, further, options, global, report)
+    }
+}
 
+/// Prints one object, which has the further sites as fields.
+fn print_sites_as_json(
+    first: &Changes<'_>,
+    further: &[Changes<'_>],
+    options: FormatOptions,
+    global: Global,
+    report: &Report,
+) -> Result<Status, Failure> {
+    let mut status = Status::Success;
+    for site in further {
+        for note in site.diff.notes() {
+            report.show(&note.into(), &SourceMap::default());
+        }
+        status = status.joined(site.status());
+    }
+    Ok(status.joined(first.print_json(further, options, global, report)?))
+}
+
+/// Prints the first site, and each further site that is not clear, with empty lines between them.
+fn print_sites_for_people(
+    first: &Changes<'_>,
+    further: &[Changes<'_>],
+    options: FormatOptions,
+    global: Global,
+    report: &Report,
+) -> Result<Status, Failure> {
     let mut shown = vec![first];
-    shown.extend(further.iter().filter(|it| it.status() != Status::Success));
+    shown.extend(further.iter().filter(|site| !site.is_clear()));
     // "No host changes" must not be the first line.
-    shown.sort_by_key(|it| (it.status() != Status::Found, it.status() == Status::Success));
-    for (at, changes) in shown.iter().enumerate() {
-        if at > 0 {
+    shown.sort_by_key(|site| match site.status() {
+        Status::Found => 0,
+        Status::Success => 2,
+        _ => 1,
+    });
+    let options = options.shared_by(shown.len());
+    let mut status = Status::Success;
+    for (position, site) in shown.iter().enumerate() {
+        if position > 0 {
             writeln!(io::stdout().lock())?;
         }
-        status = status.joined(changes.print(options.shared_by(shown.len()), global, report)?);
+        status = status.joined(site.print(options, global, report)?);
     }
     Ok(status)
 }
 
 impl<'a> Changes<'a> {
-    fn of(site: &'a SiteDiff, names: &'a [&'a str], is_between: bool) -> Self {
+    fn of_site(site: &'a SiteDiff, names: &'a [&'a str], is_between: bool) -> Self {
         let SiteDiff { diff, notes, warnings, .. } = site;
         let mut layout = LayoutOptions::of_kind(site.about);
-        layout.pair = site.pair.as_ref().map(|names| names.each_ref().map(String::as_str));
+        layout.pair = site.pair.as_ref().map(|[old, new]| [old.as_str(), new.as_str()]);
         layout.are_peers = is_between && site.pair.is_some();
         if layout.are_peers {
+            // The two hosts that are compared are the first two of the fleet.
             layout.facts = site.fleets.first().map(|fleet| (&**fleet, [0, 1]));
         }
         Self { site: Some(site), clear_sites: 0, diff, names, layout, notes, warnings }
     }
 
+    /// Prints the diff on standard output, and its messages on standard error.
     pub(crate) fn print(
         &self,
         options: FormatOptions,
         global: Global,
         report: &Report,
     ) -> Result<Status, Failure> {
-        self.print_with(&[], options, global, report)
+        if options.is_json() {
+            self.print_json(&[], options, global, report)
+        } else {
+            self.print_for_people(options, global, report)
+        }
     }
 
     fn status(&self) -> Status {
@@ -169,98 +213,85 @@ impl<'a> Changes<'a> {
         }
     }
 
-    fn print_with(
+    fn is_clear(&self) -> bool {
+        self.status() == Status::Success
+    }
+
+    fn notes_of_command(&self) -> Vec<Note> {
+        self.notes.iter().cloned().map(Note::from).collect()
+    }
+
+    fn print_json(
         &self,
-        further: &[Self],
+        further: &[Changes<'_>],
         options: FormatOptions,
         global: Global,
         report: &Report,
     ) -> Result<Status, Failure> {
-        let mut notes: Vec<_> = self.notes.iter().cloned().map(Note::from).collect();
-        if options.is_json() {
-            notes.extend(self.diff.closing_notes());
-            let status = terminal::show(self.status(), global, Lines::Verbatim, |out| {
-                json::write(self, further, options, out)?;
-                writeln!(out)
-            })?;
-            Closing::whole(notes, self.warnings).show_messages(report);
-            return Ok(status);
-        }
+        let mut notes = self.notes_of_command();
+        notes.extend(self.diff.closing_notes());
+        let status = terminal::show(self.status(), global, Lines::Verbatim, |out| {
+            json::write(self, further, options, out)?;
+            writeln!(out)
+        })?;
+        ClosingNotes::whole(notes, self.warnings).show_messages(report);
+        Ok(status)
+    }
 
-        // A diff of data has only causes, which are never cut.
-        let has_resources = self.diff.has_catalogs || self.site.is_none_or(|it| it.about.has_plans);
-        let layout =
-            self.layout(options, global, if has_resources { MAX_LINES } else { usize::MAX });
+    /// Prints the diff as text or as Markdown.
+    fn print_for_people(
+        &self,
+        options: FormatOptions,
+        global: Global,
+        report: &Report,
+    ) -> Result<Status, Failure> {
+        // A diff without resources has only changed keys, which are never cut.
+        let has_resources =
+            self.diff.has_catalogs || self.site.is_none_or(|site| site.about.has_plans);
+        let max_lines = if has_resources { MAX_LINES } else { usize::MAX };
+        let layout = self.lay_out(options, global, max_lines);
+
+        let mut notes = self.notes_of_command();
         notes.extend(layout.notes.iter().cloned());
-        let closing = Closing::new(notes.clone(), self, &layout, global);
+        let closing = ClosingNotes::new(notes.clone(), self, &layout, global);
         let brief = Brief { names: self.names, is_verbose: global.verbose };
         let is_text = options.format == Format::Text;
         let status = terminal::show(self.status(), global, Lines::wrapped_if(is_text), |out| {
             if is_text {
-                return text(&layout, &closing.lines, brief, global, out);
+                return text::write(&layout, &closing.lines, brief, global, out);
             }
-            notes.retain(|it| global.verbose || notes::is_worth_showing(it, &layout));
+            if !global.verbose {
+                notes.retain(|note| notes::is_worth_showing(note, &layout));
+            }
+            // A comment chooses its own number of lines, to fit its limit.
+            let layout_within = |max_lines| self.lay_out(options, global, max_lines);
             let limit = options.limit.unwrap_or(DEFAULT_LIMIT);
-            out.write_all(
-                markdown::comment(|lines| self.layout(options, global, lines), notes, brief, limit)
-                    .as_bytes(),
-            )
+            out.write_all(markdown::comment(layout_within, notes, brief, limit).as_bytes())
         })?;
         closing.show_messages(report);
         Ok(status)
     }
 
-    fn layout(&self, options: FormatOptions, global: Global, max_lines: usize) -> Layout {
-        let mut layout = self.layout;
-        layout.columns = width();
-        layout.max_lines = max_lines;
+    /// Arranges the diff in at most `max_lines`. The headline names the site, and counts the clear ones.
+    fn lay_out(&self, options: FormatOptions, global: Global, max_lines: usize) -> Layout {
+        let mut layout_options = self.layout;
+        layout_options.columns = width();
+        layout_options.max_lines = max_lines;
         if options.stat {
-            layout.extent = Extent::Names;
+            layout_options.extent = Extent::Names;
         } else if global.verbose {
-            layout.extent = Extent::Whole;
+            layout_options.extent = Extent::Whole;
         }
-        let mut layout = self.diff.layout(&layout);
-        if let Some(label) = self.site.and_then(|it| it.label.as_ref()) {
+        let mut layout = self.diff.layout(&layout_options);
+        if let Some(site) = self.site
+            && let Some(label) = &site.label
+        {
             layout.headline = format!("{}: {}", one_line(label), layout.headline);
         }
         if self.clear_sites > 0 {
-            layout.headline = format!(
-                "{}; no change in {}",
-                layout.headline,
-                count(self.clear_sites, "further site")
-            );
+            let clear_sites = count(self.clear_sites, "further site");
+            layout.headline = format!("{}; no change in {clear_sites}", layout.headline);
         }
         layout
     }
-}
-
-fn text(
-    layout: &Layout,
-    last_lines: &[String],
-    brief: Brief<'_>,
-    global: Global,
-    out: &mut dyn Write,
-) -> io::Result<()> {
-    let color = global.colors(&io::stdout());
-    writeln!(out, "{}", painted(&layout.headline, "1", color))?;
-    let mut names = hosts::HostNames::new(brief);
-    if !layout.hosts.is_empty() && !brief.is_verbose {
-        writeln!(out, "  {}", names.of(&layout.hosts, width().saturating_sub(2)))?;
-    }
-    if !layout.blocks.is_empty() {
-        writeln!(out)?;
-    }
-    for block in &layout.blocks {
-        if !block.title.is_empty() {
-            let subject = lines::subject(block, &mut names);
-            // A title with a colon goes on as a sentence.
-            let gap = if block.title.ends_with(':') { " " } else { "  " };
-            let heading = [&painted(&block.title, "1", color), gap, subject.as_str()].concat();
-            writeln!(out, "{}", terminal::wrapped(heading.trim_end(), brief.at_most(width())))?;
-        }
-        for line in lines::for_terminal(block, color) {
-            writeln!(out, "{line}")?;
-        }
-    }
-    if last_lines.is_empty() { Ok(()) } else { writeln!(out, "\n{}", last_lines.join("\n")) }
 }

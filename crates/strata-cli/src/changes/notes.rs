@@ -1,4 +1,8 @@
-//! Prints the notes after a diff. Those with a code are messages, and go to standard error.
+//! Prints the notes after a diff.
+//!
+//! A note with a diagnostic code is a *message*, and goes to standard error. The other notes are the last lines
+//! of the result. By default, each message loses its source lines and hints, and only the most important
+//! notes are shown, so that the diff stays in view.
 
 use strata_diagnostics::{Diagnostic, Severity, SourceMap};
 use strata_site::Location;
@@ -11,33 +15,34 @@ use crate::output::brief::{count, width};
 use crate::report::{Report, one_line};
 use crate::terminal;
 
-/// On a terminal, a longer note is cut, so that it leaves room for others.
+/// On a terminal, a note of more lines is cut, so that it leaves room for others.
 const MAX_HEIGHT: usize = 3;
 
-/// All that follows the sections.
+/// All notes that follow the changes, divided by where and how they are printed.
 #[derive(Default)]
-pub(super) struct Closing {
+pub(super) struct ClosingNotes {
     /// The last lines of the result.
     pub(super) lines: Vec<String>,
+    /// The messages that are printed without their source lines and hints.
     short_messages: Vec<String>,
+    /// The messages that are printed in their usual form.
     whole_messages: Vec<strata_diagnostics::Report>,
 }
 
-impl Closing {
-    /// Keeps all messages in their usual form. `warnings` are those of reading the inputs.
+impl ClosingNotes {
+    /// Keeps all messages in their usual form. `warnings` are the messages from reading the inputs.
     pub(super) fn whole(notes: Vec<Note>, warnings: &[strata_diagnostics::Report]) -> Self {
         let mut closing = Self { whole_messages: warnings.to_vec(), ..Self::default() };
         for note in notes {
             match note.diagnostic {
-                Some(message) => closing
-                    .whole_messages
-                    .push(strata_diagnostics::Report::new(message, &SourceMap::default())),
+                Some(message) => closing.add_whole(message, &SourceMap::default()),
                 None => closing.lines.push(note.text),
             }
         }
         closing
     }
 
+    /// Shortens all notes except errors, unless an option asks for another form of messages.
     pub(super) fn new(
         notes: Vec<Note>,
         changes: &Changes<'_>,
@@ -48,61 +53,77 @@ impl Closing {
             return Self::whole(notes, changes.warnings);
         }
         let no_sources = SourceMap::default();
-        let mut all = Vec::new();
+        let mut notes_with_sources = Vec::new();
         for report in changes.warnings {
-            all.extend(
-                report.diagnostics().iter().map(|it| (Note::from(it.clone()), report.sources())),
-            );
+            for warning in report.diagnostics().iter().cloned() {
+                notes_with_sources.push((Note::from(warning), report.sources()));
+            }
         }
-        all.extend(notes.into_iter().map(|note| (note, &no_sources)));
+        for note in notes {
+            notes_with_sources.push((note, &no_sources));
+        }
 
         let mut closing = Self::default();
-        let mut short = Vec::new();
-        let mut has_more = layout.is_cut;
-        for (mut note, sources) in all {
-            let severity = note.diagnostic.as_ref().map_or(Severity::Note, |it| it.severity);
-            // The errors of a module are on both sides, and the first line counts their values.
+        let mut short_notes = Vec::new();
+        let mut verbose_shows_more = layout.is_cut;
+        for (mut note, sources) in notes_with_sources {
+            let severity = match &note.diagnostic {
+                Some(message) => message.severity,
+                None => Severity::Note,
+            };
+            // The errors of a Terraform module are on both sides, and the headline counts their values.
             if severity == Severity::Error && changes.layout.has_plans() {
                 note.topic = Topic::Background;
             }
-            match &note.diagnostic {
-                _ if !is_worth_showing(&note, layout) => has_more |= severity != Severity::Note,
-                Some(message) if severity == Severity::Error => closing
-                    .whole_messages
-                    .push(strata_diagnostics::Report::new(message.clone(), sources)),
-                message => {
-                    let start = message.as_ref().map(|it| prefix(it, sources)).unwrap_or_default();
-                    note.text = clipped(start + &note.text);
-                    short.push(note);
-                }
+            if !is_worth_showing(&note, layout) {
+                verbose_shows_more |= severity != Severity::Note;
+                continue;
             }
+            if let Some(message) = &note.diagnostic {
+                if severity == Severity::Error {
+                    closing.add_whole(message.clone(), sources);
+                    continue;
+                }
+                note.text = prefix(message, sources) + &note.text;
+            }
+            note.text = clipped(note.text);
+            short_notes.push(note);
         }
-        if has_more {
-            point_to_verbose(&mut short);
+        if verbose_shows_more {
+            point_to_verbose(&mut short_notes);
         }
-        closing.add_short(short);
+        closing.add_short(short_notes);
         closing
     }
 
+    fn add_whole(&mut self, message: Diagnostic, sources: &SourceMap) {
+        self.whole_messages.push(strata_diagnostics::Report::new(message, sources));
+    }
+
+    /// Adds as many notes as fit, and counts the others.
     fn add_short(&mut self, notes: Vec<Note>) {
-        let mut columns = terminal_columns().unwrap_or_else(width);
-        let fitted = |columns| FittedNotes::new(notes.clone(), |text| height(text, columns));
-        // In a log, a long line is better than a lost note.
-        if terminal_columns().is_none() && !fitted(columns).rest.is_empty() {
-            columns = usize::MAX;
-        }
-        let FittedNotes { shown, rest, .. } = FittedNotes::new(notes, |text| height(text, columns));
+        let columns = match terminal_columns() {
+            Some(columns) => columns,
+            None if fitted(notes.clone(), width()).rest.is_empty() => width(),
+            // In a log, a long line is better than a lost note.
+            None => usize::MAX,
+        };
+        let FittedNotes { shown, rest, .. } = fitted(notes, columns);
         for note in shown {
-            let lines =
-                if note.diagnostic.is_some() { &mut self.short_messages } else { &mut self.lines };
-            lines.push(terminal::wrapped(&one_line(&note.text), columns));
+            let text = terminal::wrapped(&one_line(&note.text), columns);
+            if note.diagnostic.is_some() {
+                self.short_messages.push(text);
+            } else {
+                self.lines.push(text);
+            }
         }
         if !rest.is_empty() {
-            self.short_messages
-                .push(format!("`--verbose` shows {}", count(rest.len(), "more note")));
+            let more_notes = count(rest.len(), "more note");
+            self.short_messages.push(format!("`--verbose` shows {more_notes}"));
         }
     }
 
+    /// Prints the messages on standard error.
     pub(super) fn show_messages(&self, report: &Report) {
         // On a terminal, both streams are one text.
         let needs_gap = self.lines.is_empty() && terminal::columns().is_some();
@@ -113,44 +134,58 @@ impl Closing {
     }
 }
 
-/// A terminal has no room for the code of a mere note.
+/// Returns the start of a short message: its severity and code, and its location if it has one.
 fn prefix(message: &Diagnostic, sources: &SourceMap) -> String {
     let mut prefix = String::new();
+    // A terminal has no room for the code of a mere note.
     if message.severity != Severity::Note || terminal::message_columns().is_none() {
         prefix = format!("{}[{}]: ", message.severity.name(), message.code);
     }
-    let span = message.primary.as_ref().map(|it| it.span).filter(|it| !it.is_none());
-    match span.and_then(|it| Location::at(it.start, sources)) {
-        Some(location) => format!("{prefix}{location}: "),
-        None => prefix,
+    if let Some(label) = &message.primary
+        && !label.span.is_none()
+        && let Some(location) = Location::at(label.span.start, sources)
+    {
+        return format!("{prefix}{location}: ");
     }
+    prefix
 }
 
-/// Every run would repeat how Strata has read the site. That matters only if it has found nothing.
+/// Whether to show a note without `--verbose`.
+///
+/// A background note says how Strata has read the site, and every run would repeat it. It matters only if
+/// the diff has found nothing.
 pub(super) fn is_worth_showing(note: &Note, layout: &Layout) -> bool {
     note.topic != Topic::Background || layout.blocks.is_empty()
 }
 
-/// Adds a sentence to the footer, which is one line.
+/// Mentions `--verbose` at the end of the line about samples, or else in a note of its own.
 fn point_to_verbose(notes: &mut Vec<Note>) {
     const SENTENCE: &str = "`--verbose` shows more.";
-    match notes.iter_mut().find(|it| it.topic == Topic::Samples && it.diagnostic.is_none()) {
+    match notes.iter_mut().find(|note| note.topic == Topic::Samples && note.diagnostic.is_none()) {
         Some(footer) => footer.text = format!("{} {SENTENCE}", footer.text),
         None => notes.push(Note::new(Topic::Background, SENTENCE.to_owned())),
     }
 }
 
+/// Returns the width of the terminal, or `None` if neither stream goes to one.
 fn terminal_columns() -> Option<usize> {
     terminal::message_columns().or_else(terminal::columns)
+}
+
+/// Selects the notes that fit when they are wrapped at `columns`.
+fn fitted(notes: Vec<Note>, columns: usize) -> FittedNotes {
+    FittedNotes::new(notes, |text| height(text, columns))
 }
 
 fn height(text: &str, columns: usize) -> usize {
     terminal::wrapped(&one_line(text), columns).lines().count()
 }
 
+/// Drops the last words of a note until it has at most [`MAX_HEIGHT`] lines on the terminal.
 fn clipped(mut text: String) -> String {
-    while terminal_columns().is_some_and(|it| height(&text, it) > MAX_HEIGHT)
-        && let Some((start, _)) = text.trim_end_matches(" …").rsplit_once(' ')
+    let Some(columns) = terminal_columns() else { return text };
+    while height(&text, columns) > MAX_HEIGHT
+        && let Some((start, _last_word)) = text.trim_end_matches(" …").rsplit_once(' ')
     {
         text = format!("{start} …");
     }
