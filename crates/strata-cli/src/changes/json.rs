@@ -8,7 +8,7 @@ use strata_site::diff::{Change, Diff, Group, Kind, Role};
 use strata_site::records::{self, json, list, number, record};
 use strata_value::Value;
 
-use super::{Changes, FormatOptions};
+use super::{FormatOptions, PrintableDiff};
 
 /// Says which changes of a group to write. Files that are assembled from fragments have a field of their own.
 #[derive(Clone, Copy)]
@@ -32,8 +32,8 @@ impl Selection {
 
 /// Writes one object for the first site. It has the `further` sites of the repository as fields.
 pub(super) fn write(
-    changes: &Changes<'_>,
-    further: &[Changes<'_>],
+    changes: &PrintableDiff<'_>,
+    further: &[PrintableDiff<'_>],
     options: FormatOptions,
     out: &mut dyn Write,
 ) -> io::Result<()> {
@@ -43,7 +43,7 @@ pub(super) fn write(
         write_sites(changes, further, FormatOptions { repeats_resources: false, ..options }, out)?;
     }
     if options.stat {
-        write_counts(changes.diff, options, out)?;
+        write_counts(&changes.diff, options, out)?;
     } else {
         write_changes(changes, options, out)?;
     }
@@ -51,8 +51,8 @@ pub(super) fn write(
 }
 
 /// Writes the numbers of hosts, and all that was not compared. Each field ends with a comma.
-fn write_summary(changes: &Changes<'_>, out: &mut dyn Write) -> io::Result<()> {
-    let diff = changes.diff;
+fn write_summary(changes: &PrintableDiff<'_>, out: &mut dyn Write) -> io::Result<()> {
+    let diff = &*changes.diff;
     let Diff { hosts, changed, unknown, .. } = diff;
     let unknown = json(&list(unknown.iter().map(Value::string)));
     write!(out, r#""hosts":{hosts},"changed":{changed},"unknown":{unknown},"#)?;
@@ -71,8 +71,8 @@ fn write_summary(changes: &Changes<'_>, out: &mut dyn Write) -> io::Result<()> {
 /// Before it, the first further site of each kind without facts gets a field with the name of that kind.
 /// Those fields are released, so scripts may read them.
 fn write_sites(
-    first: &Changes<'_>,
-    further: &[Changes<'_>],
+    first: &PrintableDiff<'_>,
+    further: &[PrintableDiff<'_>],
     options: FormatOptions,
     out: &mut dyn Write,
 ) -> io::Result<()> {
@@ -120,11 +120,11 @@ fn counts(rows: Vec<(&str, Kind, usize)>) -> String {
 
 /// Writes the last fields: the groups of changed keys, and of changed resources.
 fn write_changes(
-    changes: &Changes<'_>,
+    changes: &PrintableDiff<'_>,
     options: FormatOptions,
     out: &mut dyn Write,
 ) -> io::Result<()> {
-    let diff = changes.diff;
+    let diff = &*changes.diff;
     let names: Vec<_> = changes.names.iter().map(|name| json(&Value::string(*name))).collect();
     let repeated = if options.repeats_resources { &diff.resources[..] } else { &[] };
     write_groups("groups", diff.groups.iter().chain(repeated), Selection::Ordinary, &names, out)?;

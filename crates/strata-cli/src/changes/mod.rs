@@ -17,7 +17,7 @@ use strata_diagnostics::{Diagnostic, Diagnostics, SourceMap};
 use strata_site::diff::layout::{Extent, Layout, LayoutOptions};
 use strata_site::diff::outline::Note;
 use strata_site::diff::{Diff, Verdict};
-use strata_site::secrets::Audience;
+use strata_site::secrets::{Audience, HiddenDiff};
 use strata_workspace::SiteDiff;
 
 use crate::global::Global;
@@ -60,12 +60,12 @@ enum Format {
 }
 
 /// The diff of one site or of two bundles, with all that is needed to print it.
-pub(crate) struct Changes<'a> {
+pub(crate) struct PrintableDiff<'a> {
     /// `None` for bundles.
     pub(crate) site: Option<&'a SiteDiff>,
     /// The number of further sites that are clear, and so not shown.
     pub(crate) clear_sites: usize,
-    pub(crate) diff: &'a Diff,
+    pub(crate) diff: HiddenDiff<'a>,
     /// The name of each host of the diff.
     pub(crate) names: &'a [&'a str],
     pub(crate) layout: LayoutOptions<'a>,
@@ -83,6 +83,12 @@ impl FormatOptions {
             Format::Markdown => Audience::Published,
             Format::Text | Format::Json => Audience::Private,
         }
+    }
+
+    /// Takes a diff that was made for the [audience](Self::audience). It stops the program rather than print any other.
+    pub(crate) fn hidden(self, diff: &Diff) -> HiddenDiff<'_> {
+        HiddenDiff::new(diff, self.audience())
+            .expect("each command hides the secrets for its audience")
     }
 
     pub(crate) fn is_json(self) -> bool {
@@ -122,7 +128,7 @@ pub(crate) fn print_sites(
     }
     let mut all = Vec::new();
     for (site, names) in sites.iter().zip(&names_by_site) {
-        all.push(Changes::of_site(site, names, is_between));
+        all.push(PrintableDiff::of_site(site, names, is_between, options));
     }
     let [first, further @ ..] = &mut all[..] else { return Ok(Status::Success) };
     first.clear_sites = further.iter().filter(|site| site.is_clear()).count();
@@ -135,8 +141,8 @@ pub(crate) fn print_sites(
 
 /// Prints one object, which has the further sites as fields.
 fn print_sites_as_json(
-    first: &Changes<'_>,
-    further: &[Changes<'_>],
+    first: &PrintableDiff<'_>,
+    further: &[PrintableDiff<'_>],
     options: FormatOptions,
     global: Global,
     report: &Report,
@@ -153,8 +159,8 @@ fn print_sites_as_json(
 
 /// Prints the first site, and each further site that is not clear, with empty lines between them.
 fn print_sites_for_people(
-    first: &Changes<'_>,
-    further: &[Changes<'_>],
+    first: &PrintableDiff<'_>,
+    further: &[PrintableDiff<'_>],
     options: FormatOptions,
     global: Global,
     report: &Report,
@@ -178,9 +184,15 @@ fn print_sites_for_people(
     Ok(status)
 }
 
-impl<'a> Changes<'a> {
-    fn of_site(site: &'a SiteDiff, names: &'a [&'a str], is_between: bool) -> Self {
-        let SiteDiff { diff, notes, warnings, .. } = site;
+impl<'a> PrintableDiff<'a> {
+    fn of_site(
+        site: &'a SiteDiff,
+        names: &'a [&'a str],
+        is_between: bool,
+        options: FormatOptions,
+    ) -> Self {
+        let SiteDiff { notes, warnings, .. } = site;
+        let diff = options.hidden(&site.diff);
         let mut layout = LayoutOptions::of_kind(site.about);
         layout.pair = site.pair.as_ref().map(|[old, new]| [old.as_str(), new.as_str()]);
         layout.are_peers = is_between && site.pair.is_some();
@@ -223,7 +235,7 @@ impl<'a> Changes<'a> {
 
     fn print_json(
         &self,
-        further: &[Changes<'_>],
+        further: &[PrintableDiff<'_>],
         options: FormatOptions,
         global: Global,
         report: &Report,

@@ -9,7 +9,7 @@ use strata_site::Location;
 use strata_site::diff::layout::Layout;
 use strata_site::diff::outline::{FittedNotes, Note, Topic};
 
-use super::Changes;
+use super::PrintableDiff;
 use crate::global::{Global, MessageFormat};
 use crate::output::brief::{count, width};
 use crate::report::{Report, one_line};
@@ -45,7 +45,7 @@ impl ClosingNotes {
     /// Shortens all notes except errors, unless an option asks for another form of messages.
     pub(super) fn new(
         notes: Vec<Note>,
-        changes: &Changes<'_>,
+        changes: &PrintableDiff<'_>,
         layout: &Layout,
         global: Global,
     ) -> Self {

@@ -7,7 +7,7 @@
 //! | guessed | the table in `words`, through [`Names`] | a [published](Audience::Published) output, and an editor |
 //!
 //! A command finds the secret inputs, and evaluates with those marked. For publishing, the result then passes
-//! through a [`PublishingFilter`], which also hides each text that contains a hidden one.
+//! through a [`PublishingFilter`], which also hides each text that contains a hidden one. Printers take only a [`HiddenDiff`].
 //!
 //! Where a secret may be near, some outputs hide more. The section "Near a secret" of the manual lists those cases.
 
@@ -18,6 +18,7 @@ mod documents;
 mod edits;
 pub(crate) mod filter;
 mod guess;
+mod hidden;
 mod inputs;
 mod kubernetes;
 pub(crate) mod lines;
@@ -35,6 +36,7 @@ pub use crate::compat::{DataState, Prose, Secrecy};
 pub(crate) use bundles::with_copies_marked;
 pub(crate) use guess::is_suspect_path;
 pub use guess::shown_code;
+pub use hidden::HiddenDiff;
 pub(crate) use inputs::{Concealed, place_of, scalar_text};
 pub use kubernetes::{has_kubernetes_data, lines_of_kubernetes_secrets};
 pub use marker::InputMarker;

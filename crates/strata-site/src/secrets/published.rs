@@ -102,6 +102,7 @@ impl<'n> PublishingFilter<'n> {
 
     /// Hides the secret names and the collected texts in a diff.
     pub fn hide(mut self, diff: &mut Diff) {
+        diff.is_filtered = self.filter.names.is_some();
         self.reduce_to_lines(diff);
         // An edit may have tokens for each host's own strings, and then equals no text of either side.
         let mut texts = Vec::new();

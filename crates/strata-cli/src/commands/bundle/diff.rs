@@ -17,7 +17,7 @@ use strata_workspace::Settings;
 use strata_workspace::hosts::natural_order;
 
 use super::{Failed, bytes, decode, unreadable};
-use crate::changes::{Changes, FormatOptions};
+use crate::changes::{FormatOptions, PrintableDiff};
 use crate::global::Global;
 use crate::input;
 use crate::report::{Failure, Report, Status};
@@ -54,10 +54,10 @@ pub(super) fn run(
     let mut layout = LayoutOptions::new(Compared::Bundles);
     layout.pair =
         if sides[0].is_dir() { None } else { Some([old_name.as_str(), new_name.as_str()]) };
-    Changes {
+    PrintableDiff {
         site: None,
         clear_sites: 0,
-        diff: &diff,
+        diff: format.hidden(&diff),
         names: &names,
         layout,
         notes: &[],

@@ -98,6 +98,8 @@ pub struct Diff {
     pub(crate) about: &'static About,
     /// The files that differ between two revisions, from the top of the repository.
     pub(crate) changed_files: BTreeSet<String>,
+    /// Whether the guessed secrets are hidden too, as a publication needs.
+    pub(crate) is_filtered: bool,
     /// The root keys that move between two changed files and keep their value, with the old and the new file.
     pub(crate) moved_keys: BTreeMap<String, [String; 2]>,
     /// The assumptions of the typical hosts that have a change. If those have none, the

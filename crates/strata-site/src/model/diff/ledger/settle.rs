@@ -59,6 +59,7 @@ impl Ledger<'_> {
             unread: BTreeSet::new(),
             not_read: BTreeSet::new(),
             doubts_not_read: false,
+            is_filtered: false,
             changed_files: self.paths.values().map(|entry| entry.name.clone()).collect(),
             moved_keys: found.moved_keys,
             secret_inputs: SecretInputs::default(),
