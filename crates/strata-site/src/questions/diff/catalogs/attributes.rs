@@ -1,8 +1,10 @@
 //! Turns two values of an attribute into edits that hosts can share, and that show no secret.
 
+use strata_files::OldAndNew;
 use strata_puppet::catalog::{Content, forms};
 use strata_value::{Key, Map, Step, Value};
 
+use super::changes::edit_without_values;
 use crate::model::State;
 use crate::model::diff::compare::compare;
 use crate::model::diff::declared::Declared;
@@ -17,111 +19,138 @@ pub(in crate::questions::diff) fn edits(
     name: Key,
     values: [Option<&Value>; 2],
 ) -> Vec<Edit> {
-    let kind = match values {
-        [None, _] => Kind::Added,
-        [_, None] => Kind::Removed,
+    let values = OldAndNew::from(values);
+    let kind = match (values.old, values.new) {
+        (None, _) => Kind::Added,
+        (_, None) => Kind::Removed,
         _ => Kind::Changed,
     };
-    let path = format!("{resource}.{}", Step::Key(name));
-    let whole = |[old, new]: [Option<Value>; 2]| {
-        let [old, new] = [old, new].map(|it| it.map_or(State::Missing, State::Value));
+    let path = attribute_path(resource, name);
+    let single_edit = |shown: OldAndNew<Option<Value>>| {
+        let old = shown.old.map_or(State::Missing, State::Value);
+        let new = shown.new.map_or(State::Missing, State::Value);
         vec![Edit { path: path.clone(), ..Edit::whole(resource, kind, old, new) }]
     };
-    let plain = if !values.into_iter().flatten().any(forms::has_secret) {
-        values.map(|it| it.map(forms::plain))
+    let has_secret = values.into_iter().flatten().any(forms::has_secret);
+    let shown = if !has_secret {
+        values.map(|value| value.map(forms::plain))
     } else if let Some(lists) = lists_with_same_secrets(values) {
         lists.map(Some)
     } else {
-        // A value that becomes a secret, or stops being one, may be the same secret.
-        return whole(values.map(|it| it.map(|_| secret())));
+        // Hide both sides. A value that becomes a secret, or stops being one, may be the same secret.
+        return single_edit(values.map(|value| value.is_some().then(hidden_secret)));
     };
-    let [Some(old), Some(new)] = &plain else { return whole(plain) };
+    let (Some(old), Some(new)) = (&shown.old, &shown.new) else { return single_edit(shown) };
     if old == new {
         // Only opaque parts differ.
-        return whole([None, None]);
+        return single_edit(OldAndNew { old: None, new: None });
     }
     if let (Some(old), Some(new)) = (old.as_str(), new.as_str())
-        && [old, new].iter().any(|text| text.trim_end().contains('\n'))
+        && (has_several_lines(old) || has_several_lines(new))
     {
-        let mut edit = Edit { path, ..of_lines(resource, [old, new]) };
+        let mut edit = Edit { path, ..of_lines(resource, OldAndNew { old, new }) };
         edit.excerpt.has_untraced_lines = true;
         return vec![edit];
     }
-    let states =
-        [old, new].map(|it| State::Value(Value::map(Map::from_iter([(name, it.clone())]))));
-    compare(resource, states.each_ref())
+    // With each value in a map of its own, the paths of the edits start with the attribute.
+    compare(resource, [&in_map(name, old), &in_map(name, new)])
 }
 
-/// If no member with a secret changes, returns both lists with only those hidden.
-fn lists_with_same_secrets([old, new]: [Option<&Value>; 2]) -> Option<[Value; 2]> {
-    let lists = [old?.as_seq()?, new?.as_seq()?];
-    let [before, after] = lists.map(|list| list.iter().filter(|it| forms::has_secret(it)));
-    let shown =
-        |member: &Value| if forms::has_secret(member) { secret() } else { forms::plain(member) };
-    before
-        .eq(after)
-        .then(|| lists.map(|list| Value::list(list.iter().map(shown).collect::<Vec<_>>())))
+fn in_map(name: Key, value: &Value) -> State {
+    State::Value(Value::map(Map::from_iter([(name, value.clone())])))
 }
 
-/// Returns the edit of a new resource.
+fn attribute_path(resource: &str, name: Key) -> String {
+    format!("{resource}.{}", Step::Key(name))
+}
+
+fn has_several_lines(text: &str) -> bool {
+    text.trim_end().contains('\n')
+}
+
+/// Returns both lists with their secret members hidden, unless one of those members changes.
+fn lists_with_same_secrets(values: OldAndNew<Option<&Value>>) -> Option<OldAndNew<Value>> {
+    let lists = OldAndNew { old: values.old?.as_seq()?, new: values.new?.as_seq()? };
+    let old_secrets = lists.old.iter().filter(|member| forms::has_secret(member));
+    let new_secrets = lists.new.iter().filter(|member| forms::has_secret(member));
+    if !old_secrets.eq(new_secrets) {
+        return None;
+    }
+    Some(lists.map(|list| Value::list(list.iter().map(shown_member).collect::<Vec<_>>())))
+}
+
+fn shown_member(member: &Value) -> Value {
+    if forms::has_secret(member) { hidden_secret() } else { forms::plain(member) }
+}
+
+/// Returns the edit of a new resource. It leaves out metaparameters and nested values.
 pub(in crate::questions::diff) fn of_new(resource: &str, attributes: &Map) -> Edit {
     let mut shown = Vec::new();
     for entry in attributes {
         if forms::has_secret(&entry.value) {
-            shown.push((entry.key, secret()));
+            shown.push((entry.key, hidden_secret()));
         } else if entry.value.depth() <= 1 && !entry.key.as_str().is_some_and(is_metaparameter) {
             shown.push((entry.key, forms::plain(&entry.value)));
         }
     }
-    Edit {
-        declared: Declared::new(Map::from_iter(shown)),
-        ..Edit::whole(resource, Kind::Added, State::Missing, State::Missing)
-    }
+    let declared = Declared::new(Map::from_iter(shown));
+    Edit { declared, ..edit_without_values(resource, Kind::Added) }
 }
 
 /// Returns the edit of a file that a resource gets through `source`.
-pub(super) fn of_file(resource: &str, contents: &[Option<Vec<u8>>; 2], is_hidden: bool) -> Edit {
-    let texts =
-        contents.each_ref().map(|it| std::str::from_utf8(it.as_deref().unwrap_or_default()).ok());
-    let edit = match texts {
-        [Some(old), Some(new)] if is_hidden || [old, new].into_iter().any(content::is_secret) => {
-            let secret = State::Value(secret());
+///
+/// `is_hidden` says whether the resource keeps its content out of Puppet's logs.
+pub(super) fn of_file(
+    resource: &str,
+    contents: &OldAndNew<Option<Vec<u8>>>,
+    is_hidden: bool,
+) -> Edit {
+    // A missing file counts as an empty text.
+    let old = std::str::from_utf8(contents.old.as_deref().unwrap_or_default());
+    let new = std::str::from_utf8(contents.new.as_deref().unwrap_or_default());
+    let edit = match (old, new) {
+        (Ok(old), Ok(new)) if is_hidden || content::is_secret(old) || content::is_secret(new) => {
+            let secret = State::Value(hidden_secret());
             Edit::whole(resource, Kind::Changed, secret.clone(), secret)
         }
-        [Some(old), Some(new)] if old != new => of_lines(resource, [old, new]),
-        _ => Edit::whole(resource, Kind::Changed, State::Missing, State::Missing),
+        (Ok(old), Ok(new)) if old != new => of_lines(resource, OldAndNew { old, new }),
+        _ => edit_without_values(resource, Kind::Changed),
     };
     Edit { path: format!("{resource}.source"), ..edit }
 }
 
-/// Returns the edit of two texts, unless they are equal. It is in doubt if opaque pieces decide that.
-pub(super) fn of_contents(resource: &str, name: Key, contents: [&Content; 2]) -> Option<Edit> {
-    let answer = contents[0].differs(contents[1]);
-    if answer == Some(false) {
+/// Returns the edit of two texts, unless they are equal. It has a doubt if opaque pieces decide that.
+pub(super) fn of_contents(
+    resource: &str,
+    name: Key,
+    contents: OldAndNew<&Content>,
+) -> Option<Edit> {
+    let differs = contents.old.differs(contents.new);
+    if differs == Some(false) {
         return None;
     }
-    let (excerpt, mut doubt) = Excerpt::between(contents);
-    if answer.is_some() {
+    let (excerpt, mut doubt) = Excerpt::between(contents.into_array());
+    if differs == Some(true) {
         doubt = None;
     } else if doubt.is_none() {
-        doubt = contents[1].lines.iter().find_map(|it| it.doubt.clone());
+        doubt = contents.new.lines.iter().find_map(|line| line.doubt.clone());
     }
-    let path = format!("{resource}.{}", Step::Key(name));
-    Some(Edit { path, doubt, ..of_excerpt(resource, excerpt) })
+    Some(Edit { path: attribute_path(resource, name), doubt, ..of_excerpt(resource, excerpt) })
 }
 
-fn of_lines(resource: &str, texts: [&str; 2]) -> Edit {
-    of_excerpt(resource, Excerpt::of_strings(texts))
+fn of_lines(resource: &str, texts: OldAndNew<&str>) -> Edit {
+    of_excerpt(resource, Excerpt::of_strings(texts.into_array()))
 }
 
-/// The values are only the lines that differ, so that hosts with different texts share the edit.
+/// Returns an edit whose values are only the lines that differ, so that hosts with different texts share it.
 fn of_excerpt(resource: &str, excerpt: Excerpt) -> Edit {
-    let whole = Edit::whole(resource, Kind::Changed, State::Missing, State::Missing);
+    let whole = edit_without_values(resource, Kind::Changed);
     let mut edit = Edit { is_excerpt: true, excerpt, ..whole };
     edit.take_lines();
     edit
 }
 
-fn secret() -> Value {
+/// Returns the value that an edit shows instead of a secret.
+fn hidden_secret() -> Value {
     redacted(&hidden_if(true, &Value::NULL))
 }

@@ -1,31 +1,38 @@
 //! Finds the differences that neither the catalogs nor the changed files show.
+//!
+//! Between two revisions, these are modules that someone forgot to add to git. Between two
+//! environments, they are the Puppetfile and the *plugins*: the code of modules that runs on the hosts.
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use strata_files::{Changes, escape_glob};
+use strata_files::path::clean;
+use strata_files::{Changes, OldAndNew, escape_glob};
 use strata_hiera::Tree;
 
+use super::served::read;
 use crate::kinds::puppet::Fleet;
 use crate::kinds::puppet::code::{module_directories, puppetfile};
 use crate::model::diff::{Gap, Ledger};
 
-/// The code of a module that runs on the hosts.
+/// The patterns of the plugins in a module.
 const PLUGINS: [&str; 4] =
     ["facts.d/*", "lib/facter/**/*.rb", "lib/puppet/type/**/*.rb", "lib/puppet/provider/**/*.rb"];
 
-pub(super) fn add_gaps([old, new]: [&Fleet; 2], ledger: &mut Ledger<'_>) {
+pub(super) fn add_gaps(fleets: OldAndNew<&Fleet>, ledger: &mut Ledger<'_>) {
     let changes = ledger.changes();
-    let mut add = |gap, items: Vec<String>| {
-        for item in items {
-            ledger.add_gap(gap, item);
-        }
-    };
-    for trees in old.trees().zip(new.trees()).map(<[_; 2]>::from) {
+    for (old, new) in fleets.old.trees().zip(fleets.new.trees()) {
+        let trees = OldAndNew { old, new };
         if let Some(changes) = changes {
-            add(Gap::Untracked, forgotten_modules(trees[1], changes));
+            for module in forgotten_modules(new, changes) {
+                ledger.add_gap(Gap::Untracked, module);
+            }
         } else if !is_same_environment(trees) {
-            add(Gap::Puppetfile, puppetfile::changed_lines(trees, &[]));
-            add(Gap::Code, changed_plugins(trees));
+            for line in puppetfile::changed_lines(trees.into_array(), &[]) {
+                ledger.add_gap(Gap::Puppetfile, line);
+            }
+            for plugin in changed_plugins(trees) {
+                ledger.add_gap(Gap::Code, plugin);
+            }
         }
     }
 }
@@ -39,29 +46,40 @@ fn forgotten_modules(tree: &Tree, changes: &Changes) -> Vec<String> {
     let listed = puppetfile::modules(tree);
     let mut forgotten = Vec::new();
     for (name, directory) in module_directories(tree) {
+        if !changes.unignored.contains(&files.identity(&directory)) {
+            continue;
+        }
         let is_installed =
-            || listed.contains(&name) || files.exists(&format!("{directory}/metadata.json"));
-        if changes.unignored.contains(&files.identity(&directory)) && !is_installed() {
-            forgotten.push(strata_files::path::clean(&directory));
+            listed.contains(&name) || files.exists(&format!("{directory}/metadata.json"));
+        if !is_installed {
+            forgotten.push(clean(&directory));
         }
     }
     forgotten
 }
 
-fn is_same_environment(trees: [&Tree; 2]) -> bool {
-    let [old, new] = trees.map(|tree| tree.layout().environment_directory(tree.files()));
-    old == new
+fn is_same_environment(trees: OldAndNew<&Tree>) -> bool {
+    let directories = trees.map(|tree| tree.layout().environment_directory(tree.files()));
+    directories.old == directories.new
 }
 
-fn changed_plugins(trees: [&Tree; 2]) -> Vec<String> {
-    let sides = trees.map(plugins);
+/// Lists the paths of the plugins that differ, or that only one side has.
+fn changed_plugins(trees: OldAndNew<&Tree>) -> Vec<String> {
+    let plugins = trees.map(plugins);
+    let names: BTreeSet<_> = plugins.old.keys().chain(plugins.new.keys()).collect();
     let mut changed = Vec::new();
-    for name in sides.iter().flat_map(BTreeMap::keys).collect::<BTreeSet<_>>() {
-        let paths = sides.each_ref().map(|side| side.get(name));
-        let read =
-            |side: usize| Some(trees[side].files().read(paths[side]?, u64::MAX).ok()??.into_vec());
-        if paths[0] != paths[1] && read(0).is_none_or(|old| Some(old) != read(1)) {
-            changed.extend(paths[1].or(paths[0]).map(|it| strata_files::path::clean(it)));
+    for name in names {
+        let old_path = plugins.old.get(name);
+        let new_path = plugins.new.get(name);
+        // Two environments may share a directory of modules.
+        if old_path == new_path {
+            continue;
+        }
+        let old_bytes = old_path.and_then(|path| read(trees.old, path));
+        let is_same =
+            old_bytes.is_some() && old_bytes == new_path.and_then(|path| read(trees.new, path));
+        if !is_same && let Some(path) = new_path.or(old_path) {
+            changed.push(clean(path));
         }
     }
     changed
@@ -69,20 +87,15 @@ fn changed_plugins(trees: [&Tree; 2]) -> Vec<String> {
 
 /// Returns the path of each plugin, by the name of its module and the rest of its path.
 fn plugins(tree: &Tree) -> BTreeMap<String, String> {
-    let mut all = BTreeMap::new();
+    let mut plugins = BTreeMap::new();
     for (module, directory) in module_directories(tree) {
         for pattern in PLUGINS {
-            for path in tree
-                .files()
-                .glob(&format!("{}/{pattern}", escape_glob(&directory)))
-                .unwrap_or_default()
-            {
-                all.insert(
-                    format!("{module}{}", path.strip_prefix(&directory).unwrap_or(&path)),
-                    path,
-                );
+            let pattern = format!("{}/{pattern}", escape_glob(&directory));
+            for path in tree.files().glob(&pattern).unwrap_or_default() {
+                let path_in_module = path.strip_prefix(&directory).unwrap_or(&path);
+                plugins.insert(format!("{module}{path_in_module}"), path);
             }
         }
     }
-    all
+    plugins
 }

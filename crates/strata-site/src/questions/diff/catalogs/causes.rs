@@ -3,24 +3,43 @@
 //! A value knows the keys that it was computed from. If `File[/a]` is new, the search takes a changed key in its
 //! title or in the tests around it. Otherwise it goes up to the classes that declare it, and asks the same of them.
 //!
-//! Only an explained catalog knows this, and takes three times as long. So hosts are compared without one. Among the hosts
-//! that read the same changed keys, the first with each edit is then explained, and speaks for the others.
+//! Only an *explained* catalog knows this, and takes three times as long. So hosts are first compared without one.
+//! Among the hosts that read the same changed keys, the first with each edit is then explained. Its cause counts for
+//! the others too.
 
 use std::collections::{BTreeMap, BTreeSet};
 
 use hashbrown::{HashMap, HashSet};
 use strata_value::Value;
 
+use super::order::declarer;
 use crate::kinds::puppet::catalog::{HostCatalog, Reason, Resource};
 use crate::model::diff::Change;
-use crate::model::diff::tally::Tally;
+use crate::model::diff::tally::{Tallied, Tally};
 use crate::model::{HostId, parallel};
+
+/// Says how much work the comparison of a host may spend on causes.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(super) enum CauseSearch {
+    /// Explain the catalogs if the causes need that.
+    Full,
+    /// Leave out the causes that need explained catalogs.
+    WithoutExplaining,
+}
+
+/// Says whether the values of a catalog know the keys that they come from.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(super) enum CatalogDetail {
+    Plain,
+    Explained,
+}
 
 /// The edits whose causes are still to be found, by the changed keys that their hosts read.
 #[derive(Default)]
-pub(super) struct Unexplained(BTreeMap<BTreeSet<String>, Tally>);
+pub(super) struct UnexplainedEdits(BTreeMap<BTreeSet<String>, Tally>);
 
-impl Unexplained {
+impl UnexplainedEdits {
+    /// Returns the tally for the hosts that read exactly these changed keys.
     pub(super) fn of_readers(&mut self, keys: BTreeSet<String>) -> &mut Tally {
         self.0.entry(keys).or_default()
     }
@@ -32,100 +51,136 @@ impl Unexplained {
             by_first_host.entry(tallied.hosts[0]).or_default().push(tallied);
         }
         let by_first_host = Vec::from_iter(by_first_host);
-        let causes = parallel::map_deep(&by_first_host, |(host, wanted)| {
-            let mut causes = HashMap::new();
-            for Change { mut edit, .. } in explain(*host) {
-                let cause = edit.cause.take();
-                causes.entry(edit).or_insert(cause);
+        let causes_by_host =
+            parallel::map_deep(&by_first_host, |(host, edits)| causes_of(edits, explain(*host)));
+        for ((_, edits), causes) in by_first_host.into_iter().zip(causes_by_host) {
+            for (mut tallied, cause) in edits.into_iter().zip(causes) {
+                tallied.change.edit.cause = cause;
+                tally.merge(tallied);
             }
-            wanted
-                .iter()
-                .map(|it| causes.get(&it.change.edit).cloned().flatten())
-                .collect::<Vec<_>>()
-        });
-        let edits = by_first_host.into_iter().flat_map(|(_, edits)| edits);
-        for (mut tallied, cause) in edits.zip(causes.into_iter().flatten()) {
-            tallied.change.edit.cause = cause;
-            tally.merge(tallied);
         }
     }
 }
 
-pub(super) struct Causes<'k> {
-    /// The changed root keys that the host's code reads.
-    keys: &'k HashSet<&'k str>,
-    /// Whether nothing else has changed.
-    is_all: bool,
-    is_explained: bool,
+/// Returns a cause for each of the `edits`, from the explained change that is otherwise equal.
+fn causes_of(edits: &[Tallied], explained: Vec<Change>) -> Vec<Option<String>> {
+    let mut causes = HashMap::new();
+    for Change { mut edit, .. } in explained {
+        let cause = edit.cause.take();
+        causes.entry(edit).or_insert(cause);
+    }
+    edits.iter().map(|tallied| causes.get(&tallied.change.edit).cloned().flatten()).collect()
 }
 
-impl<'k> Causes<'k> {
-    pub(super) const fn new(keys: &'k HashSet<&'k str>, is_all: bool, is_explained: bool) -> Self {
-        Self { keys, is_all, is_explained }
-    }
+/// Finds the causes of the changes of one host.
+pub(super) struct CauseFinder<'k> {
+    /// The changed root keys that the host's code reads.
+    pub keys: &'k HashSet<&'k str>,
+    /// Whether the code and the facts are the same on both sides.
+    pub only_keys_changed: bool,
+    pub detail: CatalogDetail,
+}
 
-    /// Returns the keys if only an explained catalog could choose among them, and these are not explained.
+/// Whether only [explained](crate::Fleet::explained_catalog) catalogs can tell which of the keys is a cause.
+pub(super) fn need_explanation(keys: &HashSet<&str>, only_keys_changed: bool) -> bool {
+    !keys.is_empty() && only_cause(keys, only_keys_changed).is_none()
+}
+
+fn only_cause<'k>(keys: &HashSet<&'k str>, only_keys_changed: bool) -> Option<&'k str> {
+    if only_keys_changed && keys.len() == 1 { keys.iter().copied().next() } else { None }
+}
+
+impl<'k> CauseFinder<'k> {
+    /// Returns the keys if only explained catalogs could choose among them, and the catalogs are plain.
     pub(super) fn undecided_keys(&self) -> BTreeSet<String> {
-        if self.is_explained || !self.need_explanation() {
+        if self.detail == CatalogDetail::Explained
+            || !need_explanation(self.keys, self.only_keys_changed)
+        {
             return BTreeSet::new();
         }
-        self.keys.iter().map(|key| (*key).to_owned()).collect()
+        self.keys.iter().copied().map(str::to_owned).collect()
     }
 
-    /// Whether the catalogs must be [explained](crate::Fleet::explained_catalog).
-    pub(super) fn need_explanation(&self) -> bool {
-        !self.keys.is_empty() && self.only_key().is_none()
-    }
-
+    /// Returns the changed key, if it is all that has changed. It is then the cause of each edit.
     pub(super) fn only_key(&self) -> Option<&'k str> {
-        self.keys.iter().copied().next().filter(|_| self.is_all && self.keys.len() == 1)
+        only_cause(self.keys, self.only_keys_changed)
     }
 
+    /// Whether a search in the catalog is both possible and needed.
+    fn searches_catalog(&self) -> bool {
+        self.detail == CatalogDetail::Explained
+            && need_explanation(self.keys, self.only_keys_changed)
+    }
+
+    /// Finds the first changed key that a value was computed from.
     pub(super) fn of_value(&self, catalog: &HostCatalog, value: &Value) -> Option<&'k str> {
-        if !self.is_explained || !self.need_explanation() {
+        if !self.searches_catalog() {
             return self.only_key();
         }
-        catalog.reasons(value).iter().find_map(|reason| match reason {
-            Reason::Data(key, _) => self.keys.get(key.split('.').next()?).copied(),
-            _ => None,
-        })
+        for reason in catalog.reasons(value) {
+            if let Reason::Data(key, _) = &reason
+                && let Some(root) = key.split('.').next()
+                && let Some(changed) = self.keys.get(root)
+            {
+                return Some(changed);
+            }
+        }
+        None
     }
 
+    /// Finds the cause of a resource that only one side has.
     pub(super) fn of_resource(
         &self,
         catalog: &HostCatalog,
         resource: &Resource,
     ) -> Option<&'k str> {
-        if !self.is_explained || !self.need_explanation() {
+        if !self.searches_catalog() {
             return self.only_key();
         }
-        let resources = &catalog.catalog.resources;
-        let mut chain =
-            std::iter::successors(Some(resource), |it| Some(&resources[it.declared_by?]));
-        chain.find_map(|link| {
-            self.of_value(catalog, &link.title)
-                .or_else(|| self.of_value(catalog, &Value::NULL.at(link.guard)))
-                .or_else(|| self.of_parameters(catalog, link))
-        })
+        let mut current = resource;
+        loop {
+            let cause = self
+                .of_value(catalog, &current.title)
+                .or_else(|| self.of_guard(catalog, current))
+                .or_else(|| self.of_parameters(catalog, current));
+            if cause.is_some() {
+                return cause;
+            }
+            current = declarer(&catalog.catalog.resources, current)?;
+        }
     }
 
-    /// Takes a resource that is on both sides. Code or facts may have changed it, and then not the key that declares its class.
+    /// Finds the cause of a change in a resource that both sides have.
     pub(super) fn of_kept_resource(
         &self,
         catalog: &HostCatalog,
         resource: &Resource,
     ) -> Option<&'k str> {
-        if self.is_all {
+        if self.only_keys_changed {
             return self.of_resource(catalog, resource);
         }
+        // Code or facts may have changed it, so do not blame the key that declares its class.
+        self.of_guard(catalog, resource)
+    }
+
+    /// Finds a changed key in the tests around the declaration of a resource.
+    fn of_guard(&self, catalog: &HostCatalog, resource: &Resource) -> Option<&'k str> {
         self.of_value(catalog, &Value::NULL.at(resource.guard))
     }
 
     /// Guesses that a parameter is the cause, if it is the only candidate.
     fn of_parameters(&self, catalog: &HostCatalog, resource: &Resource) -> Option<&'k str> {
-        let mut keys =
-            resource.parameters.iter().filter_map(|it| self.of_value(catalog, &it.value));
-        let first = keys.next()?;
-        (self.is_all && keys.all(|key| key == first)).then_some(first)
+        if !self.only_keys_changed {
+            return None;
+        }
+        let mut candidate = None;
+        for entry in &resource.parameters {
+            let Some(key) = self.of_value(catalog, &entry.value) else { continue };
+            if candidate.is_some() && candidate != Some(key) {
+                return None;
+            }
+            candidate = Some(key);
+        }
+        candidate
     }
 }

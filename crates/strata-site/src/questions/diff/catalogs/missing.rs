@@ -1,18 +1,20 @@
-//! What a module that is not installed may do with the rest of the site.
+//! Decides how a module that is not installed may use the rest of the site.
 //!
 //! A release on the public Forge cannot know the site's own modules: `ntp` neither declares `profile::web` nor
 //! reads its keys. A module from anywhere else may, as `role` does if it has a repository of its own.
 
 use std::collections::BTreeSet;
 
+use strata_files::OldAndNew;
 use strata_puppet::dependencies::Source;
 
 use crate::kinds::puppet::Fleet;
 use crate::kinds::puppet::code::{module_directories, puppetfile};
 
-/// Where the modules of two fleets come from.
+/// The origins of the modules of two fleets.
 #[derive(Default)]
 pub(super) struct MissingModules {
+    /// The modules that a Puppetfile fetches from the public Forge.
     public: BTreeSet<String>,
     /// The installed modules that no Puppetfile fetches.
     own: BTreeSet<String>,
@@ -21,12 +23,15 @@ pub(super) struct MissingModules {
 }
 
 impl MissingModules {
-    pub(super) fn of(fleets: [&Fleet; 2]) -> Self {
+    pub(super) fn of(fleets: OldAndNew<&Fleet>) -> Self {
         let mut all = Self::default();
         for tree in fleets.into_iter().flat_map(Fleet::trees) {
             let (_, listed) = puppetfile::read(tree);
             let mut installed = module_directories(tree);
-            for module in listed.modules.iter().filter(|it| it.source != Source::Local) {
+            for module in &listed.modules {
+                if module.source == Source::Local {
+                    continue;
+                }
                 installed.remove(&module.name);
                 if is_public(&module.source) {
                     all.public.insert(module.name.clone());
@@ -35,9 +40,10 @@ impl MissingModules {
                 }
             }
             all.own.extend(installed.into_keys());
-            let home = tree.layout().environment_directory(tree.files());
-            all.may_include_repository |=
-                !listed.unread.is_empty() || tree.files().exists(&format!("{home}/metadata.json"));
+            let environment = tree.layout().environment_directory(tree.files());
+            // A repository with a `metadata.json` is a module itself.
+            all.may_include_repository |= !listed.unread.is_empty()
+                || tree.files().exists(&format!("{environment}/metadata.json"));
         }
         all
     }
@@ -48,8 +54,9 @@ impl MissingModules {
 
     /// Whether a missing module may read a root key.
     pub(super) fn may_read(&self, module: &str, key: &str) -> bool {
-        let is_of_site = key.split_once("::").is_some_and(|(owner, _)| self.own.contains(owner));
-        !(is_of_site && self.is_public(module))
+        let Some((owner, _)) = key.split_once("::") else { return true };
+        let is_key_of_site = self.own.contains(owner);
+        !is_key_of_site || !self.is_public(module)
     }
 }
 

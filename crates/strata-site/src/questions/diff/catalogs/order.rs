@@ -1,51 +1,86 @@
-//! A resource that moves to another class takes on the stage and the relationships of that class.
+//! Finds the resources whose order may change because they move to another class.
+//!
+//! A resource takes on the stage and the relationships of its *containers*: the instances of defined
+//! types around it, and its class. So a move can matter although no attribute changes.
 
+use strata_files::OldAndNew;
 use strata_puppet::catalog::forms;
+use strata_value::Value;
 
 use crate::kinds::puppet::catalog::Resource;
 
 const ORDERING: [&str; 5] = ["before", "notify", "require", "subscribe", "stage"];
 
 /// Says why a resource may now be applied at another time, or refresh others. `all` has the resources of each side.
-pub(super) fn doubt(all: [&Vec<Resource>; 2], resources: [&Resource; 2]) -> Option<String> {
-    let [old, new] = [0, 1].map(|side| resources[side].declared_by.map(|at| &all[side][at]));
-    if name(old) == name(new) || resources[1].ty == "Class" {
+pub(super) fn doubt(all: OldAndNew<&[Resource]>, moved: OldAndNew<&Resource>) -> Option<String> {
+    let old_declarer = declarer(all.old, moved.old);
+    let new_declarer = declarer(all.new, moved.new);
+    if old_declarer.map(name) == new_declarer.map(name) || moved.new.ty == "Class" {
         return None;
     }
-    let old_containers = containers(all[0], resources[0]);
-    let new_containers = containers(all[1], resources[1]);
-    if !has_own_order(all[0], &old_containers, &new_containers)
-        && !has_own_order(all[1], &new_containers, &old_containers)
+    let old_containers = containers(all.old, moved.old);
+    let new_containers = containers(all.new, moved.new);
+    if !has_own_order(all.old, &old_containers, &new_containers)
+        && !has_own_order(all.new, &new_containers, &old_containers)
     {
         return None;
     }
-    let target = new.map_or_else(|| "the main manifest".to_owned(), Resource::reference);
+    let target = match new_declarer {
+        Some(declarer) => declarer.reference(),
+        None => "the main manifest".to_owned(),
+    };
     Some(format!("it moves to {target}, and so has other relationships"))
 }
 
 /// Whether one of the containers is ordered, and is not among the `others`.
 fn has_own_order(all: &[Resource], containers: &[&Resource], others: &[&Resource]) -> bool {
-    containers.iter().any(|container| {
-        let is_shared = others.iter().any(|other| name(Some(other)) == name(Some(container)));
-        !is_shared && is_ordered(all, container)
-    })
+    for container in containers {
+        let is_shared = others.iter().any(|other| name(other) == name(container));
+        if !is_shared && is_ordered(all, container) {
+            return true;
+        }
+    }
+    false
 }
 
-fn name(resource: Option<&Resource>) -> Option<(&str, &strata_value::Value)> {
-    resource.map(|it| (it.ty, &it.title))
+/// Returns the type and the title.
+const fn name(resource: &Resource) -> (&str, &Value) {
+    (resource.ty, &resource.title)
 }
 
-/// Lists the instances around a resource, and the nearest class. A class does not contain those that it declares.
+/// Returns the class or the instance of a defined type that declares a resource.
+pub(super) fn declarer<'r>(all: &'r [Resource], resource: &Resource) -> Option<&'r Resource> {
+    Some(&all[resource.declared_by?])
+}
+
+/// Lists the instances around a resource, and the nearest class.
 fn containers<'r>(all: &'r [Resource], resource: &Resource) -> Vec<&'r Resource> {
-    let outer = |it: &&Resource| it.declared_by.filter(|_| it.ty != "Class").map(|at| &all[at]);
-    std::iter::successors(resource.declared_by.map(|at| &all[at]), outer).collect()
+    let mut containers = Vec::new();
+    let mut next = declarer(all, resource);
+    while let Some(container) = next {
+        containers.push(container);
+        // A class does not contain the classes that it declares.
+        if container.ty == "Class" {
+            break;
+        }
+        next = declarer(all, container);
+    }
+    containers
 }
 
+/// Whether a container has a stage or a relationship, in either direction.
 fn is_ordered(all: &[Resource], container: &Resource) -> bool {
     let reference = container.reference();
-    let points_to_it = |other: &Resource| {
-        let targets = ORDERING.iter().filter_map(|name| other.parameter(name)).map(forms::plain);
-        targets.into_iter().any(|it| it.leaves().any(|(_, leaf)| leaf.as_str() == Some(&reference)))
-    };
-    ORDERING.iter().any(|name| container.parameter(name).is_some()) || all.iter().any(points_to_it)
+    ORDERING.iter().any(|attribute| container.parameter(attribute).is_some())
+        || all.iter().any(|other| points_to(other, &reference))
+}
+
+fn points_to(resource: &Resource, reference: &str) -> bool {
+    for attribute in ORDERING {
+        let Some(targets) = resource.parameter(attribute) else { continue };
+        if forms::plain(targets).leaves().any(|(_, target)| target.as_str() == Some(reference)) {
+            return true;
+        }
+    }
+    false
 }

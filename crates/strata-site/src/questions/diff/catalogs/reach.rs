@@ -1,71 +1,101 @@
-//! Which hosts a change can reach.
+//! Finds the hosts that a change can reach, so that the others need no comparison.
+//!
+//! Changed code may reach any host. Changed data reaches the hosts that read its file. A *foreign*
+//! file, which is neither code nor data, reaches the hosts whose catalogs may read it.
 
 use std::collections::BTreeSet;
+use std::ops::Range;
 
+use strata_files::OldAndNew;
 use strata_puppet::NodeMatch;
 use strata_puppet::catalog::forms;
 
-use crate::kinds::puppet::Fleet;
+use super::typical::FEW_SAMPLES;
 use crate::kinds::puppet::catalog::HostCatalog;
+use crate::kinds::puppet::{Fleet, Site};
 use crate::model::diff::{Differences, Gap};
 use crate::model::{HostId, parallel};
 use crate::questions::diff::names::Names;
 use crate::questions::diff::tree_changes::TreeChanges;
 
 /// The hosts whose catalogs may differ. Each of the others reads nothing that has changed.
-pub(super) struct Reach {
+pub(super) struct ReachedHosts {
     pub hosts: BTreeSet<HostId>,
     /// Whether one of the others has no catalog that could show which foreign files it reads.
     pub has_unknown_reader: bool,
 }
 
-impl Reach {
-    pub(super) fn of(
-        fleets: [&Fleet; 2],
+/// Says whether a host may read a changed file.
+enum ReadsChange {
+    Possibly,
+    No,
+    /// The host has no catalog that could tell.
+    Unknown,
+}
+
+impl ReachedHosts {
+    pub(super) fn find(
+        fleets: OldAndNew<&Fleet>,
         found: &Differences,
         files: Option<&TreeChanges<'_>>,
     ) -> Self {
-        let all = 0..fleets[1].hosts().len() as HostId;
+        let all = 0..fleets.new.hosts().len() as HostId;
+
+        let Some(files) = files else { return Self::all(all) };
+        let Some(data_readers) = &files.readers else { return Self::all(all) };
         // Only an evaluation can tell who runs a piece of code, or who has a variable that code sets.
-        let files =
-            files.filter(|it| !it.has_other_code && !found.gaps.contains_key(&Gap::Variable));
-        let Some(files @ TreeChanges { readers: Some(readers), .. }) = files else {
-            return Self { hosts: all.collect(), has_unknown_reader: false };
-        };
-        let mut reach = Self { hosts: readers.clone(), has_unknown_reader: false };
-        reach.hosts.extend(found.groups.iter().flat_map(|group| &group.hosts));
-        reach.hosts.extend(found.possible.values().flatten());
-        if fleets[1].is_typical() && all.len() > super::typical::FEW_SAMPLES {
-            reach.has_unknown_reader = true;
-        } else if !files.foreign.is_empty() {
-            let others: Vec<_> = all.filter(|id| !reach.hosts.contains(id)).collect();
-            reach.add_readers(fleets, &others, &files.names);
+        if files.has_other_code || found.gaps.contains_key(&Gap::Variable) {
+            return Self::all(all);
         }
-        reach
+
+        let mut reached = Self { hosts: data_readers.clone(), has_unknown_reader: false };
+        for group in &found.groups {
+            reached.hosts.extend(&group.hosts);
+        }
+        reached.hosts.extend(found.possible.values().flatten());
+        if fleets.new.is_typical() && all.len() > FEW_SAMPLES {
+            // There are too many samples to evaluate them all.
+            reached.has_unknown_reader = true;
+        } else if !files.foreign.is_empty() {
+            let others: Vec<_> = all.filter(|id| !reached.hosts.contains(id)).collect();
+            reached.add_readers(fleets, &others, &files.names);
+        }
+        reached
+    }
+
+    fn all(hosts: Range<HostId>) -> Self {
+        Self { hosts: hosts.collect(), has_unknown_reader: false }
     }
 
     /// Adds the hosts for which code, Ruby or the server may read a file with one of these names.
-    fn add_readers(&mut self, [old, new]: [&Fleet; 2], candidates: &[HostId], names: &Names) {
-        new.prepare_catalogs();
-        let answers = parallel::map_deep(candidates, |id| match new.catalog(*id) {
-            Ok(catalog) if is_empty(&catalog) => None,
-            Ok(catalog) => {
-                let mut read = read_unseen(&catalog, names);
-                for path in &catalog.catalog.files {
-                    names.find_in(path, &mut read);
+    fn add_readers(&mut self, fleets: OldAndNew<&Fleet>, candidates: &[HostId], names: &Names) {
+        fleets.new.prepare_catalogs();
+        let answers = parallel::map_deep(candidates, |id| reads_change(fleets, *id, names));
+        for (id, answer) in candidates.iter().zip(answers) {
+            match answer {
+                ReadsChange::Possibly => {
+                    self.hosts.insert(*id);
                 }
-                Some(!read.is_empty())
-            }
-            // It may fail because of such a file.
-            Err(_) if old.catalog(*id).is_ok() => Some(true),
-            Err(_) => None,
-        });
-        for (id, is_reader) in candidates.iter().zip(answers) {
-            self.has_unknown_reader |= is_reader.is_none();
-            if is_reader == Some(true) {
-                self.hosts.insert(*id);
+                ReadsChange::No => {}
+                ReadsChange::Unknown => self.has_unknown_reader = true,
             }
         }
+    }
+}
+
+fn reads_change(fleets: OldAndNew<&Fleet>, host: HostId, names: &Names) -> ReadsChange {
+    match fleets.new.catalog(host) {
+        Ok(catalog) if is_empty(&catalog) => ReadsChange::Unknown,
+        Ok(catalog) => {
+            let mut read = read_unseen(&catalog, names);
+            for path in &catalog.catalog.files {
+                names.find_in(path, &mut read);
+            }
+            if read.is_empty() { ReadsChange::No } else { ReadsChange::Possibly }
+        }
+        // The host may start failing because of a changed file.
+        Err(_) if fleets.old.catalog(host).is_ok() => ReadsChange::Possibly,
+        Err(_) => ReadsChange::Unknown,
     }
 }
 
@@ -75,26 +105,36 @@ pub(super) fn is_empty(HostCatalog { catalog, .. }: &HostCatalog) -> bool {
 }
 
 /// Whether the patterns that both sides have in their node definitions come in another order.
-pub(super) fn has_reordered_nodes([old, new]: [&Fleet; 2]) -> bool {
-    old.parts.iter().zip(&new.parts).any(|(old, new)| {
-        let [old, new] = [old, new].map(|part| {
-            let nodes = part.site.code.environment().nodes();
-            nodes.filter_map(pattern_of).collect::<Vec<_>>()
-        });
-        let [in_old, in_new] = [&old, &new].map(BTreeSet::from_iter);
-        !old.iter().filter(|it| in_new.contains(it)).eq(new.iter().filter(|it| in_old.contains(it)))
-    })
+pub(super) fn has_reordered_nodes(fleets: OldAndNew<&Fleet>) -> bool {
+    for (old_part, new_part) in fleets.old.parts.iter().zip(&fleets.new.parts) {
+        let old = node_patterns(&old_part.site);
+        let new = node_patterns(&new_part.site);
+        let in_old = BTreeSet::from_iter(&old);
+        let in_new = BTreeSet::from_iter(&new);
+        let old_order = old.iter().filter(|pattern| in_new.contains(pattern));
+        let new_order = new.iter().filter(|pattern| in_old.contains(pattern));
+        if !old_order.eq(new_order) {
+            return true;
+        }
+    }
+    false
 }
 
-fn pattern_of(node: &NodeMatch) -> Option<&str> {
-    if let NodeMatch::Regex(source) = node { Some(source) } else { None }
+fn node_patterns(site: &Site) -> Vec<&str> {
+    let mut patterns: Vec<&str> = Vec::new();
+    for node in site.code.environment().nodes() {
+        if let NodeMatch::Regex(pattern) = node {
+            patterns.push(pattern);
+        }
+    }
+    patterns
 }
 
 /// Lists the changed files that a path on the server, or Ruby that reads files, may lead to.
 pub(super) fn read_unseen<'n>(catalog: &HostCatalog, names: &'n Names) -> BTreeSet<&'n String> {
     let mut found = BTreeSet::new();
     for path in &catalog.catalog.unseen_paths {
-        let plain = path.unmark().0;
+        let (plain, _) = path.unmark();
         names.find_in(plain.as_str().unwrap_or_default(), &mut found);
         if forms::is_opaque(path) {
             names.find_in(&format!("{}*", forms::known_start(&plain)), &mut found);

@@ -1,14 +1,18 @@
-//! The files behind `puppet:///modules/…`, which are part of the resources that name them.
+//! Compares the *served files*: the files of modules that resources get through `source`.
+//!
+//! A catalog only has a URL such as `puppet:///modules/web/a.conf`. The resource still changes if
+//! `web/files/a.conf` does. In this file, `web/a.conf` is the *served name* of that URL.
 
 use std::collections::{BTreeMap, BTreeSet};
-use std::sync::{Arc, Mutex, PoisonError};
+use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 
 use hashbrown::HashMap;
-use strata_files::{Changes, Entries};
+use strata_files::{Changes, Entries, OldAndNew};
 use strata_hiera::Tree;
-use strata_puppet::catalog::forms;
+use strata_puppet::catalog::{forms, served_name};
 use strata_value::Value;
 
+use super::{newest, part_of};
 use crate::kinds::puppet::Fleet;
 use crate::kinds::puppet::catalog::Resource;
 use crate::kinds::puppet::code::module_directories;
@@ -16,200 +20,256 @@ use crate::model::HostId;
 
 /// Finds the differences between the served files of two fleets. All hosts share its answers.
 pub(super) struct ServedFiles<'f> {
-    fleets: [&'f Fleet; 2],
+    fleets: OldAndNew<&'f Fleet>,
     changes: Option<&'f Changes>,
-    /// The changed paths in some `files`, also by the links that lead to them. `None` if any may differ.
+    /// The changed paths in any `files` directory, also by the links that lead to them. `None` if any may differ.
     changed_paths: Option<Vec<String>>,
-    /// By the part of each fleet and the URLs on each side.
-    known: Mutex<HashMap<Question, Arc<[ChangedFile]>>>,
+    cache: Mutex<HashMap<SourceQuery, Arc<[ChangedFile]>>>,
 }
 
-type Question = ([usize; 2], [Vec<String>; 2], bool, bool);
+/// The inputs of [`ServedFiles::compare`] that decide its answer.
+#[derive(PartialEq, Eq, Hash)]
+struct SourceQuery {
+    /// The position of the host's tree in each fleet.
+    parts: OldAndNew<usize>,
+    served_names: OldAndNew<Vec<String>>,
+    select: SourceSelect,
+    /// Whether the resource copies the permissions of its source.
+    takes_mode: bool,
+}
+
+/// The attribute `sourceselect`, which says how many of several URLs count.
+#[derive(Clone, Copy, PartialEq, Eq, Hash)]
+enum SourceSelect {
+    /// Only the first URL that exists.
+    First,
+    All,
+}
+
+/// The path of each file that a resource gets, by its name below the URL.
+///
+/// The name is empty if the URL names the file itself.
+type PathsByName = BTreeMap<String, String>;
 
 /// One file that a resource gets with other content.
 pub(super) struct ChangedFile {
     /// The path as the user knows it, on the new side if it is there.
     pub path: String,
     /// Whether the resource names a directory above it.
-    is_below: bool,
+    is_in_directory: bool,
     /// `None` if the side lacks the file.
-    pub contents: [Option<Vec<u8>>; 2],
+    pub contents: OldAndNew<Option<Vec<u8>>>,
 }
 
 impl<'f> ServedFiles<'f> {
-    pub(super) fn new(fleets: [&'f Fleet; 2], changes: Option<&'f Changes>) -> Self {
-        Self { fleets, changes, changed_paths: changes.map(changed_paths), known: Mutex::default() }
+    pub(super) fn new(fleets: OldAndNew<&'f Fleet>, changes: Option<&'f Changes>) -> Self {
+        Self { fleets, changes, changed_paths: changes.map(changed_paths), cache: Mutex::default() }
     }
 
     /// Whether any file of any module may differ.
     pub(super) fn may_differ(&self) -> bool {
+        let (Some(changes), Some(paths)) = (self.changes, &self.changed_paths) else { return true };
         // A link may also lead to a module, or to a directory of them.
-        self.changes.is_some_and(|it| !it.changed.is_empty() && !it.links.is_empty())
-            || self.changed_paths.as_ref().is_none_or(|paths| !paths.is_empty())
+        let may_differ_behind_link = !changes.changed.is_empty() && !changes.links.is_empty();
+        may_differ_behind_link || !paths.is_empty()
     }
 
     /// Whether an opaque `source` may lead to a changed file, as far as its known start tells.
     pub(super) fn may_name_changed(&self, source: &Value) -> bool {
         let Some(paths) = &self.changed_paths else { return true };
-        let plain = source.unmark_deep().0;
-        let may_name = |start: &str, path: &String| {
-            let Some((home, rest)) = path.split_once("/files/") else { return false };
-            let module = home.rsplit('/').next().unwrap_or_default();
-            let name = format!("{module}/{rest}");
-            match strata_puppet::catalog::served_name(start) {
-                Some(known) => name.starts_with(known) || known.starts_with(&name),
-                None => start.starts_with("puppet:") || "puppet:".starts_with(start),
+        let (plain, _) = source.unmark_deep();
+        for (_, url) in plain.leaves() {
+            let url_start = forms::known_start(url);
+            if paths.iter().any(|path| may_lead_to(url_start, path)) {
+                return true;
             }
-        };
-        let mut starts = plain.leaves().map(|(_, leaf)| forms::known_start(leaf));
-        starts.any(|start| paths.iter().any(|path| may_name(start, path)))
+        }
+        false
     }
 
-    /// Whether a name for `file` that starts so may lead to a changed file.
+    /// Whether an argument of `file` with this start may lead to a changed file.
     pub(super) fn may_have_changed(&self, start: &str) -> bool {
-        let is_in_module = start.find('/').is_some_and(|at| at > 0) && !start.contains("..");
+        let is_in_module = start.find('/').is_some_and(|slash| slash > 0) && !start.contains("..");
         !is_in_module || self.may_name_changed(&Value::string(format!("puppet:///modules/{start}")))
     }
 
-    /// Compares what two resources get through their attribute `source`.
+    /// Compares the files that two resources get through their attribute `source`.
     pub(super) fn compare(
         &self,
-        hosts: [HostId; 2],
-        resources: [&Resource; 2],
+        hosts: OldAndNew<HostId>,
+        resources: OldAndNew<&Resource>,
     ) -> Arc<[ChangedFile]> {
-        let urls = resources.map(urls);
-        if urls.iter().any(Vec::is_empty) {
+        let served_names = resources.map(served_names);
+        if served_names.iter().any(Vec::is_empty) {
             return Arc::default();
         }
-        let takes_all =
-            resources[1].parameter("sourceselect").and_then(Value::as_str) == Some("all");
-        let parts = [0, 1].map(|side| self.fleets[side].places[hosts[side] as usize].0);
-        let permissions = resources[1].parameter("source_permissions").and_then(Value::as_str);
-        let takes_mode = permissions.is_some_and(|it| it != "ignore");
-        let question = (parts, urls, takes_all, takes_mode);
-        if let Some(known) =
-            self.known.lock().unwrap_or_else(PoisonError::into_inner).get(&question)
-        {
-            return Arc::clone(known);
+        let select = match resources.new.parameter("sourceselect").and_then(Value::as_str) {
+            Some("all") => SourceSelect::All,
+            _ => SourceSelect::First,
+        };
+        let permissions = resources.new.parameter("source_permissions").and_then(Value::as_str);
+        let query = SourceQuery {
+            parts: OldAndNew::from_fn(|side| part_of(self.fleets[side], hosts[side])),
+            served_names,
+            select,
+            takes_mode: !matches!(permissions, None | Some("ignore")),
+        };
+        if let Some(cached) = self.cache().get(&query) {
+            return Arc::clone(cached);
         }
-        let trees = [0, 1].map(|side| self.fleets[side].tree(hosts[side]));
-        let [old, new] = [0, 1].map(|side| files(trees[side], &question.1[side], takes_all));
-        let found: Arc<[_]> = self.changed(trees, [&old, &new], takes_mode).into();
-        self.known
-            .lock()
-            .unwrap_or_else(PoisonError::into_inner)
-            .insert(question, Arc::clone(&found));
-        found
+        let trees = OldAndNew::from_fn(|side| self.fleets[side].tree(hosts[side]));
+        let changed: Arc<[_]> = self.changed_files(trees, &query).into();
+        self.cache().insert(query, Arc::clone(&changed));
+        changed
     }
 
     /// Whether both resources get the same content from modules, whatever their URLs are.
-    pub(super) fn are_equal(&self, hosts: [HostId; 2], resources: [&Resource; 2]) -> bool {
-        let is_known = |side: usize| {
-            let resource = resources[side];
-            let urls = urls(resource);
-            let tree = self.fleets[side].tree(hosts[side]);
-            let paths = files(tree, &urls, false);
-            // Puppet makes a link of a source that is one.
-            let is_link = |path: &String| {
-                let (directory, name) = path.rsplit_once('/').unwrap_or_default();
-                tree.files().identity(path)
-                    != format!("{}/{name}", tree.files().identity(directory))
-            };
-            resource.parameter("source").is_some_and(|it| it.leaves().count() == urls.len())
-                && resource.parameter("source_permissions").is_none()
-                && !paths.is_empty()
-                && !paths.values().any(is_link)
-        };
-        self.compare(hosts, resources).is_empty() && is_known(0) && is_known(1)
+    pub(super) fn are_equal(
+        &self,
+        hosts: OldAndNew<HostId>,
+        resources: OldAndNew<&Resource>,
+    ) -> bool {
+        self.compare(hosts, resources).is_empty()
+            && has_known_content(self.fleets.old.tree(hosts.old), resources.old)
+            && has_known_content(self.fleets.new.tree(hosts.new), resources.new)
     }
 
-    fn changed(
-        &self,
-        trees: [&Tree; 2],
-        sides: [&BTreeMap<String, String>; 2],
-        takes_mode: bool,
-    ) -> Vec<ChangedFile> {
+    fn cache(&self) -> MutexGuard<'_, HashMap<SourceQuery, Arc<[ChangedFile]>>> {
+        self.cache.lock().unwrap_or_else(PoisonError::into_inner)
+    }
+
+    fn changed_files(&self, trees: OldAndNew<&Tree>, query: &SourceQuery) -> Vec<ChangedFile> {
+        let old_files = find_files(trees.old, &query.served_names.old, query.select);
+        let new_files = find_files(trees.new, &query.served_names.new, query.select);
+        let names: BTreeSet<_> = old_files.keys().chain(new_files.keys()).collect();
         let mut changed = Vec::new();
-        for name in sides.into_iter().flat_map(BTreeMap::keys).collect::<BTreeSet<_>>() {
-            let paths = sides.map(|files| files.get(name));
-            if let [Some(old), Some(new)] = paths
-                && self
-                    .is_untouched([trees[0].files().identity(old), trees[1].files().identity(new)])
-            {
+        for name in names {
+            let paths = OldAndNew { old: old_files.get(name), new: new_files.get(name) };
+            if self.is_untouched(trees, paths) {
                 continue;
             }
-            let read = |side: usize| trees[side].files().read(paths[side]?, u64::MAX).ok()?;
-            let contents = [0, 1].map(|side| read(side).map(strata_files::Contents::into_vec));
+            let contents = OldAndNew::from_fn(|side| read(trees[side], paths[side]?));
             // A file that cannot be read has no contents on either side, and may have changed.
+            let may_have_other_contents = contents.old != contents.new || contents.old.is_none();
             // If git lists it with the same contents, its mode has changed.
-            let has_other_mode = takes_mode && self.changes.is_some() && paths[0] == paths[1];
-            if contents[0] != contents[1] || contents[0].is_none() || has_other_mode {
-                let side = usize::from(paths[1].is_some());
-                let path =
-                    paths[side].map(|it| trees[side].files().display(it)).unwrap_or_default();
-                changed.push(ChangedFile { path, is_below: !name.is_empty(), contents });
+            let has_other_mode =
+                query.takes_mode && self.changes.is_some() && paths.old == paths.new;
+            if may_have_other_contents || has_other_mode {
+                let path = match newest(paths) {
+                    Some((side, path)) => trees[side].files().display(path),
+                    None => String::new(),
+                };
+                changed.push(ChangedFile { path, is_in_directory: !name.is_empty(), contents });
             }
         }
         changed
     }
 
-    fn is_untouched(&self, [old, new]: [String; 2]) -> bool {
+    /// Whether both paths lead to the same file, and git does not list it as changed.
+    fn is_untouched(&self, trees: OldAndNew<&Tree>, paths: OldAndNew<Option<&String>>) -> bool {
+        let (Some(old_path), Some(new_path)) = (paths.old, paths.new) else { return false };
+        let old = trees.old.files().identity(old_path);
+        let new = trees.new.files().identity(new_path);
         old == new && self.changes.is_some_and(|changes| !changes.changed.contains(&new))
     }
 }
 
+/// Reads a whole file. Returns `None` if it is missing or cannot be read.
+pub(super) fn read(tree: &Tree, path: &str) -> Option<Vec<u8>> {
+    Some(tree.files().read(path, u64::MAX).ok()??.into_vec())
+}
+
+/// Says why the agent may not fetch a file.
+pub(super) fn doubt(resource: &Resource, file: &ChangedFile) -> Option<&'static str> {
+    if resource.parameter("ensure").and_then(Value::as_str) == Some("absent") {
+        return Some("it is absent");
+    }
+    if resource.ty != "File" || !file.is_in_directory {
+        return None;
+    }
+    let recurses =
+        resource.parameter("recurse").is_some_and(|value| value.as_bool() != Some(false));
+    if !recurses {
+        return Some("it does not recurse");
+    }
+    resource.parameter("ignore").is_some().then_some("it ignores some files")
+}
+
+/// See [`ServedFiles::changed_paths`].
 fn changed_paths(changes: &Changes) -> Vec<String> {
     let mut paths = changes.changed.clone();
     for (link, target) in &changes.links {
-        let below = changes.changed.iter().filter_map(|path| path.strip_prefix(target));
-        paths.extend(below.map(|rest| format!("{link}{rest}")));
+        for path in &changes.changed {
+            if let Some(below_target) = path.strip_prefix(target) {
+                paths.push(format!("{link}{below_target}"));
+            }
+        }
     }
     paths.retain(|path| path.contains("/files/"));
     paths
 }
 
-/// Says why the agent may not fetch a file.
-pub(super) fn doubt(resource: &Resource, file: &ChangedFile) -> Option<&'static str> {
-    let recurses = resource.parameter("recurse").is_some_and(|it| it.as_bool() != Some(false));
-    match resource.parameter("ensure").and_then(Value::as_str) {
-        Some("absent") => Some("it is absent"),
-        _ if resource.ty != "File" || !file.is_below => None,
-        _ if !recurses => Some("it does not recurse"),
-        _ if resource.parameter("ignore").is_some() => Some("it ignores some files"),
-        _ => None,
+/// Whether a URL with this start may name a file, or a directory above it.
+fn may_lead_to(url_start: &str, path: &str) -> bool {
+    let Some((module_path, path_in_files)) = path.split_once("/files/") else { return false };
+    let module = module_path.rsplit('/').next().unwrap_or_default();
+    let name = format!("{module}/{path_in_files}");
+    match served_name(url_start) {
+        Some(name_start) => name.starts_with(name_start) || name_start.starts_with(&name),
+        None => url_start.starts_with("puppet:") || "puppet:".starts_with(url_start),
     }
 }
 
-/// Lists the known URLs of a resource that name files of modules, each from the name of the module on.
-fn urls(resource: &Resource) -> Vec<String> {
-    let Some(source) = resource.parameter("source").filter(|it| !forms::is_opaque(it)) else {
-        return Vec::new();
-    };
-    let plain = source.unmark_deep().0;
-    let texts = plain.leaves().filter_map(|(_, leaf)| leaf.as_str());
-    texts.filter_map(strata_puppet::catalog::served_name).map(str::to_owned).collect()
+/// Whether a resource gets nothing from its `source` but the content of regular files in modules.
+fn has_known_content(tree: &Tree, resource: &Resource) -> bool {
+    let Some(source) = resource.parameter("source") else { return false };
+    let names = served_names(resource);
+    let paths = find_files(tree, &names, SourceSelect::First);
+    let has_only_served_urls = source.leaves().count() == names.len();
+    has_only_served_urls
+        && resource.parameter("source_permissions").is_none()
+        && !paths.is_empty()
+        // Puppet makes a link of a source that is one.
+        && !paths.values().any(|path| is_link(tree, path))
 }
 
-/// Returns the path of each file that some URLs give, by its name below the URL. The first URL that exists wins.
-fn files(tree: &Tree, urls: &[String], takes_all: bool) -> BTreeMap<String, String> {
+fn is_link(tree: &Tree, path: &str) -> bool {
+    let (directory, name) = path.rsplit_once('/').unwrap_or_default();
+    tree.files().identity(path) != format!("{}/{name}", tree.files().identity(directory))
+}
+
+/// Lists the served names in the `source` of a resource, unless it is opaque.
+fn served_names(resource: &Resource) -> Vec<String> {
+    let Some(source) = resource.parameter("source") else { return Vec::new() };
+    if forms::is_opaque(source) {
+        return Vec::new();
+    }
+    let (plain, _) = source.unmark_deep();
+    let urls = plain.leaves().filter_map(|(_, leaf)| leaf.as_str());
+    urls.filter_map(served_name).map(str::to_owned).collect()
+}
+
+/// Finds the files behind some served names. If several have a file of one name, the first wins.
+fn find_files(tree: &Tree, served_names: &[String], select: SourceSelect) -> PathsByName {
     let modules = module_directories(tree);
     let mut found = BTreeMap::new();
-    for url in urls {
-        let (module, rest) = url.split_once('/').unwrap_or((url, ""));
+    for name in served_names {
+        let (module, path_in_files) = name.split_once('/').unwrap_or((name, ""));
         let Some(directory) = modules.get(module) else { continue };
-        let path = strata_files::path::clean(&format!("{directory}/files/{rest}"));
+        let path = strata_files::path::clean(&format!("{directory}/files/{path_in_files}"));
         if !tree.files().exists(&path) {
             continue;
         }
         add_files(tree, &path, "", &mut found);
-        if !takes_all {
+        if select == SourceSelect::First {
             break;
         }
     }
     found
 }
 
-fn add_files(tree: &Tree, path: &str, name: &str, found: &mut BTreeMap<String, String>) {
+/// Adds the file at `path`, or all files below it.
+fn add_files(tree: &Tree, path: &str, name: &str, found: &mut PathsByName) {
     /// Symbolic links can form loops.
     const MAX_DEPTH: usize = 32;
     match tree.files().list(path, Entries::All) {

@@ -1,4 +1,7 @@
-//! Reads who refreshes whom in a Puppet catalog. The evaluator has turned each `~>` into `notify`.
+//! Finds the services and commands that a change refreshes.
+//!
+//! This file builds a [`RefreshGraph`] from the `notify` and `subscribe` attributes of a catalog. The
+//! evaluator has turned each `~>` into `notify`. A node has the position of its resource in the catalog.
 
 use hashbrown::HashMap;
 use strata_value::Value;
@@ -7,51 +10,65 @@ use crate::kinds::puppet::catalog::{Catalog, Resource, concat, forms};
 use crate::model::diff::refreshes::{Reaction, RefreshGraph, RefreshNode};
 use crate::model::diff::{Change, Edit, Kind, Role};
 
+/// The types that act when they get an event.
 const REFRESHABLE: [&str; 3] = ["Exec", "Mount", "Service"];
 
 struct Subscriptions {
     graph: RefreshGraph,
-    /// By each [`normalized`] reference that names a resource.
+    /// The position of each resource, by each [`normalized`] reference that names it.
     positions: HashMap<String, usize>,
 }
 
 /// Gives each change of a host the resources that it refreshes in the new catalog.
 pub(super) fn add_refreshes(catalog: &Catalog, changes: &mut [Change]) {
-    let mut subscriptions = None;
-    for Change { edit, refreshes, .. } in changes.iter_mut().filter(|it| it.may_send_event()) {
-        let all = subscriptions.get_or_insert_with(|| Subscriptions::of(catalog));
-        if let Some(at) = all.source(catalog, edit) {
-            let is_command = catalog.resources[at].ty == "Exec";
-            *refreshes = all.graph.refreshes(at, edit.attribute(), is_command);
+    // The graph is built only if some change needs it.
+    let mut cached = None;
+    for change in changes {
+        if !change.may_send_event() {
+            continue;
+        }
+        let subscriptions = cached.get_or_insert_with(|| Subscriptions::of(catalog));
+        if let Some(sender) = subscriptions.sender_of(catalog, &change.edit) {
+            let is_command = catalog.resources[sender].ty == "Exec";
+            change.refreshes =
+                subscriptions.graph.refreshes(sender, change.edit.attribute(), is_command);
         }
     }
 }
 
 impl Subscriptions {
     fn of(catalog: &Catalog) -> Self {
-        let nodes = catalog.resources.iter().map(|it| node(catalog, it)).collect();
+        let nodes = catalog.resources.iter().map(|resource| node(catalog, resource)).collect();
         let positions = HashMap::with_capacity(catalog.resources.len());
-        let mut all = Self { graph: RefreshGraph(nodes), positions };
-        let applied = || catalog.resources.iter().enumerate().filter(|(_, it)| it.is_collected);
-        // Secret titles all look the same.
-        for (at, resource) in applied().filter(|(_, it)| !forms::has_secret(&it.title)) {
-            let reference = match resource.title.as_str() {
-                Some(title) => joined(resource.ty, title),
-                None => normalized(&resource.reference()),
-            };
-            all.positions.insert(reference, at);
-            let has_path = matches!(resource.ty, "File" | concat::FILE);
-            for attribute in [if has_path { "path" } else { "name" }, "alias"] {
-                for name in strings(resource.parameter(attribute)) {
-                    all.positions.entry(joined(resource.ty, &name)).or_insert(at);
-                }
+        let mut subscriptions = Self { graph: RefreshGraph(nodes), positions };
+        for (at, resource) in catalog.resources.iter().enumerate() {
+            // Secret titles all look the same.
+            if resource.is_collected && !forms::has_secret(&resource.title) {
+                subscriptions.add_names(at, resource);
             }
         }
-        for (at, resource) in applied() {
-            all.add_containers(at, resource);
-            all.add_subscriptions(at, resource);
+        for (at, resource) in catalog.resources.iter().enumerate() {
+            if resource.is_collected {
+                subscriptions.add_containers(at, resource);
+                subscriptions.add_subscriptions(at, resource);
+            }
         }
-        all
+        subscriptions
+    }
+
+    /// Records each reference that names a resource. A title wins over the other names.
+    fn add_names(&mut self, at: usize, resource: &Resource) {
+        let reference = match resource.title.as_str() {
+            Some(title) => joined(resource.ty, title),
+            None => normalized(&resource.reference()),
+        };
+        self.positions.insert(reference, at);
+        let namevar = if matches!(resource.ty, "File" | concat::FILE) { "path" } else { "name" };
+        for attribute in [namevar, "alias"] {
+            for name in strings(resource.parameter(attribute)) {
+                self.positions.entry(joined(resource.ty, &name)).or_insert(at);
+            }
+        }
     }
 
     fn add_containers(&mut self, at: usize, resource: &Resource) {
@@ -79,9 +96,8 @@ impl Subscriptions {
     /// Adds a resource that the catalog lacks. A missing module may declare it.
     fn add_unseen(&mut self, reference: String) -> usize {
         let mut node = RefreshNode::default();
-        if reference
-            .split_once('[')
-            .is_some_and(|(ty, _)| ty == "Class" || REFRESHABLE.contains(&ty))
+        if let Some((ty, _)) = reference.split_once('[')
+            && (ty == "Class" || REFRESHABLE.contains(&ty))
         {
             node.reaction = Reaction::Refreshes(reference);
         }
@@ -94,11 +110,11 @@ impl Subscriptions {
     }
 
     fn find_all<'v>(&self, references: impl IntoIterator<Item = &'v Value>) -> Vec<usize> {
-        strings(references).iter().filter_map(|it| self.find(it)).collect()
+        strings(references).iter().filter_map(|reference| self.find(reference)).collect()
     }
 
     /// Finds the resource that sends the event of an edit.
-    fn source(&self, catalog: &Catalog, edit: &Edit) -> Option<usize> {
+    fn sender_of(&self, catalog: &Catalog, edit: &Edit) -> Option<usize> {
         let at = if edit.role == Role::Assembled {
             self.find(&edit.key.replacen("Concat", concat::FILE, 1))?
         } else {
@@ -107,12 +123,14 @@ impl Subscriptions {
         let resource = &catalog.resources[at];
         // The members of a container have their own edits.
         let is_container = !self.graph.0[at].members.is_empty()
-            || resource.ty == "Class" && !is_unseen(catalog, resource);
+            || (resource.ty == "Class" && !is_of_missing_module(catalog, resource));
         let is_new_anchor = resource.ty == "Anchor" && edit.kind == Kind::Added;
-        (!is_container && !is_new_anchor && !is_set(resource, "noop", &["true"])).then_some(at)
+        (!is_container && !is_new_anchor && !is_noop(resource)).then_some(at)
     }
 }
 
+/// Returns one spelling for all references to a resource.
+///
 /// A reference that is written as a string keeps its spelling, as in `'Class[::ntp]'` or `'File[/etc/]'`.
 fn normalized(reference: &str) -> String {
     let (ty, title) = reference.split_once('[').unwrap_or((reference, ""));
@@ -134,12 +152,13 @@ fn joined(ty: &str, title: &str) -> String {
     reference
 }
 
+/// Returns the node of a resource, without its edges.
 fn node(catalog: &Catalog, resource: &Resource) -> RefreshNode {
     let reaction = match resource.ty {
-        _ if is_set(resource, "noop", &["true"]) => Reaction::Ignores,
-        "Service" if is_set(resource, "ensure", &["stopped", "false"]) => Reaction::Relays,
+        _ if is_noop(resource) => Reaction::Ignores,
+        "Service" if is_stopped(resource) => Reaction::Relays,
         "Package" | "Anchor" => Reaction::Relays,
-        ty if REFRESHABLE.contains(&ty) || is_unseen(catalog, resource) => {
+        ty if REFRESHABLE.contains(&ty) || is_of_missing_module(catalog, resource) => {
             Reaction::Refreshes(resource.reference())
         }
         _ => Reaction::Ignores,
@@ -147,15 +166,20 @@ fn node(catalog: &Catalog, resource: &Resource) -> RefreshNode {
     RefreshNode { reaction, is_uncertain: resource.condition.is_some(), ..RefreshNode::default() }
 }
 
-/// Whether it is a class or a defined type of a module that is not installed.
-fn is_unseen(catalog: &Catalog, resource: &Resource) -> bool {
+/// Whether a resource is a class or a defined type of a module that is not installed.
+fn is_of_missing_module(catalog: &Catalog, resource: &Resource) -> bool {
     let name = if resource.ty == "Class" { resource.title.as_str() } else { Some(resource.ty) };
-    let module = name.and_then(|it| it.split("::").next()).unwrap_or_default();
-    catalog.missing_modules.iter().any(|it| it.eq_ignore_ascii_case(module))
+    let module = name.unwrap_or_default().split("::").next().unwrap_or_default();
+    catalog.missing_modules.iter().any(|missing| missing.eq_ignore_ascii_case(module))
 }
 
-fn is_set(resource: &Resource, attribute: &str, words: &[&str]) -> bool {
-    resource.parameter(attribute).is_some_and(|it| words.contains(&forms::bare(it).as_str()))
+fn is_noop(resource: &Resource) -> bool {
+    resource.parameter("noop").is_some_and(|noop| forms::bare(noop) == "true")
+}
+
+fn is_stopped(service: &Resource) -> bool {
+    let Some(ensure) = service.parameter("ensure") else { return false };
+    matches!(forms::bare(ensure).as_str(), "stopped" | "false")
 }
 
 /// Lists the strings and references in some values, except for the secret and opaque ones.

@@ -1,147 +1,188 @@
 //! Shows each change of a file once, as its lines.
 //!
-//! One changed line of a fragment changes `Concat::Fragment[a]` and `Concat_fragment[a]`, and neither names the file.
-//! So both are marked as repeated, and the assembled file gets an edit of its own.
+//! The module `concat` assembles a file from fragments. One changed line of a fragment changes
+//! `Concat::Fragment[a]` and `Concat_fragment[a]`, and neither names the file. So both are marked as
+//! repeated, and the assembled file gets an edit of its own.
 
 use hashbrown::{HashMap, HashSet};
+use strata_files::OldAndNew;
 use strata_puppet::catalog::forms;
 use strata_value::{Key, Value};
 
-use super::{HostPair, NEW, OLD, change};
+use super::HostPair;
+use super::attributes::newest_condition;
 use crate::kinds::puppet::catalog::concat::{self, assemble, belongs};
 use crate::kinds::puppet::catalog::{Resource, has_lines, reason_of};
-use crate::model::diff::{Edit, Kind, Role};
+use crate::model::diff::{Change, Edit, Kind, Role};
 use crate::questions::diff::catalogs::attributes;
+use crate::questions::diff::catalogs::changes::{SideLocation, catalog_change};
+use crate::questions::diff::catalogs::order::declarer;
+
+/// The start of the types `Concat_file` and `Concat_fragment`.
+const CONCAT_PREFIX: &str = "Concat_";
 
 impl HostPair<'_> {
     /// Compares an attribute by lines, if it has several and is a secret as a whole on neither side.
     pub(super) fn edit_of_texts(
         &self,
-        resources: [&Resource; 2],
+        resources: OldAndNew<&Resource>,
         name: Key,
-        values: [Option<&Value>; 2],
+        values: OldAndNew<Option<&Value>>,
     ) -> Option<Edit> {
-        let values = [values[OLD]?, values[NEW]?];
-        if !values.into_iter().any(has_lines) {
+        let old_value = values.old?;
+        let new_value = values.new?;
+        if !has_lines(old_value) && !has_lines(new_value) {
             return None;
         }
-        let old = self.catalogs[OLD].catalog.content(values[OLD])?;
-        let new = self.catalogs[NEW].catalog.content(values[NEW])?;
-        let edit = attributes::of_contents(&resources[NEW].reference(), name, [&old, &new])?;
-        Some(under_conditions(edit, resources))
+        let contents = OldAndNew {
+            old: self.catalogs.old.catalog.content(old_value)?,
+            new: self.catalogs.new.catalog.content(new_value)?,
+        };
+        let edit = attributes::of_contents(&resources.new.reference(), name, contents.as_ref())?;
+        Some(with_doubt_of_condition(edit, resources))
     }
 
+    /// Adds an edit for each file of `concat` that changes, or has a fragment that changes.
     pub(super) fn add_assembled_files(&mut self) {
-        let keys = self.changes.iter().map(|it| &it.edit.key);
-        let changed: HashSet<_> = keys.filter(|it| it.starts_with("Concat_")).cloned().collect();
-        if changed.is_empty() {
+        let mut changed_references = HashSet::new();
+        for change in &self.changes {
+            if change.edit.key.starts_with(CONCAT_PREFIX) {
+                changed_references.insert(change.edit.key.clone());
+            }
+        }
+        if changed_references.is_empty() {
             return;
         }
-        let [old, new] = self.catalogs.map(|it| &it.catalog.resources);
-        let is_changed =
-            |it: &&Resource| it.ty.starts_with("Concat_") && changed.contains(&it.reference());
-        let touched: Vec<_> = old.iter().chain(new).filter(is_changed).collect();
-        for file in new.iter().filter(|it| is_written(it)) {
-            if (is_changed(&file) || touched.iter().any(|it| belongs(it, file) == Some(true)))
+        let is_changed = |resource: &&Resource| {
+            resource.ty.starts_with(CONCAT_PREFIX)
+                && changed_references.contains(&resource.reference())
+        };
+        let OldAndNew { old, new } = self.resources();
+        let changed_parts: Vec<_> = old.iter().chain(new).filter(is_changed).collect();
+        for file in new {
+            if !is_written_by_concat(file) {
+                continue;
+            }
+            let is_affected = is_changed(&file)
+                || changed_parts.iter().any(|part| belongs(part, file) == Some(true));
+            if is_affected
                 && let Some(earlier) =
-                    old.iter().find(|it| is_written(it) && it.title == file.title)
+                    old.iter().find(|old| is_written_by_concat(old) && old.title == file.title)
             {
-                self.add_assembled([earlier, file]);
+                self.add_assembled_file(OldAndNew { old: earlier, new: file });
             }
         }
     }
 
-    fn add_assembled(&mut self, files: [&Resource; 2]) {
-        let [old, new] = [OLD, NEW].map(|side| {
-            assemble(
-                self.catalogs[side],
-                self.sides.fleets[side].tree(self.hosts[side]),
-                files[side],
-            )
-        });
+    fn add_assembled_file(&mut self, files: OldAndNew<&Resource>) {
+        let fleets = self.comparison.fleets;
+        let old = assemble(self.catalogs.old, fleets.old.tree(self.hosts.old), files.old);
+        let new = assemble(self.catalogs.new, fleets.new.tree(self.hosts.new), files.new);
         // A fragment that is left out on one side would look like a certain change.
         if old.doubts != new.doubts {
             return;
         }
         let reference = format!("Concat[{}]", new.path);
-        let contents = [&old.content, &new.content];
+        let contents = OldAndNew { old: &old.content, new: &new.content };
         let Some(edit) = attributes::of_contents(&reference, Key::new("content"), contents) else {
             return;
         };
-        let mut references = HashSet::new();
-        // An exported fragment matters to other hosts too.
-        for fragment in old.fragments.iter().chain(&new.fragments).filter(|it| !it.is_exported) {
-            references.insert(fragment.reference());
-            references.insert(format!("Concat::Fragment[{}]", forms::bare(&fragment.title)));
+        let mut fragments = HashSet::new();
+        for fragment in old.fragments.iter().chain(&new.fragments) {
+            // An exported fragment matters to other hosts too.
+            if !fragment.is_exported {
+                fragments.insert(fragment.reference());
+                fragments.insert(format!("Concat::Fragment[{}]", forms::bare(&fragment.title)));
+            }
         }
-        let edit = Edit { role: Role::Assembled, ..under_conditions(edit, files) };
-        let mut assembled = change(edit, self.causes.only_key(), (NEW, None));
+        let edit = Edit { role: Role::Assembled, ..with_doubt_of_condition(edit, files) };
+        let mut assembled = catalog_change(edit, self.causes.only_key(), SideLocation::NONE);
+        self.absorb_fragments(&fragments, &mut assembled);
+        self.changes.push(assembled);
+    }
+
+    /// Marks the changes of some fragments as repeated. Their file gets their locations, and their cause if they agree.
+    fn absorb_fragments(&mut self, references: &HashSet<String>, file: &mut Change) {
         let mut causes = HashSet::new();
-        for part in &mut self.changes {
-            if references.contains(&part.edit.key) && changes_text(&part.edit) {
-                part.edit.role = Role::Repeated;
-                causes.insert(part.edit.cause.clone());
-                // The other type is declared inside the module `concat`.
-                if part.edit.key.starts_with("Concat::") || part.edit.path.ends_with(".source") {
-                    assembled.old_locations.extend(part.old_locations.iter().cloned());
-                    assembled.new_locations.extend(part.new_locations.iter().cloned());
-                }
+        for change in &mut self.changes {
+            if !references.contains(&change.edit.key) || !only_changes_text(&change.edit) {
+                continue;
+            }
+            change.edit.role = Role::Repeated;
+            causes.insert(change.edit.cause.clone());
+            // `Concat_fragment` is declared inside the module `concat`, and that location helps nobody.
+            if change.edit.key.starts_with("Concat::") || change.edit.path.ends_with(".source") {
+                file.old_locations.extend(change.old_locations.iter().cloned());
+                file.new_locations.extend(change.new_locations.iter().cloned());
             }
         }
         if causes.len() == 1 {
-            assembled.edit.cause = causes.into_iter().next().flatten();
+            file.edit.cause = causes.into_iter().next().flatten();
         }
-        self.changes.push(assembled);
     }
 
     /// Marks the edit of a class or a defined type as repeated, if a resource in it has the same changed lines.
     pub(super) fn mark_passed_texts(&mut self) {
-        let texts = self.changes.iter().map(|it| &it.edit).filter(|it| it.is_excerpt);
+        let passed = self.paths_of_passed_texts();
+        for change in &mut self.changes {
+            if passed.contains(&change.edit.path) {
+                change.edit.role = Role::Repeated;
+            }
+        }
+    }
+
+    fn paths_of_passed_texts(&self) -> HashSet<String> {
         let mut by_resource: HashMap<&str, Vec<&Edit>> = HashMap::new();
-        for edit in texts {
-            by_resource.entry(&edit.key).or_default().push(edit);
+        for Change { edit, .. } in &self.changes {
+            if edit.is_excerpt {
+                by_resource.entry(&edit.key).or_default().push(edit);
+            }
         }
+        let mut passed = HashSet::new();
         if by_resource.len() < 2 {
-            return;
+            return passed;
         }
-        let resources = &self.catalogs[NEW].catalog.resources;
-        let edits_of =
-            |it: &Resource| by_resource.get(it.reference().as_str()).into_iter().flatten();
-        let mut repeated = HashSet::new();
+        let resources = &self.catalogs.new.catalog.resources;
+
         for resource in resources {
-            let Some(declarer) = resource.declared_by else { continue };
-            for inner in edits_of(resource) {
-                for outer in edits_of(&resources[declarer]) {
-                    if (&outer.old, &outer.new, &outer.doubt)
-                        == (&inner.old, &inner.new, &inner.doubt)
-                    {
-                        repeated.insert(outer.path.clone());
-                    }
+            let Some(container) = declarer(resources, resource) else { continue };
+            let Some(inner_edits) = by_resource.get(resource.reference().as_str()) else {
+                continue;
+            };
+            let Some(outer_edits) = by_resource.get(container.reference().as_str()) else {
+                continue;
+            };
+            for outer in outer_edits {
+                if inner_edits.iter().any(|inner| has_same_lines(outer, inner)) {
+                    passed.insert(outer.path.clone());
                 }
             }
         }
-        drop(by_resource);
-        for change in self.changes.iter_mut().filter(|it| repeated.contains(&it.edit.path)) {
-            change.edit.role = Role::Repeated;
-        }
+        passed
     }
 }
 
-fn under_conditions(mut edit: Edit, resources: [&Resource; 2]) -> Edit {
+fn has_same_lines(outer: &Edit, inner: &Edit) -> bool {
+    outer.old == inner.old && outer.new == inner.new && outer.doubt == inner.doubt
+}
+
+/// Gives an edit a doubt if an opaque value decides whether the host gets its resource.
+fn with_doubt_of_condition(mut edit: Edit, resources: OldAndNew<&Resource>) -> Edit {
     if edit.doubt.is_none() {
-        edit.doubt = resources.iter().rev().find_map(|it| it.condition.as_ref()).map(reason_of);
+        edit.doubt = newest_condition(resources).map(reason_of);
     }
     edit
 }
 
-fn is_written(file: &Resource) -> bool {
+fn is_written_by_concat(file: &Resource) -> bool {
     file.ty == concat::FILE
-        && file.parameter("ensure").is_none_or(|it| it.as_str() == Some("present"))
+        && file.parameter("ensure").is_none_or(|ensure| ensure.as_str() == Some("present"))
 }
 
 /// Whether the edit of a fragment does nothing but change the text of its file.
-fn changes_text(edit: &Edit) -> bool {
+fn only_changes_text(edit: &Edit) -> bool {
     match &edit.path[edit.key.len()..] {
+        // The whole fragment comes or goes.
         "" => edit.kind != Kind::Changed,
         attribute => matches!(attribute, ".content" | ".source" | ".order"),
     }

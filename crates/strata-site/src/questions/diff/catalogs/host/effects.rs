@@ -1,125 +1,146 @@
-//! Adds to the changes of a host what a reviewer needs to weigh them.
+//! Adds the details that a reviewer needs to weigh the changes of a host.
+//!
+//! These are the services that a change refreshes, its [`Effect`] on the host, and the missing fact or
+//! module behind its doubt.
 
 use hashbrown::{HashMap, HashSet};
-use strata_puppet::opaque;
+use strata_files::{DiffSide, OldAndNew};
+use strata_puppet::{Layout, opaque};
 
-use super::{HostPair, NEW};
+use super::HostPair;
+use super::resources::container_positions;
 use crate::kinds::puppet::catalog::Resource;
 use crate::model::diff::subject::type_of;
-use crate::model::diff::{Edit, Effect, MissingInput, Role};
+use crate::model::diff::{Change, Edit, Effect, MissingInput, Role};
+use crate::questions::diff::catalogs::order::declarer;
 use crate::questions::diff::catalogs::subscriptions::add_refreshes;
 
 impl HostPair<'_> {
     pub(super) fn add_effects(&mut self) {
-        add_refreshes(&self.catalogs[NEW].catalog, &mut self.changes);
-        for at in 0..self.changes.len() {
-            self.changes[at].effect =
-                self.changes[at].effect.min(self.effect(&self.changes[at].edit));
+        add_refreshes(&self.catalogs.new.catalog, &mut self.changes);
+        for position in 0..self.changes.len() {
+            let at_most = self.greatest_effect(&self.changes[position].edit);
+            let change = &mut self.changes[position];
+            change.effect = change.effect.min(at_most);
         }
         self.mark_containers();
         self.mark_defined_types();
-        if self.changes.iter().any(|it| it.edit.doubt.is_some()) {
-            let inputs = self.missing_inputs();
-            for change in &mut self.changes {
-                if let Some(input) = change.edit.doubt.as_ref().and_then(|it| inputs.get(it)) {
-                    change.missing_input = Some(input.clone());
-                }
-            }
-        }
+        self.add_missing_inputs();
     }
 
-    /// Marks the changes of one resource, from `first` on, that leave the host as it is.
+    /// Marks the changes of one resource, from `first_change` on, that leave the host as it is.
     pub(super) fn mark_moot(
         &mut self,
-        first: usize,
-        resources: [&Resource; 2],
+        first_change: usize,
+        resources: OldAndNew<&Resource>,
         is_container: bool,
     ) {
         // Another type may use the name of its source.
-        let takes_content = is_container || matches!(resources[NEW].ty, "File" | "Concat_fragment");
-        for change in &mut self.changes[first..] {
-            let is_move = takes_content
+        let takes_content = is_container || matches!(resources.new.ty, "File" | "Concat_fragment");
+        for change in &mut self.changes[first_change..] {
+            let is_moved_source = takes_content
                 && change.edit.attribute() == Some("source")
-                && self.sides.served.are_equal(self.hosts, resources);
-            if is_move || change.edit.is_moot(resources[NEW].parameter("ensure")) {
+                && self.comparison.served.are_equal(self.hosts, resources);
+            if is_moved_source || change.edit.is_moot(resources.new.parameter("ensure")) {
                 change.effect = Effect::Inert;
             }
         }
     }
 
-    /// A class that comes or goes only repeats its resources, if the catalog has those.
+    /// Marks a class that comes or goes as inert if the catalog has its resources, since it only repeats them.
     fn mark_containers(&mut self) {
-        let is_of_class = |edit: &Edit| edit.is_one_sided() && edit.class().is_some();
-        if !self.changes.iter().any(|it| is_of_class(&it.edit)) {
+        if !self.changes.iter().any(adds_or_removes_class) {
             return;
         }
         let mut containers = HashSet::new();
-        for resources in self.catalogs.map(|it| &it.catalog.resources) {
-            let declarers: HashSet<_> = resources.iter().filter_map(|it| it.declared_by).collect();
-            let declarers = declarers.iter().map(|at| &resources[*at]);
-            containers.extend(
-                declarers.filter(|it| it.parameter("noop").is_none()).map(Resource::reference),
-            );
+        for resources in self.resources() {
+            for position in container_positions(resources) {
+                let container = &resources[position];
+                if container.parameter("noop").is_none() {
+                    containers.insert(container.reference());
+                }
+            }
         }
         for change in &mut self.changes {
-            if is_of_class(&change.edit) && containers.contains(&change.edit.key) {
+            if adds_or_removes_class(change) && containers.contains(&change.edit.key) {
                 change.effect = Effect::Inert;
             }
         }
     }
 
+    /// Marks the changes of instances of defined types that declare resources.
     fn mark_defined_types(&mut self) {
         if self.changes.is_empty() {
             return;
         }
-        let mut types = HashSet::new();
-        for resources in self.catalogs.map(|it| &it.catalog.resources) {
-            types.extend(resources.iter().filter_map(|it| Some(resources[it.declared_by?].ty)));
+        let mut defined_types = HashSet::new();
+        for resources in self.resources() {
+            for resource in resources {
+                if let Some(container) = declarer(resources, resource) {
+                    defined_types.insert(container.ty);
+                }
+            }
         }
-        types.remove("Class");
-        for change in self.changes.iter_mut().filter(|it| it.edit.role != Role::Assembled) {
-            change.is_of_container = types.contains(type_of(&change.edit.key));
+        defined_types.remove("Class");
+        for change in &mut self.changes {
+            if change.edit.role != Role::Assembled {
+                change.is_of_container = defined_types.contains(type_of(&change.edit.key));
+            }
         }
     }
 
-    /// Completes the last change, if its doubt says more than the `reason` of its opaque value.
-    pub(super) fn set_missing_input(&mut self, reason: &str) {
-        let input = self.missing_inputs().remove(reason);
-        if let Some(change) = self.changes.last_mut() {
-            change.missing_input = input;
+    /// Names the missing input of each change whose doubt is exactly the reason of that input.
+    fn add_missing_inputs(&mut self) {
+        if self.changes.iter().all(|change| change.edit.doubt.is_none()) {
+            return;
+        }
+        let inputs = self.missing_inputs();
+        for change in &mut self.changes {
+            if let Some(doubt) = &change.edit.doubt
+                && let Some(input) = inputs.get(doubt)
+            {
+                change.missing_input = Some(input.clone());
+            }
         }
     }
 
     /// Lists the inputs that a fetch would bring, by the reason that each gives to its opaque values.
-    fn missing_inputs(&self) -> HashMap<String, MissingInput> {
+    pub(super) fn missing_inputs(&self) -> HashMap<String, MissingInput> {
         let mut inputs = HashMap::new();
-        for (side, catalog) in self.catalogs.iter().enumerate() {
-            for module in &self.layout(side).missing_modules {
+        for side in DiffSide::BOTH {
+            let layout = self.layout(side);
+            for module in &layout.missing_modules {
                 inputs.insert(opaque::not_installed(module), MissingInput::Module(module.clone()));
             }
-            if self.layout(side).own_module.is_some() {
+            // The repository of a single module has no hosts whose facts could be fetched.
+            if layout.own_module.is_some() {
                 continue;
             }
-            for (reason, name) in &catalog.unknown_facts {
+            for (reason, name) in &self.catalogs[side].unknown_facts {
                 inputs.insert(reason.clone(), MissingInput::Fact(name.clone()));
             }
         }
         inputs
     }
 
-    fn effect(&self, edit: &Edit) -> Effect {
+    /// Returns the most that an edit can do. A parameter of a class acts only through the code that reads it.
+    fn greatest_effect(&self, edit: &Edit) -> Effect {
         let Some(key) = edit.parameter_key() else { return Effect::Direct };
-        let lacked = &self.catalogs[NEW].catalog.missing_modules;
-        if lacked.iter().any(|module| key.split("::").next() == Some(module)) {
+        let missing_modules = &self.catalogs.new.catalog.missing_modules;
+        if missing_modules.iter().any(|module| key.split("::").next() == Some(module)) {
             // The class stands for its unseen resources.
             return Effect::Direct;
         }
-        let has_unseen_reader = self.layout(NEW).own_module.is_some()
-            || lacked.iter().any(|module| self.sides.missing.may_read(module, &key));
+        let has_unseen_reader = self.layout(DiffSide::New).own_module.is_some()
+            || missing_modules.iter().any(|module| self.comparison.missing.may_read(module, &key));
         if has_unseen_reader { Effect::Possible } else { Effect::Inert }
     }
 
-    fn layout(&self, side: usize) -> &strata_puppet::Layout {
-        self.sides.fleets[side].place(self.hosts[side]).0.site.code.environment().layout()
+    pub(super) fn layout(&self, side: DiffSide) -> &Layout {
+        self.site(side).code.environment().layout()
     }
+}
+
+fn adds_or_removes_class(change: &Change) -> bool {
+    change.edit.is_one_sided() && change.edit.class().is_some()
 }

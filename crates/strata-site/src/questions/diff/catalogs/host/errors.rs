@@ -1,146 +1,194 @@
 //! Compares the errors of a host that has two catalogs.
 //!
-//! An error counts only if one side has it and the other does not. It then [starts or stops](Trend), and its list says
+//! An error counts only if one side has it and the other does not. It then [starts or stops](ErrorTrend), and its kind says
 //! how sure that is:
 //!
 //! | the error is | the diff has |
 //! | --- | --- |
-//! | one of the agent, which refuses the catalog | a failure, unless the catalog rests on assumptions |
+//! | from the agent, which refuses the catalog | a failure, unless the catalog rests on assumptions |
 //! | tolerated, so that a typical host could go on | a failure if its sample fails too, and otherwise a doubt |
 //! | possible, in a branch that an opaque value chooses | a doubt |
 
-use strata_diagnostics::{Diagnostic, Diagnostics, Span};
+use std::iter::repeat;
 
-use super::{HostPair, NEW, OLD, Sides, change};
+use strata_diagnostics::{Diagnostic, Diagnostics, Span};
+use strata_files::{DiffSide, OldAndNew};
+
+use super::HostPair;
 use crate::kinds::puppet::catalog::HostCatalog;
-use crate::model::diff::{Edit, Kind, WHOLE_HOST};
+use crate::model::diff::{Change, Kind};
 use crate::model::state::is_among;
-use crate::model::{Assumption, HostId, State};
+use crate::model::{Assumption, HostId};
+use crate::questions::diff::catalogs::changes::host_fails;
+use crate::questions::diff::catalogs::comparison::CatalogComparison;
 
 const CUT_OFF: &str = "an error may have kept the old side from declaring it";
 
-/// What a change does to an error.
+/// Says whether a change introduces an error or removes it.
 #[derive(Clone, Copy, PartialEq, Eq)]
-pub(in crate::questions::diff::catalogs) enum Trend {
+pub(in crate::questions::diff::catalogs) enum ErrorTrend {
     Starts,
     Stops,
 }
 
-impl Trend {
+impl ErrorTrend {
     pub(in crate::questions::diff::catalogs) fn doubt(self, error: &Diagnostic) -> String {
-        let verb = if self == Self::Starts { "start" } else { "stop" };
+        let verb = match self {
+            Self::Starts => "start",
+            Self::Stops => "stop",
+        };
         format!("it may {verb} failing: {}", error.message)
+    }
+
+    /// Returns the side that has the error.
+    const fn side(self) -> DiffSide {
+        match self {
+            Self::Starts => DiffSide::New,
+            Self::Stops => DiffSide::Old,
+        }
     }
 }
 
 /// Lists the errors that only one side has, the new ones first.
-fn changed([old, new]: [&Diagnostics; 2]) -> impl Iterator<Item = (Trend, &Diagnostic)> {
-    let started = new.iter().filter(move |it| !is_among(it, old)).map(|it| (Trend::Starts, it));
-    let stopped = old.iter().filter(move |it| !is_among(it, new)).map(|it| (Trend::Stops, it));
-    started.chain(stopped)
+fn changed_errors<'e>(
+    old: &'e Diagnostics,
+    new: &'e Diagnostics,
+) -> impl Iterator<Item = (ErrorTrend, &'e Diagnostic)> {
+    let started = new.iter().filter(move |error| !is_among(error, old));
+    let stopped = old.iter().filter(move |error| !is_among(error, new));
+    repeat(ErrorTrend::Starts).zip(started).chain(repeat(ErrorTrend::Stops).zip(stopped))
+}
+
+fn first_changed_tolerated_error(
+    OldAndNew { old, new }: OldAndNew<&HostCatalog>,
+) -> Option<(ErrorTrend, &Diagnostic)> {
+    changed_errors(&old.catalog.tolerated_errors, &new.catalog.tolerated_errors).next()
+}
+
+fn changed_possible_errors(
+    OldAndNew { old, new }: OldAndNew<&HostCatalog>,
+) -> impl Iterator<Item = (ErrorTrend, &Diagnostic)> {
+    changed_errors(&old.catalog.possible_errors, &new.catalog.possible_errors)
+}
+
+/// Whether a change drops a resource, but has a doubt.
+fn is_possible_loss(change: &Change) -> bool {
+    change.edit.drops_resource() && change.edit.doubt.is_some()
+}
+
+pub(super) fn is_syntax_error(error: &Diagnostic) -> bool {
+    error.code == "puppet-syntax"
 }
 
 /// Returns the error of each side, if the sample starts or stops failing whatever its other facts are.
 pub(super) fn certain_errors(
-    sides: &Sides<'_>,
-    hosts: [HostId; 2],
-    catalogs: [&HostCatalog; 2],
-) -> Option<[Option<Diagnostics>; 2]> {
-    let (trend, error) = changed(catalogs.map(|it| &it.catalog.tolerated_errors)).next()?;
+    comparison: &CatalogComparison<'_>,
+    hosts: OldAndNew<HostId>,
+    catalogs: OldAndNew<&HostCatalog>,
+) -> Option<OldAndNew<Option<Diagnostics>>> {
+    let (trend, error) = first_changed_tolerated_error(catalogs)?;
     // Any host fails that has a class with a syntax error.
-    let has_class = !catalogs[NEW].assumptions.contains(&Assumption::Classes);
-    if trend == Trend::Starts && error.code == "puppet-syntax" && has_class {
-        return Some([None, Some(error.clone().into())]);
+    let has_known_classes = !catalogs.new.assumptions.contains(&Assumption::Classes);
+    if trend == ErrorTrend::Starts && is_syntax_error(error) && has_known_classes {
+        return Some(OldAndNew { old: None, new: Some(error.clone().into()) });
     }
-    let samples = sides.samples?;
-    let errors = [OLD, NEW].map(|it| samples[it].catalog(hosts[it]).err());
-    match (trend, &errors) {
-        (Trend::Starts, [None, Some(_)]) | (Trend::Stops, [Some(_), None]) => Some(errors),
-        _ => None,
-    }
+    // The sample has no assumed facts, so it must confirm the error of the typical host.
+    let samples = comparison.samples?;
+    let errors = OldAndNew::from_fn(|side| samples[side].catalog(hosts[side]).err());
+    let failing_side = trend.side();
+    let is_confirmed = errors[failing_side].is_some() && errors[failing_side.other()].is_none();
+    is_confirmed.then_some(errors)
 }
 
 impl HostPair<'_> {
-    /// Adds what the agent refuses only in the new catalog.
+    /// Adds the errors for which the agent refuses the new catalog, but not the old one.
     pub(super) fn add_refusals(&mut self) {
-        let [old, new] = self.catalogs;
+        let OldAndNew { old, new } = self.catalogs;
         if std::ptr::eq(old, new) {
             return;
         }
-        let check = |side: usize| {
-            self.sides.fleets[side].check_run(self.hosts[side], self.catalogs[side]).errors
-        };
-        let mut errors = check(NEW);
+        let fleets = self.comparison.fleets;
+        let mut errors = fleets.new.check_run(self.hosts.new, new).errors;
         if errors.is_empty() {
             return;
         }
-        let earlier = check(OLD);
-        errors.retain(|error| !is_among(error, &earlier));
-        // Such a catalog may lack defaults, such as the `path` of `exec`.
-        let is_guess = [Assumption::Classes, Assumption::NoErrors]
-            .iter()
-            .any(|it| new.assumptions.contains(it))
-            || self.sides.are_typical() && self.sides.samples.is_none();
+        let old_errors = fleets.old.check_run(self.hosts.old, old).errors;
+        errors.retain(|error| !is_among(error, &old_errors));
+        // A guessed catalog may lack defaults, such as the `path` of `exec`.
+        let is_guessed = new.assumptions.contains(&Assumption::Classes)
+            || new.assumptions.contains(&Assumption::NoErrors)
+            || (self.comparison.has_typical_hosts() && self.comparison.samples.is_none());
         for error in errors {
-            if is_guess {
-                self.add_error(Trend::Starts, &error, true);
-                continue;
+            if is_guessed {
+                self.add_likely_failure(&error);
+            } else {
+                self.changes.push(host_fails(error, &new.sources));
             }
-            let edit = Edit::whole(
-                WHOLE_HOST,
-                Kind::Fails,
-                State::Missing,
-                State::failed(&error.into(), &new.sources),
-            );
-            self.changes.push(change(edit, None, (NEW, None)));
         }
     }
 
+    /// Adds the first tolerated error that starts or stops, and drops the changes that only follow from it.
     pub(super) fn add_tolerated_errors(&mut self) {
-        let errors = self.catalogs.map(|it| &it.catalog.tolerated_errors);
-        let Some((trend, error)) = changed(errors).next() else { return };
-        // The error may have kept its side from declaring these.
-        let cut_off = if trend == Trend::Starts { Kind::Removed } else { Kind::Added };
+        let Some((trend, error)) = first_changed_tolerated_error(self.catalogs) else { return };
+        // The error may have kept its side from declaring some resources.
+        let cut_off_kind = match trend {
+            ErrorTrend::Starts => Kind::Removed,
+            ErrorTrend::Stops => Kind::Added,
+        };
+        let changed_code = &self.comparison.changed_code;
         self.changes.retain_mut(|change| {
-            if change.edit.kind != cut_off || change.edit.path != change.edit.key {
+            let is_of_whole_resource = change.edit.path == change.edit.key;
+            if change.edit.kind != cut_off_kind || !is_of_whole_resource {
                 return true;
             }
-            // A new one in a changed file may well be the point of the change.
+            // A new resource in a changed file may well be the point of the change, so it stays.
             change.edit.doubt.get_or_insert_with(|| CUT_OFF.to_owned());
-            change.new_locations.iter().any(|it| self.sides.changed_code.contains(&&*it.file))
+            change.new_locations.iter().any(|location| changed_code.contains(&&*location.file))
         });
-        self.add_error(trend, error, trend == Trend::Starts);
+        match trend {
+            ErrorTrend::Starts => self.add_likely_failure(error),
+            ErrorTrend::Stops => {
+                self.add_error(trend, error);
+            }
+        }
     }
 
     pub(super) fn add_errors_of_new_host(&mut self) {
-        if let Some((Trend::Starts, error)) =
-            changed(self.catalogs.map(|it| &it.catalog.tolerated_errors)).next()
-        {
-            self.add_error(Trend::Starts, error, true);
+        if let Some((ErrorTrend::Starts, error)) = first_changed_tolerated_error(self.catalogs) {
+            self.add_likely_failure(error);
         }
         self.add_refusals();
     }
 
+    /// Adds the errors that start or stop in branches that an opaque value chooses.
     pub(super) fn add_errors_in_branches(&mut self) {
-        for (trend, error) in changed(self.catalogs.map(|it| &it.catalog.possible_errors)) {
-            self.add_error(trend, error, false);
+        for (trend, error) in changed_possible_errors(self.catalogs) {
+            self.add_error(trend, error);
         }
     }
 
-    /// A new error in an opaque branch drops its resources. That must not read as if they were only taken out.
+    /// Adds the first new error in an opaque branch, if it is a syntax error or the host may lose a resource.
+    ///
+    /// Such an error drops the resources of its branch. That must not read as if they were only taken out.
     pub(super) fn add_errors_behind_losses(&mut self) {
-        let has_loss =
-            self.changes.iter().any(|it| it.edit.drops_resource() && it.edit.doubt.is_some());
-        for (trend, error) in changed(self.catalogs.map(|it| &it.catalog.possible_errors)) {
-            if trend == Trend::Starts && (has_loss || error.code == "puppet-syntax") {
-                return self.add_error(trend, error, true);
+        let may_lose_resource = self.changes.iter().any(is_possible_loss);
+        for (trend, error) in changed_possible_errors(self.catalogs) {
+            if trend == ErrorTrend::Starts && (may_lose_resource || is_syntax_error(error)) {
+                self.add_likely_failure(error);
+                return;
             }
         }
     }
 
-    fn add_error(&mut self, trend: Trend, error: &Diagnostic, may_break: bool) {
-        let side = if trend == Trend::Starts { NEW } else { OLD };
-        let place = self.place(side, error.primary.as_ref().map_or(Span::NONE, |it| it.span));
-        self.push_doubt(trend.doubt(error), self.causes.only_key(), place).may_break |= may_break;
+    /// Adds a doubt for a new error, and marks it as one that may break the host.
+    fn add_likely_failure(&mut self, error: &Diagnostic) {
+        self.add_error(ErrorTrend::Starts, error).may_break = true;
+    }
+
+    /// Adds a doubt for an error, and returns its change.
+    fn add_error(&mut self, trend: ErrorTrend, error: &Diagnostic) -> &mut Change {
+        let span = error.primary.as_ref().map_or(Span::NONE, |label| label.span);
+        let at = self.locate(trend.side(), span);
+        self.push_doubt(trend.doubt(error), self.causes.only_key(), at)
     }
 }

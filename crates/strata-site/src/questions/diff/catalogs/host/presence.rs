@@ -9,16 +9,20 @@ use std::sync::OnceLock;
 
 use hashbrown::HashSet;
 use strata_diagnostics::Span;
+use strata_files::{DiffSide, OldAndNew};
 use strata_value::Value;
 
-use super::{HostPair, NEW, OLD, Sides, change};
-use crate::kinds::puppet::catalog::HostCatalog;
+use super::HostPair;
+use super::errors::is_syntax_error;
+use crate::kinds::puppet::catalog::{Catalog, HostCatalog};
 use crate::kinds::puppet::{Fleet, samples};
-use crate::model::diff::{Edit, Kind, WHOLE_HOST};
+use crate::model::HostId;
+use crate::model::diff::{Kind, WHOLE_HOST};
 use crate::model::records::{list, record};
-use crate::model::{HostId, State};
+use crate::questions::diff::catalogs::changes::{catalog_change, edit_without_values};
+use crate::questions::diff::catalogs::comparison::CatalogComparison;
 
-/// The labels of the samples that one side alone would have.
+/// The labels of the samples that one side alone would have. They are found on first use.
 #[derive(Default)]
 pub(crate) struct OwnSamples(OnceLock<HashSet<String>>);
 
@@ -26,57 +30,87 @@ impl OwnSamples {
     fn labels(&self, fleet: &Fleet) -> &HashSet<String> {
         self.0.get_or_init(|| {
             let trees: Vec<_> = fleet.trees().map(strata_hiera::Tree::twin).collect();
-            samples::of_trees(&trees).iter().map(|it| it.label().to_owned()).collect()
+            samples::of_trees(&trees).iter().map(|sample| sample.label().to_owned()).collect()
         })
     }
 }
 
 /// Returns the side that has a sample and its node definition, if the other has neither.
 pub(super) fn only_side(
-    sides: &Sides<'_>,
+    comparison: &CatalogComparison<'_>,
     host: HostId,
-    catalogs: [&HostCatalog; 2],
-) -> Option<usize> {
-    let samples = sides.samples?;
-    let side =
-        match catalogs.map(|it| it.catalog.node_block.as_ref().is_some_and(|it| it != "default")) {
-            [true, false] => OLD,
-            [false, true] => NEW,
-            _ => return None,
-        };
-    // A manifest that does not parse only seems to lack its definitions.
-    let is_broken =
-        catalogs[1 - side].catalog.tolerated_errors.iter().any(|it| it.code == "puppet-syntax");
-    let [own, others] = [side, 1 - side].map(|it| sides.own_samples[it].labels(samples[it]));
-    // The name may end with an environment, and a data file may have only its first part.
-    let name = samples::label(samples[side].names()[host as usize]);
-    let is_among = |labels: &HashSet<String>| {
-        ['@', '.'].iter().filter_map(|end| name.split(*end).next()).any(|it| labels.contains(it))
+    catalogs: OldAndNew<&HostCatalog>,
+) -> Option<DiffSide> {
+    let fleets = comparison.samples?;
+    let side = match catalogs.map(has_own_node_definition) {
+        OldAndNew { old: true, new: false } => DiffSide::Old,
+        OldAndNew { old: false, new: true } => DiffSide::New,
+        _ => return None,
     };
+    let other = side.other();
+    let own_labels = comparison.own_samples[side].labels(fleets[side]);
+    let other_labels = comparison.own_samples[other].labels(fleets[other]);
+
+    // A manifest that does not parse only seems to lack its definitions.
+    let is_broken = catalogs[other].catalog.tolerated_errors.iter().any(is_syntax_error);
     // A new pattern may be meant to match the host.
-    let is_pattern = |label: &str| label.ends_with('/') || label.contains("/@");
-    let is_edited = others.difference(own).any(|it| is_pattern(it));
+    let has_other_pattern = other_labels.difference(own_labels).any(|label| is_pattern(label));
     // Without any definition, the manifest has probably moved.
-    let code = samples[NEW].place(host).0.site.code.environment();
-    let is_lost = code.nodes().next().is_none();
-    (!is_broken && !is_edited && !is_lost && is_among(own) && !is_among(others)).then_some(side)
+    let (new_part, _) = fleets.new.place(host);
+    let has_no_definitions = new_part.site.code.environment().nodes().next().is_none();
+    if is_broken || has_other_pattern || has_no_definitions {
+        return None;
+    }
+    let name = samples::label(fleets[side].names()[host as usize]);
+    (is_among(name, own_labels) && !is_among(name, other_labels)).then_some(side)
+}
+
+fn has_own_node_definition(host: &HostCatalog) -> bool {
+    host.catalog.node_block.as_ref().is_some_and(|node| node != "default")
+}
+
+/// Whether a label is a node pattern such as `/^web/`, with or without an environment.
+fn is_pattern(label: &str) -> bool {
+    label.ends_with('/') || label.contains("/@")
+}
+
+/// Whether one of the labels stands for the host with this name.
+fn is_among(name: &str, labels: &HashSet<String>) -> bool {
+    // The name may end with an environment, and a data file may have only its first part.
+    let without_environment = name.split('@').next().unwrap_or_default();
+    let first_part = name.split('.').next().unwrap_or_default();
+    labels.contains(without_environment) || labels.contains(first_part)
 }
 
 impl HostPair<'_> {
     /// Says that only one side has the host. A new one may still have errors.
-    pub(super) fn add_presence(&mut self, side: usize) {
-        if side == NEW {
+    pub(super) fn add_presence(&mut self, side: DiffSide) {
+        if side == DiffSide::New {
             self.add_errors_of_new_host();
         }
-        let kind = if side == NEW { Kind::Added } else { Kind::Removed };
-        let mut edit = Edit::whole(WHOLE_HOST, kind, State::Missing, State::Missing);
+        let kind = if side == DiffSide::New { Kind::Added } else { Kind::Removed };
         let catalog = &self.catalogs[side].catalog;
-        let own = catalog.resources.iter().filter(|it| it.is_of_node && it.ty == "Class");
-        let classes =
-            list(own.filter_map(|it| Some(Value::string(it.title.as_str()?.to_lowercase()))));
-        edit.declared.attributes = Some(record([("classes", classes)]));
-        let node = catalog.roots.iter().find(|it| it.ty == "Node");
-        let place = self.place(side, node.map_or(Span::NONE, |it| it.span));
-        self.changes.push(change(edit, None, place));
+        let mut edit = edit_without_values(WHOLE_HOST, kind);
+        edit.declared.attributes = Some(record([("classes", list(classes_of_node(catalog)))]));
+        let span = match catalog.roots.iter().find(|root| root.ty == "Node") {
+            Some(node) => node.span,
+            None => Span::NONE,
+        };
+        let at = self.locate(side, span);
+        self.changes.push(catalog_change(edit, None, at));
     }
+}
+
+/// Lists the names of the classes that the node definition declares.
+fn classes_of_node(catalog: &Catalog) -> Vec<Value> {
+    let mut names = Vec::new();
+    for resource in &catalog.resources {
+        if resource.is_of_node
+            && resource.ty == "Class"
+            && let Some(title) = resource.title.as_str()
+        {
+            names.push(Value::string(title.to_lowercase()));
+        }
+    }
+    names
 }

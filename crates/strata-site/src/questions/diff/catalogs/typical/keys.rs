@@ -1,112 +1,140 @@
 //! Decides what it means if a changed key changes no typical host.
 //!
-//! A typical host has one role and few levels. So if any code can read the key, other hosts may well change.
+//! Such a key is *idle*. But a typical host has one role and few levels. So if any code can read the
+//! key, other hosts may well change, and the key gets a doubt instead.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
 use strata_value::Key;
 
-use super::Examples;
-use super::trials::quoted;
+use super::{TypicalComparison, quoted};
 use crate::model::HostId;
-use crate::model::diff::tally::{Tallied, Tally};
-use crate::questions::diff::catalogs::host::{HostOutcome, doubt_of_host};
-use crate::questions::diff::catalogs::{ChangedKeys, Sides};
+use crate::model::diff::tally::Tally;
+use crate::questions::diff::catalogs::changed_keys::ChangedKeys;
+use crate::questions::diff::catalogs::changes::{SideLocation, add_last, host_may_change};
+use crate::questions::diff::catalogs::host::HostOutcome;
+use crate::questions::diff::catalogs::missing::MissingModules;
 use crate::questions::diff::remainder;
 
-impl Examples<'_> {
+/// Some changed keys, each of which should take effect on at least one of the hosts.
+struct ExpectedEffects<'k> {
+    hosts: Vec<HostId>,
+    keys: BTreeSet<&'k str>,
+}
+
+impl TypicalComparison<'_> {
+    /// Adds a doubt for each changed key that code may read, but that takes no effect where expected.
     pub(super) fn doubt_idle_keys(
         &self,
-        sides: &Sides<'_>,
+        missing: &MissingModules,
         changed_keys: &ChangedKeys<'_>,
         outcomes: &mut BTreeMap<HostId, HostOutcome>,
         tally: &mut Tally,
     ) {
-        let changed: BTreeMap<_, _> =
-            outcomes.keys().map(|it| (*it, changed_keys.of(*it))).collect();
-        for (at, part) in self.fleet().parts.iter().enumerate() {
-            // A key must take effect on some host, and for each file that changes it, on some host of that file.
-            let all_keys: BTreeSet<_> = changed.values().flatten().copied().collect();
-            let mut circles = vec![(part.ids.to_vec(), all_keys)];
-            for (path, name) in &self.files.data {
-                let keys = remainder::changed_keys(self.files, path, name);
-                circles.push((
-                    self.readers_of(at, name),
-                    keys.into_iter().filter_map(Key::as_str).collect(),
-                ));
-            }
-            for (hosts, key) in
-                circles.iter().flat_map(|(hosts, keys)| keys.iter().map(move |it| (hosts, *it)))
-            {
-                let mut compared = hosts.iter().filter_map(|it| outcomes.get(it)?.compared());
-                if compared.any(|it| it.effective_keys.contains(key)) {
-                    continue;
-                }
-                let Some(doubt) = self.reader_of(sides, at, key) else { continue };
-                for host in hosts {
-                    if let Some(HostOutcome::Compared(compared)) = outcomes.get_mut(host)
-                        && !compared.assumptions.is_empty()
-                        && changed[host].contains(key)
-                    {
-                        Arc::make_mut(&mut compared.idle_keys).remove(key);
-                        tally.merge(Tallied::new(
-                            vec![*host],
-                            doubt_of_host(doubt.clone(), Some(key)),
-                            usize::MAX,
-                        ));
+        let keys_by_host: BTreeMap<_, _> =
+            outcomes.keys().map(|host| (*host, changed_keys.of(*host))).collect();
+        for part in 0..self.fleets.new.parts.len() {
+            let all_keys = keys_by_host.values().flatten().copied().collect();
+            for ExpectedEffects { hosts, keys } in self.expected_effects(part, all_keys) {
+                for key in keys {
+                    if takes_effect(key, &hosts, outcomes) {
+                        continue;
+                    }
+                    let Some(reader) = self.possible_reader(missing, part, key) else { continue };
+                    let doubt =
+                        format!("no typical host changes, but {reader} may use it on others");
+                    for host in &hosts {
+                        if let Some(HostOutcome::Compared(compared)) = outcomes.get_mut(host)
+                            && !compared.assumptions.is_empty()
+                            && keys_by_host[host].contains(key)
+                        {
+                            Arc::make_mut(&mut compared.idle_keys).remove(key);
+                            add_doubt(tally, *host, key, &doubt);
+                        }
                     }
                 }
             }
         }
     }
 
-    /// A key has no effect on a sample only if its classes are known.
+    /// Lists where keys should take effect: on some host of the tree, and on some reader of each file that changes them.
+    fn expected_effects<'k>(
+        &self,
+        part: usize,
+        all_keys: BTreeSet<&'k str>,
+    ) -> Vec<ExpectedEffects<'k>> {
+        let all_hosts = self.fleets.new.parts[part].ids.to_vec();
+        let mut expected = vec![ExpectedEffects { hosts: all_hosts, keys: all_keys }];
+        for (path, name) in &self.files.data {
+            let keys = remainder::changed_keys(self.files, path, name);
+            expected.push(ExpectedEffects {
+                hosts: self.readers_of_data(part, name),
+                keys: keys.into_iter().filter_map(Key::as_str).collect(),
+            });
+        }
+        expected
+    }
+
+    /// Keeps a key that code may read from being idle on a sample whose classes are unknown.
     pub(super) fn doubt_unknown_roles(
         &self,
-        sides: &Sides<'_>,
+        missing: &MissingModules,
         outcomes: &mut BTreeMap<HostId, HostOutcome>,
         tally: &mut Tally,
     ) {
-        let mut has_reader = BTreeMap::new();
+        let mut has_reader_cache = BTreeMap::new();
         for (id, outcome) in outcomes {
-            let host = &self.fleet().typical_hosts[*id as usize];
+            let host = &self.fleets.new.typical_hosts[*id as usize];
             let HostOutcome::Compared(compared) = outcome else { continue };
             if host.has_known_role(&compared.assumptions) {
                 continue;
             }
-            for key in compared.idle_keys.iter().cloned().collect::<BTreeSet<_>>() {
-                let is_read = has_reader
+            let sorted_keys: BTreeSet<_> = compared.idle_keys.iter().cloned().collect();
+            for key in sorted_keys {
+                let has_reader = *has_reader_cache
                     .entry((host.part, key.clone()))
-                    .or_insert_with(|| self.reader_of(sides, host.part, &key).is_some());
-                if !*is_read {
+                    .or_insert_with(|| self.possible_reader(missing, host.part, &key).is_some());
+                if !has_reader {
                     continue;
                 }
                 Arc::make_mut(&mut compared.idle_keys).remove(&key);
-                // Any other sample overlaps with those of the roles, which show the effect.
+                // Any other sample overlaps with the samples of the roles, which show the effect.
                 if host.is_named() {
-                    let doubt = doubt_of_host(
-                        "the effect depends on the role, which is unknown".to_owned(),
-                        Some(&key),
-                    );
-                    tally.merge(Tallied::new(vec![*id], doubt, usize::MAX));
+                    add_doubt(tally, *id, &key, "the effect depends on the role, which is unknown");
                 }
             }
         }
     }
 
-    fn reader_of(&self, sides: &Sides<'_>, part: usize, key: &str) -> Option<String> {
-        let code = &self.fleet().parts[part].site.code;
-        let mut missing = code.environment().layout().missing_modules.iter();
-        let reader = if let Some(user) = self.uses(part).of(key).next() {
-            quoted(&user.owner)
+    /// Names some code that may read a key, for a message.
+    fn possible_reader(&self, missing: &MissingModules, part: usize, key: &str) -> Option<String> {
+        let code = &self.site(part).code;
+        let missing_modules = &code.environment().layout().missing_modules;
+        if let Some(user) = self.uses(part).of(key).next() {
+            Some(quoted(&user.owner))
         } else if !code.lookups(key).is_empty() || code.may_hide(key) {
-            "code".to_owned()
-        } else if missing.any(|it| sides.missing.may_read(it, key)) {
-            "a missing module".to_owned()
+            Some("code".to_owned())
+        } else if missing_modules.iter().any(|module| missing.may_read(module, key)) {
+            Some("a missing module".to_owned())
         } else {
-            return None;
-        };
-        Some(format!("no typical host changes, but {reader} may use it on others"))
+            None
+        }
     }
+}
+
+/// Whether a key changes a resource on one of the hosts, or may.
+fn takes_effect(key: &str, hosts: &[HostId], outcomes: &BTreeMap<HostId, HostOutcome>) -> bool {
+    for host in hosts {
+        if let Some(HostOutcome::Compared(compared)) = outcomes.get(host)
+            && compared.effective_keys.contains(key)
+        {
+            return true;
+        }
+    }
+    false
+}
+
+fn add_doubt(tally: &mut Tally, host: HostId, key: &str, doubt: &str) {
+    add_last(tally, vec![host], host_may_change(doubt.to_owned(), Some(key), SideLocation::NONE));
 }

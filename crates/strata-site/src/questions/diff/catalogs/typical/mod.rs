@@ -1,168 +1,218 @@
-//! What a comparison of typical hosts does besides comparing them.
+//! Compares typical hosts, and reports the parts of a change that they do not show.
 //!
-//! 1. `choice` picks the samples to evaluate, if there are too many.
+//! A site without facts has *samples*, each of which stands for many hosts. A *typical host* is a
+//! sample with assumed facts. It is only an example, so other hosts may change although it does not.
+//!
+//! 1. `choice` picks the samples to evaluate, if there are too many. `nearness` ranks them.
 //! 2. `lines` keeps track of the changed lines that their catalogs reach.
-//! 3. `trials` tries further hosts for the other lines, and lists those that are left.
+//! 3. `trials` tries further hosts for the other lines, and `unreached` lists the lines that are left.
 //! 4. `keys` keeps a key from counting as one without effect only because the hosts are typical.
+//!
+//! A `part` is the position of a tree in the fleets.
 
 mod choice;
 mod keys;
+mod line_diff;
 mod lines;
+mod nearness;
 mod trials;
+mod unreached;
 
 use std::collections::{BTreeMap, BTreeSet};
-use std::sync::atomic::{AtomicBool, AtomicUsize, Ordering::Relaxed};
-use std::sync::{Mutex, OnceLock, PoisonError};
+use std::sync::atomic::{AtomicBool, Ordering::Relaxed};
+use std::sync::{Mutex, MutexGuard, OnceLock, PoisonError};
 
 use hashbrown::HashSet;
+use strata_files::OldAndNew;
 use strata_value::Key;
 
-use super::host::{HostOutcome, doubt_of_host, errors};
-use super::{ChangedKeys, Sides, Tallied, Tally};
-use crate::kinds::puppet::Fleet;
-use crate::kinds::puppet::catalog::HostCatalog;
+use super::changed_keys::ChangedKeys;
+use super::changes::{SideLocation, add_last, host_may_change};
+use super::comparison::{CatalogComparison, HostToCompare};
+use super::host::HostOutcome;
+use super::host::errors::ErrorTrend;
+use crate::kinds::puppet::catalog::{Catalog, HostCatalog};
 use crate::kinds::puppet::code::Uses;
+use crate::kinds::puppet::{Fleet, Site};
 use crate::model::HostId;
 use crate::model::diff::ledger::HostEvidence;
+use crate::model::diff::tally::Tally;
 use crate::model::diff::{Differences, Gap, Ledger};
 use crate::questions::diff::remainder;
 use crate::questions::diff::tree_changes::TreeChanges;
 pub(super) use choice::FEW_SAMPLES;
-use choice::LeftOut;
+use choice::WorkDone;
 use lines::ChangedCode;
 
-/// What the typical hosts of one comparison share.
-pub(super) struct Examples<'t> {
+/// The name of the main manifest among the names of definitions.
+const MAIN_MANIFEST: &str = "";
+
+/// The state that the typical hosts of one comparison share.
+pub(super) struct TypicalComparison<'t> {
     files: &'t TreeChanges<'t>,
-    code: Vec<ChangedCode<'t>>,
-    /// For each tree, on the new side.
+    fleets: OldAndNew<&'t Fleet>,
+    changed_code: Vec<ChangedCode<'t>>,
+    /// For each tree of the new side, which code uses which name. Built on first use.
     uses: Vec<OnceLock<Uses>>,
-    /// For each class and defined type, the first host that has it.
+    /// For each class, type and node definition, the first host that has it and can be tried on other systems.
     first_hosts: Mutex<BTreeMap<String, HostId>>,
-    /// The root keys that differ in any data file, if nothing but those and `code` has changed.
-    written_keys: Option<HashSet<Key>>,
+    /// The root keys that differ in any data file, if nothing but those and `changed_code` has changed.
+    edited_keys: Option<HashSet<Key>>,
     /// The errors of the old side, each as the doubt that it would be if it were new.
     old_errors: Mutex<HashSet<String>>,
     /// Whether a sample is left out although it probably reaches the change.
     has_skipped: AtomicBool,
-    /// The work so far, and the number of its hosts.
-    work: [AtomicUsize; 2],
+    work: WorkDone,
 }
 
-impl<'t> Examples<'t> {
+impl<'t> TypicalComparison<'t> {
     pub(super) fn new(files: &'t TreeChanges<'t>) -> Self {
-        let code = lines::changed_code(files);
+        let fleets = OldAndNew::from(files.fleets);
+        let changed_code = lines::changed_code(files);
         Self {
             files,
-            written_keys: written_keys(files, &code),
-            code,
+            fleets,
+            edited_keys: edited_keys(files, fleets.new, &changed_code),
+            changed_code,
             old_errors: Mutex::default(),
             has_skipped: AtomicBool::default(),
-            uses: files.fleets[1].parts.iter().map(|_| OnceLock::new()).collect(),
+            uses: fleets.new.parts.iter().map(|_| OnceLock::new()).collect(),
             first_hosts: Mutex::default(),
-            work: Default::default(),
+            work: WorkDone::default(),
         }
     }
 
-    const fn fleet(&self) -> &'t Fleet {
-        self.files.fleets[1]
+    /// Returns the site of a tree on the new side.
+    fn site(&self, part: usize) -> &'t Site {
+        &self.fleets.new.parts[part].site
     }
 
     fn uses(&self, part: usize) -> &Uses {
-        self.uses[part].get_or_init(|| Uses::new(&self.fleet().parts[part].site.code))
+        self.uses[part].get_or_init(|| Uses::new(&self.site(part).code))
     }
 
     /// Compares as many of the hosts as the budget allows.
     pub(super) fn compare(
         &self,
-        sides: &Sides<'_>,
-        pairs: &[(HostId, [HostId; 2])],
+        comparison: &CatalogComparison<'_>,
+        hosts: &[HostToCompare],
         changed_keys: &ChangedKeys<'_>,
         tally: &mut Tally,
         ledger: &mut Ledger<'_>,
     ) -> BTreeMap<HostId, HostOutcome> {
-        let hosts: Vec<_> = pairs.iter().map(|(id, _)| *id).collect();
+        let ids: Vec<_> = hosts.iter().map(|host| host.id).collect();
         let mut outcomes = BTreeMap::new();
-        let has_changed_key = |host| !changed_keys.of(host).is_empty();
-        let LeftOut { near, unreached } = self.evaluate_some(&hosts, has_changed_key, |some| {
-            let pairs: Vec<_> = some.iter().map(|id| (*id, [*id; 2])).collect();
-            outcomes.extend(sides.compare_all(&pairs, changed_keys, tally));
+        let left_out = self.evaluate_some(&ids, changed_keys, |batch| {
+            let batch: Vec<_> = batch.iter().copied().map(HostToCompare::on_both_sides).collect();
+            outcomes.extend(comparison.compare_all(&batch, changed_keys, tally));
         });
-        for host in hosts.into_iter().filter(|it| !outcomes.contains_key(it)) {
-            if unreached.contains(&host) {
-                ledger.close_host_with(host, HostEvidence::Unreached);
+        for id in ids {
+            if outcomes.contains_key(&id) {
+                continue;
+            }
+            if left_out.unreached.contains(&id) {
+                ledger.close_host_with(id, HostEvidence::Unreached);
             } else {
-                ledger.leave_host_open(host, Gap::Skipped);
+                ledger.leave_host_open(id, Gap::Skipped);
             }
         }
-        if !near.is_empty() {
+        if !left_out.near.is_empty() {
             self.has_skipped.store(true, Relaxed);
             let doubt = "they use what has changed, but are too many to evaluate; try `--node`";
-            tally.merge(Tallied::new(near, doubt_of_host(doubt.to_owned(), None), usize::MAX));
+            let change = host_may_change(doubt.to_owned(), None, SideLocation::NONE);
+            add_last(tally, left_out.near, change);
         }
-        self.doubt_idle_keys(sides, changed_keys, &mut outcomes, tally);
-        self.doubt_unknown_roles(sides, &mut outcomes, tally);
+        self.doubt_idle_keys(&comparison.missing, changed_keys, &mut outcomes, tally);
+        self.doubt_unknown_roles(&comparison.missing, &mut outcomes, tally);
         outcomes
     }
 
     /// Whether a new catalog has read nothing that has changed, so that the old one is the same.
-    pub(super) fn leaves_alone(&self, new: &HostCatalog, changed_keys: &HashSet<&str>) -> bool {
-        let Some(written) = &self.written_keys else { return false };
+    pub(super) fn reads_no_change(&self, new: &HostCatalog, changed_keys: &HashSet<&str>) -> bool {
+        let Some(edited_keys) = &self.edited_keys else { return false };
+        let is_changed =
+            |key: &str| changed_keys.contains(key) || edited_keys.contains(&Key::new(key));
         !new.has_failed_lookup
-            && self.code.iter().all(|it| !it.is_read_by(&new.catalog))
-            && new
-                .root_keys()
-                .all(|key| !changed_keys.contains(key) && !written.contains(&Key::new(key)))
+            && !self.changed_code.iter().any(|code| code.is_read_by(&new.catalog))
+            && !new.root_keys().any(is_changed)
     }
 
-    /// An error that other samples already had comes from the assumptions, and not from the change.
+    /// Keeps an error from counting as a break if other samples already had it.
+    ///
+    /// Such an error comes from the assumptions, and not from the change.
     fn excuse_old_errors(&self, found: &mut Differences) {
-        let old = self.old_errors.lock().unwrap_or_else(PoisonError::into_inner);
-        for change in found.resources.iter_mut().flatten().flat_map(|it| &mut it.changes) {
-            change.may_break &= change.edit.doubt.as_ref().is_none_or(|it| !old.contains(it));
+        let old_errors = lock(&self.old_errors);
+        for group in found.resources.iter_mut().flatten() {
+            for change in &mut group.changes {
+                if let Some(doubt) = &change.edit.doubt
+                    && old_errors.contains(doubt)
+                {
+                    change.may_break = false;
+                }
+            }
         }
     }
 
-    /// Takes note of what a host has run. It may be that of a trial, which has another `fleet`.
-    pub(super) fn note(&self, fleet: &Fleet, host: HostId, catalogs: [&HostCatalog; 2]) {
-        let [old, new] = catalogs.map(|it| &it.catalog);
-        for code in &self.code {
-            code.note([old, new]);
+    /// Records the lines, the errors and the work of a host's catalogs.
+    ///
+    /// `fleet` is the new fleet of the host. The hosts of trials have a fleet of their own.
+    pub(super) fn note_catalogs(
+        &self,
+        fleet: &Fleet,
+        host: HostId,
+        catalogs: OldAndNew<&HostCatalog>,
+    ) {
+        let catalogs = catalogs.map(|host| &host.catalog);
+        for code in &self.changed_code {
+            code.mark_reached_lines(catalogs);
         }
-        self.old_errors
-            .lock()
-            .unwrap_or_else(PoisonError::into_inner)
-            .extend(old.tolerated_errors.iter().map(|it| errors::Trend::Starts.doubt(it)));
-        self.work[0].fetch_add(choice::work_of(&fleet.place(host).0.site, new), Relaxed);
-        self.work[1].fetch_add(1, Relaxed);
-        if !std::ptr::eq(fleet, self.fleet()) {
+        for error in &catalogs.old.tolerated_errors {
+            lock(&self.old_errors).insert(ErrorTrend::Starts.doubt(error));
+        }
+        let (part, _) = fleet.place(host);
+        self.work.add(&part.site, catalogs.new);
+
+        let is_trial = !std::ptr::eq(fleet, self.fleets.new);
+        if is_trial {
             return;
         }
-        for code in &self.code {
-            code.note_reader(host, [old, new]);
+        for code in &self.changed_code {
+            code.note_reader(host, catalogs);
         }
-        if !fleet.typical_hosts[host as usize].has_free_system() {
-            return;
+        if fleet.typical_hosts[host as usize].has_free_system() {
+            self.note_definitions(host, catalogs.new);
         }
-        let mut first_hosts = self.first_hosts.lock().unwrap_or_else(PoisonError::into_inner);
-        let node = new.node_block.iter().map(|it| format!("node {it}"));
-        let types: BTreeSet<_> = new.resources.iter().map(|it| it.ty).collect();
-        let classes = new.classes.iter().map(|it| it.name.clone());
-        for name in classes
-            .chain(types.into_iter().map(str::to_lowercase))
-            .chain(node)
-            .chain([String::new()])
-        {
+    }
+
+    /// Enters a host in [`Self::first_hosts`].
+    fn note_definitions(&self, host: HostId, catalog: &Catalog) {
+        let mut names: Vec<_> = catalog.classes.iter().map(|class| class.name.clone()).collect();
+        let types: BTreeSet<_> = catalog.resources.iter().map(|resource| resource.ty).collect();
+        names.extend(types.into_iter().map(str::to_lowercase));
+        if let Some(node) = &catalog.node_block {
+            names.push(format!("node {node}"));
+        }
+        names.push(MAIN_MANIFEST.to_owned());
+
+        let mut first_hosts = lock(&self.first_hosts);
+        for name in names {
+            // The lowest id wins, so the result does not depend on the order of the threads.
             let first = first_hosts.entry(name).or_insert(host);
             *first = host.min(*first);
         }
     }
 
-    /// Takes note that a host has a change with values.
-    pub(super) fn note_effect(&self, catalogs: [&HostCatalog; 2]) {
-        for code in &self.code {
-            code.has_effect
-                .fetch_or(catalogs.iter().any(|it| code.is_read_by(&it.catalog)), Relaxed);
+    /// Returns the first host that has a definition. See [`Self::first_hosts`].
+    fn first_host(&self, definition: &str) -> Option<HostId> {
+        lock(&self.first_hosts).get(definition).copied()
+    }
+
+    /// Records that a host has a change with values. That counts for each changed file that it reads.
+    pub(super) fn note_effect(&self, catalogs: OldAndNew<&HostCatalog>) {
+        for code in &self.changed_code {
+            if code.is_read_by(&catalogs.old.catalog) || code.is_read_by(&catalogs.new.catalog) {
+                code.has_effect.store(true, Relaxed);
+            }
         }
     }
 
@@ -170,41 +220,70 @@ impl<'t> Examples<'t> {
     pub(super) fn readers_of_file(&self, path: &str) -> Vec<HostId> {
         let mut hosts = Vec::new();
         if let Some(name) = self.files.data.get(path) {
-            hosts
-                .extend((0..self.fleet().parts.len()).flat_map(|part| self.readers_of(part, name)));
+            for part in 0..self.fleets.new.parts.len() {
+                hosts.extend(self.readers_of_data(part, name));
+            }
         }
-        for code in self.code.iter().filter(|it| it.identity == path) {
-            hosts.extend(&*code.readers.lock().unwrap_or_else(PoisonError::into_inner));
+        for code in &self.changed_code {
+            if code.identity == path {
+                hosts.extend(&*lock(&code.readers));
+            }
         }
         hosts
     }
 
-    /// Lists the changed files whose readers have no such change.
+    /// Lists the changed files of code whose readers have no change with values.
     pub(super) fn idle_code(&self) -> Vec<&'t str> {
-        self.code.iter().filter(|it| !it.has_effect.load(Relaxed)).map(|it| it.identity).collect()
+        let mut idle = Vec::new();
+        for code in &self.changed_code {
+            if !code.has_effect.load(Relaxed) {
+                idle.push(code.identity);
+            }
+        }
+        idle
     }
 }
 
-/// See [`Examples::written_keys`]. A file that is gone, or a level in Ruby, can act in ways that a new catalog does not list.
-fn written_keys(files: &TreeChanges<'_>, code: &[ChangedCode<'_>]) -> Option<HashSet<Key>> {
-    let new = files.fleets[1];
+fn lock<T>(mutex: &Mutex<T>) -> MutexGuard<'_, T> {
+    mutex.lock().unwrap_or_else(PoisonError::into_inner)
+}
+
+/// Names the owner of some code in a message.
+fn quoted(owner: &str) -> String {
+    if owner == MAIN_MANIFEST { "the main manifest".to_owned() } else { format!("`{owner}`") }
+}
+
+/// Lists the root keys that differ in any data file.
+///
+/// Returns `None` if a change can act in ways that a new catalog does not list. A file that is gone
+/// can, and so can a level in Ruby.
+fn edited_keys(
+    files: &TreeChanges<'_>,
+    new: &Fleet,
+    changed_code: &[ChangedCode<'_>],
+) -> Option<HashSet<Key>> {
     let mut keys = HashSet::new();
     for path in files.changes.changed.iter().map(String::as_str) {
         if files.is_linked(path) {
             return None;
         }
-        if let Some(name) = files.data.get(path).filter(|_| !files.pending.contains_key(path)) {
-            keys.extend(
-                Some(remainder::changed_keys(files, path, name)).filter(|it| !it.is_empty())?,
-            );
-        } else if code.iter().all(|it| it.identity != path)
-            || !new.trees().all(|it| it.files().exists(path))
+        if let Some(name) = files.data.get(path)
+            && !files.pending.contains_key(path)
         {
+            let keys_of_file = remainder::changed_keys(files, path, name);
+            if keys_of_file.is_empty() {
+                return None;
+            }
+            keys.extend(keys_of_file);
+            continue;
+        }
+        let is_code = changed_code.iter().any(|code| code.identity == path);
+        if !is_code || !new.trees().all(|tree| tree.files().exists(path)) {
             return None;
         }
     }
-    let is_all = files.readers.is_some()
+    let is_complete = files.readers.is_some()
         && files.loaded.is_empty()
         && !keys.contains(&Key::new("lookup_options"));
-    is_all.then_some(keys)
+    is_complete.then_some(keys)
 }

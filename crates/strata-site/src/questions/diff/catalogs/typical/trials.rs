@@ -1,123 +1,88 @@
-//! Tries further hosts for the changed lines that no sample reaches.
+//! Tries further hosts for the changed lines that no sample reaches. Each such host is a *trial*.
 //!
 //! Suppose that a line of `web::tls` is not reached. If a sample has that class, or code that declares it, the sample
-//! is tried on the other systems that those classes name. Otherwise the class is tried on its own. A trial is shown
-//! only if it reaches more.
+//! is tried on the other operating systems that those classes name. Otherwise the class is tried on its own. A trial
+//! is shown only if it reaches more.
 
-use std::sync::atomic::Ordering::Relaxed;
-use std::sync::{Arc, PoisonError};
+use std::sync::Arc;
 
 use hashbrown::HashSet;
-use strata_puppet::Passage;
+use strata_files::OldAndNew;
 
-use super::Examples;
+use super::TypicalComparison;
 use super::lines::{ChangedCode, ChangedLine};
+use crate::kinds::puppet::Fleet;
 use crate::kinds::puppet::samples::{System, TypicalHost};
-use crate::model::diff::{
-    Differences, Gap, Group, Ledger, Remainder, RemainderKind, Role, WHOLE_HOST,
-};
+use crate::model::diff::{Change, Differences, Group, Remainder, RemainderKind, Role, WHOLE_HOST};
 use crate::model::hosts::label;
-use crate::model::{HostId, parallel};
+use crate::model::parallel;
+use crate::questions::diff::catalogs::causes::CauseSearch;
+use crate::questions::diff::catalogs::comparison::{CatalogComparison, HostToCompare};
 use crate::questions::diff::catalogs::host::HostPair;
-use crate::questions::diff::catalogs::{Sides, templates};
-use crate::questions::diff::remainder::{self};
+use crate::questions::diff::catalogs::{changes, templates};
 
-/// The further hosts that are tried. A line that none of them reaches is reported as not reached.
+/// The most trials. A line that none of them reaches is reported as not reached.
 const MAX_TRIALS: usize = 16;
 
-/// The most definitions between a line and the host that is tried for it.
-const MAX_STEPS: usize = 3;
-
-/// The most systems to try for one file.
+/// The most systems to try for one file, besides the systems of the fleet.
 const MAX_SYSTEMS: usize = 3;
 
 struct Trial {
     host: TypicalHost,
+    /// Says what is tried, as in "on Debian".
     title: String,
+    /// The name of the sample, or the reason why there is none.
     subject: String,
-    /// The positions of the files that it is for.
+    /// The files that the trial is for, as positions in [`TypicalComparison::changed_code`].
     files: Vec<usize>,
 }
 
-impl Examples<'_> {
-    pub(in crate::questions::diff::catalogs) fn add_remainders(
-        &self,
-        found: &mut Differences,
-        ledger: &mut Ledger<'_>,
-    ) {
-        self.excuse_old_errors(found);
+impl Trial {
+    fn is_same(&self, other: &Self) -> bool {
+        self.title == other.title && self.subject == other.subject
+    }
+}
+
+impl TypicalComparison<'_> {
+    /// Plans the trials for all files, runs them, and adds their changes as remainders.
+    pub(super) fn add_trials(&self, found: &mut Differences) {
         let mut trials: Vec<Trial> = Vec::new();
-        for trial in (0..self.code.len()).flat_map(|at| self.trials_for(at)) {
-            match trials
-                .iter_mut()
-                .find(|it| (&it.title, &it.subject) == (&trial.title, &trial.subject))
-            {
-                Some(same) => same.files.extend(trial.files),
-                None => trials.push(trial),
+        for file in 0..self.changed_code.len() {
+            for trial in self.plan_trials(file) {
+                match trials.iter_mut().find(|planned| planned.is_same(&trial)) {
+                    Some(planned) => planned.files.extend(trial.files),
+                    None => trials.push(trial),
+                }
             }
         }
         trials.truncate(MAX_TRIALS);
-        if !trials.is_empty() && self.has_room_for(0) {
-            self.run(trials, found);
-        }
-        for code in &self.code {
-            ledger.close_despite(code.identity, &[Gap::Code, Gap::Template, Gap::File]);
-            let Some(first) = first_unreached(code) else { continue };
-            ledger.leave_open(code.identity, Gap::Unreached);
-            let hunks: HashSet<_> = code.unreached().map(|it| it.hunk).collect();
-            let change = remainder::of_lines(self.files, code.identity, code.shown, |it| {
-                hunks.contains(&it)
-            });
-            let owner = quoted(code.owner_of(first));
-            let subject =
-                format!("{owner} ({}:{}){}", code.shown, first.number, self.way_to(code, first));
-            found.remainders.push(Remainder {
-                kind: if self.has_skipped.load(Relaxed) {
-                    RemainderKind::Text
-                } else {
-                    RemainderKind::Unreached
-                },
-                subject,
-                readers: Vec::new(),
-                changes: vec![change],
-            });
+        if !trials.is_empty() && self.has_budget_left() {
+            self.run_trials(trials, found);
         }
     }
 
-    fn run(&self, trials: Vec<Trial>, found: &mut Differences) {
-        let hosts: Arc<[_]> = trials.iter().map(|it| it.host.clone()).collect();
-        let fleets = self
-            .files
-            .fleets
-            .map(|it| &**it.trials.get_or_init(|| Box::new(it.of_typical_hosts(&hosts))));
-        let sides = Sides::new(fleets, Some(self.files), Some(self));
-        let unreached = |trial: &Trial| {
-            trial.files.iter().map(|at| self.code[*at].unreached().count()).sum::<usize>()
-        };
+    fn run_trials(&self, trials: Vec<Trial>, found: &mut Differences) {
+        let hosts: Arc<[_]> = trials.iter().map(|trial| trial.host.clone()).collect();
+        let fleets = self.fleets.map(|fleet| fleet_of_trials(fleet, &hosts));
+        let comparison = CatalogComparison::new(fleets, Some(self.files), Some(self));
         for (id, trial) in (0..).zip(trials) {
-            let before = unreached(&trial);
-            if before == 0 || !self.has_room_for(0) {
+            let unreached_before = self.count_unreached(&trial);
+            if unreached_before == 0 || !self.has_budget_left() {
                 continue;
             }
-            let compare =
-                |id: &HostId| HostPair::compare(&sides, [*id; 2], &HashSet::new(), false).1;
-            let mut changes = parallel::map_deep(&[id], compare).concat();
-            if unreached(&trial) == before {
+            let hosts = [HostToCompare::on_both_sides(id)];
+            // The comparison also marks the lines that the host reaches.
+            let compare = |host: &HostToCompare| {
+                let search = CauseSearch::WithoutExplaining;
+                HostPair::compare(&comparison, host.ids, &HashSet::new(), search).changes
+            };
+            let mut changes = parallel::map_deep(&hosts, compare).concat();
+            if self.count_unreached(&trial) == unreached_before {
                 continue;
             }
-            let earlier = found.resources.iter().flatten().flat_map(|it| &it.changes);
-            let earlier = earlier.chain(found.remainders.iter().flat_map(|it| &it.changes));
-            let earlier: HashSet<_> =
-                earlier.map(|it| (&it.edit.path, &it.edit.old, &it.edit.new)).collect();
-            changes.retain(|it| {
-                let edit = &it.edit;
-                (it.may_break || edit.key != WHOLE_HOST)
-                    && edit.role != Role::Repeated
-                    && !earlier.contains(&(&edit.path, &edit.old, &edit.new))
-            });
-            drop(earlier);
+            keep_news(&mut changes, found);
             let mut groups = [Group { hosts: vec![id], changes }];
-            templates::add_templates(fleets[1], &[(id, [id; 2])], &mut groups);
+            templates::add_templates(fleets.new, &hosts, &mut groups);
             let [Group { changes, .. }] = groups;
             if !changes.is_empty() {
                 found.remainders.push(Remainder {
@@ -128,107 +93,117 @@ impl Examples<'_> {
                 });
             }
         }
-        found.secret_inputs.extend(&sides.secret_inputs.take());
+        found.secret_inputs.extend(&comparison.secret_inputs.take());
     }
 
-    fn trials_for(&self, at: usize) -> Vec<Trial> {
-        let code = &self.code[at];
+    /// Counts the lines that are not reached in the files of a trial.
+    fn count_unreached(&self, trial: &Trial) -> usize {
+        trial.files.iter().map(|file| self.changed_code[*file].unreached().count()).sum()
+    }
+
+    /// Lists the trials that may reach the first unreached line of a file.
+    fn plan_trials(&self, file: usize) -> Vec<Trial> {
+        let code = &self.changed_code[file];
         let mut trials = Vec::new();
-        let Some(line) = first_unreached(code) else { return trials };
-        let fleet = self.fleet();
-        let site = &fleet.parts[code.part].site;
+        let Some(line) = code.first_unreached() else { return trials };
+        let fleet = self.fleets.new;
         let mut owners = vec![code.owner_of(line)];
-        owners.extend(self.users(code, line).iter().map(|it| it.owner.as_str()));
-
-        let mut text = self.files.texts(code.identity).map(Option::unwrap_or_default).concat();
-        for user in self.users(code, line) {
-            text.extend(site.sources().file_at(user.extent.start).iter().map(|it| &**it.text()));
+        for user in self.chain_of_users(code, line) {
+            owners.push(&user.owner);
         }
-        // An `else` needs some system that the code does not name.
-        if !System::named_in(&text).is_empty() {
-            text += " Debian RedHat";
-        }
-        let guard = line.passage.as_ref().and_then(|it| site.code.environment().condition_of(it));
-        let named = System::named_in(&format!("{} {text}", guard.unwrap_or_default()));
-        let on_others = |host: &TypicalHost| {
-            let systems = fleet.systems.iter().chain(&named);
-            systems
-                .filter_map(|it| Some((host.on_system(it)?, it)))
-                .take(fleet.systems.len() + MAX_SYSTEMS)
-                .collect::<Vec<_>>()
-        };
+        let named_systems = self.systems_named_near(code, line);
         let mut add =
-            |host, title, subject| trials.push(Trial { host, title, subject, files: vec![at] });
+            |host, title, subject| trials.push(Trial { host, title, subject, files: vec![file] });
 
-        if let Some(id) = owners.iter().find_map(|it| self.first_host(it)) {
+        // Try a sample that has one of the owners on other systems.
+        if let Some(id) = owners.iter().find_map(|owner| self.first_host(owner)) {
             let name = label(fleet.names()[id as usize]);
-            for (host, system) in on_others(&fleet.typical_hosts[id as usize]) {
+            let sample = &fleet.typical_hosts[id as usize];
+            for (host, system) in on_other_systems(sample, fleet, &named_systems) {
                 add(host, format!("on {system}"), name.to_owned());
             }
         }
-        let class = owners.iter().find(|it| site.code.may_define(it));
-        let hosts = fleet.typical_hosts.iter().filter(|it| it.part == code.part);
-        if let Some(class) = class.filter(|it| self.first_host(it).is_none())
-            && let Some(model) = hosts.min_by_key(|it| !it.has_free_system())
+
+        // Try the nearest class on its own, unless a sample has it.
+        let class = owners.iter().find(|owner| self.site(code.part).code.may_define(owner));
+        if let Some(class) = class
+            && self.first_host(class).is_none()
+            && let Some(model) = model_host(fleet, code.part)
         {
             let alone = model.with_only(class);
             let user = self.uses(code.part).of(class).next();
-            let subject = format!("not reached by any sample{}", self.step(code, user, "declared"));
+            let way = self.describe_user(code.part, user, "declared");
+            let subject = format!("not reached by any sample{way}");
             add(alone.clone(), format!("`{class}` on its own"), subject.clone());
-            for (host, system) in on_others(&alone) {
+            for (host, system) in on_other_systems(&alone, fleet, &named_systems) {
                 add(host, format!("`{class}` on its own, on {system}"), subject.clone());
             }
         }
         trials
     }
 
-    fn first_host(&self, definition: &str) -> Option<HostId> {
-        self.first_hosts.lock().unwrap_or_else(PoisonError::into_inner).get(definition).copied()
-    }
-
-    /// Lists the code that uses the owner of a line, the code that uses that, and so on until some host has it.
-    fn users<'s>(&'s self, code: &'s ChangedCode<'_>, line: &'s ChangedLine) -> Vec<&'s Passage> {
-        let mut all = Vec::new();
-        let mut name = code.owner_of(line);
-        while all.len() < MAX_STEPS && self.first_host(name).is_none() {
-            let users = self.uses(code.part).of(name);
-            let Some(user) = users.min_by_key(|it| self.first_host(&it.owner).is_none()) else {
-                break;
-            };
-            name = &user.owner;
-            all.push(user);
+    /// Lists the systems that are named in the condition of a line, in its file, or in the files of its users.
+    fn systems_named_near(&self, code: &ChangedCode<'_>, line: &ChangedLine) -> Vec<System> {
+        let site = self.site(code.part);
+        let texts = OldAndNew::from(self.files.texts(code.identity)).map(Option::unwrap_or_default);
+        let mut text = texts.old + &texts.new;
+        for user in self.chain_of_users(code, line) {
+            if let Some(file) = site.sources().file_at(user.extent.start) {
+                text.push_str(file.text());
+            }
         }
-        all
-    }
-
-    /// Says how a line can be reached, as in ``, declared by `queue` if `$gpu` ``.
-    fn way_to(&self, code: &ChangedCode<'_>, line: &ChangedLine) -> String {
-        let site = &self.fleet().parts[code.part].site;
-        let environment = self.files.fleets[line.side].parts[code.part].site.code.environment();
-        let condition = line.passage.as_ref().and_then(|it| environment.condition_of(it));
-        let mut way = condition.map(|it| format!(", {it}")).unwrap_or_default();
-        let owner = code.owner_of(line);
-        if self.first_host(owner).is_none() && !owner.contains(' ') {
-            let verb = if site.code.class(owner).is_some() { "declared" } else { "used" };
-            way += &self.step(code, self.users(code, line).first().copied(), verb);
+        // An `else` needs some system that the code does not name.
+        if !System::named_in(&text).is_empty() {
+            text += " Debian RedHat";
         }
-        way
-    }
+        // The condition comes first, so that its systems are tried first.
 
-    fn step(&self, code: &ChangedCode<'_>, user: Option<&Passage>, verb: &str) -> String {
-        let Some(user) = user else { return ", and no manifest names it".to_owned() };
-        let condition = self.fleet().parts[code.part].site.code.environment().condition_of(user);
-        format!(", {verb} by {} {}", quoted(&user.owner), condition.unwrap_or_default())
-            .trim_end()
-            .to_owned()
+        let condition = line.condition(site);
+        System::named_in(&format!("{} {text}", condition.unwrap_or_default()))
     }
 }
 
-/// A line of the new side says more.
-fn first_unreached<'c>(code: &'c ChangedCode<'_>) -> Option<&'c ChangedLine> {
-    code.unreached().min_by_key(|it| it.side == 0)
+/// Returns a fleet with the trees of `fleet` and the hosts of the trials.
+fn fleet_of_trials<'f>(fleet: &'f Fleet, hosts: &Arc<[TypicalHost]>) -> &'f Fleet {
+    fleet.trials.get_or_init(|| Box::new(fleet.of_typical_hosts(hosts)))
 }
 
-pub(super) fn quoted(owner: &str) -> String {
-    if owner.is_empty() { "the main manifest".to_owned() } else { format!("`{owner}`") }
+/// Picks the host of a tree on which a class is tried on its own. A host with a free system is best.
+fn model_host(fleet: &Fleet, part: usize) -> Option<&TypicalHost> {
+    let hosts = fleet.typical_hosts.iter().filter(|host| host.part == part);
+    hosts.min_by_key(|host| !host.has_free_system())
+}
+
+/// Returns copies of a host on the other systems of the fleet, and then on the `named` ones.
+fn on_other_systems<'s>(
+    host: &TypicalHost,
+    fleet: &'s Fleet,
+    named: &'s [System],
+) -> Vec<(TypicalHost, &'s System)> {
+    let mut copies = Vec::new();
+    for system in fleet.systems.iter().chain(named) {
+        if copies.len() == fleet.systems.len() + MAX_SYSTEMS {
+            break;
+        }
+        if let Some(copy) = host.on_system(system) {
+            copies.push((copy, system));
+        }
+    }
+    copies
+}
+
+/// Drops the changes of a trial that the diff shows already, and its doubts about the whole host that break nothing.
+fn keep_news(trial_changes: &mut Vec<Change>, found: &Differences) {
+    let of_remainders = found.remainders.iter().flat_map(|remainder| &remainder.changes);
+    let mut shown = HashSet::new();
+    for Change { edit, .. } in changes::of_resources(found).chain(of_remainders) {
+        shown.insert((&edit.path, &edit.old, &edit.new));
+    }
+    trial_changes.retain(|change| {
+        let edit = &change.edit;
+        let is_mere_caveat = edit.key == WHOLE_HOST && !change.may_break;
+        !is_mere_caveat
+            && edit.role != Role::Repeated
+            && !shown.contains(&(&edit.path, &edit.old, &edit.new))
+    });
 }
