@@ -12,7 +12,7 @@ use strata_value::Marks;
 use crate::blocks::{Blocks, members};
 use crate::resolve::ObjectIndex;
 use crate::review::Malformed;
-use crate::stacks::Outlook;
+use crate::stacks::ModuleTextScan;
 use crate::variable::{Variable, constant};
 use crate::{Expression, Source, secrets};
 
@@ -63,8 +63,8 @@ pub(crate) struct Declarations {
     pub(crate) has_provider: bool,
     blocks: OnceLock<Blocks>,
     index: OnceLock<ObjectIndex>,
-    /// See [`Outlook::of`].
-    pub(crate) outlook: OnceLock<Outlook>,
+    /// See [`ModuleTextScan::of`].
+    pub(crate) outlook: OnceLock<ModuleTextScan>,
     /// See [`crate::review`].
     pub(crate) malformed: OnceLock<Vec<Malformed>>,
 }

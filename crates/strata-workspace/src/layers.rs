@@ -10,7 +10,7 @@ use strata_site::AnyFleet;
 use strata_site::layered::{LayeredFleet, Reading};
 
 use crate::project::Outside;
-use crate::terraform::InCache;
+use crate::terraform::CachedPackages;
 use crate::{Options, Workspace};
 
 /// Both sides of a diff must have the same time.
@@ -88,7 +88,7 @@ pub(crate) fn reading(
 ) -> Reading {
     let mut reading = Reading::new(Arc::clone(files), Arc::clone(sources));
     reading.now = *START;
-    reading.fetched = InCache::of(outside.cache.as_ref());
+    reading.fetched = CachedPackages::of(outside.cache.as_ref());
     reading.outside = Some(outside.clone());
     reading
 }

@@ -22,7 +22,7 @@ use super::filter::Filter;
 use super::lines::with_inner_lines;
 use super::marker::OF_SECRET_INPUT;
 use super::texts::{TextSearch, is_distinctive, may_be_password, text_of};
-use super::words::{is_computed, is_exempt};
+use super::words::{is_computed, is_exempt, is_placeholder};
 use super::{InputMarker, Names};
 use crate::model::HostId;
 use crate::model::diff::{Change, Diff, Edit, Excerpt, Kind};
@@ -114,6 +114,7 @@ impl<'n> PublishingFilter<'n> {
         }
         self.hidden_texts.extend(texts);
         self.hidden_texts.extend(diff.secret_inputs.likely_passwords().cloned());
+        self.hidden_texts.retain(|text| !is_placeholder(text));
         self.filter.hide(diff, &self.hidden_texts);
         if self.filter.has_resources {
             let parts = self.parts_of_secrets(diff);

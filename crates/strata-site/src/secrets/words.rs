@@ -14,12 +14,15 @@ const SECRET_ENDINGS: [&str; 8] =
 /// These are not secret even below a secret name, such as that of a plugin called `credentials`.
 const NEVER_SECRET: [&str; 4] = ["ensure", "version", "valueFrom", "value_from"];
 
+/// These attributes of a Puppet resource are not secret, even if its title has a word for one.
+const METADATA: &str = "before creates cwd group mode notify owner path require subscribe user";
+
 /// Endings that only look like one of [`SECRET_ENDINGS`], without their separators.
 const HARMLESS_ENDINGS: [&str; 5] =
     ["bypass", "proxypass", "fastcgipass", "uwsgipass", "servertoken"];
 
 /// A key is a secret, unless one of these comes before it. Then it is public, or no key in this sense.
-const HARMLESS_KEYS: &str = "apt authorized cache foreign gpg hash host hot mon non partition pgp primary pub \
+const HARMLESS_KEYS: &str = "apt authorized cache foreign gpg hash host hot lookup mon non partition pgp primary pub \
     public range registry repo routing sort ssh sshpub tag";
 
 /// Last words that make a name describe a secret.
@@ -66,12 +69,16 @@ fn ends_with_one_of(word: &str, endings: &[&str]) -> bool {
     endings.iter().any(|ending| word.ends_with(ending))
 }
 
-/// Whether a name is for an id, an address or a version. `path` has the names down to it.
+/// Whether a name is for an id, an address, a version or the like. `path` has the names down to it.
 pub(super) fn is_never_secret(name: &str, path: &str) -> bool {
     if let [.., before, last] = &words(name)[..]
         && (last == "id" || last == "arn")
     {
         return before != "by" && before != "per" && !is_secret_id(name);
+    }
+    let is_attribute = path.strip_suffix(name).is_some_and(|resource| resource.ends_with("]."));
+    if is_attribute && is_listed(METADATA, name) {
+        return true;
     }
     // A task of ECS lists its `secrets` by name and address.
     NEVER_SECRET.contains(&name) || path.ends_with("secrets.name")
@@ -90,7 +97,16 @@ fn is_secret_id(name: &str) -> bool {
 
 /// Whether a string is harmless, whatever its name is. As a password, `*` and `!` only lock an account.
 pub(super) fn is_exempt(text: &str) -> bool {
-    is_switch(text) || is_reference(text) || matches!(text, "*" | "!" | "!!" | "!*")
+    is_switch(text)
+        || is_reference(text)
+        || is_placeholder(text)
+        || matches!(text, "*" | "!" | "!!" | "!*")
+}
+
+/// Whether a string is only Strata's own mark for an unknown value, such as `«db_user»`.
+pub(super) fn is_placeholder(text: &str) -> bool {
+    let inside = text.strip_prefix('«').and_then(|rest| rest.strip_suffix('»'));
+    inside.is_some_and(|inside| !inside.contains('»'))
 }
 
 /// Whether code takes a value from elsewhere, as `$pin`, `lookup('pin')` and `<%= @pin %>` do.

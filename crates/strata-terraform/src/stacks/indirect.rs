@@ -9,7 +9,7 @@ use std::collections::BTreeSet;
 
 use strata_files::{Entries, path};
 
-use super::outlook::{Exits, Outlook};
+use super::outlook::{Exits, ModuleTextScan};
 use super::{Reach, StackDefinition, Survey, below};
 
 /// The most entries to read below a hidden or linked directory. If it has more, assume that its
@@ -55,7 +55,7 @@ impl Survey<'_> {
     /// Whether a module of a stack may get an absolute path. A module that the survey has not read may.
     fn may_have_absolute_path(&self, reach: &Reach) -> bool {
         reach.directories.iter().any(|directory| match self.modules.get(directory.as_str()) {
-            Some(module) => Outlook::of(&module.declared).has_absolute_path,
+            Some(module) => ModuleTextScan::of(&module.declared).has_absolute_path,
             None => true,
         })
     }

@@ -45,7 +45,7 @@ use strata_value::{Key, Map, Value};
 
 pub use listing::Listing;
 pub use open::{Checkout, OpenStack};
-pub(crate) use outlook::Outlook;
+pub(crate) use outlook::ModuleTextScan;
 pub use reach::Reach;
 pub use repository::{Repository, RepositoryHost, below, from_directory};
 pub use survey::Survey;

@@ -15,7 +15,7 @@ use crate::early;
 
 /// The signs in the text of one module. They are the same for all stacks that have the module.
 #[derive(Debug, Default)]
-pub(crate) struct Outlook {
+pub(crate) struct ModuleTextScan {
     /// The `source` of each call of a local module, as written.
     pub(super) local_sources: Vec<String>,
     pub(super) exits: Exits,
@@ -30,7 +30,7 @@ pub(crate) struct Outlook {
 #[derive(Clone, Debug, Default)]
 pub(super) struct Exits(BTreeSet<String>);
 
-impl Outlook {
+impl ModuleTextScan {
     /// Returns the outlook of a module, which is computed on first use.
     pub(super) fn of(declared: &Declarations) -> &Self {
         declared.outlook.get_or_init(|| Self::read(declared))

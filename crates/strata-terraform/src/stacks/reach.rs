@@ -4,7 +4,7 @@
 
 use std::collections::BTreeSet;
 
-use super::outlook::{Exits, Outlook};
+use super::outlook::{Exits, ModuleTextScan};
 use super::{StackDefinition, Survey};
 use crate::Mention;
 
@@ -57,7 +57,7 @@ impl Survey<'_> {
             if !module.errors.is_empty() {
                 reach.exits.allow_any_path();
             }
-            let outlook = Outlook::of(&module.declared);
+            let outlook = ModuleTextScan::of(&module.declared);
             reach.exits.extend(&outlook.exits);
             reach.reads_files |= outlook.reads_files;
             reach.uses_workspace |= outlook.uses_workspace;

@@ -6,7 +6,7 @@ use std::sync::{Arc, OnceLock};
 use strata_diagnostics::{Diagnostics, SourceMap};
 use strata_files::{Files, path};
 
-use super::outlook::{Exits, Outlook};
+use super::outlook::{Exits, ModuleTextScan};
 use super::tfvars::TfvarsFile;
 use super::variants::{self, StacksOfRoot};
 use super::{Checkout, Listing, Repository, StackDefinition, atlantis, below, workspaces};
@@ -52,7 +52,7 @@ impl<'s> Survey<'s> {
             }
             let (declared, errors) = parsed.get(&**files, &repository.locate(directory), sources);
             let mut calls = Vec::new();
-            for source in &Outlook::of(&declared).local_sources {
+            for source in &ModuleTextScan::of(&declared).local_sources {
                 calls.push(path::join(directory, source));
             }
             pending.extend(listing.distant_modules.iter().filter(|module| calls.contains(module)));

@@ -19,12 +19,12 @@ use super::side::EvaluatedSide;
 use crate::{Sides, Workspace};
 
 /// The packages in the cache. It reads the record of each package only once.
-pub(crate) struct InCache {
+pub(crate) struct CachedPackages {
     cache: Cache,
     found: Mutex<BTreeMap<Package, Option<FetchedPackage>>>,
 }
 
-impl InCache {
+impl CachedPackages {
     /// Returns `None` if there is no cache, or if it has no modules.
     pub(crate) fn of(cache: Option<&Cache>) -> Option<Arc<dyn FetchedPackages>> {
         let cache = cache?;
@@ -44,7 +44,7 @@ impl InCache {
     }
 }
 
-impl FetchedPackages for InCache {
+impl FetchedPackages for CachedPackages {
     fn find(&self, package: &Package) -> Option<FetchedPackage> {
         let mut found = self.found.lock().unwrap_or_else(PoisonError::into_inner);
         found.entry(package.clone()).or_insert_with(|| self.read(package)).clone()

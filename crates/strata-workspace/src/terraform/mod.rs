@@ -61,7 +61,7 @@ use strata_value::Map;
 use crate::{DiffRequest, Options, Settings, Sides, Workspace, input};
 use account::FileAccount;
 use compare::{StackComparer, StackDifferences};
-pub(crate) use fetched::InCache;
+pub(crate) use fetched::CachedPackages;
 use fetched::ModuleNotes;
 use hiding::{SecretInputs, secret_inputs_of};
 pub(crate) use kind::KIND;
@@ -231,7 +231,7 @@ impl Stack {
                 _ => option.read(&self.sources)?,
             });
         }
-        let fetched = InCache::of(self.cache.as_ref());
+        let fetched = CachedPackages::of(self.cache.as_ref());
         let revision = revision.map(|files| inputs.enter_fetched(Arc::clone(files), fetched));
         Ok(LoadRecipe {
             stack: None,

@@ -15,7 +15,7 @@ use strata_site::parallel;
 use strata_terraform::ParsedModules;
 use strata_terraform::stacks::{Checkout, Listing, Repository, StackDefinition, Survey, below};
 
-use super::InCache;
+use super::CachedPackages;
 use super::paths::is_in_any;
 use crate::repository::real;
 use crate::{Settings, Sides, Workspace, settings};
@@ -93,7 +93,7 @@ impl StackSite {
         sources: &Arc<SourceMap>,
     ) -> Checkout {
         let mut checkout = Checkout::new(files, &self.repository, parsed, sources);
-        checkout.fetched = InCache::of(self.cache.as_ref());
+        checkout.fetched = CachedPackages::of(self.cache.as_ref());
         checkout
     }
 

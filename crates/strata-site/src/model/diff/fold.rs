@@ -13,7 +13,7 @@ use hashbrown::{HashMap, HashSet};
 use strata_value::{Entry, Key, Map, Value};
 
 use super::Edit;
-use super::tally::{Tallied, Tally};
+use super::tally::{ChangeOfHosts, Tally};
 use crate::model::{HostId, State};
 
 /// The most variants of an edit that are shown one by one. Values that differ by a fact, such as
@@ -57,7 +57,7 @@ pub(crate) fn without_values(tally: Tally) -> Tally {
 }
 
 /// Returns an edit without its values, or `None` if it has none or must keep them.
-fn template_without_values(tallied: &Tallied) -> Option<Edit> {
+fn template_without_values(tallied: &ChangeOfHosts) -> Option<Edit> {
     let edit = &tallied.change.edit;
     let has_value = edit.old.value().is_some() || edit.new.value().is_some();
     // Only the value shows that a resource is taken off the host.
@@ -102,7 +102,7 @@ fn fold<'n>(
 ///
 /// `templates` and `is_common` have one item for each edit.
 fn join_by_templates(
-    edits: Vec<Tallied>,
+    edits: Vec<ChangeOfHosts>,
     templates: Vec<Option<Edit>>,
     is_common: &[bool],
 ) -> Tally {
@@ -121,7 +121,7 @@ fn join_by_templates(
 
 /// Returns an edit with tokens for the variables that it mentions, or `None` if there are none.
 fn template_with_tokens<'n>(
-    tallied: &Tallied,
+    tallied: &ChangeOfHosts,
     variables: impl Fn(HostId) -> Vec<Variable<'n>>,
 ) -> Option<Edit> {
     let edit = &tallied.change.edit;

@@ -5,7 +5,7 @@ use std::sync::{Mutex, MutexGuard, PoisonError};
 
 use hashbrown::HashMap;
 
-use super::tally::{Tallied, Tally};
+use super::tally::{ChangeOfHosts, Tally};
 use super::{Change, Differences, Kind, fold};
 use crate::model::HostId;
 
@@ -35,15 +35,15 @@ type ChangesByHosts = HashMap<Vec<HostId>, Vec<Change>>;
 
 /// Collects changes from all threads. It stores each set of hosts once, which bounds the memory.
 #[derive(Default)]
-pub(crate) struct Groups(Mutex<ChangesByHosts>);
+pub(crate) struct GroupCollector(Mutex<ChangesByHosts>);
 
-impl Groups {
+impl GroupCollector {
     /// Adds each change of a tally to the group of its hosts.
     pub(crate) fn add(&self, tally: Tally) {
         // Sort first, so that other threads do not wait for it.
         let sorted = tally.into_sorted();
         let mut groups = self.lock();
-        for Tallied { hosts, change, .. } in sorted {
+        for ChangeOfHosts { hosts, change, .. } in sorted {
             groups.entry(hosts).or_default().push(change);
         }
     }
@@ -90,7 +90,7 @@ pub(crate) fn groups_of_resources(mut tally: Tally, names: Option<&[&str]>) -> V
     if let Some(names) = names {
         tally = fold::without_values(fold::by_name(tally, names));
     }
-    let by_hosts = Groups::default();
+    let by_hosts = GroupCollector::default();
     by_hosts.add(tally);
 
     let mut groups = Vec::new();

@@ -45,7 +45,7 @@ pub use fate::ResourceFate;
 pub(crate) use gaps::listed;
 pub use gaps::{Gap, Gaps};
 pub use group::Group;
-pub(crate) use group::{Groups, count_hosts, groups_of_resources};
+pub(crate) use group::{GroupCollector, count_hosts, groups_of_resources};
 pub use ledger::{Differences, Evidence, Ledger, is_document};
 pub use not_read::FileClass;
 pub use refreshes::Refreshes;

@@ -13,10 +13,10 @@ use crate::model::{HostId, State};
 
 /// The distinct edits so far, each with the hosts that have it.
 #[derive(Default)]
-pub(crate) struct Tally(HashMap<Edit, Tallied>);
+pub(crate) struct Tally(HashMap<Edit, ChangeOfHosts>);
 
 /// One edit, with all its hosts and locations.
-pub(crate) struct Tallied {
+pub(crate) struct ChangeOfHosts {
     /// The hosts, in any order and with duplicates until [`Tally::into_sorted`].
     pub hosts: Vec<HostId>,
     pub change: Change,
@@ -34,7 +34,7 @@ struct Rank {
     position: usize,
 }
 
-impl Tallied {
+impl ChangeOfHosts {
     /// Returns a change of at least one host. `position` is its place among the edits of those hosts.
     pub(crate) fn new(hosts: Vec<HostId>, change: Change, position: usize) -> Self {
         Self { rank: Rank { first_host: hosts[0], position }, arrival: 0, hosts, change }
@@ -86,12 +86,12 @@ impl Tally {
                 edit.new = State::Missing;
             }
             let change = Change { old_locations, new_locations, ..Change::new(edit) };
-            self.merge(Tallied::new(hosts.to_vec(), change, position));
+            self.merge(ChangeOfHosts::new(hosts.to_vec(), change, position));
         }
     }
 
     /// Adds one change. If the tally has an equal edit, it joins the two.
-    pub(crate) fn merge(&mut self, mut added: Tallied) {
+    pub(crate) fn merge(&mut self, mut added: ChangeOfHosts) {
         if let Some(known) = self.0.get_mut(&added.change.edit) {
             known.absorb(added);
         } else {
@@ -106,7 +106,7 @@ impl Tally {
     }
 
     /// Returns the edits in the order of their first hosts, each with its hosts in ascending order.
-    pub(crate) fn into_sorted(self) -> Vec<Tallied> {
+    pub(crate) fn into_sorted(self) -> Vec<ChangeOfHosts> {
         let mut all: Vec<_> = self.0.into_values().collect();
         all.sort_unstable_by_key(|tallied| (tallied.rank, tallied.arrival));
         for tallied in &mut all {

@@ -7,7 +7,7 @@ use strata_value::{Map, Value};
 
 use crate::model::diff::compare::{compare, keys_of_both};
 use crate::model::diff::tally::Tally;
-use crate::model::diff::{Diff, Edit, Groups, Kind, Ledger, WHOLE_HOST, fold};
+use crate::model::diff::{Diff, Edit, GroupCollector, Kind, Ledger, WHOLE_HOST, fold};
 use crate::model::{HostId, State, parallel};
 use crate::secrets::{content, with_copies_marked};
 
@@ -49,7 +49,7 @@ impl Diff {
             }
         }
         let tally = tally.into_inner().unwrap_or_else(PoisonError::into_inner);
-        let groups = Groups::default();
+        let groups = GroupCollector::default();
         groups.add(fold::by_name(tally, names));
         Ok(ledger.settle(groups.finish()))
     }

@@ -9,13 +9,13 @@ use std::path::Path;
 
 /// The names that lead to some changed files.
 #[derive(Default)]
-pub(super) struct Names {
+pub(super) struct ChangedFileNames {
     files: BTreeSet<String>,
     /// Maps the name of a directory to the names of the changed files below it.
     files_below: BTreeMap<String, BTreeSet<String>>,
 }
 
-impl Names {
+impl ChangedFileNames {
     /// Adds a file by its own name, and by the name of each directory in its path.
     pub(super) fn add(&mut self, path: &Path) {
         let mut parts = path.iter().rev();

@@ -10,7 +10,7 @@ use std::collections::BTreeSet;
 
 use strata_files::OldAndNew;
 
-use super::sites::Merges;
+use super::sites::MergeSource;
 use crate::kinds::puppet::Fleet;
 use crate::model::diff::{Diff, Differences, Gap, Ledger, Verdict};
 use crate::model::{Assumption, HostId};
@@ -34,7 +34,7 @@ impl Fleet {
         let typical = OldAndNew::from(typical);
         let compares_catalogs =
             is_wanted.is_none() && (typical.old.has_catalogs() || typical.new.has_catalogs());
-        let merges = if compares_catalogs { Merges::OfCode } else { Merges::OfOptions };
+        let merges = if compares_catalogs { MergeSource::OfCode } else { MergeSource::OfOptions };
         let sample_keys = self.diff_keys(new, is_wanted.unwrap_or(&|_| true), merges);
 
         // Where a sample cannot tell how its keys change, the result rests on the typical facts.

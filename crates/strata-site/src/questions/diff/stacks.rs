@@ -8,9 +8,9 @@ use strata_diagnostics::SourceMap;
 
 use crate::model::diff::compare::compare_blocks;
 use crate::model::diff::ledger::HostEvidence;
-use crate::model::diff::tally::{Tallied, Tally};
+use crate::model::diff::tally::{ChangeOfHosts, Tally};
 use crate::model::diff::{
-    Change, Diff, Edit, Groups, Kind, Ledger, ResourceFate, WHOLE_HOST, groups_of_resources,
+    Change, Diff, Edit, GroupCollector, Kind, Ledger, ResourceFate, WHOLE_HOST, groups_of_resources,
 };
 use crate::model::{HostId, Location, State};
 use crate::secrets::content;
@@ -49,14 +49,14 @@ impl Ledger<'_> {
         for (host, stack) in (0 as HostId..).zip(stacks) {
             self.close_host_with(host, stack.evidence());
             for (position, change) in stack.inputs.into_iter().enumerate() {
-                inputs.merge(Tallied::new(vec![host], change, position));
+                inputs.merge(ChangeOfHosts::new(vec![host], change, position));
             }
             for (position, mut change) in stack.planned.into_iter().enumerate() {
                 change.edit.is_of_resource = true;
-                planned.merge(Tallied::new(vec![host], change, position));
+                planned.merge(ChangeOfHosts::new(vec![host], change, position));
             }
         }
-        let groups = Groups::default();
+        let groups = GroupCollector::default();
         groups.add(inputs);
         let mut found = groups.finish();
         found.resources = Some(groups_of_resources(planned, None));

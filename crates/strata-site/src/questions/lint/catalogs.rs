@@ -9,7 +9,7 @@ use strata_hiera::Dialect;
 
 use super::upgrade::{self, Impact};
 use super::{Report, Rule, Settings, keys, location, resources, span};
-use crate::kinds::puppet::catalog::exports::{self, Trade};
+use crate::kinds::puppet::catalog::exports::{self, ExportsAndCollectors};
 use crate::kinds::puppet::catalog::reason_of;
 use crate::kinds::puppet::code::CLASSES;
 use crate::kinds::puppet::{Fleet, Site};
@@ -26,7 +26,7 @@ pub(super) struct Survey {
     /// One that rests on the assumptions of a sample is a warning.
     failures: Findings,
     warnings: Findings,
-    trades: Vec<(HostId, Trade)>,
+    trades: Vec<(HostId, ExportsAndCollectors)>,
     legacy_facts: Vec<(HostId, Impact)>,
     keys: HashSet<&'static str>,
     /// A place that may read any key, with the reason.
@@ -221,7 +221,7 @@ impl Survey {
             self.warnings.add(warning, [host]);
         }
         if !fleet.has_samples() {
-            self.trades.push((host, Trade::of(&catalog)));
+            self.trades.push((host, ExportsAndCollectors::of(&catalog)));
         }
         let widest = catalog.blind_spots.iter().max_by_key(|it| it.range);
         self.blind_spot = widest.map(|it| (it.span, reason_of(&it.cause)));

@@ -18,7 +18,7 @@ type Name = (&'static str, Value);
 
 /// What a host gives to the others, and takes from them.
 #[derive(Default)]
-pub(crate) struct Trade {
+pub(crate) struct ExportsAndCollectors {
     /// Those that are certain, and have a known title.
     exports: Vec<Resource>,
     /// Each with its location.
@@ -30,7 +30,7 @@ pub(crate) struct Trade {
 /// The hosts that export one title, each with its resource.
 type Exporters<'t> = Vec<(HostId, &'t Resource)>;
 
-impl Trade {
+impl ExportsAndCollectors {
     pub(crate) fn of(catalog: &Catalog) -> Self {
         let mut trade = Self::default();
         for gap in &catalog.gaps {
@@ -76,7 +76,10 @@ impl Trade {
 }
 
 /// Returns the first error of each host that fails. The hosts must be real ones, because samples overlap.
-pub(crate) fn duplicates(trades: &[(HostId, &Trade)], names: &[&str]) -> Vec<(HostId, Diagnostic)> {
+pub(crate) fn duplicates(
+    trades: &[(HostId, &ExportsAndCollectors)],
+    names: &[&str],
+) -> Vec<(HostId, Diagnostic)> {
     let mut by_name: HashMap<Name, Exporters<'_>> = HashMap::new();
     // The names with several exporters, in an order that does not depend on hashes.
     let mut shared = Vec::new();

@@ -9,7 +9,7 @@ use std::sync::Arc;
 use strata_files::path::PathExt as _;
 
 use super::{Differences, Evidence, HostEvidence, Ledger, from_root};
-use crate::model::diff::{Diff, FileClass, Gap, Gaps, Group, Groups, Kind};
+use crate::model::diff::{Diff, FileClass, Gap, Gaps, Group, GroupCollector, Kind};
 use crate::model::{About, Assumption, HostId, SecretInputs};
 
 /// The changes of keys, split by whether they change a resource.
@@ -104,8 +104,8 @@ impl Ledger<'_> {
 
     /// Splits the hosts of each changed key by whether it has an effect on them, and groups the changes again.
     fn split_by_effect(&self, groups: Vec<Group>) -> KeysByEffect {
-        let with_effect = Groups::default();
-        let without_effect = Groups::default();
+        let with_effect = GroupCollector::default();
+        let without_effect = GroupCollector::default();
         for Group { hosts, changes } in groups {
             for change in changes {
                 // A broken file is worth showing even if the host does not need it.

@@ -15,7 +15,7 @@ use strata_value::Value;
 use super::order::declarer;
 use crate::kinds::puppet::catalog::{HostCatalog, Reason, Resource};
 use crate::model::diff::Change;
-use crate::model::diff::tally::{Tallied, Tally};
+use crate::model::diff::tally::{ChangeOfHosts, Tally};
 use crate::model::{HostId, parallel};
 
 /// Says how much work the comparison of a host may spend on causes.
@@ -63,7 +63,7 @@ impl UnexplainedEdits {
 }
 
 /// Returns a cause for each of the `edits`, from the explained change that is otherwise equal.
-fn causes_of(edits: &[Tallied], explained: Vec<Change>) -> Vec<Option<String>> {
+fn causes_of(edits: &[ChangeOfHosts], explained: Vec<Change>) -> Vec<Option<String>> {
     let mut causes = HashMap::new();
     for Change { mut edit, .. } in explained {
         let cause = edit.cause.take();

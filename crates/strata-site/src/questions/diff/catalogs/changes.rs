@@ -3,7 +3,7 @@
 use strata_diagnostics::{Diagnostic, SourceMap};
 use strata_files::DiffSide;
 
-use crate::model::diff::tally::{Tallied, Tally};
+use crate::model::diff::tally::{ChangeOfHosts, Tally};
 use crate::model::diff::{Change, Differences, Edit, Kind, WHOLE_HOST};
 use crate::model::{HostId, Location, State};
 
@@ -53,7 +53,7 @@ pub(super) fn host_fails(error: Diagnostic, sources: &SourceMap) -> Change {
 
 /// Adds a change of some hosts, so that it sorts after their other changes.
 pub(super) fn add_last(tally: &mut Tally, hosts: Vec<HostId>, change: Change) {
-    tally.merge(Tallied::new(hosts, change, usize::MAX));
+    tally.merge(ChangeOfHosts::new(hosts, change, usize::MAX));
 }
 
 /// Lists the changes of resources in all groups of hosts.

@@ -23,11 +23,11 @@ use super::typical::TypicalComparison;
 use super::{coverage, templates};
 use crate::kinds::puppet::Fleet;
 use crate::model::diff::ledger::HostEvidence;
-use crate::model::diff::tally::{Tallied, Tally};
+use crate::model::diff::tally::{ChangeOfHosts, Tally};
 use crate::model::diff::{Differences, Gap, Ledger, groups_of_resources};
 use crate::model::{HostId, parallel};
 use crate::questions::diff::hiding::SharedInputs;
-use crate::questions::diff::names::Names;
+use crate::questions::diff::names::ChangedFileNames;
 use crate::questions::diff::tree_changes::TreeChanges;
 
 /// The state that all hosts of one comparison share.
@@ -39,7 +39,7 @@ pub(super) struct CatalogComparison<'f> {
     /// Whether any file other than a manifest may differ, such as a template.
     pub has_other_files: bool,
     /// The names of the changed files, if revisions are compared.
-    pub changed_names: Option<&'f Names>,
+    pub changed_names: Option<&'f ChangedFileNames>,
     /// The changed files of code, as locations name them.
     pub changed_code: Vec<&'f str>,
     /// The root keys whose maps only have another order. Code can notice that.
@@ -247,7 +247,7 @@ impl<'f> CatalogComparison<'f> {
                 _ => tally,
             };
             for (position, change) in changes.into_iter().enumerate() {
-                tally.merge(Tallied::new(vec![host.id], change, position));
+                tally.merge(ChangeOfHosts::new(vec![host.id], change, position));
             }
             (host.id, outcome)
         });

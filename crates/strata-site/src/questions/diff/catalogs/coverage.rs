@@ -13,6 +13,7 @@ use super::missing::MissingModules;
 use super::reads::{CatalogReads, backend_suffixes, has_all_variables};
 use super::ruby_helpers::{RubyLibraries, is_compiled};
 use crate::kinds::puppet::Fleet;
+use crate::kinds::puppet::code::module_directories;
 use crate::model::diff::{Evidence, Gap, Ledger};
 use crate::questions::diff::tree_changes::{PendingFile, TreeChanges};
 
@@ -27,9 +28,17 @@ pub(super) fn close_foreign(
         return;
     }
     let read = reads.identities(fleets);
+    // A catalog does not list the files that Ruby reads from its own module.
+    let mut modules = Vec::new();
+    for tree in fleets.new.trees() {
+        modules
+            .extend(module_directories(tree).values().map(|module| tree.files().identity(module)));
+    }
+    let named = changes.named_in_text(&changes.foreign);
     for path in changes.foreign.keys() {
-        let evidence = if read.contains(*path) { Evidence::Compared } else { Evidence::NoInput };
-        ledger.close(path, evidence);
+        let is_in_module = modules.iter().any(|module| Path::new(path).starts_with(module));
+        let is_read = read.contains(*path) || is_in_module && named.contains(path);
+        ledger.close(path, if is_read { Evidence::Compared } else { Evidence::NoInput });
     }
 }
 

@@ -1,7 +1,7 @@
 //! Reports how a change of exported resources affects the hosts that collect them.
 //!
 //! Strata gives no host the resources of another. So a collector only gets a doubt, unless it would
-//! now collect a title twice, which fails. The [`Trade`] of a host lists its exports and collectors.
+//! now collect a title twice, which fails. The [`ExportsAndCollectors`] of a host lists its exports and collectors.
 
 use std::collections::BTreeMap;
 
@@ -12,7 +12,7 @@ use super::changes::{SideLocation, add_last, host_fails, host_may_change};
 use super::comparison::CatalogComparison;
 use super::host::HostOutcome;
 use crate::kinds::puppet::Fleet;
-use crate::kinds::puppet::catalog::exports::{Trade, duplicates};
+use crate::kinds::puppet::catalog::exports::{ExportsAndCollectors, duplicates};
 use crate::model::diff::tally::Tally;
 use crate::model::diff::{Gap, Ledger};
 use crate::model::{HostId, Location, parallel};
@@ -101,7 +101,10 @@ impl CatalogComparison<'_> {
     }
 
     /// Finds the hosts that collect a title twice on the new side, but not on the old one.
-    fn new_duplicates(&self, new_trades: &[(HostId, &Trade)]) -> BTreeMap<HostId, Diagnostic> {
+    fn new_duplicates(
+        &self,
+        new_trades: &[(HostId, &ExportsAndCollectors)],
+    ) -> BTreeMap<HostId, Diagnostic> {
         if self.fleets.new.has_samples() {
             return BTreeMap::new();
         }
@@ -126,6 +129,8 @@ impl CatalogComparison<'_> {
 }
 
 /// Compiles each host for its trade. A host that does not compile has `None`.
-fn trades_of(fleet: &Fleet, hosts: &[HostId]) -> Vec<Option<Trade>> {
-    parallel::map_deep(hosts, |id| Some(Trade::of(&fleet.catalog(*id).ok()?.catalog)))
+fn trades_of(fleet: &Fleet, hosts: &[HostId]) -> Vec<Option<ExportsAndCollectors>> {
+    parallel::map_deep(hosts, |id| {
+        Some(ExportsAndCollectors::of(&fleet.catalog(*id).ok()?.catalog))
+    })
 }

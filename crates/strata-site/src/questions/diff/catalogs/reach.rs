@@ -15,7 +15,7 @@ use crate::kinds::puppet::catalog::HostCatalog;
 use crate::kinds::puppet::{Fleet, Site};
 use crate::model::diff::{Differences, Gap};
 use crate::model::{HostId, parallel};
-use crate::questions::diff::names::Names;
+use crate::questions::diff::names::ChangedFileNames;
 use crate::questions::diff::tree_changes::TreeChanges;
 
 /// The hosts whose catalogs may differ. Each of the others reads nothing that has changed.
@@ -68,7 +68,12 @@ impl ReachedHosts {
     }
 
     /// Adds the hosts for which code, Ruby or the server may read a file with one of these names.
-    fn add_readers(&mut self, fleets: OldAndNew<&Fleet>, candidates: &[HostId], names: &Names) {
+    fn add_readers(
+        &mut self,
+        fleets: OldAndNew<&Fleet>,
+        candidates: &[HostId],
+        names: &ChangedFileNames,
+    ) {
         fleets.new.prepare_catalogs();
         let answers = parallel::map_deep(candidates, |id| reads_change(fleets, *id, names));
         for (id, answer) in candidates.iter().zip(answers) {
@@ -83,7 +88,7 @@ impl ReachedHosts {
     }
 }
 
-fn reads_change(fleets: OldAndNew<&Fleet>, host: HostId, names: &Names) -> ReadsChange {
+fn reads_change(fleets: OldAndNew<&Fleet>, host: HostId, names: &ChangedFileNames) -> ReadsChange {
     match fleets.new.catalog(host) {
         Ok(catalog) if is_empty(&catalog) => ReadsChange::Unknown,
         Ok(catalog) => {
@@ -131,7 +136,10 @@ fn node_patterns(site: &Site) -> Vec<&str> {
 }
 
 /// Lists the changed files that a path on the server, or Ruby that reads files, may lead to.
-pub(super) fn read_unseen<'n>(catalog: &HostCatalog, names: &'n Names) -> BTreeSet<&'n String> {
+pub(super) fn read_unseen<'n>(
+    catalog: &HostCatalog,
+    names: &'n ChangedFileNames,
+) -> BTreeSet<&'n String> {
     let mut found = BTreeSet::new();
     for path in &catalog.catalog.unseen_paths {
         let (plain, _) = path.unmark();

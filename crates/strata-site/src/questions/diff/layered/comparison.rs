@@ -16,7 +16,7 @@ use crate::kinds::AnyFleet;
 use crate::kinds::project::LayeredFleet;
 use crate::model::diff::compare::keys_of_both;
 use crate::model::diff::tally::Tally;
-use crate::model::diff::{Diff, Edit, Groups, Kind, Ledger, WHOLE_HOST, fold};
+use crate::model::diff::{Diff, Edit, GroupCollector, Kind, Ledger, WHOLE_HOST, fold};
 use crate::model::hosts::{Column, by_columns};
 use crate::model::marks::hidden_if;
 use crate::model::{HostId, State, host_name, parallel};
@@ -61,7 +61,7 @@ impl<'f> ProjectComparison<'f> {
 
     pub(super) fn diff(&self, mut ledger: Ledger<'_>, is_wanted: WantedKeys<'_>) -> Diff {
         let same_values = self.group_hosts(|fleet| fleet.table.result_of.clone());
-        let groups = Groups::default();
+        let groups = GroupCollector::default();
         groups.add(self.edits_of_whole_hosts(&same_values));
 
         let changed_keys = parallel::map(&same_values, |hosts| self.changed_keys(hosts[0]));

@@ -15,7 +15,7 @@ use super::catalog_pair::{self, resource_change};
 use super::comparison::ProjectComparison;
 use crate::kinds::project::{Compiled, LayeredFleet};
 use crate::model::diff::ledger::HostEvidence;
-use crate::model::diff::tally::{Tallied, Tally};
+use crate::model::diff::tally::{ChangeOfHosts, Tally};
 use crate::model::diff::{Change, Edit, Gap, Group, Kind, Ledger, WHOLE_HOST, groups_of_resources};
 use crate::model::{HostId, State, parallel};
 
@@ -95,7 +95,7 @@ impl ProjectComparison<'_> {
                 self.compare_host(first_host, keys_by_host[first_host as usize]);
             let mut tally = tally.lock().unwrap_or_else(PoisonError::into_inner);
             for (position, change) in changes.into_iter().enumerate() {
-                tally.merge(Tallied::new(hosts.clone(), change, position));
+                tally.merge(ChangeOfHosts::new(hosts.clone(), change, position));
             }
             outcome
         });

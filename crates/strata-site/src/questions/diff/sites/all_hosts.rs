@@ -10,12 +10,12 @@ use strata_hiera::{LookupKey, Scope as _};
 use strata_value::Value;
 
 use super::one_key::{HostQuestion, KeyDifference, Omissions, compare_results};
-use super::{Merges, broken_layers};
+use super::{MergeSource, broken_layers};
 use crate::kinds::puppet::Fleet;
 use crate::kinds::puppet::fleet::Part;
 use crate::kinds::puppet::question::Question;
 use crate::model::diff::tally::Tally;
-use crate::model::diff::{Differences, Gap, Groups, fold};
+use crate::model::diff::{Differences, Gap, GroupCollector, fold};
 use crate::model::{HostId, parallel};
 use crate::questions::diff::unchanged::SitePair;
 use crate::questions::diff::{catalogs, hiding};
@@ -25,7 +25,7 @@ struct PartPair<'f> {
     old: &'f Part,
     new: &'f Part,
     sites: SitePair<'f>,
-    merges: Merges,
+    merges: MergeSource,
 }
 
 impl Fleet {
@@ -34,7 +34,7 @@ impl Fleet {
         &self,
         new: &Self,
         is_wanted: &dyn Fn(&str) -> bool,
-        merges: Merges,
+        merges: MergeSource,
     ) -> Differences {
         let fleets = OldAndNew { old: self, new };
         let pairs = PartPair::all_of(fleets, merges);
@@ -44,8 +44,8 @@ impl Fleet {
                 keys.push(LookupKey::root_only(key));
             }
         }
-        let groups = Groups::default();
-        if merges == Merges::OfCode {
+        let groups = GroupCollector::default();
+        if merges == MergeSource::OfCode {
             read_code(fleets);
         }
 
@@ -152,7 +152,7 @@ fn compare_key(
 
 impl<'f> PartPair<'f> {
     /// Pairs the parts of two fleets, which must divide their hosts in the same way.
-    fn all_of(fleets: OldAndNew<&'f Fleet>, merges: Merges) -> Vec<Self> {
+    fn all_of(fleets: OldAndNew<&'f Fleet>, merges: MergeSource) -> Vec<Self> {
         let old_hosts = fleets.old.parts.iter().map(|part| &part.ids);
         let new_hosts = fleets.new.parts.iter().map(|part| &part.ids);
         assert!(old_hosts.eq(new_hosts));

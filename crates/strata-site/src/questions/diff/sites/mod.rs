@@ -25,14 +25,14 @@ use crate::model::diff::{Diff, Ledger};
 
 /// Who decides how a key is merged.
 #[derive(Clone, Copy, PartialEq, Eq)]
-pub(super) enum Merges {
+pub(super) enum MergeSource {
     /// The `lookup_options` of the data.
     OfOptions,
     /// The calls that read the key, and else the options.
     OfCode,
 }
 
-impl Merges {
+impl MergeSource {
     /// Prepares the lookup of a key for all hosts of a site.
     fn ask<'s>(self, site: &'s Site, key: &LookupKey) -> Question<'s> {
         let question = match self {
@@ -90,7 +90,7 @@ impl Fleet {
             let found = self.compare_catalogs(new, samples.map(OldAndNew::into_array), &mut ledger);
             return ledger.settle(found).with_texts_filtered([self, new]);
         }
-        let mut found = self.diff_keys(new, is_wanted.unwrap_or(&|_| true), Merges::OfOptions);
+        let mut found = self.diff_keys(new, is_wanted.unwrap_or(&|_| true), MergeSource::OfOptions);
         if let Some(files) = TreeChanges::sort([self, new], &mut ledger) {
             files.close_without_catalogs(&mut ledger);
             if wants_everything {
@@ -115,7 +115,7 @@ impl Fleet {
 
     /// Compares two hosts, for the wanted root keys. The result has one host, whose id is 0.
     pub fn diff_hosts(&self, hosts: [HostId; 2], is_wanted: impl Fn(&str) -> bool) -> Diff {
-        self.diff_values_of_hosts(hosts.into(), &is_wanted, Merges::OfOptions)
+        self.diff_values_of_hosts(hosts.into(), &is_wanted, MergeSource::OfOptions)
     }
 
     /// Like [`Self::diff_hosts`], with each key merged as the code that reads it does.
@@ -124,7 +124,7 @@ impl Fleet {
         hosts: [HostId; 2],
         is_wanted: impl Fn(&str) -> bool,
     ) -> Diff {
-        self.diff_values_of_hosts(hosts.into(), &is_wanted, Merges::OfCode)
+        self.diff_values_of_hosts(hosts.into(), &is_wanted, MergeSource::OfCode)
     }
 
     /// Lists the data files that differ in `new`, but that no host reads on either side.

@@ -6,11 +6,11 @@ use strata_files::OldAndNew;
 use strata_hiera::LookupKey;
 
 use super::one_key::{HostQuestion, KeyDifference, Omissions, compare_results};
-use super::{Merges, broken_layers};
+use super::{MergeSource, broken_layers};
 use crate::kinds::puppet::Fleet;
 use crate::kinds::puppet::fleet::Part;
 use crate::model::diff::tally::Tally;
-use crate::model::diff::{Diff, Differences, Gap, Groups, Ledger};
+use crate::model::diff::{Diff, Differences, Gap, GroupCollector, Ledger};
 use crate::model::{HostId, host_name};
 use crate::questions::diff::inputs::HostInputs;
 
@@ -23,7 +23,7 @@ impl Fleet {
         &self,
         hosts: OldAndNew<HostId>,
         is_wanted: &dyn Fn(&str) -> bool,
-        merges: Merges,
+        merges: MergeSource,
     ) -> Diff {
         let mut ledger = Ledger::of_hosts(&[host_name(&self.hosts()[hosts.new as usize])]);
         let found = self.diff_keys_of_hosts(hosts.into_array(), is_wanted, merges);
@@ -36,7 +36,7 @@ impl Fleet {
         &self,
         [old_id, new_id]: [HostId; 2],
         is_wanted: &dyn Fn(&str) -> bool,
-        merges: Merges,
+        merges: MergeSource,
     ) -> Differences {
         let keys = self.wanted_keys_of(OldAndNew { old: old_id, new: new_id }, is_wanted);
         let (old_part, old_host) = self.place(old_id);
@@ -70,7 +70,7 @@ impl Fleet {
             all_omissions.push((key, omissions));
         }
 
-        let groups = Groups::default();
+        let groups = GroupCollector::default();
         groups.add(tally);
         let mut found = groups.finish();
         for (key, omissions) in all_omissions {

@@ -25,7 +25,7 @@ use std::path::Path;
 use strata_files::{Changes, DiffSide, OldAndNew};
 
 use super::levels;
-use super::names::{Names, uncommented_lines};
+use super::names::{ChangedFileNames, uncommented_lines};
 use super::side::TreeSide;
 use crate::kinds::puppet::Fleet;
 use crate::kinds::puppet::code::puppetfile;
@@ -56,7 +56,7 @@ pub(super) struct TreeChanges<'t> {
     /// The data that no host reads, and the files whose names say that they are for people or tools.
     unread: BTreeSet<&'t str>,
     /// The names of all changed files that may be inputs.
-    pub names: Names,
+    pub names: ChangedFileNames,
     /// Whether anything has changed that code can read, besides the data.
     pub has_other_code: bool,
     /// Whether a template, a function, a served file or a whole module may have changed.
@@ -87,7 +87,7 @@ impl<'t> TreeChanges<'t> {
             loaded: BTreeSet::new(),
             foreign: BTreeMap::new(),
             unread: BTreeSet::new(),
-            names: Names::default(),
+            names: ChangedFileNames::default(),
             has_other_code: false,
             has_other_files: false,
         };
@@ -148,11 +148,11 @@ impl<'t> TreeChanges<'t> {
     /// Selects the files to which a path in the code or the data may lead.
     ///
     /// `files` maps the identity of each candidate to the end of its path, whose names are searched for.
-    fn named_in_text(&self, files: &BTreeMap<&'t str, &Path>) -> BTreeSet<&'t str> {
+    pub(super) fn named_in_text(&self, files: &BTreeMap<&'t str, &Path>) -> BTreeSet<&'t str> {
         if files.is_empty() {
             return BTreeSet::new();
         }
-        let mut names = Names::default();
+        let mut names = ChangedFileNames::default();
         for inside in files.values() {
             names.add(inside);
         }

@@ -31,7 +31,7 @@ use super::causes::{CatalogDetail, CauseFinder, CauseSearch, need_explanation};
 use super::changes::{SideLocation, catalog_change, host_may_change};
 use super::comparison::CatalogComparison;
 use super::reach;
-use crate::kinds::puppet::catalog::exports::Trade;
+use crate::kinds::puppet::catalog::exports::ExportsAndCollectors;
 use crate::kinds::puppet::catalog::{HostCatalog, Resource, hides_classes};
 use crate::kinds::puppet::{Fleet, Site};
 use crate::model::diff::{Change, Edit, Effect, Kind, WHOLE_HOST};
@@ -171,13 +171,13 @@ impl<'p> HostPair<'p> {
         if comparison.has_other_code {
             comparison.reads().add_files(served, catalogs);
         }
-        let trade = Trade::of(&catalogs.new.catalog);
+        let trade = ExportsAndCollectors::of(&catalogs.new.catalog);
         let mut compared = ComparedHost {
             has_effective_key: !effective_keys.is_empty(),
             undecided_keys: causes.undecided_keys(),
             changed_exports,
             risks_duplicates: !trade.imports.is_empty()
-                && trade.risks_more_than(&Trade::of(&catalogs.old.catalog)),
+                && trade.risks_more_than(&ExportsAndCollectors::of(&catalogs.old.catalog)),
             trade: Box::new(trade),
             ..ComparedHost::default()
         };

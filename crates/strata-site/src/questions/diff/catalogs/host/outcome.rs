@@ -8,7 +8,7 @@ use std::sync::Arc;
 use hashbrown::HashSet;
 
 use crate::kinds::puppet::catalog::Resource;
-use crate::kinds::puppet::catalog::exports::Trade;
+use crate::kinds::puppet::catalog::exports::ExportsAndCollectors;
 use crate::model::Assumption;
 use crate::model::diff::Change;
 use crate::questions::diff::catalogs::missing::MissingModules;
@@ -43,8 +43,8 @@ pub(in crate::questions::diff::catalogs) struct ComparedHost {
     /// The exported resources that change, as each side has them.
     pub changed_exports: Vec<Resource>,
     /// The exports and the collectors of the new side.
-    pub trade: Box<Trade>,
-    /// See [`Trade::risks_more_than`].
+    pub trade: Box<ExportsAndCollectors>,
+    /// See [`ExportsAndCollectors::risks_more_than`].
     pub risks_duplicates: bool,
     /// For a typical host, the changed root keys that change a resource, or may.
     pub effective_keys: HashSet<String>,
