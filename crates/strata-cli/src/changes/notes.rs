@@ -71,7 +71,8 @@ impl ClosingNotes {
                 Some(message) => message.severity,
                 None => Severity::Note,
             };
-            // The errors of a Terraform module are on both sides, and the headline counts their values.
+            // These errors of Terraform exist on both sides, and the headline already counts the values that they
+            // keep from being compared. So they are background.
             if severity == Severity::Error && changes.layout.has_plans() {
                 note.topic = Topic::Background;
             }

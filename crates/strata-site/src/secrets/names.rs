@@ -93,7 +93,11 @@ impl Names {
     ///
     /// `DB_PASSWORD=orchid`, `"token": "tulip"`, `<password>` and `--secret rose` do that.
     pub(crate) fn is_guessed_in(&self, text: &str) -> bool {
-        let assigns = |name: &str, rest: &str| self.is_secret(name) && !starts_with_exempt(rest);
+        let assigns = |name: &str, rest: &str| {
+            // The header of HTTP has a token, but a block with its name has rules.
+            let has_rules = name == "authorization" && rest.trim_start().starts_with('{');
+            self.is_secret(name) && !starts_with_exempt(rest) && !has_rules
+        };
         for sign in ["=", ": ", ":\""] {
             for (at, _) in text.match_indices(sign) {
                 let before = text[..at].trim_end().trim_end_matches(['"', '\'']);

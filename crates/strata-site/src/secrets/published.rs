@@ -93,7 +93,8 @@ impl<'n> PublishingFilter<'n> {
     /// A diff may show such a line without the one that has the name.
     pub(crate) fn add_blocks_of(&mut self, code: &str) {
         let Some(names) = self.filter.names else { return };
-        for line in guessed_blocks(code, names) {
+        // The title of a resource has no `=`, and says nothing about all its attributes.
+        for line in with_inner_lines(code, |line| line.contains('=') && names.is_guessed_in(line)) {
             if line.contains(['\'', '"']) && !names.is_guessed_in(line) {
                 self.hidden_texts.insert(line.to_owned());
             }

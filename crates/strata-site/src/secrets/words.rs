@@ -113,7 +113,7 @@ pub(super) fn is_placeholder(text: &str) -> bool {
 ///
 /// `code` starts with the value. Anything after it that may be a literal, such as a default, does not count.
 pub(super) fn is_computed(code: &str) -> bool {
-    let code = code.trim_end_matches([' ', ',', ';']);
+    let code = code.trim_end().trim_end_matches(" }").trim_end_matches([' ', ',', ';']);
     let is_name = |name: &str| {
         name.starts_with(|c: char| c.is_ascii_lowercase() || c == ':' || c == '_')
             && name

@@ -19,7 +19,7 @@ use crate::version::Version;
 impl Workspace {
     /// Returns the stacks with which to evaluate the names of a module.
     ///
-    /// Unlike [`Self::fleet_around`], it leaves out the settings in the code of stacks.
+    /// Unlike [`Self::fleet_around`], it has no keys for locals and for the arguments of modules.
     pub(crate) fn fleet_for_module(
         &self,
         directory: &str,

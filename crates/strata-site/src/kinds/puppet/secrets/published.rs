@@ -8,8 +8,9 @@ use crate::kinds::puppet::data_file::DataFile;
 use crate::kinds::puppet::keys::IndexedKey;
 use crate::kinds::puppet::question::Question;
 use crate::kinds::puppet::{Fleet, Site};
-use crate::model::diff::{Change, Diff};
+use crate::model::diff::{Change, Diff, Hunk};
 use crate::model::marks::hidden_if;
+use crate::model::records::SENSITIVE;
 use crate::model::{HostId, Location, parallel};
 use crate::secrets::PublishingFilter;
 use crate::secrets::texts::{may_be_password, text_of};
@@ -58,20 +59,17 @@ impl PublishingFilter<'_> {
 
     /// Collects the guessed secrets in the manifests that a diff shows as they are written.
     fn add_written_blocks(&mut self, fleet: &Fleet, diff: &Diff) {
-        let mut lines = Vec::new();
-        for remainder in diff.remainders.iter().filter(|remainder| !remainder.is_trial()) {
-            for hunk in remainder.changes.iter().flat_map(|change| &change.edit.excerpt.hunks) {
-                lines.extend(
-                    hunk.lost.iter().chain(&hunk.gained).filter(|line| line.contains(['\'', '"'])),
-                );
+        let written = diff.remainders.iter().filter(|remainder| !remainder.is_trial());
+        for change in written.flat_map(|remainder| &remainder.changes) {
+            let hunks = &change.edit.excerpt.hunks;
+            if hunks.is_empty() {
+                continue;
             }
-        }
-        if lines.is_empty() {
-            return;
-        }
-        for code in fleet.parts.iter().flat_map(|part| part.site.code.texts()) {
-            if lines.iter().any(|line| code.contains(line.trim())) {
-                self.add_blocks_of(code);
+            // The diff has no path for the manifest, so its lines must tell.
+            for code in fleet.parts.iter().flat_map(|part| part.site.code.texts()) {
+                if hunks.iter().all(|hunk| is_in(hunk, code)) {
+                    self.add_blocks_of(code);
+                }
             }
         }
     }
@@ -161,4 +159,11 @@ impl PublishingFilter<'_> {
         }
         texts
     }
+}
+
+/// Whether some code has the visible lines of one side of a hunk.
+fn is_in(hunk: &Hunk, code: &str) -> bool {
+    let has = |line: &String| line.contains(SENSITIVE) || code.contains(line.trim());
+    hunk.before.iter().chain(&hunk.after).all(has)
+        && (hunk.lost.iter().all(has) || hunk.gained.iter().all(has))
 }

@@ -39,7 +39,7 @@ pub struct Outline<'d> {
 pub struct Section<'d> {
     /// The outlook of the hosts.
     pub outlook: Outlook,
-    /// The remainder that the section shows, if any. The section then has the remainder's changes, and its readers as hosts.
+    /// Is set if the changes belong to no compared host, as in code that no sample runs. The hosts are then their readers.
     pub remainder: Option<&'d Remainder>,
     /// The hosts, in ascending order.
     pub hosts: Cow<'d, [HostId]>,

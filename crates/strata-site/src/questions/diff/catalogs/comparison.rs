@@ -35,9 +35,9 @@ pub(super) struct CatalogComparison<'f> {
     pub fleets: OldAndNew<&'f Fleet>,
     pub served: ServedFiles<'f>,
     /// Whether any manifest, function or template may differ.
-    pub has_other_code: bool,
+    pub code_may_differ: bool,
     /// Whether any file other than a manifest may differ, such as a template.
-    pub has_other_files: bool,
+    pub non_manifests_may_differ: bool,
     /// The names of the changed files, if revisions are compared.
     pub changed_names: Option<&'f ChangedFileNames>,
     /// The changed files of code, as locations name them.
@@ -91,8 +91,8 @@ impl<'f> CatalogComparison<'f> {
         let mut comparison = Self {
             fleets,
             served: ServedFiles::new(fleets, files.map(|files| files.changes)),
-            has_other_code: true,
-            has_other_files: true,
+            code_may_differ: true,
+            non_manifests_may_differ: true,
             changed_names: None,
             changed_code: Vec::new(),
             reordered_keys: &[],
@@ -105,8 +105,8 @@ impl<'f> CatalogComparison<'f> {
             own_samples: OldAndNew::default(),
         };
         if let Some(files) = files {
-            comparison.has_other_code = files.has_other_code;
-            comparison.has_other_files = files.has_other_files;
+            comparison.code_may_differ = files.code_may_differ;
+            comparison.non_manifests_may_differ = files.non_manifests_may_differ;
             comparison.changed_names = Some(&files.names);
             comparison.changed_code = files.pending.values().map(|file| &*file.name).collect();
             comparison.reordered_keys = &files.reordered_keys;
@@ -125,7 +125,7 @@ impl<'f> CatalogComparison<'f> {
 
     /// Whether the two catalogs of a host can differ only through its keys.
     pub(super) fn only_keys_changed(&self, hosts: OldAndNew<HostId>) -> bool {
-        !self.has_other_code && hosts.old == hosts.new
+        !self.code_may_differ && hosts.old == hosts.new
     }
 
     pub(super) fn reads(&self) -> MutexGuard<'_, CatalogReads> {
@@ -269,7 +269,7 @@ impl<'f> CatalogComparison<'f> {
         let mut diff = HostPair::compare(self, host.ids, &changed_keys.of(host.id), search);
         // A sample that only may read the changed file needs no doubts. The sample that reads it
         // for certain shows what it does.
-        let only_may_read_change = !self.has_other_code
+        let only_may_read_change = !self.code_may_differ
             && self.reordered_keys.is_empty()
             && !changed_keys.has_certain_change(host.id)
             && diff.outcome.compared().is_some_and(|compared| compared.has_effective_key);

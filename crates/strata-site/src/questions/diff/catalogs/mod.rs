@@ -120,8 +120,8 @@ impl Fleet {
         let parts = ids.map(|host| part_of(self, host));
         let are_in_different_trees = parts.old != parts.new;
         let comparison = CatalogComparison {
-            has_other_code: are_in_different_trees,
-            has_other_files: are_in_different_trees,
+            code_may_differ: are_in_different_trees,
+            non_manifests_may_differ: are_in_different_trees,
             ..CatalogComparison::new(OldAndNew { old: self, new: self }, None, None)
         };
         // The diff has a single host, which is named after the second one.

@@ -44,7 +44,7 @@ impl ReachedHosts {
         let Some(files) = files else { return Self::all(all) };
         let Some(data_readers) = &files.readers else { return Self::all(all) };
         // Only an evaluation can tell who runs a piece of code, or who has a variable that code sets.
-        if files.has_other_code || found.gaps.contains_key(&Gap::Variable) {
+        if files.code_may_differ || found.gaps.contains_key(&Gap::Variable) {
             return Self::all(all);
         }
 

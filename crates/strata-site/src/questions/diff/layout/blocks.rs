@@ -2,6 +2,7 @@
 //!
 //! A section has the changes that reach the same hosts. Its tree has a node for each changed key, with the resources
 //! that change because of that key below it. A resource that follows from no key is at the top level.
+//! A *remainder* is a section with changes that belong to no compared host, such as code that no sample runs.
 
 use std::collections::BTreeSet;
 use std::path::Path;
@@ -300,6 +301,7 @@ fn is_in_terraform_code(location: &Location) -> bool {
 
 /// Drops each class parameter whose old and new value another change already shows.
 fn drop_repeated_parameters(items: &mut Vec<Item<'_>>) {
+    // Every change but that of a class parameter has a direct effect.
     let mut shown_values = HashSet::new();
     for item in &*items {
         let change = item.change;

@@ -27,7 +27,7 @@ impl<'t> TreeChanges<'t> {
         ledger.rename(path, &side.name(path, self.changes));
         if is_data(path) && side.site.code.loads(path) {
             self.loaded.insert(path);
-            self.has_other_code = true;
+            self.code_may_differ = true;
         }
         if side.is_run_by_server(path) {
             ledger.leave_open(path, Gap::OtherFile);
@@ -141,10 +141,10 @@ impl<'t> TreeChanges<'t> {
             ledger.close_harmless(path);
             return true;
         }
-        self.has_other_code = true;
+        self.code_may_differ = true;
         let inside = side.inside_home(path, self.changes);
         let is_manifest = gap == Gap::Code && inside.iter().any(|name| name == "manifests");
-        self.has_other_files |= !is_manifest;
+        self.non_manifests_may_differ |= !is_manifest;
         self.add_pending(side, path, gap);
         true
     }
@@ -164,7 +164,7 @@ impl<'t> TreeChanges<'t> {
         } else {
             ledger.leave_open(path, Gap::OtherFile);
         }
-        self.has_other_code = true;
+        self.code_may_differ = true;
         true
     }
 
@@ -229,7 +229,7 @@ impl<'t> TreeChanges<'t> {
             self.add_pending(side, path, gap);
         } else {
             ledger.leave_open(path, gap);
-            self.has_other_code |= side.site.interpreted_levels().next().is_some();
+            self.code_may_differ |= side.site.interpreted_levels().next().is_some();
         }
     }
 

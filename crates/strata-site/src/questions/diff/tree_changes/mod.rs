@@ -58,9 +58,9 @@ pub(super) struct TreeChanges<'t> {
     /// The names of all changed files that may be inputs.
     pub names: ChangedFileNames,
     /// Whether anything has changed that code can read, besides the data.
-    pub has_other_code: bool,
+    pub code_may_differ: bool,
     /// Whether a template, a function, a served file or a whole module may have changed.
-    pub has_other_files: bool,
+    pub non_manifests_may_differ: bool,
 }
 
 /// A changed file that only the comparison of catalogs can close.
@@ -88,8 +88,8 @@ impl<'t> TreeChanges<'t> {
             foreign: BTreeMap::new(),
             unread: BTreeSet::new(),
             names: ChangedFileNames::default(),
-            has_other_code: false,
-            has_other_files: false,
+            code_may_differ: false,
+            non_manifests_may_differ: false,
         };
         let paths = ledger.open_paths();
         let [old_fleet, new_fleet] = fleets;
@@ -250,8 +250,8 @@ impl<'t> TreeChanges<'t> {
 
     /// Notes that any code and any file of a module may have changed.
     const fn note_other_files(&mut self) {
-        self.has_other_code = true;
-        self.has_other_files = true;
+        self.code_may_differ = true;
+        self.non_manifests_may_differ = true;
     }
 }
 

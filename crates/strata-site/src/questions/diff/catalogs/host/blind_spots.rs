@@ -14,7 +14,9 @@ use crate::kinds::puppet::catalog::reason_of;
 use crate::questions::diff::catalogs::changes::SideLocation;
 
 impl HostPair<'_> {
-    /// Adds the places that may read changed keys or run changed code unseen. Returns those keys.
+    /// Adds the places that may read changed keys or run changed code unseen.
+    ///
+    /// Returns the keys that may take effect. If any spot applies, that is all of them.
     pub(super) fn add_blind_spots(&mut self, changed_keys: &HashSet<&str>) -> Vec<String> {
         let mut keys: Vec<_> = changed_keys.iter().copied().collect();
         keys.extend(self.comparison.reordered_keys);
@@ -36,25 +38,27 @@ impl HostPair<'_> {
     /// Whether a blind spot may read one of the changed `keys`, or a changed file.
     fn may_read_change(&self, spot: &BlindSpot, keys: &[&str]) -> bool {
         let comparison = self.comparison;
-        if let Some(starts) = &spot.starts {
+        // The code may spell out how the names start that it reads, as in `lookup("db::${name}")`.
+        if let Some(prefixes) = &spot.starts {
             if spot.range == Range::Keys {
-                return starts.iter().any(|start| may_name_any(start, keys));
+                return prefixes.iter().any(|prefix| may_name_any(prefix, keys));
             }
-            return comparison.has_other_files
-                && starts.iter().any(|start| comparison.served.may_have_changed(start));
+            return comparison.non_manifests_may_differ
+                && prefixes.iter().any(|prefix| comparison.served.may_have_changed(prefix));
         }
-        // If no typical host reaches the change, the diff says that instead.
+        // Typical hosts ignore a spot without a prefix. The diff reports their unreached changes separately.
         if comparison.has_typical_hosts() {
             return false;
         }
         match spot.range {
             Range::Files => {
+                // A template can look up keys too.
                 let code = &self.site(DiffSide::New).code;
-                comparison.has_other_files
+                comparison.non_manifests_may_differ
                     || keys.iter().any(|key| code.is_read_outside_classes(key))
             }
             Range::Keys => !keys.is_empty(),
-            _ => !keys.is_empty() || comparison.has_other_code,
+            _ => !keys.is_empty() || comparison.code_may_differ,
         }
     }
 
@@ -65,7 +69,7 @@ impl HostPair<'_> {
             _ => "run any code",
         };
         let reason = reason_of(&spot.cause);
-        // The doubt says more than the reason, so `add_effects` would not find this input.
+        // `add_effects` finds an input by the bare reason. This doubt has more words, so set its input here.
         let missing_input = self.missing_inputs().remove(&reason);
         let doubt = format!("this may {action}: {reason}");
         let change = self.push_doubt(doubt, None, self.locate(side, spot.span));

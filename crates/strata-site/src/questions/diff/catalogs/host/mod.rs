@@ -168,7 +168,7 @@ impl<'p> HostPair<'p> {
     /// Records what the catalogs have read, and sums up the host.
     fn finish(self, changed_keys: &HashSet<&str>, effective_keys: &HashSet<String>) -> HostDiff {
         let Self { comparison, catalogs, causes, changes, changed_exports, served, .. } = self;
-        if comparison.has_other_code {
+        if comparison.code_may_differ {
             comparison.reads().add_files(served, catalogs);
         }
         let trade = ExportsAndCollectors::of(&catalogs.new.catalog);

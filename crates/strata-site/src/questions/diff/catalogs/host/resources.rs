@@ -71,7 +71,7 @@ impl HostPair<'_> {
             }
             let has_changed = self.changes.len() > first_change;
             if has_changed || !earlier.exports_same_tags(resource) {
-                // A collector may stop taking it.
+                // If it is exported, record both versions. Another host may start or stop collecting it.
                 self.note_export(earlier);
                 self.note_export(resource);
             }
@@ -126,7 +126,7 @@ impl HostPair<'_> {
     /// Says why the opposite side may have a resource of `side`, although its catalog does not list it.
     fn why_other_side_may_have(&self, side: DiffSide, resource: &Resource) -> Option<String> {
         let other = &self.catalogs[side.other()].catalog;
-        // Most samples have a gap, and the resource may have come from there.
+        // A sample's catalog often lacks code that could not be evaluated, and that may declare this resource.
         if self.comparison.has_plain_samples() && other.may_have(&resource.reference()) {
             return Some(match other.gaps.first() {
                 Some(gap) => reason_of(&gap.cause),
@@ -181,7 +181,7 @@ impl HostPair<'_> {
 
     /// Whether a `source` of the new side is opaque, and may name a changed file.
     fn is_opaque_and_may_be_changed(&self, source: &Value) -> bool {
-        if !forms::is_opaque(source) || !self.comparison.has_other_code {
+        if !forms::is_opaque(source) || !self.comparison.code_may_differ {
             return false;
         }
         let possible_urls = Value::list(self.catalogs.new.catalog.possible_values(source));

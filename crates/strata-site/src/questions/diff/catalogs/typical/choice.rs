@@ -88,7 +88,7 @@ impl TypicalComparison<'_> {
                 return LeftOut { unreached, near: Vec::new() };
             }
         } else if hosts.len() <= FEW_SAMPLES
-            && !self.files.has_other_code
+            && !self.files.code_may_differ
             && self.have_one_role(hosts)
         {
             // The data of a single role has changed.
@@ -138,7 +138,7 @@ impl TypicalComparison<'_> {
             && files.hierarchies.is_empty()
             && files.loaded.is_empty()
             && files.foreign.is_empty()
-            && !files.has_other_files
+            && !files.non_manifests_may_differ
     }
 
     /// Whether a file is the site's own code, and all its changed lines are in roles.
