@@ -23,6 +23,9 @@ use crate::tree::{Expr, Kind};
 /// The first argument of these functions is a name, and not the secret itself.
 const READERS: [&str; 6] = ["binary_file", "epp", "file", "hiera", "lookup", "template"];
 
+/// These declare resources of the type in their first argument, with the attributes of a hash.
+const DECLARERS: [&str; 3] = ["create_resources", "ensure_resource", "ensure_resources"];
+
 /// These can read any variable of their class.
 const RENDERERS: [&str; 3] = ["inline_epp", "inline_template", "template"];
 
@@ -52,6 +55,8 @@ pub struct ConcealedCode {
     pub variables: BTreeSet<String>,
     /// Whether a default or a collector turns off `show_diff` for files.
     pub hides_all_files: bool,
+    /// Whether a `concat` has no diff. Its fragments can be in any manifest.
+    pub hides_fragments: bool,
 }
 
 /// Gives a variable its value, as an assignment, a default or the call around a lambda does.
@@ -69,6 +74,8 @@ struct Search<'s, 'e, 'a> {
     bindings: Vec<Binding<'e, 'a>>,
     /// The values of all attributes that say what goes into a file.
     contents: Vec<&'e Expr<'a>>,
+    /// The types that get their attributes from a hash, through `*` or `create_resources`.
+    types_of_hashes: Vec<&'e str>,
     /// Whether `show_diff` is turned off apart from the resource that it is for.
     hides_all_contents: bool,
     found: ConcealedCode,
@@ -93,10 +100,12 @@ impl<'p> SecretPlaces<'p> {
             pending: Vec::new(),
             bindings: Vec::new(),
             contents: Vec::new(),
+            types_of_hashes: Vec::new(),
             hides_all_contents: false,
             found: ConcealedCode::default(),
         };
         search.find_places(&root, "");
+        search.add_attributes_in_hashes(&root);
         if search.hides_all_contents {
             search.pending.append(&mut search.contents);
         }
@@ -117,7 +126,14 @@ impl<'e, 'a> Search<'_, 'e, 'a> {
         let owner = if is_definition { node.name() } else { owner };
         match node.kind {
             Kind::Call if wraps_in_sensitive(node) => self.pending.push(node),
-            Kind::Call => self.bind_lambda(Call(node), owner),
+            Kind::Call => {
+                if let (function, [ty, ..]) = Call(node).resolved()
+                    && DECLARERS.contains(&function)
+                {
+                    self.types_of_hashes.extend(ty.string());
+                }
+                self.bind_lambda(Call(node), owner);
+            }
             Kind::Assignment => {
                 for variable in Assignment(node).target().descendants() {
                     if variable.kind == Kind::Variable {
@@ -185,11 +201,12 @@ impl<'e, 'a> Search<'_, 'e, 'a> {
             // In `class { 'db': … }`, the title says who gets the attributes.
             let is_class = resource.ty().text == "class";
             let ty = if is_class { Body(body).title().string() } else { resource.ty().string() };
-            self.add_attributes(
-                ty,
-                Body(body).attributes(),
-                has_no_diff_by_default || has_no_diff(body),
-            );
+            let attributes = Body(body).attributes();
+            if attributes.iter().any(|attribute| attribute.text == "*") {
+                self.types_of_hashes.extend(ty);
+            }
+            self.found.hides_fragments |= ty == Some("concat") && has_no_diff(body);
+            self.add_attributes(ty, attributes, has_no_diff_by_default || has_no_diff(body));
         }
     }
 
@@ -203,6 +220,17 @@ impl<'e, 'a> Search<'_, 'e, 'a> {
                 self.pending.push(Attribute(node).value());
             } else if is_content {
                 self.contents.push(Attribute(node).value());
+            }
+        }
+    }
+
+    /// Takes each entry of each hash for an attribute of the types that get a hash.
+    fn add_attributes_in_hashes(&mut self, root: &'e Expr<'a>) {
+        for ty in std::mem::take(&mut self.types_of_hashes) {
+            for (key, value) in root.descendants().flat_map(Expr::pairs) {
+                if (self.places.is_secret_attribute)(Some(ty), key.string().unwrap_or_default()) {
+                    self.pending.push(value);
+                }
             }
         }
     }

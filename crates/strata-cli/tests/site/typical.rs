@@ -148,6 +148,26 @@ fn an_unreached_line_shows_no_secret() {
     for (body, more) in [
         ("$a = 'old-orchid'\n$b = Sensitive($a)", &[][..]),
         ("$a = Sensitive('old-orchid')", &[]),
+        (
+            "concat { '/a': show_diff => false }\nconcat::fragment { 'a': target => '/a', content => 'old-orchid' }",
+            &[],
+        ),
+        ("create_resources('user', {'ann' => {\n 'password' => 'old-orchid' }})", &[]),
+        ("$a = {'password' => 'old-orchid'}\nuser { 'ann': * => $a }", &[]),
+        (
+            "queue::own { 'a':\n word => 'old-orchid' }",
+            &[(
+                "modules/queue/manifests/own.pp",
+                "define queue::own ($word) { user { $title: password => $word } }",
+            )],
+        ),
+        (
+            "$word = 'old-orchid'",
+            &[(
+                "modules/queue/manifests/own.pp",
+                "class queue::own ($a = $queue::word) { user { 'ann': password => $a } }",
+            )],
+        ),
         ("$a = Sensitive.new('old-orchid')", &[]),
         ("$a = lookup('b', Sensitive[String], 'first', 'old-orchid')", &[]),
         ("file { '/a':\n content => 'old-orchid',\n show_diff => false }", &[]),
@@ -220,6 +240,21 @@ fn harmless_unreached_lines_are_shown_in_every_format() {
         site.says(1, EDIT, "new");
         site.says(1, "strata diff --format markdown", "new");
     }
+}
+
+#[test]
+fn the_options_for_one_key_hide_no_other_key_of_its_file() {
+    needs!("git");
+    let data = "lookup_options: {'^.*word$': {convert_to: Sensitive}}\nshop::word: old-orchid\nshop::bind: old-address";
+    let site = site(&[
+        (
+            "hiera.yaml",
+            "{version: 5, hierarchy: [{name: A, lookup_key: unknown_backend}, {name: B, path: common.yaml}]}",
+        ),
+        ("data/common.yaml", data),
+    ]);
+    let text = site.expect(1, EDIT);
+    assert!(text.contains("new-address") && !text.contains("orchid"), "{text}");
 }
 
 #[test]

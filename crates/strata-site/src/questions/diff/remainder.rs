@@ -12,7 +12,7 @@ use strata_value::{Key, Map, Value};
 
 use super::tree_changes::TreeChanges;
 use super::unevaluated::WrittenSecrets;
-use crate::kinds::puppet::Fleet;
+use crate::kinds::puppet::{Fleet, Site};
 use crate::model::diff::compare::keys_of_both;
 use crate::model::diff::{
     Change, Diff, Differences, Edit, Excerpt, Gap, Kind, Ledger, Remainder, RemainderKind,
@@ -180,22 +180,24 @@ fn changed_values(
     files: &TreeChanges<'_>,
     secrets: &WrittenSecrets<'_>,
     path: &str,
-    name: &str,
+    file_name: &str,
     is_wanted: impl Fn(&str) -> bool,
 ) -> Vec<Change> {
-    let maps = maps(files, path, name);
+    let maps = maps(files, path, file_name);
     let sites = fleets_of(files).map(|fleet| &fleet.parts[0].site);
     let sources = [&**sites.old.sources(), &**sites.new.sources()];
-    // No host reads these options, so nothing says which keys they convert.
-    let is_secret_file = secrets.is_filtered(path) || maps.iter().any(converts_to_sensitive);
+    let is_filtered = secrets.is_filtered(path);
     let mut changes = Vec::new();
     for key in keys_of_both(&maps.old, &maps.new) {
         let name = key.to_string();
         if maps.old.get(key) == maps.new.get(key) || !is_wanted(&name) {
             continue;
         }
-        let is_secret =
-            is_secret_file || sites.iter().any(|site| site.secrets().of_key_or_member(key));
+        let is_secret = is_filtered
+            || sites.iter().any(|site| site.secrets().of_key_or_member(key))
+            || DiffSide::BOTH
+                .into_iter()
+                .any(|side| is_converted(sites[side], file_name, &maps[side], key));
         let states = OldAndNew::from_fn(|side| match maps[side].get(key) {
             Some(value) => {
                 State::Value(hidden_if(is_secret, &sites[side].secrets().mark_leaves(value)))
@@ -207,7 +209,12 @@ fn changed_values(
     changes
 }
 
-fn converts_to_sensitive(file: &Map) -> bool {
+/// Whether the `lookup_options` of a file make one of its own keys a secret.
+fn is_converted(site: &Site, file_name: &str, file: &Map, key: Key) -> bool {
+    if let Some(known) = site.hierarchy.files.iter().find(|known| known.text.name() == file_name) {
+        return site.secrets().of_key_in(known, key);
+    }
+    // No level names the file, so its options were not parsed. They may be for any key.
     let leaves = file.get(Key::new("lookup_options")).into_iter().flat_map(Value::leaves);
     leaves.filter_map(|(_, leaf)| leaf.as_str()).any(|text| text.contains("Sensitive"))
 }

@@ -20,7 +20,7 @@ use crate::secrets::{content, is_suspect_path};
 /// Judges the files of two revisions. A secret on either side counts for both.
 pub(super) struct WrittenSecrets<'f> {
     sites: Vec<&'f Site>,
-    /// The results for all manifests that mention `Sensitive` or `show_diff`.
+    /// The results for all manifests that mention `Sensitive`, `show_diff` or a password.
     concealing: OnceCell<Vec<ConcealedCode>>,
     /// For each class or defined type, the result for its manifest.
     by_definition: RefCell<HashMap<String, Rc<[ConcealedCode]>>>,
@@ -87,7 +87,12 @@ impl<'f> WrittenSecrets<'f> {
     }
 
     fn is_secret_variable(&self, name: &str) -> bool {
-        self.sites.iter().any(|site| site.code.is_wrapped(name) || site.code.is_sensitive(name))
+        // A variable of a class such as `db::params` may go into a secret in another manifest.
+        name.contains("::") && self.concealing().iter().any(|code| code.variables.contains(name))
+            || self
+                .sites
+                .iter()
+                .any(|site| site.code.is_wrapped(name) || site.code.is_sensitive(name))
     }
 
     /// Whether a resource keeps an attribute secret. If its type is computed, any type counts.
@@ -101,6 +106,12 @@ impl<'f> WrittenSecrets<'f> {
         };
         let Some(ty) = ty else { return self.concealing().iter().any(conceals_it) };
         let ty = ty.trim_start_matches("::").to_lowercase();
+        if ty == "concat::fragment"
+            && matches!(attribute, "content" | "source")
+            && self.hides_fragments()
+        {
+            return true;
+        }
         is_password(Some(&ty), attribute)
             || self.is_secret_variable(&format!("{ty}::{attribute}"))
             || self.manifests_of(&ty).iter().any(conceals_it)
@@ -129,6 +140,10 @@ impl<'f> WrittenSecrets<'f> {
             let distinct: HashSet<_> = texts.filter(|text| mentions_secrets(text)).collect();
             distinct.into_iter().filter_map(search_alone).collect()
         })
+    }
+
+    fn hides_fragments(&self) -> bool {
+        self.concealing().iter().any(|code| code.hides_fragments)
     }
 
     fn hides_all_files(&self) -> bool {
@@ -187,7 +202,7 @@ fn is_password(ty: Option<&str>, attribute: &str) -> bool {
 }
 
 fn mentions_secrets(code: &str) -> bool {
-    code.contains("Sensitive") || code.contains("show_diff")
+    ["Sensitive", "show_diff", "password"].iter().any(|word| code.contains(word))
 }
 
 /// Whether Ruby or a template wraps a value, or declares a file without a diff.
