@@ -71,20 +71,31 @@ pub(crate) fn unknown(message: String, fleets: &[&dyn AnyFleet]) -> Diagnostic {
 /// Opens the fleet of a site, which is never dropped. After an error, it shows that and changes `status`.
 pub(crate) fn open(
     site: &Workspace,
-    has_others: bool,
+    is_further: bool,
     status: &mut Status,
     report: &Report,
 ) -> Option<&'static dyn AnyFleet> {
     match report.while_asking(site, "reading the site", || site.any_fleet()) {
         Ok(fleet) => return Some(&**Box::leak(Box::new(fleet))),
-        // A project often gets its hosts only when it is deployed, and a shared module has no stack.
-        Err(errors) if has_others && errors.iter().all(|it| it.code == "site-no-facts") => {
-            let message = format!("this leaves out {}, because it has no hosts", title(site));
-            report.show(&Diagnostic::info("site-no-facts", message).into(), &SourceMap::default());
-        }
-        Err(errors) => *status = status.joined(report.errors(&errors, site.sources())),
+        Err(errors) => *status = status.joined(show_failure(site, is_further, &errors, report)),
     }
     None
+}
+
+/// Shows why a site does not open. A further site without hosts is just left out, which gives the lowest status.
+pub(crate) fn show_failure(
+    site: &Workspace,
+    is_further: bool,
+    errors: &Diagnostics,
+    report: &Report,
+) -> Status {
+    // A project often gets its hosts only when it is deployed, and a shared module has no stack.
+    if is_further && errors.iter().all(|error| error.code == "site-no-facts") {
+        let message = format!("this leaves out {}, because it has no hosts", title(site));
+        report.show(&Diagnostic::info("site-no-facts", message).into(), &SourceMap::default());
+        return Status::NotFound;
+    }
+    report.errors(errors, site.sources())
 }
 
 /// Keeps the first site, for an option or a format that has room for only one. A note names each other one.

@@ -51,8 +51,8 @@ pub(crate) fn run(
         sites = fleet::only_first(sites, report);
     }
     let mut status = Status::Success;
-    for site in sites {
-        let Some(fleet) = fleet::open(site, sites.len() > 1, &mut status, report) else { continue };
+    for (position, site) in sites.iter().enumerate() {
+        let Some(fleet) = fleet::open(site, position > 0, &mut status, report) else { continue };
         let table =
             Table { fleet, site: site.label(), names: fleet.names(), variables: fleet.variables() };
         match args.format {

@@ -66,8 +66,8 @@ pub(crate) fn run(
     let words = Words::new(&args.words.join(" "));
     let sites = &args.fleet.sites(site)?.selected;
     let mut further = Vec::new();
-    for site in sites {
-        let Some(fleet) = fleet::open(site, sites.len() > 1, &mut status, report) else { continue };
+    for (position, site) in sites.iter().enumerate() {
+        let Some(fleet) = fleet::open(site, position > 0, &mut status, report) else { continue };
         let index = report.while_asking(site, "searching", || ValueIndex::new(fleet));
         let matches = Matches::new(fleet, &index, &words);
         if args.format == Format::Text {

@@ -83,8 +83,8 @@ pub(crate) fn run(
     }
     let mut status = Status::NotFound;
     // Freeing a large site takes time, and the program is about to end.
-    for site in sites.leak() {
-        status = status.joined(show_site(args, site, global, report)?);
+    for (position, site) in sites.leak().iter_mut().enumerate() {
+        status = status.joined(show_site(args, site, position > 0, global, report)?);
     }
     Ok(status)
 }
@@ -92,6 +92,7 @@ pub(crate) fn run(
 fn show_site(
     args: &Args,
     workspace: &mut Workspace,
+    is_further: bool,
     global: Global,
     report: &Report,
 ) -> Result<Status, Failure> {
@@ -102,7 +103,9 @@ fn show_site(
     let (fleet, warnings) =
         match report.while_asking(workspace, "reading the site", || open(workspace)) {
             Ok(opened) => opened,
-            Err(errors) => return Ok(report.errors(&errors, workspace.sources())),
+            Err(errors) => {
+                return Ok(crate::fleet::show_failure(workspace, is_further, &errors, report));
+            }
         };
     let fleet = ManuallyDrop::new(fleet);
     report.show(&warnings, workspace.sources());
