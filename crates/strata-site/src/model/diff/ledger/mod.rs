@@ -70,6 +70,8 @@ struct PathEntry {
     evidence: Option<Evidence>,
     /// Whether the site has read the file, although its change is [no input](Evidence::NoInput).
     is_read: bool,
+    /// Whether the file is [unread](Evidence::Unread) data of another tree, so that it also counts as not read.
+    is_foreign: bool,
     /// The reasons why the path was not compared. Any of them keeps it open, whatever the evidence.
     gaps: Vec<Gap>,
 }
@@ -156,6 +158,13 @@ impl<'l> Ledger<'l> {
     pub fn mark_read(&mut self, path: &str) {
         if let Some(entry) = self.paths.get_mut(path) {
             entry.is_read = true;
+        }
+    }
+
+    /// Says that an unread data file is not of this site.
+    pub(crate) fn mark_foreign(&mut self, path: &str) {
+        if let Some(entry) = self.paths.get_mut(path) {
+            entry.is_foreign = true;
         }
     }
 

@@ -167,19 +167,23 @@ impl Ledger<'_> {
                 }
                 continue;
             }
-            match entry.evidence {
-                None => add_item(&mut diff.gaps, Gap::OtherFile, &entry.name),
+            let is_not_read = match entry.evidence {
+                None => {
+                    add_item(&mut diff.gaps, Gap::OtherFile, &entry.name);
+                    false
+                }
                 Some(Evidence::Unread) => {
                     diff.unread.insert(entry.name);
+                    entry.is_foreign
                 }
-                Some(Evidence::NoInput) if !entry.is_read => {
-                    let Some(changes) = self.changes else { continue };
-                    let path = from_root(path, changes).slashed();
-                    if FileClass::of(&path) != FileClass::Incidental {
-                        diff.not_read.insert(path.into_owned());
-                    }
+                Some(Evidence::NoInput) => !entry.is_read,
+                Some(Evidence::Compared) => false,
+            };
+            if is_not_read && let Some(changes) = self.changes {
+                let path = from_root(path, changes).slashed();
+                if FileClass::of(&path) != FileClass::Incidental {
+                    diff.not_read.insert(path.into_owned());
                 }
-                Some(Evidence::NoInput | Evidence::Compared) => {}
             }
         }
     }

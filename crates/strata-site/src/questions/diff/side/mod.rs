@@ -237,6 +237,17 @@ impl<'s> TreeSide<'s> {
         self.datadirs().any(|datadir| Path::new(path).starts_with(datadir))
     }
 
+    /// Whether the nearest `hiera.yaml` above a file is one that no host uses.
+    pub(super) fn is_in_unused_tree(&self, path: &str) -> bool {
+        for directory in Path::new(path).ancestors().skip(1) {
+            if self.has_entry(directory, "hiera.yaml") {
+                let config = directory.join("hiera.yaml");
+                return !self.configs.contains_key(&*config.slashed()) && !is_for_tests(&config);
+            }
+        }
+        false
+    }
+
     /// Whether some `strata.toml` is above a file, but not above this tree.
     pub(super) fn is_of_other_site(&self, path: &str) -> bool {
         for directory in Path::new(path).ancestors() {

@@ -206,13 +206,20 @@ impl<'t> TreeChanges<'t> {
             ledger.leave_open(path, Gap::Layout);
             return true;
         }
-        let is_in_tree = side.is_in_datadir(path) || side.is_in_other_environment(path);
-        if is_in_tree {
-            let evidence =
-                if side.is_of_other_site(path) { Evidence::NoInput } else { Evidence::Unread };
-            self.close_unread(path, evidence, ledger);
+        let is_in_own_tree = side.is_in_datadir(path) || side.is_in_other_environment(path);
+        if !is_in_own_tree && !side.is_in_unused_tree(path) {
+            return false;
         }
-        is_in_tree
+        if side.is_of_other_site(path) {
+            self.close_unread(path, Evidence::NoInput, ledger);
+            return true;
+        }
+        self.close_unread(path, Evidence::Unread, ledger);
+        if !is_in_own_tree {
+            // The other tree may have hosts that Strata does not know.
+            ledger.mark_foreign(path);
+        }
+        true
     }
 
     /// Accounts for a file of a level whose readers the lookups do not know.
