@@ -32,6 +32,7 @@ mod unknown;
 mod unmark;
 mod value;
 mod walk;
+pub mod written_path;
 
 pub use convert::{ConvertError, ConvertProblem, Safety, conversion, convert};
 pub use key::{Key, KeyName};

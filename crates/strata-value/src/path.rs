@@ -129,11 +129,13 @@ impl fmt::Display for Step {
             Self::Key(key) => key,
         };
         match key.name() {
+            // The dot of `7.4` does not separate two steps.
+            KeyName::Other(_) if key.to_string().contains('.') => write!(f, "'{key}'"),
             KeyName::Other(value) => write!(f, "{value:?}"),
             KeyName::Text(text) if text.contains(char::is_control) => write!(f, "{text:?}"),
             KeyName::Text(text) if !needs_quotes(text) => f.write_str(text),
             KeyName::Text(text) if !text.contains('\'') => write!(f, "'{text}'"),
-            KeyName::Text(text) if !text.contains('"') => write!(f, "\"{text}\""),
+            KeyName::Text(text) if !text.contains(['"', '\\']) => write!(f, "\"{text}\""),
             KeyName::Text(text) => write!(f, "{text:?}"),
         }
     }

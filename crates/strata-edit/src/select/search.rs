@@ -1,5 +1,7 @@
 //! Follows a selector through an outline.
 
+use strata_value::written_path::{has_label, name_of};
+
 use super::Found;
 use super::outline::{Form, Outline};
 use super::selector::Segment;
@@ -31,6 +33,17 @@ impl Outline {
         matches.sort_by_key(|it| it.node);
         matches.dedup_by_key(|it| (it.node, it.missing.len()));
         matches
+    }
+
+    /// Whether an element has this name, or has it as a label while no other element has it as a name.
+    fn is_member(&self, id: usize, text: &str) -> bool {
+        let value_of = |id| Found { outline: self, id: self.resolved(id) }.value();
+        let has_name =
+            |id| name_of(&value_of(id)).is_some_and(|name| name.value.as_str() == Some(text));
+        let node = &self.nodes[id];
+        let mut elements = self.nodes[node.parent].children.iter().copied();
+        let is_rival = |other: usize| self.nodes[other].names == node.names && has_name(other);
+        has_name(id) || has_label(&value_of(id), text) && !elements.any(is_rival)
     }
 
     /// Whether a node has a value with this text, or written as this text, under these names.
@@ -78,6 +91,13 @@ impl<'s> Search<'_, 's> {
             {
                 if self.outline.has_value(id, names, text) {
                     self.choosing(step.clone(), id, |it| it.visit(id, rest));
+                }
+            }
+            [Segment::Member(text), rest @ ..]
+                if matches!(node.form, Form::Map(_) | Form::Body) =>
+            {
+                if self.outline.is_member(id, text) {
+                    self.visit(id, rest);
                 }
             }
             [] => self.add(id, segments, false),
@@ -140,9 +160,16 @@ impl<'s> Search<'_, 's> {
 
     fn names(&mut self, id: usize, names: &[String], segments: &'s [Segment]) -> bool {
         match (names, segments) {
-            ([], [Segment::Index(_) | Segment::EachIndex | Segment::Having(..), ..])
-                if self.outline.nodes[id].form == Form::Body =>
-            {
+            (
+                [],
+                [
+                    Segment::Index(_)
+                    | Segment::EachIndex
+                    | Segment::Member(_)
+                    | Segment::Having(..),
+                    ..,
+                ],
+            ) if self.outline.nodes[id].form == Form::Body => {
                 return self.index(id, segments);
             }
             ([], _) | (_, [Segment::Deep, ..]) => self.visit(id, segments),
@@ -166,6 +193,9 @@ impl<'s> Search<'_, 's> {
         let position = self.outline.nodes[id].repeat.0;
         match segments {
             [Segment::Index(index), rest @ ..] if *index == position => self.visit(id, rest),
+            [Segment::Member(text), rest @ ..] if self.outline.is_member(id, text) => {
+                self.visit(id, rest);
+            }
             [Segment::EachIndex, rest @ ..] => {
                 self.choosing(Segment::Index(position), id, |it| it.visit(id, rest));
             }

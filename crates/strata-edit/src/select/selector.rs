@@ -3,14 +3,17 @@
 use std::fmt;
 use std::str::FromStr;
 
+use strata_value::written_path::{WrittenPath, WrittenStep};
+
 /// A path such as `resource.aws_instance.*.tags["k8s.io/role"]`.
 ///
 /// | step | selects |
 /// | --- | --- |
-/// | `name`, `"any text"`, `["any text"]` | a block type, label, attribute or key |
+/// | `name`, `'any text'`, `"any text"`, `["any text"]` | a block type, label, attribute or key |
 /// | `aws_*` | the names that match; `*` alone also selects the elements of a list |
 /// | `**` | any number of steps; it may appear once |
 /// | `[0]`, `[*]` | elements of a list, repeated blocks, or the documents of a file |
+/// | `[web]` | the element with this name |
 /// | `[name=web]`, `[meta.name="a b"]` | those that have this value at this path; after a map, the map if it has |
 /// | `[+]` | a new last element |
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -23,6 +26,8 @@ pub(super) enum Segment {
     Deep,
     Index(usize),
     EachIndex,
+    /// The name or the label of one element.
+    Member(String),
     /// The names that lead to a value, and the text that it must have.
     Having(Vec<String>, String),
     Append,
@@ -54,101 +59,12 @@ impl FromStr for Selector {
     type Err = SelectorError;
 
     fn from_str(text: &str) -> Result<Self, SelectorError> {
-        // People who know `jq` start with a dot.
-        let (mut rest, mut segments) = (text.strip_prefix('.').unwrap_or(text), Vec::new());
-        loop {
-            let segment;
-            (segment, rest) = match rest.strip_prefix('[') {
-                Some(inner) => bracketed(inner)?,
-                None if rest.starts_with('"') => {
-                    quoted(rest).map(|(name, rest)| (Segment::Name(name), rest))?
-                }
-                None => word(rest)?,
-            };
-            if segment == Segment::Deep && segments.contains(&segment) {
-                return Err(SelectorError("`**` may appear only once"));
-            }
-            segments.push(segment);
-            rest = match rest.as_bytes().first() {
-                None => return Ok(Self(segments)),
-                Some(b'[') => rest,
-                Some(b'.') => &rest[1..],
-                _ => return Err(SelectorError("expected `.` or `[` after a step")),
-            };
+        let path = WrittenPath::from_str(text).map_err(|error| SelectorError(error.message()))?;
+        let segments: Vec<_> = path.steps().iter().map(Segment::of).collect();
+        if segments.iter().filter(|segment| **segment == Segment::Deep).count() > 1 {
+            return Err(SelectorError("`**` may appear only once"));
         }
-    }
-}
-
-fn word(text: &str) -> Result<(Segment, &str), SelectorError> {
-    let (word, rest) = text.split_at(text.find(['.', '[', '"']).unwrap_or(text.len()));
-    let segment = match word {
-        "" => {
-            return Err(SelectorError("a name is missing; write for example `module.web.source`"));
-        }
-        "**" => Segment::Deep,
-        _ if word.contains('*') => Segment::Pattern(word.to_owned()),
-        _ => Segment::Name(word.to_owned()),
-    };
-    Ok((segment, rest))
-}
-
-/// A backslash makes the next character literal.
-fn quoted(text: &str) -> Result<(String, &str), SelectorError> {
-    let (mut chars, mut name) = (text[1..].chars(), String::new());
-    loop {
-        match chars.next().ok_or(SelectorError("a quote is not closed"))? {
-            '"' => return Ok((name, chars.as_str())),
-            '\\' => name.extend(chars.next()),
-            other => name.push(other),
-        }
-    }
-}
-
-fn bracketed(text: &str) -> Result<(Segment, &str), SelectorError> {
-    let invalid =
-        SelectorError("brackets hold an index, `*`, `+`, `NAME=VALUE` or a name in quotes");
-    if let Some((names, rest)) = names_before_sign(text) {
-        let (value, rest) = match rest.split_once(']') {
-            _ if rest.starts_with('"') => {
-                let (value, rest) = quoted(rest)?;
-                (value, rest.strip_prefix(']').ok_or(invalid)?)
-            }
-            Some((value, _)) if value.starts_with(['=', '\'']) => {
-                return Err(SelectorError("write `[name=web]` or `[name=\"web\"]`"));
-            }
-            Some((value, rest)) => (value.to_owned(), rest),
-            None => return Err(invalid),
-        };
-        return Ok((Segment::Having(names, value), rest));
-    }
-    if text.starts_with('"') {
-        let (name, rest) = quoted(text)?;
-        return Ok((Segment::Name(name), rest.strip_prefix(']').ok_or(invalid)?));
-    }
-    match text.split_once(']') {
-        Some(("*" | "", rest)) => Ok((Segment::EachIndex, rest)),
-        Some(("+", rest)) => Ok((Segment::Append, rest)),
-        Some((digits, rest)) => Ok((Segment::Index(digits.parse().map_err(|_| invalid)?), rest)),
-        None => Err(invalid),
-    }
-}
-
-/// Reads `meta.name=` at the start of a text, and returns the names and the rest.
-fn names_before_sign(mut text: &str) -> Option<(Vec<String>, &str)> {
-    let mut names = Vec::new();
-    loop {
-        let (name, rest) = if text.starts_with('"') {
-            quoted(text).ok()?
-        } else {
-            // A space or `!` before the sign would silently become a part of the name.
-            let end = text.find(['.', '=', ']', '"', '*', '!', ' ']).filter(|end| *end > 0)?;
-            (text[..end].to_owned(), &text[end..])
-        };
-        names.push(name);
-        if let Some(value) = rest.strip_prefix('=') {
-            return Some((names, value));
-        }
-        text = rest.strip_prefix('.')?;
+        Ok(Self(segments))
     }
 }
 
@@ -157,6 +73,19 @@ fn in_quotes(text: &str) -> String {
 }
 
 impl Segment {
+    fn of(step: &WrittenStep) -> Self {
+        match step {
+            WrittenStep::Word(word) if word == "**" => Self::Deep,
+            WrittenStep::Word(word) if word.contains('*') => Self::Pattern(word.clone()),
+            WrittenStep::Index(index) => Self::Index(*index),
+            WrittenStep::Member(name) => Self::Member(name.clone()),
+            WrittenStep::Having(names, text) => Self::Having(names.clone(), text.clone()),
+            WrittenStep::Each => Self::EachIndex,
+            WrittenStep::Append => Self::Append,
+            key => Self::Name(key.key().unwrap_or_default().to_owned()),
+        }
+    }
+
     /// Whether it can select several parts.
     pub(super) const fn is_wildcard(&self) -> bool {
         matches!(self, Self::Pattern(_) | Self::Deep | Self::EachIndex | Self::Having(..))
@@ -166,13 +95,14 @@ impl Segment {
     pub(super) fn write(&self, path: &mut String) {
         let dot = if path.is_empty() { "" } else { "." };
         match self {
-            Self::Name(name) if name.is_empty() || name.contains(['.', '[', '"', '*']) => {
+            Self::Name(name) if name.is_empty() || name.contains(['.', '[', '"', '\'', '*']) => {
                 path.extend([dot, &in_quotes(name)]);
             }
             Self::Name(text) | Self::Pattern(text) => path.extend([dot, text]),
             Self::Deep => path.extend([dot, "**"]),
             Self::Index(index) => path.extend(["[", &index.to_string(), "]"]),
             Self::EachIndex => path.push_str("[*]"),
+            Self::Member(name) => path.extend(["[", name, "]"]),
             Self::Having(names, value) => {
                 let written = |text: &String| {
                     let is_plain = |c: char| c.is_alphanumeric() || "_-:/".contains(c);

@@ -23,7 +23,7 @@ impl Host<'_> {
     ) -> Result<Option<Answer>, Diagnostics> {
         let host = Host::new(self.tree, self.scope(), Dialect::Puppet8);
         // Dialects parse dotted keys differently.
-        let key = if key.is_root_only() {
+        let key = if key.is_root_only() || key.is_path() {
             key.clone()
         } else {
             LookupKey::parse(key.as_str(), Dialect::Puppet8).map_err(|f| Diagnostics::from(*f))?

@@ -213,6 +213,10 @@ impl LookupKey {
     /// Strips the segments after the root from a path into the root's value. Returns `None` if the two diverge.
     pub fn below(&self, path: &Path) -> Option<Path> {
         let segments = self.segments();
+        // Without the value, there is no telling which member a name stands for.
+        if !self.further_steps().is_empty() && path.len() > segments.len() {
+            return None;
+        }
         let is_there = |(step, segment): (&Step, &Segment)| match (step, segment) {
             (Step::Key(key), Segment::Name(name)) => key == name,
             (Step::Key(key), Segment::Number(number)) => key.to_string() == number.to_string(),

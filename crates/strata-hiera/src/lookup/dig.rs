@@ -1,6 +1,7 @@
 //! Digging into a value with the segments of a dotted key.
 
 use strata_diagnostics::Diagnostic;
+use strata_value::written_path::follow;
 use strata_value::{Key, Kind, Value};
 
 use crate::dialect::Dialect;
@@ -20,6 +21,22 @@ pub(crate) struct DigError {
 impl LookupKey {
     /// Follows the segments after the root into the root's value. Returns `None` if a step is missing.
     pub fn dig(&self, value: &Value, dialect: Dialect) -> Result<Option<Value>, Box<Diagnostic>> {
+        let Some(part) = self.dig_segments(value, dialect)? else { return Ok(None) };
+        match follow(self.further_steps(), &part) {
+            Ok(found) => Ok(found.map(|(_, value)| value)),
+            Err(why) => {
+                let message = format!("`{}` is ambiguous: {why}", self.as_str());
+                let hint = "select the member by its index, or by another entry as in `[port=80]`";
+                Err(error::error(error::Kind::Key, message).hint(hint).into())
+            }
+        }
+    }
+
+    fn dig_segments(
+        &self,
+        value: &Value,
+        dialect: Dialect,
+    ) -> Result<Option<Value>, Box<Diagnostic>> {
         dig(value, self.segments(), dialect).map_err(|DigError { at, found, help }| {
             let segment = &self.segments()[at];
             let message =

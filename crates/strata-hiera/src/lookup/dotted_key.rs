@@ -2,9 +2,11 @@
 
 use std::collections::HashMap;
 use std::hash::{BuildHasherDefault, Hasher};
+use std::sync::Arc;
 
 use arcstr::ArcStr;
 use strata_diagnostics::Diagnostic;
+use strata_value::written_path::{WrittenPath, WrittenStep};
 use strata_value::{Key, Value};
 
 use crate::dialect::Dialect;
@@ -20,6 +22,8 @@ pub struct LookupKey {
     root_text: ArcStr,
     root: Key,
     segments: Vec<Segment>,
+    /// For a [path](Self::of_path), the steps from its first bracket on.
+    further_steps: Option<Arc<[WrittenStep]>>,
 }
 
 /// One step into a value.
@@ -54,7 +58,48 @@ impl LookupKey {
             root_text: root.into(),
             root: Key::new(root),
             segments: parts.map(Part::segment).collect(),
+            further_steps: None,
         })
+    }
+
+    /// Parses a path as Strata prints it, such as `apps[web].port`. Puppet has no such keys.
+    pub fn of_path(text: &str) -> Result<Self, Box<Diagnostic>> {
+        let path = WrittenPath::to_one_value(text).map_err(|why| {
+            let message = format!("`{text}` is not a valid path: {why}");
+            error(Kind::Key, message).hint("write for example `apps[web].labels.'k8s.io/role'`")
+        })?;
+        let root = path.steps()[0].key().unwrap_or_default();
+        let steps = &path.steps()[1..];
+        let segments: Vec<_> = steps.iter().map_while(Segment::of_step).collect();
+        let further_steps = Some(steps[segments.len()..].into());
+        Ok(Self { text: text.into(), segments, further_steps, ..Self::root_only(root) })
+    }
+
+    /// Parses what a user has typed: a [dotted key](Self::parse) or a [path](Self::of_path).
+    ///
+    /// `files.File[motd]` can be both, because brackets are ordinary characters to Hiera. It is a dotted
+    /// key if that `has_value`.
+    pub fn parse_typed(
+        text: &str,
+        dialect: Dialect,
+        has_value: impl FnOnce(&Self) -> bool,
+    ) -> Result<Self, Box<Diagnostic>> {
+        if !text.contains(['[', '\\']) {
+            return Self::parse(text, dialect);
+        }
+        match (Self::parse(text, dialect), Self::of_path(text)) {
+            (Ok(dotted), path) if path.is_err() || has_value(&dotted) => Ok(dotted),
+            (_, path) => path,
+        }
+    }
+
+    /// Whether it is a [path](Self::of_path), whose [segments](Self::segments) end at its first bracket.
+    pub const fn is_path(&self) -> bool {
+        self.further_steps.is_some()
+    }
+
+    pub(crate) fn further_steps(&self) -> &[WrittenStep] {
+        self.further_steps.as_deref().unwrap_or_default()
     }
 
     /// Creates a root key without interpreting dots or quotes.
@@ -66,7 +111,7 @@ impl LookupKey {
         } else {
             text.into()
         };
-        Self { root_text: text.clone(), text, root, segments: Vec::new() }
+        Self { root_text: text.clone(), text, root, segments: Vec::new(), further_steps: None }
     }
 
     /// The key as it was written.
@@ -146,6 +191,14 @@ impl Part<'_> {
 }
 
 impl Segment {
+    fn of_step(step: &WrittenStep) -> Option<Self> {
+        match step {
+            WrittenStep::Word(word) => Some(plain_part(word).segment()),
+            WrittenStep::Quoted(name) => Some(Self::Name(Key::new(name))),
+            _ => None,
+        }
+    }
+
     pub(crate) fn key(&self) -> Key {
         match self {
             Self::Name(key) => *key,

@@ -209,7 +209,7 @@ impl Host<'_> {
         value: Value,
         run: &Invocation<'_>,
     ) -> Outcome<Option<Value>> {
-        if key.segments().is_empty() {
+        if key.segments().is_empty() && !key.is_path() {
             return Ok(Some(value));
         }
         key.dig(&value, self.dialect).map_err(|error| run.with_chain(*error).into())
