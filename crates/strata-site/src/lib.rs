@@ -47,7 +47,7 @@ pub use kinds::puppet::{
 pub use kinds::{AnyFile, AnyFleet, LevelName, LevelOfHost, Line, Place, project as layered};
 pub use model::{
     About, Ciphertext, DEFAULT_ENVIRONMENT, Error, HostId, Location, Row, Selection, State,
-    facts_changed, host_name, host_noun, parallel, records, unknown_fact,
+    facts_changed, host_name, host_noun, parallel, paths, records, unknown_fact,
 };
-pub use questions::{diff, lint, search, test};
+pub use questions::{diff, lint, search, table, test};
 pub use strata_hiera::index::Outcome;

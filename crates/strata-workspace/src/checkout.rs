@@ -9,7 +9,7 @@ use sha2::{Digest as _, Sha256};
 use strata_diagnostics::{Diagnostics, Report, SourceMap};
 use strata_files::Files;
 use strata_hiera::{Facts, LookupKey, Tree};
-use strata_site::diff::Diff;
+use strata_site::diff::{Diff, DiffPaths};
 use strata_site::layered::LayeredFleet;
 use strata_site::samples::Sample;
 use strata_site::secrets::Audience;
@@ -203,6 +203,7 @@ impl Checkout {
             self.fleet()?.trees().flat_map(|it| it.layout().module_path.clone()).collect();
         let revisions = TreeRevisions {
             is_selection: false,
+            paths: DiffPaths::default(),
             module_path: &module_path,
             modules: &Modules::default(),
             options: None,

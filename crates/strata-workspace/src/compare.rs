@@ -4,7 +4,7 @@ use std::sync::Arc;
 
 use strata_diagnostics::{Diagnostic, Diagnostics, Report, SourceMap};
 use strata_hiera::Facts;
-use strata_site::diff::Diff;
+use strata_site::diff::{Diff, DiffPaths};
 use strata_site::secrets::{Audience, PublishingFilter};
 use strata_site::{About, AnyFleet, DEFAULT_ENVIRONMENT, Fleet, Selection, host_name, samples};
 
@@ -28,6 +28,8 @@ pub struct DiffRequest<'r> {
     pub is_data_only: bool,
     /// Selects the root keys to compare.
     pub keys: Option<&'r (dyn Fn(&str) -> bool + Sync)>,
+    /// Selects parts of the values of those keys.
+    pub paths: DiffPaths<'r>,
     /// For a caller that checks whether its keys exist. A diff of stacks asks `keys` only about those that
     /// the change reaches. While this returns true, it also asks about the addresses of the other stacks.
     pub awaits_key: Option<&'r (dyn Fn() -> bool + Sync)>,
@@ -68,6 +70,7 @@ impl DiffRequest<'_> {
             between: None,
             is_data_only: false,
             keys: None,
+            paths: DiffPaths::new(&[]),
             awaits_key: None,
             hosts: None,
         }
@@ -178,6 +181,7 @@ impl Workspace {
         &self,
         names: [&str; 2],
         keys: Wanted<'_>,
+        paths: DiffPaths<'_>,
     ) -> Result<Comparison<dyn AnyFleet>, Diagnostics> {
         let site = self.hosts()?;
         if site.all.is_empty() {
@@ -186,7 +190,7 @@ impl Workspace {
         let hosts: Vec<_> = site.new.iter().chain(&*site.all).cloned().collect();
         let fleet =
             self.checked_layers(&self.reading(), &self.pair(names, &hosts, site.new.is_some())?)?;
-        let diff = fleet.diff_hosts([0, 1], keys);
+        let diff = fleet.diff_hosts_at([0, 1], keys, paths);
         let fleet: Arc<dyn AnyFleet> = Arc::new(fleet);
         Ok(Comparison {
             diff,

@@ -5,6 +5,7 @@ use std::sync::Arc;
 
 use strata_diagnostics::Diagnostics;
 use strata_site::AnyFleet;
+use strata_site::diff::DiffPaths;
 use strata_site::layered::Project;
 use strata_site::secrets::Audience;
 
@@ -107,8 +108,8 @@ impl Workspace {
         is_wanted: Option<&dyn Fn(&str) -> bool>,
     ) -> Result<Comparison<dyn AnyFleet>, Diagnostics> {
         match self.project() {
-            Some(_) => self.compare_layers_of(names, is_wanted),
-            None => self.between(names, is_wanted).map(Comparison::into_any),
+            Some(_) => self.compare_layers_of(names, is_wanted, DiffPaths::default()),
+            None => self.between(names, is_wanted, DiffPaths::default()).map(Comparison::into_any),
         }
     }
 
@@ -163,11 +164,11 @@ impl Workspace {
         names: [&str; 2],
         is_wanted: &dyn Fn(&str) -> bool,
     ) -> Result<Comparison, Diagnostics> {
-        self.between(names, Some(is_wanted))
+        self.between(names, Some(is_wanted), DiffPaths::default())
     }
 
     #[deprecated(note = "use `diff_between`")]
     pub fn compare_catalogs_between(&self, names: [&str; 2]) -> Result<Comparison, Diagnostics> {
-        self.between(names, None)
+        self.between(names, None, DiffPaths::default())
     }
 }

@@ -71,8 +71,28 @@ pub trait HostLookup {
     /// The fleet whose only host this is. A plain lookup in a Hiera tree needs none.
     fn fleet(&self) -> Option<&dyn AnyFleet>;
 
+    /// Reads a key or a path that a user has typed.
+    fn typed_key(&self, text: &str) -> Result<LookupKey, Diagnostics> {
+        let query = Query { merge: self.merge(), ..Query::default() };
+        let has_value = |key: &LookupKey| matches!(self.query_key(key, &query), Ok(Some(_)));
+        Ok(LookupKey::parse_typed(text, self.dialect(), has_value).map_err(|error| *error)?)
+    }
+
     /// Returns the value of the first key that exists.
-    fn query(&self, keys: &[&str], query: &Query<'_>) -> Result<Option<Answer>, Diagnostics>;
+    fn query(&self, keys: &[&str], query: &Query<'_>) -> Result<Option<Answer>, Diagnostics> {
+        let Some((last, others)) = keys.split_last() else { return Ok(None) };
+        let without_default = Query { default: None, ..*query };
+        for key in others {
+            if let Some(answer) = self.query_key(&self.typed_key(key)?, &without_default)? {
+                return Ok(Some(answer));
+            }
+        }
+        let mut answer = self.query_key(&self.typed_key(last)?, query)?;
+        if let Some(Answer { key, found_in: FoundIn::Default, .. }) = &mut answer {
+            keys[0].clone_into(key);
+        }
+        Ok(answer)
+    }
 
     /// Returns the value of one key.
     fn query_key(&self, key: &LookupKey, query: &Query<'_>) -> Result<Option<Answer>, Diagnostics>;
@@ -125,25 +145,16 @@ impl HostLookup for LayeredFleet {
         Some(self)
     }
 
-    fn query(&self, keys: &[&str], query: &Query<'_>) -> Result<Option<Answer>, Diagnostics> {
-        for key in keys {
-            let key = LookupKey::parse(key, self.dialect()).map_err(|error| *error)?;
-            if let Some(answer) = self.query_key(&key, query)? {
-                return Ok(Some(answer));
-            }
-        }
-        let default = keys.first().zip(query.default);
-        Ok(default.map(|(key, value)| Answer {
-            key: (*key).to_owned(),
-            value: value.clone(),
-            found_in: FoundIn::Default,
-        }))
+    fn typed_key(&self, text: &str) -> Result<LookupKey, Diagnostics> {
+        Ok((self as &dyn AnyFleet).typed_key(text).map_err(|error| *error)?)
     }
 
-    fn query_key(&self, key: &LookupKey, _: &Query<'_>) -> Result<Option<Answer>, Diagnostics> {
-        let answer =
-            |value| Answer { key: key.as_str().to_owned(), value, found_in: FoundIn::Data };
-        Ok(self.value(0, key)?.map(answer))
+    fn query_key(&self, key: &LookupKey, query: &Query<'_>) -> Result<Option<Answer>, Diagnostics> {
+        let answer = |value, found_in| Answer { key: key.as_str().to_owned(), value, found_in };
+        Ok(match self.value(0, key)? {
+            Some(value) => Some(answer(value, FoundIn::Data)),
+            None => query.default.map(|value| answer(value.clone(), FoundIn::Default)),
+        })
     }
 
     fn explain(&self, key: &LookupKey, query: &Query<'_>) -> Explanation {

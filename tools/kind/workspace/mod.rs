@@ -86,7 +86,8 @@ impl SiteKind for Stages {
             .files()
             .map(|files| Arc::new(dotenv::read(&self.directory, &site.reading_of(&files), &hosts)));
         let names: Vec<_> = hosts.iter().map(host_name).collect();
-        let diff = old.diff_in(&new, Ledger::of_changes(&sides.changes, &names), keys);
+        let ledger = Ledger::of_changes(&sides.changes, &names).only_at(request.paths);
+        let diff = old.diff_in(&new, ledger, keys);
         sides.check()?;
         Ok(SiteDiff::of(Comparison { diff, fleets: [old, new], pair: None }, site, request))
     }

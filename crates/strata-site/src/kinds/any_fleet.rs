@@ -4,8 +4,8 @@ use std::collections::BTreeSet;
 use std::ops::RangeInclusive;
 use std::sync::Arc;
 
-use strata_diagnostics::{Diagnostics, Report, SourceMap};
-use strata_hiera::{Explanation, Facts, Layer, LookupKey, Query, Terms};
+use strata_diagnostics::{Diagnostic, Diagnostics, Report, SourceMap};
+use strata_hiera::{Dialect, Explanation, Facts, Layer, LookupKey, Query, Terms};
 use strata_value::{Origin, Value};
 
 use super::Line;
@@ -93,6 +93,12 @@ pub trait AnyFile: Sync {
 
     /// Lists the hosts that read the file, in ascending order.
     fn readers(&self) -> Vec<HostId>;
+
+    /// Whether it is the lowest file of hosts that have others, such as the base of plain settings.
+    #[doc(hidden)]
+    fn is_base(&self) -> bool {
+        false
+    }
 
     /// Returns the errors and warnings of reading the file.
     fn messages(&self) -> Report;
@@ -230,10 +236,20 @@ impl dyn AnyFleet + '_ {
         self.by_kind(Fleet::has_catalogs, LayeredFleet::has_catalogs)
     }
 
+    /// The rules for its dotted keys.
+    pub fn dialect(&self) -> Dialect {
+        self.hiera().map_or(Dialect::Hiera, |fleet| fleet.tree(0).dialect())
+    }
+
     /// Whether some host has the root of a key.
     pub fn has_root_of(&self, key: &LookupKey) -> bool {
-        let root = self.layered().map_or(key.root(), |it| it.own_key(key).root());
+        let root = self.own_key(&self.meant_key(key)).root();
         self.keys().contains(&*root.to_string())
+    }
+
+    /// Returns a key as the files have it. For stacks, `var.size` is `size`.
+    pub fn own_key(&self, key: &LookupKey) -> LookupKey {
+        self.layered().map_or_else(|| key.clone(), |fleet| fleet.own_key(key).into_owned())
     }
 
     /// See [`Fleet::parameter`]. Other kinds have no classes.
@@ -244,6 +260,11 @@ impl dyn AnyFleet + '_ {
     /// See [`Fleet::merging_call`].
     pub fn merging_call(&self, key: &LookupKey) -> Option<Call> {
         self.hiera()?.merging_call(key)
+    }
+
+    /// Warns of the modules that may have data for some keys, but are not installed.
+    pub fn missing_modules_warning(&self, keys: &[LookupKey]) -> Option<Diagnostic> {
+        super::puppet::missing_modules_warning(&self.hiera()?.missing_modules(keys))
     }
 
     /// See [`Fleet::unknown_level_flags`].

@@ -2,6 +2,7 @@
 
 pub(crate) mod any_fleet;
 pub(crate) mod listing;
+mod paths;
 pub mod project;
 pub(crate) mod puppet;
 mod rows;

@@ -16,11 +16,14 @@ use strata_terraform::{
 };
 use strata_value::{Key, Map, Value};
 
+use super::AnyFleet;
 use super::project::{
-    Choice, Evaluation, Form, Layer, Level, NamedValue, Reading, RootKey, Table, of_hcl,
+    Choice, Evaluation, Form, Layer, LayeredFleet, Level, NamedValue, Reading, RootKey, Table,
+    of_hcl,
 };
-use crate::model::{About, HostId, State, host_name, parallel};
-use crate::secrets::InputMarker;
+use crate::model::records::SENSITIVE;
+use crate::model::{About, HostId, Location, State, host_name, parallel};
+use crate::secrets::{InputMarker, content};
 
 const DIRECTORY: &str = "directory";
 const VAR_FILES: &str = "var_files";
@@ -241,7 +244,8 @@ impl Form for Stacks {
             ("module", _) => 3,
             _ => return None,
         };
-        let end = address.match_indices('.').nth(names - 1).map_or(address.len(), |(at, _)| at);
+        let next_step = address.match_indices(['.', '[']).nth(names - 1);
+        let end = next_step.map_or(address.len(), |(at, _)| at);
         Some(format!("'{}'{}", &address[..end], &address[end..]))
     }
 
@@ -277,5 +281,31 @@ impl Form for Stacks {
             None => self.evaluate(facts, evaluate),
         };
         Some(evaluation.unwrap_or_default())
+    }
+}
+
+impl dyn AnyFleet + '_ {
+    /// Lists the addresses of a stack's resources, each with the place of its block. Other hosts have none.
+    ///
+    /// A module that Strata cannot enter counts as one resource.
+    pub fn planned_resources(
+        &self,
+        host: HostId,
+    ) -> Result<Vec<(String, Option<Location>)>, Diagnostics> {
+        let Some(stacks) = self.layered().and_then(LayeredFleet::form::<Stacks>) else {
+            return Ok(Vec::new());
+        };
+        let mut resources = Vec::new();
+        for item in stacks.evaluate(&self.hosts()[host as usize], Module::items)? {
+            if item.has_objects {
+                // `for_each` may have made a URL the key of an instance.
+                let mut address = item.address.clone();
+                for password in content::url_passwords(&item.address) {
+                    address = address.replace(password, SENSITIVE);
+                }
+                resources.push((address, Location::at(item.span.start, self.sources(host))));
+            }
+        }
+        Ok(resources)
     }
 }

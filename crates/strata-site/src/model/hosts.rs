@@ -79,6 +79,39 @@ pub(crate) fn by_columns(
     gather(hosts, &groups)
 }
 
+/// Gives hosts equal numbers if each of the sets contains all of them or none.
+///
+/// All hosts start in one group. Each set moves its members out of their groups, into one new group
+/// for each old one. So the work is the size of the sets, however many groups there are:
+///
+/// ```text
+/// host           a  b  c  d
+/// at first       0  0  0  0
+/// after {a, b}   1  1  0  0
+/// after {b, c}   1  2  3  0
+/// ```
+pub(crate) fn numbered_by_sets<'s>(
+    host_count: usize,
+    sets: impl Iterator<Item = &'s [HostId]>,
+) -> Vec<u32> {
+    let mut groups = vec![0; host_count];
+    // For each group, the latest group that was split off from it.
+    let mut split_off = vec![0];
+    for set in sets {
+        let first_new = split_off.len() as u32;
+        for host in set {
+            let old = groups[*host as usize] as usize;
+            // Is this the set's first member in that group?
+            if split_off[old] < first_new {
+                split_off[old] = split_off.len() as u32;
+                split_off.push(0);
+            }
+            groups[*host as usize] = split_off[old];
+        }
+    }
+    groups
+}
+
 /// Gives equal items equal numbers, counting from zero.
 pub(crate) fn numbered<T: Hash + Eq>(items: impl Iterator<Item = T>) -> Vec<u32> {
     numbered_in(&mut HashMap::new(), items)

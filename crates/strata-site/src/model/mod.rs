@@ -6,6 +6,7 @@ pub(crate) mod diff;
 pub(crate) mod hosts;
 pub(crate) mod marks;
 pub mod parallel;
+pub mod paths;
 pub mod records;
 mod row;
 mod secret_inputs;

@@ -94,7 +94,7 @@ impl State {
     }
 
     /// Returns where the value starts, in each file that has a part of it.
-    pub(crate) fn locations(&self, sources: &SourceMap) -> Vec<Location> {
+    pub fn locations(&self, sources: &SourceMap) -> Vec<Location> {
         let Some(value) = self.value() else { return Vec::new() };
         let mut origins = vec![value.origin()];
         origins.extend(value.leaves().map(|(_, leaf)| leaf.origin()));

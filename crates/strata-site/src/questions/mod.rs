@@ -3,4 +3,5 @@
 pub mod diff;
 pub mod lint;
 pub mod search;
+pub mod table;
 pub mod test;

@@ -6,8 +6,7 @@ use strata_diagnostics::SourceMap;
 
 use super::content;
 use crate::model::State;
-use crate::model::diff::compare::compare;
-use crate::model::diff::{Change, Edit};
+use crate::model::diff::{Change, DiffPaths, Edit};
 
 impl Change {
     /// Like [`Edit::between`], with the locations of the values in the old and the new sources.
@@ -19,9 +18,19 @@ impl Change {
 impl Edit {
     /// Returns the edits between two results of a key. Their secrets must be marked.
     pub fn between(key: &str, old: &State, new: &State) -> Vec<Self> {
+        Self::between_at(key, DiffPaths::default(), old, new)
+    }
+
+    /// Like [`Self::between`], for some paths into the values.
+    pub(crate) fn between_at(
+        key: &str,
+        paths: DiffPaths<'_>,
+        old: &State,
+        new: &State,
+    ) -> Vec<Self> {
         if old == new {
             return Vec::new();
         }
-        compare(key, [&old.map(content::mark), &new.map(content::mark)])
+        paths.edits(key, [&old.map(content::mark), &new.map(content::mark)])
     }
 }

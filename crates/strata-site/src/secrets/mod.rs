@@ -30,6 +30,7 @@ pub(crate) mod places;
 mod published;
 pub(crate) mod texts;
 mod types;
+mod values;
 mod words;
 
 pub use crate::compat::{DataState, Prose, Secrecy};
@@ -48,6 +49,7 @@ pub use places::{is_secret_of_provider, secrets_with_sources};
 pub use published::PublishingFilter;
 pub(crate) use texts::is_distinctive;
 pub use types::without_values;
+pub(crate) use values::ValueMarker;
 pub(crate) use words::suggests_secret;
 
 #[doc(hidden)]

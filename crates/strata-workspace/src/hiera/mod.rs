@@ -69,7 +69,7 @@ impl SiteKind for Hiera {
         names: [&str; 2],
         keys: Wanted<'_>,
     ) -> Result<SiteDiff, Diagnostics> {
-        Ok(SiteDiff::of(site.between(names, keys)?.into_any(), site, request))
+        Ok(SiteDiff::of(site.between(names, keys, request.paths)?.into_any(), site, request))
     }
 
     fn hint_for_hosts(&self, site: &Workspace) -> Result<String, Diagnostics> {

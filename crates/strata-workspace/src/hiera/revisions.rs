@@ -5,7 +5,7 @@ use std::sync::Arc;
 
 use strata_diagnostics::{Diagnostic, Diagnostics, Report};
 use strata_hiera::Facts;
-use strata_site::diff::{Gap, Ledger};
+use strata_site::diff::{DiffPaths, Gap, Ledger};
 use strata_site::{DEFAULT_ENVIRONMENT, Fleet};
 use strata_sources::{Revision, Version as GitVersion};
 
@@ -55,6 +55,7 @@ impl Workspace {
             modules: &self.modules(),
             options: Some(&self.options.tree),
             host_files: &self.host_files()?,
+            paths: request.paths,
             is_selection: hosts.len() < site.all.len(),
             open: &|versions| open(versions).map_err(unlocated),
         };
@@ -71,6 +72,7 @@ impl Workspace {
         &self,
         names: [&str; 2],
         is_wanted: Wanted<'_>,
+        paths: DiffPaths<'_>,
     ) -> Result<Comparison, Diagnostics> {
         let mut hosts: Arc<[_]> = self.read_hosts(self.own_environment())?.into();
         let samples = if hosts.is_empty() { self.samples()? } else { Vec::new() };
@@ -87,7 +89,7 @@ impl Workspace {
             let [a, b] = names.map(|name| self.in_environment(name, &hosts, &selected));
             if a.is_ok() || b.is_ok() {
                 let fleets = [a?, b?].map(Arc::new);
-                let ledger = Ledger::of_hosts(&fleets[1].names());
+                let ledger = Ledger::of_hosts(&fleets[1].names()).only_at(paths);
                 let diff = fleets[0].diff_in(&fleets[1], ledger, is_wanted);
                 return self.checked(Comparison { diff, fleets, pair: None });
             }
@@ -95,7 +97,7 @@ impl Workspace {
         let pair = self.pair(names, &hosts, new.is_some())?;
         let fleet = Arc::new(self.version.fleet(&self.options.tree, &pair)?);
         let diff = match is_wanted {
-            Some(is_wanted) => fleet.diff_hosts([0, 1], is_wanted),
+            Some(is_wanted) => fleet.diff_hosts_at([0, 1], is_wanted, paths),
             None => fleet.diff_catalogs_of_hosts([0, 1]),
         };
         let fleets = [Arc::clone(&fleet), fleet];
@@ -142,6 +144,7 @@ pub(crate) struct TreeRevisions<'r> {
     pub modules: &'r Modules,
     pub options: Option<&'r TreeOptions>,
     pub host_files: &'r HostFiles,
+    pub paths: DiffPaths<'r>,
     /// Whether the site has further hosts.
     pub is_selection: bool,
     /// Gives both versions their hosts.
@@ -162,7 +165,7 @@ impl TreeRevisions<'_> {
         let [old, new] = self.modules.beside_both(&revisions, &mut changes).map(Version::of);
         let fleets = (self.open)([&old, &new])?;
 
-        let mut ledger = Ledger::of_changes(&changes, &fleets[1].names());
+        let mut ledger = Ledger::of_changes(&changes, &fleets[1].names()).only_at(self.paths);
         if self.is_selection {
             ledger.leave_out_hosts();
         }

@@ -100,7 +100,7 @@ pub(crate) trait SiteKind: Any + Debug + RefUnwindSafe + Send + Sync {
         names: [&str; 2],
         keys: Wanted<'_>,
     ) -> Result<SiteDiff, Diagnostics> {
-        Ok(SiteDiff::of(site.compare_layers_of(names, keys)?, site, request))
+        Ok(SiteDiff::of(site.compare_layers_of(names, keys, request.paths)?, site, request))
     }
 
     fn lint(

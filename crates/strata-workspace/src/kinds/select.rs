@@ -4,7 +4,7 @@
 //! answer for any name, or else reports it.
 
 use strata_diagnostics::{Diagnostic, Diagnostics, ambiguous_name, full_name};
-use strata_hiera::{Facts, LookupKey};
+use strata_hiera::Facts;
 use strata_site::samples::{Sample, label};
 use strata_site::{Selection, host_name};
 
@@ -172,8 +172,7 @@ impl Workspace {
     pub fn has_one_of(&self, keys: &[String]) -> bool {
         // The question must leave no warning, and no hosts that later options would change.
         let Ok(fleet) = self.snapshot().any_fleet() else { return false };
-        let mut keys =
-            keys.iter().filter_map(|key| LookupKey::parse(key, self.options.tree.dialect()).ok());
+        let mut keys = keys.iter().filter_map(|key| fleet.typed_key(key).ok());
         keys.any(|key| fleet.has_root_of(&key))
     }
 

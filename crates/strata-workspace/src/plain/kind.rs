@@ -77,7 +77,8 @@ impl SiteKind for PlainSite {
             Some(hosts) => EnvironmentChoice::Exactly(hosts),
             None => EnvironmentChoice::By(&select),
         };
-        let comparison = self.compare(&site.settings, &site.sides(request)?, choice, keys)?;
+        let comparison =
+            self.compare(&site.settings, &site.sides(request)?, choice, keys, request.paths)?;
         let (_, notes) = self.hosts(site.files())?;
         site.warn(notes);
         Ok(SiteDiff::of(comparison, site, request))

@@ -9,7 +9,7 @@ use std::sync::Arc;
 use strata_diagnostics::Diagnostics;
 use strata_files::{Changes, Files, OldAndNew};
 use strata_hiera::Facts;
-use strata_site::diff::{Gap, Kind, Ledger};
+use strata_site::diff::{DiffPaths, Gap, Kind, Ledger};
 use strata_site::layered::{LayeredFleet, Reading, files_of_environment, host_of_environment};
 use strata_site::{AnyFleet, HostId, host_name};
 
@@ -44,6 +44,7 @@ impl PlainSite {
         sides: &Sides,
         choice: EnvironmentChoice<'_>,
         is_wanted: Option<&dyn Fn(&str) -> bool>,
+        paths: DiffPaths<'_>,
     ) -> Result<Comparison<dyn AnyFleet>, Diagnostics> {
         let files = OldAndNew::from(sides.files());
         let old_hosts = self.hosts_in_revision(&*files.old, settings, &sides.changes)?;
@@ -61,7 +62,7 @@ impl PlainSite {
         let new = self.fleet(&files.new, &compared.hosts.new);
 
         let names: Vec<_> = chosen.iter().map(host_name).collect();
-        let mut ledger = Ledger::of_changes(&sides.changes, &names);
+        let mut ledger = Ledger::of_changes(&sides.changes, &names).only_at(paths);
         ChangedFiles::new(&pairs, &files, &sides.changes).account_for_all(
             self,
             settings,

@@ -54,7 +54,7 @@ impl ProjectSite {
         }
         site.host_files()?.account([&*files[0], &*files[1]], &sides.changes, &mut ledger);
         self.add_unseen(&sides.changes, &mut ledger);
-        let mut diff = old.diff_in(&new, ledger, is_wanted);
+        let mut diff = old.diff_in(&new, ledger.only_at(request.paths), is_wanted);
         if site.options.select.is_given() || site.hosts()?.new.is_some() {
             // They are probably for the other hosts.
             diff.unread.clear();

@@ -14,7 +14,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use strata_diagnostics::{Diagnostics, SourceMap, Span};
 use strata_files::OldAndNew;
-use strata_site::diff::Change;
+use strata_site::diff::{Change, DiffPaths};
 use strata_site::{Location, State};
 use strata_terraform::{
     Concern, ConcernKind, Doubt, Item, ItemKind, Mention, doubts, exact_numbers,
@@ -53,6 +53,7 @@ pub(super) struct StackComparer<'c> {
     pub changed_reads: Option<&'c BTreeSet<&'c Mention>>,
     /// Says whether the user asks for an address.
     pub is_wanted: &'c dyn Fn(&str) -> bool,
+    pub paths: DiffPaths<'c>,
     pub sources: &'c SourceMap,
     /// Whether the sides are among the stacks of a repository, which ignore the environment.
     pub has_site: bool,
@@ -68,6 +69,7 @@ impl StackComparer<'_> {
         block_settings::doubt_without_instances(&mut found.changes, sides);
         block_settings::mark_in_whole_blocks(&mut found.changes, sides);
         fates::doubt_errors_of_unknown_instances(&mut found.changes);
+        found.changes.retain(|change| self.paths.may_include(&change.edit));
         found
     }
 
@@ -217,8 +219,15 @@ impl StackComparer<'_> {
         doubts: &[Doubt],
     ) -> Vec<Change> {
         let states = versions.map(|version| self.state_of(version));
-        let mut changes =
-            Change::between_blocks(&item.address, states.as_ref().into_array(), self.sources);
+        let both = states.as_ref().into_array();
+        if item.kind == ItemKind::Value
+            && doubts.is_empty()
+            && let Some(changes) =
+                Change::between_paths(&item.address, self.paths, both, self.sources)
+        {
+            return changes;
+        }
+        let mut changes = Change::between_blocks(&item.address, both, self.sources);
         if item.kind == ItemKind::Text && !changes.is_empty() {
             return self.compare_as_written(item, versions, changes);
         }

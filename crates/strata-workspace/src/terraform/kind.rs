@@ -92,7 +92,8 @@ impl SiteKind for StackSite {
         _: Wanted<'_>,
     ) -> Result<SiteDiff, Diagnostics> {
         refuse_data_only(request)?;
-        let comparison = site.diff_between_stacks(names, &|address| request.wants(address))?;
+        let comparison =
+            site.compare_stacks(names, &|address| request.wants(address), request.paths)?;
         Ok(site_diff_of(comparison, site.sources()))
     }
 

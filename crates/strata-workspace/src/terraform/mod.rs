@@ -53,7 +53,7 @@ use strata_diagnostics::{Diagnostic, Diagnostics, SourceMap, full_name};
 use strata_fetch::Cache;
 use strata_files::path::PathExt as _;
 use strata_files::{Files, OldAndNew};
-use strata_site::diff::{Diff, Differences, Ledger};
+use strata_site::diff::{Diff, DiffPaths, Differences, Ledger};
 use strata_site::secrets::Audience;
 use strata_terraform::{Host, Input, Item, has_module};
 use strata_value::Map;
@@ -145,6 +145,16 @@ impl Stack {
         is_wanted: &dyn Fn(&str) -> bool,
         settings: &Settings,
     ) -> Result<StackComparison, Diagnostics> {
+        self.compare_files(files, is_wanted, DiffPaths::default(), settings)
+    }
+
+    fn compare_files(
+        &self,
+        files: [&str; 2],
+        is_wanted: &dyn Fn(&str) -> bool,
+        paths: DiffPaths<'_>,
+        settings: &Settings,
+    ) -> Result<StackComparison, Diagnostics> {
         let files = OldAndNew::from(files);
         let recipes = files.map(|file| {
             let mut stack = self.clone();
@@ -154,6 +164,7 @@ impl Stack {
         let comparer = StackComparer {
             changed_reads: None,
             is_wanted,
+            paths,
             sources: &self.sources,
             has_site: false,
         };
@@ -169,6 +180,16 @@ impl Stack {
         settings: &Settings,
     ) -> Result<StackComparison, Diagnostics> {
         let revisions = Sides::open(&self.directory, arguments, is_staged)?;
+        self.compare_revisions(&revisions, is_wanted, DiffPaths::default(), settings)
+    }
+
+    fn compare_revisions(
+        &self,
+        revisions: &Sides,
+        is_wanted: &dyn Fn(&str) -> bool,
+        paths: DiffPaths<'_>,
+        settings: &Settings,
+    ) -> Result<StackComparison, Diagnostics> {
         let files = OldAndNew::from(revisions.files());
         let name = self.directory.slashed();
         let exists = files.as_ref().map(|files| has_module(&**files, &name));
@@ -177,16 +198,17 @@ impl Stack {
             let is_only_on_other_side = !exists[side] && exists[side.other()];
             if is_only_on_other_side { None } else { Some(self.recipe(Some(&files[side]))) }
         });
-        let sides = EvaluatedSide::evaluate_both(recipes, Some(&revisions));
+        let sides = EvaluatedSide::evaluate_both(recipes, Some(revisions));
         // A failure of git comes first, because it may have caused the errors of a side.
         revisions.check()?;
         let sides = both_ok(sides)?;
 
-        let account = FileAccount::new(&sides, &revisions);
+        let account = FileAccount::new(&sides, revisions);
         let changed_reads = account.changed_reads();
         let comparer = StackComparer {
             changed_reads: Some(&changed_reads),
             is_wanted,
+            paths,
             sources: &self.sources,
             has_site: false,
         };
@@ -283,6 +305,15 @@ impl Workspace {
         names: [&str; 2],
         is_wanted: &dyn Fn(&str) -> bool,
     ) -> Result<StackComparison, Diagnostics> {
+        self.compare_stacks(names, is_wanted, DiffPaths::default())
+    }
+
+    fn compare_stacks(
+        &self,
+        names: [&str; 2],
+        is_wanted: &dyn Fn(&str) -> bool,
+        paths: DiffPaths<'_>,
+    ) -> Result<StackComparison, Diagnostics> {
         let site = self.stack_site()?;
         let files = &self.version.files;
         let checkout = site.checkout(files, &Arc::default(), self.sources());
@@ -299,6 +330,7 @@ impl Workspace {
         let comparer = StackComparer {
             changed_reads: None,
             is_wanted,
+            paths,
             sources: self.sources(),
             has_site: true,
         };

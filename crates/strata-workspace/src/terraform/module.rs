@@ -14,7 +14,7 @@ use strata_site::layered::ABOUT_STACKS;
 use super::{Stack, StackComparison};
 use crate::compare::Wanted;
 use crate::kinds::SiteKind;
-use crate::{DiffRequest, Options, Settings, SiteDiff, TreeOptions, Workspace};
+use crate::{DiffRequest, Options, Settings, Sides, SiteDiff, TreeOptions, Workspace};
 
 /// A stack is safe to use after a panic, because a comparison changes nothing in it.
 impl SiteKind for AssertUnwindSafe<Stack> {
@@ -75,10 +75,12 @@ impl Stack {
     ) -> Result<SiteDiff, Diagnostics> {
         refuse_data_only(request)?;
         let is_wanted = |address: &str| request.wants(address);
-        let comparison = match request.between {
-            Some(files) => self.diff_between(files, &is_wanted, settings),
-            None => self.diff_revisions(request.revisions, request.is_staged, &is_wanted, settings),
-        }?;
+        let comparison = if let Some(files) = request.between {
+            self.compare_files(files, &is_wanted, request.paths, settings)?
+        } else {
+            let revisions = Sides::open(&self.directory, request.revisions, request.is_staged)?;
+            self.compare_revisions(&revisions, &is_wanted, request.paths, settings)?
+        };
         Ok(site_diff_of(comparison, &self.sources))
     }
 }

@@ -11,7 +11,9 @@ use strata_diagnostics::{Diagnostics, SourceMap, first_of};
 use strata_files::path::{self, PathExt as _};
 use strata_files::{Contents, DiffSide, Files, OldAndNew};
 use strata_site::State;
-use strata_site::diff::{Change, Diff, Evidence, Gap, Kind, Role, StackChanges, WHOLE_HOST};
+use strata_site::diff::{
+    Change, Diff, DiffPaths, Evidence, Gap, Kind, Role, StackChanges, WHOLE_HOST,
+};
 use strata_terraform::stacks::{Checkout, StackDefinition, below};
 use strata_terraform::{Footprint, is_same_code, locked_versions};
 use strata_value::Value;
@@ -37,6 +39,7 @@ pub(super) struct DiffContext<'r> {
     pub stack_paths: StackPaths,
     /// Says whether the user asks for an address.
     pub is_wanted: &'r (dyn Fn(&str) -> bool + Sync),
+    pub paths: DiffPaths<'r>,
     pub secret_inputs: &'r SecretInputs<'r>,
     pub sources: &'r Arc<SourceMap>,
 }
@@ -153,7 +156,8 @@ impl StackPair<'_> {
         if verdicts.has_compared_only_variable_files() {
             name_single_cause(&mut changes);
         }
-        changes.is_partial = all_items(sides).any(|item| !(context.is_wanted)(&item.address));
+        changes.is_partial = !context.paths.is_empty()
+            || all_items(sides).any(|item| !(context.is_wanted)(&item.address));
         if exists.new && !exists.old {
             show_as_new_stack(&mut changes, &sides.new);
         }
@@ -187,6 +191,7 @@ impl StackPair<'_> {
         let comparer = StackComparer {
             changed_reads: Some(&changed_reads),
             is_wanted: self.context.is_wanted,
+            paths: self.context.paths,
             sources,
             has_site: true,
         };

@@ -106,6 +106,7 @@ impl StackSite {
             checkouts: &checkouts,
             stack_paths: self.paths_of(&found, &revisions.changes.root),
             is_wanted: &|address| request.wants(address),
+            paths: request.paths,
             secret_inputs: &|| secret_inputs.get_or_init(find_secret_inputs).clone(),
             sources,
         };

@@ -64,7 +64,7 @@ impl LayeredFleet {
         for report in &mut reports {
             if let Outcome::Won(at) | Outcome::Merged(at) | Outcome::Shadowed(at) =
                 &mut report.outcome
-                && !key.segments().is_empty()
+                && (key.is_path() || !key.segments().is_empty())
                 && let Some((_, whole)) = self.written_at(host, key.root(), *at)
                 && let Ok(Some(part)) = key.dig(&whole, Dialect::Hiera)
             {

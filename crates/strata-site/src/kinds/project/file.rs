@@ -5,7 +5,7 @@ use strata_diagnostics::{Diagnostics, Report, SourceFile};
 use strata_hiera::index::Reader;
 use strata_value::{Entry, Key, Marks, Origin, Value};
 
-use super::{Layer, LayerId, LayeredFleet, name_of};
+use super::{Choice, Layer, LayerId, LayeredFleet, name_of};
 use crate::kinds::listing::{Contents, Parsed, RootValue, line_in};
 use crate::kinds::puppet::Fate;
 use crate::kinds::puppet::data_file::outline;
@@ -59,6 +59,16 @@ impl AnyFile for File<'_> {
         hosts.sort_unstable();
         hosts.dedup();
         hosts
+    }
+
+    fn is_base(&self) -> bool {
+        let is_lowest_for = |host: HostId| {
+            let choices = &self.fleet.table.choices[host as usize];
+            let mut layers = choices.iter().filter_map(Choice::layer);
+            layers.next().is_some_and(|lowest| self.layers.contains(&lowest))
+                && layers.any(|higher| !self.layers.contains(&higher))
+        };
+        self.readers().into_iter().any(is_lowest_for)
     }
 
     fn messages(&self) -> Report {

@@ -399,8 +399,12 @@ impl LayeredFleet {
 
     /// Returns a key as the layers have it.
     pub(crate) fn own_key<'k>(&self, key: &'k LookupKey) -> Cow<'k, LookupKey> {
-        let text = self.table.form.key_for(key.as_str());
-        let parsed = text.and_then(|it| LookupKey::parse(&it, Dialect::Hiera).ok());
+        let Some(text) = self.table.form.key_for(key.as_str()) else { return Cow::Borrowed(key) };
+        let parsed = if key.is_path() {
+            LookupKey::of_path(&text)
+        } else {
+            LookupKey::parse(&text, Dialect::Hiera)
+        };
         parsed.map_or(Cow::Borrowed(key), Cow::Owned)
     }
 

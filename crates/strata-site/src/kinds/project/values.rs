@@ -1,7 +1,7 @@
 //! The value of one key for a host, and the layers that it comes from.
 
 use strata_diagnostics::Diagnostics;
-use strata_hiera::{DECRYPTED, Dialect, LookupKey, Segment};
+use strata_hiera::{DECRYPTED, Dialect, Kind as ErrorKind, LookupKey, Segment, code};
 use strata_merge::{Lists, Log, Strategy};
 use strata_value::{Capsule, CapsuleData, Entry, Key, Kind, Marks, Origin, Value};
 
@@ -35,7 +35,7 @@ impl LayeredFleet {
         let found = match key.dig(&root, Dialect::Hiera) {
             Ok(found) => found,
             // No type says that the hosts agree on where they have maps.
-            Err(_) if self.about.is_plain() => None,
+            Err(error) if self.about.is_plain() && error.code == code(ErrorKind::Dig) => None,
             Err(error) => return Err((*error).into()),
         };
         Ok(found.map(|value| value.marked(marks)))
@@ -44,7 +44,9 @@ impl LayeredFleet {
     /// Marks all secrets in a value of a key.
     pub fn with_secrets_marked(&self, key: &LookupKey, value: &Value) -> Value {
         let key = self.own_key(key);
-        self.mark(key.root(), key.segments(), value)
+        // The segments of a path end early, so they do not say where in its value the credentials are.
+        let has_credentials = self.key(key.root()).is_some_and(|root| !root.credentials.is_empty());
+        hidden_if(key.is_path() && has_credentials, &self.mark(key.root(), key.segments(), value))
     }
 
     /// `segments` lead from the root key to the value.

@@ -10,7 +10,9 @@ use strata_hiera::{Assignment, Facts, MapScope, Scope, Segment, Tree};
 use strata_value::Value;
 
 use super::code::LazyCode;
-use crate::model::hosts::{Column, HostId, affected, by_columns, gather, numbered, numbered_in};
+use crate::model::hosts::{
+    Column, HostId, affected, by_columns, gather, numbered, numbered_by_sets, numbered_in,
+};
 use crate::model::parallel;
 
 /// Facts that the agent adds to Facter's (Puppet's "Built-in variables").
@@ -143,16 +145,6 @@ impl Hosts {
     }
 
     /// Splits all hosts into groups that each of the sets contains wholly or not at all.
-    ///
-    /// All hosts start in one group. Each set moves its members out of their groups, into one new group
-    /// for each old one. So the work is the size of the sets, however many groups there are:
-    ///
-    /// ```text
-    /// host           a  b  c  d
-    /// at first       0  0  0  0
-    /// after {a, b}   1  1  0  0
-    /// after {b, c}   1  2  3  0
-    /// ```
     pub(crate) fn by_sets<'a>(
         &self,
         sets: impl Iterator<Item = &'a [HostId]>,
@@ -162,22 +154,10 @@ impl Hosts {
         if sets.peek().is_none() {
             return vec![Arc::clone(&self.all)];
         }
-        let mut groups = vec![0; self.all.len()];
-        // For each group, the latest group that was split off from it.
-        let mut split_off = vec![0];
-        for set in sets {
-            let first_new = split_off.len() as u32;
-            for host in set {
-                let old = groups[*host as usize] as usize;
-                // Is this the set's first member in that group?
-                if split_off[old] < first_new {
-                    split_off[old] = split_off.len() as u32;
-                    split_off.push(0);
-                }
-                groups[*host as usize] = split_off[old];
-            }
-        }
-        gather(&self.all, &groups).into_iter().map(Arc::from).collect()
+        gather(&self.all, &numbered_by_sets(self.all.len(), sets))
+            .into_iter()
+            .map(Arc::from)
+            .collect()
     }
 
     /// Makes the columns of some variables ahead of their use.

@@ -1,6 +1,6 @@
 //! Says what each file of an environment does to the value at one path.
 
-use strata_hiera::{LevelReport, LookupKey, Outcome, Segment};
+use strata_hiera::{Dialect, LevelReport, LookupKey, Outcome, Segment};
 use strata_value::{Key, Map, Value};
 
 use crate::kinds::project::{Choice, LayeredFleet, level_report};
@@ -64,6 +64,13 @@ fn written(values: &Map, key: &LookupKey) -> Written {
     for segment in key.segments() {
         value = value.and_then(|outer| member(outer, segment));
         replaces |= value.is_some_and(|it| !is_map(it));
+    }
+    if key.is_path() {
+        let part = values.get(key.root()).and_then(|root| key.dig(root, Dialect::Hiera).ok()?);
+        return Written {
+            replaces: replaces || part.as_ref().is_some_and(|part| !is_map(part)),
+            value: part,
+        };
     }
     Written { value: value.cloned(), replaces }
 }

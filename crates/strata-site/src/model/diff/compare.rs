@@ -4,11 +4,15 @@
 //! `tags` loses `a` and gains `c`. An edit has no more context than that, so hosts whose values differ
 //! elsewhere still share it.
 
+use std::cell::LazyCell;
+
 use hashbrown::HashMap;
 use strata_files::OldAndNew;
-use strata_value::{Key, Map, Step, Value};
+use strata_value::written_path::{MemberNames, WrittenStep, follow};
+use strata_value::{Entry, Key, Map, Path, Step, Value};
 
-use super::members::{self, Matching, MemberName};
+use super::members::Matching;
+use super::printed_path::{MemberName, TypedKey};
 use super::{Edit, Kind, subject};
 use crate::model::State;
 use crate::model::marks::{hidden_if, redacted};
@@ -25,6 +29,39 @@ pub(crate) fn compare(key: &str, states: [&State; 2]) -> Vec<Edit> {
 /// If both lists have exactly one block, it is the same block however much it changes.
 pub(crate) fn compare_blocks(key: &str, states: [&State; 2]) -> Vec<Edit> {
     edits_between(key, states.into(), MapsInLists::Blocks)
+}
+
+/// Like [`compare`], for the part of each value that some steps lead to.
+///
+/// A step may stand for another position on each side. The edits have that of the new side.
+pub(crate) fn compare_at(key: &str, steps: &[WrittenStep], states: OldAndNew<&State>) -> Vec<Edit> {
+    let found = states.map(|state| match state.value() {
+        Some(value) => follow(steps, value),
+        None => Ok(None),
+    });
+    let has_error = states.old.error().is_some() || states.new.error().is_some();
+    // If several members fit, all differences of the key may matter.
+    let (Ok(old), Ok(new), false) = (found.old, found.new, has_error) else {
+        return compare(key, states.into_array());
+    };
+    let (path, whole) = match (&old, &new) {
+        (_, Some((path, _))) => (path, states.new.value()),
+        (Some((path, _)), None) => (path, states.old.value()),
+        (None, None) => return Vec::new(),
+    };
+    let parts = OldAndNew { old: old.as_ref(), new: new.as_ref() }.map(|side| Some(&side?.1));
+    if parts.old == parts.new {
+        return Vec::new();
+    }
+    // A path into a secret would show its shape.
+    let Some(whole) = whole.filter(|whole| path.get(whole).is_some()) else {
+        let changed = compare(key, states.into_array());
+        return Vec::from_iter(changed.first().map(Edit::as_secret));
+    };
+    let mut finder = EditFinder { key, maps_in_lists: MapsInLists::Data, edits: Vec::new() };
+    finder.compare_values(&format!("{key}.{path}"), parts.old, parts.new);
+    finder.note_steps(path, whole);
+    finder.edits
 }
 
 /// Says what a map in a list stands for.
@@ -93,8 +130,30 @@ impl EditFinder<'_> {
             let old_value = old.get(key);
             let new_value = new.get(key);
             if old_value != new_value {
-                self.compare_values(&format!("{path}.{}", Step::Key(key)), old_value, new_value);
+                let entry_path = format!("{path}.{}", Step::Key(key));
+                let first_edit = self.edits.len();
+                self.compare_values(&entry_path, old_value, new_value);
+                add_type_of_key(&mut self.edits[first_edit..], &entry_path, key);
             }
+        }
+    }
+
+    /// Records how to print the steps that all edits start with. They lead into `whole`.
+    fn note_steps(&mut self, steps: &Path, whole: &Value) {
+        let mut path = self.key.to_owned();
+        let mut outer = whole;
+        for step in steps.steps() {
+            path = format!("{path}.{step}");
+            match (*step, outer.as_seq()) {
+                (Step::Key(key), _) => add_type_of_key(&mut self.edits, &path, key),
+                (Step::Index(position), Some(list)) => {
+                    if let Some(name) = MemberNames::of(list).selecting(position).next() {
+                        add_member_name(&mut self.edits, &path, name.key, &name.value);
+                    }
+                }
+                (Step::Index(_), None) => {}
+            }
+            outer = outer.step(*step).unwrap_or(outer);
         }
     }
 
@@ -104,6 +163,7 @@ impl EditFinder<'_> {
             && is_one_map(lists.old)
             && is_one_map(lists.new);
         let matching = if is_one_block { Matching::of_only_members() } else { Matching::of(lists) };
+        let names = LazyCell::new(|| lists.map(MemberNames::of));
         for positions in matching.pairs() {
             let member =
                 OldAndNew { old: &lists.old[positions.old], new: &lists.new[positions.new] };
@@ -113,10 +173,11 @@ impl EditFinder<'_> {
             let member_path = format!("{path}.{}", positions.new);
             let first_edit = self.edits.len();
             self.compare_values(&member_path, Some(member.old), Some(member.new));
-            let name =
-                if is_one_block { Some(Value::NULL) } else { name_to_show(member, lists.new) };
-            if let Some(name) = name {
-                add_member_name(&mut self.edits[first_edit..], &member_path, &name);
+            let edits = &mut self.edits[first_edit..];
+            if is_one_block {
+                add_member_name(edits, &member_path, Key::new(""), &Value::NULL);
+            } else if let Some(name) = name_to_show(&names, positions) {
+                add_member_name(edits, &member_path, name.key, &name.value);
             }
         }
 
@@ -176,20 +237,37 @@ fn has_secret(members: &[&Value]) -> bool {
 }
 
 /// Returns the name or the label of a changed member, to show instead of its position.
-fn name_to_show(member: OldAndNew<&Value>, new_list: &[Value]) -> Option<Value> {
-    // The name must be unchanged, because a name that changes may be a secret on the other side.
-    if let Some(name) = members::name_of(member.new)
-        && members::name_of(member.old) == Some(name)
-    {
-        return Some(name.clone());
-    }
-    members::label_of(member, new_list).cloned()
+///
+/// It must select that member on both sides. A name that changes may also be a secret on the other side.
+fn name_to_show<'v>(
+    names: &OldAndNew<MemberNames<'v>>,
+    positions: OldAndNew<usize>,
+) -> Option<&'v Entry> {
+    let is_unchanged = |entry: &&Entry| {
+        names.old.positions(entry.value.as_str().unwrap_or_default()) == [positions.old]
+    };
+    names.new.selecting(positions.new).find(is_unchanged)
 }
 
 /// Records the name of the member at `member_path` in each of the edits inside it.
-fn add_member_name(edits: &mut [Edit], member_path: &str, name: &Value) {
+fn add_member_name(edits: &mut [Edit], member_path: &str, key: Key, name: &Value) {
     for edit in edits {
-        let steps_below = subject::steps(&edit.path[member_path.len()..]).len();
-        edit.member_names.push(MemberName { steps_below, name: name.clone() });
+        let steps_below = steps_below(edit, member_path);
+        edit.member_names.push(MemberName { steps_below, key, name: name.clone() });
     }
+}
+
+/// Records the type of the last key of `entry_path` in each of the edits inside it, unless the path shows it.
+fn add_type_of_key(edits: &mut [Edit], entry_path: &str, key: Key) {
+    if !TypedKey::is_needed_for(key) {
+        return;
+    }
+    for edit in edits {
+        let steps_below = steps_below(edit, entry_path);
+        edit.typed_keys.push(TypedKey { steps_below, is_string: key.is_text() });
+    }
+}
+
+fn steps_below(edit: &Edit, path: &str) -> usize {
+    subject::steps(&edit.path[path.len()..]).len()
 }

@@ -7,7 +7,7 @@
 use strata_value::Value;
 
 use super::declared::Declared;
-use super::members::MemberName;
+use super::printed_path::{MemberName, TypedKey};
 use super::{Excerpt, ResourceFate};
 use crate::model::State;
 use crate::model::marks::{hidden_if, redacted};
@@ -49,6 +49,8 @@ pub struct Edit {
     pub(crate) declared: Declared,
     /// The names to show instead of the list positions in the path.
     pub(crate) member_names: Vec<MemberName>,
+    /// The keys in the path that need another spelling when it is printed.
+    pub(crate) typed_keys: Vec<TypedKey>,
 }
 
 /// Tells apart several edits that describe the same change to a file.
@@ -109,6 +111,7 @@ impl Edit {
             is_of_resource: false,
             declared: Declared::default(),
             member_names: Vec::new(),
+            typed_keys: Vec::new(),
         }
     }
 

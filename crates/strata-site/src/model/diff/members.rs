@@ -13,29 +13,10 @@ use std::collections::VecDeque;
 
 use hashbrown::HashMap;
 use strata_files::OldAndNew;
-use strata_value::{Entry, Key, Value};
-
-/// The keys whose value is the *name* of a map, the most usual first.
-const NAME_KEYS: [&str; 7] = ["name", "Name", "id", "sid", "Sid", "title", "key"];
-
-/// The keys whose value can be a *label*. A label tells people which member a map is, but unlike a
-/// name it does not make two maps match.
-const LABEL_KEYS: [&str; 5] = ["role", "type", "path", "host", "domain"];
-
-/// The most bytes in a name or a label. A longer string is something else, such as an SSH `key`.
-const MAX_LENGTH: usize = 60;
+use strata_value::{Entry, Value, written_path};
 
 /// The most pairs of unmatched members to compare. With more, only members at the same position are compared.
 const MAX_PAIRS: usize = 1024;
-
-/// The name to show for a member of a list, instead of its position in the path of an edit.
-#[derive(Clone, Debug, PartialEq, Eq, Hash)]
-pub(crate) struct MemberName {
-    /// The number of steps in the path after that position.
-    pub steps_below: usize,
-    /// The name or label. It is null for the only block of its type, which needs none.
-    pub name: Value,
-}
 
 /// The matches between the members of two lists. Each member has at most one.
 pub(super) struct Matching {
@@ -150,35 +131,8 @@ impl Matching {
     }
 }
 
-/// Returns the name of a member, if it is a map with a short string under one of the [`NAME_KEYS`].
-pub(super) fn name_of(member: &Value) -> Option<&Value> {
-    let map = member.as_map()?;
-    let name = NAME_KEYS.iter().find_map(|key| map.get(Key::new(key)))?;
-    let length = name.as_str()?.len();
-    (1..=MAX_LENGTH).contains(&length).then_some(name)
-}
-
-/// Finds a label for a map without a name: an unchanged entry, such as `role`, that no other
-/// member of the new list has.
-pub(super) fn label_of<'v>(member: OldAndNew<&'v Value>, new_list: &[Value]) -> Option<&'v Value> {
-    if new_list.len() > MAX_PAIRS {
-        return None;
-    }
-    for entry in member.new.as_map()? {
-        if !can_be_label(entry) || !has_entry(member.old, entry) {
-            continue;
-        }
-        let members_with_entry = new_list.iter().filter(|other| has_entry(other, entry)).count();
-        if members_with_entry == 1 {
-            return Some(&entry.value);
-        }
-    }
-    None
-}
-
-fn can_be_label(entry: &Entry) -> bool {
-    let (Some(key), Some(value)) = (entry.key.as_str(), entry.value.as_str()) else { return false };
-    LABEL_KEYS.contains(&key) && value.len() <= MAX_LENGTH
+fn name_of(member: &Value) -> Option<&Value> {
+    Some(&written_path::name_of(member)?.value)
 }
 
 fn has_entry(member: &Value, entry: &Entry) -> bool {

@@ -26,6 +26,8 @@ pub(crate) mod ledger;
 mod members;
 mod not_read;
 pub mod outline;
+mod paths;
+pub(crate) mod printed_path;
 pub(crate) mod refreshes;
 mod remainder;
 pub(crate) mod subject;
@@ -48,6 +50,7 @@ pub use group::Group;
 pub(crate) use group::{GroupCollector, count_hosts, groups_of_resources};
 pub use ledger::{Differences, Evidence, Ledger, is_document};
 pub use not_read::FileClass;
+pub use paths::DiffPaths;
 pub use refreshes::Refreshes;
 pub use remainder::{Remainder, RemainderKind};
 
@@ -264,19 +267,38 @@ impl Diff {
 
     /// Counts the hosts in `groups` for each key and kind of change, most hosts first.
     pub(crate) fn counted<'d>(&self, groups: &'d [Group]) -> Vec<(&'d str, Kind, usize)> {
-        // For each key and kind, the positions of the groups that have such a change.
+        self.counted_by(groups, |edit| Some((edit.key.as_str(), kind_in_summary(edit)?)))
+    }
+
+    /// Like [`Self::by_key`], for each path as it is printed. The members that a list gains or loses change that list.
+    pub(crate) fn by_path(&self) -> Vec<(String, Kind, usize)> {
+        self.counted_by(&self.groups, |edit| {
+            let steps = edit.printed_steps(printed_path::Members::ByName);
+            let path = edit.printed_key(self.about.has_plans) + &steps.concat();
+            match edit.kind {
+                Kind::Added | Kind::Removed => Some((path, edit.kind)),
+                _ => Some((path, kind_in_summary(edit)?)),
+            }
+        })
+    }
+
+    /// `row_of` returns the name and the kind under which an edit counts, if it does.
+    fn counted_by<'d, Name: Ord>(
+        &self,
+        groups: &'d [Group],
+        row_of: impl Fn(&'d Edit) -> Option<(Name, Kind)>,
+    ) -> Vec<(Name, Kind, usize)> {
+        // For each name and kind, the positions of the groups that have such a change.
         let mut positions: BTreeMap<_, BTreeSet<usize>> = BTreeMap::new();
         for (position, group) in groups.iter().enumerate() {
-            for Change { edit, .. } in &group.changes {
-                if let Some(kind) = kind_in_summary(edit) {
-                    positions.entry((edit.key.as_str(), kind)).or_default().insert(position);
-                }
+            for row in group.changes.iter().filter_map(|change| row_of(&change.edit)) {
+                positions.entry(row).or_default().insert(position);
             }
         }
         let mut rows = Vec::new();
-        for ((key, kind), positions) in positions {
-            let groups_with_key = positions.into_iter().map(|position| &groups[position]);
-            rows.push((key, kind, count_hosts(self.hosts, groups_with_key)));
+        for ((name, kind), positions) in positions {
+            let groups_with_name = positions.into_iter().map(|position| &groups[position]);
+            rows.push((name, kind, count_hosts(self.hosts, groups_with_name)));
         }
         rows.sort_by_key(|(.., hosts)| Reverse(*hosts));
         rows

@@ -37,9 +37,9 @@ mod unchanged;
 mod unevaluated;
 
 pub use crate::model::diff::{
-    Change, Diff, Differences, Edit, Evidence, Excerpt, FileClass, Gap, Gaps, Group, Hunk, Kind,
-    Ledger, Refreshes, Remainder, RemainderKind, ResourceFate, Role, Verdict, WHOLE_HOST,
-    is_document, outline,
+    Change, Diff, DiffPaths, Differences, Edit, Evidence, Excerpt, FileClass, Gap, Gaps, Group,
+    Hunk, Kind, Ledger, Refreshes, Remainder, RemainderKind, ResourceFate, Role, Verdict,
+    WHOLE_HOST, is_document, outline,
 };
 pub use layered::ChangedFiles;
 pub use stacks::StackChanges;

@@ -35,7 +35,8 @@ impl Fleet {
         let compares_catalogs =
             is_wanted.is_none() && (typical.old.has_catalogs() || typical.new.has_catalogs());
         let merges = if compares_catalogs { MergeSource::OfCode } else { MergeSource::OfOptions };
-        let sample_keys = self.diff_keys(new, is_wanted.unwrap_or(&|_| true), merges);
+        let sample_keys =
+            self.diff_keys(new, is_wanted.unwrap_or(&|_| true), ledger.value_paths, merges);
 
         // Where a sample cannot tell how its keys change, the result rests on the typical facts.
         let mut typical_ledger = ledger.clone();

@@ -10,7 +10,8 @@ use crate::model::diff::compare::compare_blocks;
 use crate::model::diff::ledger::HostEvidence;
 use crate::model::diff::tally::{ChangeOfHosts, Tally};
 use crate::model::diff::{
-    Change, Diff, Edit, GroupCollector, Kind, Ledger, ResourceFate, WHOLE_HOST, groups_of_resources,
+    Change, Diff, DiffPaths, Edit, GroupCollector, Kind, Ledger, ResourceFate, WHOLE_HOST,
+    groups_of_resources,
 };
 use crate::model::{HostId, Location, State};
 use crate::secrets::content;
@@ -72,6 +73,17 @@ impl Change {
         }
         let edits = compare_blocks(key, [&old.map(content::mark), &new.map(content::mark)]);
         Self::located(edits, [sources; 2])
+    }
+
+    /// Compares only some paths into a value. Returns `None` if all of it is wanted.
+    pub fn between_paths(
+        key: &str,
+        paths: DiffPaths<'_>,
+        [old, new]: [&State; 2],
+        sources: &SourceMap,
+    ) -> Option<Vec<Self>> {
+        paths.inside(key)?;
+        Some(Self::located(Edit::between_at(key, paths, old, new), [sources; 2]))
     }
 
     /// Returns the change of a whole host, such as [`Kind::Added`] for a new one.

@@ -1,10 +1,12 @@
 //! Finds keys, hosts and values by a part of their text.
 
+mod reach;
 mod values;
 mod words;
 
 use strata_diagnostics::did_you_mean;
 
+pub use reach::ValueReach;
 pub use values::{FoundValue, MAX_LOOKUPS, ValueIndex};
 pub use words::{Rank, Words};
 

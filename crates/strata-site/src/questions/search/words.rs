@@ -6,7 +6,11 @@
 
 /// Matches the names that contain all of some words, in any order and letter case.
 #[derive(Clone, Debug)]
-pub struct Words(Vec<String>);
+pub struct Words {
+    /// As it was typed.
+    text: String,
+    words: Vec<String>,
+}
 
 /// How well a word fits a name, best first.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -29,22 +33,27 @@ impl Words {
         let mut words: Vec<_> = words.filter(|it| !it.is_empty()).map(str::to_lowercase).collect();
         words.sort_unstable();
         words.dedup();
-        Self(words)
+        Self { text: text.trim().to_owned(), words }
+    }
+
+    /// The text as it was typed, which may be a path.
+    pub fn text(&self) -> &str {
+        &self.text
     }
 
     /// Lists the distinct words, in lower case.
     pub fn all(&self) -> &[String] {
-        &self.0
+        &self.words
     }
 
     /// Without words, every name matches.
     pub fn matches(&self, name: &str) -> bool {
         // Most lists have no filter, and should not pay for a copy of each name.
-        if self.0.is_empty() {
+        if self.words.is_empty() {
             return true;
         }
         let name = name.to_lowercase();
-        self.0.iter().all(|word| name.contains(word))
+        self.words.iter().all(|word| name.contains(word))
     }
 
     /// Returns the matching names, best first. Among equals, shorter names come first.
@@ -60,7 +69,7 @@ impl Words {
     /// Takes a name in lower case. Returns `None` if it lacks a word, or if there are no words.
     pub(super) fn rank(&self, name: &str) -> Option<Rank> {
         let mut worst = None;
-        for word in &self.0 {
+        for word in &self.words {
             // This is quicker than finding the places, and most names fail it.
             if !name.contains(word) {
                 return None;
@@ -71,6 +80,16 @@ impl Words {
             worst = worst.max(best);
         }
         worst
+    }
+
+    /// Like [`Self::rank`], for a path whose last name starts at `name_start`. Some word must reach into that name.
+    ///
+    /// Otherwise `db` would find every value below `db`.
+    pub(super) fn rank_of_path(&self, path: &str, name_start: usize) -> Option<Rank> {
+        let rank = self.rank(path)?;
+        let reaches_name =
+            |word: &String| path.rfind(word).is_some_and(|start| start + word.len() > name_start);
+        self.words.iter().any(reaches_name).then_some(rank)
     }
 }
 

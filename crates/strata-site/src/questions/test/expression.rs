@@ -27,7 +27,6 @@ pub(super) struct Expression {
     pub location: Location,
     text: String,
     pub condition: Condition,
-    dialect: Dialect,
     variables: Vec<Variable>,
     pub keys: Vec<LookupKey>,
     /// Whether it may read more than `variables` and `keys`.
@@ -118,7 +117,7 @@ impl Expression {
             }
         }
         let text = text.trim().to_owned();
-        Ok(Self { location, text, condition, dialect, variables, keys, is_dynamic })
+        Ok(Self { location, text, condition, variables, keys, is_dynamic })
     }
 
     /// Divides hosts into groups with the same result.
@@ -127,7 +126,7 @@ impl Expression {
         subjects: &Subjects<'_>,
         hosts: &[HostId],
     ) -> Vec<(Vec<HostId>, Truth)> {
-        let question = |key| subjects.fleet.ask_as_code_does(key);
+        let question = |key| subjects.fleet.ask_typed(key);
         let questions: Vec<_> = self.keys.iter().map(question).collect();
         let groups = if self.is_dynamic || subjects.fleet.has_samples() {
             hosts.iter().map(|host| vec![*host]).collect()
@@ -243,7 +242,7 @@ impl Evaluation<'_> {
         let question = if let Some(at) = known {
             &self.questions[at]
         } else {
-            let key = LookupKey::parse(text, self.expression.dialect).map_err(|it| it.message)?;
+            let key = self.subjects.fleet.typed_key(text).map_err(|error| error.message)?;
             &self.subjects.fleet.ask_as_code_does(&key)
         };
         let state = question.state_to_judge(self.host);
@@ -279,7 +278,7 @@ impl Environment for Evaluation<'_> {
 }
 
 fn parse_key(text: &str, range: Range<usize>, dialect: Dialect) -> Result<LookupKey, ExprError> {
-    LookupKey::parse(text, dialect).map_err(|error| ExprError {
+    LookupKey::parse_typed(text, dialect, |_| true).map_err(|error| ExprError {
         stage: Stage::Type,
         message: error.message,
         range,

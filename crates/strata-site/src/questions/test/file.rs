@@ -252,7 +252,7 @@ impl Reader<'_> {
     }
 
     fn key(&mut self, text: &str, origin: Origin) -> Option<LookupKey> {
-        match LookupKey::parse(text, self.dialect) {
+        match LookupKey::parse_typed(text, self.dialect, |_| true) {
             Ok(key) => Some(key),
             Err(error) => {
                 self.errors.push(error.at(span(origin), ""));

@@ -5,7 +5,8 @@ use std::collections::BTreeMap;
 
 use hashbrown::HashMap;
 use strata_hiera::LookupKey;
-use strata_value::{Key, Map, Step, Value};
+use strata_value::written_path::append_key;
+use strata_value::{Key, Map, Value};
 
 use super::expression::{Subjects, Truth};
 use super::{Check, Failure, Observed, Problem, Test, Verdict, catalog};
@@ -87,7 +88,7 @@ fn run(test: &Test, subjects: &Subjects<'_>, selected: &[HostId]) -> (Verdict, V
     for check in &test.checks {
         match check {
             Check::Value { key, expected, location } => {
-                let question = subjects.fleet.ask_as_code_does(key);
+                let question = subjects.fleet.ask_typed(key);
                 let mut results = Vec::new();
                 for group in by_columns(&hosts, [question.column()]) {
                     let truth =
@@ -106,7 +107,7 @@ fn run(test: &Test, subjects: &Subjects<'_>, selected: &[HostId]) -> (Verdict, V
     if subjects.fleet.has_samples() && verdict.failures.is_empty() && !verdict.is_incomplete {
         // The test holds for a sample's own files, but a host that fits may read others.
         for key in test.keys() {
-            let question = subjects.fleet.ask_as_code_does(key);
+            let question = subjects.fleet.ask_typed(key);
             verdict.undecided.extend(hosts.iter().filter(|host| question.is_in_doubt(**host)));
         }
     }
@@ -181,7 +182,7 @@ fn check_value(
         && let Some(actual_map) = state.value().and_then(Value::as_map)
         && let Some(step) = first_difference(expected_map, actual_map)
     {
-        path = format!("{path}.{}", Step::Key(step));
+        append_key(&mut path, step);
         expected = expected_map.get(step);
         state = actual_map.get(step).cloned().map_or(State::Missing, State::Value);
     }

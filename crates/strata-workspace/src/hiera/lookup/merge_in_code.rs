@@ -11,7 +11,7 @@ use crate::Workspace;
 
 /// Names a call that would get another value than this lookup.
 pub(super) fn note(tree: &Tree, host: &Host<'_>, key: &str) -> Option<Diagnostic> {
-    let key = LookupKey::parse(key, host.dialect()).ok()?;
+    let key = LookupKey::parse_typed(key, host.dialect(), |_| false).ok()?;
     let root = LookupKey::root_only(&key.root().to_string());
     let answer = host.query_key(&root, &Query::default()).ok()??;
     if !is_collection(&answer.value) {

@@ -59,7 +59,7 @@ impl HieraSite {
         let has_own_merge = merge.is_some() || follows_code;
         if let Some(fleet) = fleet.as_ref().filter(|_| follows_code) {
             let mut keys =
-                keys.iter().filter_map(|key| LookupKey::parse(key, Dialect::Puppet7).ok());
+                keys.iter().filter_map(|key| (fleet as &dyn AnyFleet).typed_key(key).ok());
             merge = keys.find_map(|key| fleet.merging_call(&key)?.merge);
         }
         let mut vault_paths = Vec::new();
@@ -109,10 +109,6 @@ impl HostLookup for HieraHost<'_> {
 
     fn fleet(&self) -> Option<&dyn AnyFleet> {
         Some(self.site.judge.as_deref()?)
-    }
-
-    fn query(&self, keys: &[&str], query: &Query<'_>) -> Result<Option<Answer>, Diagnostics> {
-        self.host.query(keys, query).map_err(Report::into_diagnostics)
     }
 
     fn query_key(&self, key: &LookupKey, query: &Query<'_>) -> Result<Option<Answer>, Diagnostics> {

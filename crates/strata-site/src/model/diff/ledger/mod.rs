@@ -31,7 +31,7 @@ use hashbrown::HashSet;
 use strata_files::Changes;
 use strata_files::path::PathExt as _;
 
-use super::{Gap, Gaps};
+use super::{DiffPaths, Gap, Gaps};
 use crate::model::{Assumption, HostId};
 pub use differences::Differences;
 
@@ -48,6 +48,8 @@ pub struct Ledger<'l> {
     gaps: Gaps,
     /// Whether the site has more hosts than the compared ones.
     has_further_hosts: bool,
+    /// The parts of values that the comparison is about.
+    pub(crate) value_paths: DiffPaths<'l>,
 }
 
 /// Why a changed path needs no further look. If a path has several reasons, the last variant wins.
@@ -123,7 +125,15 @@ impl<'l> Ledger<'l> {
             hosts: entries.collect(),
             gaps: Gaps::new(),
             has_further_hosts: false,
+            value_paths: DiffPaths::default(),
         }
+    }
+
+    /// Limits a comparison of keys to some paths into their values.
+    #[must_use]
+    pub const fn only_at(mut self, paths: DiffPaths<'l>) -> Self {
+        self.value_paths = paths;
+        self
     }
 
     /// Says that the site has further hosts, whose exported resources the change may reach.

@@ -49,7 +49,7 @@ use super::tree_changes::TreeChanges;
 use crate::kinds::puppet::Fleet;
 use crate::model::HostId;
 use crate::model::diff::ledger::HostEvidence;
-use crate::model::diff::{Diff, Differences, Gap, Ledger};
+use crate::model::diff::{Diff, DiffPaths, Differences, Gap, Ledger};
 use comparison::{CatalogComparison, HostToCompare};
 use reach::ReachedHosts;
 use typical::TypicalComparison;
@@ -80,7 +80,7 @@ impl Fleet {
         ledger: &mut Ledger<'_>,
     ) -> Differences {
         let fleets = OldAndNew { old: self, new };
-        let mut found = self.diff_keys(new, &|_| true, MergeSource::OfCode);
+        let mut found = self.diff_keys(new, &|_| true, DiffPaths::default(), MergeSource::OfCode);
         let files = TreeChanges::sort(fleets.into_array(), ledger);
         let files = files.as_ref();
         let typical = if new.is_typical() { files.map(TypicalComparison::new) } else { None };
@@ -115,7 +115,8 @@ impl Fleet {
         if !self.has_catalogs() {
             return self.diff_hosts(hosts, |_| true);
         }
-        let mut found = self.diff_keys_of_hosts(hosts, &|_| true, MergeSource::OfCode);
+        let mut found =
+            self.diff_keys_of_hosts(hosts, &|_| true, DiffPaths::default(), MergeSource::OfCode);
         let ids = OldAndNew::from(hosts);
         let parts = ids.map(|host| part_of(self, host));
         let are_in_different_trees = parts.old != parts.new;

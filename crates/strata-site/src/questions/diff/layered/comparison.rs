@@ -16,7 +16,7 @@ use crate::kinds::AnyFleet;
 use crate::kinds::project::LayeredFleet;
 use crate::model::diff::compare::keys_of_both;
 use crate::model::diff::tally::Tally;
-use crate::model::diff::{Diff, Edit, GroupCollector, Kind, Ledger, WHOLE_HOST, fold};
+use crate::model::diff::{Diff, DiffPaths, Edit, GroupCollector, Kind, Ledger, WHOLE_HOST, fold};
 use crate::model::hosts::{Column, by_columns};
 use crate::model::marks::hidden_if;
 use crate::model::{HostId, State, host_name, parallel};
@@ -66,7 +66,8 @@ impl<'f> ProjectComparison<'f> {
 
         let changed_keys = parallel::map(&same_values, |hosts| self.changed_keys(hosts[0]));
         let keys = wanted_names(&changed_keys, is_wanted);
-        parallel::map(&keys, |key| groups.add(self.compare_key(key)));
+        let paths = ledger.value_paths;
+        parallel::map(&keys, |key| groups.add(self.compare_key(key, paths)));
 
         let mut found = groups.finish();
         let has_catalogs = self.fleets.old.has_catalogs() || self.fleets.new.has_catalogs();
@@ -112,7 +113,7 @@ impl<'f> ProjectComparison<'f> {
     }
 
     /// Compares one root key for all hosts.
-    fn compare_key(&self, name: &str) -> Tally {
+    fn compare_key(&self, name: &str, paths: DiffPaths<'_>) -> Tally {
         let key = LookupKey::root_only(name);
         // If it is a secret on one side, it is on both: the value may be the same.
         let is_secret = self.fleets.old.is_secret(&key) || self.fleets.new.is_secret(&key);
@@ -125,7 +126,7 @@ impl<'f> ProjectComparison<'f> {
             let Some(values) = self.values(host) else { continue };
             if values.old.get(key.root()) != values.new.get(key.root()) {
                 let OldAndNew { old, new } = self.states_to_show(host, &key, is_secret);
-                tally.add(&hosts, Edit::between(name, &old, &new), Some(sources));
+                tally.add(&hosts, Edit::between_at(name, paths, &old, &new), Some(sources));
             }
         }
         self.fold_similar_edits(tally)

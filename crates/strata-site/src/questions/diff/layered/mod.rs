@@ -17,7 +17,7 @@ use strata_files::OldAndNew;
 use crate::kinds::AnyFleet;
 use crate::kinds::project::{DocumentForm, LayeredFleet};
 use crate::kinds::settings::spelling::respelled;
-use crate::model::diff::{Diff, Gap, Kind, Ledger};
+use crate::model::diff::{Diff, DiffPaths, Gap, Kind, Ledger};
 use crate::model::{HostId, Location};
 use comparison::ProjectComparison;
 
@@ -83,11 +83,21 @@ impl LayeredFleet {
 
     /// Like [`Self::diff`], for two hosts. The result has one host, whose id is 0.
     pub fn diff_hosts(&self, hosts: [HostId; 2], is_wanted: Option<&dyn Fn(&str) -> bool>) -> Diff {
+        self.diff_hosts_at(hosts, is_wanted, DiffPaths::default())
+    }
+
+    /// Like [`Self::diff_hosts`], for some paths into the values.
+    pub fn diff_hosts_at(
+        &self,
+        hosts: [HostId; 2],
+        is_wanted: Option<&dyn Fn(&str) -> bool>,
+        paths: DiffPaths<'_>,
+    ) -> Diff {
         let fleets = OldAndNew { old: self, new: self };
         let mut comparison = ProjectComparison::new(fleets, Some(hosts.into()));
         // The facts differ too, so a changed key is not the only possible cause.
         comparison.files.has_other_than_layers = true;
-        comparison.diff(Ledger::of_hosts(&comparison.names), is_wanted)
+        comparison.diff(Ledger::of_hosts(&comparison.names).only_at(paths), is_wanted)
     }
 
     /// Compares all hosts, once it is known what kinds of file have changed.

@@ -1,4 +1,4 @@
-//! Builds the shortest form of a diff: the names of the keys and resources, with the number of their hosts.
+//! Builds the shortest form of a diff: the paths of the values and the names of the resources, with the number of their hosts.
 
 use hashbrown::HashSet;
 use strata_diagnostics::{count, one_line};
@@ -9,7 +9,7 @@ use super::sign::Sign;
 use super::whole_resource::UNMANAGED;
 use crate::model::diff::{Change, Diff, Kind, WHOLE_HOST};
 
-/// Returns a node for each root key and each resource.
+/// Returns a node for each path and each resource.
 pub(super) fn name_nodes(diff: &Diff, options: &LayoutOptions<'_>) -> Vec<Node> {
     let mut unmanaged_resources = HashSet::new();
     let mut absent_resources = HashSet::new();
@@ -25,7 +25,9 @@ pub(super) fn name_nodes(diff: &Diff, options: &LayoutOptions<'_>) -> Vec<Node> 
     }
 
     let mut nodes = Vec::new();
-    for (key, kind, host_count) in [diff.by_key(), diff.by_resource()].concat() {
+    let paths = diff.by_path();
+    let paths = paths.iter().map(|(path, kind, host_count)| (path.as_str(), *kind, *host_count));
+    for (key, kind, host_count) in paths.chain(diff.by_resource()) {
         let mut sign = Sign::of_kind(kind);
         let mut remarks = Vec::new();
         if options.pair.is_none() {

@@ -3,8 +3,6 @@
 //! Most changes are a part of their own. The scalar members that one list gains or loses share a part, as in
 //! `gains a, b`. A lost member and the gained one that replaces it share a part too, as in `"a" → "b"`.
 
-use std::fmt::Write as _;
-
 use strata_diagnostics::one_line;
 use strata_files::OldAndNew;
 
@@ -15,6 +13,7 @@ use super::subjects::MAX_REPEATED;
 use super::{LayoutOptions, length};
 use crate::model::State;
 use crate::model::diff::outline::Item;
+use crate::model::diff::printed_path::Members;
 use crate::model::diff::{Edit, Kind};
 
 /// The most changed members of a list among which to look for replacements. The search takes quadratic time.
@@ -137,24 +136,16 @@ impl LayoutOptions<'_> {
 
     /// Writes each step of an edit's path after the key, as `.port`, or as `[web]` for a member with a name.
     fn path_steps(&self, edit: &Edit) -> Vec<String> {
+        let members = if self.is_whole() { Members::ByPositionAndName } else { Members::ByName };
         let mut steps: Vec<_> =
-            edit.steps().iter().map(|step| format!(".{}", one_line(step))).collect();
-        for member in &edit.member_names {
-            let Some(step) = steps.iter_mut().nth_back(member.steps_below) else { continue };
-            // A brief layout shows the name instead of the index, and a whole one shows both.
-            if !self.is_whole() {
-                step.clear();
-            }
-            if let Some(name) = member.name.as_str() {
-                let _ = write!(step, "[{}]", one_line(name));
-            }
-        }
-        // In `{name: PORT, value: 80}`, the name says it all, so the step `.value` can go.
+            edit.printed_steps(members).iter().map(|step| one_line(step)).collect();
+        // In `{name: PORT, value: 80}`, the name says it all, so the step `.value` can go. The path
+        // of a key keeps it, because people paste that into other commands.
         let is_in_named_member = edit
             .member_names
             .iter()
             .any(|member| member.steps_below == 1 && !member.name.is_null());
-        if is_in_named_member && !self.is_whole() {
+        if is_in_named_member && self.is_resource(edit) && !self.is_whole() {
             steps.pop_if(|last| last == ".value");
         }
         steps

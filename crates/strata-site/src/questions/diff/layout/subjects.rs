@@ -41,8 +41,12 @@ struct NextRanks {
 impl LayoutOptions<'_> {
     /// Builds the nodes for the changes of one root key. A key that `has_resources` gets exactly one node.
     pub(super) fn key_nodes(&self, items: &[Item<'_>], has_resources: bool) -> Vec<Node> {
-        let key = &items[0].change.edit.key;
-        let key_name = if key == WHOLE_HOST { "(all keys)".to_owned() } else { one_line(key) };
+        let edit = &items[0].change.edit;
+        let key = &edit.key;
+        let key_name = match key.as_str() {
+            WHOLE_HOST => "(all keys)".to_owned(),
+            _ => one_line(&edit.printed_key(self.has_plans())),
+        };
         let parts = self.parts(items, DescribeAs::Keys);
         let common_steps = common_steps(&parts);
         let common_path = key_name.clone() + &common_steps.concat();

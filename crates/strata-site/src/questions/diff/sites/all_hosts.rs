@@ -15,7 +15,7 @@ use crate::kinds::puppet::Fleet;
 use crate::kinds::puppet::fleet::Part;
 use crate::kinds::puppet::question::Question;
 use crate::model::diff::tally::Tally;
-use crate::model::diff::{Differences, Gap, GroupCollector, fold};
+use crate::model::diff::{DiffPaths, Differences, Gap, GroupCollector, fold};
 use crate::model::{HostId, parallel};
 use crate::questions::diff::unchanged::SitePair;
 use crate::questions::diff::{catalogs, hiding};
@@ -25,6 +25,7 @@ struct PartPair<'f> {
     old: &'f Part,
     new: &'f Part,
     sites: SitePair<'f>,
+    paths: DiffPaths<'f>,
     merges: MergeSource,
 }
 
@@ -34,10 +35,11 @@ impl Fleet {
         &self,
         new: &Self,
         is_wanted: &dyn Fn(&str) -> bool,
+        paths: DiffPaths<'_>,
         merges: MergeSource,
     ) -> Differences {
         let fleets = OldAndNew { old: self, new };
-        let pairs = PartPair::all_of(fleets, merges);
+        let pairs = PartPair::all_of(fleets, paths, merges);
         let mut keys = Vec::new();
         for key in &self.keys() | &new.keys() {
             if is_wanted(key) {
@@ -152,14 +154,18 @@ fn compare_key(
 
 impl<'f> PartPair<'f> {
     /// Pairs the parts of two fleets, which must divide their hosts in the same way.
-    fn all_of(fleets: OldAndNew<&'f Fleet>, merges: MergeSource) -> Vec<Self> {
+    fn all_of(
+        fleets: OldAndNew<&'f Fleet>,
+        paths: DiffPaths<'f>,
+        merges: MergeSource,
+    ) -> Vec<Self> {
         let old_hosts = fleets.old.parts.iter().map(|part| &part.ids);
         let new_hosts = fleets.new.parts.iter().map(|part| &part.ids);
         assert!(old_hosts.eq(new_hosts));
         let mut pairs = Vec::new();
         for (old, new) in fleets.old.parts.iter().zip(&fleets.new.parts) {
             let sites = SitePair::new(OldAndNew { old: &old.site, new: &new.site });
-            pairs.push(Self { old, new, sites, merges });
+            pairs.push(Self { old, new, sites, paths, merges });
         }
         pairs
     }
@@ -212,7 +218,7 @@ impl<'f> PartPair<'f> {
             new: HostQuestion { question: &questions.new, host },
         };
         let is_secret_elsewhere = || false;
-        match compare_results(key.as_str(), asked, is_secret_elsewhere) {
+        match compare_results(key.as_str(), asked, self.paths, is_secret_elsewhere) {
             KeyDifference::Edits(edits) if edits.is_empty() => {}
             KeyDifference::Edits(edits) => {
                 let sources = [questions.old.sources(), questions.new.sources()];

@@ -21,7 +21,7 @@ use super::tree_changes::TreeChanges;
 use crate::kinds::puppet::question::Question;
 use crate::kinds::puppet::{Fleet, Site};
 use crate::model::HostId;
-use crate::model::diff::{Diff, Ledger};
+use crate::model::diff::{Diff, DiffPaths, Ledger};
 
 /// Who decides how a key is merged.
 #[derive(Clone, Copy, PartialEq, Eq)]
@@ -90,7 +90,8 @@ impl Fleet {
             let found = self.compare_catalogs(new, samples.map(OldAndNew::into_array), &mut ledger);
             return ledger.settle(found).with_texts_filtered([self, new]);
         }
-        let mut found = self.diff_keys(new, is_wanted.unwrap_or(&|_| true), MergeSource::OfOptions);
+        let is_wanted = is_wanted.unwrap_or(&|_| true);
+        let mut found = self.diff_keys(new, is_wanted, ledger.value_paths, MergeSource::OfOptions);
         if let Some(files) = TreeChanges::sort([self, new], &mut ledger) {
             files.close_without_catalogs(&mut ledger);
             if wants_everything {
@@ -115,7 +116,17 @@ impl Fleet {
 
     /// Compares two hosts, for the wanted root keys. The result has one host, whose id is 0.
     pub fn diff_hosts(&self, hosts: [HostId; 2], is_wanted: impl Fn(&str) -> bool) -> Diff {
-        self.diff_values_of_hosts(hosts.into(), &is_wanted, MergeSource::OfOptions)
+        self.diff_hosts_at(hosts, is_wanted, DiffPaths::default())
+    }
+
+    /// Like [`Self::diff_hosts`], for some paths into the values.
+    pub fn diff_hosts_at(
+        &self,
+        hosts: [HostId; 2],
+        is_wanted: impl Fn(&str) -> bool,
+        paths: DiffPaths<'_>,
+    ) -> Diff {
+        self.diff_values_of_hosts(hosts.into(), &is_wanted, paths, MergeSource::OfOptions)
     }
 
     /// Like [`Self::diff_hosts`], with each key merged as the code that reads it does.
@@ -124,7 +135,12 @@ impl Fleet {
         hosts: [HostId; 2],
         is_wanted: impl Fn(&str) -> bool,
     ) -> Diff {
-        self.diff_values_of_hosts(hosts.into(), &is_wanted, MergeSource::OfCode)
+        self.diff_values_of_hosts(
+            hosts.into(),
+            &is_wanted,
+            DiffPaths::default(),
+            MergeSource::OfCode,
+        )
     }
 
     /// Lists the data files that differ in `new`, but that no host reads on either side.

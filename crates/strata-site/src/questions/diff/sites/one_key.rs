@@ -8,8 +8,7 @@ use strata_hiera::LookupKey;
 
 use crate::kinds::puppet::fleet::Part;
 use crate::kinds::puppet::question::Question;
-use crate::model::diff::compare::compare;
-use crate::model::diff::{Differences, Edit, Gap, Gaps};
+use crate::model::diff::{DiffPaths, Differences, Edit, Gap, Gaps};
 use crate::model::{HostId, State};
 use crate::questions::diff::is_same_order;
 
@@ -39,12 +38,13 @@ pub(super) enum KeyDifference {
 pub(super) fn compare_results(
     key: &str,
     OldAndNew { old, new }: OldAndNew<HostQuestion<'_>>,
+    paths: DiffPaths<'_>,
     is_secret_elsewhere: impl Fn() -> bool,
 ) -> KeyDifference {
     let sides = [(old.question, old.host), (new.question, new.host)];
     let mut edits = match Question::differing_states(sides, is_secret_elsewhere) {
         Some(states) if states.contains(&State::Unknown) => return KeyDifference::Unknown,
-        Some(states) => compare(key, states.each_ref()),
+        Some(states) => paths.edits(key, states.each_ref()),
         None => Vec::new(),
     };
     if old.question.is_in_doubt(old.host) || new.question.is_in_doubt(new.host) {

@@ -10,7 +10,7 @@ use super::{MergeSource, broken_layers};
 use crate::kinds::puppet::Fleet;
 use crate::kinds::puppet::fleet::Part;
 use crate::model::diff::tally::Tally;
-use crate::model::diff::{Diff, Differences, Gap, GroupCollector, Ledger};
+use crate::model::diff::{Diff, DiffPaths, Differences, Gap, GroupCollector, Ledger};
 use crate::model::{HostId, host_name};
 use crate::questions::diff::inputs::HostInputs;
 
@@ -23,10 +23,11 @@ impl Fleet {
         &self,
         hosts: OldAndNew<HostId>,
         is_wanted: &dyn Fn(&str) -> bool,
+        paths: DiffPaths<'_>,
         merges: MergeSource,
     ) -> Diff {
         let mut ledger = Ledger::of_hosts(&[host_name(&self.hosts()[hosts.new as usize])]);
-        let found = self.diff_keys_of_hosts(hosts.into_array(), is_wanted, merges);
+        let found = self.diff_keys_of_hosts(hosts.into_array(), is_wanted, paths, merges);
         ledger.close_host(ONLY_HOST);
         ledger.settle(found)
     }
@@ -36,6 +37,7 @@ impl Fleet {
         &self,
         [old_id, new_id]: [HostId; 2],
         is_wanted: &dyn Fn(&str) -> bool,
+        paths: DiffPaths<'_>,
         merges: MergeSource,
     ) -> Differences {
         let keys = self.wanted_keys_of(OldAndNew { old: old_id, new: new_id }, is_wanted);
@@ -61,7 +63,7 @@ impl Fleet {
                 new: HostQuestion { question: &new, host: hosts.new },
             };
             let mut omissions = omissions_of_inputs(asked, new_part);
-            match compare_results(key.as_str(), asked, || self.is_secret(key)) {
+            match compare_results(key.as_str(), asked, paths, || self.is_secret(key)) {
                 KeyDifference::Edits(edits) => tally.add(&[ONLY_HOST], edits, Some(sources)),
                 KeyDifference::Possible => omissions.possible.push(ONLY_HOST),
                 KeyDifference::Unknown => omissions.is_unknown = true,
