@@ -119,6 +119,21 @@ paths:
       responses:
         "200": {description: One page of differences., content: {application/json: {schema: {$ref: "#/components/schemas/HostComparison"}}}}
         default: *error
+  /api/compare/all:
+    get:
+      summary: Show the values that differ between hosts
+      parameters:
+        - *q
+        - {name: path, in: query, schema: {type: string}, description: Compare only this path and all below it.}
+        - *node
+        - *where
+        - {name: like, in: query, schema: {type: string}, description: "One of `tables`. Without a selection, only similar hosts share a table."}
+        - *merge
+        - *page
+        - *limit
+      responses:
+        "200": {description: One page of rows., content: {application/json: {schema: {$ref: "#/components/schemas/Table"}}}}
+        default: *error
   /api/compare/revisions:
     get:
       summary: Show what changes between two git revisions, and for which hosts
@@ -392,6 +407,30 @@ components:
       type: object
       required: [key, parameter, hosts, total, page, pages, values]
       properties: {key: *string, parameter: *parameter, hosts: *integer, <<: *paging, values: {type: array, items: {$ref: "#/components/schemas/Row"}}}
+    Table:
+      type: object
+      required: [compared, columns, tables, alone, failing, total, page, pages, rows]
+      properties:
+        compared: {type: integer, description: The number of values.}
+        columns: {type: array, items: {type: array, items: *string}, description: The hosts that agree in all rows.}
+        tables: {type: array, items: *string, description: The first host of each table.}
+        alone: {type: array, items: *string, description: The hosts that are like no other.}
+        failing: {type: array, items: *string, description: The hosts whose lookups all fail.}
+        <<: *paging
+        rows:
+          type: array
+          items:
+            type: object
+            required: [path, differs, values]
+            properties:
+              path: *string
+              differs: {type: boolean}
+              values:
+                type: array
+                items:
+                  type: object
+                  required: [locations, hosts]
+                  properties: {<<: *state, inherited: {type: boolean}, locations: *locations, hosts: *host_set}
     History:
       type: object
       required: [key, total, page, pages, places]

@@ -46,6 +46,8 @@ pub enum Route {
     Search,
     /// The last changes of a key, in each file that sets it.
     History(String),
+    /// The values that differ between hosts.
+    Table,
 }
 
 /// A route with its query. It displays as the path and the query of a URL.
@@ -84,6 +86,7 @@ impl Route {
             ["files", ref path @ ..] => Self::File(path.join("/")),
             ["compare"] | ["compare", "hosts"] => Self::CompareHosts,
             ["compare", "revisions"] => Self::CompareRevisions,
+            ["compare", "all"] => Self::Table,
             ["findings"] => Self::Findings,
             ["search"] => Self::Search,
             ["history", ref key @ ..] if !key.is_empty() => Self::History(key.join("/")),
@@ -109,6 +112,7 @@ impl Route {
             Self::Findings => &["q", "rule", "severity", "file", "key", "page", "limit"],
             Self::Search => &["q", "host", "kind", "limit"],
             Self::History(_) => &["host", "page"],
+            Self::Table => &["q", "path", "node", "where", "like", "merge", "page", "limit"],
         }
     }
 }
@@ -217,6 +221,7 @@ impl fmt::Display for Route {
             }
             Self::CompareHosts => f.write_str("/compare/hosts"),
             Self::CompareRevisions => f.write_str("/compare/revisions"),
+            Self::Table => f.write_str("/compare/all"),
             Self::Findings => f.write_str("/findings"),
             Self::Search => f.write_str("/search"),
             Self::History(key) => write!(f, "/history/{}", segment(key)),

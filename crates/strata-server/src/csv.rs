@@ -1,7 +1,4 @@
 //! Tables as CSV (RFC 4180), for spreadsheets.
-//!
-//! A spreadsheet runs a cell such as `=A1` as a formula, and turns `0755` or `1-2` into a number or a date.
-//! It takes a cell as text after an apostrophe. So text gets one unless its first character already rules that out.
 
 use http::StatusCode;
 use strata_site::{State, records};
@@ -30,9 +27,16 @@ impl Table {
         table
     }
 
+    /// Takes a table that is written already.
+    pub(crate) fn of_text(name: &'static str, text: &str) -> Self {
+        Self { name, text: format!("{BYTE_ORDER_MARK}{text}") }
+    }
+
     pub(crate) fn push(&mut self, row: impl IntoIterator<Item = Cell>) {
         let cell = |cell| match cell {
-            Cell::Text(text) => format!("\"{}\"", as_text(&text).replace('"', "\"\"")),
+            Cell::Text(text) => {
+                format!("\"{}\"", records::as_spreadsheet_text(&text).replace('"', "\"\""))
+            }
             Cell::Count(count) => count.to_string(),
         };
         self.text += &row.into_iter().map(cell).collect::<Vec<_>>().join(",");
@@ -44,24 +48,6 @@ impl Table {
         response.file_name = Some(self.name);
         response
     }
-}
-
-fn as_text(text: &str) -> String {
-    let mut guarded = String::with_capacity(text.len() + 1);
-    if text.starts_with(|first: char| !first.is_alphabetic() && !"\"[{/_".contains(first)) {
-        guarded.push('\'');
-    }
-    // Where the separator is a semicolon or a tab, a further cell starts after one.
-    let mut may_start_cell = false;
-    for character in text.chars() {
-        if may_start_cell && "=+-@".contains(character) {
-            guarded.push('\'');
-        }
-        guarded.push(character);
-        may_start_cell =
-            ";\t\r\n".contains(character) || may_start_cell && " \"".contains(character);
-    }
-    guarded
 }
 
 impl From<&str> for Cell {
@@ -96,7 +82,7 @@ impl Cell {
 
 #[cfg(test)]
 mod tests {
-    use super::as_text;
+    use strata_site::records::as_spreadsheet_text as as_text;
 
     #[test]
     fn no_cell_is_a_formula_or_a_number() {

@@ -7,6 +7,7 @@ use std::sync::atomic::AtomicBool;
 use strata_hiera::LookupKey;
 use strata_site::diff::Diff;
 use strata_site::search::ValueIndex;
+use strata_site::table::{TableOptions, ValueTable};
 use strata_site::{HostId, Location, Row};
 use strata_sources::Blame;
 use strata_value::Value;
@@ -22,6 +23,7 @@ const QUICK_LOOKUPS: usize = 1000;
 static IS_COMPARING: AtomicBool = AtomicBool::new(false);
 static IS_BLAMING: AtomicBool = AtomicBool::new(false);
 static IS_INDEXING: AtomicBool = AtomicBool::new(false);
+static IS_TABULATING: AtomicBool = AtomicBool::new(false);
 static IS_LOOKING_UP: AtomicBool = AtomicBool::new(false);
 
 /// The results that a snapshot keeps.
@@ -30,6 +32,7 @@ pub(crate) struct SlowResults {
     rows: Background<RowsQuestion, Arc<[Row]>>,
     blames: Background<Vec<Location>, Arc<[Blame]>>,
     values: Background<(), Arc<ValueIndex>>,
+    tables: Background<RowsQuestion, Arc<ValueTable>>,
 }
 
 #[derive(Clone, PartialEq)]
@@ -52,6 +55,7 @@ impl SlowResults {
             rows: Background::new(&IS_LOOKING_UP),
             blames: Background::new(&IS_BLAMING),
             values: Background::new(&IS_INDEXING),
+            tables: Background::new(&IS_TABULATING),
         }
     }
 }
@@ -76,6 +80,31 @@ impl Snapshot {
         let fleet = Arc::clone(&self.fleet);
         let result = self.slow.values.poll((), move || Ok(Arc::new(ValueIndex::new(&*fleet))));
         result.unwrap_or_else(|| Err(Problem::pending("Strata is searching the values")))
+    }
+
+    /// Compares some hosts, which must be in ascending order, at a path or else in all keys.
+    pub(crate) fn table(
+        &self,
+        path: Option<LookupKey>,
+        merge: Option<Value>,
+        hosts: Vec<HostId>,
+    ) -> Result<Arc<ValueTable>, Problem> {
+        let key = path.as_ref().map_or("", LookupKey::as_str).to_owned();
+        let question = RowsQuestion { key, merge: merge.clone(), hosts: hosts.clone() };
+        let is_quick = self.keys.len() * self.host_names.len() <= QUICK_LOOKUPS;
+        let fleet = Arc::clone(&self.fleet);
+        let work = move || {
+            let mut options = TableOptions::default();
+            options.paths = path.as_slice();
+            options.merge = merge.as_ref();
+            options.follows_code = merge.is_none();
+            Ok(Arc::new(ValueTable::of_hosts(&*fleet, &[hosts], options)?.remove(0)))
+        };
+        if is_quick {
+            return work();
+        }
+        let result = self.slow.tables.poll(question, work);
+        result.unwrap_or_else(|| Err(Problem::pending("Strata is comparing all values")))
     }
 
     /// Asks git who last changed the entries that start at some places.

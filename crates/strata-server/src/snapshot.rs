@@ -4,12 +4,13 @@ use std::collections::{BTreeSet, HashMap};
 use std::sync::{Arc, Mutex};
 
 use strata_diagnostics::{Report, count, did_you_mean, full_name, is_short_for};
-use strata_hiera::{Dialect, Layer, LookupKey, Terms};
+use strata_hiera::{Layer, LookupKey, Terms};
 use strata_site::search::similar_key;
 use strata_site::{
     AnyFile, AnyFleet, Call, DEFAULT_ENVIRONMENT, Fleet, HostId, host_name, samples,
 };
 use strata_sources::History;
+use strata_value::written_path::{WrittenPath, WrittenStep};
 use strata_value::{Key, Value};
 
 use crate::problem::Problem;
@@ -159,18 +160,54 @@ impl Snapshot {
         ))
     }
 
-    /// Reads a root key, or a dotted key that digs into one.
+    /// Reads a root key, or a path into one.
     ///
     /// It refuses names that no file ever had, because parsing would keep them in memory permanently.
     pub(crate) fn key(&self, text: &str) -> Option<LookupKey> {
-        let hiera = self.fleet.hiera();
-        if self.has_key(text) || hiera.is_some_and(|it| it.parameter(0, text).is_some()) {
+        if self.has_key(text) || self.fleet.parameter(0, text).is_some() {
             return Some(LookupKey::root_only(text));
         }
-        if !has_only_known_names(text) {
-            return None;
+        if self.has_only_known_names(text) {
+            return self.fleet.typed_key(text).ok();
         }
-        LookupKey::parse(text, hiera.map_or(Dialect::Hiera, |it| it.tree(0).dialect())).ok()
+        // A path keeps only its names before the first bracket.
+        let path = WrittenPath::to_one_value(text).ok()?;
+        let is_plain = |(position, step): &(usize, &WrittenStep)| {
+            *position == 0 || matches!(step, WrittenStep::Word(_) | WrittenStep::Quoted(_))
+        };
+        let mut plain_steps = path.steps().iter().enumerate().take_while(is_plain);
+        if plain_steps.all(|(_, step)| step.key().is_some_and(|name| self.is_known_name(name))) {
+            return LookupKey::of_path(text).ok();
+        }
+        None
+    }
+
+    /// Whether each name of a dotted key, such as `users."a.b".0`, is known.
+    fn has_only_known_names(&self, key: &str) -> bool {
+        let is_known = |name| self.is_known_name(name);
+        for (position, piece) in key.split(['\'', '"']).enumerate() {
+            // Every second piece is in quotes, where a dot is part of the name.
+            let is_quoted = position % 2 == 1;
+            let are_known =
+                if is_quoted { is_known(piece) } else { piece.split('.').all(is_known) };
+            if !are_known {
+                return false;
+            }
+        }
+        true
+    }
+
+    /// Whether a name is an index, a name in some file, or a part of a root key such as `local.tags`.
+    fn is_known_name(&self, name: &str) -> bool {
+        matches!(name, "" | "var")
+            || name.parse::<i64>().is_ok()
+            || Key::known(name).is_some()
+            || self.keys.iter().any(|key| key.split('.').any(|part| part == name))
+    }
+
+    /// Returns the root key of a path, as the files have it.
+    pub(crate) fn root_of(&self, key: &LookupKey) -> String {
+        self.fleet.own_key(key).root().to_string()
     }
 
     /// Returns the call in Puppet code that asks for a merge of a key.
@@ -204,7 +241,7 @@ impl Snapshot {
 
     /// Like [`Self::has_key`], for a key that may be dotted.
     pub(crate) fn has_page_for(&self, key: &str) -> bool {
-        self.key(key).is_some_and(|key| self.has_key(&key.root().to_string()))
+        self.key(key).is_some_and(|key| self.has_key(&self.root_of(&key)))
     }
 
     /// `route` gives the address of a key with a similar name.
@@ -233,21 +270,6 @@ impl Snapshot {
     pub(crate) fn environment(&self, host: HostId) -> &str {
         self.fleet.environment_or_default(host)
     }
-}
-
-/// Whether each name of a dotted key, such as `users."a.b".0`, is an index or a name in some file.
-fn has_only_known_names(key: &str) -> bool {
-    let is_known =
-        |name: &str| name.is_empty() || name.parse::<u32>().is_ok() || Key::known(name).is_some();
-    for (position, piece) in key.split(['\'', '"']).enumerate() {
-        // Every second piece is in quotes, where a dot is part of the name.
-        let is_quoted = position % 2 == 1;
-        let are_known = if is_quoted { is_known(piece) } else { piece.split('.').all(is_known) };
-        if !are_known {
-            return false;
-        }
-    }
-    true
 }
 
 /// A host may have facts in several environments. Outside `production`, it is then `NAME@ENVIRONMENT`.

@@ -129,7 +129,7 @@ fn section_of(route: &Route) -> Option<Route> {
         }
         Route::Keys | Route::Values(_) | Route::History(_) => Some(Route::Keys),
         Route::Files | Route::File(_) => Some(Route::Files),
-        Route::CompareHosts | Route::CompareRevisions => Some(Route::CompareHosts),
+        Route::CompareHosts | Route::CompareRevisions | Route::Table => Some(Route::CompareHosts),
         Route::Findings => Some(Route::Findings),
         Route::Search => None,
     }

@@ -15,7 +15,7 @@ const SHOWN: usize = 3;
 /// With `is_row`, the arrow keys stop at the link.
 pub(crate) fn location(site: Option<&Snapshot>, at: &Location, is_row: bool) -> Markup {
     let (directory, name) = at.file.split_at(at.file.rfind('/').map_or(0, |slash| slash + 1));
-    let text = html! { span.directory { (directory) } span { (name) ":" (at.line) } };
+    let text = html! { span.directory { (directory) } span.name { span { (name) } ":" (at.line) } };
     html! {
         @if site.is_some_and(|site| site.fleet.file(&at.file).is_some()) {
             a.at data-row[is_row] href=(line_address(at)) { (text) }
@@ -68,6 +68,11 @@ pub(crate) fn file_link(path: &str) -> Markup {
 pub(crate) fn wrapping(name: &str) -> Markup {
     let parts = name.split_inclusive("::").flat_map(|part| part.split_inclusive('/'));
     html! { @for (at, part) in parts.enumerate() { @if at > 0 { wbr; } (part) } }
+}
+
+/// Like [`wrapping`], and also after each dot.
+pub(crate) fn wrapping_path(path: &str) -> Markup {
+    html! { @for (at, step) in path.split_inclusive('.').enumerate() { @if at > 0 { wbr; } (wrapping(step)) } }
 }
 
 pub(crate) use strata_diagnostics::count;

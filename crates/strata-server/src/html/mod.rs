@@ -18,7 +18,7 @@ use crate::{Address, Route};
 pub(crate) use finding::{error, finding};
 pub(crate) use frame::document;
 pub(crate) use links::{
-    bar, count, file_link, line_address, location, locations, thousands, wrapping,
+    bar, count, file_link, line_address, location, locations, thousands, wrapping, wrapping_path,
 };
 pub(crate) use value::{Colors, blame, brief, edits, folded, state, yaml_lines};
 pub(crate) use yaml::colored;

@@ -12,31 +12,40 @@ pub(super) fn form(context: Context<'_>) -> Page {
     let site = context.site();
     let is_hosts = context.address.route == Route::CompareHosts;
     let noun = site.noun();
-    let [one, another, two] =
-        [format!("One {noun}"), format!("Another {noun}"), format!("Two {noun}s")];
+    let [one, another] = [format!("One {noun}"), format!("Another {noun}")];
     let [old, new] = if is_hosts {
         [("a", &*one), ("b", &*another)]
     } else {
         [("from", "From: HEAD"), ("to", "To: the working tree")]
     };
-    let mut tabs = vec![(&*two, Route::CompareHosts)];
-    // Outside a repository, that page has only an error.
-    if site.checkout.repository.is_some() {
-        tabs.push(("Two revisions", Route::CompareRevisions));
-    }
     let main = html! {
-        h1 { "Compare" }
-        nav.tabs aria-label="What to compare" {
-            @for (name, route) in tabs {
-                a href=(route) aria-current=[(route == context.address.route).then_some("page")] { (name) }
-            }
-        }
+        (heading(context))
         (html::filter(context.address, &[old, new, ("q", "Filter the changes")]))
     };
     let page = Page::new("Compare", main);
     match &site.history {
         Some(history) if !is_hosts => page.beside(recent_changes(context, history)),
         _ => page,
+    }
+}
+
+/// Returns the title, with a tab for each kind of comparison.
+pub(super) fn heading(context: Context<'_>) -> Markup {
+    let site = context.site();
+    let noun = site.noun();
+    let mut tabs =
+        vec![(format!("Two {noun}s"), Route::CompareHosts), (format!("All {noun}s"), Route::Table)];
+    // Outside a repository, that page has only an error.
+    if site.checkout.repository.is_some() {
+        tabs.push(("Two revisions".to_owned(), Route::CompareRevisions));
+    }
+    html! {
+        h1 { "Compare" }
+        nav.tabs aria-label="What to compare" {
+            @for (name, route) in tabs {
+                a href=(route) aria-current=[(route == context.address.route).then_some("page")] { (name) }
+            }
+        }
     }
 }
 

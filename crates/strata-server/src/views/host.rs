@@ -1,4 +1,4 @@
-//! One host: its keys, its levels, and the facts that choose them.
+//! One host: its values, its levels, and the facts that choose them.
 
 use std::collections::BTreeSet;
 use std::sync::Arc;
@@ -13,6 +13,7 @@ use strata_value::Value;
 use super::facts::{fact, fact_name, host_fields};
 use super::levels::layer_name;
 use super::paging::{ITEMS, Paging};
+use super::tree::ValueTree;
 use super::{Context, View, environments};
 use crate::Route;
 use crate::csv::{Cell, Table};
@@ -21,13 +22,19 @@ use crate::new_host::is_description;
 use crate::problem::Problem;
 use crate::snapshot::NO_FACTS;
 
+/// The lines of the tree on one page.
+const TREE_LINES: usize = 300;
+
+/// The most resources to list for a stack.
+const MAX_RESOURCES: usize = 300;
+
 pub(super) struct HostView<'c> {
     context: Context<'c>,
     id: HostId,
-    /// Before the filter.
-    key_count: usize,
-    /// The keys of this page, each with its result.
+    /// For a program, the root keys of this page, each with its result.
     keys: Vec<KeyRow<'c>>,
+    /// For people, all values.
+    tree: Option<ValueTree<'c>>,
     paging: Paging,
     levels: Vec<LevelOfHost<'c>>,
     /// An error that makes all lookups fail.
@@ -45,10 +52,24 @@ impl<'c> HostView<'c> {
     pub(super) fn new(context: Context<'c>, name: &str) -> Result<Self, Problem> {
         let fleet = &context.site().fleet;
         let id = context.site().host(name)?;
-        let words = context.words();
+        let failure = fleet.failure(id);
+        let levels = fleet.levels(id);
+        if !context.is_api() {
+            let tree = ValueTree::new(context, id)?;
+            let paging = Paging::new(context, tree.line_count(), TREE_LINES)?;
+            return Ok(Self {
+                context,
+                id,
+                keys: Vec::new(),
+                tree: Some(tree),
+                paging,
+                levels,
+                failure,
+            });
+        }
 
+        let words = context.words();
         let mut found = fleet.keys_of(id);
-        let key_count = found.len();
         found.retain(|key| words.matches(key.as_str()));
         let paging = Paging::new(context, found.len(), ITEMS)?;
         let mut keys = Vec::new();
@@ -58,8 +79,64 @@ impl<'c> HostView<'c> {
             let depends_on = context.site().depends_on(id, key, merge.as_ref());
             keys.push(KeyRow { key: key.as_str(), state, locations, depends_on });
         }
-        let failure = fleet.failure(id);
-        Ok(Self { context, id, key_count, keys, paging, levels: fleet.levels(id), failure })
+        Ok(Self { context, id, keys, tree: None, paging, levels, failure })
+    }
+
+    /// Lists the resources of a stack that pass the filter.
+    fn resources(&self) -> Markup {
+        let site = self.context.site();
+        let words = self.context.words();
+        let all = match site.fleet.planned_resources(self.id) {
+            Ok(all) => all,
+            // The page shows the error already.
+            Err(_) if self.failure.is_some() => Vec::new(),
+            Err(errors) => {
+                let state = State::failed(&errors, site.fleet.sources(self.id));
+                return html! { h2 { "Resources" } (html::state(&state)) };
+            }
+        };
+        let found: Vec<_> = all.iter().filter(|(address, _)| words.matches(address)).collect();
+        html! {
+            @if !found.is_empty() {
+                h2 #resources { (count(found.len(), "resource")) }
+                table.stacked.keys { tbody {
+                    @for (address, location) in found.iter().take(MAX_RESOURCES) {
+                        tr {
+                            td { code { (html::wrapping_path(address)) } }
+                            td {}
+                            td { @if let Some(location) = location { (html::location(Some(site), location, false)) } }
+                        }
+                    }
+                } }
+                @if found.len() > MAX_RESOURCES {
+                    p.more.soft { "and " (thousands(found.len() - MAX_RESOURCES)) " more; the filter finds them" }
+                }
+            }
+        }
+    }
+
+    /// A stack has neither facts nor a hierarchy. It has a directory, and files that set its variables.
+    fn side_of_stack(&self) -> Markup {
+        let site = self.context.site();
+        let mut files: Vec<&Place> = Vec::new();
+        for place in self.levels.iter().flat_map(|level| &level.places) {
+            if files.iter().all(|known| known.name != place.name) {
+                files.push(place);
+            }
+        }
+        html! {
+            h2 { "Definition" }
+            dl.facts {
+                @for name in site.fleet.variables() {
+                    @if let Some(value) = site.fleet.variable(self.id, name) {
+                        dt { (fact_name(name)) }
+                        dd { (fact(site, self.id, name, Some(&value))) }
+                    }
+                }
+            }
+            h2 { "Files with values" }
+            ol.stack { @for place in files { li { (html::file_link(&place.name)) } } }
+        }
     }
 
     fn side(&self) -> Markup {
@@ -155,11 +232,12 @@ impl View for HostView<'_> {
         let site = self.context.site();
         let address = self.context.address;
         let name = site.name(self.id);
+        let tree = self.tree.as_ref().expect("a page has the tree");
         let main = html! {
             h1 { (name) }
             p.sub {
-                @if self.paging.total < self.key_count { (thousands(self.paging.total)) " of " }
-                (count(self.key_count, "key")) @if site.fleet.about().has_classes { " in " (site.environment(self.id)) } " · "
+                @if tree.found_count < tree.leaf_count { (thousands(tree.found_count)) " of " }
+                (count(tree.leaf_count, "value")) @if site.fleet.about().has_classes { " in " (site.environment(self.id)) } " · "
                 @if site.fleet.has_catalogs() { a href=(Route::Catalog(name.into())) { @if site.fleet.about().has_classes { "classes and " } "resources" } " · " }
                 a href=(Route::CompareHosts.with("a", name)) { "compare with another " (site.noun()) }
                 @if site.fleet.about().has_facts && !is_description(name) && name != NO_FACTS && !label(name).contains(' ') { " · " a href=(Route::NewHost.with("model", label(name))) { "a new host like this" } }
@@ -167,30 +245,13 @@ impl View for HostView<'_> {
             }
             (environments::choice(self.context, self.id, Route::Host))
             @if let Some(error) = &self.failure { (html::error(site, error)) }
-            (html::filter(address, &[("q", "Filter the keys")]))
-            @if !self.keys.is_empty() {
-                table.stacked.keys {
-                    thead { tr { th { "Key" } th { "Value" } th { "From" } } }
-                    tbody {
-                        @for KeyRow { key, state, locations, depends_on } in &self.keys {
-                            tr {
-                                td { a.mono data-row href=(Route::Key(name.into(), (*key).into())) { (html::wrapping(key)) } }
-                                td { @if self.failure.is_none() { (html::state(state)) (html::depends_on(depends_on)) } }
-                                td {
-                                    @match &locations[..] {
-                                        [one] => (html::location(Some(site), one, false)),
-                                        [] => {}
-                                        more => span.at { (count(more.len(), "file")) },
-                                    }
-                                }
-                            }
-                        }
-                    }
-                }
-            }
+            (html::filter(address, &[("q", "Filter the paths")]))
+            (tree.html(self.context, self.id, self.paging.range()))
             (self.paging.links(address))
+            (self.resources())
         };
-        Page::new(name, main).beside(self.side())
+        let column = if site.fleet.about().has_plans { self.side_of_stack() } else { self.side() };
+        Page::new(name, main).beside(column)
     }
 
     fn json(&self) -> Value {

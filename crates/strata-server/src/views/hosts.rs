@@ -86,6 +86,7 @@ impl View for HostList<'_> {
             @if let Some(age) = site.checkout.fetched.and_then(|it| it.elapsed().ok()) { ", fetched " (age_in_words(age)) " ago" }
             " · " a href=(Route::Keys) { (count(site.keys.len(), "key")) }
             " in " a href=(Route::Files) { (count(site.files.len(), "file")) }
+            @if site.host_names.len() > 1 { " · " a href=(Route::Table) { "how they differ" } }
             @if site.fleet.about().has_facts { " · " a href=(Route::NewHost) { "try a new host" } }
             " · " (context.csv_link())
         };

@@ -73,7 +73,7 @@ impl<'c> KeyView<'c> {
         let host = site.host(host_name)?;
         let no_key = || site.no_key(name, |close| Route::Key(host_name.to_owned(), close));
         let key = site.key(name).ok_or_else(no_key)?;
-        let root = key.root().to_string();
+        let root = site.root_of(&key);
         let merge = context.merge(&key)?;
         let hiera = fleet.hiera();
         let parameter = hiera.and_then(|it| it.parameter(host, &root));

@@ -23,6 +23,8 @@ mod rendered;
 mod resources;
 mod search;
 mod selection;
+mod table;
+mod tree;
 mod values;
 
 use std::sync::Arc;
@@ -83,6 +85,7 @@ pub(crate) fn failed(edition: &Edition, address: &Address, problem: &Problem) ->
             let form = crate::html::filter(address, &[("facts", "Add facts")]);
             Page::new(host, html! { h1 { (host) } (form) })
         }
+        Route::Table => table::form(context),
         Route::NewHost => new_host_form::form(context),
         Route::CompareHosts | Route::CompareRevisions => compare_form::form(context),
         _ => return Page::of_problem(problem),
@@ -119,6 +122,7 @@ fn view<'c>(context: Context<'c>) -> Result<Box<dyn View + 'c>, Problem> {
         Route::File(path) => Box::new(file::FileView::new(context, path)?),
         Route::CompareHosts => Box::new(compare::Comparison::of_hosts(context)?),
         Route::CompareRevisions => Box::new(compare::Comparison::of_revisions(context)?),
+        Route::Table => Box::new(table::TableView::new(context)?),
         Route::Findings => Box::new(findings::FindingList::new(context)?),
         Route::History(key) => Box::new(history::KeyHistory::new(context, key)?),
         Route::Search => Box::new(search::Search::new(context)?),

@@ -100,8 +100,9 @@ impl<'c> Search<'c> {
             let mut keys = best(Kind::Key, all(&site.keys), &words, limit);
             keys.retain(|key| matches.iter().all(|known| known.name != key.name));
             matches.extend(keys);
-            // A parameter that no data sets has a page too.
-            if !site.has_key(text) && site.fleet.parameter(0, text).is_some() {
+            // A path has a page too, and so has a parameter that no data sets.
+            let is_path = || site.key(text).is_some_and(|key| site.fleet.has_value(&key));
+            if !site.has_key(text) && (site.fleet.parameter(0, text).is_some() || is_path()) {
                 matches.push(Match { rank: Rank::Whole, kind: Kind::Key, name: text, host: None });
             }
         }
@@ -246,11 +247,11 @@ impl FoundValues {
             @if self.total > 0 {
                 h2 { (count(self.total, "value")) }
                 table.stacked.keys { tbody {
-                    @for found @ FoundValue { key, path, location, .. } in &self.shown {
+                    @for found @ FoundValue { key, printed_path: path, location, .. } in &self.shown {
                         tr {
                             td {
                                 // No host may read the file.
-                                @if site.has_key(key) { a.mono data-row href=(Route::Values((*key).into())) { (html::wrapping(path)) } }
+                                @if site.has_key(key) { a.mono data-row href=(Route::Values(path.clone())) { (html::wrapping(path)) } }
                                 @else { code { (html::wrapping(path)) } }
                             }
                             td { @if let Some(value) = found.excerpt(&words) { (html::brief(&value)) } }

@@ -79,7 +79,15 @@ pub(super) fn filter(context: Context<'_>) -> Markup {
 
 /// Applies `q`, and `node` and `where` as the command line does. The hosts are in ascending order.
 pub(super) fn by_name_and_facts(context: Context<'_>) -> Result<Vec<HostId>, Problem> {
-    let (site, words) = (context.site(), context.words());
+    let words = context.words();
+    let mut hosts = by_node_and_where(context)?;
+    hosts.retain(|host| words.matches(context.site().name(*host)));
+    Ok(hosts)
+}
+
+/// Like [`by_name_and_facts`], for a page on which `q` filters something else.
+pub(super) fn by_node_and_where(context: Context<'_>) -> Result<Vec<HostId>, Problem> {
+    let site = context.site();
     let nodes = context.get("node").unwrap_or_default().split_whitespace();
     let nodes: Vec<_> = nodes.map(str::to_owned).collect();
     let (sources, deadline) = (SourceMap::default(), Instant::now() + CONDITION_TIME);
@@ -100,6 +108,5 @@ pub(super) fn by_name_and_facts(context: Context<'_>) -> Result<Vec<HostId>, Pro
         return Err(Problem::new(status, "serve-limit", message, hint));
     }
     let selected = selected.map_err(|errors| Report::new(errors, &sources))?;
-    let hosts = selected.into_iter().map(|at| at as HostId);
-    Ok(hosts.filter(|host| words.matches(site.name(*host))).collect())
+    Ok(selected.into_iter().map(|at| at as HostId).collect())
 }

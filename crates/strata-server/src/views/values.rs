@@ -34,7 +34,7 @@ impl<'c> ValueList<'c> {
     pub(super) fn new(context: Context<'c>, name: &'c str) -> Result<Self, Problem> {
         let site = context.site();
         let key = site.key(name).ok_or_else(|| site.no_key(name, Route::Values))?;
-        let root = key.root().to_string();
+        let root = site.root_of(&key);
         let hosts = by_name_and_facts(context)?;
         let total = hosts.len();
         let rows = listed_once(context, site.rows(&key, context.merge(&key)?, hosts)?);

@@ -1,0 +1,153 @@
+//! A host's values as a tree, with the origin of each leaf.
+//!
+//! A map with a single entry shares its line, so `db: {host: x}` is the one line `db.host`.
+
+use std::ops::Range;
+
+use maud::{Markup, html};
+use strata_hiera::LookupKey;
+use strata_site::paths::parts_of;
+use strata_site::search::Words;
+use strata_site::{HostId, State};
+use strata_value::Value;
+
+use super::Context;
+use crate::Route;
+use crate::html::{self, count};
+use crate::problem::Problem;
+
+/// The style sheet indents no deeper.
+const MAX_DEPTH: usize = 6;
+
+/// The lines of a host's values that pass the filter.
+pub(super) struct ValueTree<'c> {
+    lines: Vec<TreeLine<'c>>,
+    /// The number of leaves before the filter.
+    pub leaf_count: usize,
+    /// The number of leaves after it.
+    pub found_count: usize,
+}
+
+struct TreeLine<'c> {
+    key: &'c LookupKey,
+    path: String,
+    /// The length of the path of the line above it in the tree.
+    parent_length: usize,
+    depth: usize,
+    /// `None` if the line only names the lines below it.
+    leaf: Option<State>,
+}
+
+impl<'c> ValueTree<'c> {
+    pub(super) fn new(context: Context<'c>, host: HostId) -> Result<Self, Problem> {
+        let fleet = &context.site().fleet;
+        let words = context.words();
+        let mut tree = Self { lines: Vec::new(), leaf_count: 0, found_count: 0 };
+        for key in fleet.keys_of(host) {
+            let (state, _) = fleet.lookup(host, key, context.merge(key)?.as_ref())?;
+            let path = fleet.path_of_key(key.as_str());
+            let line = TreeLine { key, path, parent_length: 0, depth: 0, leaf: None };
+            match state.value() {
+                Some(value) => tree.add_value(line, value, &words),
+                None => tree.add_leaf(line, state, &words),
+            }
+        }
+        Ok(tree)
+    }
+
+    pub(super) const fn line_count(&self) -> usize {
+        self.lines.len()
+    }
+
+    /// The readers' limit on nesting bounds the recursion.
+    fn add_value(&mut self, line: TreeLine<'c>, value: &Value, words: &Words) {
+        let parts = parts_of(value);
+        match parts[..] {
+            [] => return self.add_leaf(line, State::Value(value.clone()), words),
+            [(name, only)] => {
+                return self.add_value(
+                    TreeLine { path: name.after(&line.path), ..line },
+                    only,
+                    words,
+                );
+            }
+            _ => {}
+        }
+        let TreeLine { key, depth, .. } = line;
+        let outer = line.path.clone();
+        self.lines.push(line);
+        let line_count = self.lines.len();
+        for (name, part) in parts {
+            let path = name.after(&outer);
+            let inner =
+                TreeLine { key, path, parent_length: outer.len(), depth: depth + 1, leaf: None };
+            self.add_value(inner, part, words);
+        }
+        if self.lines.len() == line_count {
+            self.lines.pop();
+        }
+    }
+
+    fn add_leaf(&mut self, line: TreeLine<'c>, state: State, words: &Words) {
+        self.leaf_count += 1;
+        if words.matches(&line.path) {
+            self.found_count += 1;
+            self.lines.push(TreeLine { leaf: Some(state), ..line });
+        }
+    }
+
+    /// Shows some of its lines. A host that fails as a whole has only its keys to show.
+    pub(super) fn html(&self, context: Context<'_>, host: HostId, range: Range<usize>) -> Markup {
+        let site = context.site();
+        let has_values = site.fleet.failure(host).is_none();
+        let lines = &self.lines[range];
+        // A page may start inside a map. The lines whose parent is on the page before have their whole path.
+        let mut top_depth = usize::MAX;
+        let mut rows = Vec::new();
+        for line in lines {
+            top_depth = top_depth.min(line.depth);
+            let depth = line.depth - top_depth;
+            let name = if depth == 0 { &line.path } else { &line.path[line.parent_length..] };
+            let route = Route::Key(site.name(host).into(), line.path.clone());
+            rows.push(html! {
+                tr data-depth=(depth.min(MAX_DEPTH)) {
+                    td { a.mono data-row href=(route) { (html::wrapping_path(name.trim_start_matches('.'))) } }
+                    td { @if has_values { (line.value_html(context, host)) } }
+                    td { (line.origin_html(context, host)) }
+                }
+            });
+        }
+        html! {
+            @if !rows.is_empty() {
+                table.stacked.keys.tree {
+                    thead { tr { th { "Path" } th { "Value" } th { "From" } } }
+                    tbody { @for row in rows { (row) } }
+                }
+            }
+        }
+    }
+}
+
+impl TreeLine<'_> {
+    fn value_html(&self, context: Context<'_>, host: HostId) -> Markup {
+        html! {
+            @if let Some(state) = &self.leaf { (html::state(state)) }
+            @if self.depth == 0 {
+                @let merge = context.merge(self.key).unwrap_or_default();
+                (html::depends_on(&context.site().depends_on(host, self.key, merge.as_ref())))
+            }
+        }
+    }
+
+    fn origin_html(&self, context: Context<'_>, host: HostId) -> Markup {
+        let site = context.site();
+        let locations = self.leaf.as_ref().map(|state| state.locations(site.fleet.sources(host)));
+        html! {
+            @match locations.as_deref().unwrap_or_default() {
+                [one] => (html::location(Some(site), one, false)),
+                [] => {}
+                more => span.at { (count(more.len(), "file")) },
+            }
+        }
+    }
+}
