@@ -4,8 +4,8 @@
 
 use strata_site::diff::layout::{Block, Line, Piece, Style};
 
-use super::hosts::HostNames;
 use crate::output::brief::{painted, width};
+use crate::output::host_names::HostNames;
 
 // The ANSI codes of the styles.
 const UNSTYLED: &str = "";

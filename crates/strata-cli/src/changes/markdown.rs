@@ -11,10 +11,11 @@ use std::fmt::Write as _;
 use strata_site::diff::layout::{Block, Layout};
 use strata_site::diff::outline::{FittedNotes, Note};
 
-use super::hosts::HostNames;
 use super::lines;
 use crate::output::brief::{Brief, count, width};
+use crate::output::host_names::HostNames;
 use crate::output::junit::escape;
+use crate::output::markdown::escape_markup;
 use crate::report::one_line;
 use crate::terminal;
 
@@ -145,18 +146,6 @@ fn notes_block(notes: &[Note]) -> String {
         let _ = writeln!(text, "{}", terminal::wrapped(&line, width()));
     }
     format!("\n```text\n{text}```\n")
-}
-
-/// Escapes the characters that could start markup in a name (section 6.1).
-fn escape_markup(text: &str) -> String {
-    let mut escaped = String::new();
-    for character in text.chars() {
-        if "\\`*_[]<>&~@#$".contains(character) {
-            escaped.push('\\');
-        }
-        escaped.push(character);
-    }
-    escaped
 }
 
 fn length(text: &str) -> usize {

@@ -3,7 +3,6 @@
 //! A repository may have several *sites*, each with a diff of its own. All but the first are *further* sites.
 //! A site is *clear* if everything in it was compared, and nothing changes.
 
-mod hosts;
 mod json;
 mod lines;
 mod markdown;
@@ -37,7 +36,7 @@ pub(crate) struct FormatOptions {
     /// Output format
     #[arg(long, value_enum, default_value_t = Format::Text)]
     format: Format,
-    /// Show only the keys that change, and for how many hosts
+    /// Show only the paths that change, and for how many hosts
     #[arg(long)]
     stat: bool,
     /// With `--format markdown`: the most characters to print [default: 60000]

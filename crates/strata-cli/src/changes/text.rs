@@ -4,10 +4,10 @@ use std::io::{self, Write};
 
 use strata_site::diff::layout::{Block, Layout};
 
-use super::hosts::HostNames;
 use super::lines::{self, BOLD};
 use crate::global::Global;
 use crate::output::brief::{Brief, painted, width};
+use crate::output::host_names::HostNames;
 use crate::terminal;
 
 pub(super) fn write(
@@ -19,7 +19,7 @@ pub(super) fn write(
 ) -> io::Result<()> {
     let color = global.colors(&io::stdout());
     writeln!(out, "{}", painted(&layout.headline, BOLD, color))?;
-    let mut names = HostNames::new(brief);
+    let mut names = HostNames::for_text(brief);
     if !layout.hosts.is_empty() && !brief.is_verbose {
         writeln!(out, "  {}", names.list(&layout.hosts, width().saturating_sub(2)))?;
     }

@@ -8,8 +8,9 @@ use strata_diagnostics::{Diagnostic, Diagnostics, SourceMap};
 use strata_site::AnyFleet;
 use strata_site::records::{self, list, number, record};
 use strata_site::samples::label;
-use strata_site::search::{FoundValue, ValueIndex, Words};
+use strata_site::search::{FoundValue, ValueIndex, ValueReach, Words};
 use strata_value::Value;
+use strata_value::written_path::WrittenPath;
 use strata_workspace::Settings;
 
 use crate::fleet::{self, FleetOptions};
@@ -19,16 +20,16 @@ use crate::output::brief::{Brief, aligned, count, first_of, painted};
 use crate::report::{Failure, Report, Status, one_line};
 use crate::terminal;
 
-/// The matches of each kind that the text shows, unless `--verbose` is given.
+/// The matches of each kind that a terminal shows, unless `--verbose` is given.
 const SHOWN: usize = 20;
 
-/// Find keys, values and hosts by a part of their text
+/// Find keys, paths, values and hosts by a part of their text
 ///
 /// A match has all the words, in any letter case. Values are searched as they are written, with the
-/// names inside them, and as hosts get them from tokens. Secrets, facts and code are not searched.
+/// paths inside them, and as hosts get them from tokens. Secrets, facts and code are not searched.
 #[derive(clap::Args, Debug)]
 pub(crate) struct Args {
-    /// The words to find, for example `10.0.0.7` or `web port`
+    /// The words to find, for example `10.0.0.7`, `db.host` or `web port`
     #[arg(value_name = "TEXT", required = true)]
     words: Vec<String>,
     /// Output format
@@ -129,10 +130,22 @@ fn not_searched(index: &ValueIndex) -> Diagnostics {
 impl<'f> Matches<'f> {
     fn new(fleet: &'f dyn AnyFleet, index: &ValueIndex, words: &'f Words) -> Self {
         let names = |ranked: Vec<(_, _)>| ranked.into_iter().map(|(_, name)| name).collect();
+        let mut keys: Vec<_> = names(words.best(fleet.keys()));
+        // The path of a root key may have quotes, or start with `var`.
+        if let Ok(path) = WrittenPath::to_one_value(words.text()) {
+            let is_meant = |key: &&str| {
+                let steps = path.below(key).or_else(|| path.below(&fleet.path_of_key(key)));
+                steps.is_some_and(<[_]>::is_empty)
+            };
+            let meant = fleet.keys().into_iter().find(is_meant);
+            if let Some(key) = meant.filter(|key| !keys.contains(key)) {
+                keys.insert(0, key);
+            }
+        }
         Self {
             fleet,
             words,
-            keys: names(words.best(fleet.keys())),
+            keys,
             values: index.find(words, usize::MAX).1,
             hosts: names(words.best(fleet.names().into_iter().map(label))),
         }
@@ -140,18 +153,20 @@ impl<'f> Matches<'f> {
 
     fn text(&self, global: Global) -> String {
         let brief = Brief { names: &[], is_verbose: global.verbose };
-        let shown = brief.at_most(SHOWN);
-        let key = |key: &&str| [one_line(key), brief.locations(&self.fleet.definitions(key))];
-        let value = |found: &FoundValue| {
+        let shown = brief.at_most_names(SHOWN);
+        let key = |key: &&str| {
+            [one_line(&self.fleet.path_of_key(key)), brief.locations(&self.fleet.definitions(key))]
+        };
+        let value = |(found, reach): (&FoundValue, ValueReach)| {
             [
-                one_line(&found.path),
+                one_line(&found.printed_path),
                 found.excerpt(self.words).map(|it| brief.value(&it)).unwrap_or_default(),
                 brief.locations([&found.location]),
-                count(self.readers(found), self.fleet.noun()),
+                reach_in_words(reach, self.fleet.noun()),
             ]
         };
         let keys = lines(self.keys.iter().take(shown).map(key).collect());
-        let values = lines(self.values.iter().take(shown).map(value).collect());
+        let values = lines(self.values_with_reach(shown).map(value).collect());
         let hosts = self.hosts.iter().take(shown).map(|name| one_line(name)).collect();
 
         let color = global.colors(&io::stdout());
@@ -175,9 +190,10 @@ impl<'f> Matches<'f> {
         text
     }
 
-    /// Counts the hosts that read the file of a value. Another level may still win for them.
-    fn readers(&self, found: &FoundValue) -> usize {
-        self.fleet.file(&found.location.file).map_or(0, |file| file.readers().len())
+    /// Lists the first values. Only those need lookups.
+    fn values_with_reach(&self, limit: usize) -> impl Iterator<Item = (&FoundValue, ValueReach)> {
+        let values = &self.values[..limit.min(self.values.len())];
+        values.iter().zip(ValueReach::of_all(self.fleet, values))
     }
 
     fn fields(&self) -> [(&'static str, Value); 3] {
@@ -185,15 +201,32 @@ impl<'f> Matches<'f> {
             let locations = records::locations(&self.fleet.definitions(key));
             record([("key", Value::string(*key)), ("locations", locations)])
         };
-        let value = |found: &FoundValue| {
-            record(found.fields().into_iter().chain([("readers", number(self.readers(found)))]))
+        let value = |(found, reach): (&FoundValue, ValueReach)| {
+            let mut fields = found.fields();
+            fields.extend([("readers", number(reach.readers)), ("hosts", number(reach.hosts))]);
+            if reach.undecided > 0 {
+                fields.push(("undecided", number(reach.undecided)));
+            }
+            record(fields)
         };
         [
             ("keys", list(self.keys.iter().map(key))),
-            ("values", list(self.values.iter().map(value))),
+            ("values", list(self.values_with_reach(usize::MAX).map(value))),
             ("hosts", list(self.hosts.iter().map(|name| Value::string(*name)))),
         ]
     }
+}
+
+/// Says for example "2 hosts, overridden for 1".
+fn reach_in_words(reach: ValueReach, noun: &str) -> String {
+    let mut words = count(reach.hosts, noun);
+    if reach.overridden > 0 {
+        let _ = write!(words, ", overridden for {}", reach.overridden);
+    }
+    if reach.undecided > 0 {
+        let _ = write!(words, ", unknown for {}", reach.undecided);
+    }
+    words
 }
 
 fn lines<const N: usize>(rows: Vec<[String; N]>) -> Vec<String> {

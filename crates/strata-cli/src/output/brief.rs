@@ -34,7 +34,7 @@ impl Brief<'_> {
     pub(crate) fn hosts(self, hosts: &[HostId]) -> String {
         let name = |host: &HostId| one_line(self.names[*host as usize]);
         match hosts {
-            [first, .., last] if hosts.len() > MAX_NAMES => {
+            [first, .., last] if hosts.len() > self.at_most_names(MAX_NAMES) => {
                 format!("{} … {}", name(first), name(last))
             }
             _ => hosts.iter().map(name).collect::<Vec<_>>().join(", "),
@@ -44,6 +44,11 @@ impl Brief<'_> {
     /// Returns how many items to show.
     pub(crate) const fn at_most(self, items: usize) -> usize {
         if self.is_verbose { usize::MAX } else { items }
+    }
+
+    /// Returns how many names to show. A program that reads a pipe would miss the others.
+    pub(crate) fn at_most_names(self, names: usize) -> usize {
+        if crate::terminal::columns().is_none() { usize::MAX } else { self.at_most(names) }
     }
 
     pub(crate) fn value(self, value: &Value) -> String {
@@ -67,7 +72,7 @@ impl Brief<'_> {
 
     pub(crate) fn locations<'l>(self, all: impl IntoIterator<Item = &'l Location>) -> String {
         let mut all = all.into_iter();
-        let shown = all.by_ref().take(self.at_most(MAX_LOCATIONS));
+        let shown = all.by_ref().take(self.at_most_names(MAX_LOCATIONS));
         let shown = shown.map(|it| one_line(&it.to_string())).collect::<Vec<_>>().join(", ");
         match all.count() {
             0 => shown,
@@ -92,7 +97,8 @@ impl Brief<'_> {
     }
 }
 
-fn text(value: &Value) -> String {
+/// Writes a whole value on one line.
+pub(crate) fn text(value: &Value) -> String {
     if value.marks().is_empty() { one_line(&json(value)) } else { SENSITIVE.to_owned() }
 }
 

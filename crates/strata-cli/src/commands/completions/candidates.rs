@@ -5,12 +5,16 @@
 use std::collections::HashSet;
 use std::ffi::OsString;
 use std::path::{Path, PathBuf};
-use std::sync::OnceLock;
+use std::sync::{Arc, OnceLock};
 
 use clap::{ArgMatches, CommandFactory as _, Parser};
 use clap_complete::{ArgValueCandidates, CompletionCandidate};
 use strata_diagnostics::{Diagnostics, SourceMap, messages};
+use strata_hiera::LookupKey;
+use strata_site::AnyFleet;
 use strata_site::lint::Rule;
+use strata_site::paths::parts_of;
+use strata_value::Value;
 use strata_workspace::{Settings, Sites, Workspace};
 
 use crate::directories;
@@ -19,7 +23,11 @@ use crate::fleet::FleetOptions;
 /// The words before the cursor. `clap_complete` does not pass them on.
 static CONTEXT: OnceLock<Vec<String>> = OnceLock::new();
 
-pub(super) fn set_context(words: &[String]) {
+/// The word at the cursor.
+static WORD: OnceLock<String> = OnceLock::new();
+
+pub(super) fn set_context(words: &[String], word: &str) {
+    WORD.get_or_init(|| word.to_owned());
     CONTEXT.get_or_init(|| words.to_vec());
     if let Some(directory) = typed().and_then(|typed| values(&typed, "working_directory").pop()) {
         // If it does not exist, the command itself will say so.
@@ -27,19 +35,64 @@ pub(super) fn set_context(words: &[String]) {
     }
 }
 
-/// The keys of the selected hosts.
+/// The root keys of the selected hosts.
 pub(crate) fn keys() -> ArgValueCandidates {
+    from_site(|workspace| Ok(fleet_of(workspace)?.keys().into_iter().map(str::to_owned).collect()))
+}
+
+/// The paths of the selected hosts' values, up to the end of the step at the cursor.
+pub(crate) fn paths() -> ArgValueCandidates {
     from_site(|workspace| {
-        let fleet = if workspace.about().has_samples {
-            workspace.fleet_or_stand_in()?
-        } else {
-            workspace.any_fleet()?
-        };
-        // Without quotes, a dot would dig into a value.
-        let written =
-            |key: &str| if key.contains('.') { format!("\"{key}\"") } else { key.to_owned() };
-        Ok(fleet.keys().into_iter().map(written).collect())
+        let word = WORD.get().map_or("", String::as_str);
+        let fleet = fleet_of(workspace)?;
+        let mut paths = Vec::new();
+        for key in fleet.keys() {
+            let mut path = fleet.path_of_key(key);
+            // A variable of a stack needs no `var`.
+            if path.strip_prefix("var.") == Some(key)
+                && !word.is_empty()
+                && !path.starts_with(word)
+                && !word.starts_with("var.")
+            {
+                key.clone_into(&mut path);
+            }
+            if is_inside(word, &path) {
+                for row in fleet.rows(&LookupKey::root_only(key), None, None)? {
+                    row.state
+                        .value()
+                        .into_iter()
+                        .for_each(|value| add_parts(&mut paths, &path, value, word));
+                }
+            } else {
+                paths.push(path);
+            }
+        }
+        Ok(paths)
     })
+}
+
+/// Adds the paths of a value's parts, and enters the one that the word goes on with.
+fn add_parts(paths: &mut Vec<String>, outer: &str, value: &Value, word: &str) {
+    for (name, part) in parts_of(value) {
+        let path = name.after(outer);
+        if is_inside(word, &path) {
+            add_parts(paths, &path, part, word);
+        } else {
+            paths.push(path);
+        }
+    }
+}
+
+fn is_inside(word: &str, path: &str) -> bool {
+    word.strip_prefix(path).is_some_and(|rest| rest.starts_with(['.', '[']))
+}
+
+fn fleet_of(workspace: &Workspace) -> Result<Arc<dyn AnyFleet>, Diagnostics> {
+    if workspace.about().has_samples {
+        Ok(workspace.fleet_or_stand_in()?)
+    } else {
+        workspace.any_fleet()
+    }
 }
 
 pub(crate) fn hosts() -> ArgValueCandidates {

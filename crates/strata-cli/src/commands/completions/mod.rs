@@ -68,7 +68,7 @@ impl Shell {
 
 fn answer(shell: Shell, text: &str) -> String {
     let line = Line::parse(text, shell);
-    candidates::set_context(&line.before);
+    candidates::set_context(&line.before, &line.word);
     let words = line.before.iter().chain([&line.word]).map(Into::into).collect();
     let here = env::current_dir().ok();
     let found = clap_complete::engine::complete(

@@ -1,21 +1,30 @@
-//! `--key`: selects the keys to compare, and notices a glob that matches none.
+//! `--key` and `--path`: select the keys to compare, and notice a selector that matches none.
 
+use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
 
 use globset::{Glob, GlobMatcher};
 use strata_diagnostics::{Diagnostic, Diagnostics};
 use strata_site::search::similar_key;
+use strata_site::{AnyFleet, State};
+use strata_value::written_path::WrittenPath;
 use strata_workspace::{DiffRequest, SiteDiff, Workspace};
 
 use crate::report::one_line;
 
 pub(super) struct KeyFilter<'k> {
-    globs: Vec<KeyGlob<'k>>,
+    selectors: Vec<KeySelector<'k>>,
 }
 
-struct KeyGlob<'k> {
-    matcher: &'k GlobMatcher,
+struct KeySelector<'k> {
+    pattern: KeyPattern<'k>,
     has_matched: AtomicBool,
+}
+
+#[derive(Clone, Copy)]
+enum KeyPattern<'k> {
+    Glob(&'k GlobMatcher),
+    Path(&'k WrittenPath),
 }
 
 pub(super) fn glob(text: &str) -> Result<GlobMatcher, String> {
@@ -23,21 +32,23 @@ pub(super) fn glob(text: &str) -> Result<GlobMatcher, String> {
 }
 
 impl<'k> KeyFilter<'k> {
-    pub(super) fn new(matchers: &'k [GlobMatcher]) -> Self {
-        let glob = |matcher| KeyGlob { matcher, has_matched: AtomicBool::new(false) };
-        Self { globs: matchers.iter().map(glob).collect() }
+    pub(super) fn new(globs: &'k [GlobMatcher], paths: &'k [WrittenPath]) -> Self {
+        let patterns = globs.iter().map(KeyPattern::Glob).chain(paths.iter().map(KeyPattern::Path));
+        let selector = |pattern| KeySelector { pattern, has_matched: AtomicBool::new(false) };
+        Self { selectors: patterns.map(selector).collect() }
     }
 
-    /// Compares only these keys, and notes which globs match. Without globs, it compares all.
+    /// Compares only these keys, and notes which selectors match. Without any, it compares all.
     pub(super) fn review(
         &self,
         request: DiffRequest<'_>,
         site: &Workspace,
     ) -> Result<SiteDiff, Diagnostics> {
-        let is_wanted = |key: &str| self.selects(key);
+        let has_addresses = site.about().has_plans;
+        let is_wanted = |key: &str| self.selects(key, has_addresses);
         let awaits_key = || self.has_unmatched();
         let mut request = request;
-        if !self.globs.is_empty() {
+        if !self.selectors.is_empty() {
             request.keys = Some(&is_wanted);
             request.awaits_key = Some(&awaits_key);
         }
@@ -45,7 +56,14 @@ impl<'k> KeyFilter<'k> {
         if self.has_unmatched() {
             // The diff has asked only about the keys that may differ.
             for key in keys_of(&result) {
-                self.selects(key);
+                self.selects(key, has_addresses);
+            }
+        }
+        for selector in &self.selectors {
+            if let KeyPattern::Path(path) = selector.pattern
+                && leads_nowhere(path, site, &result)
+            {
+                selector.has_matched.store(false, Ordering::Relaxed);
             }
         }
         Ok(result)
@@ -55,48 +73,112 @@ impl<'k> KeyFilter<'k> {
         self.unmatched().next().is_some()
     }
 
-    /// Takes over the matches in one site. Returns whether there are any, or no globs at all.
+    /// Takes over the matches in one site. Returns whether there are any, or no selectors at all.
     pub(super) fn add_matches_of(&self, site: &Self) -> bool {
-        for (own, other) in self.globs.iter().zip(&site.globs) {
+        for (own, other) in self.selectors.iter().zip(&site.selectors) {
             own.has_matched.fetch_or(other.has_matched.load(Ordering::Relaxed), Ordering::Relaxed);
         }
-        self.globs.is_empty() || site.unmatched().count() < self.globs.len()
+        self.selectors.is_empty() || site.unmatched().count() < self.selectors.len()
     }
 
-    /// Fails for each glob that has matched no key. A job that guards a renamed key would pass forever.
+    /// Fails for each selector that has matched no key. A job that guards a renamed key would pass forever.
     pub(super) fn require_matches(&self, results: &[&SiteDiff]) -> Result<(), Diagnostics> {
         let mut errors = Diagnostics::new();
-        for glob in self.unmatched() {
-            errors.push(no_key(
-                glob.matcher.glob().glob(),
-                results.iter().flat_map(|it| keys_of(it)),
-            ));
+        for selector in self.unmatched() {
+            let keys = results.iter().flat_map(|result| keys_of(result));
+            errors.push(selector.pattern.no_match(keys));
         }
         if errors.is_empty() { Ok(()) } else { Err(errors) }
     }
 
+    /// Points to `--path` for each `--key` that is a path into a key of the result.
+    pub(super) fn widened_in(&self, result: &SiteDiff) -> Vec<Diagnostic> {
+        let groups = result.diff.groups.iter().chain(&result.diff.resources);
+        let changes = groups.flat_map(|group| &group.changes);
+        let mut notes = Vec::new();
+        for selector in &self.selectors {
+            let KeyPattern::Glob(glob) = selector.pattern else { continue };
+            let text = glob.glob().glob();
+            let mut keys = changes.clone().map(|change| change.edit.key.as_str());
+            if let Some(key) = keys.find(|key| is_below(text, key) && !glob.is_match(key)) {
+                let message = one_line(&format!("`--key {text}` compares all of `{key}`"));
+                let hint = "to compare only that value, use `--path` instead";
+                notes.push(Diagnostic::info("diff-whole-key", message).hint(hint));
+            }
+        }
+        notes
+    }
+
     /// Whether to compare a key. It also notes that the key exists.
-    fn selects(&self, key: &str) -> bool {
+    fn selects(&self, key: &str, has_addresses: bool) -> bool {
         let mut is_selected = false;
-        for glob in self.globs.iter().filter(|glob| glob.selects(key)) {
-            glob.has_matched.store(true, Ordering::Relaxed);
-            is_selected = true;
+        for selector in &self.selectors {
+            if selector.pattern.selects(key, has_addresses) {
+                selector.has_matched.store(true, Ordering::Relaxed);
+                is_selected = true;
+            }
         }
         is_selected
     }
 
-    fn unmatched(&self) -> impl Iterator<Item = &KeyGlob<'k>> {
-        self.globs.iter().filter(|glob| !glob.has_matched.load(Ordering::Relaxed))
+    fn unmatched(&self) -> impl Iterator<Item = &KeySelector<'k>> {
+        self.selectors.iter().filter(|selector| !selector.has_matched.load(Ordering::Relaxed))
     }
 }
 
-impl KeyGlob<'_> {
-    /// A path such as `db.host` or `apps[web]` selects all of its root key, which is the least that a diff compares.
-    /// An address such as `module.vpc` selects all below it.
-    fn selects(&self, key: &str) -> bool {
-        let text = self.matcher.glob().glob();
-        self.matcher.is_match(key) || is_below(text, key) || is_below(key, text)
+impl KeyPattern<'_> {
+    /// A path such as `db.host` or `apps[web]` selects its root key. An address such as `module.vpc` selects all below it.
+    fn selects(self, key: &str, has_addresses: bool) -> bool {
+        match self {
+            Self::Glob(glob) => {
+                let text = glob.glob().glob();
+                glob.is_match(key) || is_below(text, key) || is_below(key, text)
+            }
+            Self::Path(path) => {
+                path.below(key).is_some() || has_addresses && is_below(key, path.as_str())
+            }
+        }
     }
+
+    fn no_match<'r>(self, mut keys: impl Iterator<Item = &'r str> + Clone) -> Diagnostic {
+        let (message, name, advice) = match self {
+            Self::Glob(glob) => (
+                format!("no key matches `{}`", glob.glob()),
+                glob.glob().glob(),
+                "write a whole root key or address, with `*` for any characters",
+            ),
+            Self::Path(path) => (
+                format!("neither side has a value at `{path}`"),
+                path.steps()[0].key().unwrap_or_default(),
+                "`strata search` finds a path by any of its names",
+            ),
+        };
+        let hint = match similar_key(name, keys.clone()) {
+            Some(close) if !keys.any(|key| key == name) => {
+                format!("did you mean `{}`?", one_line(close))
+            }
+            _ => advice.to_owned(),
+        };
+        Diagnostic::error("diff-no-key", message).hint(hint)
+    }
+}
+
+/// Whether a path starts with a key of the data, but no host has anything at its end.
+fn leads_nowhere(path: &WrittenPath, site: &Workspace, result: &SiteDiff) -> bool {
+    let mut fleets = result.fleets.clone();
+    if fleets.is_empty() && result.diff.is_empty() {
+        // A diff of stacks keeps no sides. It shows nothing, so the working tree stands for both.
+        fleets.extend(site.any_fleet().ok());
+    }
+    let has_root = |fleet: &Arc<dyn AnyFleet>| {
+        fleet.typed_key(path.as_str()).is_ok_and(|key| fleet.has_root_of(&key))
+    };
+    let lacks_path = |fleet: &Arc<dyn AnyFleet>| {
+        let Ok(key) = fleet.typed_key(path.as_str()) else { return false };
+        let rows = fleet.rows(&key, None, None).unwrap_or_default();
+        rows.iter().all(|row| row.state == State::Missing)
+    };
+    fleets.iter().any(has_root) && fleets.iter().all(lacks_path)
 }
 
 fn is_below(path: &str, parent: &str) -> bool {
@@ -105,12 +187,4 @@ fn is_below(path: &str, parent: &str) -> bool {
 
 fn keys_of(result: &SiteDiff) -> Vec<&str> {
     result.fleets.iter().flat_map(|fleet| fleet.keys()).collect()
-}
-
-fn no_key<'k>(glob: &str, keys: impl Iterator<Item = &'k str> + Clone) -> Diagnostic {
-    let hint = match similar_key(glob, keys) {
-        Some(close) => format!("did you mean `{}`?", one_line(close)),
-        None => "write a whole root key or address, with `*` for any characters".to_owned(),
-    };
-    Diagnostic::error("diff-no-key", format!("no key matches `{glob}`")).hint(hint)
 }

@@ -9,6 +9,8 @@ use std::path::PathBuf;
 
 use globset::GlobMatcher;
 use strata_diagnostics::{Diagnostic, Diagnostics};
+use strata_site::diff::DiffPaths;
+use strata_value::written_path::WrittenPath;
 use strata_workspace::{DiffRequest, Settings, SiteDiff, Workspace};
 
 use crate::changes::{self, FormatOptions};
@@ -46,6 +48,9 @@ pub(crate) struct Args {
     /// Compare only the root keys that match, for example `'profile::web::*'`; repeatable; implies `--data-only`
     #[arg(long, value_name = "GLOB", value_parser = keys::glob, add = candidates::keys())]
     key: Vec<GlobMatcher>,
+    /// Compare only the value at this path, for example `web.image.tag`; repeatable; implies `--data-only`
+    #[arg(long, value_name = "PATH", value_parser = WrittenPath::to_one_value, conflicts_with = "key", add = candidates::paths())]
+    path: Vec<WrittenPath>,
     /// The results that give status 4
     #[arg(long, value_enum, value_name = "KIND", default_value_t = FailOn::Changes)]
     fail_on: FailOn,
@@ -57,7 +62,7 @@ pub(crate) struct Args {
     #[arg(long, value_name = "DIR", help_heading = "Terraform")]
     pub(crate) module: Option<PathBuf>,
     /// Print only the stacks that change or may, with the options for `tofu plan`
-    #[arg(long, conflicts_with_all = ["between", "module", "var_file", "set", "key", "stat", "limit", "fail_on"], help_heading = "Terraform")]
+    #[arg(long, conflicts_with_all = ["between", "module", "var_file", "set", "key", "path", "stat", "limit", "fail_on"], help_heading = "Terraform")]
     to_plan: bool,
     #[command(flatten)]
     module_options: ModuleOptions,
@@ -86,7 +91,7 @@ pub(crate) fn run(
     let mut results = ManuallyDrop::new(Vec::new());
     let mut failures = Vec::new();
     let mut format = args.format;
-    let keys = KeyFilter::new(&args.key);
+    let keys = KeyFilter::new(&args.key, &args.path);
     let mut lacking_keys = Vec::new();
     for (at, site) in sites.selected.iter().enumerate() {
         let mut request = args.request();
@@ -100,6 +105,7 @@ pub(crate) fn run(
                     report.list_sorted(of_sides.chain([&**site.sources()]));
                 }
                 result.notes.extend(unknown_keys(&result));
+                result.notes.extend(keys.widened_in(&result));
                 format.repeats_resources |= at == 0 && module::is_around_user(site);
                 results.push(result);
             }
@@ -136,6 +142,7 @@ impl Args {
         request.revisions = &self.revisions;
         request.is_staged = self.staged;
         request.is_data_only = self.data_only;
+        request.paths = DiffPaths::new(&self.path);
         if let [old, new] = &self.between[..] {
             request.between = Some([old, new]);
         }
@@ -149,7 +156,7 @@ impl Args {
         request: DiffRequest<'_>,
         all_keys: &KeyFilter<'_>,
     ) -> Result<(SiteDiff, bool), Diagnostics> {
-        let keys = KeyFilter::new(&self.key);
+        let keys = KeyFilter::new(&self.key, &self.path);
         let result = keys.review(request, site)?;
         // A key that only unselected hosts have is not misspelled, so one job can guard it for each environment.
         if keys.has_unmatched()

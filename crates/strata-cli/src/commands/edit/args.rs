@@ -19,7 +19,7 @@ use crate::input;
 /// or `-` for standard input and output.
 ///
 /// A PATH has names between dots, for example `module.web.version`, `ports[0]` or
-/// `containers[name=web].image`; see `strata query --help`. `set` adds what is missing, and `ports[+]` appends to a list.
+/// `containers[web].image`; see `strata query --help`. `set` adds what is missing, and `ports[+]` appends to a list.
 ///
 /// A VALUE is written as in the file, so a string in HCL needs its quotes or `--string`. `-` reads it
 /// from standard input, which keeps a secret out of the arguments.

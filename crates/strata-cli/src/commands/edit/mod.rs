@@ -126,6 +126,7 @@ fn outcome(
     let text = old.strip_prefix('\u{feff}').unwrap_or(&old);
     let file = sources.add(name.as_str(), text.into());
     let Some(outline) = files::outline(path, &request.files, &file)? else { return Ok(None) };
+    let selector = modules::selector_in(&name, &outline, &request.path);
     let mut trial = Trial::default();
     let is_chosen = &mut |part: Found<'_>| match &request.condition {
         Some(condition) => condition.keeps(&files::describe(part, &file), &mut trial),
@@ -133,11 +134,8 @@ fn outcome(
     };
     let (count, texts, warnings) = match &request.change {
         None => {
-            let texts: Vec<String> = outline
-                .find_where(&request.path, is_chosen)
-                .into_iter()
-                .map(Found::source)
-                .collect();
+            let texts: Vec<String> =
+                outline.find_where(&selector, is_chosen).into_iter().map(Found::source).collect();
             (texts.len(), texts, Diagnostics::new())
         }
         Some(change) => {
@@ -149,11 +147,8 @@ fn outcome(
                 }
                 _ => None,
             };
-            let changed = outline.change_where(
-                &request.path,
-                inside.as_ref().unwrap_or(change),
-                is_chosen,
-            )?;
+            let changed =
+                outline.change_where(&selector, inside.as_ref().unwrap_or(change), is_chosen)?;
             if changed.text != text && is_sops(&outline) {
                 return Err(Diagnostic::error(
                     "edit-refused",
@@ -170,7 +165,7 @@ fn outcome(
             )
         }
     };
-    let similar = (count == 0).then(|| outline.similar(&request.path)).flatten();
+    let similar = (count == 0).then(|| outline.similar(&selector)).flatten();
     Ok(Some(Outcome { name, old, texts, count, warnings, similar, trial }))
 }
 

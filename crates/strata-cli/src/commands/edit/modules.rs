@@ -5,12 +5,30 @@ use std::path::{Path, PathBuf};
 
 use strata_diagnostics::{Diagnostic, Diagnostics};
 use strata_edit::convert::Dialect;
-use strata_edit::select::Selector;
+use strata_edit::select::{Outline, Selector};
 use strata_files::path::{PathExt as _, join};
 use strata_files::{Disk, Entries, Files, Memory};
 use strata_terraform::declaring_files;
 
 use crate::report::one_line;
+
+/// Translates the address of a variable or a local, as other commands print it, to its path in a file.
+///
+/// `var.size` is `size` in a variable file, and `inputs.size` in a file of Terragrunt.
+pub(super) fn selector_in(file_name: &str, outline: &Outline, selector: &Selector) -> Selector {
+    let has = |name: &str| name.parse().is_ok_and(|path| !outline.find(&path).is_empty());
+    let text = selector.to_string();
+    let translated = match text.split_once('.') {
+        Some((start, _)) if has(start) => None,
+        Some(("var", rest)) if Dialect::of_file(file_name) == Some(Dialect::Variables) => {
+            Some(rest.to_owned())
+        }
+        Some(("var", rest)) if has("inputs") => Some(format!("inputs.{rest}")),
+        Some(("local", rest)) if has("locals") => Some(format!("locals.{rest}")),
+        _ => None,
+    };
+    translated.and_then(|text| text.parse().ok()).unwrap_or_else(|| selector.clone())
+}
 
 /// Lists the files in which a path must not add a local, because another one of `paths` declares it.
 pub(super) fn without_the_local<'p>(
@@ -18,12 +36,14 @@ pub(super) fn without_the_local<'p>(
     selector: &Selector,
 ) -> BTreeSet<&'p Path> {
     let mut others = BTreeSet::new();
-    let Some(local) = selector.leading_names(2).filter(|names| names[0] == "locals") else {
+    let Some(local) =
+        selector.leading_names(2).filter(|names| matches!(names[0], "locals" | "local"))
+    else {
         return others;
     };
     for (directory, members) in modules(paths.iter().map(PathBuf::as_path)) {
         let declared = declaring_files(&Disk::unconfined(), &directory);
-        let Some(homes) = declared.get(&local.join(".")) else { continue };
+        let Some(homes) = declared.get(&format!("locals.{}", local[1])) else { continue };
         let is_home =
             |path: &Path| homes.iter().any(|home| Path::new(home).file_name() == path.file_name());
         if members.iter().any(|path| is_home(path)) {

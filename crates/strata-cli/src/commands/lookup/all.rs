@@ -29,7 +29,7 @@ impl Command<'_> {
                 None => self.host.query_key(key, query),
                 Some(detail) => {
                     let explanation = self.host.explain(key, query);
-                    self.add_explanation(&explanation, detail.into(), &mut text, &mut values);
+                    self.add_explanation(key, &explanation, detail.into(), &mut text, &mut values);
                     explanation.result
                 }
             };

@@ -6,12 +6,12 @@ use std::sync::Arc;
 use clap::ValueEnum;
 use strata_diagnostics::{Diagnostic, Diagnostics};
 use strata_hiera::Detail;
-use strata_hiera::{Dialect, LookupKey};
 use strata_site::AnyFleet;
 use strata_value::{Key, Map, Value};
 use strata_workspace::lookup::LookupOptions;
 use strata_workspace::{Options, Settings, Sites, Workspace, compile, only_for_hiera};
 
+use super::format::LookupFormat;
 use crate::commands::completions::candidates;
 use crate::global::{Global, MessageFormat};
 use crate::hosts::{NewHostOptions, SelectOptions, VariableOptions};
@@ -26,13 +26,13 @@ use crate::tree::TreeOptions;
 #[derive(clap::Args, Debug)]
 #[expect(clippy::struct_excessive_bools, reason = "command-line flags")]
 pub(crate) struct Args {
-    /// Keys to look up; dots dig into a value, for example `profile::users.alice.uid`
-    #[arg(value_name = "KEY", required_unless_present_any = ["all", "explain_options"], add = candidates::keys())]
+    /// Keys or paths to look up, for example `db.host` or `apps[web].port`
+    #[arg(value_name = "KEY", required_unless_present_any = ["all", "explain_options"], add = candidates::paths())]
     pub(crate) keys: Vec<String>,
-    /// Print every key of the host, each with its own merge
+    /// Print every key; with `--hosts`, a table of the values that differ
     ///
-    /// `--merge` gives all of them another one.
-    #[arg(long, conflicts_with_all = ["keys", "default", "value_type", "explain_options"])]
+    /// Each key has its own merge, unless `--merge` gives all of them another one. Paths narrow the table.
+    #[arg(long, conflicts_with_all = ["default", "value_type", "explain_options"])]
     pub(crate) all: bool,
 
     #[command(flatten)]
@@ -74,7 +74,7 @@ pub(crate) struct Args {
     pub(crate) value_type: Option<String>,
     /// Output format [default: json, pretty on a terminal]
     #[arg(long, value_enum, help_heading = "Result")]
-    format: Option<Format>,
+    pub(super) format: Option<LookupFormat>,
     /// Output format, as `puppet lookup` names it
     #[arg(long, value_enum, conflicts_with = "format", alias = "render_as", hide = true)]
     render_as: Option<RenderAs>,
@@ -165,10 +165,7 @@ impl Args {
 
     /// Opens the sites that have the hosts and one of the keys.
     pub(crate) fn sites(&self, site: &Settings) -> Result<Vec<Workspace>, Diagnostics> {
-        if self.all && self.follows_code() {
-            let error = Diagnostic::error("usage", "`--merge code` needs a key");
-            return Err(error.hint("name one instead of `--all`, or pass `--merge deep`").into());
-        }
+        self.check()?;
         let mut sites = Sites::with_keys(site, &self.plain()?, &self.keys)?.selected;
         if let Some(option) = self.hiera_option() {
             sites.retain(|site| site.about().has_classes);
@@ -180,6 +177,37 @@ impl Args {
             sites.iter_mut().try_for_each(Workspace::prefer_one_host)?;
         }
         Ok(sites)
+    }
+
+    /// Rejects the options that are only for the table, or not for it.
+    fn check(&self) -> Result<(), Diagnostics> {
+        let is_for_table = matches!(self.format, Some(LookupFormat::Markdown | LookupFormat::Csv));
+        let (message, hint) = if self.wants_table() {
+            if self.explain.is_some() || self.strict() {
+                (
+                    "the table takes neither `--explain` nor `--strict`",
+                    "look up one path without `--all`",
+                )
+            } else if self.reveal && self.format == Some(LookupFormat::Markdown) {
+                ("Markdown never shows secrets", "remove `--reveal`")
+            } else {
+                return Ok(());
+            }
+        } else if is_for_table {
+            ("this format is only for the table", "add `--all --hosts`")
+        } else if self.all && !self.keys.is_empty() {
+            ("`--all` takes a path only with `--hosts`", "remove `--all` to look up that path")
+        } else if self.all && self.follows_code() {
+            ("`--merge code` needs a key", "name one instead of `--all`, or pass `--merge deep`")
+        } else {
+            return Ok(());
+        };
+        Err(Diagnostic::error("usage", message).hint(hint).into())
+    }
+
+    /// Whether to show the values that differ between the selected hosts.
+    pub(crate) const fn wants_table(&self) -> bool {
+        self.all && self.hosts
     }
 
     pub(super) fn for_one_host(&self, global: Global) -> Result<LookupOptions, Diagnostics> {
@@ -242,7 +270,10 @@ impl Args {
             RenderAs::Json => Format::Json,
             RenderAs::Yaml => Format::Yaml,
         });
-        self.format.or(renamed).unwrap_or(Format::Json)
+        match self.format {
+            Some(LookupFormat::Data(format)) => format,
+            _ => renamed.unwrap_or(Format::Json),
+        }
     }
 
     pub(crate) fn wants_data(&self) -> bool {
@@ -271,9 +302,9 @@ impl Args {
         }
         let Some(merge) = &self.merge else { return Ok(None) };
         if self.follows_code() {
-            let keys =
-                self.keys.iter().filter_map(|key| LookupKey::parse(key, Dialect::Puppet7).ok());
-            return Ok(keys.into_iter().find_map(|key| fleet?.merging_call(&key)?.merge));
+            let Some(fleet) = fleet else { return Ok(None) };
+            let mut keys = self.keys.iter().filter_map(|key| fleet.typed_key(key).ok());
+            return Ok(keys.find_map(|key| fleet.merging_call(&key)?.merge));
         }
         let mut options = vec![("strategy", Value::string(merge.as_str()))];
         if let Some(prefix) = &self.knockout_prefix {

@@ -15,6 +15,7 @@ pub(super) struct Explainer<'e> {
     /// It knows the kind of site, and which of the values that lost are secrets.
     pub fleet: Option<&'e dyn AnyFleet>,
     pub host: HostId,
+    pub key: &'e LookupKey,
     pub sources: &'e SourceMap,
     pub dialect: Dialect,
     pub global: Global,
@@ -36,7 +37,7 @@ impl Explainer<'_> {
 
     /// Returns what one level has for the key.
     fn written(&self, explanation: &Explanation, origin: Origin) -> Option<Value> {
-        let key = LookupKey::parse(&explanation.key, self.dialect).ok()?;
+        let key = &self.fleet?.own_key(self.key);
         let (_, whole) = self.fleet?.written(self.host, &key.root().to_string(), origin)?;
         let whole = whole?;
         let part =

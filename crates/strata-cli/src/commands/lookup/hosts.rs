@@ -7,19 +7,18 @@ use std::sync::Arc;
 use strata_diagnostics::{Diagnostic, Diagnostics, SourceMap};
 use strata_hiera::{Dialect, Explanation, LookupKey, Query};
 use strata_site::records::{self, list, number, record};
-use strata_site::search::similar_key;
 use strata_site::{AnyFleet, Row, State};
 use strata_value::{Marks, Value};
 use strata_workspace::Workspace;
 
 use super::explain::Explainer;
-use super::{Args, NOT_FOUND_HINT, not_found, variables};
+use super::{Args, not_found, variables};
 use crate::global::Global;
 use crate::output::brief::{Brief, aligned, count, first_of, painted};
 use crate::report::{Failure, Report, Status, one_line};
 use crate::{fleet, output, terminal};
 
-struct Table<'a> {
+struct KeyRows<'a> {
     args: &'a Args,
     workspace: &'a Workspace,
     key: LookupKey,
@@ -42,21 +41,22 @@ pub(super) fn run(
         ));
     }
     let sources = workspace.sources();
-    let table = match report.while_asking(workspace, "looking up", || Table::new(args, workspace)) {
-        Ok(table) => table,
+    let found = match report.while_asking(workspace, "looking up", || KeyRows::new(args, workspace))
+    {
+        Ok(found) => found,
         Err(errors) => return Ok(report.errors(&errors, sources)),
     };
-    let (status, mut messages) = table.verdict();
+    let (status, mut messages) = found.verdict();
     messages.extend(Workspace::notes_on_rows(
-        &*table.fleet,
-        &table.key,
-        &table.rows,
+        &*found.fleet,
+        &found.key,
+        &found.rows,
         args.merge.is_some(),
     ));
     if args.wants_data() {
-        output::print(&table.record(), args.format(), global)?;
+        output::print(&found.record(), args.format(), global)?;
     } else {
-        terminal::show_text(&table.text(global), global)?;
+        terminal::show_text(&found.text(global), global)?;
     }
     report.show(&messages, sources);
     if global.verbose {
@@ -65,11 +65,11 @@ pub(super) fn run(
     Ok(status)
 }
 
-impl<'a> Table<'a> {
+impl<'a> KeyRows<'a> {
     fn new(args: &'a Args, workspace: &'a Workspace) -> Result<Self, Diagnostics> {
         let dialect = workspace.options().tree.dialect();
-        let key = LookupKey::parse(&args.keys[0], dialect).map_err(|error| *error)?;
         let fleet = workspace.any_fleet()?;
+        let key = fleet.typed_key(&args.keys[0]).map_err(|error| *error)?;
         let merge = args.merge_option(Some(&*fleet))?;
         let default = args.default.as_deref().map(Value::string);
         let mut rows = fleet.rows(&key, merge.as_ref(), default.as_ref())?;
@@ -105,15 +105,7 @@ impl<'a> Table<'a> {
     }
 
     fn not_found(&self) -> Diagnostic {
-        let (root, keys) = (self.key.root().to_string(), self.fleet.keys());
-        let hint = match similar_key(&root, keys.iter().copied()) {
-            _ if keys.contains(root.as_str()) => format!("look up `{root}` to see its value"),
-            Some(close) => format!("did you mean `{}`?", one_line(close)),
-            None => NOT_FOUND_HINT.to_owned(),
-        };
-        let noun = self.fleet.plain_noun();
-        let message = format!("no {noun} has the key `{}`", self.key.as_str());
-        let error = Diagnostic::error("hiera-not-found", message).hint(hint);
+        let error = not_found::on_no_host(&*self.fleet, &self.key);
         let error = not_found::with_other_sites(error, self.workspace, &self.args.keys);
         not_found::with_reasons(error, &*self.fleet, 0, &self.key, self.merge.as_ref())
     }
@@ -149,8 +141,14 @@ impl<'a> Table<'a> {
             if let Some(detail) = self.args.explain {
                 let (explanation, sources) = self.explain(row);
                 let fleet = Some(&*self.fleet);
-                let explainer =
-                    Explainer { fleet, host: row.hosts[0], sources, dialect: self.dialect, global };
+                let explainer = Explainer {
+                    fleet,
+                    host: row.hosts[0],
+                    key: &self.key,
+                    sources,
+                    dialect: self.dialect,
+                    global,
+                };
                 let text = explainer.text(&explanation, detail.into())
                     + &variables::text(&*self.fleet, row.hosts[0], false);
                 let text = text.replace('\n', "\n  ");

@@ -3,9 +3,11 @@
 mod all;
 mod args;
 mod explain;
+mod format;
 mod hosts;
 mod not_found;
 pub(crate) mod open;
+mod table;
 mod variables;
 mod vault;
 
@@ -38,6 +40,9 @@ pub(crate) fn run(
 ) -> Result<Status, Failure> {
     // Freeing a large site takes time, and the program is about to end.
     let mut sites = &*args.sites(site)?.leak();
+    if args.wants_table() {
+        return table::run(args, sites, global, report);
+    }
     // Only text has room for the answers of several sites.
     if !args.wants_hosts(&sites[0]) || args.wants_data() {
         sites = fleet::only_first(sites, report);
@@ -152,8 +157,7 @@ impl Command<'_> {
             }
         }
         if self.args.blame {
-            let key = LookupKey::parse(&answer.key, self.host.dialect())
-                .map_err(|it| Diagnostics::from(*it))?;
+            let key = self.host.typed_key(&answer.key)?;
             self.blame(&[(key, answer.value)])?;
         } else {
             self.print(&answer.value)?;
@@ -167,7 +171,7 @@ impl Command<'_> {
             self.workspace,
             &self.args.keys,
         );
-        let key = LookupKey::parse(keys[0], self.host.dialect()).ok();
+        let key = self.host.typed_key(keys[0]).ok();
         let Some(key) = key.filter(not_found::may_have_reason) else { return error };
         if let Some(fleet) = self.host.fleet() {
             return not_found::with_reasons(error, fleet, 0, &key, merge);
@@ -217,10 +221,10 @@ impl Command<'_> {
 
     fn explain(&self, query: &Query<'_>) -> Result<Status, Failure> {
         let keys: Vec<&str> = self.args.keys.iter().map(String::as_str).collect();
-        let parsed = keys.iter().map(|key| LookupKey::parse(key, self.host.dialect()));
+        let parsed = keys.iter().map(|key| self.host.typed_key(key));
         let keys = match parsed.collect::<Result<Vec<_>, _>>() {
             Ok(keys) => keys,
-            Err(error) => return Ok(self.failed((*error).into())),
+            Err(errors) => return Ok(self.failed(errors)),
         };
         let mut out = String::new();
         let mut values = Vec::new();
@@ -241,7 +245,7 @@ impl Command<'_> {
             for key in &keys {
                 let explanation = self.host.explain(key, query);
                 status = status_of_explanation(&explanation);
-                self.add_explanation(&explanation, detail.into(), &mut out, &mut values);
+                self.add_explanation(key, &explanation, detail.into(), &mut out, &mut values);
                 if let Err(more) = &explanation.result {
                     errors.extend(more.clone());
                 }
@@ -258,6 +262,7 @@ impl Command<'_> {
 
     fn add_explanation(
         &self,
+        key: &LookupKey,
         explanation: &Explanation,
         detail: Detail,
         out: &mut String,
@@ -274,7 +279,8 @@ impl Command<'_> {
             values.push(fleet.map_or(value.clone(), |it| variables::added_to(&value, it, 0)));
         } else {
             let dialect = self.host.dialect();
-            let explainer = Explainer { fleet, host: 0, sources, dialect, global: self.global };
+            let explainer =
+                Explainer { fleet, host: 0, key, sources, dialect, global: self.global };
             out.push_str(&explainer.text(explanation, detail));
             if let Some(fleet) = fleet.filter(|_| !self.args.all) {
                 out.push_str(&variables::text(fleet, 0, self.global.verbose));
@@ -326,8 +332,7 @@ fn missing_keys(host: &dyn HostLookup, keys: &[&str]) -> Diagnostic {
     };
     let found = Diagnostic::error("hiera-not-found", message);
     let first = keys.first().copied().unwrap_or_default();
-    let key =
-        LookupKey::parse(first, host.dialect()).unwrap_or_else(|_| LookupKey::root_only(first));
+    let key = host.typed_key(first).unwrap_or_else(|_| LookupKey::root_only(first));
     let names = host.sibling_keys(&key);
     let root = key.root().to_string();
     if names.iter().any(|name| name.as_str() == root) {

@@ -2,11 +2,28 @@
 
 use strata_diagnostics::{Diagnostic, did_you_mean, one_line};
 use strata_hiera::{Dialect, LookupKey, Outcome, Query, Segment};
+use strata_site::search::similar_key;
 use strata_site::{AnyFleet, HostId};
 use strata_value::Value;
 use strata_workspace::{Options, Sites, Workspace};
 
+use super::NOT_FOUND_HINT;
 use crate::fleet;
+
+/// Says that no host of a fleet has a key.
+pub(super) fn on_no_host(fleet: &dyn AnyFleet, key: &LookupKey) -> Diagnostic {
+    let root = fleet.own_key(key).root().to_string();
+    let keys = fleet.keys();
+    let hint = match similar_key(&root, keys.iter().copied()) {
+        _ if keys.contains(root.as_str()) => {
+            format!("look up `{}` to see its value", fleet.path_of_key(&root))
+        }
+        Some(close) => format!("did you mean `{}`?", fleet.path_of_key(close)),
+        None => NOT_FOUND_HINT.to_owned(),
+    };
+    let message = format!("no {} has the key `{}`", fleet.plain_noun(), key.as_str());
+    Diagnostic::error("hiera-not-found", message).hint(one_line(&hint))
+}
 
 /// Whether [`with_reasons`] can add anything, which takes the Puppet code.
 pub(super) fn may_have_reason(key: &LookupKey) -> bool {

@@ -73,6 +73,9 @@ fn address(args: &Args, workspace: &Workspace, server: &Record) -> Address {
         route.with("node", selected.names.join(" ")).with("where", condition)
     };
     let address = match (host, args.keys.first().cloned()) {
+        (_, path) if args.wants_table() => {
+            with_selection(Route::Table).with("path", path.unwrap_or_default())
+        }
         (Some(host), Some(key)) => Route::Key(host, key).into(),
         (Some(host), None) => Route::Host(host).into(),
         (None, Some(key)) => with_selection(Route::Values(key)),

@@ -19,7 +19,7 @@ use crate::report::one_line;
 /// Writes lists of hosts.
 ///
 /// It takes each name apart only once, because thousands of errors may each name thousands of hosts.
-pub(super) struct HostNames<'n> {
+pub(crate) struct HostNames<'n> {
     brief: Brief<'n>,
     /// The name of each host, once it has been taken apart.
     parsed: Vec<Option<ParsedName<'n>>>,
@@ -72,12 +72,17 @@ struct Family<'n> {
 }
 
 impl<'n> HostNames<'n> {
-    pub(super) fn new(brief: Brief<'n>) -> Self {
+    pub(crate) fn new(brief: Brief<'n>) -> Self {
         Self { brief, parsed: vec![None; brief.names.len()], family_numbers: HashMap::new() }
     }
 
+    /// Like [`Self::new`], but names all hosts in a pipe too.
+    pub(crate) fn for_text(brief: Brief<'n>) -> Self {
+        Self::new(Brief { is_verbose: brief.at_most_names(0) > 0, ..brief })
+    }
+
     /// Names some hosts within `columns`. With `--verbose`, it names all of them in full.
-    pub(super) fn list(&mut self, hosts: &[HostId], columns: usize) -> String {
+    pub(crate) fn list(&mut self, hosts: &[HostId], columns: usize) -> String {
         let mut names: Vec<_> = hosts.iter().map(|host| self.parse(*host as usize)).collect();
         names.sort_by_key(|name| name.rank);
         let text = if self.brief.is_verbose { in_full(&names) } else { shortened(&names, columns) };

@@ -1,0 +1,275 @@
+//! Writes tables for a terminal or a pipe.
+//!
+//! On a terminal, long values lose their middle until the columns fit. A path is never cut, because people
+//! paste it. If the columns still do not fit, each path lists its values instead:
+//!
+//! ```text
+//! db.host
+//!   "localhost"*   dev, test
+//!   "db.internal"  live
+//! ```
+
+use std::collections::HashMap;
+use std::io::{self, Write};
+
+use strata_site::table::{TableCell, TableRow, ValueTable};
+use strata_site::{HostId, State};
+use unicode_width::UnicodeWidthStr as _;
+
+use super::SiteTables;
+use super::cells::{Headings, MAX_COLUMNS, legend, listed, marks, result_text};
+use crate::global::Global;
+use crate::output::brief::{Brief, painted};
+use crate::output::host_names::HostNames;
+use crate::report::one_line;
+use crate::terminal;
+
+const GAP: usize = 3;
+
+/// A longer value does not widen its column.
+const MAX_VALUE: usize = 60;
+
+/// A value is not cut to less than this.
+const MIN_VALUE: usize = 14;
+
+/// In a list, a longer value has its hosts on the next line.
+const MAX_LISTED_VALUE: usize = 40;
+
+const BOLD: &str = "1";
+const FAINT: &str = "2";
+const BOLD_RED: &str = "1;31";
+const BOLD_YELLOW: &str = "1;33";
+
+/// The widths of a table's columns, without the gaps.
+struct Widths {
+    path: usize,
+    columns: Vec<usize>,
+}
+
+struct TableWriter<'w> {
+    out: &'w mut dyn Write,
+    /// The columns of the terminal. Without them, nothing is cut.
+    room: Option<usize>,
+    color: bool,
+    is_verbose: bool,
+    noun: &'static str,
+    names: HostNames<'w>,
+    /// The names of each set of hosts, by its address and the room for them. Many rows share a set.
+    written_names: HashMap<(*const HostId, usize), String>,
+}
+
+pub(super) fn write(all: &[SiteTables<'_>], global: Global, out: &mut dyn Write) -> io::Result<()> {
+    let color = global.colors(&io::stdout());
+    let mut is_first = true;
+    for site in all {
+        let mut writer = TableWriter {
+            out: &mut *out,
+            room: terminal::columns().filter(|_| !global.verbose),
+            color,
+            is_verbose: global.verbose,
+            noun: site.fleet.noun(),
+            names: HostNames::for_text(Brief { names: &site.names, is_verbose: global.verbose }),
+            written_names: HashMap::new(),
+        };
+        for table in &site.tables {
+            if !std::mem::take(&mut is_first) {
+                writeln!(writer.out)?;
+            }
+            writer.table(table, &Headings::new(site, table))?;
+        }
+    }
+    let legend = legend(all);
+    if !legend.is_empty() {
+        writeln!(out, "\n{}", painted(&legend.join("   "), FAINT, color))?;
+    }
+    Ok(())
+}
+
+impl TableWriter<'_> {
+    fn table(&mut self, table: &ValueTable, headings: &Headings) -> io::Result<()> {
+        writeln!(self.out, "{}", painted(&headings.headline, BOLD, self.color))?;
+        if table.rows.is_empty() {
+            let names = self.names.list(&table.hosts, self.room_after(2));
+            return writeln!(self.out, "  {names}");
+        }
+        writeln!(self.out)?;
+        let color = self.color;
+        let Some(widths) = self.widths(table, headings) else {
+            return table.rows.iter().try_for_each(|row| self.row_as_list(row));
+        };
+
+        let names = headings.columns.iter().map(|name| (painted(name, BOLD, color), name.width()));
+        self.line("", names, &widths)?;
+        for row in &table.rows {
+            self.row_in_columns(table, row, &widths)?;
+        }
+        if !headings.counted.is_empty() {
+            writeln!(self.out)?;
+        }
+        for &column in &headings.counted {
+            let heading = &headings.columns[column];
+            let names =
+                self.names.list(&table.columns[column], self.room_after(heading.width() + 2));
+            writeln!(self.out, "{}  {names}", painted(heading, BOLD, self.color))?;
+        }
+        Ok(())
+    }
+
+    fn room_after(&self, used: usize) -> usize {
+        self.room.map_or(usize::MAX, |room| room.saturating_sub(used))
+    }
+
+    /// Returns `None` if the columns do not fit.
+    fn widths(&self, table: &ValueTable, headings: &Headings) -> Option<Widths> {
+        let most_columns = self.room.map_or(MAX_COLUMNS, |room| room / (GAP + 1));
+        if table.columns.len() > most_columns {
+            return None;
+        }
+        let mut needed = vec![0; table.columns.len()];
+        for row in &table.rows {
+            for (needed, cell) in needed.iter_mut().zip(table.cells_by_column(row)) {
+                let width = result_text(cell).width() + marks(cell).width();
+                if width <= MAX_VALUE || self.room.is_some() {
+                    *needed = width.max(*needed);
+                }
+            }
+        }
+        let longest_path = table.rows.iter().map(|row| one_line(&row.path).width()).max()?;
+
+        // The few paths that are longer than this get a line of their own.
+        let least_for_path = longest_path.min(self.room_after(0) / 5 * 2);
+        for limit in (MIN_VALUE..=MAX_VALUE).rev() {
+            let fitted = |(needed, name): (&usize, &String)| limit.min(*needed).max(name.width());
+            let columns: Vec<_> = needed.iter().zip(&headings.columns).map(fitted).collect();
+            let left = self.room_after(columns.iter().sum::<usize>() + GAP * columns.len());
+            if left >= least_for_path {
+                return Some(Widths { path: longest_path.min(left), columns });
+            }
+        }
+        None
+    }
+
+    fn row_in_columns(
+        &mut self,
+        table: &ValueTable,
+        row: &TableRow,
+        widths: &Widths,
+    ) -> io::Result<()> {
+        let cells = table.cells_by_column(row);
+        let Some(texts) = self.fitted(&cells, widths.columns.iter().copied()) else {
+            return self.row_as_list(row);
+        };
+        let mut path = one_line(&row.path);
+        if path.width() > widths.path {
+            writeln!(self.out, "{}", std::mem::take(&mut path))?;
+        }
+        let color = self.color;
+        let drawn = cells
+            .iter()
+            .zip(&texts)
+            .map(|(cell, text)| (painted(text, style(cell), color), text.width()));
+        self.line(&path, drawn, widths)
+    }
+
+    /// Writes one line of a table. Each cell comes with its width.
+    fn line(
+        &mut self,
+        path: &str,
+        cells: impl Iterator<Item = (String, usize)>,
+        widths: &Widths,
+    ) -> io::Result<()> {
+        let mut line = path.to_owned();
+        let mut padding = widths.path.saturating_sub(path.width());
+        for ((text, width), column) in cells.zip(&widths.columns) {
+            line += &" ".repeat(padding + GAP);
+            line += &text;
+            padding = column.saturating_sub(width);
+        }
+        writeln!(self.out, "{line}")
+    }
+
+    /// Writes some cells with their marks, each within a width. Returns `None` if a cut would hide a difference.
+    fn fitted(
+        &self,
+        cells: &[&TableCell],
+        widths: impl Iterator<Item = usize>,
+    ) -> Option<Vec<String>> {
+        if self.room.is_none() {
+            return Some(cells.iter().map(|cell| result_text(cell) + &marks(cell)).collect());
+        }
+        let wholes: Vec<_> = cells.iter().map(|cell| result_text(cell)).collect();
+        // Equal values must look equal, so each gets the narrowest width among its cells.
+        let mut width_of: HashMap<&str, usize> = HashMap::new();
+        for ((cell, whole), width) in cells.iter().zip(&wholes).zip(widths) {
+            let width = width.saturating_sub(marks(cell).width());
+            width_of.entry(whole).and_modify(|known| *known = width.min(*known)).or_insert(width);
+        }
+        // Two different values must also differ if both are cut to the narrowest width that cuts any.
+        let narrowest = width_of
+            .iter()
+            .filter(|(whole, width)| whole.width() > **width)
+            .map(|(_, width)| *width)
+            .min();
+        let mut whole_of_cut = HashMap::new();
+        let mut texts = Vec::new();
+        for (cell, whole) in cells.iter().zip(&wholes) {
+            let is_cut = whole.width() > width_of[whole.as_str()];
+            let cut = without_middle(whole, narrowest.unwrap_or(usize::MAX));
+            if *whole_of_cut.entry(cut.clone()).or_insert(whole) != whole {
+                return None;
+            }
+            texts.push(if is_cut { cut } else { whole.clone() } + &marks(cell));
+        }
+        Some(texts)
+    }
+
+    fn row_as_list(&mut self, row: &TableRow) -> io::Result<()> {
+        writeln!(self.out, "{}", painted(&one_line(&row.path), BOLD, self.color))?;
+        let listed = listed(row, self.noun, self.is_verbose);
+        let cells: Vec<_> = listed.iter().map(|(cell, _)| *cell).collect();
+        let whole = || cells.iter().map(|cell| result_text(cell) + &marks(cell)).collect();
+        let texts =
+            self.fitted(&cells, std::iter::repeat(self.room_after(2))).unwrap_or_else(whole);
+        let short_widths =
+            texts.iter().map(|text| text.width()).filter(|width| *width <= MAX_LISTED_VALUE);
+        let column = short_widths.max().unwrap_or(0);
+
+        for ((cell, words), text) in listed.iter().zip(&texts) {
+            write!(self.out, "  {}", painted(text, style(cell), self.color))?;
+            if text.width() > column && self.room.is_some() {
+                write!(self.out, "\n  {:column$}", "")?;
+            }
+            write!(self.out, "{:padding$}  ", "", padding = column.saturating_sub(text.width()))?;
+            if let Some(words) = words {
+                writeln!(self.out, "{words}")?;
+                continue;
+            }
+            let room = if self.room.is_some() { self.room_after(column + 4) } else { usize::MAX };
+            let known = self.written_names.entry((cell.hosts.as_ptr(), room));
+            writeln!(self.out, "{}", known.or_insert_with(|| self.names.list(&cell.hosts, room)))?;
+        }
+        Ok(())
+    }
+}
+
+const fn style(cell: &TableCell) -> &'static str {
+    match cell.state {
+        State::Missing | State::Unknown => BOLD_YELLOW,
+        State::Failed(_) => BOLD_RED,
+        State::Value(_) if cell.is_inherited => FAINT,
+        State::Value(_) => "",
+    }
+}
+
+/// Cuts a text to a width. Most of the room goes to its end, where tags, versions and names of files differ.
+fn without_middle(text: &str, width: usize) -> String {
+    if text.width() <= width {
+        return text.to_owned();
+    }
+    let start_width = width * 2 / 5;
+    let end_width = width.saturating_sub(start_width + 1);
+    let boundaries = text.char_indices().map(|(at, _)| at);
+    let start_ends = boundaries.clone().take_while(|at| text[..*at].width() <= start_width).last();
+    let end_starts = boundaries.rev().take_while(|at| text[*at..].width() <= end_width).last();
+    format!("{}…{}", &text[..start_ends.unwrap_or(0)], &text[end_starts.unwrap_or(text.len())..])
+}

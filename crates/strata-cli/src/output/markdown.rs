@@ -1,0 +1,29 @@
+//! Puts the text of users into Markdown. The sections are those of GitHub's specification.
+
+use crate::report::one_line;
+
+/// Escapes the characters that could start markup in a name (section 6.1).
+pub(crate) fn escape_markup(text: &str) -> String {
+    let mut escaped = String::new();
+    for character in text.chars() {
+        if "\\`*_[]<>&~@#$".contains(character) {
+            escaped.push('\\');
+        }
+        escaped.push(character);
+    }
+    escaped
+}
+
+/// Writes a name for the cell of a table (section 4.10).
+pub(crate) fn text_in_cell(text: &str) -> String {
+    escape_markup(&one_line(text)).replace('|', "\\|")
+}
+
+/// Writes code for the cell of a table, between more backticks than it has in a row (section 6.3).
+pub(crate) fn code_in_cell(code: &str) -> String {
+    let code = one_line(code).replace('|', "\\|");
+    let longest_run = code.split(|character| character != '`').map(str::len).max().unwrap_or(0);
+    let fence = "`".repeat(longest_run + 1);
+    let space = if longest_run > 0 { " " } else { "" };
+    format!("{fence}{space}{code}{space}{fence}")
+}
