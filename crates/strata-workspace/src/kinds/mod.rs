@@ -82,6 +82,14 @@ pub(crate) trait SiteKind: Any + Debug + RefUnwindSafe + Send + Sync {
         Ok(Default::default())
     }
 
+    /// Lists all hosts, if `--environment` keeps some of them out of [`Self::own_hosts`].
+    fn hosts_of_all_environments(
+        &self,
+        _site: &Workspace,
+    ) -> Result<Option<Vec<Facts>>, Diagnostics> {
+        Ok(None)
+    }
+
     /// Says how to get hosts.
     fn hint_for_hosts(&self, site: &Workspace) -> Result<String, Diagnostics>;
 

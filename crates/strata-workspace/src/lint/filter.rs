@@ -1,9 +1,9 @@
 //! Keeps the findings that the options ask for.
 
-use std::collections::HashMap;
+use std::collections::HashSet;
 use std::path::{Path, PathBuf};
 
-use strata_diagnostics::{Diagnostic, Diagnostics, Severity, SourceMap};
+use strata_diagnostics::{Code, Diagnostic, Diagnostics, Severity, SourceMap};
 use strata_site::lint::{self, Report, Rule, Settings};
 
 use super::LintOptions;
@@ -43,6 +43,8 @@ impl Filter {
     pub(super) fn settings(&self, workspace: &Workspace, options: &LintOptions) -> Settings {
         let mut settings = workspace.settings.lint.clone();
         settings.has_all_environments = workspace.options.tree.has_environments();
+        settings.select.clone_from(&options.select);
+        settings.fixes_layers = true;
         settings.ignore.clear();
         if !options.select.contains(&Rule::UnusedAllow) {
             settings.ignore.extend(self.ignored.iter().filter(|rule| **rule != Rule::Syntax));
@@ -91,22 +93,37 @@ pub(super) fn confirm(
     whole: &Report,
     whole_sources: &SourceMap,
 ) {
-    let identity = |finding: &Diagnostic, sources: &SourceMap| {
-        let place = finding.primary.as_ref().and_then(|it| sources.resolve(it.span));
-        (finding.code, place.map(|(file, range)| (file.name().to_owned(), range.start)))
-    };
-    let has_fix: HashMap<_, _> =
-        whole.findings.iter().map(|it| (identity(it, whole_sources), it.fix.is_some())).collect();
-    report.findings.retain_mut(|finding| {
-        let has_fix = has_fix.get(&identity(finding, sources));
-        if has_fix != Some(&true) {
-            lint::withhold(finding, "it is not proved safe for the other hosts");
-        }
+    confirm_fixes(report, sources, whole, whole_sources);
+    let confirmed: HashSet<_> =
+        whole.findings.iter().map(|finding| identity(finding, whole_sources)).collect();
+    report.findings.retain(|finding| {
         // An error needs only one host.
-        has_fix.is_some()
+        confirmed.contains(&identity(finding, sources))
             || finding.severity == Severity::Error
             || finding.code == Rule::FailingHost.code()
     });
+}
+
+/// Withholds the fixes that the report for all hosts does not have.
+pub(super) fn confirm_fixes(
+    report: &mut Report,
+    sources: &SourceMap,
+    whole: &Report,
+    whole_sources: &SourceMap,
+) {
+    let fixable = whole.findings.iter().filter(|finding| finding.fix.is_some());
+    let fixable: HashSet<_> = fixable.map(|finding| identity(finding, whole_sources)).collect();
+    for finding in &mut report.findings {
+        if !fixable.contains(&identity(finding, sources)) {
+            lint::withhold(finding, "it is not proved safe for the other hosts");
+        }
+    }
+}
+
+/// Identifies a finding in two reports by its rule, its file and its offset.
+fn identity(finding: &Diagnostic, sources: &SourceMap) -> (Code, Option<(String, usize)>) {
+    let place = finding.primary.as_ref().and_then(|label| sources.resolve(label.span));
+    (finding.code, place.map(|(file, range)| (file.name().to_owned(), range.start)))
 }
 
 /// Returns the name of a finding's file, which is empty if it has no location.

@@ -7,13 +7,17 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::path::PathBuf;
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 
-use strata_diagnostics::{Diagnostic, Diagnostics};
+use strata_diagnostics::{Diagnostic, Diagnostics, SourceMap};
 use strata_files::{Contents, Entries, FileError, Files};
-use strata_site::lint::{self, Rule};
+use strata_site::lint::{self, Change, Report, Rule};
 use strata_site::secrets::masked;
+use strata_syntax::ast::Body;
+use strata_syntax::parse_body;
 
+use super::filter::file_of;
+use super::layers::{CheckedLayers, LayerLinter};
 use super::{Checked, Linter};
-use crate::repository::real;
+use crate::repository::{Repository, real};
 use crate::version::Version;
 
 /// The rounds of `--fix`. After the last, the remaining findings are reported.
@@ -31,6 +35,8 @@ pub struct Fixes {
     pub findings: usize,
     /// The top-level keys that contain a duplicate key and are not secret.
     with_duplicates: BTreeSet<String>,
+    /// Whether the files are the variable files of Terraform.
+    has_hcl: bool,
 }
 
 /// A file before and after its fixes.
@@ -52,10 +58,9 @@ struct Drafts {
     read: Mutex<BTreeMap<PathBuf, Fixed>>,
 }
 
-/// Fixes in memory until nothing changes, and returns the findings that remain.
+/// Fixes a Hiera tree in memory until nothing changes, and returns the findings that remain.
 pub(super) fn plan(linter: &Linter<'_>) -> Result<(Fixes, Checked), Diagnostics> {
-    let original = Arc::clone(&linter.workspace.version.files);
-    let drafts = Arc::new(Drafts { original, read: Mutex::default() });
+    let drafts = Drafts::of(Arc::clone(&linter.workspace.version.files));
     let mut version = Version::of(drafts.clone());
     let mut checked = linter.check(&version)?;
     let is_shown = |it: &&Diagnostic| it.code == Rule::DuplicateKey.code() && !it.hide_source;
@@ -65,39 +70,123 @@ pub(super) fn plan(linter: &Linter<'_>) -> Result<(Fixes, Checked), Diagnostics>
     for _ in 0..MAX_ROUNDS {
         let changes = lint::changes(&checked.site, &checked.report.findings);
         if changes.is_empty() {
-            // The remaining fixes were refused, so do not offer them again.
-            for finding in &mut checked.report.findings {
-                lint::withhold(finding, "it would change other data, or the file's encoding");
-            }
+            withhold_refused(&mut checked.report);
             break;
         }
         let mut paths = BTreeSet::new();
-        for change in changes {
+        for change in &changes {
             findings += change.fixed;
             paths.insert(real(&change.path));
-            if let Some(draft) = drafts.lock().get_mut(&real(&change.path)) {
-                draft.name = change.path;
-                draft.new = change.bytes.into();
-            }
+            drafts.apply(change);
         }
         // Only the changed files are parsed again.
         version.store = Arc::new(version.store.without(|path| paths.contains(&real(path))));
         checked = linter.check(&version)?;
     }
-    let files = drafts.lock().values().filter(|draft| draft.old != draft.new).cloned().collect();
-    Ok((Fixes { files, findings, with_duplicates }, checked))
+    Ok((Fixes { files: drafts.changed(), findings, with_duplicates, has_hcl: false }, checked))
+}
+
+/// Like [`plan`], for any other kind of site.
+pub(super) fn plan_layers(linter: &LayerLinter<'_>) -> Result<(Fixes, CheckedLayers), Diagnostics> {
+    let drafts = Drafts::of(Arc::clone(&linter.workspace.version.files));
+    let files: Arc<dyn Files> = drafts.clone();
+    let read_with = |changes: &[&Change]| {
+        let trial = Drafts::of(Arc::clone(&files));
+        for change in changes {
+            // Only a file that was read has a draft.
+            trial.read(&change.path, u64::MAX).ok()??;
+            trial.apply(change);
+        }
+        let trial: Arc<dyn Files> = trial;
+        linter.read_all_hosts(&trial).ok()
+    };
+    let mut checked = linter.check(&files)?;
+    let mut findings = 0;
+    for _ in 0..MAX_ROUNDS {
+        let changes = checked.fleet.changes(&checked.report.findings, &read_with);
+        if changes.is_empty() {
+            withhold_refused(&mut checked.report);
+            break;
+        }
+        for change in &changes {
+            findings += change.fixed;
+            drafts.apply(change);
+        }
+        checked = linter.check(&files)?;
+    }
+    let has_hcl = linter.workspace.about().has_plans;
+    Ok((Fixes { files: drafts.changed(), findings, has_hcl, ..Fixes::default() }, checked))
+}
+
+/// Takes the fixes that a round has refused, so that the report does not offer them again.
+fn withhold_refused(report: &mut Report) {
+    for finding in &mut report.findings {
+        lint::withhold(finding, "it would change other data, or the file's encoding");
+    }
+}
+
+/// Takes the fixes of the files that are not in the repository, also behind a link.
+pub(super) fn withhold_outside(report: &mut Report, sources: &SourceMap, repository: &Repository) {
+    for finding in report.findings.iter_mut().filter(|finding| finding.fix.is_some()) {
+        if !real(file_of(finding, sources)).starts_with(&repository.root) {
+            lint::withhold(finding, "the file is outside the repository");
+        }
+    }
 }
 
 impl Fixes {
     /// Returns the text of a file without its values, for a diff of the fixes.
     pub fn masked(&self, text: &str) -> String {
-        masked(text, &self.with_duplicates)
+        // A variable file may also be JSON.
+        if self.has_hcl && !text.trim_start().starts_with('{') {
+            masked_hcl(text)
+        } else {
+            masked(text, &self.with_duplicates)
+        }
     }
 }
 
+/// Keeps the lines of a variable file, their indentation and the names of the variables.
+fn masked_hcl(text: &str) -> String {
+    let tree = parse_body(text);
+    let mut names = BTreeMap::new();
+    for attribute in Body::cast(tree.root()).into_iter().flat_map(Body::attributes) {
+        names.insert(attribute.name_range().start, attribute.name());
+    }
+    let mut out = String::new();
+    let mut line_start = 0;
+    for line in text.split_inclusive('\n') {
+        let content = line.trim_start_matches([' ', '\t']);
+        let indent = &line[..line.len() - content.len()];
+        let line_break = if line.ends_with('\n') { "\n" } else { "" };
+        match names.get(&(line_start + indent.len())) {
+            Some(name) => out.extend([indent, name, " = …", line_break]),
+            None if matches!(content.trim_end(), "" | "}" | "]") => out.push_str(line),
+            None => out.extend([indent, "…", line_break]),
+        }
+        line_start += line.len();
+    }
+    out
+}
+
 impl Drafts {
+    fn of(original: Arc<dyn Files>) -> Arc<Self> {
+        Arc::new(Self { original, read: Mutex::default() })
+    }
+
     fn lock(&self) -> MutexGuard<'_, BTreeMap<PathBuf, Fixed>> {
         self.read.lock().unwrap_or_else(PoisonError::into_inner)
+    }
+
+    fn apply(&self, change: &Change) {
+        if let Some(draft) = self.lock().get_mut(&real(&change.path)) {
+            draft.name.clone_from(&change.path);
+            draft.new = change.bytes.as_slice().into();
+        }
+    }
+
+    fn changed(&self) -> Vec<Fixed> {
+        self.lock().values().filter(|draft| draft.old != draft.new).cloned().collect()
     }
 }
 
@@ -129,5 +218,13 @@ impl Files for Drafts {
 
     fn identity(&self, path: &str) -> String {
         self.original.identity(path)
+    }
+
+    fn is_secret(&self, path: &str) -> bool {
+        self.original.is_secret(path)
+    }
+
+    fn display(&self, path: &str) -> String {
+        self.original.display(path)
     }
 }

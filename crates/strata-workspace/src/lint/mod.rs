@@ -23,7 +23,7 @@ use crate::repository::{Repository, real, revision_error};
 use crate::version::Version;
 use crate::{TreeOptions, Workspace, layout};
 use environments::{files_of, unchecked_notice};
-use filter::{Filter, confirm, file_of};
+use filter::{Filter, confirm};
 pub use fix::{Fixed, Fixes};
 pub(crate) use refusals::listing_errors;
 use since::Baseline;
@@ -341,11 +341,7 @@ impl<'a> Linter<'a> {
 
     fn check(&self, version: &Version) -> Result<Checked, Diagnostics> {
         let Checked { site, mut report, .. } = self.unfiltered(version)?;
-        for finding in report.findings.iter_mut().filter(|finding| finding.fix.is_some()) {
-            if !real(file_of(finding, site.sources())).starts_with(&self.repository.root) {
-                lint::withhold(finding, "the file is outside the repository");
-            }
-        }
+        fix::withhold_outside(&mut report, site.sources(), &self.repository);
         report.notices.extend(self.notices.iter().cloned());
         report.notices.extend(site.unfetched_facts());
         let older = self.filter.apply(&mut report, site.sources());

@@ -11,7 +11,7 @@ use strata_files::Files;
 use strata_site::lint::Report;
 use strata_sources::Revision;
 
-use super::file_of;
+use super::filter::file_of;
 use crate::repository::{real, revision_error};
 
 /// Counts findings by their identity.

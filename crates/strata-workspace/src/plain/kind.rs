@@ -93,6 +93,17 @@ impl SiteKind for PlainSite {
         Ok((in_environment(hosts, site.environment())?, notes))
     }
 
+    fn hosts_of_all_environments(
+        &self,
+        site: &Workspace,
+    ) -> Result<Option<Vec<Facts>>, Diagnostics> {
+        if site.environment().is_none() {
+            return Ok(None);
+        }
+        let (hosts, _) = self.hosts(site.files())?;
+        Ok(Some(hosts))
+    }
+
     fn hint_for_hosts(&self, _: &Workspace) -> Result<String, Diagnostics> {
         Ok("check the `files` under `[[settings]]` in `strata.toml`".to_owned())
     }

@@ -3,5 +3,6 @@
 #![cfg(unix)]
 
 mod changes;
+mod fix;
 mod reads;
 mod terraform;

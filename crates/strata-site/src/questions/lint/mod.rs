@@ -55,6 +55,10 @@ pub use rule::Rule;
 pub struct Settings {
     /// The rules that are switched off.
     pub ignore: Vec<Rule>,
+    /// The rules that the user has asked for by name. Stacks report `redundant` only if it is one.
+    pub select: Vec<Rule>,
+    /// Whether the findings of a [`LayeredFleet`](crate::layered::LayeredFleet) get fixes. A Hiera tree always has them.
+    pub fixes_layers: bool,
     /// Keys that a rule leaves alone. For a finding that has no key, the glob matches its file.
     pub allow: Vec<(Rule, globset::GlobMatcher)>,
     /// The directory that the globs for files start in. It is empty for the working directory.

@@ -27,7 +27,7 @@ use strata_hiera::index::Reader;
 use strata_value::Key;
 
 use super::overlap::Joined;
-use super::{Rule, Settings, location};
+use super::{Rule, Settings, location, withhold};
 use crate::kinds::puppet::data_file::{offset, outline, read_text};
 use comment::{Allow, line_of};
 
@@ -82,7 +82,10 @@ pub(super) fn apply(
             // Allowing one rule must not hide that Puppet fails for another reason.
             kept.extend(covered.into_iter().find(|other| other.severity == Severity::Error));
         } else {
-            finding.fix.take_if(|fix| fix.edits.iter().any(|edit| filter.protects(edit)));
+            let mut edits = finding.fix.iter().flat_map(|fix| &fix.edits);
+            if edits.any(|edit| filter.protects(edit)) {
+                withhold(&mut finding, "an `allow` comment would then apply to another key");
+            }
             kept.push(finding);
         }
     }

@@ -22,8 +22,12 @@ use crate::questions::lint::{Rule, Settings, location};
 /// Takes the fix from a finding, and notes why.
 pub fn withhold(finding: &mut Diagnostic, reason: &str) {
     if finding.fix.take().is_some() {
-        finding.notes.push(format!("there is no fix, because {reason}"));
+        note_no_fix(finding, reason);
     }
+}
+
+pub(in crate::questions::lint) fn note_no_fix(finding: &mut Diagnostic, reason: &str) {
+    finding.notes.push(format!("there is no fix, because {reason}"));
 }
 
 /// Looks for reasons against fixes. It keeps those that hold for a whole file or the whole site.

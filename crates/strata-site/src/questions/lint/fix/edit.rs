@@ -10,17 +10,19 @@
 use std::ops::Range;
 
 use strata_codec::yaml::{Outline, WrittenEntry};
-use strata_diagnostics::{Edit, Fix};
+use strata_diagnostics::{Edit, Fix, SourceFile};
 use strata_value::{Entry, Key};
 
 use crate::kinds::puppet::data_file::{DataFile, offset, span};
 
+const REMOVES_KEY: &str = "`--fix` removes the key";
+const BYTE_ORDER_MARK: &str = "\u{feff}";
 const BLANKS: [char; 2] = [' ', '\t'];
 const BREAKS: [char; 2] = ['\r', '\n'];
 
 /// Removes a top-level entry, if that leaves the rest of the file as it is.
 pub(in crate::questions::lint) fn remove(file: &DataFile, entry: &Entry) -> Option<Fix> {
-    remove_at(file, own_key(file, entry)?.start, "`--fix` removes the key")
+    remove_at(file, own_key(file, entry)?.start, REMOVES_KEY)
 }
 
 /// Renames a top-level key, unless the file already has the new one.
@@ -48,26 +50,93 @@ pub(in crate::questions::lint) fn remove_at(
     at: usize,
     title: &str,
 ) -> Option<Fix> {
-    let text = file.text.text();
     let outline = file.outline();
-    let entry = written(outline, at).filter(|entry| !entry.is_shared)?;
+    let edits = removal(&file.text, outline, written(outline, at)?)?;
+    Some(Fix { title: title.to_owned(), edits })
+}
+
+/// Like [`remove_at`], but a map that loses its only key becomes `{}`. YAML would read it as null otherwise.
+pub(in crate::questions::lint) fn remove_from_map(
+    file: &SourceFile,
+    outline: &Outline,
+    at: usize,
+) -> Option<Fix> {
+    let entry = written(outline, at)?;
+    let mut edits = removal(file, outline, entry)?;
+    let later =
+        &outline.entries[outline.entries.partition_point(|other| other.key.start < entry.end)..];
+    let is_last = later.first().is_none_or(|next| next.parent != entry.parent);
+    if !entry.is_flow && entry.previous.is_none() && is_last {
+        edits.insert(0, empty_map(file, outline, entry)?);
+    }
+    Some(Fix { title: REMOVES_KEY.to_owned(), edits })
+}
+
+/// Removes an attribute of an HCL file, given its range and the file's comments.
+pub(in crate::questions::lint) fn remove_attribute(
+    file: &SourceFile,
+    attribute: Range<usize>,
+    comments: &[Range<usize>],
+) -> Option<Fix> {
+    let text = file.text();
+    let end = text[..attribute.end].trim_end().len();
+    let lines = whole_lines(text, attribute.start..line_end(text, end))?;
+    Some(Fix { title: REMOVES_KEY.to_owned(), edits: cut(file, comments, lines, attribute.start) })
+}
+
+fn removal(file: &SourceFile, outline: &Outline, entry: &WrittenEntry) -> Option<Vec<Edit>> {
+    if entry.is_shared {
+        return None;
+    }
+    let text = file.text();
     let (comma, range) =
         if entry.is_flow { in_flow(text, outline, entry)? } else { (None, in_block(text, entry)?) };
-    let edit = |range, text: &str| Edit { span: file.text.span(range), text: text.to_owned() };
-    let mut edits = Vec::from_iter(comma.map(|at| edit(at..at + 1, "")));
-    // Comments stay, at the indentation of the key.
-    let indent = &text[range.start..entry.key.start];
+    let mut edits = cut(file, &outline.comments, range, entry.key.start);
+    if let Some(comma) = comma {
+        edits.push(Edit { span: file.span(comma..comma + 1), text: String::new() });
+    }
+    edits.sort_unstable_by_key(|edit| edit.span);
+    Some(edits)
+}
+
+/// Removes a range of a file. The comments in it stay, at the indentation of the key.
+fn cut(
+    file: &SourceFile,
+    comments: &[Range<usize>],
+    range: Range<usize>,
+    key_start: usize,
+) -> Vec<Edit> {
+    let text = file.text();
+    let edit = |range, text: &str| Edit { span: file.span(range), text: text.to_owned() };
+    let indent = &text[range.start..key_start];
+    let mut edits = Vec::new();
     let mut from = range.start;
-    let comments = &outline.comments[outline.comments.partition_point(|it| it.start < from)..];
-    for comment in comments.iter().take_while(|it| it.start < range.end) {
+    let comments = &comments[comments.partition_point(|comment| comment.start < from)..];
+    for comment in comments.iter().take_while(|comment| comment.start < range.end) {
         edits.push(edit(from..comment.start, indent));
         from = after_break(text, comment.end);
     }
     if from < range.end {
         edits.push(edit(from..range.end, ""));
     }
-    edits.sort_unstable_by_key(|edit| edit.span);
-    Some(Fix { title: title.to_owned(), edits })
+    edits
+}
+
+/// Writes `{}` for the map of an entry: after the key of that map if it can, or else on the entry's line.
+fn empty_map(file: &SourceFile, outline: &Outline, entry: &WrittenEntry) -> Option<Edit> {
+    let text = file.text();
+    if let Some(parent) = entry.parent {
+        let colon = outline.entries[parent].key.end;
+        // An anchor or a tag after the colon must stay before the map.
+        if text[colon..].starts_with(':') && next_token(text, outline, colon + 1) == entry.key.start
+        {
+            return Some(Edit { span: file.span(colon + 1..colon + 1), text: " {}".to_owned() });
+        }
+    }
+    let start = in_block(text, entry)?.start;
+    let indent = &text[start..entry.key.start];
+    let line_break = if text.contains("\r\n") { "\r\n" } else { "\n" };
+    Some(Edit { span: file.span(start..start), text: format!("{indent}{{}}{line_break}") })
 }
 
 fn line_end(text: &str, at: usize) -> usize {
@@ -134,7 +203,7 @@ fn in_flow(
 fn whole_lines(text: &str, range: Range<usize>) -> Option<Range<usize>> {
     let before = text[..range.start].trim_end_matches(BLANKS);
     let after = &text[range.end..];
-    let is_alone = (before.is_empty() || before.ends_with(BREAKS))
+    let is_alone = (before.is_empty() || before == BYTE_ORDER_MARK || before.ends_with(BREAKS))
         && (after.is_empty() || after.starts_with(BREAKS));
     is_alone.then(|| before.len()..after_break(text, range.end))
 }

@@ -5,22 +5,20 @@
 
 pub(super) mod doubt;
 mod edit;
+pub(super) mod steps;
 
 use std::collections::BTreeMap;
-use std::ops::Range;
 
 use hashbrown::HashMap;
 use strata_diagnostics::{Diagnostic, SourceFile};
+use strata_files::Files;
 use strata_value::{Entry, Key, Map};
 
 use super::{Rule, location};
 use crate::kinds::puppet::Site;
 use crate::kinds::puppet::data_file::DataFile;
-pub(super) use edit::{remove, remove_at, rename};
-
-/// Bounds how often one round parses a file to single out the fixes that would damage it. The fixes
-/// that are still untried are left out of that round.
-const MAX_PROOFS: usize = 200;
+pub(super) use edit::{remove, remove_at, remove_attribute, remove_from_map, rename};
+use steps::{Edits, TextEdit, apply, disjoint, keep_harmless, text_edits};
 
 /// The new contents of a file.
 #[non_exhaustive]
@@ -36,7 +34,7 @@ pub struct Change {
 /// A fix with its intended effect.
 struct Step<'a> {
     file: &'a DataFile,
-    edits: Vec<(Range<usize>, &'a str)>,
+    edits: Vec<TextEdit<'a>>,
     key: Key,
     /// The root key afterwards, or `None` if it is removed. Its value never changes.
     becomes: Option<Key>,
@@ -77,9 +75,30 @@ impl<'a> Step<'a> {
             (_, "") => None,
             (_, name) => Some(Key::new(name)),
         };
-        let edits =
-            edits.iter().map(|edit| Some((site.sources().resolve(edit.span)?.1, &*edit.text)));
-        Some(Self { file, edits: edits.collect::<Option<_>>()?, key, becomes })
+        Some(Self { file, edits: text_edits(edits, site.sources())?, key, becomes })
+    }
+}
+
+impl Edits for Step<'_> {
+    fn edits(&self) -> &[TextEdit<'_>] {
+        &self.edits
+    }
+}
+
+impl Change {
+    /// Returns `None` unless the file still has the text that was linted, in UTF-8. A byte order mark stays.
+    pub(super) fn new(
+        files: &dyn Files,
+        old: &SourceFile,
+        new: &str,
+        fixed: usize,
+    ) -> Option<Self> {
+        let current = files.read(old.name(), u64::MAX).ok()??.into_vec();
+        let mark = current.strip_suffix(old.text().as_bytes())?;
+        if !matches!(mark, [] | [0xEF, 0xBB, 0xBF]) {
+            return None;
+        }
+        Some(Self { path: old.name().to_owned(), bytes: [mark, new.as_bytes()].concat(), fixed })
     }
 }
 
@@ -91,59 +110,12 @@ fn round(site: &Site, steps: &[Step<'_>]) -> Vec<Change> {
     by_file.into_values().filter_map(|steps| change(site, &disjoint(steps))).collect()
 }
 
-/// Leaves steps that overlap an earlier one to the next round.
-fn disjoint<'a>(mut steps: Vec<&'a Step<'a>>) -> Vec<&'a Step<'a>> {
-    steps.sort_by_key(|step| step.edits[0].0.start);
-    steps.dedup_by(|step, earlier| {
-        step.edits[0].0.start < earlier.edits[earlier.edits.len() - 1].0.end
-    });
-    steps
-}
-
 fn change(site: &Site, steps: &[&Step<'_>]) -> Option<Change> {
     let file = steps.first()?.file;
-    let path = file.text.name();
-    let old = file.text.text();
-    let (new, fixed) = apply_harmless(file, steps)?;
-    let current = site.tree.files().read(path, u64::MAX).ok()??.into_vec();
-    // The file must still be the text that was linted, in UTF-8. A byte order mark stays.
-    let mark = current.strip_suffix(old.as_bytes())?;
-    if !matches!(mark, [] | [0xEF, 0xBB, 0xBF]) {
-        return None;
-    }
-    Some(Change { path: path.to_owned(), bytes: [mark, new.as_bytes()].concat(), fixed })
-}
-
-/// Tries all steps together, and halves any group that fails. Returns the text and the steps taken.
-///
-/// If only `c` is harmful, it tries `abcd`, `ab`, `abcd`, `abc` and `abd`, and takes the last.
-fn apply_harmless(file: &DataFile, steps: &[&Step<'_>]) -> Option<(String, usize)> {
-    let mut taken = Vec::new();
-    let mut pending = vec![steps];
-    let mut result = None;
-    for _ in 0..MAX_PROOFS {
-        let Some(group) = pending.pop() else { break };
-        let trial = [&taken, group].concat();
-        if let Some(text) = apply(file, &trial).filter(|text| is_intended(file, &trial, text)) {
-            taken = trial;
-            result = Some(text);
-        } else if group.len() > 1 {
-            let (first, second) = group.split_at(group.len() / 2);
-            pending.extend([second, first]);
-        }
-    }
-    Some((result?, taken.len()))
-}
-
-fn apply(file: &DataFile, steps: &[&Step<'_>]) -> Option<String> {
-    let old = file.text.text();
-    let mut new = String::new();
-    let mut done = 0;
-    for (range, text) in steps.iter().flat_map(|step| &step.edits) {
-        new.extend([old.get(done..range.start)?, text]);
-        done = range.end;
-    }
-    Some(new + old.get(done..)?)
+    let (new, taken) = keep_harmless(steps, |trial| {
+        apply(file.text.text(), trial).filter(|text| is_intended(file, trial, text))
+    })?;
+    Change::new(site.tree.files(), &file.text, &new, taken.len())
 }
 
 /// Whether the new text has the old data, except for what the steps remove or rename.

@@ -1,6 +1,7 @@
 //! The rules for the kinds of site that are not a Hiera tree.
 
 mod dead;
+mod fix;
 mod hosts;
 mod settings;
 mod stacks;
@@ -65,12 +66,17 @@ impl LayeredFleet {
         });
         if let Some(stacks) = self.form::<Stacks>() {
             // People repeat a default on purpose, so that the environments read alike.
-            findings.retain(|it| it.code != Rule::Redundant.code());
+            if !settings.select.contains(&Rule::Redundant) {
+                findings.retain(|finding| finding.code != Rule::Redundant.code());
+            }
             // A file that the guess puts above another may be an alternative to it.
             findings.retain(|it| stacks.are_listed() || it.code != Rule::NeverWins.code());
             findings.extend(stacks::check(self, stacks));
         }
         findings.retain(|finding| !settings.ignore.iter().any(|rule| rule.code() == finding.code));
+        if settings.fixes_layers {
+            fix::offer(self, &mut findings);
+        }
 
         let subject = Subject {
             sources: &self.sources,
