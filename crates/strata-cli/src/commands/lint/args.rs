@@ -43,6 +43,8 @@ pub(crate) struct Args {
     #[arg(long, value_name = "RELEASE", value_parser = ["puppet8", "openvox8"], conflicts_with_all = ["fix", "diff", "catalogs"])]
     upgrade: Option<String>,
     /// Fix what is safe to fix: remove unused, redundant and duplicate keys, and rename misspelled parameters
+    ///
+    /// Outside a Hiera tree, it removes only redundant keys, and only if the files are listed and not guessed. For Terraform, add `--select redundant`.
     #[arg(long, conflicts_with_all = ["fact", "like"])]
     pub(super) fix: bool,
     /// Write nothing; show what `--fix` would change, without the values
