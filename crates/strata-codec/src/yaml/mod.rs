@@ -38,6 +38,8 @@ pub use flavor::{Flavor, Profile};
 pub use layout::{WrittenForm, WrittenNode, layout};
 pub use outline::{Outline, WrittenEntry};
 pub use psych::is_psych_string;
+#[doc(hidden)]
+pub use write::{Spelling, write_spelled, write_spelled_lines};
 pub use write::{write, write_lines, write_value_lines};
 
 use crate::limits::Budget;

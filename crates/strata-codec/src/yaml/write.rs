@@ -1,6 +1,6 @@
 //! Writes YAML that means the same in versions 1.1 and 1.2.
 
-use strata_value::{CapsuleData, KeyName, Kind, Map, Origin, Seq, Value, json};
+use strata_value::{CapsuleData, Entry, KeyName, Kind, Map, Origin, Seq, Value, json};
 
 /// Longer keys need an explicit `?` (YAML 1.2.2, section 7.4.2).
 const LONGEST_KEY: usize = 1024;
@@ -9,7 +9,7 @@ const LONGEST_KEY: usize = 1024;
 ///
 /// Maps keep their order. Marked and unknown values are written as null, so handle them first.
 pub fn write(value: &Value) -> String {
-    Writer::document(value).out
+    write_spelled(value, &mut NoSpelling)
 }
 
 /// Like [`write()`], but returns the lines after `---`. A line that starts a scalar or an empty
@@ -20,7 +20,41 @@ pub fn write_lines(map: &Map) -> Vec<(String, Origin)> {
 
 /// Like [`write_lines`], for any value.
 pub fn write_value_lines(value: &Value) -> Vec<(String, Origin)> {
-    let Writer { out, origins } = Writer::document(value);
+    write_spelled_lines(value, &mut NoSpelling)
+}
+
+/// Chooses the text of keys and scalars. A text must be valid YAML on one line, and `None` leaves
+/// the choice to the writer.
+#[doc(hidden)]
+pub trait Spelling {
+    /// Returns the text for the key of an entry.
+    fn of_key(&mut self, entry: &Entry) -> Option<&str>;
+    /// Returns the text for a scalar.
+    fn of_scalar(&mut self, value: &Value) -> Option<&str>;
+}
+
+struct NoSpelling;
+
+impl Spelling for NoSpelling {
+    fn of_key(&mut self, _: &Entry) -> Option<&str> {
+        None
+    }
+
+    fn of_scalar(&mut self, _: &Value) -> Option<&str> {
+        None
+    }
+}
+
+/// Like [`write()`], with the caller's spelling.
+#[doc(hidden)]
+pub fn write_spelled(value: &Value, spelling: &mut dyn Spelling) -> String {
+    Writer::document(value, spelling).out
+}
+
+/// Like [`write_value_lines`], with the caller's spelling.
+#[doc(hidden)]
+pub fn write_spelled_lines(value: &Value, spelling: &mut dyn Spelling) -> Vec<(String, Origin)> {
+    let Writer { out, origins, .. } = Writer::document(value, spelling);
     // A space or a line break follows the marker.
     let mut end = "--- ".len();
     let mut origins = origins.into_iter().peekable();
@@ -31,15 +65,16 @@ pub fn write_value_lines(value: &Value) -> Vec<(String, Origin)> {
     lines.collect()
 }
 
-struct Writer {
+struct Writer<'s> {
     out: String,
     /// The offset in `out` and the origin of each leaf.
     origins: Vec<(usize, Origin)>,
+    spelling: &'s mut dyn Spelling,
 }
 
-impl Writer {
-    fn document(value: &Value) -> Self {
-        let mut writer = Self { out: String::from("---"), origins: Vec::new() };
+impl<'s> Writer<'s> {
+    fn document(value: &Value, spelling: &'s mut dyn Spelling) -> Self {
+        let mut writer = Self { out: String::from("---"), origins: Vec::new(), spelling };
         writer.node(value, 0, true);
         writer.out.push('\n');
         writer
@@ -58,7 +93,10 @@ impl Writer {
             _ => {
                 self.out.push(' ');
                 self.origins.push((self.out.len(), value.origin()));
-                scalar(value, indent, &mut self.out);
+                match self.spelling.of_scalar(value) {
+                    Some(text) => self.out.push_str(text),
+                    None => scalar(value, indent, &mut self.out),
+                }
             }
         }
     }
@@ -67,9 +105,10 @@ impl Writer {
         for (at, entry) in map.iter().enumerate() {
             self.start(at, indent, own_line);
             let mut key = String::new();
-            match entry.key.name() {
-                KeyName::Text(text) => text_on_one_line(text, &mut key),
-                KeyName::Other(value) => scalar(value, indent, &mut key),
+            match (self.spelling.of_key(entry), entry.key.name()) {
+                (Some(text), _) => key.push_str(text),
+                (None, KeyName::Text(text)) => text_on_one_line(text, &mut key),
+                (None, KeyName::Other(value)) => scalar(value, indent, &mut key),
             }
             if key.len() > LONGEST_KEY {
                 self.out.extend(["? ", &key, "\n", &"  ".repeat(indent)]);
