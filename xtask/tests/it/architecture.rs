@@ -55,7 +55,7 @@ fn hiera_needs_no_language() {
 
 #[test]
 fn dependency_counts_stay_within_budget() {
-    for (package, budget) in [("strata-hiera", 45), ("strata-hcl", 35)] {
+    for (package, budget) in [("strata-hiera", 45), ("strata-hcl", 35), ("strata-settings", 34)] {
         let crates = dependency_tree(package);
         assert!(crates.len() <= budget, "{package} takes {} crates: {crates:?}", crates.len());
     }

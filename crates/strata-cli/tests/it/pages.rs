@@ -16,6 +16,8 @@ const NO_EXAMPLE: &[&str] = &[
     // Only the library reports these, and a page cannot hold their input.
     "hcl-encoding",   // It is not UTF-8.
     "hcl-limit-size", // It has 4 GiB.
+    // Only `strata-settings` reports this, for the types of a Rust program.
+    "settings-type",
     // These are fallbacks that no known input reaches.
     "config-unknown",
     "eval-unknown",

@@ -20,6 +20,10 @@ fn mixed(top: &std::path::Path) -> Arc<Explorer> {
         fs::create_dir_all(top.join(name).parent().unwrap()).unwrap();
         fs::write(top.join(name), text).unwrap();
     }
+    explorer_of(top)
+}
+
+fn explorer_of(top: &std::path::Path) -> Arc<Explorer> {
     let settings = Settings::load(top, &SourceMap::default()).unwrap();
     let sites = Sites::find(&settings, &Options::default()).unwrap().selected;
     Explorer::of_sites(sites.iter().map(|it| it.checkout().unwrap()).collect(), Access::loopback())
@@ -47,4 +51,26 @@ fn a_search_covers_all_sites() {
     let page = found["in_other_sites"][0]["page"].as_str().unwrap();
     assert!(get(&explorer, page).body().contains("values-live.yaml"));
     assert!(get(&explorer, "/search?q=replicas").body().contains(&format!(r#"href="{page}""#)));
+}
+
+#[test]
+fn the_page_of_a_toml_layer_has_its_values_and_no_secret() {
+    let top = tempfile::tempdir().unwrap();
+    let site_file = "[[settings]]\nname = 'live'\nfiles = ['app.toml']";
+    let layer = "# was: hunter1\nport = 80\n[db]\nurl = 'postgres://app:hunter2@db/app'\n";
+    fs::write(top.path().join("strata.toml"), site_file).unwrap();
+    fs::write(top.path().join("app.toml"), layer).unwrap();
+    let explorer = explorer_of(top.path());
+
+    let expected = serde_json::json!([
+        {"number": 2, "text": "port: 80"},
+        {"number": 3, "text": "db:"},
+        {"number": 3, "text": "  url: \"(sensitive)\""},
+    ]);
+    // The name is absolute, because the test runs in another directory.
+    let path = top.path().join("app.toml").display().to_string();
+    let target = format!("/files/{}", path.replace('/', "%2F"));
+    assert_eq!(api(&explorer, 200, &target)["lines"], expected);
+    let page = get(&explorer, &target);
+    assert!(page.status() == 200 && !page.body().contains("hunter"));
 }

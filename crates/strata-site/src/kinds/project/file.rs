@@ -9,6 +9,7 @@ use super::{Choice, Layer, LayerId, LayeredFleet, name_of};
 use crate::kinds::listing::{Contents, Parsed, RootValue, line_in};
 use crate::kinds::puppet::Fate;
 use crate::kinds::puppet::data_file::outline;
+use crate::kinds::settings::has_outline;
 use crate::kinds::{AnyFile, LevelName, Line};
 use crate::model::{HostId, Location};
 
@@ -112,7 +113,7 @@ impl AnyFile for File<'_> {
     fn listing(&self) -> Vec<Line> {
         let fleet = self.fleet;
         let Some(Contents { text, mut values }) = self.contents() else { return Vec::new() };
-        if fleet.table.form.has_hcl_layers() {
+        if fleet.table.form.has_hcl_layers() || !has_outline(text) {
             return values.iter().flat_map(RootValue::as_yaml).collect();
         }
         let outline = outline_of(text);
@@ -132,7 +133,7 @@ impl AnyFile for File<'_> {
 
     fn last_line(&self, line: usize) -> usize {
         let Some(text) = &self.first().source else { return line };
-        if self.fleet.table.form.has_hcl_layers() {
+        if self.fleet.table.form.has_hcl_layers() || !has_outline(text) {
             let own = self.entries().filter(|(_, entry)| self.line_of(entry) == line);
             let leaves = own.flat_map(|(_, entry)| entry.value.leaves());
             return leaves.filter_map(|(_, it)| line_in(text, it.origin())).fold(line, usize::max);

@@ -1,16 +1,14 @@
-//! Reads one file of settings.
+//! Reads one file of settings, and adds what `strata-settings` leaves out: warnings and decryption.
 
-use std::path::Path;
 use std::sync::Arc;
 
-use strata_codec::yaml::{self, Flavor};
-use strata_codec::{Document, Limits, json};
+use strata_codec::{Document, Limits, json, yaml};
 use strata_diagnostics::{Diagnostic, Diagnostics, SourceFile, count};
 use strata_files::{DecryptSops, Files};
+use strata_settings::shared::{self, Format};
 use strata_value::{Entry, Key, Kind, Map, Marks, Value};
 
 use crate::kinds::project::of_hcl;
-use crate::kinds::puppet::data_file::span;
 use crate::model::marks::replace_leaves;
 
 pub(super) fn text(path: &str, files: &dyn Files) -> Result<Arc<str>, Diagnostics> {
@@ -24,9 +22,13 @@ pub(super) fn text(path: &str, files: &dyn Files) -> Result<Arc<str>, Diagnostic
     }
 }
 
-/// Any other file is YAML, which takes most JSON too.
-pub(crate) fn is_json(file: &SourceFile) -> bool {
-    Path::new(file.name()).extension().is_some_and(|it| it.eq_ignore_ascii_case("json"))
+pub(crate) fn is_yaml(file: &SourceFile) -> bool {
+    Format::of(file) == Format::Yaml
+}
+
+/// Whether the parser of YAML can find the keys and the comments of a file.
+pub(crate) fn has_outline(file: &SourceFile) -> bool {
+    matches!(Format::of(file), Format::Yaml | Format::Json)
 }
 
 /// Returns the settings of a file, and the warnings about it.
@@ -34,66 +36,15 @@ pub(super) fn read(
     file: &SourceFile,
     sops: Option<&dyn DecryptSops>,
 ) -> Result<(Map, Diagnostics), Diagnostics> {
-    parse(file, sops).map_err(|errors| other_format(file).map_or(errors, Diagnostics::from))
-}
-
-/// The errors of the reader would advise how to turn such a file into YAML.
-fn other_format(file: &SourceFile) -> Option<Diagnostic> {
-    let (_, extension) = file.name().rsplit_once('.')?;
-    ["env", "hcl", "ini", "js", "properties", "tfvars", "toml"].contains(&extension).then(|| {
-        Diagnostic::error("settings-map", format!("cannot merge a `.{extension}` file"))
-            .at(file.span(0..0), "")
-            .hint("convert it to YAML or JSON")
-    })
-}
-
-fn parse(
-    file: &SourceFile,
-    sops: Option<&dyn DecryptSops>,
-) -> Result<(Map, Diagnostics), Diagnostics> {
-    let document = if is_json(file) {
-        json::read_like_yaml(file, &Limits::default())?
-    } else {
-        yaml::read(file, Flavor::Core, &Limits::default())?
-    };
-    if let Some((start, _)) = document.later_data(file) {
-        return Err(Diagnostic::error("yaml-documents", "a second document starts here")
-            .at(start, "")
-            .hint("remove this line to combine the documents, or make each a file of its own")
-            .into());
-    }
-    let values = match document.value.as_map() {
-        Some(map) if has_sops_metadata(map) => secrets(file, map, sops)?,
-        Some(map) => map.clone(),
-        None if document.value.is_null() => Map::default(),
-        None => return Err(not_a_map(file, &document).into()),
-    };
-    let mut warnings = document.warnings;
-    if !is_json(file) {
-        if let Some(error) = unquoted_template(file, &document.value) {
-            return Err(error.into());
-        }
+    let (mut values, mut warnings) = shared::read(file)?;
+    if is_yaml(file) {
         warnings.extend(ignored_tags(file));
-        warnings.extend(super::spelling::lost_digits(file, &document.value));
+        warnings.extend(super::spelling::lost_digits(file, &Value::map(values.clone())));
+    }
+    if shared::sops::has_metadata(&values) {
+        values = secrets(file, &values, sops)?;
     }
     Ok((values, warnings))
-}
-
-/// YAML reads `name: {{ x }}` as a map whose key is a map, which nobody means.
-fn unquoted_template(file: &SourceFile, whole: &Value) -> Option<Diagnostic> {
-    if !file.text().contains("{{") {
-        return None;
-    }
-    let mut first = None;
-    whole.visit(&mut |_, value| {
-        let is_map =
-            |entry: &Entry| !entry.key.is_text() && entry.key.to_value().as_map().is_some();
-        if first.is_none() && value.as_map().is_some_and(|map| map.iter().any(is_map)) {
-            first = Some(value.origin());
-        }
-    });
-    let error = Diagnostic::error("yaml-key", "YAML reads `{{ … }}` as a map inside a map");
-    Some(error.at(span(first?), "").hint("put the whole value in quotes to keep it as text"))
 }
 
 /// Warns of the first tag such as `!secret`, whose meaning only the program that defines it knows.
@@ -117,22 +68,6 @@ fn ignored_tags(file: &SourceFile) -> Option<Diagnostic> {
     Some(warning.hint("if the `!` is part of the value, put the value in quotes"))
 }
 
-fn not_a_map(file: &SourceFile, document: &Document) -> Diagnostic {
-    let message = format!("expected a map of settings, found {}", document.value.kind_phrase());
-    let hint = document.mapping_hint(file).unwrap_or_else(|| match document.value.as_seq() {
-        Some(_) => "put the list under a key".to_owned(),
-        None => "write YAML or JSON with keys at the top, such as `port: 80`".to_owned(),
-    });
-    Diagnostic::error("settings-map", message).at(span(document.value.origin()), "").hint(hint)
-}
-
-/// Charts have ordinary settings under the name `sops` too.
-fn has_sops_metadata(map: &Map) -> bool {
-    let metadata = map.get(Key::new("sops")).and_then(Value::as_map);
-    let is_set = |name| metadata.is_some_and(|it| it.get(Key::new(name)).is_some());
-    is_set("mac") || is_set("lastmodified") && is_set("version")
-}
-
 /// Marks the encrypted values of a `sops` file. Only with `sops` are they in plain text.
 fn secrets(
     file: &SourceFile,
@@ -151,7 +86,8 @@ fn secrets(
 
 fn decrypted(file: &SourceFile, sops: &dyn DecryptSops) -> Result<Value, Diagnostics> {
     let name = file.name();
-    let plain = sops.decrypt_sops(file.text().as_bytes(), is_json(file), Limits::BYTES as u64);
+    let is_json = Format::of(file) == Format::Json;
+    let plain = sops.decrypt_sops(file.text().as_bytes(), is_json, Limits::BYTES as u64);
     let plain = plain.map_err(|error| {
         let message = format!("`{name}` cannot be decrypted: {}", error.message);
         Diagnostic { hint: error.hint, ..Diagnostic::error("sops-decrypt", message) }

@@ -1,11 +1,10 @@
-//! Plain settings: files of YAML and JSON that merge with nothing to declare.
+//! Plain settings: files of YAML, JSON and TOML that merge with nothing to declare.
 //!
 //! Each environment is a host, and its fact `files` lists its layers, lowest first. Environments differ in how many
 //! they have, so there are as many levels as any of them needs.
 
 mod explain;
 mod file;
-mod merge;
 pub(crate) mod spelling;
 
 use std::collections::BTreeMap;
@@ -19,8 +18,8 @@ use strata_value::{Entry, Key, Map, Origin, Value};
 use super::AnyFleet;
 use super::project::{Choice, Form, Layer, LayerId, LayeredFleet, Level, Reading, RootKey, Table};
 use crate::model::{About, HostId, parallel};
-pub(crate) use file::is_json;
-pub(crate) use merge::overlay;
+pub(crate) use file::{has_outline, is_yaml};
+pub(crate) use strata_settings::shared::overlay;
 
 const FILES: &str = "files";
 

@@ -188,7 +188,7 @@ impl Comments {
         file.text().find(comment::PREFIX)?;
         let mut layout = Outline::default();
         match file.name().rsplit('.').next() {
-            Some("pp" | "epp" | "erb" | "rb" | "hcl") => {
+            Some("pp" | "epp" | "erb" | "rb" | "hcl" | "toml") => {
                 layout.comments = comment::in_code(file.text());
             }
             Some("json") => layout = outline(&file, reader.or(Some(Reader::Json))),

@@ -94,8 +94,10 @@ impl<'m> Mentions<'m> {
         let is_in_word = |c: char| c.is_alphanumeric() || c == '_';
         text.match_indices(name).any(|(at, _)| {
             let after = &text[at + name.len()..];
-            // Prose has all kinds of words. A key is in `# name: value` or in `.Values.name`.
-            let is_key = after.starts_with([':', '"']) || text[..at].ends_with('.');
+            // Prose has all kinds of words. A key is in `# name: value`, `# name = value` or `.Values.name`.
+            let is_key = after.starts_with([':', '"'])
+                || after.starts_with(" =")
+                || text[..at].ends_with('.');
             is_key && !text[..at].ends_with(is_in_word) && !after.starts_with(is_in_word)
         })
     }

@@ -11,7 +11,7 @@ use strata_value::{Entry, Key, Map, Step, Value};
 
 use crate::kinds::project::{Choice, Layer, LayerId, LayeredFleet};
 use crate::kinds::puppet::data_file::{offset, span};
-use crate::kinds::settings::{is_json, overlay};
+use crate::kinds::settings::{is_yaml, overlay};
 use crate::model::parallel;
 use crate::questions::lint::documents::rule_of;
 use crate::questions::lint::{Rule, location};
@@ -41,7 +41,7 @@ pub(super) fn check(fleet: &LayeredFleet, warnings: &[Diagnostics]) -> Vec<Diagn
 
 fn in_file(layer: &Layer, warnings: &Diagnostics) -> Vec<Diagnostic> {
     let Some(file) = &layer.source else { return Vec::new() };
-    let outline = if is_json(file) { Outline::default() } else { Outline::new(file.text()) };
+    let outline = if is_yaml(file) { Outline::new(file.text()) } else { Outline::default() };
     let mut findings = scalars::check(file, &outline, layer.is_secret);
     let reported: BTreeSet<_> = findings.iter().map(|it| location(it).start).collect();
     for warning in warnings.iter().filter(|it| !reported.contains(&location(it).start)) {
@@ -68,7 +68,7 @@ fn in_overrides(fleet: &LayeredFleet, choices: &[Choice]) -> Vec<(LayerId, Diagn
         let layer = &fleet.table.layers[id];
         let Some(file) = &layer.source else { break };
         if !merged.is_empty() {
-            let has_anchors = file.text().contains('&') && !is_json(file);
+            let has_anchors = file.text().contains('&') && is_yaml(file);
             let mut overrides = Overrides {
                 layer,
                 outline: if has_anchors { Outline::new(file.text()) } else { Outline::default() },

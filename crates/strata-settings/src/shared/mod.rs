@@ -1,0 +1,29 @@
+//! The rules of plain settings that this crate shares with the program `strata`.
+//!
+//! They are here so that both give the same result. This module does no I/O, and is not a stable API.
+
+mod file;
+mod merge;
+pub mod sops;
+mod toml;
+mod written;
+
+use strata_codec::Limits;
+use strata_codec::yaml::{self, Flavor};
+use strata_diagnostics::{SourceFile, Span};
+use strata_value::{Origin, Value};
+
+pub use file::{Format, read};
+pub use merge::overlay;
+pub use written::AsWritten;
+
+/// Parses a text as one value, without origins.
+pub(crate) fn yaml_value(text: &str) -> Option<Value> {
+    let file = SourceFile::without_place("", text.into());
+    Some(yaml::read(&file, Flavor::Core, &Limits::default()).ok()?.value)
+}
+
+/// Returns the location at which a value or a key starts.
+pub(crate) fn span(origin: Origin) -> Span {
+    origin.address().map_or(Span::NONE, Span::at)
+}
