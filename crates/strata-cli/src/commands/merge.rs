@@ -1,4 +1,4 @@
-//! `strata merge`: merges files of YAML and JSON, without any site.
+//! `strata merge`: merges files of YAML, JSON and TOML, without any site.
 
 use std::io::Write as _;
 use std::mem::ManuallyDrop;
@@ -11,14 +11,15 @@ use strata_value::{Marks, Value};
 
 use crate::global::Global;
 use crate::layers;
-use crate::output::{self, Format, blame, shell};
+use crate::output::{self, Format, settings, shell};
 use crate::report::{Failure, Report, Status};
 use crate::terminal::{Lines, Screen};
 
-/// Merge YAML and JSON files; later files win
+/// Merge YAML, JSON and TOML files; later files win
 ///
 /// Maps merge, and everything else replaces, including lists and `null`. Keys keep their order, and
-/// text is never interpolated. An empty file adds nothing.
+/// text is never interpolated. An empty file adds nothing. YAML output keeps each scalar of a YAML
+/// file as it is written.
 #[derive(clap::Args, Debug)]
 pub(crate) struct Args {
     /// The files, lowest first; `-` is standard input
@@ -74,14 +75,14 @@ impl Args {
         let merged = ManuallyDrop::new(layers::merge(&files, self.reveal, warnings)?);
         let value = ManuallyDrop::new(self.without_secrets(&merged, warnings)?);
         if self.blame {
-            return Ok(blame::text(&value, sources, global));
+            return Ok(settings::blame(&value, sources, global));
         }
         match self.format {
             Format::Env => {
                 shell::assignments(&value, self.env_prefix.as_deref().unwrap_or_default(), warnings)
             }
             // Without the `---`, it can be a part of another file.
-            Format::Yaml => Ok(strata_codec::yaml::write(&value).split_off("--- ".len())),
+            Format::Yaml => Ok(settings::yaml(&value, sources).split_off("--- ".len())),
             format => output::value(&value, format, output::Style::of_stdout(global)),
         }
     }

@@ -13,11 +13,14 @@ use crate::report::one_line;
 
 /// The value must have no marks.
 pub(crate) fn text(value: &Value, sources: &SourceMap, global: Global) -> String {
+    of_lines(&strata_codec::yaml::write_value_lines(value), sources, global)
+}
+
+pub(super) fn of_lines(lines: &[(String, Origin)], sources: &SourceMap, global: Global) -> String {
     let comment = |origin: &Origin| {
         let location = Location::at(origin.address()?, sources)?;
         Some(one_line(&format!("# {location}")))
     };
-    let lines = strata_codec::yaml::write_value_lines(value);
     let comments: Vec<_> = lines.iter().map(|(_, origin)| comment(origin)).collect();
     // Only the lines with a comment decide its column.
     let located = lines.iter().zip(&comments);

@@ -11,6 +11,7 @@ pub(crate) mod markdown;
 mod notation;
 pub(crate) mod place;
 mod secrets;
+pub(crate) mod settings;
 pub(crate) mod shell;
 mod text;
 

@@ -193,8 +193,9 @@ impl Command<'_> {
         };
         let value = Value::map(found.iter().map(entry).collect::<strata_value::Map>());
         let mut screen = Screen::new(self.global, Lines::Verbatim);
-        screen
-            .write_all(output::blame::text(&value, self.host.sources(), self.global).as_bytes())?;
+        let is_settings = self.workspace.about().is_plain();
+        let blame = if is_settings { output::settings::blame } else { output::blame::text };
+        screen.write_all(blame(&value, self.host.sources(), self.global).as_bytes())?;
         Ok(screen.finish()?)
     }
 
@@ -213,7 +214,11 @@ impl Command<'_> {
             if is_settings && value.contains_marks() && !self.args.reveal {
                 warnings.push(layers::hidden_secrets(value));
             }
-            output::print(&shown, format, self.global)?;
+            if is_settings && format == output::Format::Yaml {
+                output::settings::print_yaml(&shown, self.host.sources(), self.global)?;
+            } else {
+                output::print(&shown, format, self.global)?;
+            }
         }
         self.show(&warnings);
         Ok(())

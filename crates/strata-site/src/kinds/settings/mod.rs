@@ -5,6 +5,7 @@
 
 mod explain;
 mod file;
+pub(crate) mod helm;
 pub(crate) mod spelling;
 
 use std::collections::BTreeMap;

@@ -6,6 +6,7 @@
 use strata_diagnostics::{Diagnostic, SourceFile};
 use strata_value::{Path, Step, Value};
 
+use super::{helm, is_yaml};
 use crate::kinds::project::Layer;
 use crate::kinds::puppet::data_file::{offset, span};
 
@@ -43,9 +44,11 @@ pub(super) fn lost_digits(file: &SourceFile, whole: &Value) -> Vec<Diagnostic> {
 }
 
 /// Lists the values that are equal in two versions of a file, but that another reader would find changed.
+///
+/// It leaves out the values that change for Helm, because a diff shows them as changes.
 pub(crate) fn respelled([old, new]: [&Layer; 2]) -> Vec<Value> {
     let (Some(old_file), Some(new_file)) = (&old.source, &new.source) else { return Vec::new() };
-    if old_file.text() == new_file.text() {
+    if old_file.text() == new_file.text() || !is_yaml(new_file) {
         return Vec::new();
     }
     let earlier = Value::map(old.values.clone());
@@ -58,7 +61,7 @@ pub(crate) fn respelled([old, new]: [&Layer; 2]) -> Vec<Value> {
             };
             written(file, value).filter(matters)
         });
-        if was != is && before == value {
+        if was != is && before == value && helm::read(value, was) == helm::read(value, is) {
             found.push(value.clone());
         }
     });

@@ -294,7 +294,7 @@ impl Gap {
                 "compare the output of `helm template`",
             ),
             Self::Spelling => (
-                "values whose new spelling Helm or another program may read differently",
+                "values whose new spelling some programs may read differently",
                 "put strings in quotes; `strata lint` says more",
             ),
             Self::Hierarchy => (

@@ -19,7 +19,7 @@ use strata_value::{Entry, Value, written_path};
 const MAX_PAIRS: usize = 1024;
 
 /// The matches between the members of two lists. Each member has at most one.
-pub(super) struct Matching {
+pub(crate) struct Matching {
     /// For each new member, the position of the old member that it matches.
     old_positions: Vec<Option<usize>>,
     /// For each old member, whether it has a match.
@@ -37,7 +37,7 @@ struct Candidate {
 
 impl Matching {
     /// Matches two lists, in the three steps that the module describes.
-    pub(super) fn of(lists: OldAndNew<&[Value]>) -> Self {
+    pub(crate) fn of(lists: OldAndNew<&[Value]>) -> Self {
         let mut matching = Self {
             old_positions: vec![None; lists.new.len()],
             is_kept: vec![false; lists.old.len()],
@@ -54,7 +54,7 @@ impl Matching {
     }
 
     /// Lists the old and the new position of each match, in the new order.
-    pub(super) fn pairs(&self) -> impl Iterator<Item = OldAndNew<usize>> {
+    pub(crate) fn pairs(&self) -> impl Iterator<Item = OldAndNew<usize>> {
         let new_members = self.old_positions.iter().enumerate();
         new_members.filter_map(|(new, &old)| Some(OldAndNew { old: old?, new }))
     }

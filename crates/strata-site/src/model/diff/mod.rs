@@ -23,7 +23,7 @@ pub(crate) mod fold;
 pub(crate) mod gaps;
 mod group;
 pub(crate) mod ledger;
-mod members;
+pub(crate) mod members;
 mod not_read;
 pub mod outline;
 mod paths;

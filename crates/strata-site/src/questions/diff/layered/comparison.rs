@@ -68,6 +68,7 @@ impl<'f> ProjectComparison<'f> {
         let keys = wanted_names(&changed_keys, is_wanted);
         let paths = ledger.value_paths;
         parallel::map(&keys, |key| groups.add(self.compare_key(key, paths)));
+        groups.add(self.respelled(&same_values, is_wanted, paths));
 
         let mut found = groups.finish();
         let has_catalogs = self.fleets.old.has_catalogs() || self.fleets.new.has_catalogs();

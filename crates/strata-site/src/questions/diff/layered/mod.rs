@@ -7,6 +7,7 @@ mod catalog_pair;
 mod comparison;
 mod files;
 mod resources;
+mod respelled;
 mod subscriptions;
 
 use std::sync::Arc;
@@ -124,7 +125,7 @@ impl LayeredFleet {
     }
 }
 
-/// Adds a gap for each value that Strata reads as before, but that another program would find changed.
+/// Adds a gap for each value that Strata reads as before, but that a program other than Helm would find changed.
 fn add_respelled_values(fleets: OldAndNew<&LayeredFleet>, ledger: &mut Ledger<'_>) {
     let old_layers: HashMap<_, _> =
         fleets.old.table.layers.iter().map(|layer| (&layer.file, layer)).collect();
