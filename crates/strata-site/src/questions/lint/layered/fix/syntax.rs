@@ -8,13 +8,13 @@ use strata_codec::yaml::{self, Flavor, Outline};
 use strata_codec::{Limits, json};
 use strata_diagnostics::{Fix, SourceFile};
 use strata_hiera::index::Reader;
+use strata_settings::shared::Format;
 use strata_syntax::ast::Body;
 use strata_syntax::{SyntaxKind, parse_body};
 use strata_value::Value;
 
 use crate::kinds::project::LayeredFleet;
 use crate::kinds::puppet::data_file::{offset, outline, span};
-use crate::kinds::settings::is_json;
 use crate::questions::lint::fix;
 
 #[derive(Clone, Copy)]
@@ -37,7 +37,7 @@ pub(super) enum Layout {
 
 impl Syntax {
     pub(super) fn of(fleet: &LayeredFleet, file: &SourceFile) -> Self {
-        if is_json(file) {
+        if Format::of(file) == Format::Json {
             Self::Json
         } else if fleet.table.form.has_hcl_layers() {
             Self::Hcl
