@@ -22,14 +22,16 @@ pub(super) const PAGES: &[Page] = &[
     Page {
         command: "strata lookup",
         examples: &[
-            "strata lookup ntp::servers --node web1",
             "strata lookup ntp::servers --node web1 --explain",
-            "strata lookup ntp::servers --hosts",
+            "strata lookup db.host --environment live",
+            "strata lookup var.size --hosts",
+            "strata lookup --all --hosts",
+            "strata lookup 'apps[web].image' --all --hosts --format markdown",
             "strata lookup profile::users.alice.uid --node web1 --format raw",
             "strata lookup --all --blame --node web1",
             "strata lookup profile::port --like web1 --fact site=fra",
         ],
-        common: &["node", "hosts", "explain", "blame", "all", "format"],
+        common: &["node", "hosts", "explain", "all", "format"],
         statuses: &[
             (0, "The key was found"),
             (1, "A file, a secret or a level cannot be read"),
@@ -41,6 +43,8 @@ pub(super) const PAGES: &[Page] = &[
         command: "strata search",
         examples: &[
             "strata search 10.0.0.7",
+            "strata search image.tag",
+            "strata search var.size",
             "strata search web port",
             "strata search ntp --format json",
         ],
@@ -52,6 +56,8 @@ pub(super) const PAGES: &[Page] = &[
         examples: &[
             "strata hosts",
             "strata hosts --where 'facts.role == \"web\"'",
+            "strata hosts --settings",
+            "strata hosts --stacks --node '*:live'",
             "strata hosts --node 'db*' --format names",
         ],
         common: &["node", "where", "facts", "format"],
@@ -104,9 +110,11 @@ pub(super) const PAGES: &[Page] = &[
     Page {
         command: "strata diff",
         examples: &[
-            "strata diff",
             "strata diff HEAD~1",
             "strata diff origin/production...HEAD --format markdown",
+            "strata diff --between staging live --path image.tag",
+            "strata diff origin/main --to-plan",
+            "strata diff",
             "strata diff --staged",
             "strata diff origin/production --fail-on errors",
             "strata diff --key 'nginx::*' --where 'facts.role == \"web\"'",
@@ -126,6 +134,8 @@ pub(super) const PAGES: &[Page] = &[
         examples: &[
             "strata lint",
             "strata lint --since origin/production --format github",
+            "strata lint --settings --select redundant --fix",
+            "strata lint --stacks",
             "strata lint --select unused-key --fix",
             "strata lint --catalogs",
             "strata lint --upgrade puppet8",
@@ -143,6 +153,8 @@ pub(super) const PAGES: &[Page] = &[
         examples: &[
             "strata test",
             "strata test tests/web.yaml --node web1",
+            "strata test --settings --environment live",
+            "strata test --stacks --node '*:live'",
             "strata test --format junit",
         ],
         common: &["node", "where", "format"],

@@ -7,7 +7,7 @@ use clap::{Arg, Command};
 use super::pages::Page;
 use super::{LITERAL, examples, heading, statuses, summary};
 
-const EXAMPLES: usize = 3;
+const EXAMPLES: usize = 4;
 
 /// An option's description ends at the first of these.
 const ENDS: [&str; 7] = ["; ", ": ", ". ", ", for example", ", such as", " [", "\n"];

@@ -69,6 +69,16 @@ fn each_changed_file_of_a_mixed_repository_is_mentioned() {
 }
 
 #[test]
+fn a_path_from_a_diff_works_in_all_commands() {
+    law(&["git"], "paths.py", sample_or(8, 200));
+}
+
+#[test]
+fn each_cell_of_the_table_is_the_own_lookup_of_its_host() {
+    law(&[], "table.py", sample_or(12, 300));
+}
+
+#[test]
 fn settings_merge_as_in_yq() {
     law(&["yq"], "settings.py", sample_or(15, 300));
 }

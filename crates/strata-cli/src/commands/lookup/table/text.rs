@@ -1,7 +1,7 @@
 //! Writes tables for a terminal or a pipe.
 //!
-//! On a terminal, long values lose their middle until the columns fit. A path is never cut, because people
-//! paste it. If the columns still do not fit, each path lists its values instead:
+//! On a terminal, long values are cut around the place where they differ. A path is never cut, because people
+//! paste it; a long one gets a line of its own. If the columns still do not fit, each path lists its values instead:
 //!
 //! ```text
 //! db.host
@@ -29,8 +29,14 @@ const GAP: usize = 3;
 /// A longer value does not widen its column.
 const MAX_VALUE: usize = 60;
 
-/// A value is not cut to less than this.
+/// A value is not cut to less than this to make room for the paths.
+const MIN_VALUE_BESIDE_PATH: usize = 20;
+
+/// A value is never cut to less than this.
 const MIN_VALUE: usize = 14;
+
+/// The characters to keep before the first one in which values differ.
+const CONTEXT: usize = 5;
 
 /// In a list, a longer value has its hosts on the next line.
 const MAX_LISTED_VALUE: usize = 40;
@@ -134,16 +140,26 @@ impl TableWriter<'_> {
                 }
             }
         }
-        let longest_path = table.rows.iter().map(|row| one_line(&row.path).width()).max()?;
+        let mut paths: Vec<_> = table.rows.iter().map(|row| one_line(&row.path).width()).collect();
+        paths.sort_unstable();
 
-        // The few paths that are longer than this get a line of their own.
-        let least_for_path = longest_path.min(self.room_after(0) / 5 * 2);
-        for limit in (MIN_VALUE..=MAX_VALUE).rev() {
-            let fitted = |(needed, name): (&usize, &String)| limit.min(*needed).max(name.width());
-            let columns: Vec<_> = needed.iter().zip(&headings.columns).map(fitted).collect();
-            let left = self.room_after(columns.iter().sum::<usize>() + GAP * columns.len());
-            if left >= least_for_path {
-                return Some(Widths { path: longest_path.min(left), columns });
+        // Most paths should stand beside their values, or at least half. Otherwise the values get all the room.
+        let attempts = [
+            (paths[paths.len() * 3 / 4], MIN_VALUE_BESIDE_PATH),
+            (paths[paths.len() / 2], MIN_VALUE_BESIDE_PATH),
+            (0, MIN_VALUE),
+        ];
+        for (least_for_path, least_limit) in attempts {
+            for limit in (least_limit..=MAX_VALUE).rev() {
+                let fitted =
+                    |(needed, name): (&usize, &String)| limit.min(*needed).max(name.width());
+                let columns: Vec<_> = needed.iter().zip(&headings.columns).map(fitted).collect();
+                let used = columns.iter().sum::<usize>() + GAP * columns.len();
+                let Some(left) = self.room_after(0).checked_sub(used) else { continue };
+                if left >= least_for_path {
+                    let path = paths.iter().copied().rfind(|width| *width <= left).unwrap_or(0);
+                    return Some(Widths { path, columns });
+                }
             }
         }
         None
@@ -198,27 +214,25 @@ impl TableWriter<'_> {
             return Some(cells.iter().map(|cell| result_text(cell) + &marks(cell)).collect());
         }
         let wholes: Vec<_> = cells.iter().map(|cell| result_text(cell)).collect();
-        // Equal values must look equal, so each gets the narrowest width among its cells.
-        let mut width_of: HashMap<&str, usize> = HashMap::new();
-        for ((cell, whole), width) in cells.iter().zip(&wholes).zip(widths) {
-            let width = width.saturating_sub(marks(cell).width());
-            width_of.entry(whole).and_modify(|known| *known = width.min(*known)).or_insert(width);
+        // Equal values must look equal, so all are cut to one width: the narrowest that any of them exceeds.
+        let mut width = usize::MAX;
+        for ((cell, whole), column) in cells.iter().zip(&wholes).zip(widths) {
+            let room = column.saturating_sub(marks(cell).width());
+            if whole.width() > room {
+                width = width.min(room);
+            }
         }
-        // Two different values must also differ if both are cut to the narrowest width that cuts any.
-        let narrowest = width_of
-            .iter()
-            .filter(|(whole, width)| whole.width() > **width)
-            .map(|(_, width)| *width)
-            .min();
+        let long: Vec<_> = wholes.iter().filter(|whole| whole.width() > width).collect();
+        let first_difference = common_start(&long);
+
         let mut whole_of_cut = HashMap::new();
         let mut texts = Vec::new();
         for (cell, whole) in cells.iter().zip(&wholes) {
-            let is_cut = whole.width() > width_of[whole.as_str()];
-            let cut = without_middle(whole, narrowest.unwrap_or(usize::MAX));
+            let cut = excerpt(whole, first_difference, width);
             if *whole_of_cut.entry(cut.clone()).or_insert(whole) != whole {
                 return None;
             }
-            texts.push(if is_cut { cut } else { whole.clone() } + &marks(cell));
+            texts.push(cut + &marks(cell));
         }
         Some(texts)
     }
@@ -261,15 +275,31 @@ const fn style(cell: &TableCell) -> &'static str {
     }
 }
 
-/// Cuts a text to a width. Most of the room goes to its end, where tags, versions and names of files differ.
-fn without_middle(text: &str, width: usize) -> String {
+/// Counts the characters that some texts start with alike. It is 0 if they are all equal.
+fn common_start(texts: &[&String]) -> usize {
+    let mut counts = Vec::new();
+    for text in texts.iter().filter(|text| **text != texts[0]) {
+        counts.push(
+            text.chars().zip(texts[0].chars()).take_while(|(own, first)| own == first).count(),
+        );
+    }
+    counts.into_iter().min().unwrap_or(0)
+}
+
+/// Cuts a text to a width, and keeps the characters from the position `wanted` on as far as they fit.
+fn excerpt(text: &str, wanted: usize, width: usize) -> String {
     if text.width() <= width {
         return text.to_owned();
     }
-    let start_width = width * 2 / 5;
-    let end_width = width.saturating_sub(start_width + 1);
-    let boundaries = text.char_indices().map(|(at, _)| at);
-    let start_ends = boundaries.clone().take_while(|at| text[..*at].width() <= start_width).last();
-    let end_starts = boundaries.rev().take_while(|at| text[*at..].width() <= end_width).last();
-    format!("{}…{}", &text[..start_ends.unwrap_or(0)], &text[end_starts.unwrap_or(text.len())..])
+    let characters: Vec<char> = text.chars().collect();
+    let latest_start = characters.len().saturating_sub(width.saturating_sub(1));
+    let start =
+        if wanted <= width / 2 { 0 } else { wanted.saturating_sub(CONTEXT).min(latest_start) };
+    let mut cut = if start > 0 { "…".to_owned() } else { String::new() };
+    cut.extend(characters[start..].iter().take(width + 1));
+    if cut.width() > width {
+        while cut.width() >= width && cut.pop().is_some() {}
+        cut.push('…');
+    }
+    cut
 }
