@@ -11,6 +11,7 @@ const SHOTS = {
   values: ["/keys/profile::web::workers", { viewport: { ...WIDE, height: 480 } }],
   file: ["/files/data/roles/web.yaml#L6"],
   compare: ["/compare/hosts?a=web01.example.com&b=web03.example.com"],
+  table: ["/compare/all?node=web01*+web02*+web03*+db01*"],
   revisions: ["/compare/revisions", { viewport: { ...WIDE, height: 560 } }],
   findings: ["/findings"],
   phone: [USERS, { viewport: { width: 360, height: 740 }, colorScheme: "dark" }],

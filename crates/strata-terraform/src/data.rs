@@ -26,6 +26,8 @@ pub struct Data {
     pub values: Result<Map, Diagnostics>,
     /// The members of values that their types do not have. Terraform drops them without a word.
     pub dropped: Vec<DroppedMember>,
+    /// The locals and arguments that [`Module::data_with_code`] leaves out, because they are unknown as a whole.
+    pub unknown_in_code: Vec<Key>,
 }
 
 /// A file that sets variables, or that has their defaults.
@@ -136,7 +138,7 @@ impl Module {
             }
         }
         let values = if errors.is_empty() { Ok(Map::from_iter(values)) } else { Err(errors) };
-        Data { files, variables, values, dropped }
+        Data { files, variables, values, dropped, unknown_in_code: Vec::new() }
     }
 
     /// Lists the files of the root module that have defaults.

@@ -21,7 +21,11 @@ impl Module {
     pub fn data_with_code(&mut self, scope: &Scope<'_>) -> Data {
         let mut data = self.data(scope);
         let Ok(variables) = &data.values else { return data };
-        let mut settings = self.settings_in_code(scope);
+        let (mut settings, unknown): (Vec<_>, Vec<_>) = self
+            .settings_in_code(scope)
+            .into_iter()
+            .partition(|entry| entry.value.unmark().0.is_known());
+        data.unknown_in_code.extend(unknown.iter().map(|entry| entry.key));
         let secrets = secret_leaves(variables.iter().chain(&settings));
         for Entry { key, key_origin, value } in &mut settings {
             let plain = value.unmark_deep().0;
@@ -60,9 +64,7 @@ impl Module {
         let mut run = Run::new(configuration, &mut self.state, scope);
         let mut all = Vec::new();
         let mut add = |name: String, span: Span, value: Value| {
-            if value.unmark().0.is_known() {
-                all.push(Entry { key: Key::new(&name), key_origin: origin(span), value });
-            }
+            all.push(Entry { key: Key::new(&name), key_origin: origin(span), value });
         };
         for (name, span, value) in configuration.unit.iter().flat_map(|it| &it.locals) {
             if !root.declarations.locals.contains_key(&name.to_string()) {

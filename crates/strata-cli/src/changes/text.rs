@@ -19,7 +19,7 @@ pub(super) fn write(
 ) -> io::Result<()> {
     let color = global.colors(&io::stdout());
     writeln!(out, "{}", painted(&layout.headline, BOLD, color))?;
-    let mut names = HostNames::for_text(brief);
+    let mut names = HostNames::new(brief);
     if !layout.hosts.is_empty() && !brief.is_verbose {
         writeln!(out, "  {}", names.list(&layout.hosts, width().saturating_sub(2)))?;
     }

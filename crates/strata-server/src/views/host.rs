@@ -99,11 +99,10 @@ impl<'c> HostView<'c> {
         html! {
             @if !found.is_empty() {
                 h2 #resources { (count(found.len(), "resource")) }
-                table.stacked.keys { tbody {
+                table.stacked.list { tbody {
                     @for (address, location) in found.iter().take(MAX_RESOURCES) {
                         tr {
                             td { code { (html::wrapping_path(address)) } }
-                            td {}
                             td { @if let Some(location) = location { (html::location(Some(site), location, false)) } }
                         }
                     }
@@ -217,9 +216,11 @@ impl<'c> HostView<'c> {
     }
 
     fn place(&self, Place { name, file, keys, .. }: &Place) -> Markup {
+        // Plain settings nest below a few root keys, so their number says little.
+        let counts_keys = !self.context.site().fleet.about().is_plain();
         html! {
             @if let Some(path) = file {
-                p { a.mono href=(Route::File(path.clone())) { (html::wrapping(name)) } " " span.soft { (count(*keys, "key")) } }
+                p { a.mono href=(Route::File(path.clone())) { (html::wrapping(name)) } @if counts_keys { " " span.soft { (count(*keys, "key")) } } }
             } @else {
                 p.soft { span.mono { (html::wrapping(name)) } " " span { "no " (self.context.site().place_noun()) } }
             }

@@ -108,7 +108,7 @@ impl<'c> KeyView<'c> {
             lines,
             depends_on: site.depends_on(host, &key, merge.as_ref()),
             lookups: token_lookups(site, host, &key, &explanation),
-            reasons: Reasons::new(site, host, &root, &explanation),
+            reasons: Reasons::new(site, host, &key, &explanation),
             parameter,
             calls: hiera.map(|it| it.calls(host, &key)).unwrap_or_default(),
             merging_call: site.merging_call(&key).filter(|_| context.get("merge").is_none()),

@@ -1,7 +1,7 @@
 //! The reasons for a value: each level's part in it, and what the merge dropped.
 
 use maud::{Markup, html};
-use strata_hiera::{Explanation, Layer, LevelReport, Outcome};
+use strata_hiera::{Explanation, Layer, LevelReport, LookupKey, Outcome};
 use strata_merge::Decision;
 use strata_site::records::{self, list, record};
 use strata_site::{HostId, Location};
@@ -26,7 +26,10 @@ pub(super) struct LevelFile {
     outcome: &'static str,
     /// Where the key is, if the file has it.
     pub location: Option<Location>,
+    /// All that the file has for the root key.
     written: Option<Value>,
+    /// The part of that which the path leads to.
+    part: Option<Value>,
 }
 
 /// A part of a value that the merge dropped.
@@ -77,13 +80,14 @@ impl Dropped {
 }
 
 impl LevelFile {
-    fn new(site: &Snapshot, host: HostId, root: &str, report: &LevelReport) -> Self {
+    fn new(site: &Snapshot, host: HostId, key: &LookupKey, report: &LevelReport) -> Self {
         let (outcome, origin) = outcome(&report.outcome);
-        let (location, written) = match site.fleet.written(host, root, origin) {
+        let (location, written) = match site.fleet.written(host, &site.root_of(key), origin) {
             Some((location, written)) => (Some(location), written),
             None => (None, None),
         };
-        Self { report: report.clone(), outcome, location, written }
+        let part = written.as_ref().and_then(|whole| site.fleet.part_of(whole, key));
+        Self { report: report.clone(), outcome, location, written, part }
     }
 
     fn record(&self) -> Value {
@@ -109,10 +113,10 @@ impl<'c> Reasons<'c> {
     pub(super) fn new(
         site: &'c Snapshot,
         host: HostId,
-        root: &str,
+        key: &LookupKey,
         explanation: &Explanation,
     ) -> Self {
-        let levels = explanation.levels.iter().map(|it| LevelFile::new(site, host, root, it));
+        let levels = explanation.levels.iter().map(|it| LevelFile::new(site, host, key, it));
         let mut decisions = Vec::new();
         // Without a merge, the levels say it all.
         if explanation.strategy != "first" {
@@ -169,7 +173,7 @@ impl<'c> Reasons<'c> {
 
     fn level(
         &self,
-        LevelFile { report, outcome, location, written }: &LevelFile,
+        LevelFile { report, outcome, location, part, .. }: &LevelFile,
         answer: Option<&Value>,
         colors: &mut Colors,
     ) -> Markup {
@@ -202,7 +206,7 @@ impl<'c> Reasons<'c> {
                         _ => (outcome.replace('-', " ")),
                     }
                 }
-                @if let Some(value) = written.as_ref().filter(|it| !contributes || Some(*it) != answer) { div.written { (html::folded(value)) } }
+                @if let Some(value) = part.as_ref().filter(|it| !contributes || Some(*it) != answer) { div.written { (html::folded(value)) } }
             }
         }
     }

@@ -2,8 +2,8 @@
 
 use strata_diagnostics::Diagnostic;
 use strata_hiera::LookupKey;
-use strata_value::Key;
 use strata_value::written_path::append_key;
+use strata_value::{Key, Value};
 
 use super::AnyFleet;
 use super::any_fleet::{Asked, Merging};
@@ -43,6 +43,14 @@ impl dyn AnyFleet + '_ {
                 path
             }
         }
+    }
+
+    /// Returns the part of a root key's value that a path leads to. A secret stays whole.
+    pub fn part_of(&self, whole: &Value, key: &LookupKey) -> Option<Value> {
+        if !whole.marks().is_empty() {
+            return Some(whole.clone());
+        }
+        self.own_key(key).dig(whole, self.dialect()).ok()?
     }
 
     /// Whether some host gets a value for a key.

@@ -9,7 +9,7 @@ use hashbrown::{HashMap, HashSet};
 use strata_codec::yaml::Flavor;
 use strata_diagnostics::{Diagnostic, Diagnostics};
 use strata_eval::{Functions, Scope};
-use strata_hiera::Facts;
+use strata_hiera::{Facts, LookupKey};
 use strata_terraform::stacks::{Checkout, OpenStack, Repository, StackDefinition};
 use strata_terraform::{
     Data, DroppedMember, Module, VariableFile, altered_functions, placeholder, replace_unknown,
@@ -65,6 +65,8 @@ pub(crate) struct Stacks {
     pub declared: Vec<Option<HashSet<Key>>>,
     /// For each host.
     pub dropped: Vec<Vec<DroppedMember>>,
+    /// For each host, the locals and arguments that are no keys, because they are unknown.
+    unknown_in_code: Vec<Vec<Key>>,
 }
 
 /// Returns a stack as a host, whose facts are `directory`, `var_files`, `vars`, `workspace` and `env`. Their paths start at the
@@ -110,6 +112,7 @@ pub(crate) fn read(repository: &Repository, reading: &Reading, hosts: &[Facts]) 
         reading: reading.clone(),
         declared: Vec::new(),
         dropped: Vec::new(),
+        unknown_in_code: Vec::new(),
     };
     let read = if reading.wants_settings_in_code { Module::data_with_code } else { Module::data };
     let all = parallel::map(hosts, |host| stacks.evaluate(host, read));
@@ -146,6 +149,8 @@ pub(crate) fn read(repository: &Repository, reading: &Reading, hosts: &[Facts]) 
         let names = |data: &Data| data.variables.iter().map(|it| it.name).collect();
         stacks.declared.push(data.as_ref().ok().map(names));
         stacks.dropped.push(data.as_ref().map(|it| it.dropped.clone()).unwrap_or_default());
+        let unknown = data.as_ref().map(|data| data.unknown_in_code.clone());
+        stacks.unknown_in_code.push(unknown.unwrap_or_default());
         results.push(data.and_then(|it| it.values));
     }
     Table {
@@ -285,6 +290,14 @@ impl Form for Stacks {
 }
 
 impl dyn AnyFleet + '_ {
+    /// Whether a stack has a local or an argument for a key, whose value only `apply` can tell.
+    pub(crate) fn is_unknown_in_code(&self, host: HostId, key: &LookupKey) -> bool {
+        let stacks = self.layered().and_then(LayeredFleet::form::<Stacks>);
+        stacks.is_some_and(|stacks| {
+            stacks.unknown_in_code[host as usize].contains(&self.own_key(key).root())
+        })
+    }
+
     /// Lists the addresses of a stack's resources, each with the place of its block. Other hosts have none.
     ///
     /// A module that Strata cannot enter counts as one resource.

@@ -2,18 +2,6 @@
 //!
 //! A [`Path`] has the keys and positions of one value. A [`WrittenPath`] may name a member of a list
 //! instead, so it leads to the same thing in values whose lists differ.
-//!
-//! ```
-//! use strata_value::written_path::{WrittenPath, follow};
-//! use strata_value::{Value, json};
-//!
-//! let value = json::parse(r#"{"apps": [{"name": "db"}, {"name": "web", "port": 80}]}"#).unwrap();
-//! for text in ["apps[web].port", "apps[name=web].port", "apps[1].port", "apps.1.'port'"] {
-//!     let path: WrittenPath = text.parse().unwrap();
-//!     let (positions, port) = follow(path.steps(), &value).unwrap().unwrap();
-//!     assert_eq!((positions.to_string().as_str(), port), ("apps.1.port", Value::int(80)));
-//! }
-//! ```
 
 mod members;
 mod parse;
@@ -200,5 +188,47 @@ fn has_text_under(mut value: &Value, keys: &[String], text: &str) -> bool {
         (Some(string), _) => string == text,
         (_, Some(switch)) => switch.to_string() == text,
         _ => value.number_text().is_some_and(|number| number == text),
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use proptest::prelude::*;
+
+    use super::*;
+    use crate::json;
+
+    fn value_at(text: &str, value: &Value) -> Option<Value> {
+        let path = WrittenPath::to_one_value(text).unwrap();
+        follow(path.steps(), value).unwrap().map(|(_, part)| part)
+    }
+
+    #[test]
+    fn a_member_has_several_spellings() {
+        let value =
+            json::parse(r#"{"apps": [{"name": "db"}, {"name": "web", "port": 80}]}"#).unwrap();
+        for text in ["apps[web].port", "apps[port=80].port", "apps[1].port", "apps.1[web].'port'"] {
+            assert_eq!(value_at(text, &value), Some(Value::int(80)), "{text}");
+        }
+        assert_eq!(value_at("apps.0[web]", &value), None);
+    }
+
+    #[test]
+    fn a_part_of_a_secret_is_one() {
+        let secret = json::parse(r#"{"a": 1}"#).unwrap().marked(Marks::SENSITIVE);
+        assert_eq!(value_at("a", &secret), Some(Value::int(1).marked(Marks::SENSITIVE)));
+    }
+
+    proptest! {
+        #[test]
+        fn a_written_path_leads_back(key in "[a1.'\"\\\\\\[\\]*=+ \n\u{1b}é]{0,5}", name in "[a1.'\"\\\\\\[\\]*=+ \né]{1,5}") {
+            let member = Value::map(Map::from_iter([(Key::new("name"), Value::string(&name))]));
+            let list = Value::list(vec![Value::NULL, member.clone()]);
+            let value = Value::map(Map::from_iter([(Key::new(&key), list)]));
+            let mut text = String::new();
+            append_key(&mut text, Key::new(&key));
+            append_member(&mut text, Key::new("name"), &name);
+            prop_assert_eq!(value_at(&text, &value), Some(member), "{}", text);
+        }
     }
 }

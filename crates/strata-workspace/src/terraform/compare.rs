@@ -21,7 +21,7 @@ use strata_terraform::{
 };
 use strata_value::{Map, Value};
 
-use super::addresses::{ItemsByAddress, by_address, path_in, without_keys};
+use super::addresses::{ItemsByAddress, ShownPaths, by_address, path_in, without_keys};
 use super::plan::Plan;
 use super::side::EvaluatedSide;
 use super::{any_workspace, block_settings, fates, illustrate};
@@ -69,7 +69,14 @@ impl StackComparer<'_> {
         block_settings::doubt_without_instances(&mut found.changes, sides);
         block_settings::mark_in_whole_blocks(&mut found.changes, sides);
         fates::doubt_errors_of_unknown_instances(&mut found.changes);
-        found.changes.retain(|change| self.paths.may_include(&change.edit));
+        if !self.paths.is_empty() {
+            // A difference outside the paths explains a concern just as well.
+            let shown = ShownPaths::of(&found.changes);
+            found
+                .fallback
+                .retain(|doubt| self.paths.may_include(&doubt.edit) && !shown.covers(doubt));
+            found.changes.retain(|change| self.paths.may_include(&change.edit));
+        }
         found
     }
 

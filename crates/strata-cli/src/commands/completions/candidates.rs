@@ -67,6 +67,12 @@ pub(crate) fn paths() -> ArgValueCandidates {
                 paths.push(path);
             }
         }
+        // Paths are printed with single quotes, but a user may have started with double ones.
+        if word.contains('"') {
+            for path in paths.iter_mut().filter(|path| !path.contains(['"', '\\'])) {
+                *path = path.replace('\'', "\"");
+            }
+        }
         Ok(paths)
     })
 }
@@ -84,7 +90,8 @@ fn add_parts(paths: &mut Vec<String>, outer: &str, value: &Value, word: &str) {
 }
 
 fn is_inside(word: &str, path: &str) -> bool {
-    word.strip_prefix(path).is_some_and(|rest| rest.starts_with(['.', '[']))
+    let word = word.replace('"', "'");
+    word.strip_prefix(&path.replace('"', "'")).is_some_and(|rest| rest.starts_with(['.', '[']))
 }
 
 fn fleet_of(workspace: &Workspace) -> Result<Arc<dyn AnyFleet>, Diagnostics> {

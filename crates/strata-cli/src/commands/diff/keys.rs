@@ -103,7 +103,7 @@ impl<'k> KeyFilter<'k> {
             if let Some(key) = keys.find(|key| is_below(text, key) && !glob.is_match(key)) {
                 let message = one_line(&format!("`--key {text}` compares all of `{key}`"));
                 let hint = "to compare only that value, use `--path` instead";
-                notes.push(Diagnostic::info("diff-whole-key", message).hint(hint));
+                notes.push(Diagnostic::warning("diff-whole-key", message).hint(hint));
             }
         }
         notes

@@ -3,7 +3,7 @@
 use std::io;
 
 use strata_diagnostics::SourceMap;
-use strata_hiera::{Detail, Dialect, Explanation, LookupKey, TextOptions};
+use strata_hiera::{Detail, Explanation, LookupKey, TextOptions};
 use strata_site::{AnyFleet, HostId};
 use strata_value::{Marks, Origin, Value};
 
@@ -17,7 +17,6 @@ pub(super) struct Explainer<'e> {
     pub host: HostId,
     pub key: &'e LookupKey,
     pub sources: &'e SourceMap,
-    pub dialect: Dialect,
     pub global: Global,
 }
 
@@ -37,11 +36,10 @@ impl Explainer<'_> {
 
     /// Returns what one level has for the key.
     fn written(&self, explanation: &Explanation, origin: Origin) -> Option<Value> {
-        let key = &self.fleet?.own_key(self.key);
-        let (_, whole) = self.fleet?.written(self.host, &key.root().to_string(), origin)?;
-        let whole = whole?;
-        let part =
-            if whole.marks().is_empty() { key.dig(&whole, self.dialect).ok()?? } else { whole };
+        let fleet = self.fleet?;
+        let root = fleet.own_key(self.key).root().to_string();
+        let (_, whole) = fleet.written(self.host, &root, origin)?;
+        let part = fleet.part_of(&whole?, self.key)?;
         // A value that loses against a secret is often a real password too, although it is not encrypted.
         let answer = explanation.result.as_ref().ok()?.as_ref()?;
         Some(if answer.value.contains_marks() { part.marked(Marks::SENSITIVE) } else { part })

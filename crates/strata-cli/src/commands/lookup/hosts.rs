@@ -5,7 +5,7 @@ use std::io;
 use std::sync::Arc;
 
 use strata_diagnostics::{Diagnostic, Diagnostics, SourceMap};
-use strata_hiera::{Dialect, Explanation, LookupKey, Query};
+use strata_hiera::{Explanation, LookupKey, Query};
 use strata_site::records::{self, list, number, record};
 use strata_site::{AnyFleet, Row, State};
 use strata_value::{Marks, Value};
@@ -22,7 +22,6 @@ struct KeyRows<'a> {
     args: &'a Args,
     workspace: &'a Workspace,
     key: LookupKey,
-    dialect: Dialect,
     merge: Option<Value>,
     fleet: Arc<dyn AnyFleet>,
     rows: Vec<Row>,
@@ -67,7 +66,6 @@ pub(super) fn run(
 
 impl<'a> KeyRows<'a> {
     fn new(args: &'a Args, workspace: &'a Workspace) -> Result<Self, Diagnostics> {
-        let dialect = workspace.options().tree.dialect();
         let fleet = workspace.any_fleet()?;
         let key = fleet.typed_key(&args.keys[0]).map_err(|error| *error)?;
         let merge = args.merge_option(Some(&*fleet))?;
@@ -78,7 +76,7 @@ impl<'a> KeyRows<'a> {
                 *value = records::redacted_as(value, Marks::SENSITIVE, "(encrypted)");
             }
         }
-        Ok(Self { args, workspace, key, dialect, merge, fleet, rows })
+        Ok(Self { args, workspace, key, merge, fleet, rows })
     }
 
     /// The status is that of `lookup` for the worst row, but some hosts may lack the key.
@@ -141,14 +139,8 @@ impl<'a> KeyRows<'a> {
             if let Some(detail) = self.args.explain {
                 let (explanation, sources) = self.explain(row);
                 let fleet = Some(&*self.fleet);
-                let explainer = Explainer {
-                    fleet,
-                    host: row.hosts[0],
-                    key: &self.key,
-                    sources,
-                    dialect: self.dialect,
-                    global,
-                };
+                let explainer =
+                    Explainer { fleet, host: row.hosts[0], key: &self.key, sources, global };
                 let text = explainer.text(&explanation, detail.into())
                     + &variables::text(&*self.fleet, row.hosts[0], false);
                 let text = text.replace('\n', "\n  ");

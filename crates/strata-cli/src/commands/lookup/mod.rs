@@ -283,9 +283,7 @@ impl Command<'_> {
             let value = explanation.to_value_in(terms, sources);
             values.push(fleet.map_or(value.clone(), |it| variables::added_to(&value, it, 0)));
         } else {
-            let dialect = self.host.dialect();
-            let explainer =
-                Explainer { fleet, host: 0, key, sources, dialect, global: self.global };
+            let explainer = Explainer { fleet, host: 0, key, sources, global: self.global };
             out.push_str(&explainer.text(explanation, detail));
             if let Some(fleet) = fleet.filter(|_| !self.args.all) {
                 out.push_str(&variables::text(fleet, 0, self.global.verbose));

@@ -53,14 +53,23 @@ pub(crate) fn compare_at(key: &str, steps: &[WrittenStep], states: OldAndNew<&St
     if parts.old == parts.new {
         return Vec::new();
     }
-    // A path into a secret would show its shape.
+    // A path into a secret would show its shape, so the change is that of the value around it.
     let Some(whole) = whole.filter(|whole| path.get(whole).is_some()) else {
-        let changed = compare(key, states.into_array());
-        return Vec::from_iter(changed.first().map(Edit::as_secret));
+        return compare_at(key, &steps[..steps.len() - 1], states);
     };
+    if path.is_empty() {
+        return compare(key, states.into_array());
+    }
     let mut finder = EditFinder { key, maps_in_lists: MapsInLists::Data, edits: Vec::new() };
     finder.compare_values(&format!("{key}.{path}"), parts.old, parts.new);
     finder.note_steps(path, whole);
+    // A position may hold another member on each side.
+    if !steps.iter().any(|step| matches!(step, WrittenStep::Member(_) | WrittenStep::Having(..))) {
+        for edit in &mut finder.edits {
+            let inner_steps = edit.steps().len() - path.len();
+            edit.member_names.retain(|member| member.steps_below < inner_steps);
+        }
+    }
     finder.edits
 }
 

@@ -45,6 +45,8 @@ pub struct Edit {
     pub fate: Option<ResourceFate>,
     /// Whether the key is a resource rather than a root key.
     pub(crate) is_of_resource: bool,
+    /// Whether the key is the name of a file.
+    pub(crate) is_of_file: bool,
     /// For a new resource, its attributes.
     pub(crate) declared: Declared,
     /// The names to show instead of the list positions in the path.
@@ -109,6 +111,7 @@ impl Edit {
             role: Role::Own,
             fate: None,
             is_of_resource: false,
+            is_of_file: false,
             declared: Declared::default(),
             member_names: Vec::new(),
             typed_keys: Vec::new(),

@@ -270,20 +270,8 @@ impl Diff {
         self.counted_by(groups, |edit| Some((edit.key.as_str(), kind_in_summary(edit)?)))
     }
 
-    /// Like [`Self::by_key`], for each path as it is printed. The members that a list gains or loses change that list.
-    pub(crate) fn by_path(&self) -> Vec<(String, Kind, usize)> {
-        self.counted_by(&self.groups, |edit| {
-            let steps = edit.printed_steps(printed_path::Members::ByName);
-            let path = edit.printed_key(self.about.has_plans) + &steps.concat();
-            match edit.kind {
-                Kind::Added | Kind::Removed => Some((path, edit.kind)),
-                _ => Some((path, kind_in_summary(edit)?)),
-            }
-        })
-    }
-
     /// `row_of` returns the name and the kind under which an edit counts, if it does.
-    fn counted_by<'d, Name: Ord>(
+    pub(crate) fn counted_by<'d, Name: Ord>(
         &self,
         groups: &'d [Group],
         row_of: impl Fn(&'d Edit) -> Option<(Name, Kind)>,
@@ -306,7 +294,7 @@ impl Diff {
 }
 
 /// Returns the kind under which a summary by key counts an edit, or `None` if it leaves the edit out.
-fn kind_in_summary(edit: &Edit) -> Option<Kind> {
+pub(crate) fn kind_in_summary(edit: &Edit) -> Option<Kind> {
     // The fragments are counted, and the file that they make is not a further change.
     if edit.role == Role::Assembled {
         return None;

@@ -50,7 +50,7 @@ impl Edit {
     /// Writes the key as the start of a path. An address of Terraform is a path already.
     pub(crate) fn printed_key(&self, has_addresses: bool) -> String {
         let is_pattern = self.key == WHOLE_HOST || self.key.ends_with("::*");
-        if has_addresses || self.is_of_resource || is_pattern {
+        if has_addresses || self.is_of_resource || self.is_of_file || is_pattern {
             return self.key.clone();
         }
         let mut path = String::new();

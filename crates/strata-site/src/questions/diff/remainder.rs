@@ -242,7 +242,8 @@ fn changed_lines(
         OldAndNew { new: false, .. } => Kind::Removed,
         _ => Kind::Changed,
     };
-    let mut change = Change::new(Edit::whole(name, kind, State::Missing, State::Missing));
+    let whole = Edit::whole(name, kind, State::Missing, State::Missing);
+    let mut change = Change::new(Edit { is_of_file: true, ..whole });
     let texts = OldAndNew::from(files.texts(path));
     let texts = texts.as_ref().map(|text| text.as_deref().unwrap_or_default());
     if kind == Kind::Removed || texts.old.len().max(texts.new.len()) > MAX_BYTES {

@@ -20,6 +20,7 @@ use std::sync::{Arc, Mutex, PoisonError};
 use hashbrown::HashSet;
 use strata_diagnostics::Diagnostics;
 use strata_hiera::LookupKey;
+use strata_terraform::placeholder;
 use strata_value::Value;
 
 use crate::kinds::AnyFleet;
@@ -259,10 +260,13 @@ impl TableBuilder<'_> {
         let question = self.fleet.ask(key, merging)?;
         let mut groups_by_table: Vec<Vec<HostGroup>> = Vec::new();
         groups_by_table.resize_with(self.tables.len(), Vec::new);
-        for hosts in question.groups() {
+        for hosts in self.split_unknown(question.groups(), key) {
             for (position, hosts) in self.by_table(hosts) {
                 // Any host of a group stands for all of them.
                 let mut state = question.state(hosts[0]);
+                if self.fleet.is_unknown_in_code(hosts[0], key) {
+                    state = State::Value(Value::string(placeholder(&[])));
+                }
                 if let Some(marker) = &self.marker {
                     state = marker.mark(path, &state);
                 }
@@ -279,6 +283,21 @@ impl TableBuilder<'_> {
             }
         }
         Ok(all)
+    }
+
+    /// Separates the stacks that lack a key from those for which it is unknown. A lookup finds it in neither.
+    fn split_unknown(&self, mut groups: Vec<Vec<HostId>>, key: &LookupKey) -> Vec<Vec<HostId>> {
+        if self.fleet.about().has_plans {
+            let mut unknown = Vec::new();
+            for hosts in &mut groups {
+                unknown
+                    .extend(hosts.extract_if(.., |host| self.fleet.is_unknown_in_code(*host, key)));
+            }
+            unknown.sort_unstable();
+            groups.push(unknown);
+            groups.retain(|hosts| !hosts.is_empty());
+        }
+        groups
     }
 
     /// Divides hosts by their tables, and drops those without one.

@@ -190,7 +190,7 @@ impl<'s> SiteTables<'s> {
             let message =
                 format!("this leaves out {hosts} without a similar one: {}", brief.hosts(alone));
             let hint = "to compare any of them, select them with `--node`";
-            messages.push(Diagnostic::info("lookup-table", message).hint(hint));
+            messages.push(Diagnostic::info("lookup-left-out", message).hint(hint));
         }
         let mut keys = self.paths.clone();
         if keys.is_empty() {
@@ -213,7 +213,7 @@ impl<'s> SiteTables<'s> {
         let message =
             format!("Puppet code asks for its own merge of {}", output::brief::first_of(&names));
         Some(
-            Diagnostic::info("lookup-table", message)
+            Diagnostic::info("lookup-merged-by-code", message)
                 .hint("pass `--merge code` to see what it gets"),
         )
     }

@@ -198,6 +198,11 @@ impl LayoutOptions<'_> {
         self.compared == Compared::Stacks
     }
 
+    /// Whether its keys are addresses such as `var.size`, whose dots need no quotes.
+    fn has_addresses(&self) -> bool {
+        self.compared != Compared::Sites
+    }
+
     /// Whether to show everything, without folding, cutting or shortening.
     fn is_whole(&self) -> bool {
         self.extent == Extent::Whole

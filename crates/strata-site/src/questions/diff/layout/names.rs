@@ -7,7 +7,8 @@ use super::LayoutOptions;
 use super::node::{Detail, Node, NodeKind};
 use super::sign::Sign;
 use super::whole_resource::UNMANAGED;
-use crate::model::diff::{Change, Diff, Kind, WHOLE_HOST};
+use crate::model::diff::printed_path::Members;
+use crate::model::diff::{Change, Diff, Edit, Kind, WHOLE_HOST, kind_in_summary};
 
 /// Returns a node for each path and each resource.
 pub(super) fn name_nodes(diff: &Diff, options: &LayoutOptions<'_>) -> Vec<Node> {
@@ -25,7 +26,7 @@ pub(super) fn name_nodes(diff: &Diff, options: &LayoutOptions<'_>) -> Vec<Node> 
     }
 
     let mut nodes = Vec::new();
-    let paths = diff.by_path();
+    let paths = diff.counted_by(&diff.groups, |edit| path_in_summary(edit, options));
     let paths = paths.iter().map(|(path, kind, host_count)| (path.as_str(), *kind, *host_count));
     for (key, kind, host_count) in paths.chain(diff.by_resource()) {
         let mut sign = Sign::of_kind(kind);
@@ -48,4 +49,17 @@ pub(super) fn name_nodes(diff: &Diff, options: &LayoutOptions<'_>) -> Vec<Node> 
         nodes.push(Node::new(NodeKind::Key, sign, name, Detail::Words(remarks.join(", "))));
     }
     nodes
+}
+
+/// Returns the name and the kind under which an edit counts. The members that a list gains or loses change that list.
+fn path_in_summary(edit: &Edit, options: &LayoutOptions<'_>) -> Option<(String, Kind)> {
+    if options.is_resource(edit) {
+        return Some((edit.key.clone(), kind_in_summary(edit)?));
+    }
+    let path =
+        edit.printed_key(options.has_addresses()) + &edit.printed_steps(Members::ByName).concat();
+    match edit.kind {
+        Kind::Added | Kind::Removed => Some((path, edit.kind)),
+        _ => Some((path, kind_in_summary(edit)?)),
+    }
 }

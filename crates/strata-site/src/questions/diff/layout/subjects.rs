@@ -45,7 +45,7 @@ impl LayoutOptions<'_> {
         let key = &edit.key;
         let key_name = match key.as_str() {
             WHOLE_HOST => "(all keys)".to_owned(),
-            _ => one_line(&edit.printed_key(self.has_plans())),
+            _ => one_line(&edit.printed_key(self.has_addresses())),
         };
         let parts = self.parts(items, DescribeAs::Keys);
         let common_steps = common_steps(&parts);
