@@ -141,7 +141,7 @@ fn run(cli: Cli, report: &Report) -> Result<Status, Failure> {
     };
     report.list_files(global.verbose, &sources);
     match command {
-        Command::Init(_) => commands::init::run(global, report),
+        Command::Init(args) => commands::init::run(&args, global, report),
         Command::Fetch(args) => commands::fetch::run(&args, &site, global, report),
         Command::Merge(args) => commands::merge::run(&args, global, report),
         Command::Fmt(args) => commands::fmt::run(&args, global, report),

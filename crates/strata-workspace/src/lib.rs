@@ -58,7 +58,7 @@ pub use kinds::Sites;
 pub use options::{Options, Select, TreeOptions};
 pub use project::{LockUpdate, ModuleLocker, compile, only_for_hiera};
 pub use repository::{Repository, real};
-pub use settings::{Settings, rule_named};
+pub use settings::{PatternDraft, Settings, rule_named};
 pub use sides::Sides;
 pub use survey::Survey;
 pub use testing::{TestOptions, Tested};

@@ -6,25 +6,38 @@ use std::path::Path;
 
 use strata_diagnostics::{Diagnostic, SourceMap};
 use strata_files::path::PathExt as _;
+use strata_hiera::Facts;
+use strata_site::host_name;
+use strata_site::layered::files_of_environment;
 use strata_sources::publish::PublishError;
 use strata_workspace::{Options, Settings, Sites, Survey, Workspace};
 
 use crate::files;
 use crate::global::Global;
-use crate::output::brief::{count, first_of};
-use crate::report::{Failure, Report, Status};
+use crate::output::brief::{aligned, count, first_of};
+use crate::report::{Failure, Report, Status, one_line};
 use crate::tree::TreeOptions;
 
 /// Write a site file, so that other commands need no options
 ///
 /// Looks for a Hiera tree, a layered project, a CCM document, Terraform stacks or plain settings in the working
 /// directory and below, and describes them in `strata.toml`. An empty directory gets a few settings to start from.
-/// Also writes a first test for `strata test`, unless there are tests. It then says what is missing. An existing
+/// Also writes a first test for `strata test`, unless there are tests or you give patterns.
+/// It then says what is missing. An existing
 /// file is never overwritten.
 #[derive(clap::Args)]
-pub(crate) struct Args;
+pub(crate) struct Args {
+    /// Files of plain settings, lowest first, such as `values.yaml 'clusters/{cluster}/{hub}.yaml'`
+    ///
+    /// Each variable in braces matches a part of a name. The files that fit give the environments.
+    #[arg(value_name = "PATTERN")]
+    patterns: Vec<String>,
+}
 
-pub(crate) fn run(global: Global, report: &Report) -> Result<Status, Failure> {
+/// The most environments to show. `strata hosts` lists all.
+const MAX_SHOWN: usize = 20;
+
+pub(crate) fn run(args: &Args, global: Global, report: &Report) -> Result<Status, Failure> {
     let write = |path: &Path, text: &str| -> Result<Status, Failure> {
         if let Err(error) = create(path, text) {
             report.show(&cannot_write(&error).into(), &SourceMap::default());
@@ -36,18 +49,25 @@ pub(crate) fn run(global: Global, report: &Report) -> Result<Status, Failure> {
         Ok(Status::Success)
     };
     let here = Path::new("");
-    for (path, text) in Settings::first_files(here) {
-        let status = write(&path, text)?;
-        if status != Status::Success {
-            return Ok(status);
-        }
-    }
-    let found = Settings::describe_draft(here)?;
     let mut options = Options::default();
     options.tree = TreeOptions::default().plain();
-    let text = Settings::draft_with(here, options.clone())?;
+    let (found, text) = if args.patterns.is_empty() {
+        for (path, text) in Settings::first_files(here) {
+            let status = write(&path, text)?;
+            if status != Status::Success {
+                return Ok(status);
+            }
+        }
+        (Settings::describe_draft(here)?, Settings::draft_with(here, options.clone())?)
+    } else {
+        let draft = Settings::draft_for_patterns(here, &options, &args.patterns)?;
+        report.show(&draft.warnings, &SourceMap::default());
+        (draft.description + &listing(&draft.environments), draft.text)
+    };
     let mut status = write(Path::new(Settings::FILE_NAME), &text)?;
+    // A pattern such as `{app}/{stage}.yaml` would take the test for an environment.
     if status == Status::Success
+        && args.patterns.is_empty()
         && let Some((path, text)) = Workspace::first_test(here)
     {
         status = write(&path, &text)?;
@@ -71,6 +91,23 @@ pub(crate) fn run(global: Global, report: &Report) -> Result<Status, Failure> {
         write!(out, "{}", advice(survey.as_ref()))?;
     }
     Ok(status)
+}
+
+/// Lists environments with their files. Each line starts with a line break.
+fn listing(environments: &[Facts]) -> String {
+    let mut rows = Vec::new();
+    for environment in environments.iter().take(MAX_SHOWN) {
+        let files = files_of_environment(environment).join(", ");
+        rows.push([one_line(host_name(environment)), one_line(&files)]);
+    }
+    let mut text = String::new();
+    for [name, files] in aligned(rows) {
+        text += format!("\n  {name}  {files}").trim_end();
+    }
+    if environments.len() > MAX_SHOWN {
+        text += "\n  … `strata hosts` lists all";
+    }
+    text
 }
 
 /// Says what the site lacks, and what to run next.

@@ -84,6 +84,11 @@ fn settings_merge_as_in_yq() {
 }
 
 #[test]
+fn patterns_find_the_environments_of_a_layout() {
+    law(&["git"], "patterns.py", sample_or(12, 300));
+}
+
+#[test]
 #[ignore = "it is slow; see `.ci/run long`"]
 fn slow_an_agent_refuses_all_that_strata_says_it_would() {
     law(&["puppet", "puppet-modules"], "agent.rb", 20);

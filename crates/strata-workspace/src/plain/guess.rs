@@ -20,15 +20,15 @@ use strata_files::{Entries, Files, path};
 use strata_site::layered::merge_settings;
 use strata_terraform::stacks::Listing;
 
-use super::Environment;
 use super::listed::PLACEHOLDER;
+use super::{Environment, incomplete};
 
 /// The most directories to search for settings. More are an error, which ends the search in a
 /// directory that is not a repository, such as a home directory.
 const MAX_DIRECTORIES: usize = 100_000;
 
 const YAML: [&str; 2] = ["yaml", "yml"];
-pub(super) const ANY_FORMAT: [&str; 3] = ["json", "yaml", "yml"];
+pub(super) const ANY_FORMAT: [&str; 4] = ["json", "toml", "yaml", "yml"];
 
 /// A base with its environments. All paths start at the top of the search.
 pub(super) struct Base {
@@ -54,17 +54,20 @@ struct BaseSearch<'s> {
     top: &'s str,
     /// The bases found so far, by directory.
     bases: BTreeMap<String, Base>,
+    /// The layouts without a base or without environments. They get the files that the others leave.
+    incomplete: Vec<Base>,
 }
 
 /// Lists the bases at `top` and below, in the order of their directories.
 pub(super) fn bases(files: &dyn Files, top: &str) -> Result<Vec<Base>, Diagnostics> {
-    let mut search = BaseSearch { files, top, bases: BTreeMap::new() };
+    let mut search = BaseSearch { files, top, bases: BTreeMap::new(), incomplete: Vec::new() };
     if search.walk().is_break() {
         let message =
             format!("there are more than {MAX_DIRECTORIES} directories to search for settings");
         let hint = "run Strata in the directory of the settings, or list them in `strata.toml`";
         return Err(Diagnostic::error("site-setting", message).hint(hint).into());
     }
+    incomplete::add_unclaimed(&mut search.bases, search.incomplete);
     Ok(search.bases.into_values().collect())
 }
 
@@ -74,7 +77,7 @@ pub(super) fn environments(bases: &[Base]) -> Vec<Environment> {
     for base in bases {
         for (name, files) in &base.environments {
             let name = base.prefix_among(bases) + name;
-            all.push(Environment { name, files: [&base.files[..], files].concat() });
+            all.push(Environment::new(name, [&base.files[..], files].concat()));
         }
     }
     all
@@ -82,9 +85,10 @@ pub(super) fn environments(bases: &[Base]) -> Vec<Environment> {
 
 impl Base {
     /// Returns the start of the names of its environments, such as `config:`. It is empty if this
-    /// is the only base.
+    /// is the only base, or the only complete one.
     pub(super) fn prefix_among(&self, bases: &[Self]) -> String {
-        if bases.len() > 1 { format!("{}:", self.directory) } else { String::new() }
+        let mut rivals = bases.iter().filter(|base| base.is_complete() || !self.is_complete());
+        if rivals.nth(1).is_some() { format!("{}:", self.directory) } else { String::new() }
     }
 
     pub(super) fn all_files(&self) -> impl Iterator<Item = &String> {
@@ -97,7 +101,7 @@ impl EnvironmentFile {
     fn of(directory: &str, file: &str, prefix: &str, extensions: &[&str]) -> Option<Self> {
         let stem = stem(file, extensions)?;
         let environment = stem.strip_prefix(prefix)?;
-        if file.starts_with('.') || environment.is_empty() {
+        if file.starts_with('.') || environment.is_empty() || file == crate::Settings::FILE_NAME {
             return None;
         }
         let pattern = format!("{prefix}{PLACEHOLDER}{}", &file[stem.len()..]);
@@ -126,6 +130,7 @@ impl BaseSearch<'_> {
             self.find_values(&directory, &names, &children);
             self.find_settings(&directory, &names, &children);
             self.find_defaults(&directory, &names);
+            self.incomplete.extend(incomplete::candidate(self.files, self.top, &directory, &names));
             for child in &children {
                 pending.push(path::join(&directory, child));
             }

@@ -12,6 +12,7 @@ use strata_hiera::Facts;
 use strata_site::About;
 use strata_site::layered::{ABOUT_SETTINGS, Project, files_of_environment};
 
+use super::guess::Base;
 use super::revisions::EnvironmentChoice;
 use super::{PlainSite, in_environment};
 use crate::compare::Wanted;
@@ -33,21 +34,26 @@ fn find(search: &Search<'_>, mut tree: TreeOptions) -> Result<Option<TreeOptions
     if !tables.is_empty() {
         return Ok(Some(tree.with_site(PlainSite::new(search.settings.home(), tables))));
     }
+    let mut found = None;
     for directory in search.directories() {
         let mut site = PlainSite::new(&directory, Vec::new());
         let bases = site.claim_bases(search)?;
-        if bases.is_empty() {
-            continue;
-        }
-        // The layers of a project often have such names, and mean something else.
-        if search.earlier.is_empty() && tree.chosen_kind().is_none() && search.has_unnamed_project()
-        {
+        if bases.iter().any(Base::is_complete) {
+            found = Some((site, bases));
             break;
         }
-        tree.guess = site.description(&bases);
-        return Ok(Some(tree.with_site(site)));
+        // The missing base or environments may be further up, so the search goes on.
+        if found.is_none() && !bases.is_empty() {
+            found = Some((site, bases));
+        }
     }
-    Ok(None)
+    let Some((site, bases)) = found else { return Ok(None) };
+    // The layers of a project often have such names, and mean something else.
+    if search.earlier.is_empty() && tree.chosen_kind().is_none() && search.has_unnamed_project() {
+        return Ok(None);
+    }
+    tree.guess = site.description(&bases);
+    Ok(Some(tree.with_site(site)))
 }
 
 impl SiteKind for PlainSite {
@@ -73,13 +79,13 @@ impl SiteKind for PlainSite {
             let hosts = in_environment(all, site.environment())?;
             Ok(site.selected(&hosts.into())?.to_vec())
         };
+        let (all, notes) = self.hosts(site.files())?;
         let choice = match request.hosts {
-            Some(hosts) => EnvironmentChoice::Exactly(hosts),
+            Some(chosen) => EnvironmentChoice::Exactly { chosen, all: &all },
             None => EnvironmentChoice::By(&select),
         };
         let comparison =
             self.compare(&site.settings, &site.sides(request)?, choice, keys, request.paths)?;
-        let (_, notes) = self.hosts(site.files())?;
         site.warn(notes);
         Ok(SiteDiff::of(comparison, site, request))
     }
@@ -89,7 +95,8 @@ impl SiteKind for PlainSite {
     }
 
     fn own_hosts(&self, site: &Workspace) -> Result<(Vec<Facts>, Diagnostics), Diagnostics> {
-        let (hosts, notes) = self.hosts(site.files())?;
+        let (mut hosts, notes) = self.hosts(site.files())?;
+        hosts.extend(self.bases_named(site.environment(), site.files())?);
         Ok((in_environment(hosts, site.environment())?, notes))
     }
 
@@ -121,7 +128,7 @@ impl SiteKind for PlainSite {
     }
 
     fn draft(&self, _: &Workspace) -> Result<Option<Draft>, Diagnostics> {
-        self.tables_of_guess()
+        if self.tables.is_empty() { self.tables_of_guess() } else { self.given_tables().map(Some) }
     }
 
     /// Lists the environments that share a base with an environment that reads the file.

@@ -2,229 +2,276 @@
 //!
 //! ```toml
 //! [[settings]]
-//! files = ["config/default.yaml", "config/{environment}.yaml"]
+//! files = ["values.yaml", "{cluster}/common.yaml", "{cluster}/{hub}.yaml"]
 //!
 //! [[settings]]
 //! name = "edge"
-//! files = ["config/default.yaml", "edge/*.yaml"]
+//! files = ["values.yaml", "edge/*.yaml"]
 //! ```
 //!
-//! The first table gives an environment for each further file in `config`, and the second one gives just one.
+//! The first table gives an environment such as `eu:shop` for each file of a hub, and the second one
+//! gives just one. [`pattern`](super::pattern) finds the files, and [`bindings`] combines the values
+//! of their variables. An environment then gets each file whose values are its own.
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use globset::{Glob, GlobBuilder};
 use strata_diagnostics::{Diagnostic, Diagnostics, one_line};
-use strata_files::{Entries, Files, path};
+use strata_files::{Files, path};
 
-use super::Environment;
+use super::pattern::{Binding, MatchedPath, PathSearch, Pattern, TableError, ValueLists};
+use super::{Environment, bindings, services};
 
-/// Stands for the name of each environment.
+/// The variable of the patterns that a guess writes.
 pub(super) const PLACEHOLDER: &str = "{environment}";
+
+/// The settings of a `[[settings]]` table, before they are checked.
+#[derive(Default)]
+pub(crate) struct WrittenTable {
+    pub name: Option<String>,
+    pub files: Vec<String>,
+    pub exclude: Vec<String>,
+    pub only: ValueLists,
+    pub always: ValueLists,
+}
 
 /// One `[[settings]]` table.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) struct EnvironmentTable {
-    /// The name of the environment. It has the [`PLACEHOLDER`] if the table gives several.
-    pub(super) name: String,
+    /// The name of the environment. It has variables if the table gives several.
+    name: String,
     /// Paths and patterns from the site file's directory. The last one wins.
-    pub(super) files: Vec<String>,
+    pub(super) files: Vec<Pattern>,
+    /// The variables of `files`, in the order of their first use.
+    variables: Vec<String>,
+    /// The paths that no wildcard matches.
+    exclude: Vec<Glob>,
+    /// The values to which some variables are limited.
+    only: ValueLists,
+    /// The values that some variables have even without a file.
+    always: ValueLists,
 }
+
+/// The files that one pattern matches, by the values of its variables.
+pub(super) type FilesByBinding = BTreeMap<Binding, Vec<String>>;
 
 impl EnvironmentTable {
-    /// Checks the settings of a table. The error is a message and its help.
-    pub(crate) fn new(
-        name: Option<&str>,
-        files: Vec<String>,
-    ) -> Result<Self, (&'static str, &'static str)> {
-        let is_for_many = files.iter().any(|file| file.contains(PLACEHOLDER));
-        let name = name.unwrap_or(PLACEHOLDER);
+    /// Checks the settings of a table.
+    pub(crate) fn new(written: WrittenTable) -> Result<Self, TableError> {
+        let WrittenTable { name, files, exclude, only, always } = written;
         if files.is_empty() {
-            Err((
+            return Err(TableError::new(
                 "the table has no `files`",
                 "list them, such as `files = [\"base.yaml\", \"{environment}.yaml\"]`",
-            ))
-        } else if files.iter().any(|file| has_unknown_placeholder(file)) {
-            Err(("a path has an unknown placeholder", "the only one is `{environment}`"))
-        } else if files.iter().any(|file| file.split('/').any(has_several_wildcards)) {
-            Err((
-                "a name in a path has several wildcards",
-                "use one `*` or `{environment}` in each name",
-            ))
-        } else if is_for_many && !name.contains(PLACEHOLDER) {
-            Err((
-                "all of its environments would have the same name",
-                "put `{environment}` in the `name` too",
-            ))
-        } else if !is_for_many && name.contains(PLACEHOLDER) {
-            Err((
-                "the environment has no name",
-                "set `name`, or put `{environment}` in one of the `files`",
-            ))
-        } else {
-            Ok(Self { name: name.to_owned(), files })
+            ));
         }
-    }
-
-    /// Lists the environments of this table, sorted by the text that the placeholder matches.
-    pub(super) fn environments(&self, files: &dyn Files, top: &str) -> Vec<Environment> {
-        let mut matches = Vec::new();
-        for pattern in &self.files {
-            matches.extend(matching_paths(pattern, files, top));
-        }
-        let owners = owners_of(&matches);
-
-        let mut layers: BTreeMap<&str, Vec<String>> = BTreeMap::new();
-        for name in owners.values().flatten() {
-            layers.insert(name, Vec::new());
-        }
-        // Without a placeholder, the only environment has an empty name here.
-        if !self.name.contains(PLACEHOLDER) {
-            layers.insert("", Vec::new());
-        }
-        for MatchedPath { path, environment } in &matches {
-            match environment.as_deref() {
-                // A pattern without a placeholder gives its files to every environment.
-                None => {
-                    for files in layers.values_mut() {
-                        files.push(path.clone());
-                    }
-                }
-                Some(name) if owners[path.as_str()] == Some(name) => {
-                    layers.entry(name).or_default().push(path.clone());
-                }
-                Some(_) => {}
+        let files = files.iter().map(|file| Pattern::parse(file)).collect::<Result<Vec<_>, _>>()?;
+        let mut variables = Vec::new();
+        for variable in files.iter().flat_map(Pattern::variables) {
+            if !variables.contains(variable) {
+                variables.push(variable.clone());
             }
         }
-        let mut environments = Vec::new();
-        for (name, files) in layers {
-            environments.push(Environment { name: self.name.replace(PLACEHOLDER, name), files });
+        let name = name.unwrap_or_else(|| default_name(&variables));
+        let exclude = exclude.iter().map(|text| exclusion(text)).collect::<Result<_, _>>()?;
+        let table = Self { name, files, variables, exclude, only, always };
+        table.check_variables()?;
+        Ok(table)
+    }
+
+    fn check_variables(&self) -> Result<(), TableError> {
+        if self.name.is_empty() {
+            return Err(TableError::new(
+                "the environment has no name",
+                "set `name`, or put a variable such as `{environment}` in one of the `files`",
+            ));
         }
-        environments
+        if self.variables.iter().any(|variable| variable == "files") {
+            return Err(TableError::new(
+                "`files` is already the fact that lists the files",
+                "give the variable another name",
+            ));
+        }
+        let in_name = variables_in_name(&self.name);
+        if in_name.is_empty() && !self.variables.is_empty() {
+            return Err(TableError::new(
+                "all of its environments would have the same name",
+                "put the variables of the `files` in the `name` too",
+            ));
+        }
+        let in_lists = self.only.keys().chain(self.always.keys()).map(String::as_str);
+        for used in in_name.into_iter().chain(in_lists) {
+            if !self.variables.iter().any(|variable| variable == used) {
+                return Err(TableError::new(
+                    format!("none of the `files` has the variable `{{{}}}`", used.escape_debug()),
+                    "put it in one of the paths, or correct its name",
+                ));
+            }
+        }
+        Ok(())
+    }
+
+    /// Lists the environments of this table, sorted by the values of their variables.
+    pub(super) fn environments(
+        &self,
+        files: &dyn Files,
+        top: &str,
+    ) -> Result<Vec<Environment>, Diagnostics> {
+        self.environments_of(&self.matches(files, top))
+    }
+
+    /// Finds the files of each pattern.
+    pub(super) fn matches(&self, files: &dyn Files, top: &str) -> Vec<FilesByBinding> {
+        let search = PathSearch { files, top, only: &self.only };
+        let exclude: Vec<_> = self.exclude.iter().map(Glob::compile_matcher).collect();
+        let mut paths_by_pattern = Vec::new();
+        for pattern in &self.files {
+            let mut paths = search.matching_paths(pattern);
+            if pattern.has_wildcard() {
+                paths.retain(|matched| !exclude.iter().any(|glob| glob.is_match(&matched.path)));
+            }
+            paths_by_pattern.push(paths);
+        }
+
+        let owners = owners_of(&paths_by_pattern);
+        let mut matches = Vec::new();
+        for paths in &paths_by_pattern {
+            let mut by_binding = FilesByBinding::new();
+            for MatchedPath { path, binding } in paths {
+                if owners[path.as_str()] == binding {
+                    by_binding.entry(binding.clone()).or_default().push(path.clone());
+                }
+            }
+            matches.push(by_binding);
+        }
+        matches
+    }
+
+    fn environments_of(&self, matches: &[FilesByBinding]) -> Result<Vec<Environment>, Diagnostics> {
+        let of_files = matches.iter().flat_map(BTreeMap::keys).cloned().collect();
+        let mut environments = Vec::new();
+        for binding in bindings::of_environments(&of_files, &self.always)? {
+            // No file has given any variable a value.
+            if binding.is_empty() && !self.variables.is_empty() {
+                continue;
+            }
+            let mut files = Vec::new();
+            for (pattern, by_binding) in self.files.iter().zip(matches) {
+                let values = bindings::restricted(&binding, &pattern.variables().collect());
+                files.extend(by_binding.get(&values).into_iter().flatten().cloned());
+            }
+            let mut variables = Vec::new();
+            for variable in &self.variables {
+                if let Some(value) = binding.get(variable) {
+                    variables.push((variable.clone(), value.clone()));
+                }
+            }
+            environments.push(Environment { name: self.name_for(&variables), files, variables });
+        }
+        environments.sort_by(|first, second| first.variables.cmp(&second.variables));
+        Ok(environments)
+    }
+
+    /// Fills in the name. If that needs a variable that the environment lacks, the values alone make the name.
+    fn name_for(&self, variables: &[(String, String)]) -> String {
+        let is_set = |wanted: &&str| variables.iter().any(|(variable, _)| variable == wanted);
+        if !variables_in_name(&self.name).iter().all(is_set) {
+            let values: Vec<_> = variables.iter().map(|(_, value)| value.as_str()).collect();
+            return values.join(":");
+        }
+        let mut name = self.name.clone();
+        for (variable, value) in variables {
+            name = name.replace(&format!("{{{variable}}}"), value);
+        }
+        name
     }
 }
 
-fn has_unknown_placeholder(pattern: &str) -> bool {
-    pattern.replace(PLACEHOLDER, "").contains(['{', '}'])
+/// Returns a name such as `{cluster}:{hub}`.
+fn default_name(variables: &[String]) -> String {
+    let parts: Vec<_> = variables.iter().map(|variable| format!("{{{variable}}}")).collect();
+    parts.join(":")
 }
 
-fn has_several_wildcards(name: &str) -> bool {
-    name.matches('*').count() + name.matches(PLACEHOLDER).count() > 1
+fn variables_in_name(name: &str) -> Vec<&str> {
+    name.split('{').skip(1).filter_map(|rest| Some(rest.split_once('}')?.0)).collect()
 }
 
-/// Gives each path to at most one environment. If several patterns match the path, the shortest name wins.
+/// Compiles an entry of `exclude`. One without a slash is a file's name in any directory.
+fn exclusion(text: &str) -> Result<Glob, TableError> {
+    let glob = if text.contains('/') { path::clean(text) } else { format!("**/{text}") };
+    GlobBuilder::new(&glob).literal_separator(true).build().map_err(|error| {
+        let message = format!("invalid glob in `exclude`: {}", error.kind());
+        TableError::new(message, "write a name or a path, with `*` for any characters")
+    })
+}
+
+/// Gives each path one binding. If several patterns match it, the one whose variables take the least text wins.
 ///
 /// For example, `live.secret.yaml` is for `live` and not for `live.secret`, if some pattern takes it so.
-/// A file that all environments have, such as `default.yaml`, gets `None`.
-fn owners_of(matches: &[MatchedPath]) -> BTreeMap<&str, Option<&str>> {
-    let mut owners: BTreeMap<&str, Option<&str>> = BTreeMap::new();
-    for MatchedPath { path, environment } in matches {
-        let environment = environment.as_deref();
-        let owner = owners.entry(path).or_insert(environment);
-        // `None` is less than any length.
-        if environment.map(str::len) < owner.map(str::len) {
-            *owner = environment;
+/// And `eu/common.yaml` is for the cluster `eu`, and not for its hub `common`.
+fn owners_of(paths_by_pattern: &[Vec<MatchedPath>]) -> BTreeMap<&str, &Binding> {
+    let length = |binding: &Binding| binding.values().map(String::len).sum::<usize>();
+    let mut owners: BTreeMap<&str, &Binding> = BTreeMap::new();
+    for MatchedPath { path, binding } in paths_by_pattern.iter().flatten() {
+        let owner = owners.entry(path).or_insert(binding);
+        if length(binding) < length(owner) {
+            *owner = binding;
         }
     }
     owners
 }
 
-/// Lists the environments of all tables. Fails if two have the same name.
+/// Lists the environments of all tables, with the warnings about their patterns. Fails if two have the same name.
 pub(super) fn environments(
     tables: &[EnvironmentTable],
     files: &dyn Files,
     top: &str,
-) -> Result<Vec<Environment>, Diagnostics> {
+) -> Result<(Vec<Environment>, Diagnostics), Diagnostics> {
     let mut environments = Vec::new();
+    let mut partial = Vec::new();
+    let mut warnings = Diagnostics::new();
     for table in tables {
-        environments.extend(table.environments(files, top));
+        let matches = table.matches(files, top);
+        for (pattern, by_binding) in table.files.iter().zip(&matches) {
+            warnings.extend(services::warning(pattern, by_binding, files, top));
+        }
+        for environment in table.environments_of(&matches)? {
+            if environment.variables.len() == table.variables.len() {
+                environments.push(environment);
+            } else {
+                partial.push(environment);
+            }
+        }
     }
+    // A partial environment is there so that no file is lost. Another table may have seen to that.
+    let read: BTreeSet<_> = environments.iter().flat_map(|whole| &whole.files).collect();
+    partial.retain(|environment| environment.files.iter().any(|file| !read.contains(file)));
+    environments.extend(partial);
+
     let mut names = BTreeSet::new();
     for Environment { name, .. } in &environments {
         if !names.insert(name) {
             let message = format!("`strata.toml` has two environments `{}`", one_line(name));
-            let hint = "give each table its own `name`, such as `api:{environment}`";
+            let hint = "give each table its own `name` with all its variables, such as `api:{environment}`";
             return Err(Diagnostic::error("site-setting", message).hint(hint).into());
         }
     }
-    Ok(environments)
-}
-
-/// A path that matches a pattern, or the start of one.
-struct MatchedPath {
-    path: String,
-    /// The text that the [`PLACEHOLDER`] stands for, if the pattern has one.
-    environment: Option<String>,
-}
-
-/// Lists the files that match a pattern, sorted by name.
-///
-/// A path without wildcards is listed even if it is missing, which is then an error of the environment.
-fn matching_paths(pattern: &str, files: &dyn Files, top: &str) -> Vec<MatchedPath> {
-    let root = path::root(pattern);
-    let mut found = vec![MatchedPath { path: path::join(".", root), environment: None }];
-    let mut parts = pattern[root.len()..].split('/').peekable();
-    while let Some(part) = parts.next() {
-        let entries = if parts.peek().is_some() { Entries::All } else { Entries::Files };
-        let mut longer = Vec::new();
-        for start in &found {
-            longer.extend(start.followed_by(part, entries, files, top));
-        }
-        found = longer;
-    }
-    if pattern.contains('*') || pattern.contains(PLACEHOLDER) {
-        found.retain(|matched| files.exists(&path::join(top, &matched.path)));
-    }
-    found
-}
-
-impl MatchedPath {
-    /// Extends the path by each name that matches the next part of the pattern.
-    fn followed_by(&self, part: &str, entries: Entries, files: &dyn Files, top: &str) -> Vec<Self> {
-        // A second placeholder must stand for the same name as the first.
-        let part = match &self.environment {
-            Some(name) => part.replace(PLACEHOLDER, name),
-            None => part.to_owned(),
-        };
-        let Some((before, after)) = part.split_once(PLACEHOLDER).or_else(|| part.split_once('*'))
-        else {
-            return vec![self.joined(&part)];
-        };
-        let Ok(Some(names)) = files.list(&path::join(top, &self.path), entries) else {
-            return Vec::new();
-        };
-        let mut found = Vec::new();
-        for name in &names {
-            if name.starts_with('.') {
-                continue;
-            }
-            let Some(rest) = name.strip_prefix(before) else { continue };
-            let Some(middle) = rest.strip_suffix(after) else { continue };
-            let mut next = self.joined(name);
-            if part.contains(PLACEHOLDER) {
-                next.environment = Some(middle.to_owned());
-            }
-            if next.environment.as_deref() != Some("") {
-                found.push(next);
-            }
-        }
-        found
-    }
-
-    fn joined(&self, name: &str) -> Self {
-        Self { path: path::join(&self.path, name), environment: self.environment.clone() }
-    }
+    Ok((environments, warnings))
 }
 
 #[cfg(test)]
 mod tests {
     use strata_files::Memory;
 
-    use super::EnvironmentTable;
+    use super::{EnvironmentTable, WrittenTable};
 
     fn listed(name: Option<&str>, patterns: &[&str], paths: &[&'static str]) -> Vec<String> {
         let patterns = patterns.iter().map(|pattern| (*pattern).to_owned()).collect();
         let files: Memory = paths.iter().map(|path| (*path, "")).collect();
-        let all = EnvironmentTable::new(name, patterns).unwrap().environments(&files, ".");
+        let written =
+            WrittenTable { name: name.map(str::to_owned), files: patterns, ..Default::default() };
+        let all = EnvironmentTable::new(written).unwrap().environments(&files, ".").unwrap();
         all.iter().map(|found| format!("{}: {}", found.name, found.files.join(" "))).collect()
     }
 

@@ -7,12 +7,17 @@
 //! names of files.
 
 mod account;
+mod base_alone;
+mod bindings;
 mod draft;
 mod guess;
+mod incomplete;
 mod kind;
 mod listed;
 mod pairing;
+mod pattern;
 mod revisions;
+mod services;
 
 use std::collections::BTreeSet;
 use std::path::{Path, PathBuf};
@@ -23,12 +28,15 @@ use strata_files::path::{self, PathExt as _};
 use strata_hiera::Facts;
 use strata_site::Selection;
 use strata_site::layered::{Project, host_of_environment};
+use strata_value::{Key, Value};
 
 use crate::kinds::Search;
 use crate::repository::real;
+pub(crate) use draft::table_of_patterns;
 use guess::Base;
 pub(crate) use kind::KIND;
-pub(crate) use listed::EnvironmentTable;
+pub(crate) use listed::{EnvironmentTable, WrittenTable};
+pub(crate) use pattern::ValueLists;
 
 /// The word for a host of this kind in messages.
 pub(crate) const NOUN: &str = "environment";
@@ -50,6 +58,14 @@ struct Environment {
     name: String,
     /// The files, lowest first. Their paths start at the directory of the site.
     files: Vec<String>,
+    /// The variables of its patterns with their values, in the order of their first use.
+    variables: Vec<(String, String)>,
+}
+
+impl Environment {
+    const fn new(name: String, files: Vec<String>) -> Self {
+        Self { name, files, variables: Vec::new() }
+    }
 }
 
 impl PlainSite {
@@ -100,19 +116,20 @@ impl PlainSite {
         base.all_files().map(|file| real(self.locate(file))).collect()
     }
 
-    /// Returns the environments as hosts, and a note about what was guessed.
+    /// Returns the environments as hosts, and the messages about the guess or the patterns.
     pub(crate) fn hosts(
         &self,
         files: &dyn Files,
     ) -> Result<(Vec<Facts>, Diagnostics), Diagnostics> {
-        let (environments, note) = if self.tables.is_empty() {
+        let (environments, notes) = if self.tables.is_empty() {
             let bases = self.bases(files)?;
-            (guess::environments(&bases), self.note(&bases))
+            let note = self.note(&bases).map(Diagnostics::from);
+            (guess::environments(&bases), note.unwrap_or_default())
         } else {
-            (listed::environments(&self.tables, files, self.directory())?, None)
+            listed::environments(&self.tables, files, self.directory())?
         };
         let hosts = environments.iter().map(|environment| self.host(environment));
-        Ok((hosts.collect(), note.map(Diagnostics::from).unwrap_or_default()))
+        Ok((hosts.collect(), notes))
     }
 
     /// Guesses the bases of this site.
@@ -133,9 +150,15 @@ impl PlainSite {
 
     /// Describes a guess, for example as "2 environments on top of `config/default.yaml`".
     fn description(&self, bases: &[Base]) -> Option<String> {
-        let first = one_line(&self.locate(bases.first()?.files.first()?));
         let environments = count(bases.iter().map(|base| base.environments.len()).sum(), NOUN);
-        Some(match bases.len() {
+        let with_files: Vec<_> = bases.iter().filter_map(|base| base.files.first()).collect();
+        let Some(first) = with_files.first() else {
+            let example = one_line(&self.locate(bases.first()?.all_files().next()?));
+            return Some(format!("{environments} without a base, such as `{example}`"));
+        };
+        let first = one_line(&self.locate(first));
+        Some(match with_files.len() {
+            1 if bases.len() > 1 => format!("{environments}, some on top of `{first}`"),
             1 => format!("{environments} on top of `{first}`"),
             all => format!("{environments} on top of {all} files such as `{first}`"),
         })
@@ -143,7 +166,18 @@ impl PlainSite {
 
     fn host(&self, environment: &Environment) -> Facts {
         let files: Vec<_> = environment.files.iter().map(|file| self.locate(file)).collect();
-        host_of_environment(&environment.name, &files)
+        let mut host = host_of_environment(&environment.name, &files);
+        let mut facts = Vec::new();
+        for (variable, value) in &environment.variables {
+            facts.push((Key::new(variable), Value::string(value)));
+            // Among several variables, this one need not be the end of the name.
+            if variable == "environment" && environment.variables.len() > 1 {
+                host.environment = Some(value.clone());
+            }
+        }
+        facts.extend(host.values.iter().map(|entry| (entry.key, entry.value.clone())));
+        host.values = facts.into_iter().collect();
+        host
     }
 
     /// Turns a path from the site's directory into a path from the working directory.

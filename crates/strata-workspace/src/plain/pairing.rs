@@ -2,6 +2,7 @@
 //!
 //! The name alone is not enough. It changes from `live` to `config:live` when a second base is added. The base
 //! file and the short name, `live`, stay the same, so they are the second way to match.
+//! But `eu:shop` and `us:shop` share those too, and must not match.
 
 use std::collections::BTreeMap;
 use std::path::Path;
@@ -25,13 +26,15 @@ pub(super) struct EnvironmentPair {
 /// Finds the position of an environment in a list, even if it has another name there.
 pub(super) struct EnvironmentIndex<'h> {
     by_name: BTreeMap<&'h str, usize>,
-    by_base: BTreeMap<BaseAndShortName<'h>, usize>,
+    by_file: BTreeMap<FileAndShortName<'h>, (usize, &'h Facts)>,
 }
 
 #[derive(PartialEq, Eq, PartialOrd, Ord)]
-struct BaseAndShortName<'h> {
-    base: Option<&'h str>,
+struct FileAndShortName<'h> {
+    file: Option<&'h str>,
     short_name: Option<&'h str>,
+    /// The values of its variables, except for `environment`, which a guess lacks.
+    values: Vec<&'h str>,
 }
 
 /// Lists the environments of both revisions, sorted by name.
@@ -64,7 +67,7 @@ pub(super) fn pair_environments(
     pairs
 }
 
-fn layers_of(host: &Facts) -> Vec<String> {
+pub(super) fn layers_of(host: &Facts) -> Vec<String> {
     files_of_environment(host).into_iter().map(String::from).collect()
 }
 
@@ -89,18 +92,20 @@ impl EnvironmentPair {
         }
     }
 
-    /// Whether the working tree lacks the environment's own file.
-    pub(super) fn is_only_in_history(&self) -> bool {
-        files_of_environment(&self.host).last().is_some_and(|file| !Path::new(file).exists())
+    /// Whether the working tree lacks one of the environment's files.
+    pub(super) fn lacks_file_on_disk(&self) -> bool {
+        files_of_environment(&self.host).iter().any(|file| !Path::new(file).exists())
     }
 }
 
 impl<'h> EnvironmentIndex<'h> {
     pub(super) fn of(hosts: impl Iterator<Item = &'h Facts>) -> Self {
-        let mut index = Self { by_name: BTreeMap::new(), by_base: BTreeMap::new() };
+        let mut index = Self { by_name: BTreeMap::new(), by_file: BTreeMap::new() };
         for (position, host) in hosts.enumerate() {
             index.by_name.insert(host_name(host), position);
-            index.by_base.insert(BaseAndShortName::of(host), position);
+            for key in FileAndShortName::of(host) {
+                index.by_file.insert(key, (position, host));
+            }
         }
         index
     }
@@ -109,15 +114,30 @@ impl<'h> EnvironmentIndex<'h> {
         if let Some(&position) = self.by_name.get(host_name(host)) {
             return Some(position);
         }
-        self.by_base.get(&BaseAndShortName::of(host)).copied()
+        let keys = FileAndShortName::of(host);
+        let &(position, other) = keys.iter().find_map(|key| self.by_file.get(key))?;
+        let has_prefix = |host: &Facts| host_name(host).contains(':');
+        let is_same = !has_prefix(host)
+            || !has_prefix(other)
+            || files_of_environment(host) == files_of_environment(other);
+        is_same.then_some(position)
     }
 }
 
-impl<'h> BaseAndShortName<'h> {
-    fn of(host: &'h Facts) -> Self {
-        Self {
-            base: files_of_environment(host).first().copied(),
-            short_name: host.environment.as_deref(),
+impl<'h> FileAndShortName<'h> {
+    /// Returns a key with the base, and one with the last file, which stays if the base comes or goes.
+    fn of(host: &'h Facts) -> [Self; 2] {
+        let mut values = Vec::new();
+        for entry in &host.values {
+            if entry.key.as_str() != Some("environment") {
+                values.extend(entry.value.as_str());
+            }
         }
+        let files = files_of_environment(host);
+        [files.first(), files.last()].map(|file| Self {
+            file: file.copied(),
+            short_name: host.environment.as_deref(),
+            values: values.clone(),
+        })
     }
 }

@@ -7,7 +7,7 @@ use std::path::Path;
 use std::sync::Arc;
 
 use strata_diagnostics::Diagnostics;
-use strata_files::{Changes, Files, OldAndNew};
+use strata_files::{Changes, DiffSide, Files, OldAndNew};
 use strata_hiera::Facts;
 use strata_site::diff::{DiffPaths, Gap, Kind, Ledger};
 use strata_site::layered::{LayeredFleet, Reading, files_of_environment, host_of_environment};
@@ -15,14 +15,14 @@ use strata_site::{AnyFleet, HostId, host_name};
 
 use super::PlainSite;
 use super::account::ChangedFiles;
-use super::pairing::{EnvironmentIndex, EnvironmentPair, pair_environments};
+use super::pairing::{EnvironmentIndex, EnvironmentPair, layers_of, pair_environments};
 use crate::{Comparison, Settings, Sides};
 
 /// Says which environments to compare.
 #[derive(Clone, Copy)]
 pub(super) enum EnvironmentChoice<'c> {
-    /// These environments of the working tree, in this order.
-    Exactly(&'c [Facts]),
+    /// The `chosen` among `all` environments of the working tree, in this order.
+    Exactly { chosen: &'c [Facts], all: &'c [Facts] },
     /// The environments that this function selects from both revisions.
     By(&'c dyn Fn(Vec<Facts>) -> Result<Vec<Facts>, Diagnostics>),
 }
@@ -47,11 +47,13 @@ impl PlainSite {
         paths: DiffPaths<'_>,
     ) -> Result<Comparison<dyn AnyFleet>, Diagnostics> {
         let files = OldAndNew::from(sides.files());
-        let old_hosts = self.hosts_in_revision(&*files.old, settings, &sides.changes)?;
-        let new_hosts = self.hosts_in_revision(&*files.new, settings, &sides.changes)?;
-        let pairs = pair_environments(&old_hosts, &new_hosts, &files);
+        let old_hosts = self.hosts_in_revision(&files, DiffSide::Old, settings, &sides.changes)?;
+        let new_hosts = self.hosts_in_revision(&files, DiffSide::New, settings, &sides.changes)?;
+        let mut pairs = pair_environments(&old_hosts, &new_hosts, &files);
+        let environment_count = pairs.len();
+        pairs.extend(self.changed_bases(&pairs, &files)?);
         let chosen = match choice {
-            EnvironmentChoice::Exactly(hosts) => hosts.to_vec(),
+            EnvironmentChoice::Exactly { chosen, .. } => chosen.to_vec(),
             EnvironmentChoice::By(select) => {
                 select(pairs.iter().map(|pair| pair.host.clone()).collect())?
             }
@@ -68,12 +70,17 @@ impl PlainSite {
             settings,
             &mut ledger,
         );
-        if let EnvironmentChoice::Exactly(_) = choice {
+        if let EnvironmentChoice::Exactly { all, .. } = choice {
             // The caller has chosen from the working tree, so it could not choose these environments.
-            for pair in &pairs {
-                if pair.is_only_in_history() {
+            let (environments, bases) = pairs.split_at(environment_count);
+            let current = EnvironmentIndex::of(all.iter());
+            for pair in environments {
+                if current.find(&pair.host).is_none() && pair.lacks_file_on_disk() {
                     ledger.add_gap(Gap::NewHost, host_name(&pair.host));
                 }
+            }
+            for pair in bases {
+                ledger.add_gap(Gap::OtherHost, host_name(&pair.host));
             }
         }
         let diff = old.diff_environments(&new, &compared.one_sided, ledger, is_wanted);
@@ -89,23 +96,51 @@ impl PlainSite {
     /// Finds the environments of a revision. If its own site file lists any, it uses that list.
     fn hosts_in_revision(
         &self,
-        files: &dyn Files,
+        revisions: &OldAndNew<Arc<dyn Files>>,
+        side: DiffSide,
         settings: &Settings,
         changes: &Changes,
     ) -> Result<Vec<Facts>, Diagnostics> {
+        let files = &*revisions[side];
         let tables = settings.in_version(files).map(|own| own.environments).unwrap_or_default();
         if !tables.is_empty() {
             let (hosts, _) = Self { tables, ..self.clone() }.hosts(files)?;
             return Ok(hosts);
         }
         let (mut hosts, _) = self.hosts(files)?;
-        // The last layer is the environment's own file.
+        // The last layer is the environment's own file. In a table, it may be shared and ignored by git.
         hosts.retain(|host| match files_of_environment(host).last() {
-            Some(own_file) => is_in_revision(own_file, files, changes),
+            Some(own_file) if self.tables.is_empty() => is_in_revision(own_file, files, changes),
+            Some(own_file) => files.exists(own_file) || !is_in_either(own_file, revisions),
             None => false,
         });
+        // The tables were not written for this revision, so a file that only the other one has is no error.
+        for host in &mut hosts {
+            let mut layers = layers_of(host);
+            let count = layers.len();
+            layers.retain(|layer| files.exists(layer) || !is_in_either(layer, revisions));
+            if layers.len() < count {
+                *host = with_layers(host, &layers);
+            }
+        }
         Ok(hosts)
     }
+}
+
+fn is_in_either(file: &str, revisions: &OldAndNew<Arc<dyn Files>>) -> bool {
+    revisions.old.exists(file) || revisions.new.exists(file)
+}
+
+/// Returns an environment with other files, and with the same name and variables.
+fn with_layers(host: &Facts, layers: &[String]) -> Facts {
+    let files = host_of_environment(host_name(host), layers).values;
+    let mut facts = Vec::new();
+    for entry in &host.values {
+        facts.push((entry.key, files.get(entry.key).unwrap_or(&entry.value).clone()));
+    }
+    let mut changed = host.clone();
+    changed.values = facts.into_iter().collect();
+    changed
 }
 
 /// Whether a file belongs to a revision.
@@ -145,7 +180,7 @@ impl ComparedHosts {
     }
 
     fn push(&mut self, host: &Facts, old_layers: &[String], new_layers: &[String]) {
-        self.hosts.old.push(host_of_environment(host_name(host), old_layers));
-        self.hosts.new.push(host_of_environment(host_name(host), new_layers));
+        self.hosts.old.push(with_layers(host, old_layers));
+        self.hosts.new.push(with_layers(host, new_layers));
     }
 }

@@ -4,10 +4,12 @@ use std::fs;
 use std::path::{Path, PathBuf};
 
 use strata_diagnostics::Diagnostics;
+use strata_hiera::Facts;
 use strata_site::diff::is_document;
 
 use super::Settings;
 use crate::kinds::{Draft, Listing};
+use crate::plain::{EnvironmentTable, table_of_patterns};
 use crate::{Options, Sites, Workspace, hiera, project};
 
 /// The paths and texts of the settings that an empty directory gets.
@@ -26,6 +28,19 @@ const HEAD: &str = "\
 
 ";
 
+/// A site file for some patterns of plain settings, and what they find.
+#[non_exhaustive]
+pub struct PatternDraft {
+    /// The text of the site file.
+    pub text: String,
+    /// Says in a few words which sites it names.
+    pub description: String,
+    /// The environments that the patterns give.
+    pub environments: Vec<Facts>,
+    /// The warnings about the patterns.
+    pub warnings: Diagnostics,
+}
+
 impl Settings {
     /// Looks for a site and for facts in a directory, and returns the text of a site file for them.
     pub fn draft(directory: &Path) -> Result<String, Diagnostics> {
@@ -35,12 +50,19 @@ impl Settings {
     /// Like [`Self::draft`]. With the cache of the `options`, fetched hosts and modules decide the dialect too.
     #[expect(clippy::needless_pass_by_value, reason = "released")]
     pub fn draft_with(directory: &Path, options: Options) -> Result<String, Diagnostics> {
-        let drafts = drafts(directory, &options)?;
-        let mut text = HEAD.to_owned();
-        if !drafts[0].is_main {
-            text += &common_settings("legacy_*");
-        }
-        Ok(drafts.iter().fold(text, |text, it| text + &it.tables))
+        Ok(text_of(&drafts(directory, &options, Vec::new())?))
+    }
+
+    /// Like [`Self::draft_with`], but these patterns are the `files` of the plain settings.
+    pub fn draft_for_patterns(
+        directory: &Path,
+        options: &Options,
+        patterns: &[String],
+    ) -> Result<PatternDraft, Diagnostics> {
+        let (table, environments, warnings) = table_of_patterns(directory, patterns)?;
+        let drafts = drafts(directory, options, vec![table])?;
+        let text = text_of(&drafts);
+        Ok(PatternDraft { text, description: description_of(&drafts), environments, warnings })
     }
 
     /// Returns the paths and texts of a first site, if a directory has only hidden files and documents such as a README.
@@ -57,19 +79,40 @@ impl Settings {
 
     /// Says in a few words which site a [draft](Self::draft) names.
     pub fn describe_draft(directory: &Path) -> Result<String, Diagnostics> {
-        let drafts = drafts(directory, &Options::default())?;
+        let drafts = drafts(directory, &Options::default(), Vec::new())?;
         let advice =
             if drafts.iter().all(|it| it.is_main) { "" } else { "; correct them in the file" };
-        let parts: Vec<_> = drafts.into_iter().map(|it| it.description).collect();
-        Ok(parts.join(", and ") + advice)
+        Ok(description_of(&drafts) + advice)
     }
 }
 
+fn text_of(drafts: &[Draft]) -> String {
+    let mut text = HEAD.to_owned();
+    if !drafts[0].is_main {
+        text += &common_settings("legacy_*");
+    }
+    for draft in drafts {
+        text += &draft.tables;
+    }
+    text
+}
+
+fn description_of(drafts: &[Draft]) -> String {
+    let parts: Vec<_> = drafts.iter().map(|draft| draft.description.as_str()).collect();
+    parts.join(", and ")
+}
+
 /// Describes the sites of a directory. There is at least one.
-fn drafts(directory: &Path, options: &Options) -> Result<Vec<Draft>, Diagnostics> {
+///
+/// Without `environments`, it guesses the plain settings.
+fn drafts(
+    directory: &Path,
+    options: &Options,
+    environments: Vec<EnvironmentTable>,
+) -> Result<Vec<Draft>, Diagnostics> {
     let listing = Listing::default();
     let facts = facts_in(directory).map(|it| directory.join(it));
-    let mut settings = Settings { facts, ..Settings::without_file(directory) };
+    let mut settings = Settings { environments, facts, ..Settings::without_file(directory) };
     let mut sites = Sites::below(&settings, options, &listing);
     // A Hiera tree comes first, because its data may look like anything. No search finds a project.
     if !sites.first().is_some_and(|it| it.about().has_facts && it.home().is_ok()) {

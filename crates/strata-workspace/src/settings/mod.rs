@@ -17,6 +17,7 @@ use strata_terraform::stacks::StackDefinition;
 
 use crate::input;
 use crate::plain::EnvironmentTable;
+pub use draft::PatternDraft;
 pub(crate) use draft::{quoted, setting, site_table};
 pub(crate) use groups::GroupSettings;
 #[cfg(unix)]

@@ -15,7 +15,7 @@ use toml_span::value::Key;
 use toml_span::{ErrorKind, Span, Value};
 
 use super::Settings;
-use crate::plain::EnvironmentTable;
+use crate::plain::{EnvironmentTable, ValueLists, WrittenTable};
 
 const PROJECT_SETTINGS: [&str; 4] = ["data-hierarchy", "configuration", "document", "data-key"];
 
@@ -156,17 +156,32 @@ impl Reader<'_> {
     }
 
     fn environments(&mut self, table: &Value<'_>) -> Option<EnvironmentTable> {
-        let mut name = None;
-        let mut files = Vec::new();
+        let mut written = WrittenTable::default();
         for (key, value) in self.entries(table) {
             match &*key.name {
-                "name" => name = self.string(value),
-                "files" => files = self.owned_strings(value),
-                _ => self.unknown_setting(key, &["name", "files"]),
+                "name" => written.name = self.string(value).map(str::to_owned),
+                "files" => written.files = self.owned_strings(value),
+                "exclude" => written.exclude = self.owned_strings(value),
+                "only" => written.only = self.value_lists(value),
+                "always" => written.always = self.value_lists(value),
+                _ => self.unknown_setting(key, &["name", "files", "exclude", "only", "always"]),
             }
         }
-        let read = EnvironmentTable::new(name, files);
-        read.map_err(|(message, hint)| self.error(table.span, message, hint)).ok()
+        let read = EnvironmentTable::new(written);
+        read.map_err(|error| self.error(table.span, &error.message, error.hint)).ok()
+    }
+
+    fn value_lists(&mut self, table: &Value<'_>) -> ValueLists {
+        let mut lists = ValueLists::new();
+        let Some(entries) = table.as_table() else {
+            let hint = "write `{ environment = [\"live\"] }`";
+            self.error(table.span, "expected the values of variables", hint);
+            return lists;
+        };
+        for (variable, values) in entries {
+            lists.insert(variable.name.to_string(), self.owned_strings(values));
+        }
+        lists
     }
 
     fn puppetdb(&mut self, table: &Value<'_>) -> Settings {

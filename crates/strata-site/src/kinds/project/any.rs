@@ -136,6 +136,9 @@ impl AnyFleet for LayeredFleet {
     }
 
     fn variables(&self) -> Vec<&str> {
+        if self.about.is_plain() {
+            return [&variables_of_patterns(&self.hosts), self.about.host_variables].concat();
+        }
         if !self.about.has_facts {
             return self.about.host_variables.into();
         }
@@ -178,4 +181,19 @@ impl AnyFleet for LayeredFleet {
     fn compare_hosts(&self, hosts: [HostId; 2], is_wanted: &dyn Fn(&str) -> bool) -> Diff {
         self.diff_hosts(hosts, Some(is_wanted))
     }
+}
+
+/// Lists the facts that the patterns of a site file give to environments, such as `facts.cluster`.
+fn variables_of_patterns(hosts: &[strata_hiera::Facts]) -> Vec<&'static str> {
+    let mut keys = Vec::new();
+    for entry in hosts.iter().flat_map(|host| &host.values) {
+        if entry.value.as_str().is_some() && !keys.contains(&entry.key) {
+            keys.push(entry.key);
+        }
+    }
+    // By itself, this one says no more than the name of the host.
+    if keys == [Key::new("environment")] {
+        return Vec::new();
+    }
+    keys.iter().filter_map(|key| Key::new(&format!("facts.{key}")).as_str()).collect()
 }
