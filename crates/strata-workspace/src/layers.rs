@@ -66,7 +66,19 @@ impl Workspace {
     pub(crate) fn reading(&self) -> Reading {
         let mut reading = reading(&self.version.files, &self.outside(), self.sources());
         reading.modules = Arc::clone(&self.version.modules);
+        // A site with facts has no rule for `sops`, and may need this reading to find its hosts.
+        if !self.about().has_facts {
+            reading.site_hosts = self.site_hosts().unwrap_or_default();
+        }
         reading
+    }
+
+    /// Lists all hosts, whatever the options select.
+    fn site_hosts(&self) -> Result<Arc<[Facts]>, Diagnostics> {
+        match self.kind().hosts_of_all_environments(self)? {
+            Some(hosts) => Ok(hosts.into()),
+            None => Ok(Arc::clone(&self.hosts()?.all)),
+        }
     }
 
     /// Reads any version of the files into sources of its own.

@@ -14,7 +14,7 @@ use strata_terraform::stacks::{Checkout, OpenStack, Repository, StackDefinition}
 use strata_terraform::{
     Data, DroppedMember, Module, VariableFile, altered_functions, placeholder, replace_unknown,
 };
-use strata_value::{Key, Map, Value};
+use strata_value::{Key, Map, Path, Value};
 
 use super::AnyFleet;
 use super::project::{
@@ -23,7 +23,7 @@ use super::project::{
 };
 use crate::model::records::SENSITIVE;
 use crate::model::{About, HostId, Location, State, host_name, parallel};
-use crate::secrets::{InputMarker, content};
+use crate::secrets::{EncryptedKeys, InputMarker, content};
 
 const DIRECTORY: &str = "directory";
 const VAR_FILES: &str = "var_files";
@@ -214,6 +214,36 @@ impl Stacks {
         self.evaluate_altered(host, |_| {}, ask)
     }
 
+    /// Lists the paths into locals and arguments that a stack computes from the plain value of an encrypted key, or copies into one.
+    fn copies_in_code(
+        &self,
+        fleet: &LayeredFleet,
+        host: HostId,
+        keys: &EncryptedKeys,
+    ) -> Vec<Path> {
+        let Ok(values) = fleet.result(host) else { return Vec::new() };
+        let secrets = keys.among(values);
+        if secrets.is_empty() {
+            return Vec::new();
+        }
+        let marker = InputMarker::of_marked(&secrets);
+        let mark = |value: &Value| marker.mark(value);
+        let evaluate =
+            |module: &mut Module, scope: &Scope<'_>| module.settings_in_code(scope, Some(&mark));
+        let mut settings = self.evaluate(&fleet.hosts[host as usize], evaluate).unwrap_or_default();
+        // Terragrunt has evaluated the locals of a unit before, without the marks.
+        for entry in &mut settings {
+            entry.value = mark(&entry.value);
+        }
+        let mut paths = Vec::new();
+        for (path, leaf) in Value::map(settings).leaves() {
+            if leaf.contains_marks() {
+                paths.push(path);
+            }
+        }
+        paths
+    }
+
     /// Like [`Self::evaluate`], but `alter` may replace functions.
     fn evaluate_altered<T>(
         &self,
@@ -266,6 +296,26 @@ impl Form for Stacks {
 
     fn has_hcl_layers(&self) -> bool {
         true
+    }
+
+    fn encrypted_keys(&self, fleet: &LayeredFleet) -> EncryptedKeys {
+        let checkout = self.checkout();
+        let mut hosts: Vec<_> = fleet.hosts.iter().collect();
+        if fleet.site_hosts.len() > hosts.len() && checkout.mentions_sops() {
+            hosts.extend(fleet.site_hosts.iter());
+        }
+        let stacks: Vec<_> =
+            hosts.iter().map(|host| stack_of_host(host, &self.repository)).collect();
+        let mut keys = EncryptedKeys::default();
+        keys.add_stacks(&stacks, &checkout);
+        if self.reading.wants_settings_in_code && !keys.is_empty() {
+            let copies =
+                parallel::map(&fleet.all_hosts(), |host| self.copies_in_code(fleet, *host, &keys));
+            for path in copies.iter().flatten() {
+                keys.add(path.steps());
+            }
+        }
+        keys
     }
 
     /// The result is empty if the stack does not load, or does not call the module.

@@ -29,6 +29,17 @@ impl InputMarker {
         Self { texts }
     }
 
+    /// Takes the marked leaves of some values, however short they are.
+    pub(crate) fn of_marked(values: &[Value]) -> Self {
+        let mut texts = HashSet::new();
+        for (_, leaf) in values.iter().flat_map(Value::leaves) {
+            if leaf.contains_marks() {
+                texts.extend(text_of(&leaf.unmark_deep().0));
+            }
+        }
+        Self { texts }
+    }
+
     /// Marks those secrets in a value, and the secrets by content.
     pub fn mark(&self, value: &Value) -> Value {
         if content::has_secret_collection(value) {

@@ -2,7 +2,7 @@
 //!
 //! | a secret is | found by | hidden from |
 //! | --- | --- | --- |
-//! | declared | each kind of site, and its [`content`] | everyone, with all that is computed from it |
+//! | declared | each kind of site, its [`content`], and `sops` | everyone, with all that is computed from it |
 //! | used | an evaluation, through `inputs` and `places` | the readers of that evaluation |
 //! | guessed | the table in `words`, through [`Names`] | a [published](Audience::Published) output, and an editor |
 //!
@@ -28,6 +28,7 @@ pub(crate) mod messages;
 mod names;
 pub(crate) mod places;
 mod published;
+mod sops;
 pub(crate) mod texts;
 mod types;
 mod values;
@@ -47,6 +48,8 @@ pub use messages::without_texts;
 pub use names::Names;
 pub use places::{is_secret_of_provider, secrets_with_sources};
 pub use published::PublishingFilter;
+#[doc(hidden)]
+pub use sops::EncryptedKeys;
 pub(crate) use texts::is_distinctive;
 pub use types::without_values;
 pub(crate) use values::ValueMarker;

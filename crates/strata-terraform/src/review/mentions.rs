@@ -58,6 +58,11 @@ impl Mention {
         !self.pattern.contains(ANY)
     }
 
+    /// Returns the absolute path, if no part of it is unknown.
+    pub(crate) fn exact_path(&self) -> Option<&str> {
+        self.is_exact().then_some(&self.pattern)
+    }
+
     /// The pattern is absolute, or starts with an unknown part.
     pub(crate) fn of_pattern(kind: MentionKind, pattern: &str) -> Self {
         let is_vague = pattern.ends_with(ANY);

@@ -30,6 +30,7 @@ mod outlook;
 mod reach;
 mod repository;
 mod roots;
+mod sops;
 mod survey;
 mod tfvars;
 mod units;
@@ -48,6 +49,7 @@ pub use open::{Checkout, OpenStack};
 pub(crate) use outlook::ModuleTextScan;
 pub use reach::Reach;
 pub use repository::{Repository, RepositoryHost, below, from_directory};
+pub use sops::SopsInputs;
 pub use survey::Survey;
 
 use crate::inputs::WorkspaceChoice;

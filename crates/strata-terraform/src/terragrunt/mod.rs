@@ -21,6 +21,7 @@ mod include;
 mod merge;
 mod parsed;
 mod session;
+mod sops;
 mod tracer;
 
 use std::collections::{BTreeMap, BTreeSet};

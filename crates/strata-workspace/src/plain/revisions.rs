@@ -60,8 +60,8 @@ impl PlainSite {
         };
 
         let compared = ComparedHosts::new(&chosen, &pairs, &*files.old);
-        let old = self.fleet(&files.old, &compared.hosts.old);
-        let new = self.fleet(&files.new, &compared.hosts.new);
+        let old = self.fleet(&files.old, &compared.hosts.old, &old_hosts);
+        let new = self.fleet(&files.new, &compared.hosts.new, &new_hosts);
 
         let names: Vec<_> = chosen.iter().map(host_name).collect();
         let mut ledger = Ledger::of_changes(&sides.changes, &names).only_at(paths);
@@ -88,8 +88,9 @@ impl PlainSite {
         Ok(Comparison { diff, fleets: [old, new], pair: None })
     }
 
-    fn fleet(&self, files: &Arc<dyn Files>, hosts: &[Facts]) -> Arc<LayeredFleet> {
-        let reading = Reading::new(Arc::clone(files), Arc::default());
+    fn fleet(&self, files: &Arc<dyn Files>, hosts: &[Facts], all: &[Facts]) -> Arc<LayeredFleet> {
+        let mut reading = Reading::new(Arc::clone(files), Arc::default());
+        reading.site_hosts = all.into();
         Arc::new(LayeredFleet::new(&self.project, &reading, &hosts.into()))
     }
 

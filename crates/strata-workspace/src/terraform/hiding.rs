@@ -8,38 +8,64 @@
 
 use std::collections::{BTreeSet, HashSet};
 use std::convert::Infallible;
+use std::sync::OnceLock;
 
-use strata_files::OldAndNew;
+use strata_files::{DiffSide, OldAndNew};
 use strata_site::State;
 use strata_site::diff::{Diff, Edit};
-use strata_site::secrets::{PublishingFilter, has_kubernetes_data, secrets_with_sources};
+use strata_site::secrets::{
+    EncryptedKeys, PublishingFilter, has_kubernetes_data, secrets_with_sources,
+};
 use strata_terraform::Item;
 use strata_terraform::stacks::{Checkout, StackDefinition};
-use strata_value::{Key, Map, Marks, Path, Value};
+use strata_value::{Key, Map, Marks, Path, Step, Value};
 
 use super::addresses::{is_module_call, without_keys};
 use super::plan::{LoadRecipe, Plan};
 use super::side::{EvaluatedSide, all_plans, has_unread_code};
 use crate::Settings;
 
-/// A function that returns the result of [`secret_inputs_of`]. That takes time, so it runs only on demand.
-pub(super) type SecretInputs<'s> = dyn Fn() -> BTreeSet<String> + Sync + 's;
+/// The secrets that other stacks declare. Finding them takes time, so that waits for the first stack that changes.
+#[derive(Default)]
+pub(super) struct SecretInputs<'s> {
+    /// The stacks of each revision, the newest last. A single module has none.
+    revisions: Vec<(&'s [StackDefinition], &'s Checkout)>,
+    sensitive_variables: OnceLock<BTreeSet<String>>,
+    encrypted_keys: OnceLock<EncryptedKeys>,
+}
 
-/// Lists the variables that the root module of any stack declares sensitive.
-///
-/// Units of Terragrunt often share their inputs, so these names also count for a unit whose module was not read.
-pub(super) fn secret_inputs_of(
-    stacks: &[StackDefinition],
-    checkout: &Checkout,
-) -> BTreeSet<String> {
-    let mut names = BTreeSet::new();
-    for stack in stacks {
-        let Ok(recipe) = LoadRecipe::of_stack(stack, checkout) else { continue };
-        let Ok(loaded) = recipe.load() else { continue };
-        // There is a list for each module, and the root module is the first.
-        names.extend(loaded.module.secret_variables().swap_remove(0));
+impl<'s> SecretInputs<'s> {
+    pub(super) fn of(revisions: &[(&'s [StackDefinition], &'s Checkout)]) -> Self {
+        Self { revisions: revisions.to_vec(), ..Self::default() }
     }
-    names
+
+    /// Lists the variables that the root module of any stack declares sensitive.
+    ///
+    /// Units of Terragrunt often share their inputs, so these names also count for a unit whose module was not read.
+    fn sensitive_variables(&self) -> &BTreeSet<String> {
+        self.sensitive_variables.get_or_init(|| {
+            let mut names = BTreeSet::new();
+            let Some((stacks, checkout)) = self.revisions.last() else { return names };
+            for stack in *stacks {
+                let Ok(recipe) = LoadRecipe::of_stack(stack, checkout) else { continue };
+                let Ok(loaded) = recipe.load() else { continue };
+                // There is a list for each module, and the root module is the first.
+                names.extend(loaded.module.secret_variables().swap_remove(0));
+            }
+            names
+        })
+    }
+
+    /// Returns the variables that `sops` sets for any stack of any revision.
+    fn encrypted_keys(&self) -> &EncryptedKeys {
+        self.encrypted_keys.get_or_init(|| {
+            let mut keys = EncryptedKeys::default();
+            for (stacks, checkout) in &self.revisions {
+                keys.add_stacks(stacks, checkout);
+            }
+            keys
+        })
+    }
 }
 
 /// Hides the secrets of both sides in their diff.
@@ -55,9 +81,13 @@ pub(super) fn hide(
     let mut filter = PublishingFilter::new(settings.secret_names());
     let mut secret_variables = &sides.old.secret_variables | &sides.new.secret_variables;
     if has_unread_code(sides) {
-        secret_variables.extend(secret_inputs());
+        secret_variables.extend(secret_inputs.sensitive_variables().iter().cloned());
     }
     add_secrets(&mut filter, sides, &secret_variables);
+    let of_sops = plain_values_of_sops(sides, secret_inputs.encrypted_keys());
+    for values in &of_sops {
+        add_value(&mut filter, "sensitive", &Value::tuple(values.clone()).marked(Marks::SENSITIVE));
+    }
     let marker = filter.marker();
     for side in sides {
         filter.add_computed(&side.marked_values(&marker));
@@ -70,6 +100,7 @@ pub(super) fn hide(
     // But a number that changes together with a secret is that secret.
     let sensitive = sides.as_ref().map(sensitive_numbers);
     let mut secret_numbers = &sensitive.old ^ &sensitive.new;
+    secret_numbers.extend(&numbers(of_sops.old.iter()) ^ &numbers(of_sops.new.iter()));
     // A number that the filter has hidden in one edit is a secret in the others too.
     for (edit, before) in edits(diff).zip(numbers_before) {
         secret_numbers.extend(&before - &numbers_in(edit));
@@ -122,6 +153,57 @@ fn add_secrets(
         }
     }
     add_value(filter, "sensitive", &Value::tuple(secrets));
+}
+
+/// Lists the values that each side has in plain text, although `sops` sets them on the other side or for another stack.
+fn plain_values_of_sops(
+    sides: &OldAndNew<EvaluatedSide>,
+    keys: &EncryptedKeys,
+) -> OldAndNew<Vec<Value>> {
+    OldAndNew::from_fn(|side: DiffSide| {
+        let mut values = Vec::new();
+        for plan in sides[side].plans() {
+            add_encrypted_variables(plan, keys, &mut values);
+            add_replaced_by_sops(plan, &sides[side.other()].plan, &mut values);
+        }
+        values
+    })
+}
+
+fn add_encrypted_variables(plan: &Plan, keys: &EncryptedKeys, found: &mut Vec<Value>) {
+    for item in &plan.items {
+        if let Some(name) = item.address.strip_prefix("var.")
+            && let Ok(value) = &item.value
+        {
+            for (_, leaf) in keys.mark(name, value).leaves() {
+                if leaf.contains_marks() {
+                    found.push(leaf.clone());
+                }
+            }
+        }
+    }
+}
+
+/// Adds the values of a plan in the places where the `other` plan has an unknown value from `sops`.
+fn add_replaced_by_sops(plan: &Plan, other: &Plan, found: &mut Vec<Value>) {
+    for item in &other.items {
+        let mut paths = item.paths_from_sops();
+        if other.has_encrypted_names && item.address.starts_with("var.") {
+            paths.extend(item.unknown_paths());
+        }
+        if paths.is_empty() {
+            continue;
+        }
+        let own = plan.items.iter().find(|own| own.address == item.address);
+        let Some(Ok(whole)) = own.map(|own| &own.value) else { continue };
+        for path in paths {
+            found.extend(part_at(whole, path).cloned());
+        }
+    }
+}
+
+fn part_at<'v>(whole: &'v Value, path: &[Step]) -> Option<&'v Value> {
+    path.iter().try_fold(whole, |value, step| value.step(*step))
 }
 
 fn add_value(filter: &mut PublishingFilter<'_>, key: &str, value: &Value) {

@@ -63,7 +63,7 @@ use account::FileAccount;
 use compare::{StackComparer, StackDifferences};
 pub(crate) use fetched::CachedPackages;
 use fetched::ModuleNotes;
-use hiding::{SecretInputs, secret_inputs_of};
+use hiding::SecretInputs;
 pub(crate) use kind::KIND;
 use pairing::StackChoice;
 use plan::LoadRecipe;
@@ -168,7 +168,7 @@ impl Stack {
             sources: &self.sources,
             has_site: false,
         };
-        compare_recipes(recipes, files, &comparer, settings, &BTreeSet::new)
+        compare_recipes(recipes, files, &comparer, settings, &SecretInputs::default())
     }
 
     /// Compares the wanted addresses in two revisions. `arguments` are as for git-diff(1).
@@ -222,7 +222,7 @@ impl Stack {
         Ok(StackComparison {
             changed_code: verdicts.changed_code(),
             other_modules: account.other_modules(),
-            ..finish_comparison(ledger, found, &sides, names, settings, &BTreeSet::new)
+            ..finish_comparison(ledger, found, &sides, names, settings, &SecretInputs::default())
         })
     }
 
@@ -334,7 +334,7 @@ impl Workspace {
             sources: self.sources(),
             has_site: true,
         };
-        let secret_inputs = || secret_inputs_of(&all, &checkout);
+        let secret_inputs = SecretInputs::of(&[(&all, &checkout)]);
         compare_recipes(recipes, names, &comparer, &self.settings, &secret_inputs)
     }
 

@@ -58,6 +58,8 @@ pub(super) struct Plan {
     pub unit: Option<Footprint>,
     /// Whether the stack is a unit with code that Strata has not read, such as a module that was not fetched.
     pub has_unread_code: bool,
+    /// Whether a variable file is encrypted together with its keys.
+    pub has_encrypted_names: bool,
 }
 
 /// A module that is ready to be evaluated.
@@ -210,6 +212,7 @@ impl LoadedModule {
             remote_calls: self.module.remote_calls().to_vec(),
             unit: None,
             has_unread_code: false,
+            has_encrypted_names: self.module.has_encrypted_names(),
         }
     }
 }

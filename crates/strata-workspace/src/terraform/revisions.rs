@@ -9,7 +9,7 @@
 //! A *unit* is a stack that Terragrunt defines. Its *footprint* lists what Terragrunt has read for it.
 
 use std::collections::{BTreeMap, BTreeSet};
-use std::sync::{Arc, OnceLock};
+use std::sync::Arc;
 
 use strata_diagnostics::{Diagnostic, Diagnostics, SourceMap, first_of};
 use strata_files::{OldAndNew, path};
@@ -22,7 +22,7 @@ use super::account::StackPaths;
 use super::changed::ChangedPaths;
 use super::coverage::{CombinedReach, StackCoverage, generating_directories};
 use super::fetched::ModuleNotes;
-use super::hiding::secret_inputs_of;
+use super::hiding::SecretInputs;
 use super::outcome::StackOutcome;
 use super::pair::{DiffContext, StackPair};
 use super::pairing::{PairedStack, StackChoice, pair_by_name};
@@ -98,8 +98,10 @@ impl StackSite {
             old: self.checkout(&files.old, &parsed.old, sources),
             new: self.checkout(&files.new, &parsed.new, sources),
         };
-        let secret_inputs = OnceLock::new();
-        let find_secret_inputs = || secret_inputs_of(&found.new.stacks, &checkouts.new);
+        let secret_inputs = SecretInputs::of(&[
+            (&found.old.stacks, &checkouts.old),
+            (&found.new.stacks, &checkouts.new),
+        ]);
         let context = DiffContext {
             site: self,
             revisions,
@@ -107,7 +109,7 @@ impl StackSite {
             stack_paths: self.paths_of(&found, &revisions.changes.root),
             is_wanted: &|address| request.wants(address),
             paths: request.paths,
-            secret_inputs: &|| secret_inputs.get_or_init(find_secret_inputs).clone(),
+            secret_inputs: &secret_inputs,
             sources,
         };
         let surveyed = SurveyedRevisions {

@@ -20,7 +20,7 @@ impl LayeredFleet {
     ) -> Explanation {
         let answer = |value, found_in| Answer { key: key.as_str().to_owned(), value, found_in };
         let result = self.value(host, key).map(|found| match found {
-            Some(value) => Some(answer(self.with_secrets_marked(key, &value), FoundIn::Data)),
+            Some(value) => Some(answer(self.marked_for(host, key, &value), FoundIn::Data)),
             None => query.default.map(|value| answer(value.clone(), FoundIn::Default)),
         });
         let root = self.key(key.root());

@@ -38,6 +38,7 @@ mod catalog;
 mod credentials;
 mod directory;
 mod document;
+mod encrypted;
 mod explain;
 mod file;
 mod inputs;
@@ -51,7 +52,7 @@ mod values;
 use std::any::Any;
 use std::borrow::Cow;
 use std::collections::{BTreeMap, BTreeSet};
-use std::sync::Arc;
+use std::sync::{Arc, OnceLock};
 
 use strata_codec::yaml::Flavor;
 use strata_diagnostics::{Diagnostic, Diagnostics, SourceFile, SourceMap, Span};
@@ -67,7 +68,7 @@ pub use crate::compat::ModuleRows;
 use crate::model::hosts::Column;
 use crate::model::marks::has_leaf;
 use crate::model::{About, HostId};
-use crate::secrets::scalar_text;
+use crate::secrets::{EncryptedKeys, scalar_text};
 pub(crate) use catalog::root_of;
 pub use catalog::{Compiled, CompiledResource, Derived};
 pub(crate) use document::DocumentForm;
@@ -155,6 +156,8 @@ pub struct Reading {
     pub modules: Arc<ParsedModules>,
     /// The Terraform modules that were fetched.
     pub fetched: Option<Arc<dyn FetchedPackages>>,
+    /// All environments or stacks, if the fleet may have only some. A key that `sops` encrypts for any of them is a secret.
+    pub site_hosts: Arc<[Facts]>,
 }
 
 impl Reading {
@@ -171,6 +174,7 @@ impl Reading {
             outside: None,
             modules,
             fetched: None,
+            site_hosts: Arc::default(),
         }
     }
 }
@@ -188,6 +192,10 @@ pub struct LayeredFleet {
     pub(crate) readers: Vec<Vec<HostId>>,
     /// For each file, its layers.
     pub(crate) by_file: BTreeMap<String, Vec<LayerId>>,
+    /// See [`Reading::site_hosts`].
+    pub(crate) site_hosts: Arc<[Facts]>,
+    /// See [`Self::encrypted_keys`].
+    encrypted: OnceLock<EncryptedKeys>,
 }
 
 pub(crate) type LayerId = usize;
@@ -233,6 +241,11 @@ pub(crate) trait Form: Any + Send + Sync {
     /// Whether the layers are written in HCL, and not in YAML or JSON.
     fn has_hcl_layers(&self) -> bool {
         false
+    }
+
+    /// Finds the keys that `sops` encrypts, if the layers do not show them.
+    fn encrypted_keys(&self, _fleet: &LayeredFleet) -> EncryptedKeys {
+        EncryptedKeys::default()
     }
 
     /// Evaluates a variable or a local, unless the host's catalog has it.
@@ -345,8 +358,10 @@ impl LayeredFleet {
         for name in copies_of_secrets(&table.layers, &keys) {
             keys.entry(name).and_modify(|key| key.is_secret = true);
         }
-        let Reading { files, sources, .. } = reading.clone();
-        Self { about, hosts: Arc::clone(hosts), files, sources, table, keys, readers, by_file }
+        let Reading { files, sources, site_hosts, .. } = reading.clone();
+        let hosts = Arc::clone(hosts);
+        let encrypted = OnceLock::new();
+        Self { about, hosts, files, sources, table, keys, readers, by_file, site_hosts, encrypted }
     }
 
     /// The files that were read.

@@ -43,15 +43,24 @@ impl LayeredFleet {
 
     /// Marks all secrets in a value of a key.
     pub fn with_secrets_marked(&self, key: &LookupKey, value: &Value) -> Value {
-        let key = self.own_key(key);
-        // The segments of a path end early, so they do not say where in its value the credentials are.
+        if self.hosts.len() == 1 {
+            return self.marked_for(0, key, value);
+        }
+        self.marked_by_key(&self.own_key(key), value)
+    }
+
+    /// Marks the secrets without knowing the host. The key is [as the layers have it](Self::own_key).
+    pub(super) fn marked_by_key(&self, key: &LookupKey, value: &Value) -> Value {
+        // The segments of a path end early, so they do not say where in its value the secrets are.
         let has_credentials = self.key(key.root()).is_some_and(|root| !root.credentials.is_empty());
-        hidden_if(key.is_path() && has_credentials, &self.mark(key.root(), key.segments(), value))
+        let has_secret_part = has_credentials || self.encrypted_keys().reaches_into(key.root());
+        hidden_if(key.is_path() && has_secret_part, &self.mark(key.root(), key.segments(), value))
     }
 
     /// `segments` lead from the root key to the value.
-    fn mark(&self, root: Key, segments: &[Segment], value: &Value) -> Value {
-        let mut value = content::mark(value);
+    pub(super) fn mark(&self, root: Key, segments: &[Segment], value: &Value) -> Value {
+        let name = root.as_str().unwrap_or_default();
+        let mut value = self.encrypted_keys().mark_part(name, segments, &content::mark(value));
         for path in self.key(root).into_iter().flat_map(|key| &key.credentials) {
             let mut steps = segments.iter().zip(path);
             if steps.all(|(segment, name)| !matches!(segment, Segment::Name(own) if own != name)) {
@@ -67,7 +76,7 @@ impl LayeredFleet {
 
     pub(crate) fn state(&self, host: HostId, key: &LookupKey) -> State {
         match self.value(host, key) {
-            Ok(Some(value)) => State::Value(self.with_secrets_marked(key, &value)),
+            Ok(Some(value)) => State::Value(self.marked_for(host, key, &value)),
             Ok(None) => State::Missing,
             Err(errors) => State::failed(&errors, &self.sources),
         }

@@ -97,7 +97,9 @@ fn decrypted(file: &SourceFile, sops: &dyn DecryptSops) -> Result<Value, Diagnos
     let document =
         json::read_like_yaml(&SourceFile::without_place(name, text.into()), &Limits::default());
     match document {
-        Ok(Document { value, .. }) if value.as_map().is_some() => Ok(value),
+        Ok(Document { value, .. }) if value.as_map().is_some() => {
+            Ok(if is_json { value } else { shared::sops::with_merge_keys_resolved(&value) })
+        }
         _ => {
             let message = format!("the decrypted content of `{name}` is not a map in JSON");
             let error = Diagnostic::error("sops-output", message);

@@ -136,13 +136,20 @@ impl<'f> ProjectComparison<'f> {
     /// Returns the old and the new state of a key. A secret is hidden, and located where it changes.
     fn states_to_show(&self, host: HostId, key: &LookupKey, is_secret: bool) -> OldAndNew<State> {
         let mut states = self.ask_both(host, |fleet, host| {
-            fleet.state(host, key).map(|value| hidden_if(is_secret, value))
+            let state = fleet.state(host, key);
+            state.map(|value| hidden_if(is_secret, &self.with_encrypted_keys_marked(key, value)))
         });
         if is_secret && let Some(origins) = self.changed_entries(host, key.root()) {
             states.old = states.old.map(|value| value.clone().at(origins.old));
             states.new = states.new.map(|value| value.clone().at(origins.new));
         }
         states
+    }
+
+    /// Marks the keys that `sops` encrypts on either side, in the value of a root key.
+    pub(super) fn with_encrypted_keys_marked(&self, key: &LookupKey, value: &Value) -> Value {
+        let marked = self.fleets.old.encrypted_keys().mark(key.as_str(), value);
+        self.fleets.new.encrypted_keys().mark(key.as_str(), &marked)
     }
 
     /// Joins the edits that differ only by the name or the facts of their hosts.

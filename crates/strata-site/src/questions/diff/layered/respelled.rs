@@ -69,7 +69,9 @@ impl ProjectComparison<'_> {
             return Vec::new();
         }
         let names = for_helm.as_ref().map(|entry| entry.key.to_string());
-        let states = for_helm.map(|entry| State::Value(hidden_if(is_secret, &entry.value)));
+        let states = for_helm.map(|entry| {
+            State::Value(hidden_if(is_secret, &self.with_encrypted_keys_marked(&key, &entry.value)))
+        });
         if names.old == names.new {
             return Edit::between_at(&names.new, paths, &states.old, &states.new);
         }

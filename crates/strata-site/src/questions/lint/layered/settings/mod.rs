@@ -20,7 +20,7 @@ use misspelled::{MAX_KEYS, Mentions};
 /// `warnings` are those of the reader, for each layer.
 pub(super) fn check(fleet: &LayeredFleet, warnings: &[Diagnostics]) -> Vec<Diagnostic> {
     let files: Vec<_> = fleet.table.layers.iter().zip(warnings).collect();
-    let of_files = parallel::map(&files, |(layer, warnings)| in_file(layer, warnings));
+    let of_files = parallel::map(&files, |(layer, warnings)| in_file(fleet, layer, warnings));
     let mut findings: Vec<_> = of_files.into_iter().flatten().collect();
 
     // Environments can share a file above different ones. Its findings must hold for all of them.
@@ -39,10 +39,11 @@ pub(super) fn check(fleet: &LayeredFleet, warnings: &[Diagnostics]) -> Vec<Diagn
     findings
 }
 
-fn in_file(layer: &Layer, warnings: &Diagnostics) -> Vec<Diagnostic> {
+fn in_file(fleet: &LayeredFleet, layer: &Layer, warnings: &Diagnostics) -> Vec<Diagnostic> {
     let Some(file) = &layer.source else { return Vec::new() };
     let outline = if is_yaml(file) { Outline::new(file.text()) } else { Outline::default() };
-    let mut findings = scalars::check(file, &outline, layer.is_secret);
+    let has_secret = layer.is_secret || fleet.has_encrypted_key(layer);
+    let mut findings = scalars::check(file, &outline, has_secret);
     let reported: BTreeSet<_> = findings.iter().map(|it| location(it).start).collect();
     for warning in warnings.iter().filter(|it| !reported.contains(&location(it).start)) {
         let mut finding = rule_of(warning).unwrap_or(Rule::YamlSurprise).adopt(warning.clone());

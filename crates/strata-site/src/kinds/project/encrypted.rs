@@ -1,0 +1,94 @@
+//! Applies [the rule for `sops`](EncryptedKeys) to a layered fleet.
+
+use std::collections::BTreeSet;
+
+use strata_hiera::{Dialect, LookupKey};
+use strata_value::{Map, Value};
+
+use super::{Layer, LayeredFleet, files_of_environment, name_of};
+use crate::model::HostId;
+use crate::model::marks::hidden_if;
+use crate::secrets::EncryptedKeys;
+
+impl LayeredFleet {
+    /// Returns the keys that `sops` encrypts for any host of the site, and those that have copies of their values.
+    ///
+    /// That reads the files of other hosts, so it waits for the first value that is shown.
+    pub(crate) fn encrypted_keys(&self) -> &EncryptedKeys {
+        self.encrypted.get_or_init(|| {
+            if self.about.is_plain() {
+                self.encrypted_settings()
+            } else {
+                self.table.form.encrypted_keys(self)
+            }
+        })
+    }
+
+    /// Whether a layer has a value for an encrypted key.
+    pub(crate) fn has_encrypted_key(&self, layer: &Layer) -> bool {
+        !self.encrypted_keys().among(&layer.values).is_empty()
+    }
+
+    /// Lists the values of a host that have an encrypted key, with those keys marked.
+    pub(super) fn encrypted_values(&self, host: HostId) -> Vec<Value> {
+        self.result(host)
+            .as_ref()
+            .map(|values| self.encrypted_keys().among(values))
+            .unwrap_or_default()
+    }
+
+    /// Like [`Self::with_secrets_marked`], for a value that a host has.
+    ///
+    /// A path such as `users[name=ann]` does not say which keys it passes. So this follows it again in the marked whole.
+    pub(super) fn marked_for(&self, host: HostId, key: &LookupKey, value: &Value) -> Value {
+        let key = self.own_key(key);
+        if !key.is_path() || !self.encrypted_keys().reaches_into(key.root()) {
+            return self.marked_by_key(&key, value);
+        }
+        let whole = self.result(host).as_ref().ok().and_then(|values| values.get(key.root()));
+        let whole = whole.map(|whole| self.mark(key.root(), &[], &self.as_data(whole)));
+        match whole.and_then(|whole| key.dig(&whole, Dialect::Hiera).ok()?) {
+            Some(part) if part.unmark_deep().0 == value.unmark_deep().0 => part,
+            _ => hidden_if(true, value),
+        }
+    }
+
+    fn encrypted_settings(&self) -> EncryptedKeys {
+        let mut keys = EncryptedKeys::default();
+        for source in self.table.layers.iter().filter_map(|layer| layer.source.as_ref()) {
+            keys.add_file(source.name(), source.text());
+        }
+        let paths: BTreeSet<_> = self.site_hosts.iter().flat_map(files_of_environment).collect();
+        for path in paths {
+            if !self.by_file.contains_key(path)
+                && let Ok(Some(contents)) =
+                    self.files.read(path, strata_codec::Limits::BYTES as u64)
+            {
+                keys.add_file(path, &String::from_utf8_lossy(&contents));
+            }
+        }
+        if !keys.is_empty() {
+            for layer in &self.table.layers {
+                add_aliases(&layer.values, &mut keys);
+            }
+        }
+        keys
+    }
+}
+
+/// Adds the keys that share a YAML anchor with an encrypted one. The leaves of an alias keep their origins.
+fn add_aliases(values: &Map, keys: &mut EncryptedKeys) {
+    let marked = Value::map(values.map_values(|_, entry| keys.mark(name_of(entry), &entry.value)));
+    let mut addresses = BTreeSet::new();
+    for (_, leaf) in marked.leaves() {
+        if leaf.contains_marks() {
+            addresses.extend(leaf.origin().address());
+        }
+    }
+    for (path, leaf) in marked.leaves() {
+        let is_copy = leaf.origin().address().is_some_and(|address| addresses.contains(&address));
+        if is_copy && !leaf.contains_marks() {
+            keys.add(path.steps());
+        }
+    }
+}
