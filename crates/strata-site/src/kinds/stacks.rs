@@ -226,7 +226,7 @@ impl Stacks {
         if secrets.is_empty() {
             return Vec::new();
         }
-        let marker = InputMarker::of_marked(&secrets);
+        let marker = InputMarker::new(HashSet::new()).with_marked(&secrets);
         let mark = |value: &Value| marker.mark(value);
         let evaluate =
             |module: &mut Module, scope: &Scope<'_>| module.settings_in_code(scope, Some(&mark));

@@ -29,15 +29,16 @@ impl InputMarker {
         Self { texts }
     }
 
-    /// Takes the marked leaves of some values, however short they are.
-    pub(crate) fn of_marked(values: &[Value]) -> Self {
-        let mut texts = HashSet::new();
+    /// Adds the marked leaves of some values, however short they are.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn with_marked(mut self, values: &[Value]) -> Self {
         for (_, leaf) in values.iter().flat_map(Value::leaves) {
             if leaf.contains_marks() {
-                texts.extend(text_of(&leaf.unmark_deep().0));
+                self.texts.extend(text_of(&leaf.unmark_deep().0));
             }
         }
-        Self { texts }
+        self
     }
 
     /// Marks those secrets in a value, and the secrets by content.

@@ -88,7 +88,7 @@ pub(super) fn hide(
     for values in &of_sops {
         add_value(&mut filter, "sensitive", &Value::tuple(values.clone()).marked(Marks::SENSITIVE));
     }
-    let marker = filter.marker();
+    let marker = filter.marker().with_marked(&of_sops.old).with_marked(&of_sops.new);
     for side in sides {
         filter.add_computed(&side.marked_values(&marker));
     }

@@ -168,6 +168,28 @@ put app/live.tfvars.json '{"db": {"host": "tulip-live", "motto": "orchid-live"},
 }
 
 #[test]
+fn in_what_a_module_makes_of_a_value() {
+    let files = r#"put app/main.tf 'variable "motto" {
+  validation {
+    condition     = length(var.motto) < 9
+    error_message = "${var.motto} is too long"
+  }
+}
+resource "terraform_data" "client" { input = "${var.motto}id-tulip" }'
+        put app/long.tfvars 'motto = "orchid-long"'
+        put app/short.tfvars 'motto = "orch"'
+        put app/live.tfvars.json '{"motto": "orchid"}'; encrypt app/live.tfvars.json"#;
+    let Some(site) = repository(files) else { return };
+    passes(
+        &site,
+        "check 'invalid value' lint
+        check 'invalid value' lookup var.motto --node app:long --explain
+        sed -i s/orch/iris/ app/short.tfvars
+        check_diff terraform_data.client diff",
+    );
+}
+
+#[test]
 fn in_units() {
     let files = r#"
 unit() { put $1/terragrunt.hcl "terraform { source = \"../app\" }

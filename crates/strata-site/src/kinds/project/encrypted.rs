@@ -2,13 +2,16 @@
 
 use std::collections::BTreeSet;
 
+use strata_diagnostics::Diagnostics;
 use strata_hiera::{Dialect, LookupKey};
 use strata_value::{Map, Value};
 
-use super::{Layer, LayeredFleet, files_of_environment, name_of};
+use super::{Choice, Layer, LayeredFleet, files_of_environment, name_of};
 use crate::model::HostId;
 use crate::model::marks::hidden_if;
 use crate::secrets::EncryptedKeys;
+
+const HIDDEN_NOTE: &str = "the reason is not shown, because it may quote a secret";
 
 impl LayeredFleet {
     /// Returns the keys that `sops` encrypts for any host of the site, and those that have copies of their values.
@@ -50,6 +53,28 @@ impl LayeredFleet {
         match whole.and_then(|whole| key.dig(&whole, Dialect::Hiera).ok()?) {
             Some(part) if part.unmark_deep().0 == value.unmark_deep().0 => part,
             _ => hidden_if(true, value),
+        }
+    }
+
+    /// The message of a failed validation may quote the plain value of an encrypted key.
+    pub(super) fn hide_encrypted_keys_in_errors(&mut self) {
+        if !self.about.has_plans {
+            return;
+        }
+        for host in self.all_hosts() {
+            let Err(errors) = self.result(host) else { continue };
+            let mut layers = self.table.choices[host as usize].iter().filter_map(Choice::layer);
+            if !layers.any(|layer| self.has_encrypted_key(&self.table.layers[layer])) {
+                continue;
+            }
+            let mut hidden = Diagnostics::new();
+            for mut error in errors.clone() {
+                if !error.notes.is_empty() {
+                    error.notes = vec![HIDDEN_NOTE.to_owned()];
+                }
+                hidden.push(error.hide_source());
+            }
+            self.table.results[self.table.result_of[host as usize] as usize] = Err(hidden);
         }
     }
 

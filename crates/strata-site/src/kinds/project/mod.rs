@@ -361,7 +361,20 @@ impl LayeredFleet {
         let Reading { files, sources, site_hosts, .. } = reading.clone();
         let hosts = Arc::clone(hosts);
         let encrypted = OnceLock::new();
-        Self { about, hosts, files, sources, table, keys, readers, by_file, site_hosts, encrypted }
+        let mut fleet = Self {
+            about,
+            hosts,
+            files,
+            sources,
+            table,
+            keys,
+            readers,
+            by_file,
+            site_hosts,
+            encrypted,
+        };
+        fleet.hide_encrypted_keys_in_errors();
+        fleet
     }
 
     /// The files that were read.

@@ -79,9 +79,9 @@ impl LayeredFleet {
 
 impl NamedValue<'_> {
     fn states(&self, names: &Names) -> Vec<State> {
-        let Evaluation { results, mut inputs } = self.evaluate();
-        inputs.extend(self.fleet.encrypted_values(self.host));
-        let marker = InputMarker::new(names.secret_texts_in(&inputs));
+        let Evaluation { results, inputs } = self.evaluate();
+        let marker = InputMarker::new(names.secret_texts_in(&inputs))
+            .with_marked(&self.fleet.encrypted_values(self.host));
         let mark = |value: &Value| marker.mark(value);
         let with_marks = NamedValue { mark: Some(&mark), ..*self }.evaluate().results;
         // A mark can make `for_each` fail.
