@@ -25,19 +25,14 @@ gate() {
     esac
 }
 
-# Whether the site is a layered project with modules from git.
-has_lock_file() {
-    grep -qs data-hierarchy strata.toml && [ -n "$(git ls-files strata.lock '*/strata.lock')" ]
-}
-
 fetch() {
-    if [ -e Puppetfile ] || [ -e .fixtures.yml ] || [ -e metadata.json ] || has_lock_file; then
-        strata fetch modules --locked --revision HEAD || return
+    # The job may lack the credentials for a private Terraform module. The report then compares the arguments of its calls.
+    local modules=(strata fetch modules --if-any --locked --revision HEAD)
+    if ! "${modules[@]}" ${base:+--revision "$base"}; then
         # A change that repairs the Puppetfile must be able to pass. The report says what was not compared.
-        [ -z "$base" ] || strata fetch modules --locked --revision "$base" || warn 'cannot fetch all modules of the base'
-    elif [ -n "$(terraform_sources)" ]; then
-        # The job may lack the credentials for a private module. The report then compares the arguments of its calls.
-        strata fetch modules --revision "${base:-HEAD}" || warn 'cannot fetch all Terraform modules'
+        [ -n "$base" ] || return
+        "${modules[@]}" || return
+        warn 'cannot fetch all modules of the base'
     fi
     if [ -n "${STRATA_PUPPETDB_URL:-}" ] && [ -z "${STRATA_CI_FACTS:-}" ]; then
         strata fetch hosts

@@ -31,11 +31,14 @@ prepare() {
     fi
     echo "$programs" >>"$GITHUB_PATH"
 
-    pins=$(git ls-files --stage Puppetfile .fixtures.yml metadata.json strata.lock '*/strata.lock' && terraform_sources)
+    # The key only decides when the cache is saved again, so it covers each file that may name a module.
+    pins=$(git ls-files --stage '*Puppetfile' .fixtures.yml metadata.json '*strata.lock' '*.tf' '*.tf.json' '*.tofu' '*.hcl')
     if [ -n "$pins" ]; then
         output modules-key "strata-modules-$(sha256 <<<"$pins")"
         # The directory above this one also has the facts, which can be private.
         output modules-path "$cache/strata/modules-1"
+        # Saving a path that does not exist fails, and there may be nothing to fetch.
+        (umask 077 && mkdir -p "$cache/strata/modules-1")
     fi
 }
 

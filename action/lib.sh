@@ -17,8 +17,3 @@ warn() {
 sha256() {
     if command -v sha256sum >/dev/null; then sha256sum; else shasum -a 256; fi | cut -d ' ' -f 1
 }
-
-# Prints the lines of Terraform and Terragrunt that may name a module or its version.
-terraform_sources() {
-    git grep -hE '^[[:space:]]*(source|version)[[:space:]]*=' -- '*.tf' '*.tofu' '*terragrunt.hcl' || true
-}

@@ -260,6 +260,29 @@ class GitLab(Scenario):
         self.pin(good)
         self.assertIn("cannot fetch all modules of the base", self.gitlab(0))
 
+    def test_strata_decides_which_terraform_modules_to_fetch(self) -> None:
+        def call(message: str) -> dict[str, str]:
+            code = f'resource "terraform_data" "a" {{ input = "{message}" }}\n'
+            source = f"git::file://{self.lab}/ntp?ref={self.commit({'main.tf': code}, 'ntp')}"
+            return {"app/main.tf.json": json.dumps({"module": {"ntp": {"source": source}}})}
+
+        self.git("rm", "-r", ".")
+        self.base = self.commit(call("old"))
+        self.commit(call("new"))
+        self.gitlab(0)
+        self.assertIn('"old" → "new"', self.comment())
+        self.commit(call("private"))
+        shutil.rmtree(self.lab / "ntp")
+        self.assertIn("cannot fetch", self.gitlab(0))
+
+    def test_a_site_without_modules_has_nothing_to_fetch(self) -> None:
+        self.git("rm", "-r", ".")
+        files = {"config/default.yaml": "port: 1\n", "config/live.yaml": "port: 2\n", "job.hcl": 'job "a" {}\n'}
+        self.base = self.commit(files)
+        self.commit({"config/live.yaml": "port: 8080\n"})
+        self.gitlab(0)
+        self.assertIn("8080", self.comment())
+
     def test_the_cache_lasts_until_the_source_changes(self) -> None:
         self.base = self.pin(self.module("old"))
         self.gitlab(0, STRATA_CI_REF="production")

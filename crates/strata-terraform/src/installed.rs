@@ -1,7 +1,5 @@
 //! The modules that `terraform init` has downloaded, and the versions of providers that it has locked.
 
-use std::cmp::Ordering;
-
 use strata_diagnostics::SourceFile;
 use strata_files::{Files, path};
 use strata_syntax::schema::Schema;
@@ -9,6 +7,7 @@ use strata_value::{Key, Map, Value};
 
 use crate::declarations::with_body;
 use crate::variable::constant;
+use crate::versions::allows_all;
 
 const MANIFEST: &str = ".terraform/modules/modules.json";
 const MAX_BYTES: u64 = 16 << 20;
@@ -83,37 +82,6 @@ fn short_source(mut source: &str) -> String {
     source.replace(".git", "")
 }
 
-pub(crate) fn allows_all(constraint: &str, version: &str) -> bool {
-    constraint.split(',').all(|it| allows(it, version))
-}
-
-/// Tests one condition (Terraform, "Version constraints"). A prerelease fits only its own name.
-fn allows(condition: &str, version: &str) -> bool {
-    let condition = condition.trim();
-    let wanted = condition.trim_start_matches(['=', '!', '<', '>', '~']);
-    let operator = &condition[..condition.len() - wanted.len()];
-    let wanted = wanted.trim().trim_start_matches('v');
-    let (Some(bound), Some(own)) = (numbers(wanted), numbers(version)) else {
-        return matches!(operator, "" | "=") && wanted == version;
-    };
-    let padded = |all: &[u64]| [0, 1, 2].map(|at| all.get(at).copied().unwrap_or(0));
-    let order = padded(&own).cmp(&padded(&bound));
-    match operator {
-        "" | "=" => order == Ordering::Equal,
-        "!=" => order != Ordering::Equal,
-        ">" => order.is_gt(),
-        ">=" => order.is_ge(),
-        "<" => order.is_lt(),
-        "<=" => order.is_le(),
-        "~>" => order.is_ge() && own.starts_with(&bound[..(bound.len() - 1).max(1)]),
-        _ => false,
-    }
-}
-
-pub(crate) fn numbers(version: &str) -> Option<Vec<u64>> {
-    version.split('.').map(|it| it.parse().ok()).collect()
-}
-
 /// Reads `.terraform.lock.hcl`, and returns the version of each provider. Returns `None` if it is not valid.
 pub fn locked_versions(file: &std::sync::Arc<SourceFile>) -> Option<Map> {
     let read = with_body(file, |body| {
@@ -127,23 +95,4 @@ pub fn locked_versions(file: &std::sync::Arc<SourceFile>) -> Option<Map> {
         Some(versions.into_iter().collect())
     });
     read.ok()?
-}
-
-#[cfg(test)]
-mod tests {
-    #[test]
-    fn constraints_follow_the_manual_of_terraform() {
-        for (condition, fits, misses) in [
-            ("5.1.0", "5.1.0", "5.1.1"),
-            ("= v5.1", "5.1.0", "5.2.0"),
-            ("~> 5.1", "5.9.3", "6.0.0"),
-            ("~> 5.1.2", "5.1.10", "5.2.0"),
-            ("~> 5", "5.4.0", "4.9.0"),
-            (">= 1.2", "1.10.0", "2.0.0-beta"),
-            ("2.0.0-beta", "2.0.0-beta", "2.0.0"),
-        ] {
-            assert!(super::allows(condition, fits), "{condition}");
-            assert!(!super::allows(condition, misses), "{condition}");
-        }
-    }
 }

@@ -8,11 +8,15 @@ use std::sync::Arc;
 use strata_diagnostics::redact_url;
 use strata_files::{Files, path};
 
-use crate::installed::{allows_all, numbers};
+use crate::stacks::PLACE_OF_SOURCE;
+use crate::versions::highest_fitting;
 
 const PUBLIC_REGISTRY: &str = "registry.opentofu.org";
 
-/// An address on one of these is a repository of git.
+/// The extensions of archives. An address may also name one in its parameter `archive`.
+const ARCHIVE_FORMATS: [&str; 7] = ["zip", "tar.gz", "tgz", "tar.xz", "txz", "tar.bz2", "tar.tbz2"];
+
+/// An address on one of these is a repository of git, unless it names a module in GitLab's registry.
 const GIT_HOSTS: [&str; 3] = ["github.com/", "gitlab.com/", "bitbucket.org/"];
 
 /// Where a module is. It may have a password, which `Display` and `Debug` leave out.
@@ -54,6 +58,8 @@ pub enum Package {
     },
     /// Any other address, such as one in a bucket.
     Other(String),
+    /// A web address that answers with the real source.
+    Page(String),
 }
 
 /// Gives the packages that were downloaded before.
@@ -88,6 +94,14 @@ pub struct RemoteCall {
     pub read: Option<(String, bool)>,
 }
 
+impl RemoteCall {
+    /// Whether Terragrunt downloads it, and not Terraform.
+    #[doc(hidden)]
+    pub fn is_source_of_unit(&self) -> bool {
+        self.place == PLACE_OF_SOURCE
+    }
+}
+
 impl FetchedPackage {
     /// Describes one that is pinned, and that has its module at the top.
     pub fn new(files: Arc<dyn Files>, version: String) -> Self {
@@ -106,7 +120,11 @@ impl RemoteSource {
             None => (address.to_owned(), String::new()),
         };
         let mut is_git = getter == "git";
-        if GIT_HOSTS.iter().any(|it| address.starts_with(it)) {
+        let is_in_gitlab_registry = getter.is_empty()
+            && query.is_empty()
+            && address.starts_with("gitlab.com/")
+            && in_registry(&address, constraint).is_some();
+        if !is_in_gitlab_registry && GIT_HOSTS.iter().any(|host| address.starts_with(host)) {
             let names: Vec<_> = address.splitn(4, '/').collect();
             let is_nested = names[0] == "gitlab.com" && !directory.is_empty();
             let (repository, inner) = names.split_at(names.len().min(3 + usize::from(is_nested)));
@@ -128,7 +146,7 @@ impl RemoteSource {
         } else if start == 0 && getter.is_empty() {
             in_registry(&address, constraint)
         } else if address.starts_with("http") && matches!(getter, "" | "http" | "https") {
-            archive(&address, query)
+            Some(on_web(&address, query))
         } else {
             None
         };
@@ -140,7 +158,8 @@ impl RemoteSource {
     pub(crate) fn of_unit(text: &str) -> Option<Self> {
         let bare = text.trim_start_matches("https://").trim_start_matches("http://");
         if GIT_HOSTS.iter().any(|it| bare.starts_with(it)) || bare.starts_with("git@") {
-            return Some(Self::new(bare, ""));
+            // For Terragrunt, only `tfr://` names a registry.
+            return Some(Self::new(&format!("git::{bare}"), ""));
         }
         (text.contains("::") || text.contains("://")).then(|| Self::new(text, ""))
     }
@@ -150,18 +169,17 @@ impl Package {
     /// Picks the highest version that fits the constraint of a registry. A prerelease fits only its own name.
     pub fn best_version<'v>(&self, versions: &'v [String]) -> Option<&'v String> {
         let Self::Registry { constraint, .. } = self else { return None };
-        let fits = |it: &&String| match it.trim_start_matches('v') {
-            version if constraint.is_empty() => numbers(version).is_some(),
-            version => allows_all(constraint, version),
-        };
-        versions.iter().filter(fits).max_by_key(|it| numbers(it.trim_start_matches('v')))
+        highest_fitting(constraint, versions)
     }
 
     /// For the locations in it, such as `terraform-aws-modules/eks/aws`.
     pub(crate) fn short_name(&self) -> String {
         match self {
             Self::Registry { name, .. } => name.clone(),
-            Self::Git { url, .. } | Self::Archive { url, .. } | Self::Other(url) => {
+            Self::Git { url, .. }
+            | Self::Archive { url, .. }
+            | Self::Other(url)
+            | Self::Page(url) => {
                 let path = url.split('?').next().unwrap_or(url).trim_end_matches('/');
                 path.rsplit(['/', '@']).next().unwrap_or(path).trim_end_matches(".git").to_owned()
             }
@@ -181,7 +199,9 @@ impl fmt::Display for Package {
                     if host == PUBLIC_REGISTRY { String::new() } else { format!("{host}/") };
                 (start + name, Some(constraint.as_str()).filter(|it| !it.is_empty()))
             }
-            Self::Archive { url, .. } | Self::Other(url) => (redact_url(url), None),
+            Self::Archive { url, .. } | Self::Other(url) | Self::Page(url) => {
+                (redact_url(url), None)
+            }
         };
         f.write_str(&address)?;
         version.map_or(Ok(()), |it| write!(f, " {it}"))
@@ -211,17 +231,25 @@ fn in_registry(address: &str, constraint: &str) -> Option<Package> {
     };
     (is_plain(host, "-.:") && name.split('/').all(|it| is_plain(it, "-_"))).then(|| {
         let (name, constraint) = (name.to_owned(), constraint.trim().to_owned());
-        Package::Registry { host: host.to_lowercase(), name, constraint }
+        Package::Registry { host: comparable_host(host), name, constraint }
     })
 }
 
-fn archive(address: &str, query: &str) -> Option<Package> {
-    let by_name = ["zip", "tar.gz", "tgz"].into_iter().find(|it| address.ends_with(it));
-    let format = parameter(query, "archive").or(by_name.map(str::to_owned))?;
-    let own: Vec<_> =
-        query.split('&').filter(|it| !it.is_empty() && !it.starts_with("archive=")).collect();
+/// Spells the host of a registry in lower case, and without the default port.
+pub(crate) fn comparable_host(host: &str) -> String {
+    host.strip_suffix(":443").unwrap_or(host).to_lowercase()
+}
+
+fn on_web(address: &str, query: &str) -> Package {
+    let mut own: Vec<_> = query.split('&').collect();
+    own.retain(|parameter| !parameter.is_empty() && !parameter.starts_with("archive="));
     let url = if own.is_empty() { address.into() } else { format!("{address}?{}", own.join("&")) };
-    Some(Package::Archive { url, format })
+    let by_name =
+        ARCHIVE_FORMATS.into_iter().find(|format| address.ends_with(&format!(".{format}")));
+    match parameter(query, "archive").or(by_name.map(str::to_owned)) {
+        Some(format) if format != "false" => Package::Archive { url, format },
+        _ => Package::Page(url),
+    }
 }
 
 #[cfg(test)]
@@ -236,12 +264,18 @@ mod tests {
             ("tfr:///acme/net/aws//x?version=2.1.0", "acme/net/aws 2.1.0 // x"),
             ("github.com/acme/parts/net?ref=a%2Fb", "https://github.com/acme/parts.git a/b // net"),
             ("git::github.com/acme/parts.git//net", "https://github.com/acme/parts.git // net"),
-            ("gitlab.com/a/b/parts//net", "https://gitlab.com/a/b/parts.git // net"),
+            ("gitlab.com/a/b/c//net", "gitlab.com/a/b/c ~> 5.1 // net"),
+            ("git::gitlab.com/a/b/parts//net", "https://gitlab.com/a/b/parts.git // net"),
             ("git::file:///srv/parts//net?depth=1&ref=v1", "file:///srv/parts v1 // net"),
             ("https://example.com/net.zip//x", "https://example.com/net.zip // x"),
         ] {
             assert_eq!(format!("{:?}", RemoteSource::new(text, "~> 5.1")), expected);
         }
+        let of_unit = RemoteSource::of_unit("gitlab.com/a/b/parts//net");
+        assert_eq!(
+            of_unit,
+            Some(RemoteSource::new("git::https://gitlab.com/a/b/parts.git//net", ""))
+        );
         let short = RemoteSource::new("git@example.com:acme/parts.git", "");
         assert_eq!(short, RemoteSource::new("git::ssh://git@example.com/acme/parts.git", ""));
     }

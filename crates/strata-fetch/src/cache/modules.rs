@@ -136,6 +136,7 @@ impl Cache {
                 key(&["terraform-registry", host, name, constraint])
             }
             Package::Archive { url, format } => key(&["terraform-archive", url, format]),
+            Package::Page(url) => key(&["terraform-page", url]),
             _ => key(&["terraform-other"]),
         })
     }

@@ -5,6 +5,7 @@ use std::io::{self, Read};
 use std::path::{Component, Path, PathBuf};
 
 use flate2::read::{DeflateDecoder, MultiGzDecoder};
+use lzma_rust2::XzReader;
 use rawzip::{CompressionMethod, ZipArchive};
 use strata_diagnostics::{Diagnostic, one_line};
 use tar::{Entry, EntryType};
@@ -15,11 +16,13 @@ use crate::{Result, failure};
 const MAX_ENTRIES: usize = 100_000;
 /// The size of a module's archive, unpacked. A larger one is an error.
 const MAX_UNPACKED_BYTES: u64 = 1 << 30;
+/// The memory of the decoder for xz. `xz -9` needs half of it.
+const MAX_XZ_KIBIBYTES: u32 = 128 << 10;
 
 /// Returns the module's directory in `target`. As in r10k, it is that of the topmost `metadata.json`.
 pub(super) fn unpack(bytes: &[u8], target: &Path) -> Result<PathBuf> {
     let target = target.join("files");
-    let root = untar(bytes, &target).and_then(|roots| {
+    let root = untar(MultiGzDecoder::new(bytes), &target).and_then(|roots| {
         let root = roots.into_iter().min_by_key(|it| it.as_os_str().len());
         root.ok_or_else(|| io::Error::other("it has no `metadata.json`"))
     });
@@ -31,10 +34,23 @@ pub(super) fn unpack_whole(bytes: &[u8], format: &str, target: &Path) -> Result<
     let target = target.join("files");
     let unpacked = fs::create_dir(&target).and_then(|()| match format {
         "zip" => unzip(bytes, &target),
-        "tar.gz" | "tgz" => untar(bytes, &target).map(drop),
-        _ => Err(io::Error::other("Strata reads only `zip` and `tar.gz`")),
+        "tar.gz" | "tgz" => untar(MultiGzDecoder::new(bytes), &target).map(drop),
+        "tar.xz" | "txz" => {
+            untar(XzReader::new_mem_limit(bytes, true, MAX_XZ_KIBIBYTES), &target).map(drop)
+        }
+        _ => Err(io::Error::other("Strata reads only `zip`, `tar.gz` and `tar.xz`")),
     });
     unpacked.map(|()| target).map_err(|error| cannot_unpack(&error))
+}
+
+/// Returns the format of an archive by its first bytes.
+pub(super) const fn format_of(bytes: &[u8]) -> &'static str {
+    match bytes {
+        [b'P', b'K', ..] => "zip",
+        [0x1f, 0x8b, ..] => "tar.gz",
+        [0xfd, b'7', b'z', ..] => "tar.xz",
+        _ => "",
+    }
 }
 
 fn cannot_unpack(error: &io::Error) -> Box<Diagnostic> {
@@ -79,8 +95,8 @@ fn unzip(bytes: &[u8], target: &Path) -> io::Result<()> {
 }
 
 /// Returns the directories that have a `metadata.json`.
-fn untar(bytes: &[u8], target: &Path) -> io::Result<Vec<PathBuf>> {
-    let mut archive = tar::Archive::new(MultiGzDecoder::new(bytes).take(2 * MAX_UNPACKED_BYTES));
+fn untar(content: impl Read, target: &Path) -> io::Result<Vec<PathBuf>> {
+    let mut archive = tar::Archive::new(content.take(2 * MAX_UNPACKED_BYTES));
     let mut roots = Vec::new();
     let mut size = 0_u64;
     for (count, entry) in archive.entries()?.enumerate() {

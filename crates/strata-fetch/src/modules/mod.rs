@@ -1,11 +1,14 @@
 //! Fetches modules from a Forge, from a registry of Terraform, and from git.
 
 mod archive;
+mod checksum;
 mod forge;
 mod git;
+mod page;
 mod pin;
 mod registry;
 mod terraform;
+mod web;
 
 use std::collections::BTreeMap;
 use std::path::Path;
@@ -30,6 +33,10 @@ pub struct Servers {
     pub forge_authorization: Option<String>,
     /// The tokens for registries of Terraform, by their hosts in lower case.
     pub registry_tokens: BTreeMap<String, String>,
+    /// The addresses of registries that need no discovery, by the hosts that sources name.
+    pub registry_addresses: BTreeMap<String, String>,
+    /// The user and the password for downloads of Terraform modules, by host.
+    pub logins: BTreeMap<String, (String, String)>,
 }
 
 /// A module that is now in the cache.

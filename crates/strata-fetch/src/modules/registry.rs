@@ -5,13 +5,20 @@ use serde::de::DeserializeOwned;
 use strata_terraform::{Package, RemoteSource};
 
 use super::Servers;
-use super::terraform::{download, failed, shown};
+use super::web::{self, Answer, Credentials};
 use crate::{Result, failure};
 
 pub(super) struct Release {
     pub version: String,
     pub is_pinned: bool,
-    pub source: RemoteSource,
+    pub location: Location,
+}
+
+/// Where the files of a release are.
+pub(super) enum Location {
+    Source(RemoteSource),
+    /// An archive whose content gives its format. A registry names one by setting `use_registry_credentials`.
+    Archive(String, Credentials),
 }
 
 #[derive(Deserialize)]
@@ -35,127 +42,83 @@ struct Version {
     version: String,
 }
 
-#[derive(Deserialize)]
-struct Location {
-    location: String,
-}
-
-struct Registry<'r> {
-    host: &'r str,
-    servers: &'r Servers,
-}
-
-struct Answer {
-    body: Vec<u8>,
-    /// The header `X-Terraform-Get`.
+#[derive(Default, Deserialize)]
+struct DownloadAnswer {
     location: Option<String>,
+    use_registry_credentials: Option<bool>,
 }
 
 pub(super) fn find(package: &Package, servers: &Servers) -> Result<Release> {
     let Package::Registry { host, name, constraint } = package else {
         return Err(failure("it is not in a registry", "check the `source`"));
     };
-    let registry = Registry { host, servers };
-    let discovery = format!("https://{host}/.well-known/terraform.json");
-    let services: Services = registry.get(&discovery)?.parsed(&discovery)?;
-    let base = format!("{}/{name}", resolved(&discovery, &services.modules).trim_end_matches('/'));
+    let get = |url: &str| web::get(url, Credentials::Token, servers);
+    let base = format!("{}/{name}", address_of_modules(host, servers)?.trim_end_matches('/'));
 
-    let url = format!("{base}/versions");
-    let listed: Modules = registry.get(&url)?.parsed(&url)?;
-    let versions = listed.modules.into_iter().take(1).flat_map(|it| it.versions);
-    let versions: Vec<_> = versions.map(|it| it.version).filter(|it| is_plain(it)).collect();
+    let listed: Modules = parsed(&get(&format!("{base}/versions"))?)?;
+    let versions = listed.modules.into_iter().take(1).flat_map(|module| module.versions);
+    let versions: Vec<_> =
+        versions.map(|entry| entry.version).filter(|text| is_plain(text)).collect();
     let version = package.best_version(&versions).ok_or_else(|| {
         failure("the registry has no version that fits", "check the `version` of the call")
     })?;
 
-    let url = format!("{base}/{version}/download");
-    let answer = registry.get(&url)?;
-    let location = match &answer.location {
-        Some(location) => location.clone(),
-        None => answer.parsed::<Location>(&url)?.location,
+    // OpenTofu asks for `1.4.0` if the list has `v1.4`. Terragrunt asks for a version as it is written.
+    let canonical = canonical(version);
+    let answer = match get(&format!("{base}/{canonical}/download")) {
+        Err(_) if canonical != *version => get(&format!("{base}/{version}/download"))?,
+        answer => answer?,
     };
-    let is_relative = ["/", "./", "../"].iter().any(|it| location.starts_with(it));
-    let location = if is_relative { resolved(&url, &location) } else { location };
-    let exact = constraint.trim_start_matches(['=', ' ', 'v']);
+    let exact = constraint.trim_start_matches(['=', ' ']);
     Ok(Release {
-        is_pinned: exact == version.trim_start_matches('v'),
+        is_pinned: self::canonical(exact) == canonical,
         version: version.clone(),
-        source: RemoteSource::new(&location, ""),
+        location: location_in(&answer)?,
     })
 }
 
-impl Registry<'_> {
-    /// Only the host of a token gets it, wherever its registry points to.
-    #[cfg(feature = "http")]
-    fn get(&self, url: &str) -> Result<Answer> {
-        use std::io::Read as _;
-
-        let mut request = download(url)?;
-        let is_own =
-            url.strip_prefix("https://").and_then(|it| it.split('/').next()) == Some(self.host);
-        let token = self.servers.registry_tokens.get(self.host).filter(|_| is_own);
-        if let Some(token) = token {
-            let header = request.set_header("authorization", &format!("Bearer {token}"));
-            header.map_err(|error| failed(url, &error))?;
-        }
-        let mut response = request.send(&self.servers.http).map_err(|error| failed(url, &error))?;
-        let help = match response.status() {
-            200..300 => {
-                let location = response.header("x-terraform-get").map(str::to_owned);
-                let mut body = Vec::new();
-                let read = response
-                    .by_ref()
-                    .take(super::terraform::MAX_DOWNLOAD_BYTES)
-                    .read_to_end(&mut body);
-                read.map_err(|error| failure(format!("`{}`: {error}", shown(url)), "try again"))?;
-                return Ok(Answer { body, location });
-            }
-            401 | 403 if token.is_some() => "check that the token may read this module".to_owned(),
-            401 | 403 => {
-                let name = self.host.replace('-', "__").replace('.', "_");
-                format!("set `TF_TOKEN_{name}`, or run `tofu login {}`", self.host)
-            }
-            404 => "check the name of the module".to_owned(),
-            _ => "try again, or tell the administrator of the registry".to_owned(),
-        };
-        Err(failure(format!("`{}` answers with status {}", shown(url), response.status()), help))
+fn address_of_modules(host: &str, servers: &Servers) -> Result<String> {
+    let discovery = format!("https://{host}/.well-known/terraform.json");
+    if let Some(address) = servers.registry_addresses.get(host) {
+        return Ok(web::resolved(&discovery, address));
     }
-
-    #[cfg(not(feature = "http"))]
-    fn get(&self, url: &str) -> Result<Answer> {
-        let body = download(url)?.read(0, &self.servers.http);
-        let url = format!("{}: {url}", self.host);
-        Ok(Answer { body: body.map_err(|error| failed(&url, &error))?, location: None })
-    }
+    let answer = web::get(&discovery, Credentials::Token, servers)?;
+    Ok(web::resolved(&answer.url, &parsed::<Services>(&answer)?.modules))
 }
 
-impl Answer {
-    fn parsed<T: DeserializeOwned>(&self, url: &str) -> Result<T> {
-        serde_json::from_slice(&self.body).map_err(|_| {
-            let message = format!("`{}` does not answer as a registry of modules", shown(url));
-            failure(message, "check the host in the `source`")
-        })
-    }
+/// The body wins over the header.
+fn location_in(answer: &Answer) -> Result<Location> {
+    let body: DownloadAnswer = serde_json::from_slice(&answer.body).unwrap_or_default();
+    let in_body = body.location.filter(|location| !location.is_empty());
+    let Some(location) = in_body.or_else(|| answer.location.clone()) else {
+        return Err(not_a_registry(answer));
+    };
+    let Some(has_token) = body.use_registry_credentials else {
+        let source = web::resolved_source(&answer.url, &location);
+        return Ok(Location::Source(RemoteSource::new(&source, "")));
+    };
+    let credentials = if has_token { Credentials::Token } else { Credentials::Login };
+    Ok(Location::Archive(web::resolved(&answer.url, &location), credentials))
+}
+
+fn parsed<T: DeserializeOwned>(answer: &Answer) -> Result<T> {
+    serde_json::from_slice(&answer.body).map_err(|_| not_a_registry(answer))
+}
+
+fn not_a_registry(answer: &Answer) -> Box<strata_diagnostics::Diagnostic> {
+    let message = format!("`{}` does not answer as a registry of modules", web::shown(&answer.url));
+    failure(message, "check the host in the `source`")
+}
+
+/// Writes a version without `v`, and with at least three numbers.
+fn canonical(version: &str) -> String {
+    let version = version.trim_start_matches('v');
+    let (numbers, rest) = version.split_at(version.find(['-', '+']).unwrap_or(version.len()));
+    let missing = 2_usize.saturating_sub(numbers.matches('.').count());
+    format!("{numbers}{}{rest}", ".0".repeat(missing))
 }
 
 /// A version becomes part of an address and of messages.
 fn is_plain(version: &str) -> bool {
-    version.chars().all(|it| it.is_ascii_alphanumeric() || "+-.".contains(it))
-}
-
-/// Resolves a reference as a browser would (RFC 3986, section 5.2). It keeps `//`, which starts a subdirectory.
-fn resolved(base: &str, reference: &str) -> String {
-    // The scheme, the empty name after it, and the host.
-    const ORIGIN: usize = 3;
-    if reference.starts_with("https://") || reference.starts_with("http://") {
-        return reference.to_owned();
-    }
-    let mut names: Vec<_> = base.split('/').collect();
-    names.truncate(if reference.starts_with('/') { ORIGIN } else { names.len() - 1 });
-    let mut rest = reference.trim_start_matches('/').trim_start_matches("./");
-    while let Some(after) = rest.strip_prefix("../") {
-        names.truncate(ORIGIN.max(names.len() - 1));
-        rest = after;
-    }
-    format!("{}/{rest}", names.join("/"))
+    version.chars().all(|c| c.is_ascii_alphanumeric() || "+-.".contains(c))
 }

@@ -3,17 +3,15 @@
 use std::path::Path;
 
 use sha2::{Digest as _, Sha256};
-use strata_diagnostics::{one_line, redact};
+use strata_diagnostics::one_line;
 use strata_files::path;
-use strata_sources::{Address, Download, DownloadError};
-use strata_terraform::Package;
+use strata_terraform::{Package, RemoteSource};
 
 use super::git::{Remote, Target};
-use super::{Fetched, Resolved, Servers, archive, registry};
+use super::registry::Location;
+use super::web::{self, Credentials};
+use super::{Fetched, Resolved, Servers, archive, checksum, page, registry};
 use crate::{Cache, Result, failure, hex, workers};
-
-/// The size of an answer or an archive, in bytes. A larger one is an error.
-pub(super) const MAX_DOWNLOAD_BYTES: u64 = 256 << 20;
 
 /// Fetches packages side by side. Git runs in `home`. The results have the order of the packages.
 pub fn fetch_packages(
@@ -48,18 +46,53 @@ impl Job<'_> {
         let (resolved, directory) = match package {
             Package::Registry { .. } => {
                 let release = registry::find(package, self.servers)?;
-                let tree = self.files(&release.source.package)?.tree;
-                let directory = self.expanded(&tree, &release.source.directory)?;
+                let (Resolved { tree, .. }, directory) = match &release.location {
+                    Location::Source(source) => self.follow(source)?,
+                    Location::Archive(url, credentials) => {
+                        let bytes = web::download(url, *credentials, self.servers)?;
+                        (self.unpack(&bytes, archive::format_of(&bytes))?, ".".to_owned())
+                    }
+                };
                 (
                     Resolved { tree, version: release.version, is_pinned: release.is_pinned },
                     directory,
                 )
+            }
+            Package::Page(url) => {
+                let (resolved, directory) = self.follow(&page::source_at(url, self.servers)?)?;
+                // The page may name another source tomorrow.
+                (Resolved { is_pinned: false, ..resolved }, directory)
             }
             _ => (self.files(package)?, ".".to_owned()),
         };
         let Resolved { tree, version, is_pinned } = resolved;
         let module = self.cache.add_package(package, (&tree, &directory), &version, is_pinned)?;
         Ok(Fetched { is_new: old.as_ref() != Some(&module.directory), module })
+    }
+
+    /// Fetches a source that a server has named, which may be a page that names another. Also returns the module's directory.
+    fn follow(self, source: &RemoteSource) -> Result<(Resolved, String)> {
+        let mut package = source.package.clone();
+        let mut directory = source.directory.clone();
+        let mut pages = 0;
+        while let Package::Page(url) = &package {
+            if pages == web::MAX_DETOURS {
+                return Err(web::too_many_detours(url));
+            }
+            pages += 1;
+            let next = page::source_at(url, self.servers)?;
+            directory = path::join(&next.directory, &directory);
+            package = next.package;
+        }
+        if directory.split('/').next() == Some("..") {
+            return Err(failure(
+                "its directory is outside its package",
+                "tell the author of the module",
+            ));
+        }
+        let resolved = self.files(&package)?;
+        let directory = self.expanded(&resolved.tree, &directory)?;
+        Ok((resolved, directory))
     }
 
     fn files(self, package: &Package) -> Result<Resolved> {
@@ -93,12 +126,19 @@ impl Job<'_> {
 
     /// The file at an address may change, so it is never pinned.
     fn archive(self, url: &str, format: &str) -> Result<Resolved> {
-        let bytes = download(url)?.read(MAX_DOWNLOAD_BYTES, &self.servers.http);
-        let bytes = bytes.map_err(|error| failed(url, &error))?;
-        let tree = hex(&Sha256::digest([b"whole\0", &bytes[..]].concat()));
+        let (url, checksum) = checksum::split_off(url);
+        let bytes = web::download(&url, Credentials::Login, self.servers)?;
+        if let Some(checksum) = checksum {
+            checksum::verify(&bytes, &checksum)?;
+        }
+        self.unpack(&bytes, format)
+    }
+
+    fn unpack(self, bytes: &[u8], format: &str) -> Result<Resolved> {
+        let tree = hex(&Sha256::digest([b"whole\0", bytes].concat()));
         if self.cache.tree(&tree).is_none() {
             let scratch = self.cache.scratch()?;
-            self.cache.add_tree(&tree, &archive::unpack_whole(&bytes, format, scratch.path())?)?;
+            self.cache.add_tree(&tree, &archive::unpack_whole(bytes, format, scratch.path())?)?;
         }
         Ok(Resolved { version: tree[..7].to_owned(), tree, is_pinned: false })
     }
@@ -112,19 +152,4 @@ impl Job<'_> {
             _ => Err(failure("its archive has more than one directory", "tell the registry")),
         }
     }
-}
-
-pub(super) fn download(url: &str) -> Result<Download> {
-    match Address::parse(url) {
-        Ok(Address::Http(address)) => Ok(Download::new(address)),
-        _ => Err(failure(format!("`{}` is not a web address", shown(url)), "check the `source`")),
-    }
-}
-
-pub(super) fn failed(url: &str, error: &DownloadError) -> Box<strata_diagnostics::Diagnostic> {
-    failure(format!("`{}`: {}", shown(url), error.message()), error.help())
-}
-
-pub(super) fn shown(url: &str) -> String {
-    one_line(&redact(url))
 }

@@ -45,6 +45,7 @@ use strata_files::{Files, path};
 use strata_value::{Key, Map, Value};
 
 pub use listing::Listing;
+pub(crate) use open::PLACE_OF_SOURCE;
 pub use open::{Checkout, OpenStack};
 pub(crate) use outlook::ModuleTextScan;
 pub use reach::Reach;

@@ -17,7 +17,7 @@ use crate::terragrunt::{EnvFallback, Footprint, ModuleOfUnit, UNIT_FILE, Unit};
 use crate::{FetchedPackages, Host, Inputs, Mention, MentionKind, ParsedModules, RemoteCall};
 
 /// The directory in a unit where Terragrunt puts the source.
-const PLACE_OF_SOURCE: &str = ".terragrunt-cache";
+pub(crate) const PLACE_OF_SOURCE: &str = ".terragrunt-cache";
 
 /// The result of looking for the module of a unit.
 #[derive(Default)]

@@ -15,10 +15,10 @@ use super::include::IncludeLocation;
 use super::session::Session;
 use super::tracer::FunctionEvent;
 use super::{EnvFallback, UNIT_FILE, evaluate, resolved};
-use crate::installed::allows_all;
 use crate::limits::MAX_READ_CONFIGS;
 use crate::stacks::{below, from_directory};
 use crate::variable_files::{values_in, variable_file};
+use crate::versions::allows_all;
 use crate::{Host as _, MentionKind, functions::json_text};
 
 /// The functions whose result is always unknown. Only a cloud, a program or the machine that plans

@@ -11,7 +11,7 @@ use strata_fetch::Cache;
 use strata_files::{Files, OldAndNew};
 use strata_site::parallel;
 use strata_sources::ConfigurationFiles;
-use strata_terraform::{FetchedPackage, FetchedPackages, Package};
+use strata_terraform::{FetchedPackage, FetchedPackages, Package, RemoteCall};
 
 use super::ASSUMED;
 use super::plan::LoadRecipe;
@@ -59,6 +59,32 @@ impl Workspace {
         &self,
         revision: Option<&str>,
     ) -> Result<BTreeMap<Package, String>, Diagnostics> {
+        let mut packages = BTreeMap::new();
+        for (stack, call) in self.remote_calls(revision)? {
+            packages.entry(call.source.package).or_insert(stack);
+        }
+        Ok(packages)
+    }
+
+    /// Lists the hosts of the registries that units name in their `source`. A revision that cannot be read has none.
+    #[doc(hidden)]
+    pub fn registries_of_units(&self, revision: Option<&str>) -> BTreeSet<String> {
+        let mut hosts = BTreeSet::new();
+        for (_, call) in self.remote_calls(revision).unwrap_or_default() {
+            if call.is_source_of_unit()
+                && let Package::Registry { host, .. } = call.source.package
+            {
+                hosts.insert(host);
+            }
+        }
+        hosts
+    }
+
+    /// Lists each call with the name of its stack.
+    fn remote_calls(
+        &self,
+        revision: Option<&str>,
+    ) -> Result<Vec<(String, RemoteCall)>, Diagnostics> {
         let site = self.stack_site()?;
         let files: Arc<dyn Files> = match revision {
             Some(name) => {
@@ -76,13 +102,11 @@ impl Workspace {
             let Ok(recipe) = LoadRecipe::of_stack(stack, &checkout) else { return Vec::new() };
             recipe.remote_calls()
         });
-        let mut packages = BTreeMap::new();
+        let mut named = Vec::new();
         for (stack, calls) in stacks.iter().zip(calls) {
-            for call in calls {
-                packages.entry(call.source.package).or_insert_with(|| stack.name.clone());
-            }
+            named.extend(calls.into_iter().map(|call| (stack.name.clone(), call)));
         }
-        Ok(packages)
+        Ok(named)
     }
 }
 

@@ -1,5 +1,6 @@
 //! `strata fetch`: the one command that asks PuppetDB, a node classifier, a Forge and git.
 
+mod credentials;
 mod hosts;
 mod modules;
 mod project;
@@ -12,6 +13,7 @@ use std::time::Duration;
 use clap::ValueEnum;
 use strata_diagnostics::{Diagnostic, Diagnostics, SourceMap};
 use strata_fetch::{Cache, FETCH};
+use strata_puppet::dependencies::FILES;
 use strata_workspace::{Options, Settings, Sites, Workspace};
 
 use crate::global::Global;
@@ -86,15 +88,22 @@ pub(crate) fn run(
     let _ = interrupt::finish_files();
     let context = Context { args, site, cache, global, report };
     let own_stacks = context.own_stacks();
-    if let Some(root_module) = project::root_module(site).filter(|_| own_stacks.is_none()) {
-        return project::fetch(&context, &root_module);
+    let if_any = args.modules.if_any && args.part != Some(Part::Hosts);
+    // Without a site file, the HCL in a directory may be for any program.
+    let may_be_project = own_stacks.is_none() && (site.project().is_some() || !if_any);
+    if let Some(root_module) = project::root_module(site).filter(|_| may_be_project) {
+        let status = project::fetch(&context, &root_module)?;
+        if if_any {
+            context.fetch_for_stacks(false)?;
+        }
+        return Ok(status);
     }
     if args.modules.update {
         let error = Diagnostic::error("usage", "`--update` is only for a layered project");
         return Err(Diagnostics::from(error.hint("change the versions in the Puppetfile")).into());
     }
-    if own_stacks.is_some() {
-        return context.fetch_for_stacks(true).map(|status| status.unwrap_or(Status::Success));
+    if own_stacks.is_some() || if_any && !context.may_have_puppet_modules() {
+        return context.fetch_for_stacks(!if_any).map(|status| status.unwrap_or(Status::Success));
     }
     let mut endings = Vec::new();
     // The modules come first, because their code says which facts to ask for.
@@ -113,7 +122,10 @@ pub(crate) fn run(
     if args.part != Some(Part::Hosts) && has_only_modules {
         modules::warn_of_other_versions(&context)?;
     }
-    let has_asked = endings.iter().any(|it| matches!(it, Ending::Done(_)));
+    if if_any && args.part == Some(Part::Modules) {
+        endings.retain(|ending| matches!(ending, Ending::Done(_)));
+    }
+    let has_asked = if_any || endings.iter().any(|it| matches!(it, Ending::Done(_)));
     let mut status = if has_asked { Status::Success } else { Status::Invalid };
     for ending in endings {
         match ending {
@@ -135,6 +147,11 @@ impl Context<'_> {
         let mut options = Options::default();
         options.tree = self.args.tree.plain();
         Workspace::with_settings(self.site.clone(), options).ok().filter(|it| it.about().has_plans)
+    }
+
+    fn may_have_puppet_modules(&self) -> bool {
+        FILES.iter().any(|name| Path::new(name).exists())
+            || self.workspace().is_ok_and(|site| site.about().has_samples)
     }
 
     /// Fetches the modules of each site of stacks. Returns `None` if there is none.

@@ -31,6 +31,9 @@ pub(super) struct Args {
     /// Fail instead of changing `strata.lock`, as a job of CI should
     #[arg(long, conflicts_with = "update")]
     pub(super) locked: bool,
+    /// Succeed if there is nothing to fetch, and only warn about a Terraform module, whose arguments a diff still compares
+    #[arg(long, conflicts_with = "out")]
+    pub(super) if_any: bool,
     /// Ask this Forge instead of the one that the Puppetfile names [default: `STRATA_FORGE_URL`]
     #[arg(long, value_name = "URL")]
     forge: Option<String>,

@@ -2,14 +2,13 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::Path;
-use std::{env, fs};
 
 use strata_diagnostics::{Diagnostic, Severity, count};
 use strata_fetch::modules::{Fetched, Servers, fetch_packages, usual_revisions};
 use strata_terraform::Package;
-use strata_value::{Key, json};
 use strata_workspace::Workspace;
 
+use super::credentials::Credentials;
 use super::{Context, Part};
 use crate::report::{Failure, Status, one_line};
 
@@ -33,11 +32,16 @@ pub(super) fn fetch(
     if context.out().is_some() {
         return Err(strata_workspace::only_for_hiera("`--out-dir`").into());
     }
-    let mut servers = Servers::default();
-    servers.http = context.http();
-    servers.registry_tokens = tokens();
     let named = &context.args.modules.revision;
     let revisions = if named.is_empty() { usual_revisions(Path::new(".")) } else { named.clone() };
+    let mut credentials = Credentials::read(context);
+    credentials.place_token_of_terragrunt(|| {
+        let mut hosts = site.registries_of_units(None);
+        for revision in &revisions {
+            hosts.extend(site.registries_of_units(Some(revision)));
+        }
+        hosts
+    });
     let mut tally = Tally::default();
     for revision in [None].into_iter().chain(revisions.iter().map(|it| Some(it.as_str()))) {
         // A revision that the user has not named may well ask for something that is gone.
@@ -52,7 +56,10 @@ pub(super) fn fetch(
             if wanted.is_empty() {
                 break;
             }
-            tally.fetch(context, &servers, &wanted, (revision, is_required))?;
+            for package in wanted.keys() {
+                credentials.prepare_for(package);
+            }
+            tally.fetch(context, &credentials.servers, &wanted, (revision, is_required))?;
         }
     }
     let Tally { fetched, unchanged, has_failed, .. } = tally;
@@ -98,26 +105,4 @@ impl Tally {
         }
         Ok(())
     }
-}
-
-/// Reads the tokens of `tofu login`, and those of the environment, which win (Terraform, "Credentials").
-fn tokens() -> BTreeMap<String, String> {
-    let mut tokens = BTreeMap::new();
-    let saved = env::home_dir().and_then(|home| {
-        json::parse(&fs::read_to_string(home.join(".terraform.d/credentials.tfrc.json")).ok()?).ok()
-    });
-    let hosts = saved.as_ref().and_then(|it| it.as_map()?.get(Key::new("credentials"))?.as_map());
-    for host in hosts.into_iter().flatten() {
-        let token = host.value.as_map().and_then(|it| it.get(Key::new("token"))?.as_str());
-        tokens.extend(token.map(|it| (host.key.to_string().to_lowercase(), it.to_owned())));
-    }
-    for (name, token) in env::vars_os() {
-        if let (Some(host), Some(token)) =
-            (name.to_str().and_then(|it| it.strip_prefix("TF_TOKEN_")), token.to_str())
-        {
-            tokens
-                .insert(host.replace("__", "-").replace('_', ".").to_lowercase(), token.to_owned());
-        }
-    }
-    tokens
 }
