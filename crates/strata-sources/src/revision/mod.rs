@@ -133,6 +133,14 @@ impl Revision {
         Ok(paths.filter(|path| path.symlink_metadata().is_err()).collect())
     }
 
+    /// Lists the untracked files and directories below `directory` that git ignores, with paths from there.
+    pub fn ignored(directory: &Path) -> Result<Vec<PathBuf>, RevisionError> {
+        let options =
+            ["ls-files", "-z", "--others", "--ignored", "--exclude-standard", "--directory"];
+        let output = git::run(directory, &options)?;
+        Ok(git::records(&output).map(|name| PathBuf::new().join(git::path(name))).collect())
+    }
+
     /// Returns the id of the commit where two revisions diverge, which `A...B` starts at in git-diff(1).
     pub fn merge_base(root: &Path, a: &str, b: &str) -> Result<String, RevisionError> {
         git::merge_base(&work_tree(root)?, [a, b])

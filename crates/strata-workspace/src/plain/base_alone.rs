@@ -38,7 +38,11 @@ impl PlainSite {
             let bases = self.bases(files)?;
             for base in bases.iter().filter(|base| base.is_complete()) {
                 let layers: Vec<_> = base.files.iter().map(|file| self.locate(file)).collect();
-                hosts.push(host_of_environment(&(base.prefix_among(&bases) + NAME), &layers));
+                let mut host = host_of_environment(&(base.prefix_among(&bases) + NAME), &layers);
+                if let Some(convention) = base.convention {
+                    convention.apply_to(&mut host);
+                }
+                hosts.push(host);
             }
         }
         Ok(hosts)

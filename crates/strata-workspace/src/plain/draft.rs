@@ -4,6 +4,7 @@ use std::path::Path;
 
 use strata_diagnostics::{Diagnostic, Diagnostics, count, one_line};
 use strata_hiera::Facts;
+use strata_site::layered::Convention;
 
 use super::listed::{EnvironmentTable, PLACEHOLDER, WrittenTable};
 use super::{Environment, NOUN, PlainSite, guess};
@@ -29,11 +30,21 @@ impl PlainSite {
         let mut text = HEAD.to_owned() + BASE_ADVICE;
         for base in &bases {
             let prefix = base.prefix_among(&bases);
+            if let Some(convention) = base.convention {
+                text += &convention_table(&(prefix + PLACEHOLDER), convention, &base.directory);
+                continue;
+            }
             let mut own = guess::environments(std::slice::from_ref(base));
             for environment in &mut own {
                 environment.name.insert_str(0, &prefix);
             }
-            let patterns: Vec<_> = base.files.iter().chain(&base.patterns).cloned().collect();
+            let patterns: Vec<_> = base
+                .files
+                .iter()
+                .chain(&base.patterns)
+                .chain(&base.sops_patterns)
+                .cloned()
+                .collect();
             let name = prefix + PLACEHOLDER;
             let written = WrittenTable {
                 name: Some(name.clone()),
@@ -109,10 +120,19 @@ fn have_same_files(listed: &[Environment], guessed: &[Environment]) -> bool {
     listed.len() == guessed.len() && listed.iter().zip(guessed).all(is_same)
 }
 
-/// Formats one table. It omits the `name` if that is the default.
+fn convention_table(name: &str, convention: Convention, directory: &str) -> String {
+    let settings =
+        format!("convention = {}\ndirectory = {}", quoted(convention.name()), quoted(directory));
+    format!("\n[[settings]]\n{}{settings}\n", name_line(name))
+}
+
+/// It is empty for the default name.
+fn name_line(name: &str) -> String {
+    if name == PLACEHOLDER { String::new() } else { format!("name = {}\n", quoted(name)) }
+}
+
 fn table(name: &str, files: &[String]) -> String {
-    let name =
-        if name == PLACEHOLDER { String::new() } else { format!("name = {}\n", quoted(name)) };
+    let name = name_line(name);
     let files: Vec<_> = files.iter().map(|file| quoted(file)).collect();
     format!("\n[[settings]]\n{name}files = [{}]\n", files.join(", "))
 }

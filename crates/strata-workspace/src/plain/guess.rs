@@ -8,6 +8,8 @@
 //! | `settings.yml` | `settings/live.yml` |
 //! | `config/default.yaml`, `base` or `common` | `config/live.yaml`, if that sets some key of the base |
 //!
+//! The files of some frameworks have [conventions] of their own.
+//!
 //! A directory has at most one base, which is the first of these that has an environment. So the
 //! directory is enough to tell the environments of several bases apart.
 
@@ -17,9 +19,12 @@ use std::sync::Arc;
 
 use strata_diagnostics::{Diagnostic, Diagnostics, SourceFile};
 use strata_files::{Entries, Files, path};
-use strata_site::layered::merge_settings;
+use strata_site::layered::{Convention, merge_settings};
 use strata_terraform::stacks::Listing;
 
+use super::conventions::{self, Directory};
+use super::encrypted::add_sops_files;
+use super::ignored::WithoutIgnored;
 use super::listed::PLACEHOLDER;
 use super::{Environment, incomplete};
 
@@ -31,6 +36,7 @@ const YAML: [&str; 2] = ["yaml", "yml"];
 pub(super) const ANY_FORMAT: [&str; 4] = ["json", "toml", "yaml", "yml"];
 
 /// A base with its environments. All paths start at the top of the search.
+#[derive(Default)]
 pub(super) struct Base {
     pub directory: String,
     /// The files of the base: one for each format that it is written in.
@@ -39,6 +45,12 @@ pub(super) struct Base {
     pub environments: BTreeMap<String, Vec<String>>,
     /// The paths of the files on top, each with a [`PLACEHOLDER`] for the name.
     pub patterns: BTreeSet<String>,
+    /// The same for the `sops` files on top of these.
+    pub sops_patterns: Vec<String>,
+    /// With a convention, there are no patterns.
+    pub convention: Option<Convention>,
+    /// They say what the framework reads and Strata cannot.
+    pub warnings: Vec<Diagnostic>,
 }
 
 /// The file of an environment.
@@ -58,8 +70,23 @@ struct BaseSearch<'s> {
     incomplete: Vec<Base>,
 }
 
-/// Lists the bases at `top` and below, in the order of their directories.
+/// Lists the bases at `top` and below, in the order of their directories. It leaves out the files that git ignores.
 pub(super) fn bases(files: &dyn Files, top: &str) -> Result<Vec<Base>, Diagnostics> {
+    // Most sites of other kinds have no base, and need not wait for git.
+    let mut found = search_bases(files, top)?;
+    if found.is_empty() {
+        return Ok(found);
+    }
+    let visible = WithoutIgnored::new(files, top);
+    if !visible.hides_nothing() {
+        found = search_bases(&visible, top)?;
+    }
+    // Scripts may leave node-config without any known environment.
+    found.retain(|base| !base.environments.is_empty());
+    Ok(found)
+}
+
+fn search_bases(files: &dyn Files, top: &str) -> Result<Vec<Base>, Diagnostics> {
     let mut search = BaseSearch { files, top, bases: BTreeMap::new(), incomplete: Vec::new() };
     if search.walk().is_break() {
         let message =
@@ -68,6 +95,9 @@ pub(super) fn bases(files: &dyn Files, top: &str) -> Result<Vec<Base>, Diagnosti
         return Err(Diagnostic::error("site-setting", message).hint(hint).into());
     }
     incomplete::add_unclaimed(&mut search.bases, search.incomplete);
+    for base in search.bases.values_mut() {
+        add_sops_files(base, files, top);
+    }
     Ok(search.bases.into_values().collect())
 }
 
@@ -77,7 +107,8 @@ pub(super) fn environments(bases: &[Base]) -> Vec<Environment> {
     for base in bases {
         for (name, files) in &base.environments {
             let name = base.prefix_among(bases) + name;
-            all.push(Environment::new(name, [&base.files[..], files].concat()));
+            let environment = Environment::new(name, [&base.files[..], files].concat());
+            all.push(Environment { convention: base.convention, ..environment });
         }
     }
     all
@@ -129,7 +160,9 @@ impl BaseSearch<'_> {
 
             self.find_values(&directory, &names, &children);
             self.find_settings(&directory, &names, &children);
-            self.find_defaults(&directory, &names);
+            if self.find_convention(&directory, &names) != Some(Convention::NodeConfig) {
+                self.find_defaults(&directory, &names);
+            }
             self.incomplete.extend(incomplete::candidate(self.files, self.top, &directory, &names));
             for child in &children {
                 pending.push(path::join(&directory, child));
@@ -215,7 +248,10 @@ impl BaseSearch<'_> {
                 };
                 // In node-config, the values in this file are the names of environment variables.
                 let maps_variables = file.environment == "custom-environment-variables";
-                if file.environment != stem && !maps_variables && self.may_override(&file, &keys) {
+                if file.environment != stem
+                    && !maps_variables
+                    && may_override(self.files, self.top, &file.path(), &keys)
+                {
                     overrides.push(file);
                 }
             }
@@ -236,33 +272,25 @@ impl BaseSearch<'_> {
         }
     }
 
-    /// Whether a file sets one of the keys of its base. An empty file counts if the base has keys.
-    fn may_override(&self, file: &EnvironmentFile, keys: &BTreeSet<String>) -> bool {
-        let Some(source) = self.source(&file.path()) else { return false };
-        match merge_settings(std::slice::from_ref(&source), None) {
-            Ok((values, _)) if values.is_empty() => !keys.is_empty(),
-            _ => !keys_of(&source).is_disjoint(keys),
+    /// Looks for the files of a framework. Returns its convention if the directory follows one.
+    fn find_convention(&mut self, directory: &str, names: &[String]) -> Option<Convention> {
+        let found = Directory { files: self.files, top: self.top, path: directory, names };
+        let convention = conventions::recognize(&found)?;
+        let outer = self.bases.get(path::parent(directory)).and_then(|base| base.convention);
+        // Spring reads `config` together with the directory above it.
+        if convention == Convention::Spring
+            && outer == Some(convention)
+            && directory.rsplit('/').next() == Some("config")
+        {
+            return Some(convention);
         }
+        let base = conventions::base_in(&found, convention);
+        self.bases.entry(directory.to_owned()).or_insert(base);
+        Some(convention)
     }
 
-    /// Lists the root keys of some files.
-    fn keys(&self, files: &[String]) -> BTreeSet<String> {
-        let mut keys = BTreeSet::new();
-        for file in files {
-            if let Some(source) = self.source(file) {
-                keys.extend(keys_of(&source));
-            }
-        }
-        keys
-    }
-
-    /// Reads a file, and tolerates a wrong encoding. The guess must keep such an environment, which
-    /// then reports the error.
-    fn source(&self, file: &str) -> Option<Arc<SourceFile>> {
-        let limit = strata_codec::Limits::BYTES as u64;
-        let bytes = self.files.read(&self.locate(file), limit).ok()??;
-        let text = String::from_utf8_lossy(&bytes).replace(['\0', '\u{feff}', '\u{fffd}'], "");
-        Some(Arc::new(SourceFile::without_place(file, text.into())))
+    fn keys(&self, paths: &[String]) -> BTreeSet<String> {
+        root_keys(self.files, self.top, paths)
     }
 
     /// Records a base with the files of its environments, unless its directory already has another base.
@@ -274,10 +302,9 @@ impl BaseSearch<'_> {
         let base = self.bases.entry(directory.clone()).or_insert_with(|| Base {
             directory,
             files: base_files.to_vec(),
-            environments: BTreeMap::new(),
-            patterns: BTreeSet::new(),
+            ..Base::default()
         });
-        if base.files == base_files {
+        if base.files == base_files && base.convention.is_none() {
             for file in overrides {
                 base.environments.entry(file.environment.clone()).or_default().push(file.path());
                 base.patterns.insert(file.pattern);
@@ -296,6 +323,40 @@ impl BaseSearch<'_> {
     fn locate(&self, file: &str) -> String {
         path::join(self.top, file)
     }
+}
+
+/// Whether a file sets one of the keys of its base. An empty file counts if the base has keys.
+pub(super) fn may_override(
+    files: &dyn Files,
+    top: &str,
+    file: &str,
+    keys: &BTreeSet<String>,
+) -> bool {
+    let Some(source) = source(files, top, file) else { return false };
+    match merge_settings(std::slice::from_ref(&source), None) {
+        Ok((values, _)) if values.is_empty() => !keys.is_empty(),
+        _ => !keys_of(&source).is_disjoint(keys),
+    }
+}
+
+/// Lists the root keys of some files.
+pub(super) fn root_keys(files: &dyn Files, top: &str, paths: &[String]) -> BTreeSet<String> {
+    let mut keys = BTreeSet::new();
+    for file in paths {
+        if let Some(source) = source(files, top, file) {
+            keys.extend(keys_of(&source));
+        }
+    }
+    keys
+}
+
+/// Reads a file, and tolerates a wrong encoding. The guess must keep such an environment, which
+/// then reports the error.
+pub(super) fn source(files: &dyn Files, top: &str, file: &str) -> Option<Arc<SourceFile>> {
+    let limit = strata_codec::Limits::BYTES as u64;
+    let bytes = files.read(&path::join(top, file), limit).ok()??;
+    let text = String::from_utf8_lossy(&bytes).replace(['\0', '\u{feff}', '\u{fffd}'], "");
+    Some(Arc::new(SourceFile::without_place(file, text.into())))
 }
 
 /// Lists the root keys of a file.

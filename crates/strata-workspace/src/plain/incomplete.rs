@@ -23,12 +23,7 @@ pub(super) fn candidate(
     names: &[String],
 ) -> Option<Base> {
     let has = |wanted: &str| names.iter().any(|name| name == wanted);
-    let mut base = Base {
-        directory: directory.to_owned(),
-        files: Vec::new(),
-        environments: BTreeMap::new(),
-        patterns: BTreeSet::new(),
-    };
+    let mut base = Base { directory: directory.to_owned(), ..Base::default() };
     if has(BASE_FILE) {
         // A chart inside another is a dependency, and is not installed by itself.
         if !has(CHART_FILE) || is_below(CHART_FILE, files, top, directory) {

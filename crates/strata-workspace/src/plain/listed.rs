@@ -19,6 +19,7 @@ use globset::{Glob, GlobBuilder};
 use strata_diagnostics::{Diagnostic, Diagnostics, one_line};
 use strata_files::{Files, path};
 
+use super::conventions::ConventionTable;
 use super::pattern::{Binding, MatchedPath, PathSearch, Pattern, TableError, ValueLists};
 use super::{Environment, bindings, services};
 
@@ -33,10 +34,12 @@ pub(crate) struct WrittenTable {
     pub exclude: Vec<String>,
     pub only: ValueLists,
     pub always: ValueLists,
+    pub convention: Option<String>,
+    pub directory: Option<String>,
 }
 
 /// One `[[settings]]` table.
-#[derive(Clone, Debug, PartialEq, Eq)]
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub(crate) struct EnvironmentTable {
     /// The name of the environment. It has variables if the table gives several.
     name: String,
@@ -50,6 +53,8 @@ pub(crate) struct EnvironmentTable {
     only: ValueLists,
     /// The values that some variables have even without a file.
     always: ValueLists,
+    /// It takes the place of the patterns.
+    convention: Option<ConventionTable>,
 }
 
 /// The files that one pattern matches, by the values of its variables.
@@ -58,7 +63,12 @@ pub(super) type FilesByBinding = BTreeMap<Binding, Vec<String>>;
 impl EnvironmentTable {
     /// Checks the settings of a table.
     pub(crate) fn new(written: WrittenTable) -> Result<Self, TableError> {
-        let WrittenTable { name, files, exclude, only, always } = written;
+        if written.convention.is_some() || written.directory.is_some() {
+            let convention = Some(ConventionTable::new(&written)?);
+            let name = written.name.unwrap_or_else(|| PLACEHOLDER.to_owned());
+            return Ok(Self { name, convention, ..Self::default() });
+        }
+        let WrittenTable { name, files, exclude, only, always, .. } = written;
         if files.is_empty() {
             return Err(TableError::new(
                 "the table has no `files`",
@@ -74,7 +84,7 @@ impl EnvironmentTable {
         }
         let name = name.unwrap_or_else(|| default_name(&variables));
         let exclude = exclude.iter().map(|text| exclusion(text)).collect::<Result<_, _>>()?;
-        let table = Self { name, files, variables, exclude, only, always };
+        let table = Self { name, files, variables, exclude, only, always, convention: None };
         table.check_variables()?;
         Ok(table)
     }
@@ -166,7 +176,12 @@ impl EnvironmentTable {
                     variables.push((variable.clone(), value.clone()));
                 }
             }
-            environments.push(Environment { name: self.name_for(&variables), files, variables });
+            environments.push(Environment {
+                name: self.name_for(&variables),
+                files,
+                variables,
+                convention: None,
+            });
         }
         environments.sort_by(|first, second| first.variables.cmp(&second.variables));
         Ok(environments)
@@ -232,6 +247,12 @@ pub(super) fn environments(
     let mut partial = Vec::new();
     let mut warnings = Diagnostics::new();
     for table in tables {
+        if let Some(convention) = &table.convention {
+            let (found, more_warnings) = convention.environments(&table.name, files, top);
+            environments.extend(found);
+            warnings.extend(more_warnings);
+            continue;
+        }
         let matches = table.matches(files, top);
         for (pattern, by_binding) in table.files.iter().zip(&matches) {
             warnings.extend(services::warning(pattern, by_binding, files, top));

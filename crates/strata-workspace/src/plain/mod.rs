@@ -9,8 +9,11 @@
 mod account;
 mod base_alone;
 mod bindings;
+mod conventions;
 mod draft;
+mod encrypted;
 mod guess;
+mod ignored;
 mod incomplete;
 mod kind;
 mod listed;
@@ -27,7 +30,7 @@ use strata_files::Files;
 use strata_files::path::{self, PathExt as _};
 use strata_hiera::Facts;
 use strata_site::Selection;
-use strata_site::layered::{Project, host_of_environment};
+use strata_site::layered::{Convention, Project, host_of_environment};
 use strata_value::{Key, Value};
 
 use crate::kinds::Search;
@@ -60,11 +63,12 @@ struct Environment {
     files: Vec<String>,
     /// The variables of its patterns with their values, in the order of their first use.
     variables: Vec<(String, String)>,
+    convention: Option<Convention>,
 }
 
 impl Environment {
     const fn new(name: String, files: Vec<String>) -> Self {
-        Self { name, files, variables: Vec::new() }
+        Self { name, files, variables: Vec::new(), convention: None }
     }
 }
 
@@ -123,8 +127,9 @@ impl PlainSite {
     ) -> Result<(Vec<Facts>, Diagnostics), Diagnostics> {
         let (environments, notes) = if self.tables.is_empty() {
             let bases = self.bases(files)?;
-            let note = self.note(&bases).map(Diagnostics::from);
-            (guess::environments(&bases), note.unwrap_or_default())
+            let mut notes = self.note(&bases).map(Diagnostics::from).unwrap_or_default();
+            notes.extend(bases.iter().flat_map(|base| base.warnings.clone()));
+            (guess::environments(&bases), notes)
         } else {
             listed::environments(&self.tables, files, self.directory())?
         };
@@ -177,6 +182,9 @@ impl PlainSite {
         }
         facts.extend(host.values.iter().map(|entry| (entry.key, entry.value.clone())));
         host.values = facts.into_iter().collect();
+        if let Some(convention) = environment.convention {
+            convention.apply_to(&mut host);
+        }
         host
     }
 

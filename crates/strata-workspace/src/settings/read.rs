@@ -164,7 +164,12 @@ impl Reader<'_> {
                 "exclude" => written.exclude = self.owned_strings(value),
                 "only" => written.only = self.value_lists(value),
                 "always" => written.always = self.value_lists(value),
-                _ => self.unknown_setting(key, &["name", "files", "exclude", "only", "always"]),
+                "convention" => written.convention = self.string(value).map(str::to_owned),
+                "directory" => written.directory = self.string(value).map(str::to_owned),
+                _ => self.unknown_setting(
+                    key,
+                    &["name", "files", "exclude", "only", "always", "convention", "directory"],
+                ),
             }
         }
         let read = EnvironmentTable::new(written);

@@ -29,6 +29,7 @@ impl LayeredFleet {
         // The path of a decision shows the names inside the value.
         if let Some(root) =
             root.filter(|root| deep_merge.is_some() && !root.is_secret && result.is_ok())
+            && self.convention_of(host).is_none()
         {
             let mut log = DecisionLog::new();
             self.merged(root, &self.chain(host, key.root()), |_| false, &mut log);

@@ -30,6 +30,13 @@ impl<'f> File<'f> {
         self.layers.iter().flat_map(of_layer)
     }
 
+    /// Whether the keys in the text are those of its values. A convention splits and respells them.
+    fn has_outline(&self, text: &SourceFile) -> bool {
+        !self.fleet.table.form.has_hcl_layers()
+            && has_outline(text)
+            && self.fleet.convention_of_layer(self.layers[0]).is_none()
+    }
+
     fn line_of(&self, entry: &Entry) -> usize {
         self.fleet.location_of(entry).map_or(1, |location| location.line)
     }
@@ -113,7 +120,7 @@ impl AnyFile for File<'_> {
     fn listing(&self) -> Vec<Line> {
         let fleet = self.fleet;
         let Some(Contents { text, mut values }) = self.contents() else { return Vec::new() };
-        if fleet.table.form.has_hcl_layers() || !has_outline(text) {
+        if !self.has_outline(text) {
             return values.iter().flat_map(RootValue::as_yaml).collect();
         }
         let outline = outline_of(text);
@@ -133,7 +140,7 @@ impl AnyFile for File<'_> {
 
     fn last_line(&self, line: usize) -> usize {
         let Some(text) = &self.first().source else { return line };
-        if self.fleet.table.form.has_hcl_layers() || !has_outline(text) {
+        if !self.has_outline(text) {
             let own = self.entries().filter(|(_, entry)| self.line_of(entry) == line);
             let leaves = own.flat_map(|(_, entry)| entry.value.leaves());
             return leaves.filter_map(|(_, it)| line_in(text, it.origin())).fold(line, usize::max);

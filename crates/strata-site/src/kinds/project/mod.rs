@@ -78,7 +78,8 @@ pub(crate) use manifest::ManifestForm;
 pub(crate) use module_values::{Evaluation, NamedValue};
 pub use open::{OpenProject, OutsideFiles, ProjectFiles};
 pub use settings::{
-    ABOUT as ABOUT_SETTINGS, files_of_environment, host_of_environment, merge_settings,
+    ABOUT as ABOUT_SETTINGS, Convention, SpringEnvironment, files_of_environment,
+    host_of_environment, merge_settings, spring_environments,
 };
 pub use stacks::{ABOUT as ABOUT_STACKS, host_of_stack, stack_of_host};
 pub(crate) use values::{Link, of_hcl};

@@ -25,6 +25,7 @@ impl LayeredFleet {
     pub fn value(&self, host: HostId, key: &LookupKey) -> Result<Option<Value>, Diagnostics> {
         let key = &*self.own_key(key);
         let values = self.result(host).as_ref().map_err(Clone::clone)?;
+        let key = &*self.key_in(host, values, key);
         let Some(root) = values.get(key.root()) else { return Ok(None) };
         let marks = root.marks();
         let mut root = self.as_data(&root.reveal(marks));

@@ -3,6 +3,7 @@
 use strata_hiera::{Dialect, LevelReport, LookupKey, Outcome, Segment};
 use strata_value::{Key, Map, Value};
 
+use super::Convention;
 use crate::kinds::project::{Choice, LayeredFleet, level_report};
 use crate::model::HostId;
 
@@ -16,21 +17,27 @@ struct Written {
 impl LayeredFleet {
     /// Reports on each file, highest first.
     pub(crate) fn reports_on_plain_files(&self, host: HostId, key: &LookupKey) -> Vec<LevelReport> {
-        let result = self.result(host).as_ref().map(|values| written(values, key).value);
+        let result = self
+            .result(host)
+            .as_ref()
+            .map(|values| written(values, &self.key_in(host, values, key)).value);
+        let merges_lists = self.convention_of(host) == Some(Convention::AspNet);
+        let can_merge = |value: &Value| is_map(value) || merges_lists && value.as_seq().is_some();
         let mut reports = Vec::new();
         let mut is_replaced = false;
         let choices = &self.table.choices[host as usize];
         for (level, choice) in self.table.levels.iter().zip(choices).rev() {
             let Choice::Read(id) = choice else { continue };
             let layer = &self.table.layers[*id];
-            let Written { value, replaces } = written(&layer.values, key);
+            let Written { value, replaces } =
+                written(&layer.values, &self.key_in(host, &layer.values, key));
             let outcome = match (value, layer.errors.iter().next()) {
                 (_, Some(error)) => Outcome::Failed(error.message.clone()),
                 (None, _) if layer.values.is_empty() => Outcome::NoKeys,
                 (None, _) => Outcome::NoSuchKey,
                 (Some(own), _) => match &result {
                     Err(_) => Outcome::Present(own.origin()),
-                    Ok(Some(result)) if !is_replaced && is_map(&own) && is_map(result) => {
+                    Ok(Some(result)) if !is_replaced && can_merge(&own) && can_merge(result) => {
                         Outcome::Merged(own.origin())
                     }
                     Ok(Some(result)) if result.origin() == own.origin() => {
@@ -39,7 +46,8 @@ impl LayeredFleet {
                     Ok(_) => Outcome::Shadowed(own.origin()),
                 },
             };
-            is_replaced |= replaces;
+            // In ASP.NET, nothing removes the keys below it.
+            is_replaced |= replaces && !merges_lists;
             let place = Some(layer.name.clone());
             reports.push(level_report(&level.template, level.origin, place, outcome));
         }

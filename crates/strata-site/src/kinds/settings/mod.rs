@@ -3,6 +3,7 @@
 //! Each environment is a host, and its fact `files` lists its layers, lowest first. Environments differ in how many
 //! they have, so there are as many levels as any of them needs.
 
+mod conventions;
 mod explain;
 mod file;
 pub(crate) mod helm;
@@ -19,6 +20,8 @@ use strata_value::{Entry, Key, Map, Origin, Value};
 use super::AnyFleet;
 use super::project::{Choice, Form, Layer, LayerId, LayeredFleet, Level, Reading, RootKey, Table};
 use crate::model::{About, HostId, parallel};
+pub use conventions::{Convention, SpringEnvironment, spring_environments};
+use conventions::{LayerBuilder, LooseKeys};
 pub(crate) use file::{has_outline, is_yaml};
 pub(crate) use strata_settings::shared::overlay;
 
@@ -43,9 +46,14 @@ pub const ABOUT: &About = &About {
 pub(crate) struct SettingsForm {
     /// For each layer, what its reader has noticed. Only `lint` shows that.
     pub warnings: Vec<Diagnostics>,
+    loose_keys: LooseKeys,
 }
 
-impl Form for SettingsForm {}
+impl Form for SettingsForm {
+    fn key_for(&self, written: &str) -> Option<String> {
+        self.loose_keys.spell(written)
+    }
+}
 
 /// Merges files of settings, and returns the result with the warnings about them. Later files win.
 ///
@@ -112,7 +120,9 @@ pub(crate) fn read(reading: &Reading, hosts: &[Facts]) -> Table {
     let mut chains: Vec<Vec<LayerId>> = Vec::new();
     for host in hosts {
         let mut chain = Vec::new();
-        for (level, path) in files_of_environment(host).into_iter().enumerate() {
+        let is_plain = Convention::of_host(host).is_none();
+        let files = if is_plain { files_of_environment(host) } else { Vec::new() };
+        for (level, path) in files.into_iter().enumerate() {
             chain.push(*ids.entry(path).or_insert_with(|| {
                 paths.push((path, level));
                 paths.len() - 1
@@ -120,10 +130,27 @@ pub(crate) fn read(reading: &Reading, hosts: &[Facts]) -> Table {
         }
         chains.push(chain);
     }
-    let (layers, warnings): (Vec<_>, Vec<_>) =
+    let (mut layers, mut warnings): (Vec<_>, Vec<_>) =
         parallel::map_cheap(&paths, |(path, level)| layer(path, *level, reading))
             .into_iter()
             .unzip();
+
+    let mut builder = LayerBuilder::new(reading);
+    let mut loose_keys = LooseKeys::default();
+    let mut results = Vec::new();
+    for (host, chain) in hosts.iter().zip(&mut chains) {
+        let convention = Convention::of_host(host);
+        let values = match convention {
+            Some(convention) => {
+                let (own_chain, values) = builder.add(host, convention, &mut layers, &mut warnings);
+                *chain = own_chain;
+                values
+            }
+            None => result(chain, &layers),
+        };
+        loose_keys.add(convention, &values);
+        results.push(values);
+    }
 
     let depth = chains.iter().map(Vec::len).max().unwrap_or(0);
     let choices = |chain: &Vec<LayerId>| {
@@ -132,11 +159,11 @@ pub(crate) fn read(reading: &Reading, hosts: &[Facts]) -> Table {
         choices
     };
     Table {
-        form: Box::new(SettingsForm { warnings }),
+        form: Box::new(SettingsForm { warnings, loose_keys }),
         levels: (0..depth).map(level).collect(),
-        keys: keys(&layers),
+        keys: keys(&layers, &results),
         choices: chains.iter().map(choices).collect(),
-        results: chains.iter().map(|chain| result(chain, &layers)).collect(),
+        results,
         result_of: (0..hosts.len() as u32).collect(),
         layers,
     }
@@ -182,9 +209,10 @@ fn level(number: usize) -> Level {
     Level::named(if number == 0 { "base" } else { "override" })
 }
 
-fn keys(layers: &[Layer]) -> Vec<RootKey> {
-    let names: hashbrown::HashSet<_> =
-        layers.iter().flat_map(|layer| &layer.values).map(|entry| entry.key).collect();
+/// Under a convention, a result can have a root key that none of its layers has.
+fn keys(layers: &[Layer], results: &[Result<Map, Diagnostics>]) -> Vec<RootKey> {
+    let maps = layers.iter().map(|layer| &layer.values).chain(results.iter().flatten());
+    let names: hashbrown::HashSet<_> = maps.flatten().map(|entry| entry.key).collect();
     let key = |name| RootKey { deep_merge: Some(Origin::NONE), ..RootKey::new(name) };
     names.into_iter().map(key).collect()
 }

@@ -69,7 +69,7 @@ pub(crate) fn respelled([old, new]: [&Layer; 2]) -> Vec<Value> {
 }
 
 /// Returns a scalar of one word as it is written, unless it is in quotes.
-fn written<'f>(file: &'f SourceFile, value: &Value) -> Option<&'f str> {
+pub(super) fn written<'f>(file: &'f SourceFile, value: &Value) -> Option<&'f str> {
     if value.as_map().is_some() || value.as_seq().is_some() || !value.marks().is_empty() {
         return None;
     }

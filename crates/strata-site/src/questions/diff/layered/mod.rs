@@ -129,7 +129,11 @@ impl LayeredFleet {
 fn add_respelled_values(fleets: OldAndNew<&LayeredFleet>, ledger: &mut Ledger<'_>) {
     let old_layers: HashMap<_, _> =
         fleets.old.table.layers.iter().map(|layer| (&layer.file, layer)).collect();
-    for layer in &fleets.new.table.layers {
+    for (id, layer) in fleets.new.table.layers.iter().enumerate() {
+        // Under a convention, Strata reads a scalar as the framework does.
+        if fleets.new.convention_of_layer(id).is_some() {
+            continue;
+        }
         let Some(old_layer) = old_layers.get(&layer.file) else { continue };
         for value in respelled([old_layer, layer]) {
             if let Some(address) = value.origin().address()

@@ -38,7 +38,9 @@ impl ProjectComparison<'_> {
         for hosts in groups {
             let sides = self.hosts(hosts[0]);
             let Some(values) = self.values(hosts[0]) else { continue };
-            if texts(self.fleets.old, sides.old) == texts(self.fleets.new, sides.new) {
+            if self.fleets.new.convention_of(sides.new).is_some()
+                || texts(self.fleets.old, sides.old) == texts(self.fleets.new, sides.new)
+            {
                 continue;
             }
             for new in values.new {

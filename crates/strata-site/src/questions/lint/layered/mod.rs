@@ -61,7 +61,7 @@ impl LayeredFleet {
             }
         }
         findings.extend(match self.form() {
-            Some(SettingsForm { warnings }) => settings::check(self, warnings),
+            Some(SettingsForm { warnings, .. }) => settings::check(self, warnings),
             None => dead::check(self),
         });
         if let Some(stacks) = self.form::<Stacks>() {

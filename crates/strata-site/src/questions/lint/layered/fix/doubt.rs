@@ -8,14 +8,15 @@ use std::collections::BTreeSet;
 
 use strata_codec::yaml::Outline;
 use strata_diagnostics::Diagnostics;
+use strata_settings::shared::Format;
 use strata_value::{Key, Value};
 
 use super::LayerEntry;
 use super::syntax::{Layout, Syntax};
 use crate::kinds::project::{Choice, Layer, LayerId, LayeredFleet};
 use crate::kinds::puppet::data_file::{offset, span};
-use crate::kinds::settings::SettingsForm;
 use crate::kinds::settings::spelling::{difference, is_for_helm};
+use crate::kinds::settings::{Convention, SettingsForm};
 use crate::model::{HostId, host_name};
 
 pub(super) struct Doubts<'f> {
@@ -71,6 +72,15 @@ impl<'f> Doubts<'f> {
 
     /// Returns the reason why an entry has no fix. `at` is the offset of its key.
     pub(super) fn of_entry(&self, entry: &LayerEntry<'_>, at: usize) -> Option<String> {
+        if self.fleet.convention_of_layer(entry.layer) == Some(Convention::Spring) {
+            return Some(
+                "Spring may combine this profile with one that sets another value".to_owned(),
+            );
+        }
+        let source = self.fleet.table.layers[entry.layer].source.as_deref();
+        if source.is_some_and(|file| Format::of(file) == Format::Toml) {
+            return Some("Strata does not edit TOML".to_owned());
+        }
         if let Some(outline) = self.outline(entry.layer)
             && outline.around(at).any(|written| written.is_shared)
         {
@@ -88,7 +98,7 @@ impl<'f> Doubts<'f> {
                 "the facts may lack a host that needs it: none of them reads `{name}`"
             ));
         }
-        let SettingsForm { warnings } = self.fleet.form()?;
+        let SettingsForm { warnings, .. } = self.fleet.form()?;
         self.of_other_readers(entry, warnings).map(str::to_owned)
     }
 

@@ -19,8 +19,8 @@ use misspelled::{MAX_KEYS, Mentions};
 
 /// `warnings` are those of the reader, for each layer.
 pub(super) fn check(fleet: &LayeredFleet, warnings: &[Diagnostics]) -> Vec<Diagnostic> {
-    let files: Vec<_> = fleet.table.layers.iter().zip(warnings).collect();
-    let of_files = parallel::map(&files, |(layer, warnings)| in_file(fleet, layer, warnings));
+    let files: Vec<_> = warnings.iter().enumerate().collect();
+    let of_files = parallel::map(&files, |(id, warnings)| in_file(fleet, *id, warnings));
     let mut findings: Vec<_> = of_files.into_iter().flatten().collect();
 
     // Environments can share a file above different ones. Its findings must hold for all of them.
@@ -39,9 +39,12 @@ pub(super) fn check(fleet: &LayeredFleet, warnings: &[Diagnostics]) -> Vec<Diagn
     findings
 }
 
-fn in_file(fleet: &LayeredFleet, layer: &Layer, warnings: &Diagnostics) -> Vec<Diagnostic> {
+fn in_file(fleet: &LayeredFleet, id: LayerId, warnings: &Diagnostics) -> Vec<Diagnostic> {
+    let layer = &fleet.table.layers[id];
     let Some(file) = &layer.source else { return Vec::new() };
-    let outline = if is_yaml(file) { Outline::new(file.text()) } else { Outline::default() };
+    // Under a convention, Strata reads a scalar as the framework does.
+    let is_plain_yaml = is_yaml(file) && fleet.convention_of_layer(id).is_none();
+    let outline = if is_plain_yaml { Outline::new(file.text()) } else { Outline::default() };
     let has_secret = layer.is_secret || fleet.has_encrypted_key(layer);
     let mut findings = scalars::check(file, &outline, has_secret);
     let reported: BTreeSet<_> = findings.iter().map(|it| location(it).start).collect();
@@ -72,6 +75,7 @@ fn in_overrides(fleet: &LayeredFleet, choices: &[Choice]) -> Vec<(LayerId, Diagn
             let has_anchors = file.text().contains('&') && is_yaml(file);
             let mut overrides = Overrides {
                 layer,
+                can_replace_maps: fleet.convention_of_layer(id).is_none(),
                 outline: if has_anchors { Outline::new(file.text()) } else { Outline::default() },
                 mentions: Mentions::new(&lower, &*fleet.files),
                 path: Vec::new(),
@@ -92,6 +96,8 @@ fn in_overrides(fleet: &LayeredFleet, choices: &[Choice]) -> Vec<(LayerId, Diagn
 /// The walk through one file.
 struct Overrides<'o> {
     layer: &'o Layer,
+    /// Under a convention, the keys of a map stay beside a value that has its name.
+    can_replace_maps: bool,
     /// It is empty if the file has no anchors.
     outline: Outline,
     mentions: Mentions<'o>,
@@ -142,7 +148,7 @@ impl Overrides<'_> {
         let Some(lower_map) = lower.value.as_map() else { return };
         if let Some(map) = entry.value.as_map() {
             self.check(map, lower_map);
-        } else if !lower_map.is_empty() && is_scalar(&entry.value) {
+        } else if self.can_replace_maps && !lower_map.is_empty() && is_scalar(&entry.value) {
             let kind = if entry.value.contains_marks() {
                 "a secret".to_owned()
             } else {
