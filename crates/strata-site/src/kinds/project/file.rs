@@ -9,7 +9,7 @@ use super::{Choice, Layer, LayerId, LayeredFleet, name_of};
 use crate::kinds::listing::{Contents, Parsed, RootValue, line_in};
 use crate::kinds::puppet::Fate;
 use crate::kinds::puppet::data_file::outline;
-use crate::kinds::settings::has_outline;
+use crate::kinds::settings::{Convention, has_outline};
 use crate::kinds::{AnyFile, LevelName, Line};
 use crate::model::{HostId, Location};
 
@@ -102,7 +102,9 @@ impl AnyFile for File<'_> {
                 chain.iter().rev().filter_map(|it| Some((it.layer, fleet.entry(*it, entry.key)?)));
             let Some((top, winner)) = values.next() else { continue };
             // In plain settings every key is deep, but only maps merge.
+            let merges_lists = fleet.convention_of(*host) == Some(Convention::AspNet);
             let may_merge = !fleet.about.is_plain()
+                || merges_lists && entry.value.as_seq().is_some()
                 || entry.value.as_map().is_some() && winner.value.as_map().is_some();
             if fleet.result(*host).is_err() {
                 fate.failed += 1;

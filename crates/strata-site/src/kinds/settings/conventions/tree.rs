@@ -135,14 +135,14 @@ impl Spellings {
 /// In ASP.NET each property wins by itself, so lists merge by index. Spring takes a list from one layer.
 pub(super) fn merge(layers: &[Vec<Property>], convention: Convention) -> Map {
     let mut root = Node::default();
-    for properties in layers {
+    for (layer, properties) in layers.iter().enumerate() {
         if convention == Convention::Spring {
             for property in properties {
                 root.drop_list_replaced_by(property);
             }
         }
         for property in properties {
-            root.insert(property, convention);
+            root.insert(property, layer, convention);
         }
     }
     Map::new(root.entries("", convention))
@@ -153,8 +153,10 @@ struct Node {
     /// The spelling of the lowest layer.
     name: String,
     is_index: bool,
-    /// Where the highest layer has its key.
+    /// Where the highest layer first has its key.
     origin: Origin,
+    /// The position of that layer.
+    layer: Option<usize>,
     value: Option<Value>,
     children: Vec<Node>,
     /// The position of each child, by its uniform name.
@@ -162,7 +164,7 @@ struct Node {
 }
 
 impl Node {
-    fn insert(&mut self, property: &Property, convention: Convention) {
+    fn insert(&mut self, property: &Property, layer: usize, convention: Convention) {
         let mut node = self;
         for part in &property.path {
             let uniform = convention.uniform(&part.name);
@@ -172,7 +174,10 @@ impl Node {
             }
             node = &mut node.children[position];
             node.is_index |= part.is_index;
-            node.origin = part.origin;
+            if node.layer != Some(layer) {
+                node.layer = Some(layer);
+                node.origin = part.origin;
+            }
         }
         node.value = Some(property.value.clone());
     }
