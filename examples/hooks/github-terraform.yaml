@@ -56,6 +56,10 @@ jobs:
             readarray -t -d '' tool < <(jq -j '
               "--chdir=\(.directory)", "--", "TF_WORKSPACE=\(.workspace // "")", "TF_CLI_ARGS_plan=\(.options)",
               (.env | to_entries[] | "\(.key)=\(.value)"), .tool | ., "\u0000"' <<<"$stack")
+            # A `terragrunt.stack.hcl` must generate its units first.
+            generate_in=$(jq -r '.generate_in // empty' <<<"$stack")
+            if [[ $generate_in ]]; then env "--chdir=$generate_in" "${tool[@]:1}" stack generate || status=1; fi
+            if jq -e .run_all <<<"$stack" >/dev/null; then tool+=(run --all --); fi
             env "${tool[@]}" init -input=false && env "${tool[@]}" plan -input=false || status=1
           done
           exit "$status"

@@ -72,7 +72,7 @@ impl Configuration {
             None => Value::string("default"),
         };
         let unit = inputs.unit.clone();
-        let remote_calls = unit.iter().filter_map(|it| it.call.clone()).collect();
+        let remote_calls = unit.iter().flat_map(|unit| unit.calls.clone()).collect();
         let mut loader = Loader { host, base: directory, inputs, workspace, sources, remote_calls };
         let root = loader.read(".");
         if !root.errors.is_empty() {

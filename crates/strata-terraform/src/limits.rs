@@ -28,5 +28,14 @@ pub const MAX_BCRYPT_COST: i64 = 16;
 /// The depth to which files of Terragrunt may read each other.
 pub const MAX_READ_CONFIGS: usize = 16;
 
+/// The depth to which files named `terragrunt.stack.hcl` may generate each other.
+pub(crate) const MAX_STACK_DEPTH: usize = 8;
+
+/// The number of units and stacks below one `terragrunt.stack.hcl`, after which no further stack is expanded.
+pub(crate) const MAX_COMPONENTS: usize = 10_000;
+
+/// The number of stacks that Strata guesses for one unit. A variable that would give more stays unset.
+pub(crate) const MAX_VARIANTS: usize = 64;
+
 /// The directories of a repository that the search for stacks enters.
 pub const MAX_DIRECTORIES: usize = 200_000;

@@ -11,6 +11,7 @@ use strata_files::{Contents, Entries, FileError, Files, path};
 
 use crate::declarations::has_module;
 use crate::stacks::below;
+use crate::terragrunt::Copies;
 use crate::{FetchedPackage, FetchedPackages, RemoteCall, RemoteSource, digest};
 
 pub(crate) struct Overlay {
@@ -24,6 +25,8 @@ pub(crate) struct Overlay {
     copied: OnceLock<[String; 2]>,
     /// By their paths in that module.
     generated: OnceLock<BTreeMap<String, String>>,
+    /// The copies that `base` shows, if a stack file generates the unit.
+    copies: Option<Arc<Copies>>,
 }
 
 /// `Inputs` has promised this. The files are only read, and each change to the rest is one insertion.
@@ -42,7 +45,20 @@ impl Overlay {
     pub(crate) fn new(base: Arc<dyn Files>, fetched: Option<Arc<dyn FetchedPackages>>) -> Self {
         let start = path::join("/", &base.identity("."));
         let (mounts, copied, generated) = Default::default();
-        Self { base, start, fetched, mounts, copied, generated }
+        Self { base, start, fetched, mounts, copied, generated, copies: None }
+    }
+
+    /// Also shows the directories that a stack file copies.
+    pub(crate) fn with_copies(mut self, copies: Option<Arc<Copies>>) -> Self {
+        if let Some(copies) = &copies {
+            self.base = copies.clone();
+        }
+        Self { copies, ..self }
+    }
+
+    /// Tells apart the templates that may be copied to one directory.
+    fn original_of(&self, directory: &str) -> Option<String> {
+        self.copies.as_ref()?.key_of(directory)
     }
 
     /// Shows the package of a call at `root/place`, if there is a copy. Returns the module's directory from `root`.
@@ -74,10 +90,14 @@ impl Overlay {
     pub(crate) fn key_of(&self, directory: &str) -> String {
         let mut key = match self.mounted(directory) {
             Some((mount, rest)) => format!("\0{}/{rest}", mount.id),
-            None => directory.to_owned(),
+            None => match self.original_of(directory) {
+                Some(original) => format!("{directory}\0{original}"),
+                None => directory.to_owned(),
+            },
         };
         if let Some([module, unit]) = self.copied.get().filter(|[it, _]| it == directory) {
-            let own = (unit != module && has_module(&*self.base, unit)).then_some(unit);
+            let own = (unit != module && has_module(&*self.base, unit))
+                .then(|| (unit, self.original_of(unit)));
             let generated = self.generated.get().filter(|it| !it.is_empty());
             if own.is_some() || generated.is_some() {
                 key = format!("{key}\0{}", digest::of((own, generated)));

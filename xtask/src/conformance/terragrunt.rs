@@ -18,16 +18,10 @@ use super::{Suite, vectors};
 const UNKNOWN: &str = "(unknown)";
 
 pub(super) fn run(directory: &Path, suite: &mut Suite) -> Result<(), String> {
-    let mut left_out = 0;
     for case in vectors::read(&directory.join("units.jsonl"))? {
         let name = case["name"].as_str().ok_or("a case has no name")?;
-        if name.starts_with("stack/") {
-            left_out += 1;
-        } else {
-            vectors::check(suite, name, || check(name, &case));
-        }
+        vectors::check(suite, name, || check(name, &case));
     }
-    suite.note = Some(format!("{left_out} cases of `terragrunt.stack.hcl` are left out"));
     Ok(())
 }
 

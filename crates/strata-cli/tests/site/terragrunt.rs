@@ -84,18 +84,84 @@ fn a_module_that_a_unit_still_calls_can_become_a_stack() {
 fn a_default_of_get_env_clears_no_other_branch() {
     needs!("git");
     let site = units(
-        r#"put sizes/small.yaml 1; put sizes/large.yaml 9
-        unit live/map 'inputs = { size = { small = 1, large = 9 }[get_env("TIER", "small")] }'
-        unit live/file 'inputs = { size = trimspace(file("../../sizes/${get_env("TIER", "small")}.yaml")) }'"#,
+        r#"unit live/web 'inputs = { size = startswith(get_env("TIER", "small"), "l") ? 9 : 1 }'"#,
     );
-    has(&site.diff_after(4, "sed -i s/9/7/ live/map/*"), "it depends on `TIER`");
-    has(&site.diff_after(4, "sed -i s/1/2/ live/map/*"), "the default of `get_env` for `TIER`");
-    assert_eq!(site.to_plan_after("echo 7 >sizes/large.yaml"), ["live/file"]);
+    has(&site.diff_after(4, "sed -i s/9/7/ live/web/*"), "it depends on `TIER`");
+    has(&site.diff_after(4, "sed -i s/1/2/ live/web/*"), "the default of `get_env` for `TIER`");
     let listed =
-        r#"put strata.toml '[[stack]]' 'directory = "live/map"' 'env = { TIER = "large" }'"#;
-    site.run(&format!("{PUT}\n{listed}; commit; sed -i s/9/7/ live/map/*"));
+        r#"put strata.toml '[[stack]]' 'directory = "live/web"' 'env = { TIER = "large" }'"#;
+    site.run(&format!("{PUT}\n{listed}; commit; sed -i s/9/7/ live/web/*"));
     site.says(4, "strata diff", "9 → 7");
     site.says(0, "strata diff --to-plan", "env -- TIER=large terragrunt plan");
+}
+
+#[test]
+fn files_and_keys_give_all_values_of_get_env() {
+    needs!("git");
+    let site = units(
+        r#"put sizes/small.yaml 1; put sizes/large.yaml 9
+        unit live/map 'locals { tier = lower(get_env("TIER", "small")) }' \
+            'inputs = { size = { small = 1, large = 9 }[local.tier] }'
+        unit live/file 'inputs = { size = trimspace(file("../../sizes/${get_env("TIER", "small")}.yaml")) }'
+        unit live/web 'dependency "map" { config_path = "../map" }' \
+            'inputs = { size = { small = 2, large = 3 }[get_env("TIER")], peer = dependency.map.outputs.size }'"#,
+    );
+    has(&site.diff_after(4, "sed -i s/9/7/ live/map/*"), "9 → 7");
+    assert_eq!(
+        site.to_plan_after("sed -i s/9/7/ live/map/*"),
+        ["live/map:large", "live/web:large"]
+    );
+    assert_eq!(site.to_plan_after("echo 7 >sizes/small.yaml"), ["live/file"]);
+    assert_eq!(site.to_plan_after("echo 7 >sizes/huge.yaml"), ["live/file:huge"]);
+    // A file that no longer shows the values removes no variant.
+    let text = site.diff_after(4, "echo '{' >>live/file/terragrunt.hcl");
+    assert!(text.contains("live/file:large") && !text.contains("removed"), "{text}");
+
+    let names = site.run("strata hosts --node live/web --format names --quiet");
+    assert_eq!(names, "live/web:large\nlive/web:small\n");
+    assert_eq!(site.run("strata lookup var.size --node live/map --quiet"), "1\n");
+    site.run("strata init; commit");
+    assert_eq!(site.to_plan_after("echo 7 >sizes/huge.yaml"), ["live/file:huge"]);
+    site.says(0, "echo 7 >sizes/large.yaml; strata diff --to-plan", "env -- TIER=large terragrunt");
+}
+
+#[test]
+fn a_comparison_names_only_some_values_of_get_env() {
+    needs!("git");
+    let site = units(
+        r#"unit live/job 'inputs = { size = 5 }'
+        unit live/web 'locals { tier = get_env("TIER", "s") }' \
+            'inputs = { size = local.tier == "s" ? 1 : local.tier == "m" ? 4 : 9 }'"#,
+    );
+    has(&site.diff_after(4, "sed -i s/4/6/ live/web/*"), "4 → 6");
+    assert_eq!(site.to_plan_after("sed -i s/9/7/ live/web/*"), ["live/web"]);
+    // The environment is not new, only its comparison.
+    let change = r#"sed -i 's/5/get_env("TIER", "s") == "m" ? 6 : 5/' live/job/*"#;
+    has(&site.diff_after(4, change), "5 → 6");
+}
+
+#[test]
+fn the_module_names_values_of_get_env_too() {
+    needs!("git");
+    let site = units(
+        r#"put modules/app/index.tf 'resource "terraform_data" "index" { count = var.peer != "live" ? 1 : 0 }'
+        unit live/web 'inputs = { peer = get_env("STAGE", "test") }'"#,
+    );
+    let change = r#"sed -i 's/var.peer != "live" ? 1 : 0/1/' modules/app/index.tf"#;
+    has(&site.diff_after(4, change), "live/web:live\n  + terraform_data.index[0]");
+}
+
+#[test]
+fn a_unit_in_the_directory_of_a_value_gets_only_that() {
+    needs!("git");
+    let site = repository(
+        r#"put root.hcl 'terraform { source = "${get_repo_root()}/modules//app" }' \
+            'inputs = jsondecode(read_tfvars_file("../../${get_env("STAGE")}.tfvars"))'
+        put live.tfvars 'size = 8'; put test.tfvars 'size = 1'
+        unit live/db; unit test/db; unit other/db"#,
+    );
+    assert_eq!(site.to_plan_after("sed -i s/8/9/ live.tfvars"), ["live/db", "other/db"]);
+    has(&site.diff_after(4, "sed -i s/8/9/ live.tfvars"), "8 → 9");
 }
 
 #[test]
@@ -103,8 +169,8 @@ fn a_file_may_fit_a_path_with_an_unknown_part() {
     needs!("git");
     let site = units(
         r#"put live/eu.tfvars 'size = 3'
-        unit live/web 'inputs = jsondecode(read_tfvars_file("../${get_env("ZONE")}.tfvars"))'
-        unit live/job 'inputs = jsondecode(read_tfvars_file("${get_terragrunt_dir()}/../${get_env("ZONE")}.tfvars"))'"#,
+        unit live/web 'inputs = jsondecode(read_tfvars_file("../${run_cmd("zone")}.tfvars"))'
+        unit live/job 'inputs = jsondecode(read_tfvars_file("${get_terragrunt_dir()}/../${run_cmd("zone")}.tfvars"))'"#,
     );
     assert_eq!(site.to_plan_after("sed -i s/3/4/ live/eu.tfvars"), ["live/job", "live/web"]);
 }
@@ -134,12 +200,148 @@ fn a_removed_unit_needs_no_plan_but_its_dependents_do() {
 #[test]
 fn a_list_of_plans_that_may_lack_one_is_an_error() {
     needs!("git");
-    let site = units(r#"put more/terragrunt.stack.hcl 'unit "a" { source = "../units/a" }'"#);
+    let site = units("put more/terragrunt.hcl.json '{}'");
     site.says(
         1,
-        "echo '#' >>root.hcl; echo 'pin: a' >>test/stage.yaml; strata diff --to-plan",
+        r#"echo '{"inputs": {}}' >more/terragrunt.hcl.json; strata diff --to-plan"#,
         "`more`",
     );
+}
+
+#[test]
+fn an_absent_submodule_never_gives_an_empty_list_of_plans() {
+    needs!("git");
+    let site = units(r#"unit live/web 'terraform { source = "../../parts//web" }'"#);
+    let point = |directory: &str, digit: char| {
+        let commit = digit.to_string().repeat(40);
+        format!(
+            "mkdir -p {directory}; git update-index --add --cacheinfo 160000,{commit},{directory}; commit"
+        )
+    };
+    site.run(&[point("parts", '1'), point("other", '1'), point("parts", '2')].join("\n"));
+    let text = site.run("strata diff HEAD~1 HEAD --to-plan --quiet");
+    has(&text, "# live/web");
+    site.run(&point("other", '2'));
+    site.says(1, "strata diff HEAD~1 HEAD --to-plan", "`other` may change");
+}
+
+#[test]
+fn the_site_file_chooses_the_program_that_plans() {
+    needs!("git");
+    let site = repository(
+        r#"put dns/main.tf 'output "ttl" { value = 1 }'
+        put dns/.terraform.lock.hcl 'provider "registry.terraform.io/hashicorp/aws" {' 'version = "5.0.0"' '}'"#,
+    );
+    site.says(0, "sed -i s/1/2/ dns/main.tf; strata diff --to-plan", "tool = \"terraform\"");
+    let text = site
+        .expect(0, r#"printf '[site]\ntool = "terraform"' >strata.toml; strata diff --to-plan"#);
+    assert!(text.contains("(cd dns && terraform plan)") && !text.contains("tofu"), "{text}");
+    site.says(2, "sed -i s/terraform/sh/ strata.toml; strata diff --to-plan", "unknown tool");
+}
+
+/// Two stack files, of which `live` has an inner stack.
+fn stack_files() -> Scratch {
+    repository(
+        r#"put .gitignore .terragrunt-stack .terragrunt-cache
+        put root.hcl 'terraform { source = "${get_repo_root()}/modules//app" }' \
+            'inputs = { peer = "${path_relative_to_include()} ${try(values.size, 0)}" }'
+        unit units/db 'inputs = { size = values.size + trimspace(file("spare.txt")) }'
+        put units/db/spare.txt 100
+        unit units/web 'dependencies { paths = ["../db"] }' 'inputs = { size = try(values.size, 5) }'
+        put stacks/shop/terragrunt.stack.hcl 'locals { units = "${get_repo_root()}/units" }' \
+            'unit "db" {' 'source = "${local.units}/db"' 'path = "db"' 'values = { size = values.size * 2 }' '}' \
+            'unit "web" {' 'source = "${local.units}/web"' 'path = "web"' '}'
+        put live/terragrunt.stack.hcl 'stack "shop" {' 'source = "../stacks/shop"' 'path = "eu/shop"' 'values = { size = 8 }' '}'
+        put test/terragrunt.stack.hcl 'unit "db" {' 'source = "../units//db"' 'path = "db"' \
+            'no_dot_terragrunt_stack = true' 'values = { size = 1 }' '}'"#,
+    )
+}
+
+const LIVE_DB: &str = "live/eu/shop/db";
+const LIVE_WEB: &str = "live/eu/shop/web";
+
+#[test]
+fn a_generated_unit_changes_with_its_values_and_its_template() {
+    needs!("git");
+    let site = stack_files();
+    has(&site.diff_after(4, "sed -i s/8/9/ live/*.hcl"), "116 → 118");
+    assert_eq!(site.to_plan_after("sed -i s/2/3/ stacks/shop/*"), [LIVE_DB]);
+    assert_eq!(site.to_plan_after("sed -i s/5/6/ units/web/*"), [LIVE_WEB]);
+    assert_eq!(site.to_plan_after("echo 7 >units/db/spare.txt"), [LIVE_DB, "test/db"]);
+    assert_eq!(site.to_plan_after("echo date >units/web/hook.sh"), [LIVE_WEB]);
+    assert_eq!(
+        site.to_plan_after(r#"put units/web/more.tf 'output "a" { value = 1 }'"#),
+        [LIVE_WEB]
+    );
+    site.diff_after(0, "echo '# a comment' >>live/terragrunt.stack.hcl");
+}
+
+#[test]
+fn a_stack_file_stands_for_the_units_that_strata_cannot_list() {
+    needs!("git");
+    let site = stack_files();
+    let text = site.diff_after(4, "sed -i s/8/local.lost/ live/*.hcl");
+    assert!(text.contains("fail") && !text.contains("removed"), "{text}");
+    has(
+        &site.diff_after(4, "sed -i 's|../stacks/shop|${get_repo_root()}/live|' live/*.hcl"),
+        "nest too deeply",
+    );
+    let unsupported = r"sed -i 's/^path.*/&\nautoinclude {}/' live/*.hcl";
+    assert_eq!(site.to_plan_after(unsupported), ["live"]);
+    site.run(&format!("{unsupported}; commit; echo 7 >units/db/spare.txt"));
+    site.says(0, "strata diff --to-plan", "cd live && terragrunt run --all plan)");
+}
+
+#[test]
+fn a_remote_template_shows_its_values_until_it_is_fetched() {
+    needs!("git");
+    let site = stack_files();
+    site.run(
+        r#"cp -R . ~/parts; (cd ~/parts; git tag v1; echo 200 >units/db/spare.txt; commit; git tag v2)
+        sed -i "s|../units//db|git::file://$HOME/parts//units/db?ref=v1|" test/*.hcl; commit"#,
+    );
+    let text = site.diff_after(4, "sed -i 's/= 1/= 2/' test/*.hcl");
+    has(&text, "1 → 2");
+    has(&text, "strata fetch modules");
+    has(&site.diff_after(4, "sed -i s/peer/zone/ root.hcl"), "test/db 0");
+    site.run("strata fetch modules");
+    has(&site.diff_after(4, "sed -i 's/= 1/= 2/' test/*.hcl"), "101 → 102");
+    let text = site.expect(4, "sed -i s/=v1/=v2/ test/*.hcl; strata diff");
+    assert!(text.contains("template") && !text.contains("terraform_data"), "{text}");
+    site.says(4, "strata fetch modules; strata diff", "101 → 201");
+}
+
+#[test]
+fn generated_units_get_the_values_that_terragrunt_gives_them() {
+    needs!("git", "tofu", "terragrunt");
+    let site = stack_files();
+    let mut expected = Vec::new();
+    for unit in [LIVE_DB, LIVE_WEB, "test/db"] {
+        let lookup = |name| {
+            site.run(&format!("strata lookup var.{name} --node {unit} --format json --quiet"))
+        };
+        expected.push((
+            unit,
+            format!(
+                r#""inputs":{{"peer":{},"size":{}}}"#,
+                lookup("peer").trim(),
+                lookup("size").trim()
+            ),
+        ));
+    }
+    site.run("for stack in live test; do (cd $stack; terragrunt stack generate); done");
+    for (unit, inputs) in expected {
+        let directory =
+            unit.replace("live/eu/shop", "live/.terragrunt-stack/eu/shop/.terragrunt-stack");
+        has(&site.run(&format!("cd {directory}; terragrunt render --json")), &inputs);
+    }
+    // The printed command works, and the copies that are now on the disk do not count.
+    let text = site.expect(
+        0,
+        r#"rm -r test/db; sed -i s/8/9/ live/*.hcl; eval "$(strata diff --to-plan --quiet)""#,
+    );
+    has(&text, "118");
+    has(&site.expect(4, "strata diff"), "116 → 118");
 }
 
 #[test]

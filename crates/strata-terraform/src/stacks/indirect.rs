@@ -20,7 +20,7 @@ impl Survey<'_> {
     /// Whether the data or the templates of a stack may name one of some paths outside its directories.
     pub fn may_name_in_data(&self, stack: &StackDefinition, reach: &Reach, paths: &[&str]) -> bool {
         // Code can cut an absolute path instead of adding `..`, and Terragrunt has functions for any directory.
-        if self.has_unit_file(&stack.directory) || self.may_have_absolute_path(reach) {
+        if self.is_unit(stack) || self.may_have_absolute_path(reach) {
             return true;
         }
         let mut exits = reach.exits.clone();

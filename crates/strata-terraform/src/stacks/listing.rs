@@ -7,9 +7,7 @@ use super::tfvars::is_automatic;
 use super::{Repository, below};
 use crate::declarations::{names, stem, unreadable};
 use crate::limits::MAX_DIRECTORIES;
-use crate::terragrunt::UNIT_FILE;
-
-const STACK_FILE: &str = "terragrunt.stack.hcl";
+use crate::terragrunt::{STACK_FILE, UNIT_FILE};
 
 /// Directories that hold the files of other people. A module there counts only through its calls.
 const SKIPPED_DIRECTORIES: [&str; 3] = ["node_modules", "site-packages", "vendor"];
@@ -44,6 +42,7 @@ impl Listing {
             let Some(directory) = pending.pop() else {
                 listing.modules.sort();
                 listing.terragrunt_units.sort();
+                listing.terragrunt_stacks.sort();
                 listing.variable_files.sort();
                 return Ok(listing);
             };

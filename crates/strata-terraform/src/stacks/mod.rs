@@ -15,13 +15,15 @@
 //!
 //! 1. `roots` picks the root modules, and `units` finds the units of Terragrunt.
 //! 2. `variants` gives each root module its variable files, and `labels` groups them into stacks.
-//! 3. `workspaces` reads the names of workspaces from the code.
+//! 3. `workspaces` reads the names of workspaces from the code, and `environments` the values for `get_env`.
 //! 4. `atlantis` replaces these guesses for the root modules that `atlantis.yaml` lists.
 //!
 //! A [`Checkout`] opens a stack of either kind. `reach`, `outlook` and `indirect` find the files
 //! that a stack can read.
 
+mod alignment;
 mod atlantis;
+mod environments;
 mod indirect;
 mod labels;
 mod listing;
@@ -144,8 +146,12 @@ impl StackDefinition {
 
     /// Shortens a name that starts with its directory, for a user in `start`.
     pub fn name_from(&mut self, start: &str) {
-        let directory = from_directory(start, &self.directory);
-        let Some(rest) = self.name.strip_prefix(&self.directory) else { return };
+        let mut from_top = self.directory.clone();
+        if !self.name.starts_with(&from_top) {
+            from_top = units::short_name(&from_top);
+        }
+        let directory = from_directory(start, &from_top);
+        let Some(rest) = self.name.strip_prefix(&from_top) else { return };
         if rest.is_empty() {
             self.name = directory;
         } else if let Some(label) = rest.strip_prefix(':') {

@@ -3,7 +3,7 @@
 //! Terragrunt copies the files of a unit over its module, and generates further files there. Strata
 //! does the same in an [`Overlay`], without writing to disk.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
 use strata_diagnostics::{Diagnostics, SourceMap};
@@ -13,7 +13,9 @@ use strata_value::{Map, Value};
 use super::{Repository, RepositoryHost, StackDefinition, below};
 use crate::declarations::has_module;
 use crate::overlay::Overlay;
-use crate::terragrunt::{EnvFallback, Footprint, ModuleOfUnit, UNIT_FILE, Unit};
+use crate::terragrunt::{
+    EnvFallback, Expansion, Footprint, ModuleOfUnit, STACK_DIRECTORY, UNIT_FILE, Unit,
+};
 use crate::{FetchedPackages, Host, Inputs, Mention, MentionKind, ParsedModules, RemoteCall};
 
 /// The directory in a unit where Terragrunt puts the source.
@@ -88,6 +90,29 @@ impl Checkout {
     /// Whether a stack is a unit of Terragrunt.
     pub fn is_unit(&self, stack: &StackDefinition) -> bool {
         self.files.exists(&self.repository.locate(&path::join(&stack.directory, UNIT_FILE)))
+            || self.expansion_of(stack).is_some()
+    }
+
+    /// Finds the expansion of a stack file that has a component for a stack.
+    pub(super) fn expansion_of(&self, stack: &StackDefinition) -> Option<Arc<Expansion>> {
+        Expansion::around(self, &stack.directory, &stack.environment, EnvFallback::Default)
+    }
+
+    /// Whether a stack file generates the unit in a directory, or may do so in a stack that Strata cannot list.
+    fn may_generate(&self, directory: &str, environment: &BTreeMap<String, String>) -> bool {
+        let mut stack = StackDefinition::new(directory);
+        stack.environment.clone_from(environment);
+        loop {
+            if let Some(expansion) = self.expansion_of(&stack) {
+                let component = &expansion.components[&stack.directory];
+                let is_unlisted_stack = component.is_stack && !component.is_expanded();
+                return stack.directory == directory || is_unlisted_stack;
+            }
+            if stack.directory == "." {
+                return false;
+            }
+            stack.directory = path::join(".", path::parent(&stack.directory));
+        }
     }
 
     /// Whether the directory of a stack has a module or a unit.
@@ -115,7 +140,15 @@ impl Checkout {
     ) -> Result<OpenStack, Diagnostics> {
         let mut inputs =
             stack.inputs(&*self.files, &self.repository, &self.parsed, &self.sources)?;
-        let overlay = Arc::new(Overlay::new(Arc::clone(&self.files), self.fetched.clone()));
+        let mut unit = None;
+        if self.is_unit(stack) {
+            let evaluate =
+                if opaque.contains(STACK_DIRECTORY) { Unit::without_template } else { Unit::of };
+            unit = Some(evaluate(self, &stack.directory, &stack.environment, env_fallback));
+        }
+        let copies = unit.as_ref().and_then(|unit| unit.copies.clone());
+        let overlay = Overlay::new(Arc::clone(&self.files), self.fetched.clone());
+        let overlay = Arc::new(overlay.with_copies(copies));
         inputs.overlay = Some(Arc::clone(&overlay));
         inputs.opaque = opaque;
         let mut host = RepositoryHost::new(overlay.clone(), &self.repository);
@@ -130,8 +163,8 @@ impl Checkout {
             stack: stack.clone(),
             env_fallback,
         };
-        if self.is_unit(stack) {
-            open.add_unit(&overlay, &top)?;
+        if let Some(unit) = unit {
+            open.add_unit(&unit, &overlay, &top)?;
         }
         Ok(open)
     }
@@ -153,16 +186,15 @@ impl OpenStack {
         self.checkout.open_with(&self.stack, self.env_fallback, places)
     }
 
-    /// Evaluates the unit, and makes its module the root module. `top` is the absolute path of the repository.
+    /// Makes the module of a unit the root module. `top` is the absolute path of the repository.
     ///
     /// If Strata cannot read that module, the directory of the unit stays the root module.
-    fn add_unit(&mut self, overlay: &Overlay, top: &str) -> Result<(), Diagnostics> {
-        let unit = self.checkout.unit(&self.stack, self.env_fallback);
+    fn add_unit(&mut self, unit: &Unit, overlay: &Overlay, top: &str) -> Result<(), Diagnostics> {
         unit.check_cycle(|absolute| {
             let directory = below(top, absolute)?;
             Some(Unit::of(&self.checkout, directory, &self.stack.environment, self.env_fallback))
         })?;
-        let ModuleSearch { directory, call, missing_path } = self.find_module(&unit, overlay, top);
+        let ModuleSearch { directory, call, missing_path } = self.find_module(unit, overlay, top);
         let lacks_module = directory.is_none();
         let module = directory.unwrap_or_else(|| self.directory.clone());
         overlay.copy(&self.directory, &module);
@@ -170,16 +202,20 @@ impl OpenStack {
 
         let mut handover = unit.handover(overlay, &module, &self.checkout.sources)?;
         handover.has_unread_code |= lacks_module || !has_module(overlay, &module);
-        handover.call = call;
+        handover.calls.extend(call);
         if lacks_module {
             self.inputs.opaque.insert(PLACE_OF_SOURCE.to_owned());
         }
         // Show missing files as a setting. Terragrunt would fail, unless a submodule or a script brings them.
-        let missing = self.missing_paths(&unit, missing_path.as_deref(), top);
+        let missing = self.missing_paths(unit, missing_path.as_deref(), top);
         if !missing.is_empty() {
             handover.add_setting("missing", Value::tuple(missing));
         }
         let mut footprint = unit.footprint.clone();
+        if let Some(path) = &missing_path {
+            // A submodule that is not checked out may have the module.
+            footprint.unseen.insert(Mention::of_pattern(MentionKind::Module, path));
+        }
         if handover.has_unread_code {
             // That code may read any file that an input names.
             for path in unit.paths_in_inputs(top) {
@@ -194,7 +230,7 @@ impl OpenStack {
 
     /// Looks for the module of a unit. A remote module that was fetched is mounted in the overlay.
     fn find_module(&self, unit: &Unit, overlay: &Overlay, top: &str) -> ModuleSearch {
-        let Checkout { files, repository, .. } = &self.checkout;
+        let repository = &self.checkout.repository;
         let should_read_source = !self.inputs.opaque.contains(PLACE_OF_SOURCE);
         let mut search = ModuleSearch::default();
         match &unit.module {
@@ -203,7 +239,7 @@ impl OpenStack {
                     Some(directory) if directory == self.directory => {
                         search.directory = Some(directory);
                     }
-                    Some(directory) if has_module(&**files, &directory) => {
+                    Some(directory) if has_module(overlay, &directory) => {
                         if should_read_source {
                             search.directory = Some(directory);
                         }
@@ -238,6 +274,7 @@ impl OpenStack {
         for file in unit.dependency_files() {
             if let Some(path) = below(top, &file)
                 && !files.exists(&repository.locate(path))
+                && !self.checkout.may_generate(path::parent(path), &self.stack.environment)
             {
                 missing.push(Value::text(path));
             }

@@ -37,7 +37,7 @@ impl Survey<'_> {
     /// Finds the files that a stack can read.
     pub fn reach(&self, stack: &StackDefinition) -> Reach {
         let mut reach = Reach::default();
-        let first_modules = if self.has_unit_file(&stack.directory) {
+        let first_modules = if self.is_unit(stack) {
             self.reach_of_unit(stack, &mut reach)
         } else {
             vec![stack.directory.clone()]

@@ -10,8 +10,8 @@ use super::outlook::{Exits, ModuleTextScan};
 use super::tfvars::TfvarsFile;
 use super::variants::{self, StacksOfRoot};
 use super::{Checkout, Listing, Repository, StackDefinition, atlantis, below, workspaces};
-use crate::ParsedModules;
 use crate::declarations::Declarations;
+use crate::{FetchedPackages, ParsedModules};
 
 /// The declarations in the modules and the variable files of a repository.
 pub struct Survey<'s> {
@@ -73,6 +73,13 @@ impl<'s> Survey<'s> {
             exits_of_files: vec![OnceLock::new(); listing.other_files.len()],
             checkout: Checkout::new(files, repository, parsed, sources),
         }
+    }
+
+    /// Lets the survey read the fetched templates of `terragrunt.stack.hcl`.
+    #[must_use]
+    pub fn with_fetched(mut self, fetched: Option<Arc<dyn FetchedPackages>>) -> Self {
+        self.checkout.fetched = fetched;
+        self
     }
 
     /// Guesses the stacks, or takes them from `atlantis.yaml`. The flag says whether that file had any.

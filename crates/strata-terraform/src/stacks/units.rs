@@ -1,28 +1,45 @@
 //! Finds the units of Terragrunt, and the files that each can read.
 //!
-//! A *unit* is a directory whose `terragrunt.hcl` names a module and gives it inputs. Each unit is one stack.
+//! A *unit* is a directory whose `terragrunt.hcl` names a module and gives it inputs. Each unit is one stack,
+//! or one for each of its variants. A `terragrunt.stack.hcl` generates further units from *templates*.
 
 use std::collections::BTreeSet;
+use std::sync::Arc;
 
 use strata_files::path;
 
 use super::survey::SurveyedModule;
 use super::{Reach, RepositoryHost, StackDefinition, Survey, below};
-use crate::terragrunt::{EnvFallback, Footprint, ModuleOfUnit, UNIT_FILE};
+use crate::terragrunt::{
+    Component, EnvFallback, Expansion, Footprint, Generation, ModuleOfUnit, STACK_DIRECTORY,
+    UNIT_FILE,
+};
 
 impl Survey<'_> {
-    /// Lists the directories of the units that Strata cannot evaluate, because
-    /// `terragrunt.stack.hcl` makes them.
+    /// Lists the directories with `terragrunt.stack.hcl`.
     pub fn generated_units(&self) -> &[String] {
         &self.listing.terragrunt_stacks
     }
 
     /// Returns the files that a unit reads with the defaults of its environment, or `None` for another stack.
     pub fn footprint(&self, stack: &StackDefinition) -> Option<Footprint> {
-        if !self.has_unit_file(&stack.directory) {
+        if !self.is_unit(stack) {
             return None;
         }
         Some(self.checkout.unit(stack, EnvFallback::Default).footprint.clone())
+    }
+
+    /// Evaluates the units of a directory now, so that the caller can spread the work over threads.
+    pub fn preload_units(&self, directory: &str) {
+        let mut directories = vec![directory.to_owned()];
+        if let Some(expansion) = self.expansion_of(&StackDefinition::new(directory)) {
+            directories = units_of(&expansion).cloned().collect();
+        }
+        for directory in directories {
+            for variant in self.variants_of_unit(&directory) {
+                self.checkout.unit(&variant, EnvFallback::Default);
+            }
+        }
     }
 
     /// Whether the listing has a `terragrunt.hcl` in a directory.
@@ -30,12 +47,62 @@ impl Survey<'_> {
         self.listing.terragrunt_units.contains(directory)
     }
 
-    /// Lists the units.
+    /// Whether a stack is a unit, written or generated.
+    pub(super) fn is_unit(&self, stack: &StackDefinition) -> bool {
+        self.has_unit_file(&stack.directory) || self.expansion_of(stack).is_some()
+    }
+
+    /// Finds the expansion of a stack file that has a component for a stack.
+    pub(super) fn expansion_of(&self, stack: &StackDefinition) -> Option<Arc<Expansion>> {
+        if self.listing.terragrunt_stacks.is_empty() {
+            return None;
+        }
+        self.checkout.expansion_of(stack)
+    }
+
+    /// Returns the directory of a component's local template, from the top of the repository.
+    pub(super) fn template_of(&self, component: &Component) -> Option<String> {
+        from_top(&self.absolute_top(), component.template.as_ref()?)
+    }
+
+    /// Lists the units, each in all its variants.
     pub(super) fn units(&self) -> Vec<StackDefinition> {
-        let mut units = Vec::new();
+        let mut expansions = Vec::new();
+        let mut templates = BTreeSet::new();
+        for directory in &self.listing.terragrunt_stacks {
+            let Some(expansion) = self.expansion_of(&StackDefinition::new(directory)) else {
+                continue;
+            };
+            for component in expansion.components.values() {
+                templates.extend(self.template_of(component));
+            }
+            expansions.push(expansion);
+        }
+        let mut directories = BTreeSet::new();
+        for expansion in &expansions {
+            // A stack that has itself as its source must still show that error.
+            let copies_itself = expansion.components.values().any(|component| {
+                self.template_of(component).as_ref() == Some(&expansion.directory)
+            });
+            if copies_itself || !templates.contains(&expansion.directory) {
+                directories.extend(units_of(expansion));
+            }
+        }
         for directory in &self.listing.terragrunt_units {
-            if self.is_real_unit(directory) {
-                units.push(StackDefinition::new(directory));
+            if !templates.contains(directory) && self.is_real_unit(directory) {
+                directories.insert(directory);
+            }
+        }
+        let mut units = Vec::new();
+        let mut names: BTreeSet<_> = directories.iter().copied().cloned().collect();
+        for directory in directories {
+            let short = short_name(directory);
+            let is_free = !self.modules.contains_key(short.as_str()) && names.insert(short.clone());
+            for mut unit in self.variants_of_unit(directory) {
+                if is_free {
+                    unit.name = unit.name.replacen(directory, &short, 1);
+                }
+                units.push(unit);
             }
         }
         units
@@ -47,7 +114,7 @@ impl Survey<'_> {
     /// A file above other units only holds their settings, unless it has an include or a module of its own.
     fn is_real_unit(&self, directory: &str) -> bool {
         let path = self.repository.locate(&path::join(directory, UNIT_FILE));
-        if let Ok(file) = self.parsed.terragrunt.file(&**self.files, &path, self.sources) {
+        if let Ok(file) = self.parsed.terragrunt.file(&path, &**self.files, &path, self.sources) {
             if file.needs_values() {
                 return false;
             }
@@ -58,7 +125,9 @@ impl Survey<'_> {
         let has_own_module =
             self.modules.get(directory).is_some_and(SurveyedModule::declares_anything);
         let is_below = |other: &String| other != directory && below(directory, other).is_some();
-        has_own_module || !self.listing.terragrunt_units.iter().any(is_below)
+        let mut others =
+            self.listing.terragrunt_units.iter().chain(&self.listing.terragrunt_stacks);
+        has_own_module || !others.any(is_below)
     }
 
     /// Returns the directory of a unit's local module, from the top of the repository.
@@ -90,6 +159,14 @@ impl Survey<'_> {
                 reach.exits.allow_any_path();
             }
             modules.extend(self.module_of(stack, env_fallback));
+            if let Some(Generation { template: Some(template), .. }) = &footprint.generation
+                && let Some(template) = from_top(&top, template)
+            {
+                if self.modules.contains_key(template.as_str()) {
+                    modules.insert(template.clone());
+                }
+                reach.files.insert(template);
+            }
             // If the unit has taken no default, the second round would give the same result.
             if footprint.assumed.is_empty() {
                 break;
@@ -108,6 +185,17 @@ impl Survey<'_> {
     fn absolute_top(&self) -> String {
         RepositoryHost::new(self.files.clone(), self.repository).top
     }
+}
+
+/// Returns the name of a generated unit: `live/shop` for the directory `live/.terragrunt-stack/shop`.
+pub(super) fn short_name(directory: &str) -> String {
+    directory.replace(&format!("{STACK_DIRECTORY}/"), "")
+}
+
+/// Lists the directories of the units of an expansion, and of the stacks that stand for their units.
+fn units_of(expansion: &Expansion) -> impl Iterator<Item = &String> {
+    let components = expansion.components.iter();
+    components.filter(|(_, component)| !component.is_expanded()).map(|(directory, _)| directory)
 }
 
 /// Makes an absolute path start at the top of the repository. Returns `None` for a path outside it.

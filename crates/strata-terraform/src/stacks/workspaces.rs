@@ -96,8 +96,12 @@ fn find_workspaces(survey: &Survey<'_>, stack: &StackDefinition) -> FoundWorkspa
                 expression.evaluate(&scope).ok()
             }
         };
-        let mut finder =
-            NameFinder { aliases: aliases(declared), evaluate: &mut evaluate, found: &mut found };
+        let workspace = ["terraform.workspace", "tofu.workspace"].map(str::to_owned);
+        let mut finder = NameFinder {
+            aliases: aliases(declared, workspace.into()),
+            evaluate: &mut evaluate,
+            found: &mut found,
+        };
         for (file, _) in &declared.texts {
             finder.search_file(file);
         }
@@ -105,9 +109,29 @@ fn find_workspaces(survey: &Survey<'_>, stack: &StackDefinition) -> FoundWorkspa
     found
 }
 
-/// Lists the expressions that stand for the workspace in a module.
-fn aliases(declared: &Declarations) -> BTreeSet<String> {
-    let mut all = BTreeSet::from(["terraform.workspace".to_owned(), "tofu.workspace".to_owned()]);
+/// Finds the constants that a module compares some of its variables with, in the same places as for a workspace.
+pub(super) fn names_for_variables(
+    declared: &Declarations,
+    variables: &BTreeSet<String>,
+) -> BTreeSet<String> {
+    let mut found = FoundWorkspaces::default();
+    let mut evaluate = |expression: &Expression| {
+        let code = expression.source_at(&[]).trim_matches(['(', ')', '\n']);
+        let mut locals = declared.locals.iter();
+        let local = locals.find(|(name, _)| code.strip_prefix("local.") == Some(name.as_str()));
+        local.map_or(expression, |(_, local)| local).evaluate(&Scope::new()).ok()
+    };
+    let references = variables.iter().map(|name| format!("var.{name}")).collect();
+    let aliases = aliases(declared, references);
+    let mut finder = NameFinder { aliases, evaluate: &mut evaluate, found: &mut found };
+    for (file, _) in &declared.texts {
+        finder.search_file(file);
+    }
+    found.names
+}
+
+/// Adds to some expressions the locals of a module that stand for them.
+fn aliases(declared: &Declarations, mut all: BTreeSet<String>) -> BTreeSet<String> {
     for (name, expression) in &declared.locals {
         // `lower(replace(terraform.workspace, "_", "-"))` leaves usual names as they are.
         let mut code = without_quotes(expression.source_at(&[]));

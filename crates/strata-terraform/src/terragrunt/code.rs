@@ -7,6 +7,7 @@
 use strata_diagnostics::SourceFile;
 use strata_syntax::{ast, schema};
 
+use super::probe::Selection;
 use crate::Expression;
 
 pub(super) const READ_CONFIG: &str = "read_terragrunt_config";
@@ -23,6 +24,7 @@ pub(super) struct AttributeCode {
     /// Whether the expression only returns what another file has computed.
     pub only_reads_config: bool,
     pub file_reads: Vec<FileRead>,
+    pub selections: Vec<Selection>,
 }
 
 /// A call of a function that reads files.
@@ -74,6 +76,7 @@ impl AttributeCode {
             merge_arguments,
             only_reads_config: only_reads_config(syntax),
             file_reads,
+            selections: Selection::all_in(syntax, file),
         }
     }
 }

@@ -13,7 +13,7 @@ use strata_value::{Key, Map, Value};
 
 use super::frame::Frame;
 use super::functions::FunctionContext;
-use super::include::{self, Include};
+use super::include::{self, Include, IncludeLocation};
 use super::merge::{Merger, PartialObject, Strategy};
 use super::session::Session;
 use super::{cloned_entries, dependency, entries_of, member};
@@ -77,6 +77,19 @@ pub(super) fn config(session: &Arc<Session>, path: &str) -> Result<Config, Diagn
         include.merge_into(&mut config, session)?;
     }
     Ok(Config { has_unknown_include, ..config })
+}
+
+/// Evaluates the file at `path` as the only include of the session's unit, which has nothing else.
+pub(super) fn config_of_include(session: &Arc<Session>, path: &str) -> Result<Config, Diagnostics> {
+    let location =
+        IncludeLocation { name: "root".to_owned(), directory: Some(path::parent(path).to_owned()) };
+    let context = FunctionContext::new(session, &session.unit_directory, vec![location]);
+    let mut frame = Frame::new(path, context)?;
+    let locals = frame.locals()?;
+    let dependency_blocks = frame.blocks(&frame.file.dependencies)?;
+    frame.define("dependency", dependency::variable(session, &dependency_blocks));
+    dependency::note_outputs(&frame, &dependency_blocks, &session.unit_directory);
+    Ok(Config { locals: Map::default(), ..inputs_and_settings(&frame, locals)? })
 }
 
 /// Merges the `dependency` blocks of a file over the blocks of its includes.

@@ -101,7 +101,7 @@ pub(super) fn note_variable_files(config: &Config, session: &Session) {
         if name.contains(ANY) {
             session.may_read_unseen(MentionKind::Function, start, &name);
         } else {
-            session.notes().footprint.looked_at.insert(resolved(start, &name));
+            session.look_at(&resolved(start, &name));
         }
     }
 }

@@ -9,6 +9,7 @@ use strata_diagnostics::{Diagnostic, Diagnostics, SourceFile, Span, did_you_mean
 use strata_syntax::schema;
 use strata_value::Key;
 
+use super::STACK_FILE;
 use super::code::{AttributeCode, PathBranch};
 use crate::blocks::{Member, members};
 use crate::declarations::with_body;
@@ -190,10 +191,13 @@ pub(super) fn error(message: impl Into<String>) -> Diagnostic {
 
 /// Checks that Terragrunt knows each member at the top level of a file, and that none is repeated.
 fn check_top_level(members: &[Member<'_>], file: &SourceFile) -> Result<(), Diagnostics> {
+    let is_stack_file = file.name().ends_with(STACK_FILE);
     for (position, member) in members.iter().enumerate() {
         let name = member.name.as_str();
         let is_block = member.body.is_some();
-        let may_be_block = SINGLE_BLOCKS.contains(&name) || NAMED_BLOCKS.contains(&name);
+        let may_be_block = SINGLE_BLOCKS.contains(&name)
+            || NAMED_BLOCKS.contains(&name)
+            || (is_stack_file && matches!(name, "stack" | "unit"));
         let may_be_attribute = ATTRIBUTES.contains(&name);
         let (problem, hint) = if !may_be_block && !may_be_attribute {
             ("is no setting of Terragrunt", hint_for_unknown_name(name))

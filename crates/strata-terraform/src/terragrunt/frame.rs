@@ -15,9 +15,10 @@ use super::file::{Block, Body, TerragruntFile, error};
 use super::functions::{self, FunctionContext};
 use super::include::IncludeLocation;
 use super::merge::{Merger, PartialObject, Strategy};
+use super::probe::{Selection, has_marker};
 use super::session::Session;
 use super::tracer::Tracer;
-use super::{cloned_entries, entries_of};
+use super::{EnvFallback, cloned_entries, entries_of};
 use crate::MentionKind;
 use crate::located::origin;
 use crate::review::ANY;
@@ -48,8 +49,7 @@ impl Frame {
         let variables = [
             // An option on the command line can change a feature.
             (Key::new("feature"), Value::dynamic()),
-            // Only a stack file has the values.
-            (Key::new("values"), Value::dynamic()),
+            (Key::new("values"), session.values_in(path::parent(path))),
         ];
         Ok(Self {
             file: session.file(path)?,
@@ -185,8 +185,15 @@ impl Frame {
             let origin = value.origin().or(origin(code.expression.span));
             return Ok(value.at(origin));
         }
+        let is_probe = self.session.env_fallback == EnvFallback::Probe;
+        if is_probe {
+            self.note_choices(code);
+        }
         let first_event = self.session.notes().events.len();
-        let value = self.evaluate(&code.expression)?;
+        let value = match self.evaluate(&code.expression) {
+            Err(_) if is_probe => Value::dynamic(),
+            result => result?,
+        };
         let events = self.session.notes().events[first_event..].to_vec();
         if value.contains_unknown() {
             self.note_unknown_paths(code);
@@ -194,6 +201,20 @@ impl Frame {
         let traces = &mut self.session.notes().traces;
         Ok(Tracer { traces, code, variables: &self.variables, events: &events }
             .traced(&value, &mut Vec::new()))
+    }
+
+    /// Notes the values among which a marker selects.
+    fn note_choices(&self, code: &AttributeCode) {
+        for Selection { key, choices } in &code.selections {
+            if let Ok(key) = self.evaluate(key)
+                && let Some(marker) = key.as_str()
+                && has_marker(marker)
+                && let Ok(choices) = self.evaluate(choices)
+            {
+                let notes = &mut *self.session.notes();
+                notes.choices.entry(marker.to_owned()).or_default().add_choices(&choices);
+            }
+        }
     }
 
     /// Evaluates the arguments of a call of `merge`. Returns `None` for other code, and if that

@@ -14,8 +14,9 @@ use super::code::READ_CONFIG;
 use super::include::IncludeLocation;
 use super::session::Session;
 use super::tracer::FunctionEvent;
-use super::{EnvFallback, UNIT_FILE, evaluate, resolved};
+use super::{EnvFallback, STACK_FILE, UNIT_FILE, evaluate, probe, resolved};
 use crate::limits::MAX_READ_CONFIGS;
+use crate::review::ANY;
 use crate::stacks::{below, from_directory};
 use crate::variable_files::{values_in, variable_file};
 use crate::versions::allows_all;
@@ -221,10 +222,16 @@ impl FunctionContext {
         if let Some(value) = self.session.environment.get(&name) {
             return Ok(Value::text(value));
         }
+        let default = string_argument(arguments, 1).ok();
+        self.session.notes().footprint.defaults.entry(name.clone()).or_default().insert(default);
         let has_default = arguments.len() > 1;
-        if has_default && self.session.env_fallback == EnvFallback::Default {
-            self.session.notes().footprint.assumed.insert(name);
-            return string_argument(arguments, 1).map(Value::string);
+        match self.session.env_fallback {
+            EnvFallback::Default if has_default => {
+                self.session.notes().footprint.assumed.insert(name);
+                return string_argument(arguments, 1).map(Value::string);
+            }
+            EnvFallback::Probe => return Ok(Value::string(probe::marker(&name))),
+            _ => {}
         }
         self.session.notes().events.push(FunctionEvent::Unset(name));
         Ok(Value::unknown_not_null(Type::String))
@@ -248,8 +255,13 @@ impl FunctionContext {
         if session.is_unavailable(&path) {
             return Ok(self.unknown_result(READ_CONFIG));
         }
-        // The path may name the directory of a unit.
-        if session.exists(&resolved(&path, UNIT_FILE)) {
+        if path.ends_with(STACK_FILE) {
+            session.may_read_unseen(MentionKind::Function, &self.directory, &path);
+            session.may_read_unseen(MentionKind::Function, &self.directory, &ANY.to_string());
+            return Ok(self.unknown_result(READ_CONFIG));
+        }
+        // The path may name the directory of a unit. For a probe, any directory with a unit would fit then.
+        if !probe::has_marker(&path) && session.exists(&resolved(&path, UNIT_FILE)) {
             path = resolved(&path, UNIT_FILE);
         }
         if let Some(default) = arguments.get(1)

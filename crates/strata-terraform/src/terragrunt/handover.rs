@@ -32,8 +32,8 @@ pub(crate) struct Handover {
     pub traces: Traces,
     /// Whether the module has code that Strata has not read. That code may declare and use any variable.
     pub has_unread_code: bool,
-    /// The source of the module, unless it is local.
-    pub call: Option<RemoteCall>,
+    /// The remote sources of the module and of the templates.
+    pub calls: Vec<RemoteCall>,
 }
 
 impl fmt::Debug for Handover {
@@ -72,7 +72,8 @@ impl Unit {
                 locals.push((*name, code.expression.span, value.clone()));
             }
         }
-        Ok(Handover {
+        let generation = self.footprint.generation.as_ref();
+        let mut handover = Handover {
             inputs: config.inputs.known.clone(),
             other_inputs: config.inputs.unknown_rest.clone(),
             layers: config.layers.clone(),
@@ -83,8 +84,12 @@ impl Unit {
             locals,
             traces,
             has_unread_code: config.has_unknown_include || generate::may_write_unknown_code(config),
-            call: None,
-        })
+            calls: generation.map(|generation| generation.calls.clone()).unwrap_or_default(),
+        };
+        if let Some(source) = &self.template_source {
+            handover.add_setting("template", source.clone());
+        }
+        Ok(handover)
     }
 }
 

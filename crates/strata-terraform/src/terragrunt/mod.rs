@@ -6,9 +6,13 @@
 //!    each value its origin, and the `session` records what was read.
 //! 3. `handover` turns the result into what the module gets, with `generate` and `extra_arguments`.
 //!
+//! `stack_file` lists the units of a `terragrunt.stack.hcl`. `copies` has their files, and `generated` evaluates them.
+//! `probe` finds the values that a unit expects in its environment variables.
+//!
 //! Strata runs no command and asks no cloud. Such results are unknown, as are the outputs of other units.
 
 mod code;
+mod copies;
 mod dependency;
 mod evaluate;
 mod extra_arguments;
@@ -16,34 +20,41 @@ mod file;
 mod frame;
 mod functions;
 mod generate;
+mod generated;
 mod handover;
 mod include;
 mod merge;
 mod parsed;
+mod probe;
 mod session;
 mod sops;
+mod stack_file;
 mod tracer;
 
 use std::collections::{BTreeMap, BTreeSet};
-use std::sync::{Arc, Mutex};
+use std::sync::Arc;
 
 use strata_diagnostics::Diagnostics;
 use strata_files::path;
 use strata_value::{Entry, Key, Map, Value};
 
 use crate::review::ANY;
-use crate::stacks::{Checkout, RepositoryHost};
+use crate::stacks::Checkout;
 use crate::traces::Traces;
 use crate::{Mention, MentionKind, RemoteSource};
+pub(crate) use copies::Copies;
 use dependency::DependencyBlock;
 use evaluate::Config;
 pub(crate) use extra_arguments::Argument;
 use file::{TerragruntFile, error};
+pub use generated::Generation;
 pub(crate) use handover::Handover;
 use merge::span_of;
 pub(crate) use parsed::ParsedUnits;
 use parsed::UnitKey;
-use session::Session;
+pub(crate) use probe::FoundValues;
+use session::{Session, SessionNotes};
+pub(crate) use stack_file::{Component, Expansion, STACK_DIRECTORY, STACK_FILE};
 
 pub(crate) const UNIT_FILE: &str = "terragrunt.hcl";
 
@@ -54,6 +65,8 @@ pub(crate) enum EnvFallback {
     Default,
     /// An unknown value.
     Unknown,
+    /// The marker of a [`probe`].
+    Probe,
 }
 
 /// Everything that a unit of Terragrunt has read, apart from its module. The paths are absolute.
@@ -75,6 +88,10 @@ pub struct Footprint {
     pub has_assumed_source: bool,
     /// The outputs of other units that the unit reads: a directory and a name. `None` stands for all outputs.
     pub outputs: BTreeSet<(String, Option<String>)>,
+    /// Says how `terragrunt.stack.hcl` generates the unit, if it does.
+    pub generation: Option<Generation>,
+    /// The defaults of the calls of `get_env` for each variable that is not set. `None` is a call without one.
+    pub(crate) defaults: BTreeMap<String, BTreeSet<Option<String>>>,
 }
 
 /// An evaluated unit.
@@ -84,6 +101,12 @@ pub(crate) struct Unit {
     traces: Traces,
     pub(crate) module: ModuleOfUnit,
     pub(crate) footprint: Footprint,
+    /// The `source` in the stack file that generates the unit.
+    template_source: Option<Value>,
+    /// The files of a generated unit.
+    pub(crate) copies: Option<Arc<Copies>>,
+    /// The result of a probe, by the name of the variable.
+    pub(crate) found_values: BTreeMap<String, FoundValues>,
 }
 
 /// The module that the `source` of a unit names.
@@ -102,21 +125,29 @@ impl Unit {
         environment: &BTreeMap<String, String>,
         env_fallback: EnvFallback,
     ) -> Arc<Self> {
-        let key = UnitKey {
-            directory: directory.to_owned(),
-            environment: environment.clone(),
-            env_fallback,
-        };
+        Self::of_key(checkout, &UnitKey::new(checkout, directory, environment, env_fallback))
+    }
+
+    /// Like [`Self::of`], but takes a remote template of a stack file as unread, even if it is fetched.
+    pub(crate) fn without_template(
+        checkout: &Checkout,
+        directory: &str,
+        environment: &BTreeMap<String, String>,
+        env_fallback: EnvFallback,
+    ) -> Arc<Self> {
+        let key = UnitKey::new(checkout, directory, environment, env_fallback);
+        Self::of_key(checkout, &UnitKey { reads_template: false, ..key })
+    }
+
+    fn of_key(checkout: &Checkout, key: &UnitKey) -> Arc<Self> {
         checkout.parsed.terragrunt.unit(key, || {
-            let machine = RepositoryHost::new(Arc::clone(&checkout.files), &checkout.repository);
-            Self::evaluate(&Arc::new(Session {
-                unit_directory: resolved(&machine.top, directory),
-                checkout: checkout.clone(),
-                machine,
-                environment: environment.clone(),
-                env_fallback,
-                notes: Mutex::default(),
-            }))
+            match Expansion::around(checkout, &key.directory, &key.environment, key.env_fallback) {
+                Some(expansion) => {
+                    let component = &expansion.components[&key.directory];
+                    Self::of_component(checkout, key, &expansion, component)
+                }
+                None => Self::evaluate(&Session::new(checkout, key, None, SessionNotes::default())),
+            }
         })
     }
 
@@ -130,9 +161,33 @@ impl Unit {
             extra_arguments::note_variable_files(config, session);
             note_files_of_hooks(config, session);
         }
+        Self::finish(session, file, config, module)
+    }
+
+    /// Ends a session, and takes its notes.
+    fn finish(
+        session: &Session,
+        file: Result<Arc<TerragruntFile>, Diagnostics>,
+        config: Result<Config, Diagnostics>,
+        module: ModuleOfUnit,
+    ) -> Self {
+        let mut found_values = BTreeMap::new();
+        if session.env_fallback == EnvFallback::Probe {
+            let inputs = config.as_ref().map(|config| config.inputs.known.clone());
+            found_values = probe::found_values(session, &inputs.unwrap_or_default());
+        }
         let notes = std::mem::take(&mut *session.notes());
         let footprint = Footprint { directory: session.unit_directory.clone(), ..notes.footprint };
-        Self { file, config, traces: notes.traces, module, footprint }
+        Self {
+            file,
+            config,
+            traces: notes.traces,
+            module,
+            footprint,
+            template_source: None,
+            copies: session.copies.clone(),
+            found_values,
+        }
     }
 
     pub(crate) const fn fails(&self) -> bool {

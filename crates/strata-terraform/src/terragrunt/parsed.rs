@@ -13,16 +13,37 @@ use strata_files::Files;
 use strata_value::Value;
 
 use super::file::TerragruntFile;
-use super::{EnvFallback, Unit};
+use super::{EnvFallback, Expansion, Unit};
 use crate::declarations::source;
 use crate::located::{located, span_in};
+use crate::stacks::Checkout;
 
 /// The arguments that the result of a unit depends on.
-#[derive(PartialEq, Eq, Hash)]
+#[derive(Clone, PartialEq, Eq, Hash)]
 pub(super) struct UnitKey {
     pub directory: String,
     pub environment: BTreeMap<String, String>,
     pub env_fallback: EnvFallback,
+    /// Whether the checkout has fetched packages, which may hold templates.
+    pub has_fetched: bool,
+    pub reads_template: bool,
+}
+
+impl UnitKey {
+    pub(super) fn new(
+        checkout: &Checkout,
+        directory: &str,
+        environment: &BTreeMap<String, String>,
+        env_fallback: EnvFallback,
+    ) -> Self {
+        Self {
+            directory: directory.to_owned(),
+            environment: environment.clone(),
+            env_fallback,
+            has_fetched: checkout.fetched.is_some(),
+            reads_template: true,
+        }
+    }
 }
 
 /// The cache for one version of a repository.
@@ -31,20 +52,22 @@ pub(crate) struct ParsedUnits {
     files: OnceMap<String, Result<Arc<TerragruntFile>, Diagnostics>>,
     data: OnceMap<String, Option<Value>>,
     units: OnceMap<UnitKey, Arc<Unit>>,
+    expansions: OnceMap<UnitKey, Option<Arc<Expansion>>>,
 }
 
 /// A map that computes the value of each key once, even if several threads ask for it.
 struct OnceMap<K, V>(Mutex<HashMap<K, Arc<OnceLock<V>>>>);
 
 impl ParsedUnits {
-    /// Reads and compiles a file of Terragrunt.
+    /// Reads and compiles a file of Terragrunt. Paths with the same `key` share the result.
     pub(crate) fn file(
         &self,
+        key: &str,
         files: &dyn Files,
         path: &str,
         sources: &SourceMap,
     ) -> Result<Arc<TerragruntFile>, Diagnostics> {
-        self.files.get_or_init(path.to_owned(), || {
+        self.files.get_or_init(key.to_owned(), || {
             TerragruntFile::read(source(files, path, sources)?).map(Arc::new)
         })
     }
@@ -52,11 +75,17 @@ impl ParsedUnits {
     /// Reads a YAML or JSON file, only to learn the origins of its values.
     ///
     /// The values themselves come from a function such as `yamldecode`, which has its own rules.
-    pub(super) fn data(&self, files: &dyn Files, path: &str, sources: &SourceMap) -> Option<Value> {
+    pub(super) fn data(
+        &self,
+        key: &str,
+        files: &dyn Files,
+        path: &str,
+        sources: &SourceMap,
+    ) -> Option<Value> {
         if !matches!(path.rsplit('.').next(), Some("yaml" | "yml" | "json")) {
             return None;
         }
-        self.data.get_or_init(path.to_owned(), || {
+        self.data.get_or_init(key.to_owned(), || {
             let file = source(files, path, sources).ok()?;
             file.hide_values();
             let value = yaml::read(&file, Flavor::Goccy, &Limits::default()).ok()?.value;
@@ -64,8 +93,16 @@ impl ParsedUnits {
         })
     }
 
-    pub(super) fn unit(&self, key: UnitKey, evaluate: impl FnOnce() -> Unit) -> Arc<Unit> {
-        self.units.get_or_init(key, || Arc::new(evaluate()))
+    pub(super) fn unit(&self, key: &UnitKey, evaluate: impl FnOnce() -> Unit) -> Arc<Unit> {
+        self.units.get_or_init(key.clone(), || Arc::new(evaluate()))
+    }
+
+    pub(super) fn expansion(
+        &self,
+        key: &UnitKey,
+        expand: impl FnOnce() -> Option<Expansion>,
+    ) -> Option<Arc<Expansion>> {
+        self.expansions.get_or_init(key.clone(), || expand().map(Arc::new))
     }
 }
 

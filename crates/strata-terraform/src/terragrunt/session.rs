@@ -3,16 +3,18 @@
 //!
 //! Paths are absolute here, as in Terragrunt's functions.
 
-use std::collections::{BTreeMap, HashMap};
+use std::collections::{BTreeMap, BTreeSet, HashMap};
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 
 use strata_diagnostics::Diagnostics;
 use strata_files::{Contents, Entries, FileError, Files, path};
-use strata_value::Value;
+use strata_value::{Map, Value};
 
 use super::file::TerragruntFile;
+use super::parsed::UnitKey;
+use super::probe::{FoundValues, has_marker};
 use super::tracer::FunctionEvent;
-use super::{EnvFallback, Footprint, resolved};
+use super::{Copies, EnvFallback, Footprint, resolved};
 use crate::review::ANY;
 use crate::stacks::{Checkout, RepositoryHost, below};
 use crate::traces::Traces;
@@ -25,11 +27,13 @@ pub(super) struct Session {
     pub unit_directory: String,
     pub environment: BTreeMap<String, String>,
     pub env_fallback: EnvFallback,
-    pub notes: Mutex<SessionNotes>,
+    /// The copies that a stack file makes, if one generates the unit. The checkout shows them too.
+    pub copies: Option<Arc<Copies>>,
+    notes: Mutex<SessionNotes>,
 }
 
 /// The records that a session collects.
-#[derive(Default)]
+#[derive(Clone, Default)]
 pub(super) struct SessionNotes {
     pub footprint: Footprint,
     pub traces: Traces,
@@ -37,9 +41,63 @@ pub(super) struct SessionNotes {
     pub events: Vec<FunctionEvent>,
     /// The results of `read_terragrunt_config` by path. A file that is still being read has `None`.
     pub configs: HashMap<String, Option<Value>>,
+    /// The values that a probe has found in the code, by the marker of the variable.
+    pub choices: BTreeMap<String, FoundValues>,
+    /// The paths with a marker that a probe has tried to read.
+    pub marked_paths: BTreeSet<String>,
+}
+
+impl SessionNotes {
+    /// Returns the records of a stack file that also hold for its components.
+    pub(super) fn inherited(&self) -> Self {
+        Self {
+            footprint: self.footprint.clone(),
+            traces: self.traces.clone(),
+            choices: self.choices.clone(),
+            marked_paths: self.marked_paths.clone(),
+            ..Self::default()
+        }
+    }
 }
 
 impl Session {
+    pub(super) fn new(
+        checkout: &Checkout,
+        key: &UnitKey,
+        copies: Option<Arc<Copies>>,
+        notes: SessionNotes,
+    ) -> Arc<Self> {
+        let mut checkout = checkout.clone();
+        if let Some(copies) = &copies {
+            checkout.files = copies.clone();
+        }
+        let machine = RepositoryHost::new(Arc::clone(&checkout.files), &checkout.repository);
+        Arc::new(Self {
+            unit_directory: resolved(&machine.top, &key.directory),
+            checkout,
+            machine,
+            environment: key.environment.clone(),
+            env_fallback: key.env_fallback,
+            copies,
+            notes: Mutex::new(notes),
+        })
+    }
+
+    /// Returns the variable `values` for the files of a directory. Only a stack file knows it.
+    ///
+    /// Terragrunt takes it from a file in that directory, so an include from elsewhere has no values.
+    pub(super) fn values_in(&self, directory: &str) -> Value {
+        let Some(copies) = &self.copies else { return Value::dynamic() };
+        let directory = self.user_path(directory);
+        match copies.values_in(&directory) {
+            Some(values) => values,
+            None if copies.exists(&path::join(&directory, "terragrunt.values.hcl")) => {
+                Value::dynamic()
+            }
+            None => Value::object(Map::default()),
+        }
+    }
+
     pub(super) fn notes(&self) -> MutexGuard<'_, SessionNotes> {
         self.notes.lock().unwrap_or_else(PoisonError::into_inner)
     }
@@ -56,9 +114,11 @@ impl Session {
 
     /// Loads a file of Terragrunt, and notes it in the footprint.
     pub(super) fn file(&self, path: &str) -> Result<Arc<TerragruntFile>, Diagnostics> {
-        self.notes().footprint.loaded.insert(path.to_owned());
+        let paths = self.with_original(path.to_owned());
+        self.notes().footprint.loaded.extend(paths);
         let Checkout { files, parsed, sources, .. } = &self.checkout;
-        parsed.terragrunt.file(&**files, &self.user_path(path), sources)
+        let path = self.user_path(path);
+        parsed.terragrunt.file(&self.cache_key(&path), &**files, &path, sources)
     }
 
     /// Notes that Terragrunt may read the files that match a pattern, in which [`ANY`] stands for
@@ -72,7 +132,9 @@ impl Session {
             _ if pattern.starts_with(ANY) => pattern.to_owned(),
             _ => resolved(start, pattern),
         };
-        self.notes().footprint.unseen.insert(Mention::of_pattern(kind, &pattern));
+        for pattern in self.with_original(pattern) {
+            self.notes().footprint.unseen.insert(Mention::of_pattern(kind, &pattern));
+        }
     }
 
     /// Notes the files that a command may read. Each word with a dot may be a path.
@@ -89,9 +151,31 @@ impl Session {
     }
 
     /// Notes a path in the footprint, and returns its [`Self::user_path`].
-    fn look_at(&self, path: &str) -> String {
-        self.notes().footprint.looked_at.insert(path::clean(path));
+    pub(super) fn look_at(&self, path: &str) -> String {
+        let paths = self.with_original(path::clean(path));
+        self.notes().footprint.looked_at.extend(paths);
         self.user_path(path)
+    }
+
+    /// Lists a path that is about to be noted, and the one that it is copied from. A probe keeps it too.
+    fn with_original(&self, path: String) -> Vec<String> {
+        if has_marker(&path) {
+            self.notes().marked_paths.insert(path.clone());
+        }
+        let mut paths = Vec::new();
+        if let Some(copies) = &self.copies
+            && !path.starts_with(ANY)
+        {
+            paths.extend(copies.local_original(&self.user_path(&path)));
+        }
+        paths.push(path);
+        paths
+    }
+
+    /// Returns the name under which the caches have a file, given its [`Self::user_path`].
+    fn cache_key(&self, path: &str) -> String {
+        let of_copy = self.copies.as_ref().and_then(|copies| copies.key_of(path));
+        of_copy.unwrap_or_else(|| path.to_owned())
     }
 }
 
@@ -103,7 +187,10 @@ impl Files for Session {
         let mut events = vec![FunctionEvent::Read(digest::of(contents.as_deref()))];
         if contents.is_some() {
             events.extend(
-                parsed.terragrunt.data(&**files, &user_path, sources).map(FunctionEvent::Data),
+                parsed
+                    .terragrunt
+                    .data(&self.cache_key(&user_path), &**files, &user_path, sources)
+                    .map(FunctionEvent::Data),
             );
         }
         self.notes().events.extend(events);

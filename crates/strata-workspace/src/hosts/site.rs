@@ -113,8 +113,14 @@ impl Workspace {
     ) -> Result<(Facts, Diagnostics), Diagnostics> {
         let mut warnings = Diagnostics::new();
         if self.options.select.is_broad() || self.needs_all_hosts() || !self.about().has_facts {
-            let host =
-                Select::the_only(self.selected_hosts()?.to_vec(), option, self.about().noun)?;
+            let mut hosts = self.selected_hosts()?.to_vec();
+            // The name of a unit of Terragrunt also selects its variants.
+            if let Some(name) = self.options.select.name()
+                && hosts.iter().any(|host| host_name(host) == name)
+            {
+                hosts.retain(|host| host_name(host) == name);
+            }
+            let host = Select::the_only(hosts, option, self.about().noun)?;
             return Ok((host, warnings));
         }
         let name = self.options.select.name();

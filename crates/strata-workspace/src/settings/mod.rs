@@ -37,6 +37,8 @@ pub struct Settings {
     pub(crate) project: Option<Project>,
     /// Those of `[[stack]]`. Their paths start at the site file.
     pub(crate) stacks: Vec<StackDefinition>,
+    /// The program that plans the root modules of Terraform.
+    pub(crate) tool: Option<&'static str>,
     /// Those of `[[settings]]`.
     pub(crate) environments: Vec<EnvironmentTable>,
     #[cfg_attr(not(unix), allow(dead_code, reason = "only Unix can deploy"))]

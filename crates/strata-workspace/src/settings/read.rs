@@ -37,7 +37,11 @@ const SITE_SETTINGS: &[&str] = &[
     "dialect",
     "assume-missing",
     "systems",
+    "tool",
 ];
+
+/// The values of `tool`. A checkout must not name just any program for `diff --to-plan`.
+const TOOLS: [&str; 2] = ["terraform", "tofu"];
 
 const DIALECTS: [(&str, Dialect); 3] =
     [("hiera", Dialect::Hiera), ("puppet", Dialect::Puppet8), ("puppet7", Dialect::Puppet7)];
@@ -215,6 +219,7 @@ impl Reader<'_> {
         for (key, value) in self.entries(table) {
             match &*key.name {
                 name if PROJECT_SETTINGS.contains(&name) => {}
+                "tool" => site.tool = self.tool(value),
                 name if site.project.is_some()
                     && name != "facts"
                     && SITE_SETTINGS.contains(&name) =>
@@ -369,6 +374,15 @@ impl Reader<'_> {
             self.error(value.span, "unknown dialect", &hint);
         }
         dialect
+    }
+
+    fn tool(&mut self, value: &Value<'_>) -> Option<&'static str> {
+        let name = self.string(value)?;
+        let tool = TOOLS.into_iter().find(|known| *known == name);
+        if tool.is_none() {
+            self.error(value.span, "unknown tool", &suggestion(name, &TOOLS));
+        }
+        tool
     }
 
     fn path(&mut self, value: &Value<'_>) -> Option<PathBuf> {

@@ -29,7 +29,7 @@ use strata_files::path::PathExt as _;
 use strata_files::{Changes, Files, OldAndNew};
 use strata_site::diff::{Evidence, Gap};
 use strata_terraform::{
-    Mention, MentionKind, assigned_names, declaring_files, has_module, is_same_code,
+    Footprint, Mention, MentionKind, assigned_names, declaring_files, has_module, is_same_code,
 };
 
 use super::paths::{
@@ -179,7 +179,10 @@ impl<'a> FileAccount<'a> {
             for path in plan.loaded.iter().chain(&plan.looked_at) {
                 let is_installed =
                     path.ancestors().any(|above| above.ends_with(".terraform/modules"));
-                if !is_installed && untracked.iter().any(|entry| path.starts_with(entry)) {
+                if !is_installed
+                    && !is_generated(path, plan)
+                    && untracked.iter().any(|entry| path.starts_with(entry))
+                {
                     verdicts.add_gap(Gap::Untracked, self.name_from_top(path));
                 }
             }
@@ -442,6 +445,13 @@ impl<'a> FileAccount<'a> {
     fn name_from_top(&self, path: &Path) -> String {
         path.strip_prefix(&self.changes.root).unwrap_or(path).slashed().into_owned()
     }
+}
+
+/// Whether `terragrunt.stack.hcl` makes a path. Strata reads its original instead of any copy on the disk.
+fn is_generated(path: &Path, plan: &Plan) -> bool {
+    let Some(Footprint { generation: Some(_), directory, .. }) = &plan.unit else { return false };
+    path.iter().any(|name| name == ".terragrunt-stack")
+        || (path.starts_with(directory) && path.ends_with("terragrunt.hcl"))
 }
 
 /// Whether one of the mentions is the `source` of a module that Strata cannot enter.

@@ -6,7 +6,7 @@
 use std::collections::BTreeSet;
 use std::sync::Arc;
 
-use strata_files::{DiffSide, Files, OldAndNew};
+use strata_files::{DiffSide, Files, OldAndNew, path};
 use strata_terraform::has_module;
 use strata_terraform::stacks::{Repository, StackDefinition, Survey};
 
@@ -21,6 +21,7 @@ pub(super) fn align_guesses(
 ) {
     let old = &mut found.old.stacks;
     let new = &mut found.new.stacks;
+    surveys.new.align_units(new, &surveys.old, old);
     drop_modules_of_units(new, &surveys.new, old, &surveys.old);
     drop_modules_of_units(old, &surveys.old, new, &surveys.new);
     carry_over(new, old, DiffSide::Old, &*files.old, repository);
@@ -50,7 +51,9 @@ fn carry_over(
             DiffSide::Old => !stack.var_files.is_empty() && stack.workspace.is_none(),
             DiffSide::New => true,
         };
+        // `align_units` has decided on the variants of a unit.
         if may_exist_in_target
+            && !exists(&path::join(&stack.directory, "terragrunt.hcl"))
             && has_module(target_files, &repository.locate(&stack.directory))
             && stack.var_files.iter().all(exists)
         {

@@ -10,7 +10,7 @@ use std::path::Path;
 use strata_files::{OldAndNew, path};
 use strata_site::diff::{Evidence, Gap, Ledger};
 use strata_terraform::Mention;
-use strata_terraform::stacks::{Listing, Survey};
+use strata_terraform::stacks::Listing;
 
 use super::changed::{ChangedPath, ChangedPaths};
 use super::pair::DiffContext;
@@ -56,15 +56,8 @@ pub(super) struct StackCoverage<'r> {
     pub changed: &'r ChangedPaths<'r>,
     pub listings: &'r OldAndNew<Listing>,
     pub reach: &'r CombinedReach,
-    /// The result of [`generating_directories`].
-    pub generating_directories: BTreeSet<String>,
     /// Whether only some stacks are selected.
     pub is_partial: bool,
-}
-
-/// Lists the directories with `terragrunt.stack.hcl`. It generates units that Strata cannot evaluate.
-pub(super) fn generating_directories(surveys: &OldAndNew<Survey<'_>>) -> BTreeSet<String> {
-    surveys.iter().flat_map(Survey::generated_units).cloned().collect()
 }
 
 impl StackCoverage<'_> {
@@ -113,13 +106,6 @@ impl StackCoverage<'_> {
         }
         if is_incidental(Path::new(path)) || has_same_code {
             return;
-        }
-        // A generated unit may read any file.
-        for directory in &self.generating_directories {
-            if site.is_in_scope(directory) {
-                ledger.add_gap(Gap::Terragrunt, directory);
-                unplanned.insert(directory.clone());
-            }
         }
         if !is_read && site.is_in_scope(path) {
             self.enter_unread_file(absolute, path, ledger, unplanned);

@@ -136,6 +136,13 @@ impl ModuleNotes {
                 notes.unread.insert(call.source.package.to_string());
             }
         }
+        // Without its template, a generated unit shows only its `values` and `root.hcl`.
+        if let Some(generation) =
+            sides.new.plan.unit.as_ref().and_then(|unit| unit.generation.as_ref())
+        {
+            let unread = generation.calls.iter().filter(|call| call.read.is_none());
+            notes.unread.extend(unread.map(|call| call.source.package.to_string()));
+        }
         for call in old_calls.iter().chain(new_calls) {
             if let Some((version, is_pinned)) = &call.read
                 && !is_pinned

@@ -109,7 +109,7 @@ impl SiteKind for StackSite {
     }
 
     fn hint_for_hosts(&self, _: &Workspace) -> Result<String, Diagnostics> {
-        Ok("Strata cannot read `terragrunt.stack.hcl`; list the root modules as `[[stack]]` in `strata.toml`".to_owned())
+        Ok("list the root modules and units as `[[stack]]` in `strata.toml`".to_owned())
     }
 
     fn reads(&self, site: &Workspace, paths: &[PathBuf]) -> Vec<PathBuf> {
@@ -182,7 +182,7 @@ fn stack_tables(stacks: &[StackDefinition]) -> String {
 # A stack is a root module of Terraform or a unit of Terragrunt, with the options that you plan it with.
 # The last of its `var-files` wins. Without a `workspace`, it stands for any."
         .to_owned();
-    for StackDefinition { name, directory, var_files, vars, workspace, .. } in stacks {
+    for StackDefinition { name, directory, var_files, vars, workspace, environment, .. } in stacks {
         let mut lines =
             vec![format!("name = {}", quoted(name)), format!("directory = {}", quoted(directory))];
         for (setting, list) in [("var-files", var_files), ("vars", vars)] {
@@ -193,6 +193,13 @@ fn stack_tables(stacks: &[StackDefinition]) -> String {
         }
         if let Some(workspace) = workspace {
             lines.push(format!("workspace = {}", quoted(workspace)));
+        }
+        if !environment.is_empty() {
+            let mut entries = Vec::new();
+            for (name, value) in environment {
+                entries.push(format!("{} = {}", quoted(name), quoted(value)));
+            }
+            lines.push(format!("env = {{ {} }}", entries.join(", ")));
         }
         text.extend(["\n[[stack]]\n", &lines.join("\n"), "\n"]);
     }

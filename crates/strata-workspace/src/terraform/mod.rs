@@ -41,6 +41,7 @@ mod plan;
 mod revisions;
 mod side;
 mod site;
+mod tools;
 mod unseen;
 mod verdicts;
 mod wrappers;
@@ -70,6 +71,7 @@ use plan::LoadRecipe;
 pub use revisions::StacksComparison;
 use side::EvaluatedSide;
 pub(crate) use site::is_deleted_code;
+pub use tools::PlanTool;
 
 /// The code of a note that says what a result rests on.
 const ASSUMED: &str = "diff-assumed";

@@ -125,6 +125,18 @@ fn is_changed_and_unlisted(
     if !is_root_listed {
         return changed.touches(guess, &survey.reach(guess));
     }
+    // A new file may give a variable of `get_env` a value that no listed variant has.
+    let is_same_variant = |stack: &StackDefinition| {
+        stack.directory == guess.directory
+            && (stack.environment.is_empty() || stack.environment == guess.environment)
+    };
+    if !guess.environment.is_empty() && !listed.iter().any(is_same_variant) {
+        let mut own_files = survey.reach(guess).files;
+        for stack in listed.iter().filter(|stack| stack.directory == guess.directory) {
+            own_files = &own_files - &survey.reach(stack).files;
+        }
+        return own_files.iter().any(|file| changed.contains(file));
+    }
     // The listed stacks cover the code, so only a variable file that none of them gets is missing.
     for file in &guess.var_files {
         if changed.contains(file) && !listed.iter().any(|stack| stack.var_files.contains(file)) {

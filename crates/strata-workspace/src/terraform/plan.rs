@@ -143,6 +143,8 @@ impl LoadRecipe {
         }
         if let Some(unit) = &plan.unit {
             plan.directories.insert(unit.directory.clone().into());
+            let template = unit.generation.as_ref().and_then(|found| found.template.as_ref());
+            plan.directories.extend(template.map(PathBuf::from));
             plan.loaded.extend(unit.loaded.iter().map(PathBuf::from));
             plan.looked_at.extend(unit.looked_at.difference(&unit.loaded).map(PathBuf::from));
         }

@@ -20,13 +20,14 @@ use strata_terraform::{Footprint, ParsedModules};
 
 use super::account::StackPaths;
 use super::changed::ChangedPaths;
-use super::coverage::{CombinedReach, StackCoverage, generating_directories};
+use super::coverage::{CombinedReach, StackCoverage};
 use super::fetched::ModuleNotes;
 use super::hiding::SecretInputs;
 use super::outcome::StackOutcome;
 use super::pair::{DiffContext, StackPair};
 use super::pairing::{PairedStack, StackChoice, pair_by_name};
 use super::site::{FoundStacks, StackSite};
+use super::tools::PlanTool;
 use super::unseen::{ChangedVariableFile, doubt_readers_of_open_files, doubt_readers_of_outputs};
 use super::{ASSUMED, both_ok};
 use crate::{DiffRequest, Sides};
@@ -41,6 +42,8 @@ pub struct StacksComparison {
     pub stacks: Vec<StackDefinition>,
     /// The positions of the stacks that exist on the new side, and that change or may.
     pub to_plan: Vec<usize>,
+    /// The program for each of [`Self::to_plan`], in the same order.
+    pub tools: Vec<PlanTool>,
     /// The positions of the stacks that are units of Terragrunt.
     pub units: Vec<usize>,
     /// The changed files and directories that may need a plan, and for which Strata cannot name a stack.
@@ -191,7 +194,6 @@ impl SurveyedRevisions<'_> {
             changed,
             listings,
             reach: &combined_reach,
-            generating_directories: generating_directories(surveys),
             is_partial: choice.is_partial(),
         };
         let unplanned = &coverage.enter(&mut ledger) - &explained;
@@ -199,6 +201,7 @@ impl SurveyedRevisions<'_> {
         Ok(StacksComparison {
             diff: ledger.settle_stacks(changes),
             stacks: selected.iter().map(PairedStack::newest).collect(),
+            tools: to_plan.iter().map(|&position| self.tool_for(&selected[position])).collect(),
             to_plan,
             units,
             unplanned,
@@ -299,6 +302,12 @@ impl SurveyedRevisions<'_> {
             }
         }
         positions
+    }
+
+    fn tool_for(&self, paired: &PairedStack<'_>) -> PlanTool {
+        let DiffContext { site, checkouts, .. } = self.context;
+        let footprint = paired.new_footprint(&self.surveys.new);
+        PlanTool::of(&paired.newest(), footprint, &checkouts.new, &site.settings)
     }
 
     /// Whether a stack is a unit on the new side.

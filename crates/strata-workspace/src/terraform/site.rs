@@ -108,11 +108,11 @@ impl StackSite {
         parallel::map(&listing.modules, |directory| {
             parsed.preload(&**files, &self.repository.locate(directory), sources);
         });
-        let checkout = Checkout::new(files, &self.repository, parsed, sources);
-        parallel::map_deep(&listing.terragrunt_units, |directory| {
-            checkout.render(&StackDefinition::new(directory)).is_ok()
-        });
-        Survey::new(files, &self.repository, listing, parsed, sources)
+        let survey = Survey::new(files, &self.repository, listing, parsed, sources)
+            .with_fetched(CachedPackages::of(self.cache.as_ref()));
+        let directories = [&listing.terragrunt_units[..], survey.generated_units()].concat();
+        parallel::map_deep(&directories, |directory| survey.preload_units(directory));
+        survey
     }
 
     /// Returns the stacks that the site file lists, or else guesses them.
@@ -153,6 +153,9 @@ impl StackSite {
             signs.push("`atlantis.yaml`");
         } else if stacks.iter().any(|stack| stack.workspace.is_some()) {
             signs.push("the workspaces in the code");
+        }
+        if stacks.iter().any(|stack| !stack.environment.is_empty()) {
+            signs.push("the uses of `get_env`");
         }
         let stacks_in_words = count(stacks.len(), "stack");
         let message = format!(
@@ -216,6 +219,7 @@ impl Workspace {
             || !self.settings.stacks.is_empty()
             || !strata_terraform::has_module(&*self.version.files, &here)
             || self.version.files.exists(&path::join(&here, "terragrunt.hcl"))
+            || self.version.files.exists(&path::join(&here, "terragrunt.stack.hcl"))
         {
             return false;
         }

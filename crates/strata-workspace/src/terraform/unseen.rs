@@ -12,7 +12,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::path::Path;
 
 use strata_files::{DiffSide, OldAndNew};
-use strata_terraform::stacks::{StackDefinition, Survey};
+use strata_terraform::stacks::{StackDefinition, Survey, below};
 use strata_terraform::{Footprint, Mention, MentionKind, changed_names};
 
 use super::changed::ChangedPaths;
@@ -181,6 +181,7 @@ pub(super) fn may_read_unseen(unseen: &BTreeSet<Mention>, changed: &str, top: &s
     let is_hcl = has_extension(Path::new(changed), &["hcl"]);
     let is_code = (is_terraform_file(changed) && !is_variable_file(changed))
         || changed.ends_with("/terragrunt.hcl")
+        || changed.ends_with("/terragrunt.stack.hcl")
         || changed.ends_with("/.terraform.lock.hcl");
     for mention in unseen {
         // A vague path says nothing about its file, so it does not stand for a file that has another use.
@@ -211,6 +212,7 @@ pub(super) fn doubt_readers_of_outputs(
         for (reader, reader_unit) in footprints.iter().enumerate() {
             if let Some(reader_unit) = reader_unit
                 && !outcomes[reader].needs_plan()
+                && may_share_environment(&all[reader], &all[source])
                 && reads_changing_output(reader_unit, source_unit, &outcomes[source])
             {
                 let name = all[source].name;
@@ -222,12 +224,22 @@ pub(super) fn doubt_readers_of_outputs(
     }
 }
 
+/// Whether no environment variable has one value for a stack, and another for the other.
+fn may_share_environment(one: &PairedStack<'_>, other: &PairedStack<'_>) -> bool {
+    let (Some(one), Some(other)) = (one.stacks.new, other.stacks.new) else { return true };
+    let mut variables = one.environment.iter();
+    variables.all(|(name, value)| other.environment.get(name).is_none_or(|theirs| theirs == value))
+}
+
 fn reads_changing_output(
     reader: &Footprint,
     source: &Footprint,
     source_outcome: &StackOutcome,
 ) -> bool {
+    let is_whole_stack = source.generation.as_ref().is_some_and(|found| found.is_whole_stack);
     reader.outputs.iter().any(|(directory, output)| {
-        *directory == source.directory && source_outcome.may_change_output(output.as_deref())
+        let is_source = *directory == source.directory
+            || (is_whole_stack && below(&source.directory, directory).is_some());
+        is_source && source_outcome.may_change_output(output.as_deref())
     })
 }

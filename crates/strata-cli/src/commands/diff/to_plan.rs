@@ -1,12 +1,15 @@
 //! `strata diff --to-plan`: the stacks that need a plan, as commands or as JSON.
 
+use std::collections::BTreeSet;
 use std::fmt::Write as _;
 
 use strata_diagnostics::{Diagnostic, SourceMap, first_of};
+use strata_site::diff::Gap;
 use strata_site::records::{list as list_of, record};
 use strata_terraform::stacks::{Repository, StackDefinition, from_directory};
 use strata_value::{Key, Map, Value};
 
+use strata_workspace::terraform::{PlanTool, StacksComparison};
 use strata_workspace::{Settings, Sites};
 
 use super::Args;
@@ -31,33 +34,31 @@ pub(super) fn list(
             Ok(comparison) => comparison,
             Err(errors) => return Ok(report.errors(&errors, site.sources())),
         };
-        if !comparison.unplanned.is_empty() {
-            let names = first_of(&comparison.unplanned);
-            let message = format!("cannot name the stacks that {names} may change");
-            let hint = "list them as `[[stack]]` in `strata.toml`, or plan them by other means";
-            let error = Diagnostic::error("diff-not-compared", message).hint(hint);
-            report.show(&error.into(), site.sources());
-            return Ok(Status::Operational);
-        }
         comparisons.push(comparison);
     }
     sites.join_accounts(comparisons.iter_mut().map(|it| &mut it.diff));
-    let stacks = comparisons.iter().flat_map(|site| {
-        site.to_plan
-            .iter()
-            .map(|at| Plan::of(&site.stacks[*at], &site.repository, site.units.contains(at)))
-    });
+    let mut plans = Vec::new();
+    for StacksComparison { stacks, to_plan, tools, repository, .. } in &comparisons {
+        for (&position, tool) in to_plan.iter().zip(tools) {
+            plans.push(Plan::of(&stacks[position], repository, tool));
+        }
+    }
+    if let Some(error) = check_is_complete(&comparisons, plans.is_empty()) {
+        report.show(&error.into(), &SourceMap::default());
+        return Ok(Status::Operational);
+    }
     if args.format.is_json() {
-        output::print(&list_of(stacks.map(|it| it.record())), output::Format::Json, global)?;
+        output::print(&list_of(plans.iter().map(Plan::record)), output::Format::Json, global)?;
     } else {
         let mut text = String::new();
-        for plan in stacks {
+        for plan in plans {
             let _ = writeln!(text, "{}", one_line(&plan.command()));
         }
         terminal::show_text(&text, global)?;
     }
     for comparison in &comparisons {
         let mut notes = comparison.notes.clone();
+        notes.extend(PlanTool::notes(&comparison.tools));
         notes.extend(comparison.diff.notes());
         notes.extend(
             comparison
@@ -70,6 +71,31 @@ pub(super) fn list(
     Ok(Status::Success)
 }
 
+/// Returns an error if the list may lack a stack. CI takes an empty list for "no changes", so that needs a diff without gaps.
+fn check_is_complete(comparisons: &[StacksComparison], is_empty: bool) -> Option<Diagnostic> {
+    let mut names = BTreeSet::new();
+    let mut hint = "list them as `[[stack]]` in `strata.toml`, or plan them by other means";
+    for comparison in comparisons {
+        names.extend(&comparison.unplanned);
+    }
+    if names.is_empty() && is_empty {
+        hint = "`strata diff` says why it was not compared";
+        for comparison in comparisons {
+            for (gap, items) in &comparison.diff.gaps {
+                // Strata has read all stacks to find that none calls the module.
+                if *gap != Gap::UncalledModule {
+                    names.extend(items);
+                }
+            }
+        }
+    }
+    if names.is_empty() {
+        return None;
+    }
+    let message = format!("cannot name the stacks that {} may change", first_of(names));
+    Some(Diagnostic::error("diff-not-compared", message).hint(hint))
+}
+
 /// How to plan one stack.
 struct Plan<'p> {
     stack: &'p StackDefinition,
@@ -77,16 +103,17 @@ struct Plan<'p> {
     directory: String,
     /// From the root module, where `tofu` looks for them.
     var_files: Vec<String>,
-    /// `tofu` or `terragrunt`.
-    tool: &'static str,
+    tool: &'p PlanTool,
+    /// The directory of [`PlanTool::generate_in`], from the working directory.
+    generate_in: Option<String>,
 }
 
 impl<'p> Plan<'p> {
-    fn of(stack: &'p StackDefinition, repository: &Repository, is_unit: bool) -> Self {
+    fn of(stack: &'p StackDefinition, repository: &Repository, tool: &'p PlanTool) -> Self {
         let var_files =
             stack.var_files.iter().map(|it| from_directory(&stack.directory, it)).collect();
-        let tool = if is_unit { "terragrunt" } else { "tofu" };
-        Self { stack, directory: repository.locate(&stack.directory), var_files, tool }
+        let generate_in = tool.generate_in.as_ref().map(|directory| repository.locate(directory));
+        Self { stack, directory: repository.locate(&stack.directory), var_files, tool, generate_in }
     }
 
     /// Returns the options of `tofu plan`, quoted for a shell.
@@ -99,8 +126,21 @@ impl<'p> Plan<'p> {
 
     /// With `-chdir`, `path.cwd` would be another directory than the one that Strata has taken.
     fn command(&self) -> String {
-        let start = if self.directory.starts_with('-') { "./" } else { "" };
-        let mut words = vec![format!("cd {start}{} &&", quoted(&self.directory))];
+        let mut steps = Vec::new();
+        if let Some(directory) = &self.generate_in {
+            steps.push(format!("({} && {} stack generate)", change_to(directory), self.program()));
+        }
+        steps.push(change_to(&self.directory));
+        let command = if self.tool.runs_all { "run --all plan" } else { "plan" };
+        steps.push(format!("{} {command} {}", self.program(), self.options()));
+        // To a shell, `((` starts arithmetic.
+        let start = if self.generate_in.is_some() { "( " } else { "(" };
+        format!("{start}{})  # {}", steps.join(" && ").trim_end(), self.stack.name)
+    }
+
+    /// Returns the name of the program, after the variables that it needs.
+    fn program(&self) -> String {
+        let mut words = Vec::new();
         words.extend(self.stack.workspace.iter().map(|it| format!("TF_WORKSPACE={}", quoted(it))));
         if !self.stack.environment.is_empty() {
             // Unlike a shell, `env` takes any name.
@@ -108,8 +148,8 @@ impl<'p> Plan<'p> {
             let all = self.stack.environment.iter();
             words.extend(all.map(|(name, value)| format!("{}={}", quoted(name), quoted(value))));
         }
-        words.push(format!("{} plan {}", self.tool, self.options()));
-        format!("({})  # {}", words.join(" ").trim_end(), self.stack.name)
+        words.push(self.tool.program.to_owned());
+        words.join(" ")
     }
 
     fn record(&self) -> Value {
@@ -121,10 +161,17 @@ impl<'p> Plan<'p> {
             ("workspace", self.stack.workspace.as_ref().map_or(Value::NULL, Value::string)),
             ("var_files", list_of(self.var_files.iter().map(Value::string))),
             ("options", Value::string(self.options())),
-            ("tool", Value::text(self.tool)),
+            ("tool", Value::text(self.tool.program)),
             ("env", Value::object(environment.collect::<Map>())),
+            ("generate_in", self.generate_in.as_ref().map_or(Value::NULL, Value::string)),
+            ("run_all", Value::bool(self.tool.runs_all)),
         ])
     }
+}
+
+fn change_to(directory: &str) -> String {
+    let start = if directory.starts_with('-') { "./" } else { "" };
+    format!("cd {start}{}", quoted(directory))
 }
 
 /// The names come from a pull request, and a shell must take them as text.

@@ -274,7 +274,7 @@ impl Gap {
                 "check that the server has their keys, and that those fit the values",
             ),
             Self::Terragrunt => (
-                "Terragrunt in a form that Strata does not read, such as `terragrunt.stack.hcl`",
+                "files of Terragrunt that are in JSON, or that no stack here uses",
                 "plan it with Terragrunt",
             ),
             Self::UncalledModule => (

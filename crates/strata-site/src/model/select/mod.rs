@@ -122,7 +122,7 @@ impl Selection {
         environment: Option<&str>,
         facts: impl Fn(usize) -> Option<Facts> + Sync,
     ) -> Result<Vec<usize>, Diagnostics> {
-        let candidates = self.matching_names(names)?;
+        let candidates = self.matching_names(names, &facts)?;
         let Some(filter) = &self.filter else { return Ok(candidates) };
         let results = parallel::map(&candidates, |&position| match facts(position) {
             Some(host) => filter.accepts(names[position], &host, environment),
@@ -176,7 +176,11 @@ impl Selection {
     /// Returns the positions of the names that some pattern matches, or all if there is no pattern.
     ///
     /// It is an error if a pattern matches no name.
-    fn matching_names(&self, names: &[&str]) -> Result<Vec<usize>, Diagnostics> {
+    fn matching_names(
+        &self,
+        names: &[&str],
+        facts: &dyn Fn(usize) -> Option<Facts>,
+    ) -> Result<Vec<usize>, Diagnostics> {
         let mut is_selected = vec![self.patterns.is_empty(); names.len()];
         for NamePattern { text, glob } in &self.patterns {
             let mut has_match = false;
@@ -185,7 +189,10 @@ impl Selection {
             for (position, &name) in names.iter().enumerate() {
                 let label = hosts::label(name);
                 let matches_glob = glob.as_ref().is_some_and(|glob| glob.is_match(label));
-                if name == text || Some(label) == completed || matches_glob {
+                let is_variant = self.noun.is_some()
+                    && name.strip_prefix(text).is_some_and(|rest| rest.starts_with(':'))
+                    && facts(position).is_some_and(|host| sets_environment(&host));
+                if name == text || Some(label) == completed || matches_glob || is_variant {
                     is_selected[position] = true;
                     has_match = true;
                 }
@@ -220,6 +227,11 @@ impl HostFilter {
         let hint = error.hint.clone().unwrap_or_else(|| OPTIONAL_FACTS.to_owned());
         error.note(format!("for the host `{host}`")).hint(hint)
     }
+}
+
+/// Whether a stack sets environment variables. `shop:live` is then a variant of the unit `shop`.
+fn sets_environment(host: &Facts) -> bool {
+    host.values.get(strata_value::Key::new("env")).is_some()
 }
 
 /// Chooses a name to suggest instead of `wanted`: one that resembles it in part, or else the first.
