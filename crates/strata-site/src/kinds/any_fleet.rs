@@ -94,7 +94,7 @@ pub trait AnyFile: Sync {
     /// Lists the hosts that read the file, in ascending order.
     fn readers(&self) -> Vec<HostId>;
 
-    /// Whether it is the lowest file of hosts that have others, such as the base of plain settings.
+    /// Whether it is the lowest level of hosts that have other files, such as the base of plain settings.
     #[doc(hidden)]
     fn is_base(&self) -> bool {
         false

@@ -70,13 +70,12 @@ impl AnyFile for File<'_> {
     }
 
     fn is_base(&self) -> bool {
-        let is_lowest_for = |host: HostId| {
-            let choices = &self.fleet.table.choices[host as usize];
-            let mut layers = choices.iter().filter_map(Choice::layer);
-            layers.next().is_some_and(|lowest| self.layers.contains(&lowest))
-                && layers.any(|higher| !self.layers.contains(&higher))
+        let is_own = |choice: &Choice| choice.layer().map(|layer| self.layers.contains(&layer));
+        let is_first_level_for = |host: HostId| {
+            let mut levels = self.fleet.table.choices[host as usize].iter().map(is_own);
+            levels.next() == Some(Some(true)) && levels.any(|higher| higher == Some(false))
         };
-        self.readers().into_iter().any(is_lowest_for)
+        self.readers().into_iter().any(is_first_level_for)
     }
 
     fn messages(&self) -> Report {
