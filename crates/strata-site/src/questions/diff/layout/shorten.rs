@@ -3,10 +3,15 @@
 //! `registry.example.com/shop/worker:1.8` and `registry.example.com/shop/worker:1.9` differ in their last word. In 19
 //! columns, the first becomes `regist…p/worker:1.8`, and `8` is highlighted.
 
+use similar::{Algorithm, DiffTag, capture_diff_slices};
+
 use super::length;
 
 /// The most characters by which a difference grows at each end, so that it covers whole words.
 const MAX_WORD: usize = 12;
+
+/// The most words of a difference that are searched for further shared parts. That search takes quadratic time.
+const MAX_WORDS: usize = 2000;
 
 /// A text in three parts, according to what it shares with another text.
 pub(super) struct SplitText {
@@ -43,10 +48,15 @@ impl SplitText {
             end_length.min((shared_room / 4).max(shared_room.saturating_sub(start_length)));
         let start_room = shared_room - end_room;
         let unused_room = difference_room.saturating_sub(difference.len());
+        let other_difference = &other_rest[..other_rest.len() - end_length];
 
         Self {
             shared_start: without_middle(&String::from_iter(shared_start), start_room),
-            difference: without_middle(&String::from_iter(difference), difference_room),
+            difference: without_shared_parts(
+                &String::from_iter(difference),
+                &String::from_iter(other_difference),
+                difference_room,
+            ),
             shared_end: without_end(&String::from_iter(shared_end), end_room + unused_room),
         }
     }
@@ -54,6 +64,49 @@ impl SplitText {
     fn joined(self) -> String {
         self.shared_start + &self.difference + &self.shared_end
     }
+}
+
+/// Shortens a text to `room` columns by cutting the parts that `other` has too, the longest first.
+///
+/// A text may differ in several places. Cutting its middle would hide all but the first and the last.
+fn without_shared_parts(text: &str, other: &str, room: usize) -> String {
+    if length(text) <= room {
+        return text.to_owned();
+    }
+    let own_words = words(text);
+    let other_words = words(other);
+    if own_words.len().max(other_words.len()) > MAX_WORDS {
+        return without_middle(text, room);
+    }
+    let mut parts = Vec::new();
+    for operation in capture_diff_slices(Algorithm::Myers, &own_words, &other_words) {
+        parts.push((operation.tag(), own_words[operation.old_range()].concat()));
+    }
+    for shared_room in (1..room).rev() {
+        let mut shortened = String::new();
+        for (tag, part) in &parts {
+            let part_room = if *tag == DiffTag::Equal { shared_room } else { usize::MAX };
+            shortened.push_str(&without_middle(part, part_room));
+        }
+        if length(&shortened) <= room {
+            return shortened;
+        }
+    }
+    // The changed words alone need more room.
+    without_middle(text, room)
+}
+
+/// Splits a text into its words, and the single characters between them.
+fn words(text: &str) -> Vec<&str> {
+    let mut words = Vec::new();
+    let mut rest = text;
+    while let Some(first) = rest.chars().next() {
+        let word_end = rest.find(|character| !is_in_word(Some(character))).unwrap_or(rest.len());
+        let (word, after) = rest.split_at(word_end.max(first.len_utf8()));
+        words.push(word);
+        rest = after;
+    }
+    words
 }
 
 /// Counts the characters that two texts have in common at their start and at their end.
