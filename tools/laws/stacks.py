@@ -7,6 +7,8 @@ and plans every stack. Strata gets no option and no site file, so it must also f
 Some repositories have layouts that Strata cannot guess. There it must name the directory of each stack that changes.
 Others are trees of Terragrunt. Each commit to those is applied unit by unit, so a changed output reaches its readers.
 
+First, it plants each error between stacks that `between.py` lists. `diff --fail-on errors` must stop them all.
+
 Needs `strata`, git, `tofu` and `terragrunt` on PATH. Give it no network.
 """
 
@@ -20,6 +22,7 @@ from concurrent.futures import ThreadPoolExecutor
 from dataclasses import dataclass
 from pathlib import Path
 
+import between
 import irregular
 import units
 from cases import check, commit, require, run
@@ -117,6 +120,7 @@ def law_of_units(rng: random.Random, top: Path, scratch: Path) -> list[str]:
 
 
 if __name__ == "__main__":
+    between.judge_all()
     counts = check(law, ["changed", "spared", "changed in an irregular layout", "changed unit", "spared unit"])
     if counts["needless"] > MOST_NEEDLESS * (counts["needless"] + counts["spared"]):
         sys.exit("Strata names too many stacks that do not change")

@@ -138,6 +138,12 @@ impl Origins {
         self.code.iter().flat_map(|it| it.text.split(|c: char| !c.is_alphanumeric() && c != '_'))
     }
 
+    /// Whether the code on the way may have a condition.
+    pub(crate) fn may_compare(&self) -> bool {
+        let signs = [" ? ", "==", "!=", "%{"];
+        self.code.iter().any(|code| signs.iter().any(|sign| code.text.contains(sign)))
+    }
+
     /// Returns those of a variable that no call sets.
     pub(crate) fn of_variable(view: View<'_>, node: Node, path: &[Step], span: Span) -> Self {
         let mut trace = view.configuration.trace_of(node, path).unwrap_or_default();

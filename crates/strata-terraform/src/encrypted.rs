@@ -19,6 +19,9 @@ const OF_SOPS: &str = "\"mac\": \"ENC[AES256_GCM,";
 
 const MARK: &str = "\0encrypted ";
 
+/// The stand-in for a file that is missing because git ignores it. Its values are just as unknown.
+pub(crate) const OF_IGNORED_FILE: &str = "\0encrypted ignored";
+
 /// For an encrypted file, returns a text that stands for it. That differs whenever the file does.
 pub(crate) fn stand_in(bytes: &[u8]) -> Option<String> {
     let is_encrypted = STARTS.iter().any(|it| bytes.starts_with(it))

@@ -255,7 +255,9 @@ impl<'m> Assignments<'m> {
             self.cover(None, kind, &unknown);
             let message = format!("`{}` is encrypted, so the variables are unknown", file.name());
             let hint = "to see their values, decrypt it";
-            self.messages.push(Diagnostic::warning("module-variable", message).hint(hint));
+            if **file.text() != *encrypted::OF_IGNORED_FILE {
+                self.messages.push(Diagnostic::warning("module-variable", message).hint(hint));
+            }
             let values = Map::default();
             return self.files.push(VariableFile { source: Arc::clone(file), kind, values });
         }

@@ -70,6 +70,12 @@ impl Item {
         own.flat_map(|(_, origins)| &origins.blocks).map(|(address, _)| address.as_str())
     }
 
+    /// Whether the code behind the unknown value at a path may compare values, and so choose by an unknown one.
+    #[doc(hidden)]
+    pub fn has_condition_behind(&self, path: &[Step]) -> bool {
+        self.unknowns.iter().any(|(own, origins)| own == path && origins.may_compare())
+    }
+
     /// Returns its value, with a string in place of each unknown value that names the causes.
     pub fn with_placeholders(&self) -> Result<Value, &Diagnostics> {
         Ok(replace_unknown(self.value.as_ref()?, &mut |path, unknown| {

@@ -37,6 +37,8 @@
 
 mod arguments;
 mod blocks;
+#[doc(hidden)]
+pub mod boundary;
 mod causes;
 mod check;
 mod cli_configuration;
@@ -51,6 +53,7 @@ mod explain;
 mod expression;
 mod functions;
 mod host;
+mod ignored;
 mod inputs;
 mod installed;
 mod instances;
@@ -93,6 +96,8 @@ pub use explain::{Assignment, Dependency};
 pub use expression::Expression;
 pub use functions::{altered_functions, functions};
 pub use host::Host;
+#[doc(hidden)]
+pub use ignored::is_ignored_and_absent;
 pub use inputs::{Input, Inputs, Purpose};
 pub use installed::{InstalledModule, called_directory, locked_versions};
 pub use items::{Item, ItemKind};

@@ -2,7 +2,7 @@
 //!
 //! `templatefile("boot.sh", { db = aws_db_instance.main.address })` is unknown as a whole. In a *sketch*, the
 //! attribute is the string `${aws_db_instance.main.address}`, so the lines of the template appear. A condition
-//! may take the wrong branch for such a string. So a sketch only illustrates a doubt, and never removes one.
+//! may take the wrong branch for such a string. So a sketch proves a change only if the text shows every stand-in.
 
 use std::collections::BTreeSet;
 

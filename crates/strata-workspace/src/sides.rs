@@ -1,11 +1,12 @@
 //! The two versions of the files that a diff compares.
 
+use std::collections::BTreeMap;
 use std::path::Path;
 use std::sync::Arc;
 
 use strata_diagnostics::{Diagnostic, Diagnostics};
 use strata_files::{Changes, Files};
-use strata_sources::{Revision, Version as GitVersion};
+use strata_sources::{Revision, Version as GitVersion, git};
 
 use crate::repository::revision_error;
 use crate::{Repository, Settings};
@@ -20,6 +21,7 @@ pub struct Sides {
     /// The files that differ.
     pub changes: Changes,
     revisions: [Arc<Revision>; 2],
+    versions: [GitVersion; 2],
 }
 
 impl Sides {
@@ -47,6 +49,7 @@ impl Sides {
         Ok(Self {
             names: versions.each_ref().map(name),
             changes,
+            versions: versions.clone(),
             revisions: revisions.map(Arc::new),
         })
     }
@@ -54,6 +57,43 @@ impl Sides {
     /// Returns the old files and the new ones.
     pub fn files(&self) -> [Arc<dyn Files>; 2] {
         self.revisions.clone().map(|revision| revision as Arc<dyn Files>)
+    }
+
+    /// Asks git for the new path of each renamed file. The paths start at the top of the repository.
+    pub(crate) fn renames(&self) -> BTreeMap<String, String> {
+        let mut arguments =
+            vec!["diff", "--find-renames", "--diff-filter=R", "--name-status", "-z"];
+        for version in &self.versions {
+            match version {
+                GitVersion::Commit(name) => arguments.push(name),
+                GitVersion::Staged => arguments.push("--cached"),
+                _ => {}
+            }
+        }
+        arguments.push("--");
+        // Git fails before the first commit, where nothing is renamed.
+        let output = git::run(Path::new(&self.changes.root), &arguments).unwrap_or_default();
+        let output = String::from_utf8_lossy(&output);
+        let fields: Vec<_> = output.split('\0').collect();
+        let mut renames = BTreeMap::new();
+        for [_status, old, new] in fields.as_chunks().0 {
+            renames.insert((*old).to_owned(), (*new).to_owned());
+        }
+        renames
+    }
+
+    /// Whether a new file may have a line that matches an extended regular expression. Markdown does not count.
+    pub(crate) fn may_contain(&self, pattern: &str) -> bool {
+        let [_, new] = &self.versions;
+        let version = match new {
+            GitVersion::Commit(name) => name,
+            GitVersion::Staged => "--cached",
+            _ => "--untracked",
+        };
+        let arguments = ["grep", "--quiet", "-I", "-E", "-e", pattern, version, "--", ":!*.md"];
+        let result = git::command(Path::new(&self.changes.root), &arguments).output();
+        // Git has status 1 if nothing matches.
+        !result.is_ok_and(|output| output.status.code() == Some(1))
     }
 
     /// Fails if git has failed during a read, so that files only seemed missing or broken.

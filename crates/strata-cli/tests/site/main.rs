@@ -3,6 +3,7 @@
 #![cfg(target_os = "linux")]
 
 mod backends;
+mod between_stacks;
 mod consumers;
 mod diff;
 mod editor;

@@ -290,7 +290,8 @@ fn what_was_not_compared_is_named() {
     let change = "echo 'unused = 1' >>shop/env/test.tfvars";
     has(&site.diff_after(4, change), "a value fails on both sides");
     assert_eq!(site.to_plan_after(change), ["shop:test"]);
-    has(&site.diff_after(4, "sed -i s/2/0/ shop/env/staging.tfvars"), "starts failing");
+    // The stack is a guess that evaluates on neither side, so its new error is only a doubt.
+    has(&site.diff_after(4, "sed -i s/2/0/ shop/env/staging.tfvars"), "may start failing");
 }
 
 #[test]

@@ -107,7 +107,11 @@ impl StackDefinition {
         inputs.workspace =
             self.workspace.clone().map_or(WorkspaceChoice::None, WorkspaceChoice::Named);
         for file in &self.var_files {
-            let source = variable_file(files, &repository.locate(file), sources)?;
+            let source = if repository.ignores(files, file) {
+                sources.add(repository.locate(file), crate::encrypted::OF_IGNORED_FILE.into())
+            } else {
+                variable_file(files, &repository.locate(file), sources)?
+            };
             inputs.options.push(Input::File(source));
         }
         let mut unknown = Vec::new();

@@ -15,6 +15,7 @@ use crate::early;
 
 /// The signs in the text of one module. They are the same for all stacks that have the module.
 #[derive(Debug, Default)]
+#[expect(clippy::struct_excessive_bools, reason = "they are independent")]
 pub(crate) struct ModuleTextScan {
     /// The `source` of each call of a local module, as written.
     pub(super) local_sources: Vec<String>,
@@ -24,6 +25,7 @@ pub(crate) struct ModuleTextScan {
     /// Whether the module gets the absolute path of a directory, other than to name a file below it.
     pub(super) has_absolute_path: bool,
     pub(super) uses_workspace: bool,
+    pub(super) reads_states: bool,
 }
 
 /// A set of exits: the known start of the path after each `..`. An empty exit may lead anywhere.
@@ -62,6 +64,7 @@ impl ModuleTextScan {
             if text.contains("dirname(") {
                 outlook.exits.allow_any_path();
             }
+            outlook.reads_states |= text.contains("terraform_remote_state");
             outlook.reads_files |= text.contains("file");
             outlook.has_absolute_path |= text.contains("abspath(")
                 || text.split("path.cwd").skip(1).any(|after| !after.starts_with("}/"));

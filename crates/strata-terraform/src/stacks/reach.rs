@@ -11,6 +11,7 @@ use crate::Mention;
 /// The files that a stack can read, as far as the text of its own files shows.
 #[derive(Debug, Default)]
 #[non_exhaustive]
+#[expect(clippy::struct_excessive_bools, reason = "they are independent")]
 pub struct Reach {
     /// The directories of its root module and its local modules.
     pub directories: BTreeSet<String>,
@@ -22,6 +23,8 @@ pub struct Reach {
     pub may_leave: bool,
     /// Whether the stack may call a function that reads files. Those files may name further ones.
     pub reads_files: bool,
+    /// Whether the stack may have a `terraform_remote_state`.
+    pub reads_states: bool,
     pub(super) uses_workspace: bool,
     pub(super) exits: Exits,
 }
@@ -60,6 +63,7 @@ impl Survey<'_> {
             let outlook = ModuleTextScan::of(&module.declared);
             reach.exits.extend(&outlook.exits);
             reach.reads_files |= outlook.reads_files;
+            reach.reads_states |= outlook.reads_states;
             reach.uses_workspace |= outlook.uses_workspace;
         }
         // The value of a variable may be a path too.

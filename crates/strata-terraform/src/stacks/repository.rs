@@ -59,6 +59,13 @@ impl Repository {
         }
     }
 
+    /// Whether a file is missing because git ignores it. Its path starts at the top.
+    #[doc(hidden)]
+    pub fn ignores(&self, files: &dyn Files, path: &str) -> bool {
+        let top = path::join(&path::join("/", &files.identity(".")), &files.identity(&self.top));
+        crate::is_ignored_and_absent(files, &top, &path::join(&top, path))
+    }
+
     /// Returns the part of a path below the scope, or all of a path outside it.
     ///
     /// Guesses use only this part. If the user is in `examples`, not every module there is an example.
@@ -85,6 +92,11 @@ impl Host for RepositoryHost {
         let real = path::join(&self.working_directory, &self.files.identity(path));
         let Some(from_top) = below(&self.top, &real) else { return false };
         from_top.split('/').all(|name| name != ".git")
+    }
+
+    fn is_unavailable(&self, path: &str) -> bool {
+        let absolute = path::join(&self.working_directory, path);
+        crate::is_ignored_and_absent(&*self.files, &self.top, &absolute)
     }
 
     fn working_directory(&self) -> String {

@@ -9,6 +9,7 @@ use super::frame::Frame;
 use super::merge::span_of;
 use super::session::Session;
 use super::{UNIT_FILE, bool_member, cloned_entries, entries_of, member, resolved, string_member};
+use crate::boundary::{Fallback, OutputRead, OutputSource};
 use crate::configuration::object;
 use crate::traces::Trace;
 use crate::{Cause, Source};
@@ -17,7 +18,7 @@ use crate::{Cause, Source};
 pub(super) struct DependencyBlock<'s> {
     name: Key,
     pub block: &'s Value,
-    /// The `config_path`, made absolute. It may also name the file in that directory.
+    /// The `config_path`, made absolute. It may also name a file, unless that is `terragrunt.hcl`.
     pub directory: String,
 }
 
@@ -44,11 +45,29 @@ pub(super) fn enabled<'s>(settings: &'s Map, start: &str) -> Vec<DependencyBlock
             dependencies.push(DependencyBlock {
                 name: entry.key,
                 block,
-                directory: resolved(start, path),
+                directory: directory_of(start, path),
             });
         }
     }
     dependencies
+}
+
+/// Lists the known paths of the `dependencies` block, which orders units without reading their outputs.
+pub(super) fn only_ordering<'s>(settings: &'s Map, start: &str) -> Vec<DependencyBlock<'s>> {
+    let name = Key::new("dependencies");
+    let Some(block) = settings.get(name) else { return Vec::new() };
+    let Some(paths) = member(block, "paths").and_then(Value::as_seq) else { return Vec::new() };
+    let mut dependencies = Vec::new();
+    for path in paths.iter().filter_map(Value::as_str) {
+        dependencies.push(DependencyBlock { name, block, directory: directory_of(start, path) });
+    }
+    dependencies
+}
+
+/// Resolves the path of a unit, which may name either its directory or its file.
+fn directory_of(start: &str, path: &str) -> String {
+    let absolute = resolved(start, path);
+    absolute.strip_suffix("/terragrunt.hcl").unwrap_or(&absolute).to_owned()
 }
 
 /// Lists the dependencies whose real outputs are used.
@@ -103,9 +122,46 @@ pub(super) fn note_outputs(frame: &Frame, blocks: &Map, start: &str) {
         for dependency in &dependencies {
             if name.is_none() || name == Some(dependency.name) {
                 let read = (dependency.directory.clone(), output.as_ref().map(Key::to_string));
-                frame.session.notes().footprint.outputs.insert(read);
+                let footprint = &mut frame.session.notes().footprint;
+                footprint.outputs.insert(read);
+                if let Some(output) = output {
+                    footprint.named_reads.push(OutputRead {
+                        address: format!("dependency.{}", dependency.name),
+                        source: OutputSource::Unit(dependency.directory.clone()),
+                        name: Some(output.to_string()),
+                        span: reference.span,
+                        fallback: fallback_for(dependency.block, output),
+                    });
+                }
             }
         }
+    }
+}
+
+/// Says when the mocks of a block stand in for a missing output in `terragrunt apply`.
+fn fallback_for(block: &Value, output: Key) -> Fallback {
+    if block.contains_unknown() {
+        return Fallback::Always;
+    }
+    let is_mocked = entries_of(member(block, "mock_outputs")).iter().any(|mock| mock.key == output);
+    let is_for_apply = match member(block, "mock_outputs_allowed_terraform_commands")
+        .and_then(Value::as_seq)
+    {
+        Some(commands) => {
+            commands.is_empty() || commands.iter().any(|command| command.as_str() == Some("apply"))
+        }
+        None => true,
+    };
+    let is_merged = match string_member(block, "mock_outputs_merge_strategy_with_state") {
+        Some(strategy) => strategy != "no_merge",
+        None => bool_member(block, "mock_outputs_merge_with_state") == Some(true),
+    };
+    if !is_mocked || !is_for_apply {
+        Fallback::Never
+    } else if is_merged {
+        Fallback::Always
+    } else {
+        Fallback::WithoutOutputs
     }
 }
 

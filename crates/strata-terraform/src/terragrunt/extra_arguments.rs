@@ -15,7 +15,7 @@ use crate::arguments::{self, Setting};
 use crate::review::ANY;
 use crate::traces::Traces;
 use crate::variable_files::variable_file;
-use crate::{Input, MentionKind};
+use crate::{Footprint, Host as _, Input, MentionKind};
 
 /// An option of `extra_arguments` that sets variables.
 pub(crate) enum Argument {
@@ -39,6 +39,7 @@ struct WrittenOption {
 /// A relative path starts in `module`.
 pub(super) fn read(
     config: &Config,
+    footprint: &Footprint,
     files: &dyn Files,
     module: &str,
     sources: &SourceMap,
@@ -47,7 +48,9 @@ pub(super) fn read(
     let mut arguments = Vec::new();
     for WrittenOption { setting, is_optional, list } in written_options(config) {
         let argument = match &setting {
-            Setting::File(name) if name.contains(ANY) => {
+            Setting::File(name)
+                if name.contains(ANY) || footprint.ignored_var_files.contains(name) =>
+            {
                 Argument::Unknown(None, traces.joined(&[&list]))
             }
             Setting::File(name) => {
@@ -98,6 +101,9 @@ pub(super) fn note_variable_files(config: &Config, session: &Session) {
     let start = &session.unit_directory;
     for option in written_options(config) {
         let Setting::File(name) = option.setting else { continue };
+        if !option.is_optional && session.machine.is_unavailable(&resolved(start, &name)) {
+            session.notes().footprint.ignored_var_files.insert(name.clone());
+        }
         if name.contains(ANY) {
             session.may_read_unseen(MentionKind::Function, start, &name);
         } else {

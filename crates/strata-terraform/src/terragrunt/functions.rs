@@ -194,6 +194,7 @@ impl FunctionContext {
             string_argument(arguments, 0)?
         };
         let mut directory = self.directory.as_str();
+        let mut searched = Vec::new();
         while let Some(from_top) = below(self.top(), directory)
             && !from_top.is_empty()
         {
@@ -204,10 +205,15 @@ impl FunctionContext {
             if is_git_directory || self.session.exists(&path) {
                 return Ok(Value::text(&path));
             }
+            searched.push(path);
         }
         let has_fallback = arguments.len() > 1;
         if has_fallback {
             return string_argument(arguments, 1).map(Value::string);
+        }
+        // The job that plans may supply a file that git ignores.
+        if searched.iter().any(|path| self.session.machine.is_unavailable(path)) {
+            return Ok(self.unknown_result("find_in_parent_folders"));
         }
         Err(FunctionError::new("no directory above has this file")
             .detail(format!(

@@ -63,7 +63,8 @@ impl Unit {
     ) -> Result<Handover, Diagnostics> {
         let config = self.config.as_ref().map_err(Clone::clone)?;
         let mut traces = self.traces.clone();
-        let arguments = extra_arguments::read(config, files, module, sources, &mut traces)?;
+        let arguments =
+            extra_arguments::read(config, &self.footprint, files, module, sources, &mut traces)?;
         let environment = extra_arguments::environment(config);
         let file = self.file.as_ref().map_err(Clone::clone)?;
         let mut locals = Vec::new();

@@ -92,6 +92,10 @@ pub struct Footprint {
     pub generation: Option<Generation>,
     /// The defaults of the calls of `get_env` for each variable that is not set. `None` is a call without one.
     pub(crate) defaults: BTreeMap<String, BTreeSet<Option<String>>>,
+    /// The references to single outputs among them.
+    pub(crate) named_reads: Vec<crate::boundary::OutputRead>,
+    /// The variable files that git ignores and that are missing, as `extra_arguments` names them.
+    pub(crate) ignored_var_files: BTreeSet<String>,
 }
 
 /// An evaluated unit.
@@ -244,7 +248,9 @@ impl Unit {
 
     fn dependencies(&self) -> Vec<DependencyBlock<'_>> {
         let Ok(config) = &self.config else { return Vec::new() };
-        dependency::enabled(&config.settings, &self.footprint.directory)
+        let mut dependencies = dependency::enabled(&config.settings, &self.footprint.directory);
+        dependencies.extend(dependency::only_ordering(&config.settings, &self.footprint.directory));
+        dependencies
     }
 
     /// Returns the `locals`, the `inputs` and the other settings of the unit.

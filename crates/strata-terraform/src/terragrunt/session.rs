@@ -218,7 +218,13 @@ impl Host for Session {
     }
 
     fn is_unavailable(&self, path: &str) -> bool {
-        !self.machine.may_read(&self.user_path(path))
+        let user_path = self.user_path(path);
+        let is_ignored = self.machine.is_unavailable(&user_path);
+        if is_ignored {
+            // A later change may add the file.
+            self.look_at(path);
+        }
+        is_ignored || !self.machine.may_read(&user_path)
     }
 
     fn is_repeatable(&self) -> bool {

@@ -69,6 +69,8 @@ impl StackComparer<'_> {
         block_settings::doubt_without_instances(&mut found.changes, sides);
         block_settings::mark_in_whole_blocks(&mut found.changes, sides);
         fates::doubt_errors_of_unknown_instances(&mut found.changes);
+        let refusals = fates::refusals(&found.changes, &sides.new, self.sources);
+        found.changes.extend(refusals);
         if !self.paths.is_empty() {
             // A difference outside the paths explains a concern just as well.
             let shown = ShownPaths::of(&found.changes);

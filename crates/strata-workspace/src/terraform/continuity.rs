@@ -85,7 +85,12 @@ fn drop_modules_of_units(
         if is_unit(stack) {
             let other_modules = other_survey.reach(stack).directories;
             let own_modules = survey.reach(stack).directories;
-            lost_modules.extend(&other_modules - &own_modules);
+            for module in other_modules {
+                // A unit that fails in one environment may still lead to its module in another.
+                if !own_modules.contains(&module) || !survey.has_backend(&module) {
+                    lost_modules.insert(module);
+                }
+            }
         }
     }
     stacks.retain(|stack| !(lost_modules.contains(&stack.directory) && is_root_only_here(stack)));

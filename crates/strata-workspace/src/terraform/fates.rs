@@ -3,11 +3,17 @@
 //! That is their *fate*: Terraform destroys, forgets, moves or imports them. If Strata cannot tell, the change gets a
 //! doubt instead. In an address, `[*]` stands for instances that are known only after apply.
 
+use std::cell::LazyCell;
+
+use strata_diagnostics::SourceMap;
+use strata_site::State;
 use strata_site::diff::{Change, Edit, Kind, ResourceFate};
 use strata_terraform::Item;
 
 use super::addresses::without_keys;
+use super::between;
 use super::plan::Plan;
+use super::side::EvaluatedSide;
 
 const UNKNOWN_INSTANCES: &str = "the instances are known only after apply";
 
@@ -35,6 +41,38 @@ pub(super) fn doubt_errors_of_unknown_instances(changes: &mut [Change]) {
             edit.doubt = Some(UNKNOWN_INSTANCES.to_owned());
         }
     }
+}
+
+/// Lists an error for each object that is destroyed, although its resource still has `prevent_destroy`.
+///
+/// Terraform does not protect an object whose resource block is gone.
+pub(super) fn refusals(
+    changes: &[Change],
+    new: &EvaluatedSide,
+    sources: &SourceMap,
+) -> Vec<Change> {
+    let module = LazyCell::new(|| new.module());
+    let mut refusals = Vec::new();
+    for Change { edit, .. } in changes {
+        if edit.fate != Some(ResourceFate::Destroyed) {
+            continue;
+        }
+        let block = without_keys(&new.plan.moves.destination(&edit.key));
+        if let Some(module) = &*module
+            && let Some(span) = module.prevents_destroy(&block)
+        {
+            let error = between::error(format!(
+                "`{}` has `prevent_destroy`, but would be destroyed",
+                edit.key
+            ))
+            .at(span, "")
+            .hint("keep the instance, add a `moved` block, or remove `prevent_destroy`");
+            let failed = State::failed(&error.into(), sources);
+            let key = format!("{block}.lifecycle");
+            refusals.extend(Change::between(&key, [&State::Missing, &failed], [sources; 2]));
+        }
+    }
+    refusals
 }
 
 fn add_to_removal(edit: &mut Edit, address: &str, new: &Plan) {

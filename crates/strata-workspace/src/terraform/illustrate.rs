@@ -5,9 +5,10 @@
 //! *stand-in*, as in `${aws_s3_bucket.logs.arn}/*`.
 //!
 //! So a doubt shows the sketch of each side. Where the sketches are equal or fail, a statement with other code shows
-//! that code. The doubt stays in both cases.
+//! that code. The doubt stays, unless the sketches have the same stand-ins in a text that differs.
 
 use std::cell::LazyCell;
+use std::collections::BTreeSet;
 
 use strata_diagnostics::{SourceMap, Span};
 use strata_files::OldAndNew;
@@ -148,6 +149,35 @@ struct SketchedPart<'i> {
     values: OldAndNew<&'i Value>,
 }
 
+/// The strings of a sketch, split into their stand-ins and the rest.
+#[derive(Default)]
+struct SketchedText {
+    stand_ins: BTreeSet<String>,
+    known: String,
+}
+
+impl SketchedText {
+    /// `causes` are the addresses of the unknown values. Any other `${…}` is text, as in a shell script.
+    fn of(value: &Value, causes: &BTreeSet<&str>) -> Self {
+        let mut text = Self::default();
+        for (_, leaf) in value.leaves() {
+            let mut rest = leaf.as_str().unwrap_or_default();
+            while let Some((before, inside)) = rest.split_once("${") {
+                text.known.push_str(before);
+                rest = inside;
+                if causes.iter().any(|cause| inside.starts_with(cause))
+                    && let Some((name, after)) = inside.split_once('}')
+                {
+                    text.stand_ins.insert(name.to_owned());
+                    rest = after;
+                }
+            }
+            text.known.push_str(rest);
+        }
+        text
+    }
+}
+
 /// Compares the sketches of the values that are unknown on some side.
 fn compare_sketches(sides: &OldAndNew<EvaluatedSide>, comparer: &StackComparer<'_>) -> Vec<Change> {
     let sketches = sides.as_ref().map(|side| by_address(side.sketch()));
@@ -176,7 +206,13 @@ fn compare_sketches(sides: &OldAndNew<EvaluatedSide>, comparer: &StackComparer<'
             let Some(part) = item.part_around(steps) else { continue };
             compared_paths.push(part.steps);
             let states = part.values.map(|value| State::Value(exact_numbers(value)));
-            changes.extend(doubts_between(new, part.steps, &states, comparer));
+            let mut differences = doubts_between(new, part.steps, &states, comparer);
+            if item.differs_in_known_text(&part) {
+                for change in &mut differences {
+                    change.edit.doubt = None;
+                }
+            }
+            changes.extend(differences);
         }
     }
     changes
@@ -195,6 +231,31 @@ impl<'i> SketchedItem<'i> {
             }
         }
         self.part_at(steps)
+    }
+
+    /// Whether a part changes whatever its unknown values are: they are the same, and the text around them is not.
+    ///
+    /// Each unknown value must show in the text. Otherwise it may decide a condition, which the sketch can get wrong.
+    fn differs_in_known_text(&self, part: &SketchedPart<'_>) -> bool {
+        let mut causes = BTreeSet::new();
+        for item in self.planned {
+            // The instance itself may not exist.
+            if item.address.contains("[*]") {
+                return false;
+            }
+            for steps in item.unknown_paths().filter(|steps| steps.starts_with(part.steps)) {
+                if item.causes(steps).is_empty() || item.has_condition_behind(steps) {
+                    return false;
+                }
+                causes.extend(item.causes(steps).iter().map(|cause| cause.address.as_str()));
+            }
+        }
+        let texts = part.values.map(|value| SketchedText::of(value, &causes));
+        let is_shown =
+            |cause: &&str| texts.new.stand_ins.iter().any(|name| name.starts_with(cause));
+        causes.iter().all(is_shown)
+            && texts.old.stand_ins == texts.new.stand_ins
+            && texts.old.known != texts.new.known
     }
 
     /// Returns both sketches at a path, unless the value has a secret or a sketch is incomplete.

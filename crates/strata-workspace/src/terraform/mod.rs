@@ -21,7 +21,9 @@
 mod account;
 mod addresses;
 mod any_workspace;
+mod between;
 mod block_settings;
+mod boundaries;
 mod changed;
 mod compare;
 mod continuity;
@@ -33,11 +35,13 @@ mod hiding;
 mod illustrate;
 mod kind;
 mod module;
+mod moved;
 mod outcome;
 mod pair;
 mod pairing;
 mod paths;
 mod plan;
+mod readers;
 mod revisions;
 mod side;
 mod site;
@@ -198,7 +202,14 @@ impl Stack {
         let recipes = OldAndNew::from_fn(|side| {
             // A module that is new or gone is empty on the other side. If neither side has it, loading reports that.
             let is_only_on_other_side = !exists[side] && exists[side.other()];
-            if is_only_on_other_side { None } else { Some(self.recipe(Some(&files[side]))) }
+            if is_only_on_other_side {
+                None
+            } else {
+                Some(
+                    self.recipe(Some(&files[side]))
+                        .map(|recipe| recipe.in_repository(&revisions.changes.root)),
+                )
+            }
         });
         let sides = EvaluatedSide::evaluate_both(recipes, Some(revisions));
         // A failure of git comes first, because it may have caused the errors of a side.
@@ -263,6 +274,7 @@ impl Stack {
             machine: Arc::clone(&self.machine),
             revision,
             absent_submodules: Vec::new(),
+            top: None,
             inputs,
             sources: Arc::clone(&self.sources),
         })

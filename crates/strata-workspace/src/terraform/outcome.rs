@@ -21,6 +21,8 @@ pub(super) struct StackOutcome {
     pub has_unread_code: bool,
     /// The addresses of the outputs that Strata has read. They are listed only if there is unread code.
     pub known_outputs: BTreeSet<String>,
+    /// Whether the old side has an error.
+    pub has_failed_before: bool,
 }
 
 impl StackOutcome {
@@ -61,6 +63,26 @@ impl StackOutcome {
             }
         }
         false
+    }
+
+    /// Whether any output may change.
+    pub(super) fn may_change_any_output(&self) -> bool {
+        self.changes.planned.iter().any(|change| {
+            let key = &change.edit.key;
+            self.has_unread_code || key == WHOLE_HOST || key.starts_with("output.")
+        })
+    }
+
+    /// Puts the errors of a guessed stack in doubt if it evaluates on neither side. The guess is then probably wrong.
+    pub(super) fn doubt_errors_of_wrong_guess(&mut self) {
+        if !self.has_failed_before {
+            return;
+        }
+        for Change { edit, .. } in &mut self.changes.planned {
+            if edit.kind == Kind::Fails && edit.doubt.is_none() {
+                edit.doubt = Some("the stack is a guess, and fails on both sides".to_owned());
+            }
+        }
     }
 
     /// Enters the verdicts on files in the ledger, and returns the changes.

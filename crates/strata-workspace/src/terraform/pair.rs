@@ -19,9 +19,11 @@ use strata_terraform::{Footprint, is_same_code, locked_versions};
 use strata_value::Value;
 
 use super::account::{FileAccount, StackPaths};
+use super::boundaries::Boundaries;
 use super::compare::{StackComparer, StackDifferences};
 use super::fetched::ModuleNotes;
 use super::hiding::{self, SecretInputs};
+use super::moved::changes_of_move;
 use super::outcome::StackOutcome;
 use super::paths::{LOCK_FILE, aliases, has_extension};
 use super::plan::LoadRecipe;
@@ -36,6 +38,9 @@ pub(super) struct DiffContext<'r> {
     pub site: &'r StackSite,
     pub revisions: &'r Sides,
     pub checkouts: &'r OldAndNew<Checkout>,
+    pub boundaries: &'r Boundaries<'r>,
+    /// The names of the stacks that had another name in the old revision.
+    pub moved_stacks: BTreeSet<String>,
     pub stack_paths: StackPaths,
     /// Says whether the user asks for an address.
     pub is_wanted: &'r (dyn Fn(&str) -> bool + Sync),
@@ -77,8 +82,10 @@ impl StackPair<'_> {
                 return StackOutcome::of_whole_stack(Kind::Removed, State::Missing, State::Missing);
             }
             (Ok(old), Ok(new)) => OldAndNew { old, new },
-            (Ok(_), Err(errors)) => {
-                return StackOutcome::of_whole_stack(Kind::Fails, State::Missing, failed(&errors));
+            (Ok(old), Err(errors)) => {
+                let outcome =
+                    StackOutcome::of_whole_stack(Kind::Fails, State::Missing, failed(&errors));
+                return StackOutcome { has_failed_before: has_error(&old), ..outcome };
             }
             (Err(errors), Ok(_)) => {
                 let kind = if exists.new { Kind::Recovers } else { Kind::Removed };
@@ -91,10 +98,35 @@ impl StackPair<'_> {
             }
         };
         let mut outcome = self.compare_sides(&sides, exists);
+        if let OldAndNew { old: Some(old), new: Some(new) } = self.stacks
+            && exists.old
+        {
+            outcome
+                .changes
+                .planned
+                .splice(..0, changes_of_move(OldAndNew { old, new }, self.context));
+        }
+        if self.stacks.old.is_none() {
+            outcome.has_failed_before = self.would_have_failed(&outcome);
+        }
         if !outcome.needs_plan() {
             self.add_other_environments(&mut outcome, &sides, exists);
         }
         outcome
+    }
+
+    /// Whether a new stack with errors would have had one in the old revision too. Then only the guess is new.
+    fn would_have_failed(&self, outcome: &StackOutcome) -> bool {
+        let has_new_error =
+            outcome.changes.planned.iter().any(|change| change.edit.kind == Kind::Fails);
+        // A new workspace is really new, and the old code need not know it.
+        if !has_new_error || self.stacks.new.is_none_or(|stack| stack.workspace.is_some()) {
+            return false;
+        }
+        let stacks = OldAndNew { old: self.stacks.new, new: None };
+        let recipes = StackPair { context: self.context, stacks }.recipes();
+        let sides = EvaluatedSide::evaluate_both(recipes, Some(self.context.revisions));
+        sides.old.is_ok_and(|old| has_error(&old))
     }
 
     /// Passes each address of each side that loads to `is_wanted`, and compares nothing.
@@ -168,6 +200,7 @@ impl StackPair<'_> {
             module_notes: ModuleNotes::of(sides),
             verdicts,
             has_unread_code,
+            has_failed_before: has_error(&sides.old),
             known_outputs: if has_unread_code {
                 output_addresses(&sides.new)
             } else {
@@ -250,7 +283,10 @@ impl StackPair<'_> {
             return None;
         }
         // The site file may be newer than the old revision, and list a variable file that did not exist yet.
-        let is_missing = |file: &String| !checkout.files.exists(&checkout.repository.locate(file));
+        let is_missing = |file: &String| {
+            let Checkout { files, repository, .. } = checkout;
+            !files.exists(&repository.locate(file)) && !repository.ignores(&**files, file)
+        };
         if side == DiffSide::Old && stack.var_files.iter().any(is_missing) {
             return None;
         }
@@ -263,16 +299,22 @@ impl StackPair<'_> {
     fn compare_lock_files(&self, verdicts: &mut FileVerdicts) -> Vec<Change> {
         let DiffContext { site, revisions, sources, .. } = self.context;
         let Some(stack) = self.stacks.new else { return Vec::new() };
-        let lock_file = site.repository.locate(&path::join(&stack.directory, LOCK_FILE));
-        let files = revisions.files();
-        let identities = files.each_ref().map(|files| files.identity(&lock_file));
-        let Some(verdict) = verdicts.files.iter_mut().find(|file| identities.contains(&file.path))
-        else {
+        let lock_files = self.stacks.map(|own| {
+            site.repository.locate(&path::join(&own.unwrap_or(stack).directory, LOCK_FILE))
+        });
+        let files = OldAndNew::from(revisions.files());
+        let identities = DiffSide::BOTH.map(|side| files[side].identity(&lock_files[side]));
+        if !verdicts.files.iter().any(|file| identities.contains(&file.path)) {
             return Vec::new();
-        };
-        let versions = files.map(|files| read_locked_versions(&*files, &lock_file, sources));
+        }
+        let versions = DiffSide::BOTH
+            .map(|side| read_locked_versions(&*files[side], &lock_files[side], sources));
         let [Some(old), Some(new)] = &versions else { return Vec::new() };
-        verdict.result = Ok(Evidence::Compared);
+        for verdict in &mut verdicts.files {
+            if identities.contains(&verdict.path) {
+                verdict.result = Ok(Evidence::Compared);
+            }
+        }
         Change::between("locked_providers", [old, new], [sources; 2])
     }
 }
@@ -304,6 +346,10 @@ fn doubt_about_failure(errors: &Diagnostics, sources: &SourceMap) -> Change {
     let reason = format!("a value fails on both sides: {}", first_message(errors));
     let location = State::failed(errors, sources).error().and_then(|error| error.location.clone());
     Change::doubtful(WHOLE_HOST, WHOLE_HOST, &reason, location)
+}
+
+fn has_error(side: &EvaluatedSide) -> bool {
+    side.plan.items.iter().any(|item| item.value.is_err())
 }
 
 fn first_message(errors: &Diagnostics) -> &str {

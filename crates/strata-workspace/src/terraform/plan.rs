@@ -11,9 +11,11 @@ use strata_diagnostics::{Diagnostics, SourceMap};
 use strata_eval::{Functions, Scope};
 use strata_files::Files;
 use strata_files::path;
+use strata_terraform::boundary::Boundary;
 use strata_terraform::stacks::{Checkout, OpenStack, StackDefinition};
 use strata_terraform::{
     Footprint, Host, Inputs, InstalledModule, Item, Module, Moves, RemoteCall, Review, has_module,
+    is_ignored_and_absent,
 };
 
 use super::no_module;
@@ -31,6 +33,8 @@ pub(super) struct LoadRecipe {
     pub revision: Option<Arc<dyn Files>>,
     /// The absolute paths of the git submodules whose files are unknown.
     pub absent_submodules: Vec<String>,
+    /// The absolute path of the repository, if only the revision and not the machine knows what git ignores.
+    pub top: Option<String>,
     pub inputs: Inputs,
     pub sources: Arc<SourceMap>,
 }
@@ -74,6 +78,7 @@ pub(super) struct PlanHost {
     machine: Arc<dyn Host>,
     revision: Option<Arc<dyn Files>>,
     absent_submodules: Vec<String>,
+    top: Option<String>,
     /// The directories of all modules, once they are loaded. Functions may always read there.
     module_directories: OnceLock<Vec<String>>,
     /// The paths that functions were allowed to read.
@@ -91,10 +96,16 @@ impl LoadRecipe {
             machine: Arc::clone(&stack.host),
             revision: None,
             absent_submodules: Vec::new(),
+            top: None,
             inputs: stack.inputs.clone(),
             sources: Arc::clone(&checkout.sources),
             stack: Some(stack),
         })
+    }
+
+    /// Makes the files unknown that git ignores in the repository at the absolute path `top`.
+    pub(super) fn in_repository(self, top: &str) -> Self {
+        Self { top: Some(top.to_owned()), ..self }
     }
 
     /// Returns the recipe for the variant of its stack that `reopen` makes. The recipe of a single module stays the same.
@@ -159,6 +170,7 @@ impl LoadRecipe {
             machine: Arc::clone(&self.machine),
             revision: self.revision.clone(),
             absent_submodules: self.absent_submodules.clone(),
+            top: self.top.clone(),
             module_directories: OnceLock::new(),
             looked_at: Mutex::default(),
         });
@@ -193,6 +205,12 @@ impl LoadRecipe {
 impl LoadedModule {
     pub(super) fn items(&mut self) -> Vec<Item> {
         self.module.items(&Scope::new().with_functions(&self.functions).keeping_marks())
+    }
+
+    /// See [`Module::boundary`].
+    pub(super) fn boundary(&mut self, top: &str, unit: Option<&Footprint>) -> Boundary {
+        let scope = Scope::new().with_functions(&self.functions).keeping_marks();
+        self.module.boundary(&scope, top, unit)
     }
 
     fn into_plan(mut self) -> Plan {
@@ -257,7 +275,19 @@ impl Host for PlanHost {
     }
 
     fn is_unavailable(&self, path: &str) -> bool {
-        self.absent_submodules.iter().any(|submodule| self.resolved(path).starts_with(submodule))
+        let is_ignored = match &self.top {
+            Some(top) => is_ignored_and_absent(
+                self.files(),
+                top,
+                &path::join(&self.working_directory(), path),
+            ),
+            None => self.machine.is_unavailable(path),
+        };
+        is_ignored
+            || self
+                .absent_submodules
+                .iter()
+                .any(|submodule| self.resolved(path).starts_with(submodule))
     }
 
     fn is_repeatable(&self) -> bool {

@@ -1,9 +1,10 @@
 //! Compares two revisions of all stacks of a repository.
 //!
-//! 1. Survey each revision, which reads its code without evaluating the modules. Pair the stacks by name (`pairing`).
+//! 1. Survey each revision, which reads its code without evaluating the modules. Pair the stacks (`moved`, `pairing`).
 //! 2. Find the stacks whose files show a way to a changed file (`changed`).
 //! 3. Evaluate and compare only these (`pair`). Each gives its differences, and a verdict on each changed file.
-//! 4. Put a stack in doubt if the change may reach it in a way that its evaluation does not show (`unseen`).
+//! 4. Check between the stacks (`between`). Put a stack in doubt if the change may reach it in a way that its
+//!    evaluation does not show (`unseen`, `readers`).
 //! 5. Judge the files that no stack has read (`coverage`), and combine all results into one diff.
 //!
 //! A *unit* is a stack that Terragrunt defines. Its *footprint* lists what Terragrunt has read for it.
@@ -12,17 +13,20 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
 use strata_diagnostics::{Diagnostic, Diagnostics, SourceMap, first_of};
-use strata_files::{OldAndNew, path};
+use strata_files::{DiffSide, OldAndNew, path};
 use strata_site::diff::{Diff, Gap, Ledger};
 use strata_site::parallel;
 use strata_terraform::stacks::{Listing, Repository, StackDefinition, Survey};
 use strata_terraform::{Footprint, ParsedModules};
 
 use super::account::StackPaths;
+use super::between::BetweenStacks;
+use super::boundaries::Boundaries;
 use super::changed::ChangedPaths;
 use super::coverage::{CombinedReach, StackCoverage};
 use super::fetched::ModuleNotes;
 use super::hiding::SecretInputs;
+use super::moved::follow_moves;
 use super::outcome::StackOutcome;
 use super::pair::{DiffContext, StackPair};
 use super::pairing::{PairedStack, StackChoice, pair_by_name};
@@ -63,6 +67,8 @@ struct SurveyedRevisions<'r> {
     found: &'r OldAndNew<FoundStacks>,
     /// All stacks of both revisions, whether they are selected or not.
     all: &'r [PairedStack<'r>],
+    /// The names of the stacks that the guess takes for examples or tests, but that have a backend and change.
+    examples: BTreeSet<String>,
 }
 
 impl StackSite {
@@ -87,6 +93,7 @@ impl StackSite {
         let mut found = self.stacks_of_both(&files, &surveys, &changed)?;
         let mut notes = Diagnostics::new();
         notes.extend(found.new.note.clone());
+        let likely_stacks = found.new.stacks.len();
         if matches!(choice, StackChoice::Selected(_)) {
             notes.extend(self.add_missing_stacks(
                 &mut found,
@@ -95,12 +102,20 @@ impl StackSite {
                 &changed,
             )?);
         }
-        let all = pair_by_name(&found);
+        let mut examples = BTreeSet::new();
+        if found.new.is_guessed {
+            examples
+                .extend(found.new.stacks[likely_stacks..].iter().map(|stack| stack.name.clone()));
+        }
 
         let checkouts = OldAndNew {
             old: self.checkout(&files.old, &parsed.old, sources),
             new: self.checkout(&files.new, &parsed.new, sources),
         };
+        let boundaries = Boundaries::new(&checkouts, &revisions.changes.root);
+        let moved_stacks = follow_moves(&mut found, &surveys, &changed, &boundaries, revisions);
+        let all = pair_by_name(&found);
+
         let secret_inputs = SecretInputs::of(&[
             (&found.old.stacks, &checkouts.old),
             (&found.new.stacks, &checkouts.new),
@@ -109,6 +124,8 @@ impl StackSite {
             site: self,
             revisions,
             checkouts: &checkouts,
+            boundaries: &boundaries,
+            moved_stacks,
             stack_paths: self.paths_of(&found, &revisions.changes.root),
             is_wanted: &|address| request.wants(address),
             paths: request.paths,
@@ -122,6 +139,7 @@ impl StackSite {
             surveys: &surveys,
             found: &found,
             all: &all,
+            examples,
         };
         surveyed.compare(choice, request, notes)
     }
@@ -174,11 +192,23 @@ impl SurveyedRevisions<'_> {
         let selected = choice.among(all, &site.repository, sources)?;
         let footprints: Vec<_> =
             all.iter().map(|paired| paired.new_footprint(&surveys.new)).collect();
-        let mut outcomes = self.compare_stacks(&selected, &affected);
+        let reads_states: Vec<_> = reaches
+            .iter()
+            .map(|reach| reach.new.as_ref().is_some_and(|reach| reach.reads_states))
+            .collect();
+        let mut outcomes = self.compare_stacks(&selected, &affected, reads_states.contains(&true));
+        let between = BetweenStacks {
+            context,
+            all,
+            reads_states: &reads_states,
+            examples: &self.examples,
+            loaded: OldAndNew::default(),
+        };
+        between.add_errors(&affected, &footprints, &mut outcomes);
         self.offer_addresses(&selected, request);
         revisions.check()?;
 
-        let explained = self.add_doubts(&footprints, &mut outcomes);
+        let explained = self.add_doubts(&between, &footprints, &mut outcomes);
         let outcomes = outcomes_of_selected(all, outcomes, &selected);
         let to_plan = self.stacks_to_plan(&selected, &outcomes);
         let units = self.units_among(&selected);
@@ -215,11 +245,12 @@ impl SurveyedRevisions<'_> {
         &self,
         selected: &[PairedStack<'_>],
         affected: &BTreeSet<&str>,
+        has_readers_of_states: bool,
     ) -> Vec<StackOutcome> {
         parallel::map_deep(self.all, |paired| {
             let is_selected = selected.iter().any(|other| other.name == paired.name);
-            // A unit that is not selected may have an output for one that is.
-            let is_needed = is_selected || self.is_unit(paired);
+            // A stack that is not selected may have an output for one that is.
+            let is_needed = is_selected || has_readers_of_states || self.is_unit(paired);
             if is_needed && affected.contains(paired.name) {
                 StackPair { context: self.context, stacks: paired.stacks }.compare()
             } else {
@@ -243,6 +274,7 @@ impl SurveyedRevisions<'_> {
     /// Returns the changed variable files that have put a stack in doubt, and so are no longer without a stack.
     fn add_doubts(
         &self,
+        between: &BetweenStacks<'_>,
         footprints: &[Option<Footprint>],
         outcomes: &mut [StackOutcome],
     ) -> BTreeSet<String> {
@@ -250,14 +282,44 @@ impl SurveyedRevisions<'_> {
         doubt_readers_of_open_files(outcomes);
         let mut explained = BTreeSet::new();
         if found.new.is_guessed {
+            outcomes.iter_mut().for_each(StackOutcome::doubt_errors_of_wrong_guess);
             for file in ChangedVariableFile::among(changed, context, surveys, found) {
-                if file.add_doubts(all, footprints, &surveys.new, outcomes) {
+                if !self.goes_with_its_stacks(&file.path)
+                    && file.add_doubts(all, footprints, &surveys.new, outcomes)
+                {
                     explained.insert(file.path);
                 }
             }
         }
         doubt_readers_of_outputs(all, footprints, outcomes);
+        while between.doubt_readers_of_states(outcomes) {
+            doubt_readers_of_outputs(all, footprints, outcomes);
+        }
         explained
+    }
+
+    /// Whether a variable file comes or goes only because the stacks that get it move or are retired.
+    fn goes_with_its_stacks(&self, file: &str) -> bool {
+        let DiffContext { site, checkouts, moved_stacks, .. } = self.context;
+        let exists =
+            checkouts.as_ref().map(|checkout| checkout.files.exists(&site.repository.locate(file)));
+        if exists.old && exists.new {
+            return false;
+        }
+        let side = if exists.old { DiffSide::Old } else { DiffSide::New };
+        let mut has_stack = false;
+        for paired in self.all {
+            let Some(stack) = paired.stacks[side] else { continue };
+            if !self.surveys[side].assignments(stack).any(|(own, _)| own == file) {
+                continue;
+            }
+            let is_retired = !paired.stacks.new.is_some_and(|stack| checkouts.new.has(stack));
+            if !is_retired && !moved_stacks.contains(paired.name) {
+                return false;
+            }
+            has_stack = true;
+        }
+        has_stack
     }
 
     /// Returns the positions of the selected stacks that need a plan and still exist.

@@ -228,6 +228,11 @@ impl EvaluatedSide {
         })
     }
 
+    /// Loads the module again, without evaluating it.
+    pub(super) fn module(&self) -> Option<strata_terraform::Module> {
+        Some(self.recipe.as_ref()?.load().ok()?.module)
+    }
+
     /// Returns the sketch if a comparison has needed it, and no items otherwise.
     pub(super) fn sketch_if_made(&self) -> &[Item] {
         self.sketched.get().map_or(&[], Vec::as_slice)

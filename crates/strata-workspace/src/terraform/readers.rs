@@ -1,0 +1,150 @@
+//! Connects the stacks that read outputs with the stacks that have them.
+//!
+//! A unit names the directory of its `dependency`, and a `terraform_remote_state` names the backend of a stack.
+
+use std::sync::Arc;
+
+use strata_diagnostics::Diagnostic;
+use strata_files::{DiffSide, path};
+use strata_terraform::boundary::{Likeness, OutputRead, OutputSource};
+use strata_terraform::stacks::StackDefinition;
+
+use super::between::{BetweenStacks, Finding, error};
+use super::boundaries::StackBoundary;
+use super::outcome::StackOutcome;
+use super::pairing::PairedStack;
+
+impl BetweenStacks<'_> {
+    /// Puts the stacks in doubt that read a changing output through `terraform_remote_state`.
+    ///
+    /// Returns whether there was such a stack, whose own outputs may then change too.
+    pub(super) fn doubt_readers_of_states(&self, outcomes: &mut [StackOutcome]) -> bool {
+        if !self.reads_states.contains(&true) {
+            return false;
+        }
+        let mut sources = Vec::new();
+        for (position, paired) in self.all.iter().enumerate() {
+            // The state of a retired stack stays as it is.
+            if outcomes[position].may_change_any_output()
+                && let Some(boundary) = self.boundary(DiffSide::New, paired)
+            {
+                sources.push((position, boundary));
+            }
+        }
+        let mut has_new_doubts = false;
+        for (position, paired) in self.all.iter().enumerate() {
+            if sources.is_empty() || !self.reads_states[position] || outcomes[position].needs_plan()
+            {
+                continue;
+            }
+            let Some(reader) = self.boundary(DiffSide::New, paired) else { continue };
+            for (source, boundary) in &sources {
+                if reads_changing_output(&reader, boundary, &outcomes[*source]) {
+                    let name = self.all[*source].name;
+                    let reason = format!("it reads an output of `{name}` that may change");
+                    outcomes[position].add_doubt(&reason);
+                    has_new_doubts = true;
+                }
+            }
+        }
+        has_new_doubts
+    }
+
+    /// Finds the outputs that a stack needs, and that their stack lacks since this change.
+    pub(super) fn missing_outputs(
+        &self,
+        old: Option<&StackBoundary>,
+        new: &StackBoundary,
+    ) -> Vec<Finding> {
+        let mut findings = Vec::new();
+        for read in &new.reads {
+            let Some(name) = &read.name else { continue };
+            if let Some(error) = self.missing_output(read, name)
+                && !old.is_some_and(|old| self.may_have_failed_before(old, name))
+            {
+                findings.push(Finding { key: read.address.clone(), error });
+            }
+        }
+        findings
+    }
+
+    fn missing_output(&self, read: &OutputRead, name: &str) -> Option<Diagnostic> {
+        let sources = self.sources_of(DiffSide::New, read);
+        for paired in &sources {
+            let source = self.boundary(DiffSide::New, paired)?;
+            // Generated code that is unknown may declare an output, but hardly one that has just left the module.
+            let is_sure = !source.has_unread_code || self.has_output(DiffSide::Old, paired, name);
+            let is_missing = source.has_module && is_sure && !source.outputs.contains(name);
+            if !is_missing || !read.is_required(!source.outputs.is_empty(), self.context.sources) {
+                return None;
+            }
+        }
+        let source = sources.first()?.name;
+        Some(
+            error(format!("`{source}` has no output `{name}`"))
+                .at(read.span, "")
+                .hint("keep an output until no stack reads it"),
+        )
+    }
+
+    /// Whether the old version of a stack already read an output of this name, which no stack was known to have.
+    fn may_have_failed_before(&self, old: &StackBoundary, name: &str) -> bool {
+        for read in &old.reads {
+            if read.name.as_deref() == Some(name) && read.is_required(true, self.context.sources) {
+                let sources = self.sources_of(DiffSide::Old, read);
+                if !sources.iter().any(|source| self.has_output(DiffSide::Old, source, name)) {
+                    return true;
+                }
+            }
+        }
+        false
+    }
+
+    fn has_output(&self, side: DiffSide, paired: &PairedStack<'_>, name: &str) -> bool {
+        self.boundary(side, paired).is_some_and(|boundary| boundary.outputs.contains(name))
+    }
+
+    /// Lists the stacks that a read is known to lead to. Several may share a directory or a backend.
+    fn sources_of(&self, side: DiffSide, read: &OutputRead) -> Vec<&PairedStack<'_>> {
+        let mut sources = Vec::new();
+        match &read.source {
+            OutputSource::Unit(directory) => {
+                for paired in self.all {
+                    if paired.stacks[side].is_some_and(|stack| self.absolute(stack) == *directory) {
+                        sources.push(paired);
+                    }
+                }
+            }
+            OutputSource::State(state) => {
+                for (paired, boundary) in self.all_boundaries(side) {
+                    if boundary.state.likeness_of_places(state) == Likeness::Same {
+                        sources.push(*paired);
+                    }
+                }
+            }
+            _ => {}
+        }
+        sources
+    }
+
+    /// Returns the absolute path of a stack's directory.
+    pub(super) fn absolute(&self, stack: &StackDefinition) -> String {
+        path::join(&self.context.revisions.changes.root, &stack.directory)
+    }
+}
+
+fn reads_changing_output(
+    reader: &StackBoundary,
+    source: &Arc<StackBoundary>,
+    source_outcome: &StackOutcome,
+) -> bool {
+    for read in &reader.reads {
+        if let OutputSource::State(state) = &read.source
+            && state.is_likely(&source.state)
+            && source_outcome.may_change_output(read.name.as_deref())
+        {
+            return true;
+        }
+    }
+    false
+}
