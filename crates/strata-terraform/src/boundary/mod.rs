@@ -80,8 +80,11 @@ impl Module {
     #[doc(hidden)]
     pub fn boundary(&mut self, scope: &Scope<'_>, top: &str, unit: Option<&Footprint>) -> Boundary {
         let mut missing = self.missing_modules();
-        if unit.is_some_and(|unit| !unit.has_assumed_source) {
+        if let Some(unit) = unit
+            && !unit.has_assumed_source
+        {
             missing.extend(self.missing_paths_of_unit(top));
+            missing.retain(|file| !unit.optional_dependencies.contains(path::parent(&file.path)));
         }
         let configuration = &self.configuration;
         let declared = &configuration.modules[0].declarations;

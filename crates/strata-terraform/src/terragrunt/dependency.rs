@@ -110,6 +110,14 @@ fn with_outputs(session: &Session, entry: &Entry) -> Value {
 
 /// Notes the outputs of other units that the file of a frame reads.
 pub(super) fn note_outputs(frame: &Frame, blocks: &Map, start: &str) {
+    for DependencyBlock { block, directory, .. } in enabled(blocks, start) {
+        let may_be_disabled = member(block, "enabled").is_some_and(|flag| !flag.is_known());
+        let may_skip =
+            member(block, "skip_outputs").is_some_and(|flag| flag.as_bool() != Some(false));
+        if may_be_disabled || may_skip {
+            frame.session.notes().footprint.optional_dependencies.insert(directory);
+        }
+    }
     let dependencies = unmocked(blocks, start);
     for reference in frame.file.references() {
         if reference.root != Key::new("dependency") {

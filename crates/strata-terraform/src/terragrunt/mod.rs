@@ -94,6 +94,8 @@ pub struct Footprint {
     pub(crate) defaults: BTreeMap<String, BTreeSet<Option<String>>>,
     /// The references to single outputs among them.
     pub(crate) named_reads: Vec<crate::boundary::OutputRead>,
+    /// The directories of the dependencies that may be disabled or set `skip_outputs`. They need not exist.
+    pub(crate) optional_dependencies: BTreeSet<String>,
     /// The variable files that git ignores and that are missing, as `extra_arguments` names them.
     pub(crate) ignored_var_files: BTreeSet<String>,
 }
