@@ -32,7 +32,8 @@ def seconds(command: list[str], directory: Path) -> float:
     return time.perf_counter() - start
 
 
-def measure(strata: str, directory: Path, task: str, hosts: int, turns: int) -> None:
+def measure(strata: str, directory: Path, task: str, turns: int) -> None:
+    hosts = subprocess.run([strata, "hosts"], cwd=directory, capture_output=True, check=True).stdout.count(b"\n")
     text = subprocess.run([strata, *TABLE], cwd=directory, capture_output=True, check=False).stdout
     headlines = re.findall(rb"(\d+) of \d+ values differ between (\d+)", text)
     if sum(int(count) for _, count in headlines) != hosts or any(rows == b"0" for rows, _ in headlines):
@@ -59,19 +60,19 @@ def main() -> None:
         files = ["values.yaml", *(f"values-{name}.yaml" for name in ENVIRONMENTS)]
         for chart in range(100):
             write_layers(rng, Path(scratch, f"charts/chart{chart}"), files, services=24)
-        measure(strata, Path(scratch, "charts"), "100 charts", 500, options.turns)
+        measure(strata, Path(scratch, "charts"), "100 charts", options.turns)
 
         write_values(rng, Path(scratch, "chart/values.yaml"), list(range(24)))
         for number in range(500):
             write_values(rng, Path(scratch, f"chart/values-e{number}.yaml"), sorted(rng.sample(range(24), 6)))
-        measure(strata, Path(scratch, "chart"), "one chart", 500, options.turns)
+        measure(strata, Path(scratch, "chart"), "one chart", options.turns)
 
         sizes = ["--hosts", str(options.hosts), "--keys", "5000", "--modules", "60", "--levels", "12", "--plant", "0"]
         generator = PROJECT / "tools/generated-sites/gen_site.py"
         subprocess.run([sys.executable, generator, f"{scratch}/hiera", "--seed", "1", *sizes], check=True)
         site = Path(scratch, "hiera/site")
         subprocess.run([sys.executable, PROJECT / "benches/generators/real_facts.py", site / "facts"], check=True)
-        measure(strata, site, "Hiera", options.hosts, options.turns)
+        measure(strata, site, "Hiera", options.turns)
 
 
 if __name__ == "__main__":

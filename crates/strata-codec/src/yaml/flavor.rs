@@ -5,7 +5,8 @@
 #[non_exhaustive]
 pub enum Flavor {
     /// The YAML 1.2 core schema, plus merge keys. Dates are strings. Numbers that do not fit in 64
-    /// bits are exact integers or 512-bit floats.
+    /// bits are exact integers or 512-bit floats. A hash such as `12e34567`, whose exponent would
+    /// exceed the limit, is a string.
     Core,
     /// Like [`Flavor::Core`], but `<<` is an ordinary key and keys must be strings. Duplicate keys,
     /// further documents, non-core or mismatched tags, infinity and NaN are errors.

@@ -38,7 +38,15 @@ impl<'t> Scalar<'t> {
     #[inline]
     pub(super) fn plain(text: &'t str, flavor: Flavor) -> Result<Self, ScalarError> {
         match flavor {
-            Flavor::Core => core::scalar(text),
+            Flavor::Core => match core::scalar(text) {
+                // A hash such as `12e34567`. Go, Python and Ruby read it as a string, and so write it without quotes.
+                Err(ScalarError::NumberLimit(NumberLimit::Exponent))
+                    if text.bytes().all(|byte| byte.is_ascii_hexdigit()) =>
+                {
+                    Ok(Self::Text(text))
+                }
+                scalar => scalar,
+            },
             Flavor::Strict => match core::scalar(text)? {
                 Self::Float(n) if !n.is_finite() => Err(ScalarError::NotFinite),
                 scalar => Ok(scalar),

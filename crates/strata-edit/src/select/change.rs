@@ -317,6 +317,11 @@ impl Outline {
             _ if is_block => Err(None),
             (Form::List(_), None) if at.missing == [Segment::Append] => entry(Vec::new()),
             (_, None) if at.missing == [Segment::Append] && node.is_null() => entry(Vec::new()),
+            // A lower layer may have the list, and a map with the key `0` would replace it.
+            (_, Some(names)) if starts_map_with_digit(&names, node.is_null()) => skipped(
+                format!("this file lacks the list in `{}`", Selector(at.missing.to_vec())),
+                "set the list as a whole, or a map if the digit is a key",
+            ),
             (Form::Map(_), Some(names)) => entry(names),
             (_, Some(names)) if node.is_null() => entry(names),
             (Form::Opaque | Form::Scalar(_), _) => {
@@ -325,6 +330,12 @@ impl Outline {
             _ => Err(None),
         }
     }
+}
+
+/// Whether adding these nested keys would make a new map for a single digit, which rather is a position in a list.
+fn starts_map_with_digit(names: &[String], is_first_map_new: bool) -> bool {
+    let mut of_new_maps = names.iter().skip(usize::from(!is_first_map_new));
+    of_new_maps.any(|name| matches!(name.as_bytes(), [b'0'..=b'9']))
 }
 
 fn choices(it: &Match<'_>) -> String {

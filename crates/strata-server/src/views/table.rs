@@ -240,13 +240,8 @@ impl View for TableView<'_> {
         let names: Vec<_> = self.context.site().host_names.iter().map(String::as_str).collect();
         let words = self.context.words();
         let mut text = Vec::new();
-        ValueTable::write_csv(
-            std::slice::from_ref(&self.table),
-            &names,
-            |row| words.matches(&row.path),
-            &mut text,
-        )
-        .ok()?;
+        ValueTable::write_csv(&[(&self.table, &names)], |row| words.matches(&row.path), &mut text)
+            .ok()?;
         Some(Table::of_text("table", &String::from_utf8_lossy(&text)))
     }
 }

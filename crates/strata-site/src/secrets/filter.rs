@@ -223,7 +223,7 @@ impl Filter<'_> {
 
     fn hidden_value(&self, place: &Place, value: &Value, search: &TextSearch<'_>) -> Value {
         if let Some(map) = value.as_map() {
-            if map.iter().any(|entry| search.finds(&entry.key.to_string())) {
+            if map.iter().any(|entry| search.finds_in_key(&entry.key.to_string())) {
                 return placeholder(value);
             }
             return Value::map(map.map_values(|_, entry| {

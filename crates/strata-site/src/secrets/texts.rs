@@ -22,6 +22,8 @@ pub(crate) struct TextSearch<'t> {
     searched: Vec<&'t str>,
     /// Finds the `searched` ones. `None` if there are too many texts to search for. Then every text counts as hidden.
     parts: Option<AhoCorasick>,
+    /// Whether a key that is a plain word, such as `vault`, passes for a coincidence.
+    spares_plain_keys: bool,
 }
 
 impl<'t> TextSearch<'t> {
@@ -30,7 +32,17 @@ impl<'t> TextSearch<'t> {
         let is_searched =
             |text: &&str| text.len() >= MIN_CONTAINED_BYTES && !content::is_secret(text);
         let searched: Vec<_> = texts.iter().map(String::as_str).filter(is_searched).collect();
-        Self { texts, parts: AhoCorasick::new(&searched).ok(), searched }
+        Self { texts, parts: AhoCorasick::new(&searched).ok(), searched, spares_plain_keys: false }
+    }
+
+    /// Makes a search for whole values, in which one such key would hide all the values beside it.
+    pub(crate) fn sparing_plain_keys(texts: &'t HashSet<String>) -> Self {
+        Self { spares_plain_keys: true, ..Self::new(texts) }
+    }
+
+    /// Like [`Self::finds`], for the key of a map.
+    pub(crate) fn finds_in_key(&self, key: &str) -> bool {
+        !(self.spares_plain_keys && is_plain_word(key)) && self.finds(key)
     }
 
     /// Like [`Self::finds`], for a sentence of Strata's own. A plain word counts only in quotes or brackets there.

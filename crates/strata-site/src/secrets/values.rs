@@ -18,7 +18,10 @@ impl PublishingFilter<'_> {
     /// Returns a marker for the names and the texts that it has collected.
     pub(crate) fn value_marker(&mut self) -> ValueMarker<'_> {
         self.hidden_texts.retain(|text| !is_placeholder(text));
-        ValueMarker { filter: &self.filter, search: TextSearch::new(&self.hidden_texts) }
+        ValueMarker {
+            filter: &self.filter,
+            search: TextSearch::sparing_plain_keys(&self.hidden_texts),
+        }
     }
 }
 

@@ -77,8 +77,9 @@ pub(super) fn base_in(directory: &Directory<'_>, convention: Convention) -> Base
         Convention::AspNet => directory.aspnet_environments(),
         _ => directory.node_environments(&mut base.warnings),
     };
-    // The base has the files with which all environments start.
-    base.files = environments.values().next().cloned().unwrap_or_default();
+    // The base has the files with which all environments start, up to the first that is named after one.
+    let first = environments.values().next().into_iter().flatten();
+    base.files = first.take_while(|file| !is_of_environment(file, convention)).cloned().collect();
     for files in environments.values() {
         let shared = base.files.iter().zip(files).take_while(|(one, other)| one == other).count();
         base.files.truncate(shared);
@@ -87,6 +88,15 @@ pub(super) fn base_in(directory: &Directory<'_>, convention: Convention) -> Base
         base.environments.insert(name, files[base.files.len()..].to_vec());
     }
     base
+}
+
+fn is_of_environment(file: &str, convention: Convention) -> bool {
+    let name = file.rsplit('/').next().unwrap_or(file);
+    match convention {
+        Convention::Spring => name.starts_with("application-"),
+        Convention::AspNet => aspnet_environment(name) != Some(""),
+        _ => !name.starts_with("default."),
+    }
 }
 
 /// The files of each environment, lowest first, by its name.
@@ -322,6 +332,8 @@ pub(crate) struct ConventionTable {
     pub(super) convention: Convention,
     /// The directory of the files, from that of the site file.
     pub(super) directory: String,
+    /// The environments that exist even without a file of their own.
+    always: Vec<String>,
 }
 
 impl ConventionTable {
@@ -334,9 +346,10 @@ impl ConventionTable {
         let has_patterns = !(written.files.is_empty()
             && written.exclude.is_empty()
             && written.only.is_empty()
-            && written.always.is_empty());
+            && written.always.keys().all(|variable| variable == "environment"));
         let (Some(directory), false) = (&written.directory, has_patterns) else {
-            let hint = "give it a `directory`, and besides that only a `name`";
+            let hint =
+                "give it a `directory`, and besides that only a `name` and `always.environment`";
             return Err(TableError::new("a table with a `convention` finds its own files", hint));
         };
         // Spring takes the profiles from the end of the name.
@@ -346,7 +359,9 @@ impl ConventionTable {
             let hint = "write a `name` such as `api:{environment}`";
             return Err(TableError::new("the `name` does not end in `:{environment}`", hint));
         }
-        Ok(Self { convention, directory: path::join(".", directory.trim_end_matches('/')) })
+        let directory = path::join(".", directory.trim_end_matches('/'));
+        let always = written.always.values().flatten().cloned().collect();
+        Ok(Self { convention, directory, always })
     }
 
     /// Lists the environments and the warnings. `name` has a [`PLACEHOLDER`] for the name of each.
@@ -360,7 +375,14 @@ impl ConventionTable {
         let names = visible.list(&path::join(top, &self.directory), Entries::Files);
         let names = names.ok().flatten().unwrap_or_default();
         let directory = Directory { files: &visible, top, path: &self.directory, names: &names };
-        let base = base_in(&directory, self.convention);
+        let mut base = base_in(&directory, self.convention);
+        let on_top = match self.convention {
+            Convention::NodeConfig => directory.node_files("local"),
+            _ => Vec::new(),
+        };
+        for name in &self.always {
+            base.environments.entry(name.clone()).or_insert_with(|| on_top.clone());
+        }
         let mut environments = guess::environments(std::slice::from_ref(&base));
         for environment in &mut environments {
             environment.name = name.replace(PLACEHOLDER, &environment.name);

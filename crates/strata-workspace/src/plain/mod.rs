@@ -129,6 +129,7 @@ impl PlainSite {
             let bases = self.bases(files)?;
             let mut notes = self.note(&bases).map(Diagnostics::from).unwrap_or_default();
             notes.extend(bases.iter().flat_map(|base| base.warnings.clone()));
+            notes.extend(self.helmfile_warning(files));
             (guess::environments(&bases), notes)
         } else {
             listed::environments(&self.tables, files, self.directory())?
@@ -153,6 +154,17 @@ impl PlainSite {
         Some(Diagnostic::info("site-found", message))
     }
 
+    /// A Helmfile adds its own files to the charts, so a guess beside one is rarely complete.
+    fn helmfile_warning(&self, files: &dyn Files) -> Option<Diagnostic> {
+        let names = ["helmfile.yaml", "helmfile.yml", "helmfile.yaml.gotmpl"];
+        let helmfile =
+            names.map(|name| self.locate(name)).into_iter().find(|path| files.exists(path))?;
+        let message = format!("the guess lacks the values that `{}` adds", one_line(&helmfile));
+        let hint =
+            "list the files of each release in `strata.toml`; the manual has a script for that";
+        Some(Diagnostic::warning("settings-unknown", message).hint(hint))
+    }
+
     /// Describes a guess, for example as "2 environments on top of `config/default.yaml`".
     fn description(&self, bases: &[Base]) -> Option<String> {
         let environments = count(bases.iter().map(|base| base.environments.len()).sum(), NOUN);
@@ -165,6 +177,9 @@ impl PlainSite {
         Some(match with_files.len() {
             1 if bases.len() > 1 => format!("{environments}, some on top of `{first}`"),
             1 => format!("{environments} on top of `{first}`"),
+            all if bases.len() > all => {
+                format!("{environments}, some on top of {all} files such as `{first}`")
+            }
             all => format!("{environments} on top of {all} files such as `{first}`"),
         })
     }

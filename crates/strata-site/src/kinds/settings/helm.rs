@@ -3,7 +3,7 @@
 //! Helm uses go-yaml 2. That has the booleans of YAML 1.1 and the integers of Go, and ignores each
 //! underscore in a number. Dates and `12:30` stay strings.
 
-use strata_value::Value;
+use strata_value::{BigNumber, Kind, Value};
 
 /// Returns the value that Helm reads for a scalar, given its text in the file.
 pub(crate) fn read(value: &Value, written: Option<&str>) -> Value {
@@ -15,14 +15,23 @@ pub(crate) fn read(value: &Value, written: Option<&str>) -> Value {
 
 /// Whether the reading depends on the spelling. An integer may be written as `0644`.
 pub(crate) fn may_differ(value: &Value) -> bool {
-    value.as_int().is_some() || value.as_str().and_then(unquoted).is_some()
+    matches!(value.kind(), Kind::Int(_) | Kind::Big(BigNumber::Integer(_)))
+        || value.as_str().and_then(unquoted).is_some()
 }
 
-/// Returns the boolean or the number that Helm reads, or `None` for a string.
+/// Whether a scalar is hexadecimal and exceeds 64 bits, as a hash or the address of a wallet does.
+pub(super) fn is_long_hex(text: &str) -> bool {
+    text.strip_prefix("0x").is_some_and(|digits| {
+        digits.trim_start_matches('0').len() > 16 && digits.chars().all(|c| c.is_ascii_hexdigit())
+    })
+}
+
+/// Returns what Helm reads, or `None` if that is the string that YAML 1.2 reads too.
 fn unquoted(text: &str) -> Option<Value> {
     match text {
         "y" | "Y" | "yes" | "Yes" | "YES" | "on" | "On" | "ON" => Some(Value::bool(true)),
         "n" | "N" | "no" | "No" | "NO" | "off" | "Off" | "OFF" => Some(Value::bool(false)),
+        _ if is_long_hex(text) => Some(Value::string(text)),
         _ if text.starts_with(|c: char| c.is_ascii_digit() || c == '+' || c == '-') => {
             number(&text.replace('_', ""))
         }

@@ -31,7 +31,8 @@ pub(super) fn lost_digits(file: &SourceFile, whole: &Value) -> Vec<Diagnostic> {
     whole.visit(&mut |path, value| {
         let text = written(file, value).filter(|_| value.as_str().is_none()).unwrap_or_default();
         let has_leading_zero = text.starts_with('0') && has_digits(text, 10);
-        if has_leading_zero && difference(text, false).is_some() || is_lossy_name(path, text) {
+        let is_octal = has_leading_zero && difference(text, false).is_some();
+        if is_octal || is_lossy_name(path, text) || helm::is_long_hex(text) {
             let message = "YAML reads this as a number, which does not keep its digits";
             let warning = Diagnostic::warning("yaml-unintended", message);
             warnings.push(warning.at(span(value.origin()), "").hint("put it in quotes"));

@@ -183,7 +183,7 @@ impl EditFinder<'_> {
             let first_edit = self.edits.len();
             self.compare_values(&member_path, Some(member.old), Some(member.new));
             let edits = &mut self.edits[first_edit..];
-            if is_one_block {
+            if is_one_block && !is_value(self.key) {
                 add_member_name(edits, &member_path, Key::new(""), &Value::NULL);
             } else if let Some(name) = name_to_show(&names, positions) {
                 add_member_name(edits, &member_path, name.key, &name.value);
@@ -234,6 +234,15 @@ fn redacted_state(value: Option<&Value>) -> State {
     match value {
         Some(value) => State::Value(redacted(value)),
         None => State::Missing,
+    }
+}
+
+/// Whether an address of Terraform names a value or the arguments of a call. Those have no blocks.
+fn is_value(address: &str) -> bool {
+    match address.split_once('.') {
+        Some(("var" | "local" | "output", _)) => true,
+        Some(("module", call)) => !call.contains('.'),
+        _ => address == "inputs",
     }
 }
 

@@ -291,7 +291,7 @@ impl Gap {
             ),
             Self::Chart => (
                 "changed files of charts, which Strata does not render",
-                "compare the output of `helm template`",
+                "compare the output of `helm template`, or list a file of values in `strata.toml`",
             ),
             Self::Spelling => (
                 "values whose new spelling some programs may read differently",

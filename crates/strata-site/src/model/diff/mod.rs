@@ -214,7 +214,7 @@ impl Diff {
         }
         if self.doubts_not_read {
             let message = "the data that was not read may change something";
-            let hint = "review it, or run `strata init` to say what the inputs are";
+            let hint = "review it; if it is a layer, list it in `strata.toml`; if the guess is complete, run `strata init`";
             notes.push(Diagnostic::info("diff-not-compared", message).hint(hint));
         }
         notes

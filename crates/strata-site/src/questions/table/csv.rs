@@ -7,23 +7,24 @@ use crate::model::State;
 use crate::model::records::{SENSITIVE, as_spreadsheet_text, json};
 
 impl ValueTable {
-    /// Writes some tables of one fleet as one, in which each has its own columns. `names` are those of all hosts.
+    /// Writes some tables as one, in which each has its own columns. Each comes with the names of all hosts of its fleet.
     pub fn write_csv(
-        tables: &[Self],
-        names: &[&str],
+        tables: &[(&Self, &[&str])],
         is_wanted: impl Fn(&TableRow) -> bool,
         out: &mut dyn Write,
     ) -> io::Result<()> {
         write!(out, "path")?;
-        for column in tables.iter().flat_map(|table| &table.columns) {
-            let hosts: Vec<_> = column.iter().map(|host| names[*host as usize]).collect();
-            write!(out, ",{}", text_field(&hosts.join(", ")))?;
+        for (table, names) in tables {
+            for column in &table.columns {
+                let hosts: Vec<_> = column.iter().map(|host| names[*host as usize]).collect();
+                write!(out, ",{}", text_field(&hosts.join(", ")))?;
+            }
         }
         writeln!(out)?;
 
         let mut columns_before = 0;
-        let mut columns_after: usize = tables.iter().map(|table| table.columns.len()).sum();
-        for table in tables {
+        let mut columns_after: usize = tables.iter().map(|(table, _)| table.columns.len()).sum();
+        for (table, _) in tables {
             columns_after -= table.columns.len();
             for row in table.rows.iter().filter(|row| is_wanted(row)) {
                 write!(out, "{}{}", text_field(&row.path), ",".repeat(columns_before))?;

@@ -100,8 +100,8 @@ struct TableBuilder<'b> {
     tables: &'b [Vec<HostId>],
     /// For each host of the fleet, the position of its table.
     table_of: Vec<Option<usize>>,
-    /// The files that have the own values of one host.
-    own_files: HashSet<&'b str>,
+    /// For each table, the files that have the own values of one of its hosts.
+    own_files: Vec<HashSet<&'b str>>,
     marker: Option<ValueMarker<'b>>,
     /// The hosts of all cells. Most sets occur in many rows, and are stored once.
     host_sets: Mutex<HashSet<Arc<[HostId]>>>,
@@ -130,8 +130,8 @@ impl ValueTable {
             fleet,
             options,
             tables: host_sets,
+            own_files: own_files(fleet, &table_of, host_sets.len()),
             table_of,
-            own_files: own_files(fleet),
             marker: filter.as_mut().map(PublishingFilter::value_marker),
             host_sets: Mutex::default(),
         };
@@ -150,6 +150,7 @@ impl ValueTable {
         let differing = self.differing_count();
         let summary = match differing {
             _ if self.hosts.len() == 1 => format!("{hosts} has {values}, and none to compare with"),
+            0 if self.value_count == 1 => format!("0 of {values} differs between {hosts}"),
             0 => format!("0 of {values} differ between {hosts}"),
             1 => format!("1 of {values} differs between {hosts}"),
             _ => format!("{differing} of {values} differ between {hosts}"),
@@ -279,7 +280,7 @@ impl TableBuilder<'_> {
         let mut all = Vec::new();
         for (position, groups) in groups_by_table.iter().enumerate() {
             if groups.iter().any(|group| group.state != State::Missing) {
-                all.push((position, rows::of_key(self, &self.tables[position], path, groups)));
+                all.push((position, rows::of_key(self, position, path, groups)));
             }
         }
         Ok(all)
@@ -321,9 +322,23 @@ impl TableBuilder<'_> {
     }
 }
 
-fn own_files(fleet: &dyn AnyFleet) -> HashSet<&str> {
-    let is_own = |path: &&str| {
-        fleet.file(path).is_some_and(|file| file.readers().len() == 1 && !file.is_base())
-    };
-    fleet.files().into_iter().filter(is_own).collect()
+fn own_files<'f>(
+    fleet: &'f dyn AnyFleet,
+    table_of: &[Option<usize>],
+    table_count: usize,
+) -> Vec<HashSet<&'f str>> {
+    let mut own_files = vec![HashSet::new(); table_count];
+    for path in fleet.files() {
+        let Some(file) = fleet.file(path).filter(|file| !file.is_base()) else { continue };
+        let mut reader_counts = BTreeMap::<usize, usize>::new();
+        for table in file.readers().into_iter().filter_map(|host| table_of[host as usize]) {
+            *reader_counts.entry(table).or_default() += 1;
+        }
+        for (table, count) in reader_counts {
+            if count == 1 {
+                own_files[table].insert(path);
+            }
+        }
+    }
+    own_files
 }

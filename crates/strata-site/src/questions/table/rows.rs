@@ -9,7 +9,7 @@ use std::ptr;
 use std::rc::Rc;
 use std::sync::Arc;
 
-use hashbrown::HashMap;
+use hashbrown::{HashMap, HashSet};
 use strata_diagnostics::SourceMap;
 use strata_terraform::addresses_in_placeholder;
 use strata_value::written_path::{MemberNames, name_of};
@@ -50,6 +50,7 @@ struct KeyWalk<'w> {
     builder: &'w TableBuilder<'w>,
     /// The hosts of the table.
     hosts: &'w [HostId],
+    own_files: &'w HashSet<&'w str>,
     groups: &'w [HostGroup],
     /// The hosts of each cell, by the cell of each group. The paths of a key often divide the hosts alike.
     hosts_of_cells: HashMap<Vec<u32>, Vec<Arc<[HostId]>>>,
@@ -60,13 +61,14 @@ struct KeyWalk<'w> {
 
 pub(super) fn of_key(
     builder: &TableBuilder<'_>,
-    hosts: &[HostId],
+    table: usize,
     path: &str,
     groups: &[HostGroup],
 ) -> KeyRows {
     let mut walk = KeyWalk {
         builder,
-        hosts,
+        hosts: &builder.tables[table],
+        own_files: &builder.own_files[table],
         groups,
         hosts_of_cells: HashMap::new(),
         provenances: HashMap::new(),
@@ -177,11 +179,11 @@ impl KeyWalk<'_> {
     }
 
     fn provenance(&mut self, host: HostId, state: &State) -> Rc<Provenance> {
-        let builder = self.builder;
-        let sources = builder.fleet.sources(host);
+        let own_files = self.own_files;
+        let sources = self.builder.fleet.sources(host);
         let locate = || {
             let locations = state.locations(sources);
-            let is_own = |location: &Location| builder.own_files.contains(location.file.as_str());
+            let is_own = |location: &Location| own_files.contains(location.file.as_str());
             let is_inherited = !locations.is_empty() && !locations.iter().any(is_own);
             Rc::new(Provenance { locations, is_inherited })
         };

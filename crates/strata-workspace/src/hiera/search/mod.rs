@@ -394,7 +394,7 @@ fn nothing_in(directory: &Path, listing: &Listing) -> Diagnostics {
             format!("run Strata in `{0}`, or pass `--config {0}/hiera.yaml`", above.slashed())
         }
         None if code::has_manifests(directory) => "name the main manifest with `--manifest`".to_owned(),
-        None => "list any files under `[[settings]]` in `strata.toml`, run `strata merge FILE…`, or pass a hiera.yaml with `--config`"
+        None => "name any files as in `strata init base.yaml '{environment}.yaml'`, run `strata merge FILE…`, or pass a hiera.yaml with `--config`"
             .to_owned(),
     };
     let repository = settings::find(directory, ".git");
@@ -410,7 +410,7 @@ pub(crate) fn nothing_to_describe(directory: &Path) -> Diagnostics {
         }
         _ if directory.join("main.hcl").is_file() => FOR_PROJECT.to_owned(),
         Some(above) => format!("run it in `{}`", above.slashed()),
-        None => "write `strata.toml` yourself, with `files = [\"base.yaml\", \"{environment}.yaml\"]` under `[[settings]]`".to_owned(),
+        None => "name the files of your settings, as in `strata init base.yaml '{environment}.yaml'`".to_owned(),
     };
     no_site().hint(hint).into()
 }

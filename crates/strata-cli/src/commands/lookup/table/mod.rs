@@ -36,13 +36,10 @@ struct SiteTables<'s> {
 
 pub(super) fn run(
     args: &Args,
-    mut sites: &[Workspace],
+    sites: &[Workspace],
     global: Global,
     report: &Report,
 ) -> Result<Status, Failure> {
-    if args.format == Some(LookupFormat::Csv) {
-        sites = fleet::only_first(sites, report);
-    }
     let mut status = Status::NotFound;
     let mut all = Vec::new();
     for (position, site) in sites.iter().enumerate() {
@@ -75,9 +72,7 @@ pub(super) fn run(
 
 fn print(args: &Args, all: &[SiteTables<'_>], global: Global) -> Result<(), Failure> {
     let write: &dyn Fn(&mut dyn Write) -> std::io::Result<()> = match args.format {
-        Some(LookupFormat::Csv) => {
-            &|out| ValueTable::write_csv(&all[0].tables, &all[0].names, |_| true, out)
-        }
+        Some(LookupFormat::Csv) => &|out| write_csv(all, out),
         Some(LookupFormat::Markdown) => &|out| markdown::write(all, global, out),
         _ if args.wants_data() && args.format() != Format::Table => {
             return output::print(&json::of_sites(all), args.format(), global);
@@ -85,6 +80,14 @@ fn print(args: &Args, all: &[SiteTables<'_>], global: Global) -> Result<(), Fail
         _ => &|out| text::write(all, global, out),
     };
     terminal::show(Status::Success, global, Lines::Verbatim, write).map(drop)
+}
+
+fn write_csv(all: &[SiteTables<'_>], out: &mut dyn Write) -> std::io::Result<()> {
+    let mut tables = Vec::new();
+    for of_site in all {
+        tables.extend(of_site.tables.iter().map(|table| (table, &of_site.names[..])));
+    }
+    ValueTable::write_csv(&tables, |_| true, out)
 }
 
 /// Reports each path that no site has. An empty table would read as if all hosts agreed on it.
