@@ -6,7 +6,22 @@ from collections.abc import Iterator
 
 Data = dict[str, object]
 
-KEYS = ["a", "b", "c", "x.y", "k8s.io/role", "it's", 'say "hi"', "'\"", "two words", "443", "f[0]", "*.com", "é", "a\\b"]
+KEYS = [
+    "a",
+    "b",
+    "c",
+    "x.y",
+    "k8s.io/role",
+    "it's",
+    'say "hi"',
+    "'\"",
+    "two words",
+    "443",
+    "f[0]",
+    "*.com",
+    "é",
+    "a\\b",
+]
 MEMBER_NAMES = ["web", "db", "a.example.com", "7", "x=y", "it's", "two words", "*", "a]b"]
 
 

@@ -34,7 +34,9 @@ FILE = "data/live.yaml"
 @contextmanager
 def explorer(directory: Path) -> Iterator[str]:
     command = ["strata", "serve", "--listen", "127.0.0.1:0"]
-    with subprocess.Popen(command, cwd=directory, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True) as server:
+    with subprocess.Popen(
+        command, cwd=directory, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True
+    ) as server:
         try:
             urls = (found[0] for line in server.stdout or [] if (found := re.search(r"http://[0-9.:]+", line)))
             yield next(urls)

@@ -48,7 +48,9 @@ def files_of(kind: str, base: Data, own: dict[str, Data]) -> dict[str, str]:
         document = {"hierarchy": hierarchy, "data": base, "overrides": {f"stage:{host}": own[host] for host in HOSTS}}
         return facts | {"site.yaml": text(document), "strata.toml": '[site]\ndocument = "site.yaml"\nfacts = "facts"\n'}
     variables = "".join(f'variable "{name}" {{\n  type = any\n}}\n' for name in ROOTS)
-    stacks = "".join(f'[[stack]]\nname = "{host}"\ndirectory = "."\nvar-files = ["{host}.tfvars.json"]\n' for host in HOSTS)
+    stacks = "".join(
+        f'[[stack]]\nname = "{host}"\ndirectory = "."\nvar-files = ["{host}.tfvars.json"]\n' for host in HOSTS
+    )
     values = {f"{host}.tfvars.json": text(own[host]) for host in HOSTS}
     return values | {"main.tf": variables, "terraform.tfvars.json": text(base), "strata.toml": stacks}
 
@@ -82,7 +84,9 @@ def law(rng: random.Random, directory: Path) -> list[str]:
 
     whole = {host: json.loads(run(directory, "strata", "lookup", "--all", "--node", host)) for host in HOSTS}
     for one, other in itertools.combinations(HOSTS, 2):
-        require((whole[one] == whole[other]) == (cells[one] == cells[other]), f"the rows hide how {one} and {other} differ")
+        require(
+            (whole[one] == whole[other]) == (cells[one] == cells[other]), f"the rows hide how {one} and {other} differ"
+        )
         is_shared = any(one in column and other in column for column in table["columns"])
         require(not is_shared or whole[one] == whole[other], f"{one} and {other} share a column")
 
