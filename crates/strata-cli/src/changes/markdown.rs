@@ -56,14 +56,21 @@ pub(super) fn comment(
     limit: usize,
 ) -> String {
     let notes = notes_section(notes);
-    let mut max_lines = MAX_LINES;
-    loop {
+    let longest = draft(&layout_within(MAX_LINES), &notes, brief, limit);
+    if longest.is_whole {
+        return longest.text;
+    }
+    let shortest = layout_within(0);
+    // If even the shortest layout cuts nothing, all layouts are the same.
+    let mut max_lines = if shortest.is_cut { MAX_LINES / 2 } else { 0 };
+    while max_lines > 0 {
         let draft = draft(&layout_within(max_lines), &notes, brief, limit);
-        if draft.is_whole || max_lines == 0 {
+        if draft.is_whole {
             return draft.text;
         }
         max_lines /= 2;
     }
+    draft(&shortest, &notes, brief, limit).text
 }
 
 /// Writes one layout within `limit`. It leaves out the last lines to fit, and counts them.

@@ -115,15 +115,32 @@ fn last_round_that_fits(trees: &[Tree], max_lines: usize) -> usize {
     let target = (max_lines * 3 / 5).max(total_height(trees, 0) + max_lines / 5);
     let limit = target.max(max_lines);
 
+    // A round after the last one with a node adds nothing, but measuring it would visit all nodes.
+    let mut highest_round = 0;
+    for tree in trees {
+        highest_round = highest_round.max(highest_round_in(&tree.nodes));
+    }
+
     // Add rounds until the diff reaches the target, but none that takes it over the limit.
     let mut last_round = 0;
-    while last_round < max_lines
+    while last_round < max_lines.min(highest_round)
         && total_height(trees, last_round) < target
         && total_height(trees, last_round + 1) <= limit
     {
         last_round += 1;
     }
     last_round
+}
+
+/// Returns the highest round of some siblings and their descendants, among the nodes that a cut can keep.
+fn highest_round_in(siblings: &[Node]) -> usize {
+    let mut highest = 0;
+    for node in siblings {
+        if node.cut_round <= ALL_ROUNDS {
+            highest = highest.max(node.cut_round).max(highest_round_in(&node.children));
+        }
+    }
+    highest
 }
 
 /// Estimates the number of lines of a diff that is cut after `last_round`.
