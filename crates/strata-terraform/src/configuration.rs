@@ -13,6 +13,7 @@ use crate::early::{self, Variables};
 use crate::inputs::{Assignments, Setting, WorkspaceChoice};
 use crate::limits::MAX_MODULES;
 use crate::links::part_of;
+use crate::parsed::ModuleKey;
 use crate::state::{Kind, Node};
 use crate::terragrunt::Handover;
 use crate::traces::{Trace, Traces};
@@ -246,7 +247,10 @@ impl Loader<'_> {
     fn read(&self, directory: &str) -> Declared {
         let Self { host, base, inputs, workspace, sources, .. } = self;
         let full = if directory == "." { (*base).to_owned() } else { path::join(base, directory) };
-        let key = inputs.overlay.as_ref().map_or_else(|| full.clone(), |it| it.key_of(&full));
+        let key = match &inputs.overlay {
+            Some(overlay) => overlay.key_of(&full),
+            None => ModuleKey::of_directory(&full),
+        };
         let (declarations, errors) = inputs.parsed.get_by_key(&key, host.files(), &full, sources);
         let mut start = host.working_directory();
         if inputs.starts_in_root {

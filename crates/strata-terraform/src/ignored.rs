@@ -3,9 +3,12 @@
 //! A clone lacks such a file, and the job that plans supplies it. The user's own patterns do not count, so that
 //! everybody gets the same result.
 
-use globset::GlobBuilder;
+use std::sync::{Arc, OnceLock};
+
+use globset::{GlobBuilder, GlobMatcher};
 use strata_files::{Files, path};
 
+use crate::recent::RecentResults;
 use crate::stacks::below;
 
 /// The directories with copies of modules. Git ignores them, but a file that such a copy lacks is really missing.
@@ -23,19 +26,19 @@ pub fn is_ignored_and_absent(files: &dyn Files, top: &str, absolute: &str) -> bo
     if names.iter().any(|name| COPIES.contains(name)) || files.exists(&absolute) {
         return false;
     }
-    // The text of the `.gitignore` in each directory on the way, from the top.
-    let mut texts = Vec::new();
+    // The `.gitignore` in each directory on the way, from the top.
+    let mut ignore_files = Vec::new();
     let mut directory = top.to_owned();
     for (depth, name) in names.iter().enumerate() {
-        texts.push(match files.read(&path::join(&directory, ".gitignore"), MAX_BYTES) {
-            Ok(Some(contents)) => String::from_utf8_lossy(&contents).into_owned(),
-            _ => String::new(),
+        ignore_files.push(match files.read(&path::join(&directory, ".gitignore"), MAX_BYTES) {
+            Ok(Some(contents)) => Patterns::of(&String::from_utf8_lossy(&contents)),
+            _ => Patterns::of(""),
         });
         directory = path::join(&directory, name);
         let mut is_ignored = false;
-        for (start, text) in texts.iter().enumerate() {
+        for (start, patterns) in ignore_files.iter().enumerate() {
             let relative = names[start..=depth].join("/");
-            is_ignored = last_verdict(text, &relative).unwrap_or(is_ignored);
+            is_ignored = patterns.last_verdict(&relative).unwrap_or(is_ignored);
         }
         // No pattern brings back a file below an ignored directory.
         if is_ignored {
@@ -45,36 +48,75 @@ pub fn is_ignored_and_absent(files: &dyn Files, top: &str, absolute: &str) -> bo
     false
 }
 
-/// Says whether the last pattern that matches a path ignores it. Returns `None` if none matches.
-fn last_verdict(patterns: &str, relative: &str) -> Option<bool> {
-    for line in patterns.lines().rev() {
-        let line = line.trim_end();
-        if line.is_empty() || line.starts_with('#') {
-            continue;
-        }
-        let negated = line.strip_prefix('!');
-        if matches(negated.unwrap_or(line), relative) {
-            return Some(negated.is_none());
-        }
-    }
-    None
+/// The patterns of one `.gitignore`, in order.
+struct Patterns(Vec<Pattern>);
+
+struct Pattern {
+    is_negated: bool,
+    /// Whether it describes the whole path, and not only its last name.
+    is_anchored: bool,
+    text: String,
+    /// The compiled text, once a path has needed it. It is `None` for a plain or invalid text.
+    glob: OnceLock<Option<GlobMatcher>>,
 }
 
-fn matches(pattern: &str, relative: &str) -> bool {
-    // A path that is missing may be a directory.
-    let pattern = pattern.trim_end_matches('/');
-    let subject = if pattern.contains('/') {
-        relative
-    } else {
-        relative.rsplit('/').next().unwrap_or(relative)
-    };
-    let pattern = pattern.trim_start_matches('/');
-    if !pattern.contains(['*', '?', '[', '\\']) {
-        return pattern == subject;
+impl Patterns {
+    /// Reads a `.gitignore`. Compiling its globs is slow, so all stacks share the result.
+    fn of(text: &str) -> Arc<Self> {
+        static RECENT: RecentResults<Arc<Patterns>> = RecentResults::new();
+        RECENT.get_or_compute(text, || {
+            Arc::new(Self(text.lines().filter_map(Pattern::of_line).collect()))
+        })
     }
-    let pattern = pattern.replace('{', "\\{").replace('}', "\\}");
-    let glob = GlobBuilder::new(&pattern).literal_separator(true).backslash_escape(true).build();
-    glob.is_ok_and(|glob| glob.compile_matcher().is_match(subject))
+
+    /// Says whether the last pattern that matches a path ignores it. Returns `None` if none matches.
+    fn last_verdict(&self, relative: &str) -> Option<bool> {
+        let name = relative.rsplit('/').next().unwrap_or(relative);
+        for pattern in self.0.iter().rev() {
+            if pattern.matches(if pattern.is_anchored { relative } else { name }) {
+                return Some(!pattern.is_negated);
+            }
+        }
+        None
+    }
+}
+
+impl Pattern {
+    fn of_line(line: &str) -> Option<Self> {
+        let line = line.trim_end();
+        if line.is_empty() || line.starts_with('#') {
+            return None;
+        }
+        let negated = line.strip_prefix('!');
+        // A path that is missing may be a directory.
+        let text = negated.unwrap_or(line).trim_end_matches('/');
+        Some(Self {
+            is_negated: negated.is_some(),
+            is_anchored: text.contains('/'),
+            text: text.trim_start_matches('/').to_owned(),
+            glob: OnceLock::new(),
+        })
+    }
+
+    fn matches(&self, subject: &str) -> bool {
+        let glob = self.glob.get_or_init(|| {
+            if !self.has_wildcard() {
+                return None;
+            }
+            let text = self.text.replace('{', "\\{").replace('}', "\\}");
+            let glob =
+                GlobBuilder::new(&text).literal_separator(true).backslash_escape(true).build();
+            Some(glob.ok()?.compile_matcher())
+        });
+        match glob {
+            Some(glob) => glob.is_match(subject),
+            None => self.text == subject && !self.has_wildcard(),
+        }
+    }
+
+    fn has_wildcard(&self) -> bool {
+        self.text.contains(['*', '?', '[', '\\'])
+    }
 }
 
 #[cfg(test)]

@@ -67,6 +67,7 @@ mod number;
 mod overlay;
 mod parsed;
 mod passed;
+mod recent;
 mod remote;
 mod resolve;
 mod review;

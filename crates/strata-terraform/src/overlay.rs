@@ -10,6 +10,7 @@ use std::sync::{Arc, Mutex, OnceLock, PoisonError};
 use strata_files::{Contents, Entries, FileError, Files, path};
 
 use crate::declarations::has_module;
+use crate::parsed::ModuleKey;
 use crate::stacks::below;
 use crate::terragrunt::Copies;
 use crate::{FetchedPackage, FetchedPackages, RemoteCall, RemoteSource, digest};
@@ -86,8 +87,8 @@ impl Overlay {
         self.generated.get_or_init(|| files);
     }
 
-    /// Returns a name that all directories with the same code share. It has a NUL unless it is the path itself.
-    pub(crate) fn key_of(&self, directory: &str) -> String {
+    /// Returns a name that all directories with the same code share.
+    pub(crate) fn key_of(&self, directory: &str) -> ModuleKey {
         let mut key = match self.mounted(directory) {
             Some((mount, rest)) => format!("\0{}/{rest}", mount.id),
             None => match self.original_of(directory) {
@@ -95,15 +96,14 @@ impl Overlay {
                 None => directory.to_owned(),
             },
         };
+        let mut generated = None;
         if let Some([module, unit]) = self.copied.get().filter(|[it, _]| it == directory) {
-            let own = (unit != module && has_module(&*self.base, unit))
-                .then(|| (unit, self.original_of(unit)));
-            let generated = self.generated.get().filter(|it| !it.is_empty());
-            if own.is_some() || generated.is_some() {
-                key = format!("{key}\0{}", digest::of((own, generated)));
+            if unit != module && has_module(&*self.base, unit) {
+                key = format!("{key}\0{}", digest::of((unit, self.original_of(unit))));
             }
+            generated = self.generated.get().filter(|files| !files.is_empty()).map(digest::of);
         }
-        key
+        ModuleKey { written: key, generated }
     }
 
     fn mounted(&self, path: &str) -> Option<(Mount, String)> {

@@ -7,15 +7,37 @@ use strata_diagnostics::{Diagnostics, SourceMap};
 use strata_files::Files;
 
 use crate::declarations::Declarations;
-use crate::terragrunt::ParsedUnits;
+use crate::terragrunt::{OnceMap, ParsedUnits};
 
 type Parsed = (Arc<Declarations>, Diagnostics);
+
+/// The name that all directories with the same code share.
+pub(crate) struct ModuleKey {
+    /// Names the files that are not generated. It has a NUL unless it is the path of their directory.
+    pub written: String,
+    /// The digest of the files that Terragrunt generates there, if there are any.
+    pub generated: Option<u64>,
+}
+
+impl ModuleKey {
+    pub(crate) fn of_directory(directory: &str) -> Self {
+        Self { written: directory.to_owned(), generated: None }
+    }
+}
+
+/// The modules that have the same written files.
+#[derive(Debug, Default)]
+struct Slot {
+    plain: OnceLock<Parsed>,
+    /// By the digest of the generated files.
+    with_generated: OnceMap<u64, Parsed>,
+}
 
 /// The modules of one version of the files. All its users must share one [`SourceMap`].
 #[derive(Debug, Default)]
 pub struct ParsedModules {
-    /// By their directories, or by the [key](crate::overlay::Overlay::key_of) of their files.
-    modules: Mutex<HashMap<String, Arc<OnceLock<Parsed>>>>,
+    /// By [`ModuleKey::written`].
+    modules: Mutex<HashMap<String, Arc<Slot>>>,
     pub(crate) terragrunt: ParsedUnits,
 }
 
@@ -39,7 +61,7 @@ impl ParsedModules {
     pub fn without(&self, has_changed: impl Fn(&str) -> bool) -> Self {
         let mut all = self.modules.lock().unwrap_or_else(PoisonError::into_inner).clone();
         all.retain(|directory, slot| {
-            slot.get().is_some() && !directory.contains('\0') && !has_changed(directory)
+            slot.plain.get().is_some() && !directory.contains('\0') && !has_changed(directory)
         });
         Self { modules: Mutex::new(all), terragrunt: ParsedUnits::default() }
     }
@@ -48,18 +70,18 @@ impl ParsedModules {
     #[must_use]
     pub fn without_files(mut self, has_changed: impl Fn(&str) -> bool) -> Self {
         self.modules.get_mut().unwrap_or_else(PoisonError::into_inner).retain(|_, slot| {
-            slot.get().is_some_and(|(it, _)| !it.paths.iter().any(|path| has_changed(path)))
+            slot.plain.get().is_some_and(|(it, _)| !it.paths.iter().any(|path| has_changed(path)))
         });
         self
     }
 
     pub(crate) fn get(&self, files: &dyn Files, directory: &str, sources: &SourceMap) -> Parsed {
-        self.get_by_key(directory, files, directory, sources)
+        self.get_by_key(&ModuleKey::of_directory(directory), files, directory, sources)
     }
 
     pub(crate) fn get_by_key(
         &self,
-        key: &str,
+        key: &ModuleKey,
         files: &dyn Files,
         directory: &str,
         sources: &SourceMap,
@@ -68,10 +90,14 @@ impl ParsedModules {
             let (declarations, errors) = Declarations::read(files, directory, sources);
             (Arc::new(declarations), errors)
         };
-        self.slot(key).get_or_init(read).clone()
+        let slot = self.slot(&key.written);
+        match key.generated {
+            Some(digest) => slot.with_generated.get_or_init(digest, read),
+            None => slot.plain.get_or_init(read).clone(),
+        }
     }
 
-    fn slot(&self, directory: &str) -> Arc<OnceLock<Parsed>> {
+    fn slot(&self, directory: &str) -> Arc<Slot> {
         let mut all = self.modules.lock().unwrap_or_else(PoisonError::into_inner);
         Arc::clone(all.entry(directory.to_owned()).or_default())
     }

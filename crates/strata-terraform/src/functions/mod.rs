@@ -1,5 +1,6 @@
 //! The functions of Terraform 1.11 and OpenTofu 1.11 that `strata_eval` leaves out.
 
+mod decoders;
 mod files;
 mod fileset;
 mod impure;
@@ -21,6 +22,7 @@ static PURE: LazyLock<Functions> = LazyLock::new(|| {
     for builtin in pure::TABLE {
         functions.insert(builtin.name, Function::Builtin(builtin));
     }
+    decoders::define(&mut functions);
     functions
 });
 

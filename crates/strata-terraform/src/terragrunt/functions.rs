@@ -18,9 +18,8 @@ use super::{EnvFallback, STACK_FILE, UNIT_FILE, evaluate, probe, resolved};
 use crate::limits::MAX_READ_CONFIGS;
 use crate::review::ANY;
 use crate::stacks::{below, from_directory};
-use crate::variable_files::{values_in, variable_file};
 use crate::versions::allows_all;
-use crate::{Host as _, MentionKind, functions::json_text};
+use crate::{Host as _, MentionKind};
 
 /// The functions whose result is always unknown. Only a cloud, a program or the machine that plans
 /// could answer them.
@@ -310,14 +309,11 @@ impl FunctionContext {
         if session.is_unavailable(&path) {
             return Ok(self.unknown_result("read_tfvars_file"));
         }
-        let file =
-            variable_file(&**session, &path, &session.checkout.sources).map_err(unreadable)?;
-        let Some(values) = values_in(&file).map_err(unreadable)? else {
+        let Some(values) = session.variable_file(&path).map_err(unreadable)? else {
             return Ok(self.unknown_result("read_tfvars_file"));
         };
-        let values = Value::object(values);
-        session.notes().events.push(FunctionEvent::Data(values.clone()));
-        Ok(json_text(&values))
+        session.notes().events.push(FunctionEvent::Data(values.data));
+        Ok(values.json)
     }
 }
 

@@ -13,10 +13,13 @@ use strata_files::Files;
 use strata_value::Value;
 
 use super::file::TerragruntFile;
+use super::tracer::DataFile;
 use super::{EnvFallback, Expansion, Unit};
 use crate::declarations::source;
+use crate::functions::json_text;
 use crate::located::{located, span_in};
 use crate::stacks::Checkout;
+use crate::variable_files::{values_in, variable_file};
 
 /// The arguments that the result of a unit depends on.
 #[derive(Clone, PartialEq, Eq, Hash)]
@@ -50,13 +53,23 @@ impl UnitKey {
 #[derive(Default)]
 pub(crate) struct ParsedUnits {
     files: OnceMap<String, Result<Arc<TerragruntFile>, Diagnostics>>,
-    data: OnceMap<String, Option<Value>>,
+    data: OnceMap<String, Option<Arc<DataFile>>>,
+    variable_files: OnceMap<String, Result<Option<VariableFileValues>, Diagnostics>>,
     units: OnceMap<UnitKey, Arc<Unit>>,
     expansions: OnceMap<UnitKey, Option<Arc<Expansion>>>,
 }
 
+/// The contents of a file for `read_tfvars_file`.
+#[derive(Clone)]
+pub(super) struct VariableFileValues {
+    pub data: Arc<DataFile>,
+    /// The values as a string of JSON.
+    pub json: Value,
+}
+
 /// A map that computes the value of each key once, even if several threads ask for it.
-struct OnceMap<K, V>(Mutex<HashMap<K, Arc<OnceLock<V>>>>);
+#[derive(Debug)]
+pub(crate) struct OnceMap<K, V>(Mutex<HashMap<K, Arc<OnceLock<V>>>>);
 
 impl ParsedUnits {
     /// Reads and compiles a file of Terragrunt. Paths with the same `key` share the result.
@@ -81,7 +94,7 @@ impl ParsedUnits {
         files: &dyn Files,
         path: &str,
         sources: &SourceMap,
-    ) -> Option<Value> {
+    ) -> Option<Arc<DataFile>> {
         if !matches!(path.rsplit('.').next(), Some("yaml" | "yml" | "json")) {
             return None;
         }
@@ -89,7 +102,24 @@ impl ParsedUnits {
             let file = source(files, path, sources).ok()?;
             file.hide_values();
             let value = yaml::read(&file, Flavor::Goccy, &Limits::default()).ok()?.value;
-            Some(located(&value, &|path| span_in(&value, path, file.span(0..0))))
+            Some(DataFile::new(located(&value, &|path| span_in(&value, path, file.span(0..0)))))
+        })
+    }
+
+    /// Reads a file of variables. Returns `None` if it is encrypted.
+    pub(super) fn variable_file(
+        &self,
+        key: &str,
+        files: &dyn Files,
+        path: &str,
+        sources: &SourceMap,
+    ) -> Result<Option<VariableFileValues>, Diagnostics> {
+        self.variable_files.get_or_init(key.to_owned(), || {
+            let Some(values) = values_in(&variable_file(files, path, sources)?)? else {
+                return Ok(None);
+            };
+            let object = Value::object(values);
+            Ok(Some(VariableFileValues { json: json_text(&object), data: DataFile::new(object) }))
         })
     }
 
@@ -119,7 +149,7 @@ impl<K, V> Default for OnceMap<K, V> {
 }
 
 impl<K: Eq + Hash, V: Clone> OnceMap<K, V> {
-    fn get_or_init(&self, key: K, make: impl FnOnce() -> V) -> V {
+    pub(crate) fn get_or_init(&self, key: K, make: impl FnOnce() -> V) -> V {
         let mut slots = self.0.lock().unwrap_or_else(PoisonError::into_inner);
         let slot = Arc::clone(slots.entry(key).or_default());
         // Unlock first, so that other threads can compute other keys meanwhile.

@@ -11,10 +11,11 @@ use strata_files::{Contents, Entries, FileError, Files, path};
 use strata_value::{Map, Value};
 
 use super::file::TerragruntFile;
-use super::parsed::UnitKey;
+use super::parsed::{UnitKey, VariableFileValues};
 use super::probe::{FoundValues, has_marker};
 use super::tracer::FunctionEvent;
 use super::{Copies, EnvFallback, Footprint, resolved};
+use crate::declarations::unreadable;
 use crate::review::ANY;
 use crate::stacks::{Checkout, RepositoryHost, below};
 use crate::traces::Traces;
@@ -119,6 +120,18 @@ impl Session {
         let Checkout { files, parsed, sources, .. } = &self.checkout;
         let path = self.user_path(path);
         parsed.terragrunt.file(&self.cache_key(&path), &**files, &path, sources)
+    }
+
+    /// Loads a file of variables, and notes the read. Returns `None` if it is encrypted.
+    pub(super) fn variable_file(
+        &self,
+        path: &str,
+    ) -> Result<Option<VariableFileValues>, Diagnostics> {
+        // Each unit must note the read, although only the first one parses the file.
+        self.read(path, u64::MAX).map_err(unreadable)?;
+        let Checkout { files, parsed, sources, .. } = &self.checkout;
+        let path = self.user_path(path);
+        parsed.terragrunt.variable_file(&self.cache_key(&path), &**files, &path, sources)
     }
 
     /// Notes that Terragrunt may read the files that match a pattern, in which [`ANY`] stands for

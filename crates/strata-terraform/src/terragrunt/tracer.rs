@@ -3,10 +3,13 @@
 //! A part that only passes through keeps both. So in `inputs = merge(local.stage.locals, local.zone.locals)`,
 //! each input still leads to the file that sets it.
 
+use std::sync::{Arc, OnceLock};
+
 use strata_diagnostics::Span;
 use strata_value::{Key, Kind, Map, Origin, Step, Value};
 
 use super::code::{AttributeCode, READ_CONFIG};
+use crate::expression::Code;
 use crate::links::part_of;
 use crate::located::origin;
 use crate::traces::{Trace, Traces};
@@ -17,12 +20,41 @@ use crate::{Cause, Source, digest};
 pub(super) enum FunctionEvent {
     /// A function has read something with this digest.
     Read(u64),
-    /// A function has read a data file with this value, whose parts have origins.
-    Data(Value),
+    /// A function has read a data file.
+    Data(Arc<DataFile>),
     /// The function with this name has returned an unknown value.
     Unknown(&'static str),
     /// `get_env` has returned an unknown value for the variable with this name.
     Unset(String),
+}
+
+/// The contents of a data file, which all units share.
+pub(super) struct DataFile {
+    /// The value, whose parts have origins.
+    written: Value,
+    /// The first result that has equaled all of it.
+    ///
+    /// Most units get this very value from `yamldecode`, and comparing a value with itself visits no part.
+    decoded: OnceLock<Value>,
+}
+
+impl DataFile {
+    pub(super) fn new(written: Value) -> Arc<Self> {
+        Arc::new(Self { written, decoded: OnceLock::new() })
+    }
+
+    /// Returns the part at `path` with its origins, if it equals `value`.
+    fn part_equal_to(&self, value: &Value, path: &[Step]) -> Option<Value> {
+        let (part, steps_taken) = part_of(&self.written, path);
+        if steps_taken > 0 {
+            return (part == *value).then_some(part);
+        }
+        if self.decoded.get().unwrap_or(&part) != value {
+            return None;
+        }
+        self.decoded.get_or_init(|| value.clone());
+        Some(part)
+    }
 }
 
 /// Adds origins and traces to the result of one expression.
@@ -91,8 +123,7 @@ impl Tracer<'_> {
         }
         for event in self.events.iter().rev() {
             let FunctionEvent::Data(data) = event else { continue };
-            let (written, _) = part_of(data, path);
-            if written == *value {
+            if let Some(written) = data.part_equal_to(value, path) {
                 return Some(written);
             }
         }
@@ -112,7 +143,7 @@ impl Tracer<'_> {
         let expression = &self.code.expression;
         let text = expression.source_at(path);
         let span = expression.span_at(path);
-        let mut trace = self.start_trace(text, span);
+        let mut trace = self.start_trace(expression.code_at(path), span);
         for (reference, rest) in expression.references_at(path) {
             let Some(root) = self.variables.get(reference.root) else { continue };
             let steps = [&reference.steps[..], rest].concat();
@@ -134,9 +165,10 @@ impl Tracer<'_> {
         self.traces.attach(unknown, origin(span), trace)
     }
 
-    /// Starts a trace from the text of some code, and from the events that this code may have caused.
-    fn start_trace(&self, text: &str, span: Span) -> Trace {
-        let mut trace = Trace { identity: digest::of_code(text), causes: Vec::new() };
+    /// Starts a trace from some code, and from the events that this code may have caused.
+    fn start_trace(&self, code: &Code, span: Span) -> Trace {
+        let text = &*code.text;
+        let mut trace = Trace { identity: code.digest, causes: Vec::new() };
         let may_read = text.contains("file") || text.contains(READ_CONFIG);
         for event in self.events {
             let (source, address) = match event {
