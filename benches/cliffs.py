@@ -21,6 +21,9 @@ from facts import program
 COMMON = "data/common.yaml"
 MEGABYTE = "Integer[1, 20].reduce(x) |$half, $_| { [$half, $half].join }"
 
+# The commands that need more than their name.
+ARGUMENTS = {"catalog": ["catalog", "--node", "web0.example.com"], "markdown": ["diff", "--format", "markdown"]}
+
 # The content of each file, by its path.
 Site = dict[str, str]
 
@@ -243,6 +246,23 @@ def arrows_between_collectors(n: int) -> Site:
     return site | {"manifests/order.pp": "Package <| |> -> File <| |>\n"}
 
 
+def changed_keys(n: int) -> Site:
+    """All keys change, which is more than a comment can show."""
+    return stacked(1, "first", lambda _: "".join(f"key{at}: 0\n" for at in range(n)))
+
+
+def units_of_one_file(n: int) -> Site:
+    """All units of Terragrunt share a module, and take their own entry from one file."""
+    site = {
+        COMMON: "".join(f"unit{at}:\n  size: {at}\n  name: unit{at}\n" for at in range(n)),
+        "root.hcl": f'locals {{ all = yamldecode(file("{COMMON}")) }}\n'
+        "inputs = local.all[basename(get_terragrunt_dir())]\n",
+        "module/main.tf": 'variable "size" {}\nvariable "name" {}\noutput "id" { value = "${var.name}-${var.size}" }\n',
+    }
+    unit = 'include { path = find_in_parent_folders("root.hcl") }\nterraform { source = "../../module" }\n'
+    return site | {f"live/unit{at}/terragrunt.hcl": unit for at in range(n)}
+
+
 CLIFFS: list[tuple[Callable[[int], Site], int]] = [
     (merged_map, 450),
     (merged_nested_map, 450),
@@ -268,6 +288,8 @@ CLIFFS: list[tuple[Callable[[int], Site], int]] = [
     (arrow_to_many, 20_000),
     (hash_in_each_instance, 10_000),
     (changed_node_files, 5000),
+    (changed_keys, 10_000),
+    (units_of_one_file, 500),
 ]
 
 REFUSALS: list[tuple[Callable[[int], Site], int]] = [
@@ -297,9 +319,9 @@ def check_out(site: Site, directory: Path) -> None:
 
 def run(strata: Path, command: str, directory: Path, is_refused: bool = False) -> tuple[float, float]:
     """Returns the CPU seconds and the peak megabytes."""
-    options = ["--node", "web0.example.com"] if command == "catalog" else []
+    arguments = ARGUMENTS.get(command, [command])
     with tempfile.TemporaryFile("w+") as output:
-        process = subprocess.Popen([strata, command, *options], cwd=directory, stdout=output, stderr=output)
+        process = subprocess.Popen([strata, *arguments], cwd=directory, stdout=output, stderr=output)
         _, status, usage = os.wait4(process.pid, 0)
         output.seek(0)
         text = output.read()
@@ -315,6 +337,8 @@ def show_growth(strata: Path, generate: Callable[[int], Site], n: int, base: Pat
     commands = ["lint", "diff"]
     if "manifests/site.pp" in generate(1):
         commands.append("catalog")
+    if generate is changed_keys:
+        commands.append("markdown")
     for size in (n, 2 * n):
         check_out(generate(size), base / f"{name}-{size}")
     for command in commands:
