@@ -15,13 +15,16 @@ const MAX_WORD_BYTES: usize = 12;
 /// A smaller number equals too many counts and ports to tell anything about a secret.
 const MIN_SECRET_NUMBER: u64 = 1000;
 
+/// How much of a hidden text the automaton holds. It takes hundreds of bytes for each, and a text may be a whole file.
+const MAX_START_BYTES: usize = 128;
+
 /// Finds the hidden texts in other texts.
 pub(crate) struct TextSearch<'t> {
     texts: &'t HashSet<String>,
     /// The texts that are long enough to count inside other texts too.
     searched: Vec<&'t str>,
-    /// Finds the `searched` ones. `None` if there are too many texts to search for. Then every text counts as hidden.
-    parts: Option<AhoCorasick>,
+    /// Finds the starts of the `searched` ones. `None` if there are too many. Then every text counts as hidden.
+    starts: Option<AhoCorasick>,
     /// Whether a key that is a plain word, such as `vault`, passes for a coincidence.
     spares_plain_keys: bool,
 }
@@ -32,7 +35,9 @@ impl<'t> TextSearch<'t> {
         let is_searched =
             |text: &&str| text.len() >= MIN_CONTAINED_BYTES && !content::is_secret(text);
         let searched: Vec<_> = texts.iter().map(String::as_str).filter(is_searched).collect();
-        Self { texts, parts: AhoCorasick::new(&searched).ok(), searched, spares_plain_keys: false }
+        let starts =
+            searched.iter().map(|text| &text.as_bytes()[..text.len().min(MAX_START_BYTES)]);
+        Self { texts, starts: AhoCorasick::new(starts).ok(), searched, spares_plain_keys: false }
     }
 
     /// Makes a search for whole values, in which one such key would hide all the values beside it.
@@ -63,11 +68,12 @@ impl<'t> TextSearch<'t> {
     /// A password such as `postgres` is also the start of harmless words such as `postgresql`. Hiding
     /// those would only give it away.
     fn finds_inside(&self, text: &str) -> bool {
-        let Some(parts) = &self.parts else { return true };
-        for found in parts.find_overlapping_iter(text) {
-            let word_goes_on =
-                text[found.end()..].starts_with(|c: char| c.is_alphanumeric() || c == '_');
-            if !(word_goes_on && is_plain_word(&text[found.range()])) {
+        let Some(starts) = &self.starts else { return true };
+        for found in starts.find_overlapping_iter(text) {
+            let secret = self.searched[found.pattern().as_usize()];
+            let Some(after) = text[found.start()..].strip_prefix(secret) else { continue };
+            let word_goes_on = after.starts_with(|c: char| c.is_alphanumeric() || c == '_');
+            if !(word_goes_on && is_plain_word(secret)) {
                 return true;
             }
         }
@@ -121,4 +127,28 @@ pub(super) fn distinctive_among(texts: impl IntoIterator<Item = String>) -> Hash
 
 pub(crate) fn is_plain_word(text: &str) -> bool {
     text.len() <= MAX_WORD_BYTES && text.bytes().all(|byte| byte.is_ascii_lowercase())
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn long_secrets_with_one_start_are_found_only_as_a_whole() {
+        // The limit falls inside a character.
+        let start = format!("x{}", "é".repeat(MAX_START_BYTES));
+        let texts = HashSet::from([format!("{start}-orchid"), format!("{start}-tulip")]);
+        let search = TextSearch::new(&texts);
+        assert!(search.finds(&format!("a {start}-orchids")));
+        assert!(search.finds(&format!("{start}-rose {start}-tulip")));
+        assert!(!search.finds(&format!("a {start}-rose")));
+        assert!(!search.finds(&start));
+    }
+
+    #[test]
+    fn the_search_for_a_whole_file_is_smaller_than_the_file() {
+        let file = "line: 1\n".repeat(20_000);
+        let texts = HashSet::from([file.clone()]);
+        assert!(TextSearch::new(&texts).starts.unwrap().memory_usage() < file.len());
+    }
 }
