@@ -399,3 +399,12 @@ fn lint_advises_a_removal_only_for_listed_stacks() {
     assert_eq!(site.run("strata lint --quiet"), "");
     has(&site.run("strata init; strata lint || true"), "lint-never-wins");
 }
+
+#[test]
+fn a_unit_that_loads_on_neither_side_names_the_place_of_its_error() {
+    needs!("git");
+    let site = units(r#"unit live/web 'inputs = { peer = regex("^.+$", "") }'"#);
+    let text = site.diff_after(4, "sed -i s/1/2/ test/stage.yaml");
+    has(&text, "it loads on neither side: `regex` failed");
+    has(&text, "live/web/terragrunt.hcl:2");
+}

@@ -93,7 +93,9 @@ impl StackPair<'_> {
             }
             (Err(_), Err(errors)) => {
                 let mut outcome = StackOutcome::default();
-                outcome.add_doubt(&format!("it loads on neither side: {}", first_message(&errors)));
+                let sources = self.context.sources;
+                let doubt = doubt_about_failure("it loads on neither side", &errors, sources);
+                outcome.changes.planned.push(doubt);
                 return outcome;
             }
         };
@@ -244,7 +246,7 @@ impl StackPair<'_> {
             && verdicts.has_compared_a_file()
         {
             if changes.iter().all(is_input) {
-                changes.push(doubt_about_failure(errors, sources));
+                changes.push(doubt_about_failure("a value fails on both sides", errors, sources));
             }
             if let Some(stack) = self.stacks.new {
                 verdicts.add_gap(Gap::FailingStack, stack.name.clone());
@@ -342,8 +344,9 @@ fn as_planned(mut change: Change) -> Change {
     Change::doubtful(WHOLE_HOST, WHOLE_HOST, &reason, change.new_locations.pop_first())
 }
 
-fn doubt_about_failure(errors: &Diagnostics, sources: &SourceMap) -> Change {
-    let reason = format!("a value fails on both sides: {}", first_message(errors));
+/// Returns a doubt about the whole stack, with the message and the place of the first error.
+fn doubt_about_failure(summary: &str, errors: &Diagnostics, sources: &SourceMap) -> Change {
+    let reason = format!("{summary}: {}", first_message(errors));
     let location = State::failed(errors, sources).error().and_then(|error| error.location.clone());
     Change::doubtful(WHOLE_HOST, WHOLE_HOST, &reason, location)
 }
