@@ -21,6 +21,7 @@ check() { shown=$1; shift; judge "$shown" strata "$@"; }
 check_diff() { for format in text markdown json; do check "$@" --verbose --format $format; done; }
 # check_pages SHOWN PAGE...
 check_pages() {
+    : >../served
     strata serve --listen 127.0.0.1:0 >../served 2>&1 &
     until url=$(grep -om 1 'http://[0-9.:]*' ../served); do kill -0 $!; sleep 0.05; done
     wanted=$1
