@@ -14,7 +14,8 @@ const MANUAL: &str = include_str!("../../../../../docs/secrets.md");
 /// The columns of the table. The kind `plain` is shown everywhere.
 const KINDS: [&str; 3] = ["declared", "used", "guessed"];
 
-const SERVE: &str = r#"strata serve --listen 127.0.0.1:0 >../served 2>&1 &
+const SERVE: &str = r#": >../served
+    strata serve --listen 127.0.0.1:0 >../served 2>&1 &
     until url=$(grep -om 1 'http://[0-9.:]*' ../served); do kill -0 $!; sleep 0.05; done
     for key in $keys; do curl -s "$url/keys/$key" "$url/api/keys/$key"; done
     curl -s "$url/files/$data"

@@ -25,7 +25,7 @@ use strata_value::Value;
 
 use crate::kinds::AnyFleet;
 use crate::kinds::any_fleet::Merging;
-use crate::model::hosts::{gather, numbered_by_sets, short_name};
+use crate::model::hosts::{gather, numbered, numbered_by_sets, short_name};
 use crate::model::records::{self, Field};
 use crate::model::{HostId, Location, State, parallel};
 use crate::secrets::{Names, PublishingFilter, ValueMarker};
@@ -220,8 +220,8 @@ impl TableBuilder<'_> {
         let host_sets = self.host_sets.lock().unwrap_or_else(PoisonError::into_inner);
         let column_of = numbered_by_sets(self.table_of.len(), host_sets.iter().map(|set| &**set));
         for table in &mut tables {
-            let columns: Vec<_> =
-                table.hosts.iter().map(|host| column_of[*host as usize]).collect();
+            // The numbers of all sets have wide gaps, for which `gather` would make room.
+            let columns = numbered(table.hosts.iter().map(|host| column_of[*host as usize]));
             table.columns = gather(&table.hosts, &columns);
             table.rows.sort_by_key(|row| !row.differs);
         }
