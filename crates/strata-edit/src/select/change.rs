@@ -225,13 +225,17 @@ impl Outline {
     /// Refuses a new key that would hide values that were not named, through `<<`.
     fn check_not_merged(&self, at: &Match<'_>) -> Result<(), Diagnostics> {
         match at.missing {
-            [Segment::Name(name), _, ..] if self.is_merged_into(at.node, name) => {
+            [Segment::Name(name) | Segment::Digit(name), _, ..]
+                if self.is_merged_into(at.node, name) =>
+            {
                 let message =
                     format!("`{name}` comes from `<<`, and a new `{name}` would hide all of it");
                 let hint = format!("change it at its anchor, or set `{name}` here as a whole");
                 Err(self.error("edit-refused", at.node, message).hint(hint).into())
             }
-            [Segment::Name(name), ..] if self.would_hide_elsewhere(at.node, name) => {
+            [Segment::Name(name) | Segment::Digit(name), ..]
+                if self.would_hide_elsewhere(at.node, name) =>
+            {
                 let message =
                     format!("a new `{name}` here would replace that of a map that merges this one");
                 Err(self
@@ -285,8 +289,7 @@ impl Outline {
         value: &NewValue,
     ) -> Result<Entry, Option<Box<Diagnostic>>> {
         let node = &self.nodes[at.node];
-        let name =
-            |it: &Segment| if let Segment::Name(name) = it { Some(name.clone()) } else { None };
+        let name = |step: &Segment| step.name().map(str::to_owned);
         // For `ports[+]` without any `ports`, the entry is `ports` with a list of one.
         let (missing, value) = match at.missing {
             [names @ .., Segment::Append] if !names.is_empty() && !value.is_block() => {
@@ -318,9 +321,9 @@ impl Outline {
             (Form::List(_), None) if at.missing == [Segment::Append] => entry(Vec::new()),
             (_, None) if at.missing == [Segment::Append] && node.is_null() => entry(Vec::new()),
             // A lower layer may have the list, and a map with the key `0` would replace it.
-            (_, Some(names)) if starts_map_with_digit(&names, node.is_null()) => skipped(
+            (_, Some(_)) if starts_map_with_digit(missing, node.is_null()) => skipped(
                 format!("this file lacks the list in `{}`", Selector(at.missing.to_vec())),
-                "set the list as a whole, or a map if the digit is a key",
+                "set the list as a whole, or put the digit in quotes if it is a key",
             ),
             (Form::Map(_), Some(names)) => entry(names),
             (_, Some(names)) if node.is_null() => entry(names),
@@ -333,9 +336,9 @@ impl Outline {
 }
 
 /// Whether adding these nested keys would make a new map for a single digit, which rather is a position in a list.
-fn starts_map_with_digit(names: &[String], is_first_map_new: bool) -> bool {
-    let mut of_new_maps = names.iter().skip(usize::from(!is_first_map_new));
-    of_new_maps.any(|name| matches!(name.as_bytes(), [b'0'..=b'9']))
+fn starts_map_with_digit(steps: &[Segment], is_first_map_new: bool) -> bool {
+    let mut of_new_maps = steps.iter().skip(usize::from(!is_first_map_new));
+    of_new_maps.any(|step| matches!(step, Segment::Digit(_)))
 }
 
 fn choices(it: &Match<'_>) -> String {

@@ -83,7 +83,9 @@ impl<'s> Search<'_, 's> {
                 node.children.iter().for_each(|child| self.visit(*child, segments));
             }
             // Without an index, a path is looked for in every document.
-            [Segment::Name(_) | Segment::Pattern(_), ..] if node.form == Form::Documents => {
+            [Segment::Name(_) | Segment::Digit(_) | Segment::Pattern(_), ..]
+                if node.form == Form::Documents =>
+            {
                 node.children.iter().for_each(|child| self.visit(*child, segments));
             }
             [step @ Segment::Having(names, text), rest @ ..]
@@ -106,7 +108,9 @@ impl<'s> Search<'_, 's> {
                 let is_large =
                     node.children.len() > 64 && matches!(node.form, Form::Map(_) | Form::Body);
                 let children = match segments {
-                    [Segment::Name(name), ..] if is_large => self.outline.children_named(id, name),
+                    [Segment::Name(name) | Segment::Digit(name), ..] if is_large => {
+                        self.outline.children_named(id, name)
+                    }
                     _ => &node.children,
                 };
                 let mut is_entered = false;
@@ -147,7 +151,9 @@ impl<'s> Search<'_, 's> {
         }
         match segments {
             // Terraform and Hiera also write an index as `.0`.
-            [Segment::Name(name), rest @ ..] if name.parse() == Ok(node.repeat.0) => {
+            [Segment::Name(name) | Segment::Digit(name), rest @ ..]
+                if name.parse() == Ok(node.repeat.0) =>
+            {
                 self.visit(id, rest);
             }
             [Segment::Pattern(all), rest @ ..] if all == "*" => {

@@ -22,6 +22,8 @@ pub struct Selector(pub(super) Vec<Segment>);
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(super) enum Segment {
     Name(String),
+    /// One digit without quotes. It selects like a name, but is probably a position in a list.
+    Digit(String),
     Pattern(String),
     Deep,
     Index(usize),
@@ -37,9 +39,7 @@ impl Selector {
     /// Returns the first steps, if there are that many and each is a name without wildcards.
     pub fn leading_names(&self, count: usize) -> Option<Vec<&str>> {
         let steps = self.0.get(..count)?.iter();
-        steps
-            .map(|step| if let Segment::Name(name) = step { Some(name.as_str()) } else { None })
-            .collect()
+        steps.map(Segment::name).collect()
     }
 }
 
@@ -77,12 +77,23 @@ impl Segment {
         match step {
             WrittenStep::Word(word) if word == "**" => Self::Deep,
             WrittenStep::Word(word) if word.contains('*') => Self::Pattern(word.clone()),
+            WrittenStep::Word(word) if matches!(word.as_bytes(), [b'0'..=b'9']) => {
+                Self::Digit(word.clone())
+            }
             WrittenStep::Index(index) => Self::Index(*index),
             WrittenStep::Member(name) => Self::Member(name.clone()),
             WrittenStep::Having(names, text) => Self::Having(names.clone(), text.clone()),
             WrittenStep::Each => Self::EachIndex,
             WrittenStep::Append => Self::Append,
             key => Self::Name(key.key().unwrap_or_default().to_owned()),
+        }
+    }
+
+    /// Returns the one name that it selects.
+    pub(super) fn name(&self) -> Option<&str> {
+        match self {
+            Self::Name(name) | Self::Digit(name) => Some(name),
+            _ => None,
         }
     }
 
@@ -98,7 +109,7 @@ impl Segment {
             Self::Name(name) if name.is_empty() || name.contains(['.', '[', '"', '\'', '*']) => {
                 path.extend([dot, &in_quotes(name)]);
             }
-            Self::Name(text) | Self::Pattern(text) => path.extend([dot, text]),
+            Self::Name(text) | Self::Digit(text) | Self::Pattern(text) => path.extend([dot, text]),
             Self::Deep => path.extend([dot, "**"]),
             Self::Index(index) => path.extend(["[", &index.to_string(), "]"]),
             Self::EachIndex => path.push_str("[*]"),
@@ -118,7 +129,7 @@ impl Segment {
 
     pub(super) fn matches(&self, name: &str) -> bool {
         match self {
-            Self::Name(wanted) => wanted == name,
+            Self::Name(wanted) | Self::Digit(wanted) => wanted == name,
             Self::Pattern(pattern) => {
                 let mut parts = pattern.split('*');
                 let ends = name.strip_prefix(parts.next().unwrap_or_default());
