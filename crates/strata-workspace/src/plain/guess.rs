@@ -53,6 +53,17 @@ pub(super) struct Base {
     pub warnings: Vec<Diagnostic>,
 }
 
+/// Says which base keeps the short names of its environments, on which scripts rely.
+#[derive(PartialEq, Eq, PartialOrd, Ord)]
+enum Rank {
+    /// The guess of commit 224b265e finds this layout too.
+    Released,
+    /// Spring, ASP.NET or TOML.
+    Later,
+    /// It lacks a base, or files on top of it.
+    Incomplete,
+}
+
 /// The file of an environment.
 struct EnvironmentFile {
     environment: String,
@@ -115,11 +126,24 @@ pub(super) fn environments(bases: &[Base]) -> Vec<Environment> {
 }
 
 impl Base {
-    /// Returns the start of the names of its environments, such as `config:`. It is empty if this
-    /// is the only base, or the only complete one.
+    /// Returns the start of the names of its environments, such as `config:`. It is empty if
+    /// every other base has a later rank.
     pub(super) fn prefix_among(&self, bases: &[Self]) -> String {
-        let mut rivals = bases.iter().filter(|base| base.is_complete() || !self.is_complete());
-        if rivals.nth(1).is_some() { format!("{}:", self.directory) } else { String::new() }
+        let rivals = bases.iter().filter(|base| base.rank() <= self.rank());
+        if rivals.count() > 1 { format!("{}:", self.directory) } else { String::new() }
+    }
+
+    fn rank(&self) -> Rank {
+        let is_toml = self.files.iter().all(|file| stem(file, &["toml"]).is_some());
+        if !self.is_complete() {
+            Rank::Incomplete
+        } else if is_toml
+            || matches!(self.convention, Some(Convention::Spring | Convention::AspNet))
+        {
+            Rank::Later
+        } else {
+            Rank::Released
+        }
     }
 
     pub(super) fn all_files(&self) -> impl Iterator<Item = &String> {

@@ -97,7 +97,13 @@ impl SiteKind for PlainSite {
     fn own_hosts(&self, site: &Workspace) -> Result<(Vec<Facts>, Diagnostics), Diagnostics> {
         let (mut hosts, notes) = self.hosts(site.files())?;
         hosts.extend(self.bases_named(site.environment(), site.files())?);
-        Ok((in_environment(hosts, site.environment())?, notes))
+        let mut hosts = in_environment(hosts, site.environment())?;
+        // A whole name gives one environment, so that a lookup prints one value. A diff keeps all.
+        let has_whole_name = |host: &Facts| host.name.as_deref() == site.environment();
+        if hosts.iter().any(has_whole_name) {
+            hosts.retain(has_whole_name);
+        }
+        Ok((hosts, notes))
     }
 
     fn hosts_of_all_environments(
