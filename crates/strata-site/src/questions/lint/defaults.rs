@@ -1,6 +1,9 @@
 //! `type-mismatch` for the literal default of a parameter.
 //!
-//! `undef` is left alone, because people write it to require a value.
+//! `undef` is left alone, because people write it to require a value. A mismatch is an error only if some host
+//! certainly uses the default: it declares the class, and nothing may set the parameter.
+
+use std::cell::LazyCell;
 
 use strata_diagnostics::{Diagnostic, Severity};
 use strata_hiera::types::Mismatch;
@@ -10,6 +13,8 @@ use super::{Focus, Report, Rule, missing_value};
 use crate::kinds::puppet::Site;
 
 pub(super) fn check(site: &Site, focus: Focus<'_>, report: &mut Report) {
+    // Following all declarations takes long, and most sites have no such default.
+    let declared = LazyCell::new(|| missing_value::declared_classes(site));
     for found in focus.own_code(site).map(|file| &file.found) {
         let classes = found.classes.iter().map(|it| (it, true));
         for (definition, is_class) in
@@ -22,6 +27,10 @@ pub(super) fn check(site: &Site, focus: Focus<'_>, report: &mut Report) {
                 if !is_class || missing_value::may_be_set(site, &definition.name, parameter) {
                     finding.severity = Severity::Warning;
                     finding = finding.note("Puppet fails wherever nothing else sets the parameter");
+                } else if !declared.contains(&definition.name) {
+                    finding.severity = Severity::Warning;
+                    finding = finding
+                        .note("no host is known to have the class; Puppet fails for any that does");
                 }
                 report.findings.push(finding);
             }

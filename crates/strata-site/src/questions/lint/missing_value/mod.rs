@@ -118,6 +118,11 @@ fn required<'s>(
     all
 }
 
+/// Names the classes that some host declares for sure.
+pub(super) fn declared_classes(site: &Site) -> HashSet<String> {
+    declared::classes(site).into_keys().collect()
+}
+
 /// Whether anything may set a parameter of a class, for any host.
 pub(super) fn may_be_set(site: &Site, class: &str, parameter: &Parameter) -> bool {
     may_be_in_data(site, &format!("{class}::{}", parameter.name))
