@@ -64,6 +64,15 @@ impl<'e> HostNames<'e> {
         self.nodes.windows(2).all(|pair| pair[0].node_of(name) == pair[1].node_of(name))
     }
 
+    /// Whether all versions have a definition, which is given as it is written.
+    pub(super) fn is_in_all_versions(&self, node: &str) -> bool {
+        let pattern = node.strip_prefix('/').and_then(|rest| rest.strip_suffix('/'));
+        self.nodes.iter().all(|version| match pattern {
+            Some(pattern) => version.patterns.contains(pattern),
+            None => version.names.contains(node),
+        })
+    }
+
     pub(super) fn with_domain(&self, short: &str) -> String {
         let mut names = self.domains.iter().map(|domain| format!("{short}.{domain}"));
         let matching = names.find(|it| self.node_of(it).is_some());

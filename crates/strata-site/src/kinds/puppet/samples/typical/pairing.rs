@@ -67,10 +67,19 @@ impl Conventions<'_> {
         }
         let class = role.and_then(|name| self.role_named(&name));
         self.add_machine(&mut host, class);
-        if host.node.is_none() {
+        let is_shown_by_node = !has_name && class.is_some_and(|role| self.comes_with_node(role));
+        if host.node.is_none() && !is_shown_by_node {
             self.add_classes(&mut host, class.filter(|_| !has_classes), &data);
         }
         host
+    }
+
+    /// Whether a role is new or gone together with its node definition.
+    fn comes_with_node(&self, role: &Role) -> bool {
+        let Some(node) = &role.node else { return false };
+        node != "default"
+            && !self.names.is_in_all_versions(node)
+            && !self.sites.iter().all(|site| site.code.may_define(&role.class))
     }
 
     /// Lists the content of the files that a sample reads because of its variables.
@@ -177,8 +186,9 @@ impl Conventions<'_> {
     fn add_node(&self, host: &mut TypicalHost, role: Option<&str>) {
         let code = self.sites[0].code.environment();
         let of_role = role.and_then(|it| self.role_named(it)?.node.clone());
-        host.node =
-            of_role.or_else(|| self.node_that_sets(&host.variables)).filter(|it| it != "default");
+        let node = of_role.or_else(|| self.node_that_sets(&host.variables));
+        // A definition that comes or goes has a sample of its own, which shows that in one line.
+        host.node = node.filter(|node| self.names.is_in_all_versions(node));
         if code.nodes().any(|it| it.to_string() != "default") {
             host.assumptions.insert(Assumption::Classes);
         }
