@@ -38,6 +38,7 @@ impl Piece {
     }
 }
 
+#[derive(Default)]
 pub(crate) struct Texts {
     /// Each entry keeps its string alive, so that no other gets the address.
     by_address: HashMap<usize, (ArcStr, Vec<Piece>)>,

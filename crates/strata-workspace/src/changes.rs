@@ -20,6 +20,7 @@ use std::sync::{Arc, OnceLock};
 use strata_diagnostics::{Diagnostics, Report, SourceMap};
 use strata_files::path::PathExt as _;
 use strata_site::Builder;
+use strata_site::samples::HOST_LIST;
 
 use crate::hosts::{FactsFiles, is_stream};
 use crate::repository::real;
@@ -124,6 +125,7 @@ impl Workspace {
         paths.extend(self.facts_path().ok().filter(|facts| !is_stream(facts)));
         paths.extend(self.options.classified.iter().chain(&self.options.scope).cloned());
         paths.extend(self.fetched_hosts_path());
+        paths.extend(self.host_list_path());
         paths
     }
 
@@ -141,6 +143,7 @@ impl Workspace {
         reach.hosts |= is_about_facts || path.parent() == environments.as_deref();
         reach.hosts |=
             self.options.classified.iter().chain(&self.options.scope).any(|it| is_related(it));
+        reach.hosts |= path.ends_with(HOST_LIST);
         reach.all_facts |= is_link || is_about_facts && path.is_dir();
         reach.all_facts |= self.fetched_hosts_path().is_some_and(|it| real(it) == path);
         if is_link || path.is_dir() || lists_modules(&path) {

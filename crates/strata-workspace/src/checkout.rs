@@ -18,7 +18,7 @@ use strata_sources::RevisionError;
 use strata_value::Value;
 
 use crate::compare::unlocated;
-use crate::hiera::TreeRevisions;
+use crate::hiera::{BothSides, TreeRevisions};
 use crate::host_files::HostFiles;
 use crate::hosts::new_host::in_environment;
 use crate::hosts::{SiteHosts, environment_of};
@@ -208,7 +208,9 @@ impl Checkout {
             modules: &Modules::default(),
             options: None,
             host_files: &HostFiles::default(),
-            open: &|[old, new]| Ok([self.fleet_of(old)?, self.fleet_of(new)?]),
+            open: &|[old, new]| {
+                Ok(BothSides { fleets: [self.fleet_of(old)?, self.fleet_of(new)?], lists: None })
+            },
         };
         Ok(revisions.compare(root, &versions(names, false, root).map_err(unlocated)?, None)?.diff)
     }

@@ -15,6 +15,12 @@ use crate::{Settings, Workspace};
 #[derive(Clone, Default)]
 pub(crate) struct HostFiles {
     facts: Option<PathBuf>,
+    /// `strata-hosts.yaml`. The diff covers it only if each side has the hosts of its own list.
+    pub list: Option<PathBuf>,
+    /// Whether the hosts have facts, so that no list matters.
+    has_real_hosts: bool,
+    /// Whether the hosts of the working tree come from its list.
+    pub has_listed_hosts: bool,
     /// The output of a node classifier, and the file of `--scope`.
     variables: Vec<PathBuf>,
     /// The environments that hosts use and the working tree lacks, each with its directory.
@@ -26,8 +32,12 @@ impl Workspace {
     pub(crate) fn host_files(&self) -> Result<HostFiles, Diagnostics> {
         let environments = self.options.tree.environments().map(real).unwrap_or_default();
         let missing = self.hosts()?.missing_environments.iter();
+        let has_real_hosts = !self.hosts()?.all.is_empty();
         Ok(HostFiles {
             facts: Some(real(self.facts_path()?)),
+            list: self.host_list_path().map(real),
+            has_real_hosts,
+            has_listed_hosts: !has_real_hosts && self.has_host_list(),
             variables: self
                 .options
                 .classified
@@ -66,9 +76,10 @@ impl HostFiles {
             if is_document(path) {
                 continue;
             }
-            if self.facts.as_ref().is_some_and(is_in) && is_export(name) {
+            let is_unused_list = self.has_real_hosts && self.list.as_deref() == Some(path);
+            if is_unused_list || self.facts.as_ref().is_some_and(is_in) && is_export(name) {
                 ledger.close_harmless(name);
-            } else if self.facts.iter().chain(&self.variables).any(is_in) {
+            } else if self.facts.iter().chain(&self.list).chain(&self.variables).any(is_in) {
                 ledger.leave_open(name, Gap::Facts);
             } else if site_file.as_deref() == Some(path) {
                 self.account_for_site_file(name, sides, ledger);

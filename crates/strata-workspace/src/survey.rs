@@ -31,7 +31,8 @@ impl Workspace {
         }
         let fleet = self.fleet()?;
         Ok(Survey {
-            samples: (fleet.has_samples() && !fleet.is_of_module()).then(|| fleet.hosts().len()),
+            samples: (fleet.has_samples() && !fleet.is_of_module() && !self.has_host_list())
+                .then(|| fleet.hosts().len()),
             missing_modules: fleet.trees().flat_map(strata_site::missing_modules).collect(),
             missing_variables: if fleet.is_of_module() {
                 BTreeSet::new()

@@ -120,7 +120,7 @@ fn advice(survey: Option<&Survey>) -> String {
         );
     } else if let Some(samples) = survey.samples {
         let samples = count(samples, "sample");
-        lines.push(format!("missing hosts: there are no facts, so commands use {samples}; `strata fetch hosts` brings the real ones"));
+        lines.push(format!("missing hosts: there are no facts, so commands use {samples}; list your hosts in `strata-hosts.yaml`, or run `strata fetch hosts`"));
     }
     if !survey.missing_modules.is_empty() {
         lines.push(format!(

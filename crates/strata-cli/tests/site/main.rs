@@ -15,6 +15,7 @@ mod fresh_clone;
 mod gate;
 mod gpg;
 mod hidden_changes;
+mod host_list;
 mod laws;
 mod layered;
 mod other_hosts;

@@ -216,7 +216,7 @@ fn hosts_share_a_new_resource_unless_it_removes_something() {
     );
     let query = "strata diff --format json | jq -c '[.resources[] | [.hosts, .changes[0].absent]]'";
     assert_eq!(site.run(query), "[[[\"b\",\"c\"],null],[[\"a\"],true]]\n");
-    site.says(4, "strata diff", "change\n\n1 host  a\n");
+    site.says(4, "strata diff", "change\n\n2 hosts  b, c\n");
 }
 
 #[test]
@@ -495,4 +495,23 @@ fn a_key_that_a_sample_gains_by_a_move_says_so() {
     );
     let change = "cat data/db1.yaml >>data/common.yaml; echo '{}' >data/db1.yaml";
     site.says(4, &format!("{change}; strata diff"), "moved here from data/db1.yaml");
+}
+
+#[test]
+fn keys_come_before_resources_and_new_absent_resources_last() {
+    needs!("git");
+    let site = site(
+        "class app ($slots) { file { '/slots': content => \"${slots}\" } }
+         include app
+         user { ann: ensure => present }",
+        "",
+    );
+    let text = site.expect(
+        4,
+        "sed -i s/present/absent/ manifests/site.pp
+        echo 'package { telnet: ensure => absent } service { ssh: }' >>manifests/site.pp
+        strata diff",
+    );
+    let names = ["app::slots", "User[ann]", "Service[ssh]", "Package[telnet]"];
+    assert!(names.map(|name| text.find(name).expect(name)).is_sorted(), "{text}");
 }

@@ -50,7 +50,7 @@ fn a_change_is_definite_and_states_its_assumptions() {
     let text = site.expect(4, EDIT);
     assert!(text.starts_with("1 of 4 sample hosts changes\n\n1 host  batch1\n"), "{text}");
     assert!(text.contains(r#""new Debian batch1.fra.example.com""#), "{text}");
-    assert!(text.ends_with("\nReal hosts may differ; run `strata fetch hosts`.\n"), "{text}");
+    assert!(text.ends_with("\nReal hosts may differ; describe them in `strata-hosts.yaml`, or run `strata fetch hosts`.\n"), "{text}");
     site.says(4, "strata diff --verbose", "Samples assume Debian 12 and no `rack` or `role`");
     let query = "strata diff --quiet --format json | jq -c '[.changed, .may_change, (.resources[0] | .certain, .assumes[0])]'";
     assert_eq!(site.run(query), "[0,4,false,\"Debian 12\"]\n");
@@ -698,4 +698,47 @@ fn a_library_may_write_into_its_last_argument() {
         "file { '/a': content => inline_template('<% s = +\"\"; PP.pp(:old, s) %><%= s %>') }";
     let files = [("manifests/site.pp", code), ("facts/a.json", "{}")];
     site(&files).says(4, EDIT, "File[/a]");
+}
+
+#[test]
+fn the_first_node_of_a_role_is_one_line() {
+    needs!("git");
+    let role = "echo 'class role::spare { package { [a, b]: } }' >modules/role/manifests/spare.pp
+        echo 'a: 1' >data/roles/spare.yaml";
+    for (before, with_node) in [(role, ":"), (":", role)] {
+        let text = Scratch::new().expect(4, &format!(
+            r#"rm -rf ./*; mkdir -p manifests data/roles modules/role/manifests
+            echo '{{version: 5, hierarchy: [{{name: Role, path: "roles/%{{role}}.yaml"}}]}}' >hiera.yaml
+            echo 'node web1 {{ $role = web package {{ c: }} }}' >manifests/site.pp
+            {before}; commit; {with_node}
+            echo 'node /^spare/ {{ $role = spare include role::spare }}' >>manifests/site.pp
+            strata diff"#
+        ));
+        assert!(text.contains("new host with `role::spare`: 2 Package"), "{text}");
+        assert!(!text.contains("Package["), "{text}");
+    }
+}
+
+#[test]
+fn a_class_in_both_branches_puts_only_its_own_keys_in_doubt() {
+    needs!("git");
+    let site = Scratch::new();
+    site.run(
+        r#"rm -rf ./*; mkdir manifests data; echo 'version: 5' >hiera.yaml
+        printf 'queue::size: 1\nalerts::size: 1\n' >data/common.yaml
+        cat >manifests/site.pp <<'END'
+class queue ($size) { file { '/queue': content => "${size}" } }
+class alerts ($size) { file { '/alerts': content => "${size}" } }
+class monitor ($server = false) { if $server { include alerts } }
+node queue1 { include queue, alerts }
+node web1 {
+  if $facts['is_plain'] { class { 'monitor': } } else { class { 'monitor': server => true } }
+}
+END
+        commit"#,
+    );
+    let text = site.expect(4, "sed -i /queue/s/1/2/ data/common.yaml; strata diff");
+    assert!(text.starts_with("1 of 2 sample hosts changes\n"), "{text}");
+    let doubt = "the effect depends on the parameters of `monitor`";
+    site.says(4, "git checkout -q .; sed -i /alerts/s/1/2/ data/common.yaml; strata diff", doubt);
 }

@@ -24,6 +24,7 @@ pub use content::{Content, Line};
 pub use import::Import;
 
 /// What a host gets. Values may be [opaque], `Sensitive`, or marked [`SECRET`](crate::SECRET).
+#[derive(Default)]
 #[non_exhaustive]
 pub struct Catalog {
     /// The variables that code has set in the top scope.
@@ -175,11 +176,13 @@ pub struct BlindSpot {
     pub span: Span,
     /// How the name of the key or the file can start, if that bounds all that the place reads.
     pub starts: Option<Vec<String>>,
+    /// The class or defined type that may get other parameters than it has run with, if that is all the spot is.
+    pub definition: Option<Key>,
 }
 
 impl BlindSpot {
     pub(crate) const fn new(cause: Value, range: Range, span: Span) -> Self {
-        Self { cause, range, span, starts: None }
+        Self { cause, range, span, starts: None, definition: None }
     }
 }
 

@@ -27,6 +27,7 @@ pub enum Cause {
     Host(Key),
 }
 
+#[derive(Default)]
 pub(crate) struct Provenance {
     /// `None` if no explanation is wanted.
     steps: Option<Vec<(Cause, Range<u32>)>>,

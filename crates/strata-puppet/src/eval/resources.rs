@@ -20,6 +20,7 @@ use super::stop::{Outcome, Stop};
 use super::tags::Tag;
 use super::unseen_classes::Declarer;
 use crate::ast::{Definition, DefinitionKind};
+use crate::catalog::{BlindSpot, Range};
 use crate::limits::MAX_RESOURCES;
 use crate::opaque::{self, bounds::Bounds};
 use crate::value::text::{Text, as_text, shown};
@@ -523,9 +524,12 @@ impl Evaluator<'_> {
         let values = value::array(resource.attributes.iter().map(|it| it.value.clone()));
         let cause =
             opaque::derived("declaration", &[self.conditions.cause(resource.condition), &values]);
+        let definition = resource.definition().map(|definition| definition.name);
         self.conditions.blur(resource.condition);
         self.add_wide_gap(cause.clone(), span);
-        self.add_unseen_code(cause, span);
+        self.log
+            .blind_spots
+            .push(BlindSpot { definition, ..BlindSpot::new(cause, Range::Code, span) });
     }
 }
 

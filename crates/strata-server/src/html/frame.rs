@@ -11,7 +11,7 @@ const NO_FACTS: &str = "This site has no facts, so pages show only what a host w
     To see real hosts, save `facter --json` of each as `facts/HOST.json`.";
 
 const SAMPLES: &str = "This site has no facts, so its hosts are samples. \
-    To see the real ones, run `strata fetch hosts`.";
+    Describe the real ones in `strata-hosts.yaml`, or run `strata fetch hosts`.";
 
 const OF_MODULE: &str = "This is a module, so its hosts are samples.";
 

@@ -24,7 +24,7 @@ use crate::lookup::{HostLookup, LookupOptions};
 use crate::testing::not_checked;
 use crate::{DiffRequest, SiteDiff, TreeOptions, Workspace, real};
 pub(crate) use dialect::GuessedDialect;
-pub(crate) use revisions::TreeRevisions;
+pub(crate) use revisions::{BothSides, TreeRevisions};
 pub(crate) use search::{Found, nothing_to_describe};
 
 pub(crate) const KIND: Kind = Kind {
@@ -134,6 +134,9 @@ impl SiteKind for Hiera {
     }
 
     fn findings_in(&self, site: &Workspace, path: &Path) -> Result<Vec<Diagnostic>, Diagnostics> {
+        if site.host_list_path().is_some_and(|list| real(list) == real(path)) {
+            return Ok(site.host_list(&site.version).err().into_iter().flatten().collect());
+        }
         let identity = site.files().identity(&path.slashed());
         let settings = &site.settings.lint;
         let tree = site.site()?;

@@ -4,15 +4,18 @@ use std::path::Path;
 use std::sync::Arc;
 
 use strata_diagnostics::{Diagnostic, Diagnostics, Report};
+use strata_files::OldAndNew;
+use strata_files::path::PathExt as _;
 use strata_hiera::Facts;
 use strata_site::diff::{DiffPaths, Gap, Ledger};
-use strata_site::{DEFAULT_ENVIRONMENT, Fleet};
+use strata_site::{DEFAULT_ENVIRONMENT, Fleet, HostId};
 use strata_sources::{Revision, Version as GitVersion};
+use strata_value::Map;
 
 use super::{layout, moved};
 use crate::compare::{Wanted, label_among, unlocated};
 use crate::host_files::HostFiles;
-use crate::hosts::{environment_of, samples_of};
+use crate::hosts::{ListPair, environment_of, samples_of};
 use crate::modules::{Modules, on_control_branch};
 use crate::repository::revision_error;
 use crate::sides::{HEAD, versions};
@@ -41,14 +44,19 @@ impl Workspace {
             module_path.extend_from_slice(&tree.layout().module_path);
         }
         let open = |[old, new]: [&Version; 2]| {
-            let hosts = if has_samples {
-                self.selected_samples(&samples_of(&[old, new], &self.options.tree)?)?
+            let lists = if has_samples { self.list_pair(OldAndNew { old, new })? } else { None };
+            let hosts = if let Some(lists) = &lists {
+                lists.hosts.clone()
+            } else if has_samples {
+                let hosts = self.selected_samples(&samples_of(&[old, new], &self.options.tree)?)?;
+                OldAndNew { old: Arc::clone(&hosts), new: hosts }
             } else {
-                Arc::clone(&hosts)
+                OldAndNew { old: Arc::clone(&hosts), new: Arc::clone(&hosts) }
             };
-            let fleet =
-                |version: &Version| version.fleet(&version.own_options(&self.options.tree), &hosts);
-            Ok([fleet(old)?, fleet(new)?])
+            let fleet = |version: &Version, hosts| {
+                version.fleet(&version.own_options(&self.options.tree), hosts)
+            };
+            Ok(BothSides { fleets: [fleet(old, &hosts.old)?, fleet(new, &hosts.new)?], lists })
         };
         let revisions = TreeRevisions {
             module_path: &module_path,
@@ -136,7 +144,14 @@ impl Workspace {
     }
 }
 
-type OpenBoth<'o> = dyn Fn([&Version; 2]) -> Result<[Fleet; 2], Report> + 'o;
+type OpenBoth<'o> = dyn Fn([&Version; 2]) -> Result<BothSides, Report> + 'o;
+
+/// Two revisions with their hosts.
+pub(crate) struct BothSides {
+    pub fleets: [Fleet; 2],
+    /// It is set if each side has the hosts of its own list.
+    pub lists: Option<ListPair>,
+}
 
 /// What a comparison of two revisions of a Hiera tree needs.
 pub(crate) struct TreeRevisions<'r> {
@@ -163,11 +178,23 @@ impl TreeRevisions<'_> {
             .map_err(|error| unlocated(revision_error(&error)))?;
         let revisions = revisions.map(Arc::new);
         let [old, new] = self.modules.beside_both(&revisions, &mut changes).map(Version::of);
-        let fleets = (self.open)([&old, &new])?;
+        let BothSides { fleets, lists } = (self.open)([&old, &new])?;
 
         let mut ledger = Ledger::of_changes(&changes, &fleets[1].names()).only_at(self.paths);
         if self.is_selection {
             ledger.leave_out_hosts();
+        }
+        if let Some(lists) = lists {
+            lists.enter_in(&mut ledger);
+            // Those entries cover all that the file changes.
+            if let Some(path) = &self.host_files.list {
+                ledger.close_harmless(&path.slashed());
+            }
+        } else if self.host_files.has_listed_hosts {
+            // The caller has chosen the hosts, from the list of the working tree.
+            for id in 0..fleets[1].hosts().len() as HostId {
+                ledger.set_listed_facts(id, OldAndNew::from_fn(|_| Some(Map::default())));
+            }
         }
         self.host_files.account([&*old.files, &*new.files], &changes, &mut ledger);
         if let Some(options) = self.options {

@@ -7,7 +7,9 @@ use strata_hiera::Facts;
 use strata_site::samples::{self, Sample};
 use strata_value::Map;
 
+use super::list::ListedHost;
 use super::natural_order;
+use super::site::sample_named;
 use crate::version::Version;
 use crate::{TreeOptions, Workspace, layout};
 
@@ -33,17 +35,40 @@ pub(crate) fn samples_of(
 }
 
 impl Workspace {
-    /// Makes the samples of the working tree.
+    /// Makes the samples of the working tree: the hosts of its list, or else those that its files name.
     pub(crate) fn samples(&self) -> Result<Vec<Sample>, Diagnostics> {
         // Only Hiera's paths and Puppet's code name hosts.
         if !self.about().has_samples {
             return Ok(Vec::new());
         }
-        samples_of(&[&self.version], &self.options.tree)
+        match self.host_list(&self.version)? {
+            Some(list) => Ok(list.iter().map(ListedHost::sample).collect()),
+            None => samples_of(&[&self.version], &self.options.tree),
+        }
+    }
+
+    /// Returns listed hosts. As for hosts with facts, the classifier and the command line apply to each.
+    pub(crate) fn hosts_of_list(
+        &self,
+        samples: &[Sample],
+        warnings: &mut Diagnostics,
+    ) -> Result<Arc<[Facts]>, Diagnostics> {
+        let name = self.options.select.name();
+        let is_for_new = self.options.like.is_some()
+            || name.is_some_and(|name| sample_named(samples, name).is_none());
+        let overrides = if is_for_new { &Map::default() } else { &self.options.overrides };
+        let hosts = samples.iter().map(|sample| sample.clone().with_facts(overrides).host());
+        Ok(self.classified(hosts.collect(), warnings)?.into())
     }
 
     /// Returns the hosts of some samples, with what the command line adds.
     pub(crate) fn hosts_of_samples(&self, samples: &[Sample]) -> Result<Arc<[Facts]>, Diagnostics> {
+        if self.has_host_list() {
+            let mut warnings = Diagnostics::new();
+            let hosts = self.hosts_of_list(samples, &mut warnings)?;
+            self.warn(warnings);
+            return Ok(hosts);
+        }
         let is_for_new =
             self.options.like.is_some()
                 || self.options.select.name().is_some_and(|name| {

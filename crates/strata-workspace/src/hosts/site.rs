@@ -12,7 +12,7 @@ use strata_facts::Classification;
 use strata_files::path::PathExt as _;
 use strata_hiera::{Facts, Kind, code};
 use strata_site::catalog::{Source, Variable};
-use strata_site::samples::{self, Sample};
+use strata_site::samples::{self, HOST_LIST, Sample};
 use strata_site::{About, DEFAULT_ENVIRONMENT, Fleet, Selection, host_name};
 use strata_value::{Key, Map};
 
@@ -129,9 +129,9 @@ impl Workspace {
         } else if let Some(name) = name {
             if let Some(fetched) = self.fetched_host(name, &mut warnings)? {
                 fetched
-            } else if let Some(sample) = self.sample_named(name) {
+            } else if let Some(sample) = self.sample_named(name)? {
                 // Without facts, the short name could be a host too.
-                if sample.label() != samples::label(name) {
+                if sample.label() != samples::label(name) && !self.has_host_list() {
                     let (name, full) = (one_line(name), one_line(sample.label()));
                     let message = format!("`{name}` stands for `{full}`, which the data names");
                     warnings.push(Diagnostic::info(NO_FACTS, message));
@@ -189,8 +189,13 @@ impl Workspace {
         Some(warning.note("the result is that of a host with exactly this name"))
     }
 
-    fn sample_named(&self, name: &str) -> Option<Sample> {
-        sample_named(&self.samples().ok()?, name).cloned()
+    fn sample_named(&self, name: &str) -> Result<Option<Sample>, Diagnostics> {
+        match self.samples() {
+            Ok(samples) => Ok(sample_named(&samples, name).cloned()),
+            Err(errors) if self.has_host_list() => Err(errors),
+            // The command opens the tree again, and reports its errors.
+            Err(_) => Ok(None),
+        }
     }
 
     fn host_of_sample(
@@ -198,11 +203,20 @@ impl Workspace {
         sample: Sample,
         mut warnings: Diagnostics,
     ) -> Result<(Facts, Diagnostics), Diagnostics> {
-        let mut hosts = vec![sample.with_facts(&self.options.overrides).host()];
+        let hosts = vec![sample.with_facts(&self.options.overrides).host()];
+        Ok((self.classified(hosts, &mut warnings)?.swap_remove(0), warnings))
+    }
+
+    /// Adds what the classifier and `--scope` say about samples that have names.
+    pub(super) fn classified(
+        &self,
+        mut hosts: Vec<Facts>,
+        warnings: &mut Diagnostics,
+    ) -> Result<Vec<Facts>, Diagnostics> {
         if let Some(directory) = &self.options.classified {
-            hosts = classify(hosts, directory, self.reader(), &mut warnings)?;
+            hosts = classify(hosts, directory, self.reader(), warnings)?;
         }
-        Ok((self.with_scope(hosts, &mut warnings)?.swap_remove(0), warnings))
+        self.with_scope(hosts, warnings)
     }
 
     /// Whether [`Self::fleet`] lacks a selected host, because its environment is missing.
@@ -237,12 +251,13 @@ impl Workspace {
     pub(crate) fn selected_samples(&self, samples: &[Sample]) -> Result<Arc<[Facts]>, Diagnostics> {
         let selected = self.selected(&self.hosts_of_samples(samples)?);
         selected.map_err(|errors| {
+            let note = if self.has_host_list() {
+                format!("the hosts are those of `{HOST_LIST}`")
+            } else {
+                "there are no facts, so the hosts are samples".to_owned()
+            };
             let mut explained = Diagnostics::new();
-            explained.extend(
-                errors
-                    .into_iter()
-                    .map(|it| it.note("there are no facts, so the hosts are samples")),
-            );
+            explained.extend(errors.into_iter().map(|error| error.note(&note)));
             explained
         })
     }
@@ -378,14 +393,35 @@ impl Workspace {
         Ok(Diagnostic::info(NO_FACTS, message).hint(self.kind().hint_for_hosts(self)?))
     }
 
+    /// Returns a note that the hosts are samples. `message` says so for a site without a list of hosts.
+    pub(crate) fn samples_note(&self, message: &str) -> Result<Diagnostic, Diagnostics> {
+        let path = self.host_list_path().unwrap_or_default();
+        let path = path.slashed();
+        if self.has_host_list() {
+            let message = format!(
+                "the hosts are those of `{path}`, and their other facts are typical or unknown"
+            );
+            let hint = "add the facts that matter to that file, or run `strata fetch hosts`";
+            return Ok(Diagnostic::info(NO_FACTS, message).hint(hint));
+        }
+        if self.is_own_module() {
+            return self.no_facts_note(message.to_owned());
+        }
+        let hint = format!("list your hosts in `{path}`, or run `strata fetch hosts`");
+        Ok(Diagnostic::info(NO_FACTS, message).hint(hint))
+    }
+
     /// Says how to get from samples to real hosts.
     pub(crate) fn note_samples(&self, fleet: &Fleet) -> Result<(), Diagnostics> {
         let SiteHosts { all, new, .. } = self.hosts()?;
         if all.is_empty() && new.is_none() {
             let message =
                 "there are no facts, so the hosts are samples from the names in the repository";
-            let mut note = self.no_facts_note(message.to_owned())?;
-            if self.environment().is_none() && fleet.chooses_files_by_environment() {
+            let mut note = self.samples_note(message)?;
+            if self.environment().is_none()
+                && !self.has_host_list()
+                && fleet.chooses_files_by_environment()
+            {
                 note = note.note(format!(
                     "they are in `{DEFAULT_ENVIRONMENT}` unless their name has an environment; for another, pass `--environment`"
                 ));
@@ -528,7 +564,7 @@ impl Workspace {
     }
 }
 
-fn sample_named<'s>(all: &'s [Sample], name: &str) -> Option<&'s Sample> {
+pub(super) fn sample_named<'s>(all: &'s [Sample], name: &str) -> Option<&'s Sample> {
     let label = full_name(samples::label(name), all.iter().map(Sample::label))?;
     all.iter().find(|sample| sample.label() == label)
 }

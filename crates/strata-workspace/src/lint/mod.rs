@@ -277,7 +277,7 @@ impl<'a> Linter<'a> {
         Ok(Checked { report: site.lint_upgrade([&old, &new], &self.settings), site, older: 0 })
     }
 
-    /// Without hosts, it has the samples of that version.
+    /// Without hosts, it has those of the working tree's list, or else the samples of that version.
     fn fleet(
         &self,
         trees: &TreeOptions,
@@ -285,10 +285,12 @@ impl<'a> Linter<'a> {
         version: &Version,
     ) -> Result<Fleet, Diagnostics> {
         let tree = version.tree(trees, None)?;
-        let hosts = if hosts.is_empty() {
-            &self.workspace.hosts_of_samples(&samples::of_trees(std::slice::from_ref(&tree)))?
-        } else {
+        let hosts = if !hosts.is_empty() {
             hosts
+        } else if self.workspace.has_host_list() {
+            &self.workspace.hosts_of_samples(&self.workspace.samples()?)?
+        } else {
+            &self.workspace.hosts_of_samples(&samples::of_trees(std::slice::from_ref(&tree)))?
         };
         Ok(version.builder.fleet(tree, hosts).with_systems(&trees.systems))
     }
@@ -360,9 +362,15 @@ fn hosts(
 ) -> Result<(Hosts, Option<Hosts>), Diagnostics> {
     let hosts: Hosts = workspace.read_hosts(environment)?.into();
     let is_selected = workspace.options.select.is_given() || workspace.options.like.is_some();
+    // Report an invalid list, even if this run does not need its hosts.
+    workspace.host_list(&workspace.version)?;
     if hosts.is_empty() && takes_samples {
-        let message = "there are no facts, so the catalogs are those of samples".to_owned();
-        workspace.warn(workspace.no_facts_note(message)?.into());
+        let message = "there are no facts, so the catalogs are those of samples";
+        workspace.warn(workspace.samples_note(message)?.into());
+    } else if hosts.is_empty() && !is_selected && workspace.has_host_list() {
+        let message = "the listed hosts have only some facts, so checks per host are skipped";
+        let note = workspace.no_facts_note(message.to_owned())?;
+        workspace.warn(note.hint("`strata lint --catalogs` compiles them").into());
     } else if hosts.is_empty() && !is_selected {
         let of = environment.map(|name| format!(" for `{name}`")).unwrap_or_default();
         let note =

@@ -226,3 +226,23 @@ fn old_versions_do_not_pile_up() {
         assert!(workspace.sources().size() < 9 << 20);
     }
 }
+
+#[test]
+fn an_edited_list_of_hosts_counts_at_once() {
+    let directory = TempDir::new().unwrap();
+    fs::write(directory.path().join("hiera.yaml"), CONFIGS[0]).unwrap();
+    let list = directory.path().join("strata-hosts.yaml");
+    let mut workspace = Workspace::open(directory.path(), Options::default()).unwrap();
+    assert_eq!(workspace.fleet().unwrap().names(), ["any host"]);
+
+    workspace.apply([Change::Text(list.clone(), "web1: {role: web}".into())]).unwrap();
+    assert_eq!(workspace.fleet().unwrap().names(), ["web1 (sample)"]);
+    assert!(workspace.findings_in(&list).unwrap().is_empty());
+
+    workspace.apply([Change::Text(list.clone(), "web1: web".into())]).unwrap();
+    assert!(workspace.fleet().is_err());
+    assert_eq!(workspace.findings_in(&list).unwrap()[0].code, "site-host-list");
+
+    workspace.apply([Change::Removed(list)]).unwrap();
+    assert_eq!(workspace.fleet().unwrap().names(), ["any host"]);
+}

@@ -159,9 +159,11 @@ fn open(workspace: &Workspace) -> Result<(Arc<dyn AnyFleet>, Diagnostics), Diagn
             "site-no-facts",
             "the host is a sample, so it has typical facts, and custom ones are opaque",
         );
-        let fetch = if workspace.is_own_module() { "" } else { "run `strata fetch hosts`, or " };
-        warnings
-            .push(note.hint(format!("{fetch}pass the output of `puppet facts` with `--facts`")));
+        warnings.push(note.hint(if workspace.is_own_module() {
+            "pass the output of `puppet facts` with `--facts`"
+        } else {
+            "describe it in `strata-hosts.yaml`, run `strata fetch hosts`, or pass `--facts`"
+        }));
     } else if host.trusted_variable().is_none() && host.values.is_empty() {
         let error = Diagnostic::error("usage", "a catalog needs a host");
         return Err(error.hint("pass `--node NAME`, or `--facts FILE`").into());

@@ -112,8 +112,11 @@ fn unfinished(tests: &[&Test], fleet: &dyn AnyFleet) -> Diagnostic {
     let mut note = fleet::unknown(message, &[fleet]);
     if fleet.has_samples() && fleet.unknown_level_flags().is_empty() {
         note.notes = vec!["no sample has the variables that decide it".to_owned()];
-        let fetch = if fleet.is_of_module() { "" } else { "run `strata fetch hosts`, or " };
-        note.hint = Some(format!("{fetch}describe a host with `--node` and `--fact`"));
+        note = note.hint(if fleet.is_of_module() {
+            "describe a host with `--node` and `--fact`"
+        } else {
+            "describe your hosts in `strata-hosts.yaml`, or run `strata fetch hosts`"
+        });
     } else if tests.iter().all(|test| test.keys().next().is_none()) {
         note.notes = vec!["the result depends on an opaque value".to_owned()];
         note.hint = Some("`strata catalog --node HOST` shows it".to_owned());

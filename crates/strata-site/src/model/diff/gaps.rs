@@ -304,9 +304,10 @@ impl Gap {
             Self::Wrapper => ("changed files of Atmos or Terramate", "plan them with that tool"),
             Self::Unreached => ("changed lines that no sample runs", BY_HAND),
             Self::Skipped => ("to save time, the catalogs of", "choose some with `--node`"),
-            Self::Untypical => {
-                ("other classes than the typical ones, for", "run `strata fetch hosts`")
-            }
+            Self::Untypical => (
+                "other classes than the typical ones, for",
+                "give each host its role in `strata-hosts.yaml`, or run `strata fetch hosts`",
+            ),
             Self::Failing => (
                 "the catalogs of hosts that fail on both sides",
                 "`strata catalog --node HOST` shows why",

@@ -171,7 +171,8 @@ pub(super) fn add_limits(
         let message = format!("the samples assume {}", Assumption::summary(&assumptions));
         let mut notice = Diagnostic::info("puppet-unchecked", message);
         if !fleet.is_of_module() {
-            notice = notice.hint("run `strata fetch hosts` to check the real ones");
+            notice = notice
+                .hint("describe your hosts in `strata-hosts.yaml`, or run `strata fetch hosts`");
         }
         report.notices.push(notice);
     }

@@ -1,15 +1,18 @@
 //! Catalogs of the typical hosts of [samples](crate::samples).
 
+use std::collections::BTreeSet;
 use std::mem;
+use std::sync::Arc;
 
 use strata_diagnostics::Diagnostics;
 use strata_hiera::{Facts, Scope as _};
 use strata_value::Value;
 
 use super::data::HostData;
-use super::{HostCatalog, Target};
+use super::lines::WrittenKeys;
+use super::{Catalog, HostCatalog, Target};
 use crate::kinds::puppet::{Fleet, Site};
-use crate::model::{Assumption, HostId};
+use crate::model::{Assumption, HostId, SecretInputs};
 
 impl Fleet {
     /// Like [`Self::catalog`] or [`Self::explained_catalog`]. For a sample, it is that of a typical host.
@@ -37,6 +40,22 @@ impl Fleet {
     /// Like [`Self::prepare_catalogs`], for [`Self::typical_catalog`].
     pub fn prepare_typical_catalogs(&self) {
         self.typical().unwrap_or(self).prepare_catalogs();
+    }
+
+    /// Returns a catalog with nothing in it, for the side of a diff that lacks a host.
+    pub(crate) fn empty_catalog(&self, host: HostId) -> HostCatalog {
+        HostCatalog {
+            catalog: Catalog::default(),
+            facts: Vec::new(),
+            unknown_facts: Vec::new(),
+            assumptions: BTreeSet::new(),
+            sources: Arc::clone(self.tree(host).sources()),
+            found_keys: Vec::new(),
+            written_keys: WrittenKeys::new(Vec::new()),
+            secret_inputs: SecretInputs::default(),
+            has_unknown_level: false,
+            has_failed_lookup: false,
+        }
     }
 
     pub(super) fn add_assumptions(&self, host: HostId, result: &mut HostCatalog) {

@@ -10,6 +10,7 @@ use strata_hiera::index::Level;
 
 use crate::kinds::puppet::Site;
 use crate::kinds::puppet::data_file::{io_error, read_text};
+use crate::kinds::puppet::samples::HOST_LIST;
 
 pub(crate) const EXTENSIONS: [&str; 4] = ["yaml", "yml", "eyaml", "json"];
 
@@ -39,6 +40,9 @@ impl Unnamed {
         let mut all = Self::default();
         let levels = &site.hierarchy.levels;
         for path in unnamed_paths(site, &mut all.errors) {
+            if path.ends_with(HOST_LIST) {
+                continue;
+            }
             // Such a file need not be text: its reader may decrypt it.
             let text = read_text(site.tree.files(), &path).ok();
             if levels.iter().any(|level| is_read_otherwise(level, &path)) {

@@ -44,6 +44,9 @@ pub(crate) use roles::is_role;
 pub(crate) use typical::TypicalHost;
 pub use typical::{Assumption, System};
 
+/// The name of the file in which a team lists its hosts. They replace the samples from the names in the repository.
+pub const HOST_LIST: &str = "strata-hosts.yaml";
+
 /// The variables that hold a host's whole name, and those that hold its first part.
 const FULL_NAMES: [&str; 4] = ["trusted.certname", "clientcert", "fqdn", "networking.fqdn"];
 const SHORT_NAMES: [&str; 3] = ["trusted.hostname", "hostname", "networking.hostname"];
@@ -124,6 +127,12 @@ impl Sample {
         let mut sample = Self { label: name.to_owned(), ..Self::default() };
         sample.set_name(name);
         sample
+    }
+
+    /// Makes the sample of a host in the [`HOST_LIST`]. The fact `environment` also chooses its environment.
+    pub fn listed(name: &str, facts: &Map) -> Self {
+        let environment = facts.get(Key::new("environment")).and_then(Value::as_str);
+        Self { environment: environment.map(str::to_owned), ..Self::named(name).with_facts(facts) }
     }
 
     /// Gives it another name. That chooses its node definition, unless it `keeps_node`.

@@ -61,7 +61,7 @@ impl Ledger<'_> {
                 }
             }
         }
-        for &host in diff.possible.values().flatten() {
+        for host in diff.possible.values().flatten().copied().chain(self.listed.differing()) {
             raise(&mut certainties, host, Certainty::MayChange);
         }
         certainties

@@ -21,6 +21,7 @@
 
 mod certainty;
 mod differences;
+mod listed;
 mod settle;
 
 use std::collections::{BTreeMap, BTreeSet};
@@ -34,6 +35,7 @@ use strata_files::path::PathExt as _;
 use super::{DiffPaths, Gap, Gaps};
 use crate::model::{Assumption, HostId};
 pub use differences::Differences;
+pub(crate) use listed::{FACTS, ListedHosts};
 
 /// The changed paths and the hosts of one comparison, and how far it has accounted for them.
 #[derive(Clone)]
@@ -50,6 +52,7 @@ pub struct Ledger<'l> {
     has_further_hosts: bool,
     /// The parts of values that the comparison is about.
     pub(crate) value_paths: DiffPaths<'l>,
+    pub(crate) listed: ListedHosts,
 }
 
 /// Why a changed path needs no further look. If a path has several reasons, the last variant wins.
@@ -126,6 +129,7 @@ impl<'l> Ledger<'l> {
             gaps: Gaps::new(),
             has_further_hosts: false,
             value_paths: DiffPaths::default(),
+            listed: ListedHosts::default(),
         }
     }
 
@@ -266,6 +270,7 @@ impl<'l> Ledger<'l> {
     fn has_same_inputs(&self) -> bool {
         self.changes.is_some()
             && self.gaps.is_empty()
+            && self.listed.differing().next().is_none()
             && self.paths.values().all(PathEntry::is_unnoticeable)
     }
 

@@ -62,7 +62,9 @@ impl Diff {
             let summary = Assumption::summary(&assumptions);
             let mut text = format!("Samples assume {summary}, so real hosts may differ.");
             if !self.is_of_module {
-                text.push_str(" Run `strata fetch hosts` for exact answers.");
+                text.push_str(
+                    " Describe them in `strata-hosts.yaml`, or run `strata fetch hosts`.",
+                );
             }
             notes.push(Note::new(Topic::Samples, text));
         } else if !self.possible.is_empty() {
@@ -141,7 +143,7 @@ impl From<Diagnostic> for Note {
         let topic = match diagnostic.code {
             "site-no-facts" => Topic::Samples,
             "diff-not-compared" | strata_hiera::UnknownLevel::CODE => Topic::Omission,
-            "diff-assumed" => Topic::Warning,
+            "diff-assumed" | "site-host-list" => Topic::Warning,
             "diff-unread" => Topic::NoEffect,
             "hiera-datadir" => Topic::Background,
             _ if diagnostic.severity == Severity::Note => Topic::Background,

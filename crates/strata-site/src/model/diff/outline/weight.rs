@@ -21,6 +21,8 @@ pub(crate) enum Weight {
     Addition,
     /// A change with values, but not a certain one.
     Doubt,
+    /// A new resource is to be absent. Usually the host never had it, so a layout shows it last.
+    AbsentAddition,
     /// A key of the data changes.
     Key,
     /// A class, a defined type, an output, a data source, or the order of resources.
@@ -30,6 +32,11 @@ pub(crate) enum Weight {
 }
 
 impl Weight {
+    /// Whether it is a failure, or may take something off a host. A cut keeps all such changes.
+    pub(crate) const fn is_alarming(self) -> bool {
+        matches!(self, Self::Failure | Self::Removal | Self::AbsentAddition)
+    }
+
     /// Weighs a change whose edit says whether it is about a resource.
     pub(super) fn of(change: &Change) -> Self {
         Self::as_resource(change, change.edit.is_of_resource())
@@ -57,10 +64,9 @@ impl Weight {
         if is_structural(change) {
             return Self::Structure;
         }
-        if edit.makes_absent() {
-            return Self::Removal;
-        }
         match edit.kind {
+            Kind::Added if edit.is_one_sided() && edit.makes_absent() => Self::AbsentAddition,
+            _ if edit.makes_absent() => Self::Removal,
             Kind::Removed if edit.is_one_sided() => Self::Unmanaged,
             Kind::Added if edit.is_one_sided() => Self::Addition,
             _ if edit.doubt.is_some() => Self::Doubt,
@@ -76,7 +82,9 @@ impl Section<'_> {
     /// unless that is a removal. So the other kinds all count as [`Weight::Change`].
     pub(super) fn weight(&self) -> Weight {
         match self.entries.iter().map(Entry::weight).min() {
-            Some(Weight::Unmanaged | Weight::Addition | Weight::Doubt) => Weight::Change,
+            Some(Weight::Unmanaged | Weight::Addition | Weight::Doubt | Weight::AbsentAddition) => {
+                Weight::Change
+            }
             Some(weight) => weight,
             None => Weight::Vague,
         }

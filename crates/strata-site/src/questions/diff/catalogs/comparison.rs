@@ -22,7 +22,7 @@ use super::served::ServedFiles;
 use super::typical::TypicalComparison;
 use super::{coverage, templates};
 use crate::kinds::puppet::Fleet;
-use crate::model::diff::ledger::HostEvidence;
+use crate::model::diff::ledger::{HostEvidence, ListedHosts};
 use crate::model::diff::tally::{ChangeOfHosts, Tally};
 use crate::model::diff::{Differences, Gap, Ledger, groups_of_resources};
 use crate::model::{HostId, parallel};
@@ -54,6 +54,7 @@ pub(super) struct CatalogComparison<'f> {
     /// The fleets that typical hosts stand for.
     pub samples: Option<OldAndNew<&'f Fleet>>,
     pub own_samples: OldAndNew<OwnSamples>,
+    pub listed: ListedHosts,
 }
 
 /// One host of the diff, and the two hosts whose catalogs it compares.
@@ -103,6 +104,7 @@ impl<'f> CatalogComparison<'f> {
             typical,
             samples: None,
             own_samples: OldAndNew::default(),
+            listed: ListedHosts::default(),
         };
         if let Some(files) = files {
             comparison.code_may_differ = files.code_may_differ;
@@ -125,7 +127,7 @@ impl<'f> CatalogComparison<'f> {
 
     /// Whether the two catalogs of a host can differ only through its keys.
     pub(super) fn only_keys_changed(&self, hosts: OldAndNew<HostId>) -> bool {
-        !self.code_may_differ && hosts.old == hosts.new
+        !self.code_may_differ && hosts.old == hosts.new && !self.listed.differs(hosts.new)
     }
 
     pub(super) fn reads(&self) -> MutexGuard<'_, CatalogReads> {
@@ -270,6 +272,7 @@ impl<'f> CatalogComparison<'f> {
         // A sample that only may read the changed file needs no doubts. The sample that reads it
         // for certain shows what it does.
         let only_may_read_change = !self.code_may_differ
+            && !self.listed.differs(host.id)
             && self.reordered_keys.is_empty()
             && !changed_keys.has_certain_change(host.id)
             && diff.outcome.compared().is_some_and(|compared| compared.has_effective_key);

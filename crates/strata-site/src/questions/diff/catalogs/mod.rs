@@ -86,13 +86,14 @@ impl Fleet {
         let typical = if new.is_typical() { files.map(TypicalComparison::new) } else { None };
         let comparison = CatalogComparison {
             samples: samples.map(OldAndNew::from),
+            listed: ledger.listed.clone(),
             ..CatalogComparison::new(fleets, files, typical.as_ref())
         };
 
         let reached = ReachedHosts::find(fleets, &found, files);
         let mut hosts = Vec::new();
         for id in ledger.host_ids() {
-            if reached.hosts.contains(&id) {
+            if reached.hosts.contains(&id) || ledger.listed.differs(id) {
                 hosts.push(HostToCompare::on_both_sides(id));
             } else {
                 ledger.close_host_with(id, HostEvidence::Unreached);

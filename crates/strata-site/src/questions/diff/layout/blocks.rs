@@ -14,9 +14,9 @@ use strata_diagnostics::{count, one_line};
 use super::folding::{fold_alike, nest_in_modules};
 use super::grouping::{count_by_type, group_by};
 use super::node::{ALWAYS_CUT, Detail, Node, NodeKind, Tree};
-use super::order::sort_and_rank;
+use super::order::{put_keys_first, sort_and_rank};
 use super::sign::Sign;
-use super::{Block, Extent, LayoutOptions, names, peers, statements};
+use super::{Block, Compared, Extent, LayoutOptions, names, peers, statements};
 use crate::model::diff::outline::{Item, Section, Weight};
 use crate::model::diff::{Change, Diff, Edit, Effect, Kind, WHOLE_HOST};
 use crate::model::records::SENSITIVE;
@@ -92,6 +92,10 @@ impl TreeBuilder<'_> {
 
         let mut nodes = self.change_nodes(items, &first_section.hosts);
         sort_and_rank(&mut nodes);
+        // In a stack, what is destroyed matters more than any variable.
+        if self.options.compared == Compared::Sites {
+            put_keys_first(&mut nodes);
+        }
         for section in sections {
             for doubt in &section.doubts {
                 nodes.push(statements::shared_doubt(doubt, self.options));

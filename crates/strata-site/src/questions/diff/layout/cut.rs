@@ -67,7 +67,7 @@ fn assign_rounds(trees: &mut [Tree]) {
 
 /// Decides for a node and its descendants whether they are essential.
 fn mark_essential(node: &mut Node, seen_causes: &mut HashSet<String>) {
-    let is_failure_or_removal = node.weight <= Weight::Removal;
+    let is_failure_or_removal = node.weight.is_alarming();
     let is_certain_statement = node.kind == NodeKind::Statement && node.sign != Sign::Doubtful;
     node.is_essential = is_failure_or_removal || is_certain_statement;
 

@@ -10,7 +10,6 @@ use super::node::{Detail, ItemList, Node, NodeKind};
 use super::shorten::{SplitText, shared_length, without_end, without_middle};
 use super::sign::Sign;
 use super::{Style, length};
-use crate::model::diff::outline::Weight;
 
 const ARROW: &str = " → ";
 
@@ -24,7 +23,7 @@ impl LineWriter {
     pub(super) fn write_detail(&mut self, node: &Node) {
         let style = if node.kind == NodeKind::Aside {
             Style::Faint
-        } else if node.weight <= Weight::Removal && node.sign != Sign::Changed {
+        } else if node.weight.is_alarming() && node.sign != Sign::Changed {
             Style::Alarm
         } else {
             Style::Plain

@@ -9,7 +9,8 @@ use crate::model::diff::Diff;
 use crate::model::diff::outline::{Note, Topic};
 
 /// The short note for a diff whose hosts are samples.
-const SAMPLES_NOTE: &str = "Real hosts may differ; run `strata fetch hosts`.";
+const SAMPLES_NOTE: &str =
+    "Real hosts may differ; describe them in `strata-hosts.yaml`, or run `strata fetch hosts`.";
 
 /// The same note for a module in its own repository, which has no hosts to fetch.
 const MODULE_SAMPLES_NOTE: &str = "Real hosts may differ.";

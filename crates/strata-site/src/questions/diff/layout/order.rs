@@ -11,6 +11,7 @@ use hashbrown::{HashMap, HashSet};
 use super::grouping::module_of;
 use super::node::{Node, NodeKind};
 use super::sign::Sign;
+use crate::model::diff::ledger::FACTS;
 use crate::model::diff::outline::Weight;
 use crate::model::diff::subject::type_of;
 
@@ -23,6 +24,7 @@ const MINOR_FAMILY_DELAY: usize = 2;
 /// The position of a node among its siblings. The fields are compared in this order, and `false` comes first.
 #[derive(PartialEq, Eq, PartialOrd, Ord)]
 struct SortKey {
+    is_absent_addition: bool,
     weight: Weight,
     /// Orders the changes of keys by their signs.
     sign_position: u8,
@@ -45,7 +47,7 @@ pub(super) fn sort_and_rank(siblings: &mut [Node]) {
     let mut seen_modules = HashSet::new();
     for node in siblings {
         // Failures and removals are never cut, so they need no rank.
-        if node.weight <= Weight::Removal {
+        if node.weight.is_alarming() {
             continue;
         }
         let mut first_rank = next_ranks.len() / STARTS_PER_RANK;
@@ -63,6 +65,36 @@ pub(super) fn sort_and_rank(siblings: &mut [Node]) {
     }
 }
 
+/// Moves the changed keys before the resources that follow from no key. Failures and new or retired hosts stay first.
+///
+/// The cut ranks stay as they are, so that many keys do not crowd out the resources.
+pub(super) fn put_keys_first(siblings: &mut [Node]) {
+    siblings.sort_by_key(Precedence::of);
+}
+
+/// The kinds of node at the top of a block, in their order.
+#[derive(PartialEq, Eq, PartialOrd, Ord)]
+enum Precedence {
+    /// A failure, or a new or retired host.
+    WholeHost,
+    /// A changed fact of a listed host. It explains the keys.
+    Fact,
+    Key,
+    Other,
+}
+
+impl Precedence {
+    fn of(node: &Node) -> Self {
+        match node.kind {
+            _ if node.worst_weight() == Weight::Failure => Self::WholeHost,
+            NodeKind::Statement if node.sign != Sign::Doubtful => Self::WholeHost,
+            NodeKind::Key if node.first_subject() == FACTS => Self::Fact,
+            NodeKind::Key => Self::Key,
+            _ => Self::Other,
+        }
+    }
+}
+
 impl SortKey {
     fn of(node: &Node) -> Self {
         let weight = node.worst_weight();
@@ -74,6 +106,7 @@ impl SortKey {
             _ => 0,
         };
         Self {
+            is_absent_addition: node.weight == Weight::AbsentAddition,
             weight,
             sign_position,
             is_not_key: node.kind != NodeKind::Key,

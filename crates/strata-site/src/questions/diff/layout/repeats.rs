@@ -5,7 +5,6 @@
 use hashbrown::HashMap;
 
 use super::node::{Detail, Node, NodeKind, Tree, count_leading_details};
-use crate::model::diff::outline::Weight;
 
 /// Replaces the repeated changes in all blocks.
 pub(super) fn refer_to_earlier(trees: &mut [Tree]) {
@@ -37,7 +36,7 @@ fn refer_to_neighbors(siblings: &mut [Node]) {
         let wording = node.wording();
         let is_long = wording.len() > 2;
         if node.kind == NodeKind::Resource
-            && node.worst_weight() > Weight::Removal
+            && !node.worst_weight().is_alarming()
             && is_long
             && wording == wording_above
         {

@@ -89,9 +89,15 @@ impl<'t> TreeChanges<'t> {
         let file = &hierarchy.files[id];
         ledger.rename(path, file.text.name());
         self.data.insert(path, file.text.name().to_owned());
+        let mut is_read = file.is_read;
+        // Otherwise the file has a sample of its own. With a list, only a host with further facts would read it.
+        if side.site.is_typical && !ledger.listed.is_empty() {
+            let mut sources = hierarchy.sources.iter();
+            is_read = sources.any(|source| source.file == Some(id) && source.slot.is_certain);
+        }
         match side.gap_of_level(&hierarchy.levels[hierarchy.named_by[id]]) {
             Some(gap) => self.add_gap_of_level(side, path, gap, ledger),
-            None if !file.is_read => self.close_unread(path, Evidence::Unread, ledger),
+            None if !is_read => self.close_unread(path, Evidence::Unread, ledger),
             None if file.has_no_keys() => ledger.leave_open(path, Gap::NoKeys),
             None => ledger.close(path, Evidence::Compared),
         }

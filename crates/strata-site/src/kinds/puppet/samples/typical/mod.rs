@@ -88,13 +88,37 @@ impl Fleet {
         crate::model::select::fact_names(self.typical().unwrap_or(self).hosts(), path)
     }
 
-    /// Like [`Self::typical`], with the same hosts for two versions. Neither may have a twin yet.
+    /// Like [`Self::typical`], with the same hosts for two versions, unless a sample has other facts in each.
+    ///
+    /// Neither may have a twin yet.
     pub(crate) fn typical_pair([old, new]: [&Self; 2]) -> Option<[&Self; 2]> {
         if !old.has_twin() || !new.has_twin() {
             return None;
         }
         let hosts = typical_hosts(&[new, old]);
-        Some([old, new].map(|it| &**it.twin.get_or_init(|| Box::new(it.of_typical_hosts(&hosts)))))
+        let mut differing = Vec::new();
+        for (id, (before, after)) in old.facts.iter().zip(new.facts.iter()).enumerate() {
+            if !is_same_sample(before, after) {
+                differing.push(id);
+            }
+        }
+        Some([old, new].map(|fleet| {
+            let make = || Box::new(fleet.of_typical_hosts(&fleet.with_own(&hosts, &differing)));
+            &**fleet.twin.get_or_init(make)
+        }))
+    }
+
+    /// Replaces some of the hosts that two versions share with those that this version alone would have.
+    fn with_own(&self, shared: &Arc<[TypicalHost]>, ids: &[usize]) -> Arc<[TypicalHost]> {
+        if ids.is_empty() {
+            return Arc::clone(shared);
+        }
+        let own = typical_hosts(&[self]);
+        let mut hosts = shared.to_vec();
+        for &id in ids {
+            hosts[id] = own[id].clone();
+        }
+        hosts.into()
     }
 
     fn has_twin(&self) -> bool {
@@ -170,6 +194,12 @@ impl Fleet {
         }
         all
     }
+}
+
+fn is_same_sample(one: &Facts, other: &Facts) -> bool {
+    one.is_clone_of(other)
+        || one.trusted == other.trusted
+            && one.clone().without_unknowns().values == other.clone().without_unknowns().values
 }
 
 /// `versions` have the same samples. The newest comes first.

@@ -26,13 +26,15 @@ use std::collections::BTreeSet;
 use hashbrown::HashSet;
 use strata_diagnostics::{Diagnostics, Span};
 use strata_files::{DiffSide, OldAndNew};
+use strata_puppet::catalog::Range;
+use strata_value::Key;
 
 use super::causes::{CatalogDetail, CauseFinder, CauseSearch, need_explanation};
 use super::changes::{SideLocation, catalog_change, host_may_change};
 use super::comparison::CatalogComparison;
 use super::reach;
 use crate::kinds::puppet::catalog::exports::ExportsAndCollectors;
-use crate::kinds::puppet::catalog::{HostCatalog, Resource, hides_classes};
+use crate::kinds::puppet::catalog::{HostCatalog, Resource};
 use crate::kinds::puppet::{Fleet, Site};
 use crate::model::diff::{Change, Edit, Effect, Kind, WHOLE_HOST};
 use crate::model::{Assumption, HostId, Location, State};
@@ -66,15 +68,22 @@ impl<'p> HostPair<'p> {
         let detail = if explains { CatalogDetail::Explained } else { CatalogDetail::Plain };
         let compile = if explains { Fleet::explained_catalog } else { Fleet::catalog };
 
-        let new = compile(comparison.fleets.new, hosts.new);
+        let catalog_on = |side: DiffSide| {
+            if comparison.listed.only_side(hosts.new) == Some(side.other()) {
+                return Ok(comparison.fleets[side].empty_catalog(hosts[side]));
+            }
+            compile(comparison.fleets[side], hosts[side])
+        };
+        let new = catalog_on(DiffSide::New);
         let old = if let Ok(catalog) = &new
             && let Some(typical) = comparison.typical
+            && !comparison.listed.differs(hosts.new)
             && typical.reads_no_change(catalog, changed_keys)
         {
             // The old catalog would be the same.
             &new
         } else {
-            &compile(comparison.fleets.old, hosts.old)
+            &catalog_on(DiffSide::Old)
         };
         for catalog in [old, &new].into_iter().flatten() {
             comparison.secret_inputs.add(&catalog.secret_inputs);
@@ -192,6 +201,7 @@ impl<'p> HostPair<'p> {
                 typical.note_effect(catalogs);
             }
             compared.assumptions = assumptions_of(catalogs);
+            compared.unsettled_definitions = unsettled_definitions(catalogs);
             // For typical hosts, a missing module is suspected only if nothing else reads the key.
             missing_modules = &[];
         }
@@ -266,10 +276,27 @@ fn assumptions_of(catalogs: OldAndNew<&HostCatalog>) -> BTreeSet<Assumption> {
     for catalog in catalogs {
         assumptions.extend(catalog.assumptions.iter().cloned());
     }
-    if catalogs.into_iter().all(reach::is_empty) || catalogs.into_iter().any(hides_classes) {
+    if catalogs.into_iter().all(reach::is_empty) || catalogs.into_iter().any(hides_role) {
         assumptions.insert(Assumption::Classes);
     }
     assumptions
+}
+
+/// Whether code that Strata has not run may declare any class, and not only those that a known definition leads to.
+fn hides_role(host: &HostCatalog) -> bool {
+    let mut spots = host.catalog.blind_spots.iter();
+    spots.any(|spot| spot.range == Range::Code && spot.definition.is_none())
+}
+
+/// Names the classes and defined types that may get other parameters than they have run with.
+fn unsettled_definitions(catalogs: OldAndNew<&HostCatalog>) -> BTreeSet<&'static str> {
+    let mut names = BTreeSet::new();
+    for host in catalogs {
+        for spot in &host.catalog.blind_spots {
+            names.extend(spot.definition.and_then(Key::as_str));
+        }
+    }
+    names
 }
 
 /// Reports a host that starts or stops failing. Any changed key may be the cause.

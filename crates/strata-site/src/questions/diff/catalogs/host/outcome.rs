@@ -50,6 +50,8 @@ pub(in crate::questions::diff::catalogs) struct ComparedHost {
     pub effective_keys: HashSet<String>,
     /// For a typical host, the assumptions that its catalogs rest on.
     pub assumptions: BTreeSet<Assumption>,
+    /// For a typical host, the classes and defined types whose parameters an opaque value chooses.
+    pub unsettled_definitions: BTreeSet<&'static str>,
 }
 
 impl HostDiff {

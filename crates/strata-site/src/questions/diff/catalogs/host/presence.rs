@@ -4,6 +4,8 @@
 //! does not matter that it would fail. A host with facts is never retired.
 //!
 //! If the change also adds or edits a node pattern, no host is retired.
+//!
+//! For a host of `strata-hosts.yaml`, only that list decides.
 
 use std::sync::OnceLock;
 
@@ -41,6 +43,9 @@ pub(super) fn only_side(
     host: HostId,
     catalogs: OldAndNew<&HostCatalog>,
 ) -> Option<DiffSide> {
+    if comparison.listed.has(host) {
+        return comparison.listed.only_side(host);
+    }
     let fleets = comparison.samples?;
     let side = match catalogs.map(has_own_node_definition) {
         OldAndNew { old: true, new: false } => DiffSide::Old,

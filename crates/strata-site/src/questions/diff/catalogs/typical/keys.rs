@@ -46,7 +46,8 @@ impl TypicalComparison<'_> {
                         format!("no typical host changes, but {reader} may use it on others");
                     for host in &hosts {
                         if let Some(HostOutcome::Compared(compared)) = outcomes.get_mut(host)
-                            && !compared.assumptions.is_empty()
+                            && !(compared.assumptions.is_empty()
+                                && compared.unsettled_definitions.is_empty())
                             && keys_by_host[host].contains(key)
                         {
                             Arc::make_mut(&mut compared.idle_keys).remove(key);
@@ -102,6 +103,37 @@ impl TypicalComparison<'_> {
                 // Any other sample overlaps with the samples of the roles, which show the effect.
                 if host.is_named() {
                     add_doubt(tally, *id, &key, "the effect depends on the role, which is unknown");
+                }
+            }
+        }
+    }
+
+    /// Keeps a key from being idle if a class that leads to it may get other parameters than it has run with.
+    pub(super) fn doubt_unsettled_definitions(
+        &self,
+        outcomes: &mut BTreeMap<HostId, HostOutcome>,
+        tally: &mut Tally,
+    ) {
+        let mut users_by_key: BTreeMap<_, BTreeSet<String>> = BTreeMap::new();
+        for (id, outcome) in outcomes {
+            let HostOutcome::Compared(compared) = outcome else { continue };
+            if compared.unsettled_definitions.is_empty() {
+                continue;
+            }
+            let part = self.fleets.new.typical_hosts[*id as usize].part;
+            let sorted_keys: BTreeSet<_> = compared.idle_keys.iter().cloned().collect();
+            for key in sorted_keys {
+                let users = users_by_key.entry((part, key.clone())).or_insert_with(|| {
+                    let distances = self.uses(part).leading_to([key.as_str()].into_iter());
+                    distances.into_keys().map(str::to_owned).collect()
+                });
+                let mut names = compared.unsettled_definitions.iter();
+                if let Some(name) = names.find(|name| users.contains(**name)) {
+                    let doubt = format!(
+                        "the effect depends on the parameters of `{name}`, which are unknown"
+                    );
+                    Arc::make_mut(&mut compared.idle_keys).remove(&key);
+                    add_doubt(tally, *id, &key, &doubt);
                 }
             }
         }

@@ -100,8 +100,11 @@ impl<'t> TypicalComparison<'t> {
         tally: &mut Tally,
         ledger: &mut Ledger<'_>,
     ) -> BTreeMap<HostId, HostOutcome> {
-        let ids: Vec<_> = hosts.iter().map(|host| host.id).collect();
-        let mut outcomes = BTreeMap::new();
+        // A host whose entry in the list changes is part of the change, so no budget applies to it.
+        let (relisted, others): (Vec<HostToCompare>, Vec<_>) =
+            hosts.iter().partition(|host| comparison.listed.differs(host.id));
+        let ids: Vec<_> = others.iter().map(|host| host.id).collect();
+        let mut outcomes = comparison.compare_all(&relisted, changed_keys, tally);
         let left_out = self.evaluate_some(&ids, changed_keys, |batch| {
             let batch: Vec<_> = batch.iter().copied().map(HostToCompare::on_both_sides).collect();
             outcomes.extend(comparison.compare_all(&batch, changed_keys, tally));
@@ -122,6 +125,7 @@ impl<'t> TypicalComparison<'t> {
             let change = host_may_change(doubt.to_owned(), None, SideLocation::NONE);
             add_last(tally, left_out.near, change);
         }
+        self.doubt_unsettled_definitions(&mut outcomes, tally);
         self.doubt_idle_keys(&comparison.missing, changed_keys, &mut outcomes, tally);
         self.doubt_unknown_roles(&comparison.missing, &mut outcomes, tally);
         outcomes
