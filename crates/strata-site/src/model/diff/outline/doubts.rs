@@ -80,7 +80,9 @@ impl<'d> SharedDoubts<'d> {
 }
 
 impl SharedDoubt<'_> {
-    /// Names what is in doubt, as in "File[/a], 2 listed changes". The names take about `columns` characters at most.
+    /// Names what is in doubt, as in "File[/a], 2 changes shown with `?`".
+    ///
+    /// The names take about `columns` characters at most.
     pub fn subjects(&self, columns: usize) -> String {
         let mut names = BTreeSet::new();
         for Change { edit, .. } in &self.vague {
@@ -101,7 +103,8 @@ impl SharedDoubt<'_> {
         }
         let listed_changes = self.all.len() - self.vague.len();
         if listed_changes > 0 {
-            parts.push(strata_diagnostics::count(listed_changes, "listed change"));
+            let changes = strata_diagnostics::count(listed_changes, "change");
+            parts.push(format!("{changes} shown with `?`"));
         }
         // If there is nothing else to name, the reason alone says what may happen to the host.
         if has_unseen && !parts.is_empty() {

@@ -59,6 +59,10 @@ fn new_or_retired_host(
     if !absent_resources.is_empty() {
         words = format!("{words} ({} absent)", absent_resources.len());
     }
+    // A unit of Terragrunt has this item instead of the resources that Strata cannot see.
+    if options.has_plans() && resources.remove("inputs") {
+        words = format!("{words}, with code that Strata has not read");
+    }
     if resources.is_empty() {
         Detail::words(&words)
     } else {
