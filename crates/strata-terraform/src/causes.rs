@@ -140,7 +140,13 @@ impl Origins {
 
     /// Whether the code on the way may have a condition.
     pub(crate) fn may_compare(&self) -> bool {
-        let signs = [" ? ", "==", "!=", "%{"];
+        let signs = [" ? ", " if ", "==", "!=", "%{"];
+        self.code.iter().any(|code| signs.iter().any(|sign| code.text.contains(sign)))
+    }
+
+    /// Whether the code on the way may put strings together.
+    pub(crate) fn may_join_text(&self) -> bool {
+        let signs = ["${", "format", "join("];
         self.code.iter().any(|code| signs.iter().any(|sign| code.text.contains(sign)))
     }
 

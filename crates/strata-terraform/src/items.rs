@@ -76,6 +76,12 @@ impl Item {
         self.unknowns.iter().any(|(own, origins)| own == path && origins.may_compare())
     }
 
+    /// Whether the code behind the unknown value at a path may put known text around it.
+    #[doc(hidden)]
+    pub fn has_text_behind(&self, path: &[Step]) -> bool {
+        self.unknowns.iter().any(|(own, origins)| own == path && origins.may_join_text())
+    }
+
     /// Returns its value, with a string in place of each unknown value that names the causes.
     pub fn with_placeholders(&self) -> Result<Value, &Diagnostics> {
         Ok(replace_unknown(self.value.as_ref()?, &mut |path, unknown| {

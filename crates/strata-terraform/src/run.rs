@@ -205,7 +205,10 @@ impl<'c, 's> Run<'c, 's> {
     /// A stand-in often has the wrong type, so a node that fails gets one too.
     fn sketch_of(&mut self, node: Node) -> Result<Value, Diagnostics> {
         match self.value_of(node) {
-            Ok(value) if node.kind == Kind::Instances || value.unmark().0.is_known() => Ok(value),
+            Ok(value) if node.kind == Kind::Instances => Ok(value),
+            Ok(value) if value.unmark().0.is_known() => {
+                Ok(self.view().with_stand_ins_for_traces(node, &value))
+            }
             _ if node.kind == Kind::Instances => self.expand(node, Some(Value::dynamic())),
             result => {
                 let marks = result.map_or(Marks::NONE, |it| it.marks());

@@ -8,10 +8,10 @@ use std::collections::BTreeSet;
 
 use strata_value::{Key, Map, Step, Value};
 
-use crate::Expression;
 use crate::instances::collected;
 use crate::resolve::Object;
 use crate::state::{Node, View};
+use crate::{Expression, replace_unknown};
 
 /// A higher constant index fails in a sketch.
 const MAX_INDEX: usize = 15;
@@ -21,6 +21,17 @@ pub(crate) fn stand_in(address: &str) -> Value {
 }
 
 impl View<'_> {
+    /// Gives a stand-in to each unknown part of a variable that a unit takes from one source, such as an output.
+    pub(crate) fn with_stand_ins_for_traces(self, node: Node, value: &Value) -> Value {
+        replace_unknown(value, &mut |path, unknown| {
+            let trace = self.configuration.trace_of(node, path).unwrap_or_default();
+            match &trace.causes[..] {
+                [only] => stand_in(&only.address).at(unknown.origin()).marked(unknown.marks()),
+                _ => unknown.clone(),
+            }
+        })
+    }
+
     /// Returns a block whose instances have the attributes that an expression may read.
     pub(crate) fn sketch(self, block: Node, object: &Object<'_>, expression: &Expression) -> Value {
         let Some(instances) = self.state.instances.get(&block) else { return Value::dynamic() };

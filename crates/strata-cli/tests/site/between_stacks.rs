@@ -62,6 +62,10 @@ fn the_gate_stops_errors_between_root_modules() {
         ("cp -R net copy", "`net` has the same state"),
         ("backend mail shop", "`shop:live` has the same state"),
         ("sed -i 's/= 2/= 1/' net/db.tf", "`aws_db_instance.db[1]` has `prevent_destroy`"),
+        (
+            "sed -i 's/= 2/= 0/' net/db.tf",
+            "`aws_db_instance.db[0]` and 1 more have `prevent_destroy`",
+        ),
     ] {
         has(&gate(&site, 4, change), wanted);
     }

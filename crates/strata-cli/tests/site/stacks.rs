@@ -662,3 +662,92 @@ fn a_key_must_exist_even_if_no_change_reaches_it() {
     site.expect(4, "echo 'resource {' >one/main.tf; strata diff --key aws_vpc.only_here");
     site.expect(4, "rm -r one; strata diff --key aws_vpc.only_here");
 }
+
+#[test]
+fn a_new_value_shows_the_text_around_its_unknown_part_but_no_secret() {
+    let setup = r#"put one/main.tf 'resource "x_bucket" "b" {}' 'resource "x_policy" "p" {' \
+        'rule { on = [x_bucket.b.arn] }' '#more' '}'"#;
+    let Some(site) = stacks(setup) else { return };
+    let grant = r#"put one/a.tf 'resource "x_grant" "g" { on = "${x_bucket.b.arn}/only/*" }'"#;
+    has(&site.diff_after(4, grant), r#"on: "${x_bucket.b.arn}/only/*""#);
+    let rule =
+        r#"sed -i 's|#more|rule { on = [x_bucket.b.arn, "${x_bucket.b.arn}/logs"] }|' one/*"#;
+    has(&site.diff_after(4, rule), r#"[(from x_bucket.b.arn),"${x_bucket.b.arn}/logs"]"#);
+
+    let text = site.diff_after(
+        4,
+        r#"put one/a.tf 'locals { link = "${x_bucket.b.arn}?orchid-77" }' \
+            'output "sum" { value = nonsensitive(sha1(sensitive(local.link))) }' \
+            'resource "x_grant" "g" {' 'a = local.link' 'b = "pg://u:tulip-88@${x_bucket.b.host}"' '}'"#,
+    );
+    assert!(!text.contains("orchid") && !text.contains("tulip"), "{text}");
+}
+
+#[test]
+fn another_way_to_the_same_attribute_is_no_certain_change() {
+    let setup = r#"put one/main.tf 'resource "x_bucket" "b" {}' 'resource "x_bucket" "c" {}' \
+        'resource "x_acl" "a" {' 'for_each = { pdf = x_bucket.b }' 'bucket = each.value.id' '}'"#;
+    let Some(site) = stacks(setup) else { return };
+    let refactoring = r"sed -i 's/value.id/value/; s/x_bucket.b }/x_bucket.b.id }/' one/*";
+    has(&site.diff_after(4, refactoring), "1 of 6 stacks may change");
+    has(
+        &site.diff_after(4, "sed -i 's/x_bucket.b }/x_bucket.c }/' one/*"),
+        "1 of 6 stacks changes",
+    );
+}
+
+#[test]
+fn a_known_key_is_destroyed_unless_an_unknown_one_may_replace_it() {
+    let setup = r#"put one/main.tf 'data "x_host" "h" {}' 'locals { all = ["kept", "old", data.x_host.h.ip] }' \
+        'resource "x_record" "r" { for_each = { for name in local.all : name => 1 } }'"#;
+    let Some(site) = stacks(setup) else { return };
+    let text = site.diff_after(4, "sed -i s/old/new/ one/*");
+    has(&text, r#"- x_record.r["old"]  DESTROYED"#);
+    has(&text, r#"+ x_record.r["new"]"#);
+    for change in [
+        r#"sed -i 's/"old"/data.x_host.h.name/' one/*"#,
+        r#"sed -i 's/=> 1/& if name != "old" || data.x_host.h.on == true/' one/*"#,
+        r#"sed -i s/old/new/ one/*; put one/a.tf 'moved {' 'from = x_record.r["old"]' 'to = x_record.r["new"]' '}'"#,
+    ] {
+        let text = site.diff_after(4, change);
+        assert!(!text.contains("DESTROYED"), "{change}\n{text}");
+    }
+    site.run(
+        r#"sed -i s/data.x_host.h.ip/var.more/ one/*; echo 'variable "more" {}' >one/b.tf; commit"#,
+    );
+    has(&site.diff_after(4, "sed -i s/old/new/ one/*"), r#"? x_record.r["old"]  gone"#);
+}
+
+#[test]
+fn removed_blocks_do_not_pair_by_position() {
+    let block =
+        |name| format!("'removed {{' 'from = x_y.{name}' 'lifecycle {{ destroy = false }}' '}}'");
+    let setup = format!("put dns/live/gone.tf {} {}", block("a"), block("b"));
+    let Some(site) = stacks(&setup) else { return };
+    let text = site.diff_after(4, &format!("put dns/live/gone.tf {} {}", block("b"), block("c")));
+    has(&text, r#"gains {"from":"x_y.c""#);
+    has(&text, r#"loses {"from":"x_y.a""#);
+    assert!(!text.contains("x_y.b"), "{text}");
+}
+
+#[test]
+fn code_whose_change_is_shown_is_compared() {
+    let setup = r#"put one/main.tf 'module "a" { source = "./jobs/a" }' 'resource "x_y" "z" { prefix = "jobs/a" }'
+        put one/jobs/a/main.tf 'locals { spare = 5 }' 'resource "x_y" "z" { size = 1 }'"#;
+    let Some(site) = stacks(setup) else { return };
+    let text = site.diff_after(4, "sed -i s/1/2/ one/jobs/a/*");
+    assert!(text.contains("1 → 2") && !text.contains("not compared"), "{text}");
+    // The provider may pack that directory.
+    has(&site.diff_after(4, "sed -i s/5/6/ one/jobs/a/*"), "not compared");
+}
+
+#[test]
+fn a_default_hides_no_change_if_the_variables_come_from_elsewhere() {
+    let setup = r#"for root in one two; do put $root/s.json 1; put $root/main.tf 'variable "on" { default = false }' \
+            'resource "x_y" "z" {' 'count = var.on ? 1 : 0' 'settings = file("s.json")' '}'; done
+        put one/more.tf 'variable "stage" {}' 'resource "x_y" "a" { size = var.on ? 3 : 4 }'"#;
+    let Some(site) = stacks(setup) else { return };
+    has(&site.diff_after(4, "echo 2 >one/s.json"), "the defaults turn it off");
+    has(&site.diff_after(0, "echo 2 >two/s.json"), "the changes in `two/s.json` have no effect");
+    site.diff_after(0, "sed -i 's/var.on ? 3 : 4/!var.on ? 4 : 3/' one/more.tf");
+}

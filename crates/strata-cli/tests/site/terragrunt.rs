@@ -158,10 +158,14 @@ fn a_unit_in_the_directory_of_a_value_gets_only_that() {
         r#"put root.hcl 'terraform { source = "${get_repo_root()}/modules//app" }' \
             'inputs = jsondecode(read_tfvars_file("../../${get_env("STAGE")}.tfvars"))'
         put live.tfvars 'size = 8'; put test.tfvars 'size = 1'
-        unit live/db; unit test/db; unit other/db"#,
+        unit live/db; unit test/db; unit sandbox/db; unit live-copy/db; unit shared/iam"#,
     );
-    assert_eq!(site.to_plan_after("sed -i s/8/9/ live.tfvars"), ["live/db", "other/db"]);
-    has(&site.diff_after(4, "sed -i s/8/9/ live.tfvars"), "8 → 9");
+    // `sandbox/db` is `live/db` in another environment. The other two may get any file.
+    let change = "sed -i s/8/9/ live.tfvars";
+    assert_eq!(site.to_plan_after(change), ["live-copy/db", "live/db", "shared/iam"]);
+    let text = site.diff_after(4, change);
+    has(&text, "8 → 9");
+    has(&text, "no use of `live.tfvars` in `sandbox/db`");
 }
 
 #[test]
@@ -404,7 +408,119 @@ fn lint_advises_a_removal_only_for_listed_stacks() {
 fn a_unit_that_loads_on_neither_side_names_the_place_of_its_error() {
     needs!("git");
     let site = units(r#"unit live/web 'inputs = { peer = regex("^.+$", "") }'"#);
-    let text = site.diff_after(4, "sed -i s/1/2/ test/stage.yaml");
+    let text = site.diff_after(4, "sed -i s/8/9/ live/stage.yaml");
     has(&text, "it loads on neither side: `regex` failed");
     has(&text, "live/web/terragrunt.hcl:2");
+}
+
+#[test]
+fn a_unit_that_loads_on_neither_side_may_change_only_with_its_inputs() {
+    needs!("git");
+    for error in [r#"regex("^.+$", get_env("PIN", ""))"#, r#"find_in_parent_folders("lost.hcl")"#] {
+        let site = units(&format!(
+            r#"put modules/job/main.tf 'variable "list" {{}}' 'resource "terraform_data" "job" {{' \
+                'input = [file(var.list), file("${{path.module}}/../job.json")]' '}}'
+            put modules/job.json 1; put lists/a.txt 1; put lists/b.txt 1; put live/late.txt 1
+            unit live/job 'locals {{ pin = {error} }}' 'terraform {{ source = "../../modules//job" }}' \
+                'dependency "db" {{ config_path = "../../test/db" }}' \
+                'inputs = {{ peer = dependency.db.outputs.size, late = file("../late.txt"),' \
+                'list = "${{get_repo_root()}}/lists/a.txt" }}'"#
+        ));
+        for (change, is_reached) in [
+            ("echo 2 >lists/b.txt", false),
+            ("echo more >README.md", false),
+            ("echo '# why' >>root.hcl", false),
+            ("sed -i 's/input = /triggers_replace = /' modules/app/main.tf", false),
+            ("echo 'skip = false' >>root.hcl", true),
+            ("echo 2 >live/late.txt", true),
+            ("echo 2 >lists/a.txt", true),
+            ("echo 2 >modules/job.json", true),
+            ("echo date >live/job/hook.sh", true),
+            ("sed -i s/input/triggers_replace/ modules/job/main.tf", true),
+            ("sed -i s/1/2/ test/stage.yaml", true),
+        ] {
+            let planned = site.to_plan_after(change);
+            assert_eq!(planned.contains(&"live/job".to_owned()), is_reached, "{error}: {change}");
+        }
+    }
+}
+
+#[test]
+fn a_unit_that_does_not_parse_may_read_anything_but_prose() {
+    needs!("git");
+    let site = units("unit live/web 'inputs = {'");
+    site.diff_after(0, "echo more >README.md; git add -A");
+    assert_eq!(site.to_plan_after("sed -i s/1/2/ test/stage.yaml"), ["live/web", "test/db"]);
+}
+
+#[test]
+fn generated_code_that_turns_unknown_is_not_removed() {
+    needs!("git");
+    let site = units(
+        r#"unit live/web 'generate "more" {' 'path = "more.tf"' 'if_exists = "overwrite"' \
+            'contents = "resource \"terraform_data\" \"more\" { input = \"zone-a\" }"' '}'"#,
+    );
+    let text = site.diff_after(4, r"sed -i 's/zone-a/${get_aws_account_id()}/' live/web/*");
+    has(&text, "1 of 3 stacks may change");
+    has(&text, "generate.more.contents");
+    assert!(!text.contains("terraform_data"), "{text}");
+}
+
+#[test]
+fn a_known_key_is_destroyed_beside_keys_from_a_dependency() {
+    needs!("git");
+    let site = units(
+        r#"put modules/app/dns.tf 'variable "names" {' 'type = list(string)' 'default = []' '}' \
+            'resource "terraform_data" "name" { for_each = { for name in var.names : "n-${name}" => 1 } }'
+        unit live/web 'dependency "db" { config_path = "../db" }' \
+            'inputs = { names = ["old", dependency.db.outputs.size, "kept"] }'"#,
+    );
+    let text = site.diff_after(4, r#"sed -i 's/"old", //' live/web/*"#);
+    has(&text, "destroys 1 resource");
+    has(&text, r#"- terraform_data.name["n-old"]  DESTROYED"#);
+}
+
+#[test]
+fn a_whole_file_name_from_get_env_takes_the_files_that_are_alike() {
+    needs!("git");
+    let site = units(
+        r#"put sizes/small.txt 1; put sizes/large.txt 9; put keys/a.pem 1; put keys/b.pub 2
+        unit live/web 'inputs = { size = trimspace(file("../../${get_env("SIZE", "sizes/small.txt")}")) }'
+        unit live/job 'inputs = { size = trimspace(file("../../sizes/${get_env("FILE")}")) }'
+        unit live/key 'inputs = { peer = file("../../keys/${get_env("KEY")}"), pin = file(get_env("PIN")) }'"#,
+    );
+    assert_eq!(
+        site.run("strata hosts --node 'live/*' --format names --quiet"),
+        "live/db\nlive/job:large.txt\nlive/job:small.txt\nlive/key\nlive/web\nlive/web:sizes/large.txt\n"
+    );
+    has(&site.diff_after(4, "echo 7 >sizes/large.txt"), "9 → 7");
+}
+
+#[test]
+fn code_in_a_hidden_directory_is_not_compared() {
+    needs!("git");
+    let site = units(
+        r#"put .skel/env.hcl 'locals { a = 1 }'; unit .skel/db
+        put .github/tf/main.tf 'output "a" { value = 1 }'; put .github/workflows/ci.yaml 'a: 1'
+        put .docker/bake.hcl 'a = 1'; put .terragrunt-cache/modules/a/main.tf 'locals { a = 1 }'"#,
+    );
+    for (file, directory) in [(".skel/env.hcl", "`.skel`"), (".github/tf/main.tf", "`.github/tf`")]
+    {
+        has(&site.diff_after(1, &format!("sed -i s/1/2/ {file}")), directory);
+    }
+    site.diff_after(0, "sed -i s/1/2/ .github/workflows/* .docker/* .terragrunt-cache/*/a/*");
+}
+
+#[test]
+fn a_diff_names_unread_code_and_no_path_of_the_checkout() {
+    needs!("git");
+    let site = units("");
+    let remote = r#"unit live/net 'terraform { source = "git::file:///missing?ref=v1" }'"#;
+    has(
+        &site.diff_after(4, &format!("{UNIT}\n{remote}; git add -A")),
+        "+ new stack, with code that Strata has not read\n",
+    );
+    let change =
+        r#"echo 'inputs = { peer = "${get_terragrunt_dir()}/a" }' >>test/db/terragrunt.hcl"#;
+    has(&site.diff_after(4, change), r#""(repository)/test/db/a""#);
 }

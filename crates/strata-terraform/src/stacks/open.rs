@@ -60,6 +60,9 @@ pub struct OpenStack {
     pub inputs: Inputs,
     /// The files that Terragrunt has read, if the stack is a unit.
     pub unit: Option<Footprint>,
+    /// The [places](RemoteCall::place) of the `generate` blocks of a unit whose code is unknown.
+    #[doc(hidden)]
+    pub unknown_code: BTreeSet<String>,
     checkout: Checkout,
     stack: StackDefinition,
     env_fallback: EnvFallback,
@@ -85,6 +88,12 @@ impl Checkout {
     /// Reads the variable files of a stack. For a unit, it evaluates the files of Terragrunt.
     pub fn open(&self, stack: &StackDefinition) -> Result<OpenStack, Diagnostics> {
         self.open_with(stack, EnvFallback::Default, BTreeSet::new())
+    }
+
+    /// Opens a unit that fails, with an unknown value for each error and for each unset environment variable.
+    #[doc(hidden)]
+    pub fn open_despite_errors(&self, stack: &StackDefinition) -> Result<OpenStack, Diagnostics> {
+        self.open_with(stack, EnvFallback::Tolerant, BTreeSet::new())
     }
 
     /// Whether a stack is a unit of Terragrunt.
@@ -159,12 +168,15 @@ impl Checkout {
             directory: self.repository.locate(&stack.directory),
             inputs,
             unit: None,
+            unknown_code: BTreeSet::new(),
             checkout: self.clone(),
             stack: stack.clone(),
             env_fallback,
         };
         if let Some(unit) = unit {
-            open.add_unit(&unit, &overlay, &top)?;
+            open.unknown_code = unit.places_of_unknown_code();
+            let reduced = unit.without_generated_code(&open.inputs.opaque);
+            open.add_unit(reduced.as_ref().unwrap_or(&unit), &overlay, &top)?;
         }
         Ok(open)
     }
@@ -190,10 +202,17 @@ impl OpenStack {
     ///
     /// If Strata cannot read that module, the directory of the unit stays the root module.
     fn add_unit(&mut self, unit: &Unit, overlay: &Overlay, top: &str) -> Result<(), Diagnostics> {
-        unit.check_cycle(|absolute| {
-            let directory = below(top, absolute)?;
-            Some(Unit::of(&self.checkout, directory, &self.stack.environment, self.env_fallback))
-        })?;
+        if self.env_fallback != EnvFallback::Tolerant {
+            unit.check_cycle(|absolute| {
+                let directory = below(top, absolute)?;
+                Some(Unit::of(
+                    &self.checkout,
+                    directory,
+                    &self.stack.environment,
+                    self.env_fallback,
+                ))
+            })?;
+        }
         let ModuleSearch { directory, call, missing_path } = self.find_module(unit, overlay, top);
         let lacks_module = directory.is_none();
         let module = directory.unwrap_or_else(|| self.directory.clone());

@@ -26,7 +26,14 @@ impl Survey<'_> {
         if !self.is_unit(stack) {
             return None;
         }
-        Some(self.checkout.unit(stack, EnvFallback::Default).footprint.clone())
+        let unit = self.checkout.unit(stack, EnvFallback::Default);
+        let mut footprint = unit.footprint.clone();
+        if unit.fails() {
+            // The error may have come before the dependencies.
+            let tolerant = self.checkout.unit(stack, EnvFallback::Tolerant);
+            footprint.outputs.extend(tolerant.footprint.outputs.iter().cloned());
+        }
+        Some(footprint)
     }
 
     /// Evaluates the units of a directory now, so that the caller can spread the work over threads.

@@ -55,7 +55,7 @@ pub(super) fn read(
             }
             Setting::File(name) => {
                 let path = resolved(module, name);
-                if is_optional && !files.exists(&path) {
+                if (is_optional || footprint.is_tolerant) && !files.exists(&path) {
                     continue;
                 }
                 Argument::Known(Input::File(variable_file(files, &path, sources)?))

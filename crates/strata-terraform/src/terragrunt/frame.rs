@@ -192,6 +192,13 @@ impl Frame {
         let first_event = self.session.notes().events.len();
         let value = match self.evaluate(&code.expression) {
             Err(_) if is_probe => Value::dynamic(),
+            Err(_) if self.session.env_fallback == EnvFallback::Tolerant => {
+                // The error may have kept any of the calls from running.
+                for read in &code.file_reads {
+                    self.note_unseen_read(read);
+                }
+                Value::dynamic()
+            }
             result => result?,
         };
         let events = self.session.notes().events[first_event..].to_vec();
@@ -262,27 +269,27 @@ impl Frame {
     /// The session sees nothing of such a call: a function does not run if its path is unknown, or if an
     /// unknown condition chooses the path.
     fn note_unknown_paths(&self, code: &AttributeCode) {
-        for FileRead { function, path, branches } in &code.file_reads {
-            if let Ok(path) = self.evaluate(path)
-                && !path.contains_unknown()
-            {
-                continue;
+        for read in &code.file_reads {
+            let path = self.evaluate(&read.path).unwrap_or_else(|_| Value::dynamic());
+            if path.contains_unknown() {
+                self.note_unseen_read(read);
             }
-            let is_terragrunt_function = function.ends_with("_file");
-            let start = if is_terragrunt_function {
-                &self.terragrunt_directory
-            } else {
-                &self.file_directory
-            };
-            for branch in branches {
-                if function == READ_CONFIG {
-                    self.may_evaluate(branch);
-                } else if let Some(mut pattern) = self.pattern(branch) {
-                    if function == "fileset" {
-                        pattern.extend(['/', ANY]);
-                    }
-                    self.session.may_read_unseen(MentionKind::Function, start, &pattern);
+        }
+    }
+
+    /// Notes the files that a call may read, although it has not run.
+    fn note_unseen_read(&self, FileRead { function, branches, .. }: &FileRead) {
+        let is_terragrunt_function = function.ends_with("_file");
+        let start =
+            if is_terragrunt_function { &self.terragrunt_directory } else { &self.file_directory };
+        for branch in branches {
+            if function == READ_CONFIG {
+                self.may_evaluate(branch);
+            } else if let Some(mut pattern) = self.pattern(branch) {
+                if function == "fileset" {
+                    pattern.extend(['/', ANY]);
                 }
+                self.session.may_read_unseen(MentionKind::Function, start, &pattern);
             }
         }
     }

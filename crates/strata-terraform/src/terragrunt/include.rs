@@ -4,7 +4,7 @@
 //! If it is *exposed*, the including file can also read its values through the variable `include`.
 
 use strata_diagnostics::{Diagnostics, Span};
-use strata_files::path;
+use strata_files::{Files as _, path};
 use strata_value::Value;
 
 use super::evaluate::{Config, inputs_and_settings};
@@ -13,7 +13,7 @@ use super::frame::Frame;
 use super::functions::FunctionContext;
 use super::merge::{Merger, Strategy};
 use super::session::Session;
-use super::{bool_member, dependency, member, resolved, string_member};
+use super::{EnvFallback, bool_member, dependency, member, resolved, string_member};
 use crate::configuration::object;
 
 /// An `include` block, with the file that it names.
@@ -50,6 +50,12 @@ impl Include {
         directory: &str,
     ) -> Result<Self, Diagnostics> {
         let mut include = Self::of_block(block, including, directory)?;
+        let session = &including.session;
+        if session.env_fallback == EnvFallback::Tolerant
+            && include.path.as_str().is_some_and(|path| !session.exists(path))
+        {
+            include.path = Value::dynamic();
+        }
         let Some(path) = include.path.as_str() else {
             for branch in &block.path_branches {
                 including.may_evaluate(branch);

@@ -65,6 +65,10 @@ pub(crate) enum EnvFallback {
     Default,
     /// An unknown value.
     Unknown,
+    /// An unknown value. So is any expression that fails, and any file that is missing.
+    ///
+    /// This shows what a failing unit would read after its error.
+    Tolerant,
     /// The marker of a [`probe`].
     Probe,
 }
@@ -98,9 +102,12 @@ pub struct Footprint {
     pub(crate) optional_dependencies: BTreeSet<String>,
     /// The variable files that git ignores and that are missing, as `extra_arguments` names them.
     pub(crate) ignored_var_files: BTreeSet<String>,
+    /// Whether the unit was evaluated with [`EnvFallback::Tolerant`].
+    pub(crate) is_tolerant: bool,
 }
 
 /// An evaluated unit.
+#[derive(Clone)]
 pub(crate) struct Unit {
     file: Result<Arc<TerragruntFile>, Diagnostics>,
     config: Result<Config, Diagnostics>,
@@ -116,6 +123,7 @@ pub(crate) struct Unit {
 }
 
 /// The module that the `source` of a unit names.
+#[derive(Clone)]
 pub(crate) enum ModuleOfUnit {
     /// The absolute path of its directory.
     Local(String),
@@ -183,7 +191,11 @@ impl Unit {
             found_values = probe::found_values(session, &inputs.unwrap_or_default());
         }
         let notes = std::mem::take(&mut *session.notes());
-        let footprint = Footprint { directory: session.unit_directory.clone(), ..notes.footprint };
+        let footprint = Footprint {
+            directory: session.unit_directory.clone(),
+            is_tolerant: session.env_fallback == EnvFallback::Tolerant,
+            ..notes.footprint
+        };
         Self {
             file,
             config,

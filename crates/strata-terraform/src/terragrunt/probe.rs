@@ -20,8 +20,8 @@ use strata_value::{Map, Value};
 
 use super::session::Session;
 use super::stack_file::STACK_FILE;
-use super::{UNIT_FILE, resolved};
-use crate::stacks::below;
+use super::{Footprint, UNIT_FILE, resolved};
+use crate::stacks::{Listing, below};
 use crate::{Expression, digest};
 
 /// A marker is digits between two of these, so functions such as `lower` leave it as it is.
@@ -149,12 +149,14 @@ pub(super) fn found_values(session: &Session, inputs: &Map) -> BTreeMap<String, 
     let footprint = &notes.footprint;
     let mut by_marker = notes.choices;
     for pattern in &notes.marked_paths {
-        // A path that ends with a whole marker, as in `file(get_env("KEY"))`, says nothing about its file.
         let name = pattern.rsplit('/').next().unwrap_or_default();
-        if name.split(DELIMITER).step_by(2).all(str::is_empty) {
-            continue;
-        }
-        for FittingFile { path, values } in fitting_files(session, pattern) {
+        let is_only_markers = name.split(DELIMITER).step_by(2).all(str::is_empty);
+        let fitting = if is_only_markers {
+            files_for_whole_name(session, footprint, pattern)
+        } else {
+            fitting_files(session, pattern)
+        };
+        for FittingFile { path, values } in fitting {
             // `root.hcl` fits `"${local.stage}.hcl"`, but has another use.
             let has_other_use = footprint.loaded.contains(&path)
                 || footprint.looked_at.contains(&path)
@@ -185,6 +187,52 @@ pub(super) fn found_values(session: &Session, inputs: &Map) -> BTreeMap<String, 
 struct FittingFile {
     path: String,
     values: BTreeMap<String, String>,
+}
+
+/// Lists the files for a path whose last name is a marker, as in `file("conf/${get_env("FILE", "test.yaml")}")`.
+///
+/// Any file would fit, so this needs another sign. With a default, the files are those beside it with its extension.
+/// Without one, all files of the directory must have the same extension.
+fn files_for_whole_name(
+    session: &Session,
+    footprint: &Footprint,
+    pattern: &str,
+) -> Vec<FittingFile> {
+    let mut variables = footprint.defaults.iter();
+    let Some((variable, defaults)) =
+        variables.find(|(name, _)| pattern.ends_with(&format!("/{}", marker(name))))
+    else {
+        return Vec::new();
+    };
+    let Some(default) = defaults.iter().flatten().find(|default| !default.is_empty()) else {
+        let fitting = fitting_files(session, pattern);
+        let extensions: BTreeSet<_> = fitting.iter().map(|file| extension(&file.path)).collect();
+        let has_code = fitting.iter().any(|file| Listing::is_code(last_name(&file.path)));
+        let are_alike = extensions.len() == 1 && !extensions.contains(&None) && !has_code;
+        return if are_alike { fitting } else { Vec::new() };
+    };
+    let (Some(extension), false) = (extension(default), path::is_absolute(default)) else {
+        return Vec::new();
+    };
+    let marker = marker(variable);
+    let directory = default.strip_suffix(last_name(default)).unwrap_or_default();
+    let like_default = format!("{directory}{marker}.{extension}");
+    let mut fitting =
+        fitting_files(session, &path::clean(&pattern.replace(&marker, &like_default)));
+    for file in &mut fitting {
+        if let Some(stem) = file.values.get_mut(&marker) {
+            *stem = like_default.replace(&marker, stem);
+        }
+    }
+    fitting
+}
+
+fn last_name(path: &str) -> &str {
+    path.rsplit('/').next().unwrap_or(path)
+}
+
+fn extension(path: &str) -> Option<&str> {
+    Some(last_name(path).rsplit_once('.')?.1)
 }
 
 /// Lists the files of the repository that fit an absolute path with markers. A marker stands for no `/`.

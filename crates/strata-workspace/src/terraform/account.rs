@@ -74,6 +74,15 @@ impl StackPaths {
     }
 }
 
+/// Says what the comparison of a stack has found.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(super) enum FoundChanges {
+    None,
+    /// Only variables and locals differ, so the stack may need no plan.
+    OnlyInputs,
+    Planned,
+}
+
 /// A file that differs, and how the stack has used it.
 struct ChangedFile<'a> {
     path: &'a str,
@@ -133,20 +142,20 @@ impl<'a> FileAccount<'a> {
         reads
     }
 
-    /// Judges each changed file. `has_differences` says whether the comparison of the stack found any.
-    pub(super) fn verdicts(&self, has_differences: bool) -> FileVerdicts {
+    /// Judges each changed file.
+    pub(super) fn verdicts(&self, found: FoundChanges) -> FileVerdicts {
         let mut verdicts = FileVerdicts::default();
         for file in self.changed_files() {
             verdicts.files.push(FileVerdict {
                 path: file.path.to_owned(),
                 name: self.name_from_top(Path::new(file.path)),
-                result: self.judge(&file, has_differences),
+                result: self.judge(&file, found),
                 is_loaded: file.is_loaded,
                 is_looked_at: file.is_looked_at,
                 is_mentioned: !self.plausible_mentions(&file).is_empty(),
             });
         }
-        if has_differences {
+        if found != FoundChanges::None {
             self.add_absent_submodules(&mut verdicts);
         }
         if self.changes.has_working_tree {
@@ -209,17 +218,21 @@ impl<'a> FileAccount<'a> {
     }
 
     /// Returns the evidence that the diff covers a file, or else the gap that the file leaves.
-    fn judge(&self, file: &ChangedFile<'_>, has_differences: bool) -> Result<Evidence, Gap> {
+    fn judge(&self, file: &ChangedFile<'_>, found: FoundChanges) -> Result<Evidence, Gap> {
         let is_absent = is_absent_submodule(file.path, self.changes);
         if is_absent && (file.is_loaded || file.is_looked_at) {
             return Err(Gap::Submodule);
         }
         let gap = if is_absent { Gap::Submodule } else { Gap::File };
-        let mentions = self.plausible_mentions(file);
+        let mut mentions = self.plausible_mentions(file);
         if file.is_looked_at {
             // With `source = "a.zip"` beside `etag = filemd5("a.zip")`, the difference already shows the change.
-            let is_covered = has_differences || mentions.is_empty();
+            let is_covered = found != FoundChanges::None || mentions.is_empty();
             return if is_covered { Ok(Evidence::Compared) } else { Err(gap) };
+        }
+        // Any string may look like the directory of a module. The diff shows this code, and asks for a plan anyway.
+        if file.is_loaded && found == FoundChanges::Planned {
+            mentions.retain(|mention| mention.kind != MentionKind::Argument);
         }
         if mentions.iter().any(|mention| !mention.is_vague) {
             return Err(gap);

@@ -10,21 +10,22 @@
 //!
 //! If the code reads the workspace and the user has not chosen one, steps 1 and 2 run again for an unknown workspace.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::{BTreeMap, BTreeSet, HashSet};
+use std::convert::Infallible;
 
 use strata_diagnostics::{Diagnostics, SourceMap, Span};
-use strata_files::OldAndNew;
+use strata_files::{DiffSide, OldAndNew};
 use strata_site::diff::{Change, DiffPaths};
 use strata_site::{Location, State};
 use strata_terraform::{
-    Concern, ConcernKind, Doubt, Item, ItemKind, Mention, doubts, exact_numbers,
+    Cause, Concern, ConcernKind, Doubt, Item, ItemKind, Mention, doubts, exact_numbers,
 };
-use strata_value::{Map, Value};
+use strata_value::{Map, Seq, Value};
 
 use super::addresses::{ItemsByAddress, ShownPaths, by_address, path_in, without_keys};
 use super::plan::Plan;
 use super::side::EvaluatedSide;
-use super::{any_workspace, block_settings, fates, illustrate};
+use super::{any_workspace, block_settings, fates, illustrate, known_keys};
 
 /// The differences between two sides of a stack. They may still contain secrets.
 #[derive(Default)]
@@ -62,6 +63,9 @@ pub(super) struct StackComparer<'c> {
 impl StackComparer<'_> {
     pub(super) fn compare(&self, sides: &OldAndNew<EvaluatedSide>) -> StackDifferences {
         let mut found = self.compare_plans(&sides.old.plan, &sides.new.plan);
+        if self.compares_revisions() {
+            known_keys::add_instances(&mut found.changes, sides, self.sources);
+        }
         illustrate::add_values(&mut found, sides, self);
         if sides.old.in_any_workspace.is_some() || sides.new.in_any_workspace.is_some() {
             self.add_other_workspaces(&mut found, sides);
@@ -227,7 +231,10 @@ impl StackComparer<'_> {
         versions: OldAndNew<Option<&Item>>,
         doubts: &[Doubt],
     ) -> Vec<Change> {
-        let states = versions.map(|version| self.state_of(version));
+        let mut states = versions.map(|version| self.state_of(version));
+        if let OldAndNew { old: Some(old), new: Some(new) } = versions {
+            align_placeholders(&mut states, OldAndNew { old, new }, doubts);
+        }
         let both = states.as_ref().into_array();
         if item.kind == ItemKind::Value
             && doubts.is_empty()
@@ -292,7 +299,12 @@ impl StackComparer<'_> {
             _ => {}
         }
         let states = written.map(|value| value.map_or(State::Missing, State::Value));
-        let changes = self.changes_between(&item.address, &states.old, &states.new);
+        let changes = match states.as_ref().map(|state| state.value()?.as_seq()) {
+            OldAndNew { old: Some(old), new: Some(new) } if is_list_of_blocks(&item.address) => {
+                self.compare_as_sets(&item.address, OldAndNew { old, new })
+            }
+            _ => self.changes_between(&item.address, &states.old, &states.new),
+        };
         if !changes.is_empty() {
             return changes;
         }
@@ -301,6 +313,19 @@ impl StackComparer<'_> {
             change.edit.new = State::Missing;
         }
         digest_changes
+    }
+
+    /// Lists the blocks that come or go. Their order means nothing, so no block is the new version of another.
+    fn compare_as_sets(&self, address: &str, blocks: OldAndNew<&Seq>) -> Vec<Change> {
+        let only_on = |side: DiffSide| {
+            let mut own = blocks[side].to_vec();
+            own.retain(|block| !blocks[side.other()].contains(block));
+            State::Value(Value::tuple(own))
+        };
+        let none = State::Value(Value::tuple(Vec::new()));
+        let mut changes = self.changes_between(address, &none, &only_on(DiffSide::New));
+        changes.extend(self.changes_between(address, &only_on(DiffSide::Old), &none));
+        changes
     }
 
     /// Returns a change if a value starts or stops being sensitive. If it stops, it appears in plans and logs.
@@ -319,6 +344,48 @@ impl StackComparer<'_> {
     }
 }
 
+/// Gives an old unknown value the placeholder of the new one, if it is in doubt and both may name the same source.
+///
+/// A placeholder names only a reference, and other code may take the rest of the way. For example, `b["pdf"]` in
+/// `for_each` with `each.value.id` is the same as `b["pdf"].id` with `each.value`.
+fn align_placeholders(states: &mut OldAndNew<State>, items: OldAndNew<&Item>, doubts: &[Doubt]) {
+    let OldAndNew { old: State::Value(old), new: State::Value(new) } = states else { return };
+    let mut paths = HashSet::new();
+    for doubt in doubts {
+        let causes = items.map(|item| item.causes(doubt.path.steps()));
+        if are_all_among(causes.old, causes.new) && are_all_among(causes.new, causes.old) {
+            paths.insert(doubt.path.steps());
+        }
+    }
+    if paths.is_empty() {
+        return;
+    }
+    let Ok(aligned) = old.replace_leaves::<Infallible>(&mut |path, leaf| {
+        let is_aligned = paths.contains(path.steps()) && !leaf.contains_marks();
+        Ok(if is_aligned {
+            path.get(new).filter(|new| !new.contains_marks()).cloned()
+        } else {
+            None
+        })
+    });
+    *old = aligned;
+}
+
+/// Whether each cause is one of the `others`, a part of one, or a value around one. No causes stand for any.
+fn are_all_among(causes: &[Cause], others: &[Cause]) -> bool {
+    let is_within = |inner: &Cause, outer: &Cause| {
+        let rest = inner.address.strip_prefix(&outer.address);
+        rest.is_some_and(|rest| rest.is_empty() || rest.starts_with(['.', '[']))
+    };
+    for cause in causes {
+        let is_related = |other| is_within(cause, other) || is_within(other, cause);
+        if !others.is_empty() && !others.iter().any(is_related) {
+            return false;
+        }
+    }
+    true
+}
+
 fn errors_of(item: Option<&Item>) -> Option<&Diagnostics> {
     item?.value.as_ref().err()
 }
@@ -326,6 +393,10 @@ fn errors_of(item: Option<&Item>) -> Option<&Diagnostics> {
 /// Returns the settings of a block such as `lifecycle`, with each reference as a string.
 fn written_value(item: Option<&Item>) -> Option<Value> {
     item?.written.as_ref().map(exact_numbers)
+}
+
+fn is_list_of_blocks(address: &str) -> bool {
+    matches!(address.rsplit('.').next(), Some("import" | "moved" | "removed"))
 }
 
 /// Returns an empty map for a map, and an empty list for a list.

@@ -10,9 +10,10 @@ use std::path::Path;
 use strata_files::{OldAndNew, path};
 use strata_site::diff::{Evidence, Gap, Ledger};
 use strata_terraform::Mention;
-use strata_terraform::stacks::Listing;
+use strata_terraform::stacks::{Listing, below};
 
 use super::changed::{ChangedPath, ChangedPaths};
+use super::hidden_directories;
 use super::pair::DiffContext;
 use super::pairing::ReachBySide;
 use super::paths::{
@@ -104,11 +105,37 @@ impl StackCoverage<'_> {
         if is_absent_submodule(absolute, &revisions.changes) {
             ledger.leave_open(absolute, Gap::Submodule);
         }
-        if is_incidental(Path::new(path)) || has_same_code {
+        if has_same_code || is_read || !site.is_in_scope(path) {
             return;
         }
-        if !is_read && site.is_in_scope(path) {
+        if is_incidental(Path::new(path)) {
+            self.enter_hidden_file(absolute, path, ledger, unplanned);
+        } else {
             self.enter_unread_file(absolute, path, ledger, unplanned);
+        }
+    }
+
+    /// Adds a gap for a file of a module or a unit in a hidden directory, where the guess does not look.
+    fn enter_hidden_file(
+        &self,
+        absolute: &str,
+        path: &str,
+        ledger: &mut Ledger<'_>,
+        unplanned: &mut BTreeSet<String>,
+    ) {
+        let Some(hidden) = hidden_directories::around(path) else { return };
+        // A stack that uses this part of the directory has judged the file.
+        let mut used = self.reach.module_directories.iter().chain(&self.reach.unit_files);
+        let is_judged =
+            used.any(|used| below(hidden, used).is_some() && below(used, path).is_some());
+        if is_judged || self.is_var_file_of_a_stack(absolute) {
+            return;
+        }
+        let Some(gap) = hidden_directories::gap_for(path, hidden, self.context) else { return };
+        let directory = path::parent(path);
+        ledger.add_gap(gap, directory);
+        if gap == Gap::Terragrunt {
+            unplanned.insert(directory.to_owned());
         }
     }
 

@@ -4,6 +4,7 @@
 //! doubt instead. In an address, `[*]` stands for instances that are known only after apply.
 
 use std::cell::LazyCell;
+use std::collections::BTreeMap;
 
 use strata_diagnostics::SourceMap;
 use strata_site::State;
@@ -15,7 +16,7 @@ use super::between;
 use super::plan::Plan;
 use super::side::EvaluatedSide;
 
-const UNKNOWN_INSTANCES: &str = "the instances are known only after apply";
+pub(super) const UNKNOWN_INSTANCES: &str = "the instances are known only after apply";
 
 /// Gives the removal or the addition of the whole item at `address` its fate, or a doubt.
 pub(super) fn add(changes: &mut [Change], address: &str, old_items: &[Item], new: &Plan) {
@@ -43,7 +44,7 @@ pub(super) fn doubt_errors_of_unknown_instances(changes: &mut [Change]) {
     }
 }
 
-/// Lists an error for each object that is destroyed, although its resource still has `prevent_destroy`.
+/// Lists an error for each resource that loses objects, although it still has `prevent_destroy`.
 ///
 /// Terraform does not protect an object whose resource block is gone.
 pub(super) fn refusals(
@@ -51,22 +52,27 @@ pub(super) fn refusals(
     new: &EvaluatedSide,
     sources: &SourceMap,
 ) -> Vec<Change> {
+    let mut destroyed_by_block: BTreeMap<String, Vec<String>> = BTreeMap::new();
+    for Change { edit, .. } in changes {
+        if edit.fate == Some(ResourceFate::Destroyed) {
+            let block = without_keys(&new.plan.moves.destination(&edit.key));
+            destroyed_by_block.entry(block).or_default().push(edit.key.clone());
+        }
+    }
     let module = LazyCell::new(|| new.module());
     let mut refusals = Vec::new();
-    for Change { edit, .. } in changes {
-        if edit.fate != Some(ResourceFate::Destroyed) {
-            continue;
-        }
-        let block = without_keys(&new.plan.moves.destination(&edit.key));
+    for (block, addresses) in destroyed_by_block {
         if let Some(module) = &*module
             && let Some(span) = module.prevents_destroy(&block)
         {
-            let error = between::error(format!(
-                "`{}` has `prevent_destroy`, but would be destroyed",
-                edit.key
-            ))
-            .at(span, "")
-            .hint("keep the instance, add a `moved` block, or remove `prevent_destroy`");
+            let first = &addresses[0];
+            let subject = match addresses.len() - 1 {
+                0 => format!("`{first}` has"),
+                more => format!("`{first}` and {more} more have"),
+            };
+            let error = between::error(format!("{subject} `prevent_destroy`, but would be destroyed"))
+                .at(span, "")
+                .hint("if the state still has it, keep it, add a `moved` block, or remove `prevent_destroy`");
             let failed = State::failed(&error.into(), sources);
             let key = format!("{block}.lifecycle");
             refusals.extend(Change::between(&key, [&State::Missing, &failed], [sources; 2]));

@@ -21,6 +21,7 @@ use strata_terraform::stacks::{Checkout, StackDefinition};
 use strata_value::{Key, Map, Marks, Path, Step, Value};
 
 use super::addresses::{is_module_call, without_keys};
+use super::illustrate::is_literal_or_reference;
 use super::plan::{LoadRecipe, Plan};
 use super::side::{EvaluatedSide, all_plans, has_unread_code};
 use crate::Settings;
@@ -149,6 +150,14 @@ fn add_secrets(
         for item in side.sketch_if_made() {
             if let Ok(value) = &item.value {
                 secrets.push(secrets_in(&item.address, value));
+            }
+        }
+        for secret in side.sketched_secrets() {
+            for (_, leaf) in secret.unmark_deep().0.leaves() {
+                // The plan has the literals, and a stand-in alone is no secret.
+                if leaf.as_str().is_some_and(|text| !is_literal_or_reference(text)) {
+                    secrets.push(leaf.clone().marked(Marks::SENSITIVE));
+                }
             }
         }
     }

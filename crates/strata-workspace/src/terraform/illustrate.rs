@@ -19,6 +19,7 @@ use strata_value::{Path, Step, Value};
 
 use super::addresses::{ShownPaths, by_address, path_in};
 use super::compare::{CodeDoubt, StackComparer, StackDifferences};
+use super::known_text;
 use super::side::EvaluatedSide;
 
 const PARTLY_UNKNOWN: &str = "a part is known only after apply";
@@ -52,6 +53,7 @@ pub(super) fn add_values(
     }
 
     remove_overlap(changes, &mut additions);
+    known_text::add(changes, sides);
     additions.extend(sketch_new_items(changes, &sides.new, comparer));
     changes.extend(additions);
 }
@@ -127,12 +129,12 @@ fn says_as_much(planned: &Change, sketched: &Change) -> bool {
         || strings(planned).eq(strings(sketched))
 }
 
-fn has_stand_in(text: &str) -> bool {
+pub(super) fn has_stand_in(text: &str) -> bool {
     text.contains("${")
 }
 
 /// Whether a sketched string has no stand-in, or is nothing but one, as `${aws_vpc.main.id}` is.
-fn is_literal_or_reference(text: &str) -> bool {
+pub(super) fn is_literal_or_reference(text: &str) -> bool {
     let is_one_stand_in = text.rfind("${") == Some(0) && text.ends_with('}');
     is_one_stand_in || !has_stand_in(text)
 }
@@ -288,21 +290,30 @@ fn sketch_new_items(
             continue;
         }
         let path = change.edit.path.as_str();
-        if let (Some(item), Some(sketch)) = (items.get(path), sketches.get(path)) {
-            additions.extend(sketch_arguments(item, sketch, comparer));
+        if let (Some(item), Some(sketch), Some(shown)) =
+            (items.get(path), sketches.get(path), change.edit.new.value())
+        {
+            additions.extend(sketch_arguments(item, sketch, shown, comparer));
         }
     }
     additions
 }
 
-/// Sketches the flat arguments of a new resource that have a placeholder with several causes.
-fn sketch_arguments(item: &Item, sketch: &Item, comparer: &StackComparer<'_>) -> Vec<Change> {
+/// Sketches the flat arguments of a new resource whose `shown` value has a placeholder with several causes.
+fn sketch_arguments(
+    item: &Item,
+    sketch: &Item,
+    shown: &Value,
+    comparer: &StackComparer<'_>,
+) -> Vec<Change> {
     if !item.has_objects {
         return Vec::new();
     }
     let mut arguments = Vec::new();
     for steps in item.unknown_paths() {
-        if item.causes(steps).len() > 1 {
+        let path: Path = steps.iter().copied().collect();
+        let text = path.get(shown).and_then(Value::as_str);
+        if item.causes(steps).len() > 1 && text.and_then(addresses_in_placeholder).is_some() {
             // The first step names the argument.
             arguments.extend(steps.get(..1));
         }
@@ -340,7 +351,7 @@ fn doubts_between(
     changes
 }
 
-fn value_at<'i>(item: &'i Item, steps: &[Step]) -> Option<&'i Value> {
+pub(super) fn value_at<'i>(item: &'i Item, steps: &[Step]) -> Option<&'i Value> {
     let path: Path = steps.iter().copied().collect();
     path.get(item.value.as_ref().ok()?)
 }

@@ -28,12 +28,17 @@ mod changed;
 mod compare;
 mod continuity;
 mod coverage;
+mod defaults;
 mod editing;
+mod failing;
 mod fates;
 mod fetched;
+mod hidden_directories;
 mod hiding;
 mod illustrate;
 mod kind;
+mod known_keys;
+mod known_text;
 mod module;
 mod moved;
 mod outcome;
@@ -46,6 +51,7 @@ mod revisions;
 mod side;
 mod site;
 mod tools;
+mod twins;
 mod unseen;
 mod verdicts;
 mod wrappers;
@@ -64,7 +70,7 @@ use strata_terraform::{Host, Input, Item, has_module};
 use strata_value::Map;
 
 use crate::{DiffRequest, Options, Settings, Sides, Workspace, input};
-use account::FileAccount;
+use account::{FileAccount, FoundChanges};
 use compare::{StackComparer, StackDifferences};
 pub(crate) use fetched::CachedPackages;
 use fetched::ModuleNotes;
@@ -110,7 +116,7 @@ pub struct StackComparison {
     pub names: [String; 2],
     /// The warnings of the new side, and the errors that keep a value from being compared.
     pub messages: Diagnostics,
-    /// The changed files of code and variables that were compared.
+    /// The changed files that were compared: code, variables, and the files that functions read.
     pub changed_code: BTreeSet<String>,
     /// The changed modules below the stack that are not part of it, such as examples.
     pub other_modules: BTreeSet<String>,
@@ -227,7 +233,11 @@ impl Stack {
         };
         let found = comparer.compare(&sides);
         let has_differences = !found.changes.is_empty() || !found.fallback.is_empty();
-        let verdicts = account.verdicts(has_differences);
+        let verdicts = account.verdicts(if has_differences {
+            FoundChanges::Planned
+        } else {
+            FoundChanges::None
+        });
         let mut ledger = Ledger::of_changes(&revisions.changes, &[&name]);
         verdicts.enter(&mut ledger);
         revisions.check()?;

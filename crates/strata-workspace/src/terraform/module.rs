@@ -99,7 +99,8 @@ pub(super) fn site_diff_of(comparison: StackComparison, sources: &SourceMap) -> 
     let StackComparison { diff, names, messages, changed_code, other_modules } = comparison;
     let mut notes = Vec::new();
     if diff.verdict() == Verdict::Clear && !changed_code.is_empty() {
-        notes.push(no_effect_note(&changed_code));
+        let hint = "to try other variables, pass `--var-file FILE`, or `--stacks` for all files";
+        notes.push(no_effect_note(&changed_code).hint(hint));
     }
     if !other_modules.is_empty() {
         let message =
@@ -113,9 +114,8 @@ pub(super) fn site_diff_of(comparison: StackComparison, sources: &SourceMap) -> 
     SiteDiff { pair: Some(names), notes, warnings: vec![Report::new(messages, sources)], ..plain }
 }
 
-fn no_effect_note(files: &BTreeSet<String>) -> Diagnostic {
+pub(super) fn no_effect_note(files: &BTreeSet<String>) -> Diagnostic {
     let message = format!("the changes in {} have no effect with these variables", first_of(files));
     Diagnostic::info("diff-unread", message)
         .note("a block without instances, as with `count = 0`, has nothing to compare")
-        .hint("to try other variables, pass `--var-file FILE`, or `--stacks` for all files")
 }

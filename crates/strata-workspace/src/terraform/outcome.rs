@@ -23,6 +23,8 @@ pub(super) struct StackOutcome {
     pub known_outputs: BTreeSet<String>,
     /// Whether the old side has an error.
     pub has_failed_before: bool,
+    /// The changed files that fit a path of the unit, but that are taken to be for another environment.
+    pub files_of_twins: BTreeSet<String>,
 }
 
 impl StackOutcome {

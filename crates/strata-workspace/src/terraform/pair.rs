@@ -4,6 +4,7 @@
 //! variables and locals of the root module. Only a planned change means that the stack needs a plan.
 
 use std::collections::BTreeSet;
+use std::convert::Infallible;
 use std::path::Path;
 use std::sync::Arc;
 
@@ -18,7 +19,7 @@ use strata_terraform::stacks::{Checkout, StackDefinition, below};
 use strata_terraform::{Footprint, is_same_code, locked_versions};
 use strata_value::Value;
 
-use super::account::{FileAccount, StackPaths};
+use super::account::{FileAccount, FoundChanges, StackPaths};
 use super::boundaries::Boundaries;
 use super::compare::{StackComparer, StackDifferences};
 use super::fetched::ModuleNotes;
@@ -42,6 +43,8 @@ pub(super) struct DiffContext<'r> {
     /// The names of the stacks that had another name in the old revision.
     pub moved_stacks: BTreeSet<String>,
     pub stack_paths: StackPaths,
+    /// The stacks of the new revision.
+    pub new_stacks: &'r [StackDefinition],
     /// Says whether the user asks for an address.
     pub is_wanted: &'r (dyn Fn(&str) -> bool + Sync),
     pub paths: DiffPaths<'r>,
@@ -92,6 +95,9 @@ impl StackPair<'_> {
                 return StackOutcome::of_whole_stack(kind, failed(&errors), State::Missing);
             }
             (Err(_), Err(errors)) => {
+                if let Some(outcome) = self.outcome_if_unreached() {
+                    return outcome;
+                }
                 let mut outcome = StackOutcome::default();
                 let sources = self.context.sources;
                 let doubt = doubt_about_failure("it loads on neither side", &errors, sources);
@@ -113,6 +119,7 @@ impl StackPair<'_> {
         }
         if !outcome.needs_plan() {
             self.add_other_environments(&mut outcome, &sides, exists);
+            self.add_blocks_that_defaults_turn_off(&mut outcome, &sides);
         }
         outcome
     }
@@ -175,7 +182,7 @@ impl StackPair<'_> {
     }
 
     /// Compares two sides that have loaded. `exists` says which revisions have the stack.
-    fn compare_sides(
+    pub(super) fn compare_sides(
         &self,
         sides: &OldAndNew<EvaluatedSide>,
         exists: OldAndNew<bool>,
@@ -187,6 +194,11 @@ impl StackPair<'_> {
         hiding::hide(&mut diff, sides, &context.site.settings, context.secret_inputs);
         let mut changes = separate_inputs(diff);
         tidy(&mut changes);
+        for change in changes.planned.iter_mut().chain(&mut changes.inputs) {
+            for state in [&mut change.edit.old, &mut change.edit.new] {
+                shorten_paths(state, &context.revisions.changes.root);
+            }
+        }
         if verdicts.has_compared_only_variable_files() {
             name_single_cause(&mut changes);
         }
@@ -203,15 +215,14 @@ impl StackPair<'_> {
             verdicts,
             has_unread_code,
             has_failed_before: has_error(&sides.old),
+            files_of_twins: BTreeSet::new(),
             known_outputs: if has_unread_code {
                 output_addresses(&sides.new)
             } else {
                 BTreeSet::new()
             },
         };
-        if let Some(path) = self.unseen_change(sides) {
-            outcome.add_doubt(&format!("it may read `{path}`, with a result that is unknown"));
-        }
+        self.doubt_unseen_changes(&mut outcome, sides);
         outcome
     }
 
@@ -236,7 +247,14 @@ impl StackPair<'_> {
             changes.retain(|change| !is_input(change));
         }
 
-        let mut verdicts = account.verdicts(!changes.is_empty());
+        let found = if changes.is_empty() {
+            FoundChanges::None
+        } else if changes.iter().all(is_input) {
+            FoundChanges::OnlyInputs
+        } else {
+            FoundChanges::Planned
+        };
+        let mut verdicts = account.verdicts(found);
         changes.extend(self.compare_lock_files(&mut verdicts));
         if changes.iter().all(is_input) {
             changes.extend(fallback.into_iter().map(as_planned));
@@ -255,16 +273,22 @@ impl StackPair<'_> {
         (changes, verdicts)
     }
 
-    /// Finds a changed file that a unit may read without Strata seeing the effect. Returns its path from the top.
-    fn unseen_change(&self, sides: &OldAndNew<EvaluatedSide>) -> Option<&str> {
+    /// Puts a unit in doubt if it may read a changed file without Strata seeing the effect.
+    fn doubt_unseen_changes(&self, outcome: &mut StackOutcome, sides: &OldAndNew<EvaluatedSide>) {
         let changes = &self.context.revisions.changes;
         for path in &changes.changed {
             let may_be_read = all_units(sides).any(|unit| self.unit_may_read(unit, path));
-            if may_be_read && !self.context.differs_only_in_comments(path) {
-                return Some(below(&changes.root, path).unwrap_or(path));
+            if !may_be_read || self.context.differs_only_in_comments(path) {
+                continue;
+            }
+            let name = below(&changes.root, path).unwrap_or(path);
+            if self.is_file_of_twin(path, sides) {
+                outcome.files_of_twins.insert(name.to_owned());
+            } else {
+                outcome.add_doubt(&format!("it may read `{name}`, with a result that is unknown"));
+                return;
             }
         }
-        None
     }
 
     fn unit_may_read(&self, unit: &Footprint, path: &str) -> bool {
@@ -400,6 +424,22 @@ fn tidy(changes: &mut StackChanges) {
     if changes.planned.iter().any(is_certain_or_has_value) {
         changes.inputs.retain(|change| change.edit.key.starts_with("var."));
     }
+}
+
+/// Writes `(repository)` for the absolute path of the checkout, which is long and differs on each machine.
+fn shorten_paths(state: &mut State, top: &str) {
+    // A path as short as `/app` may as well be one in a container.
+    let (State::Value(value), true) = (state, top.matches('/').count() > 1) else { return };
+    let start = format!("{top}/");
+    let Ok(shortened) = value.replace_leaves::<Infallible>(&mut |_, leaf| {
+        let text = match leaf.as_str() {
+            Some(text) if text == top => "(repository)".to_owned(),
+            Some(text) if text.contains(&start) => text.replace(&start, "(repository)/"),
+            _ => return Ok(None),
+        };
+        Ok(Some(Value::string(text).at(leaf.origin())))
+    });
+    *value = shortened;
 }
 
 fn is_repeated_setting(change: &Change) -> bool {

@@ -17,6 +17,7 @@ use strata_terraform::{
     Footprint, Host, Inputs, InstalledModule, Item, Module, Moves, RemoteCall, Review, has_module,
     is_ignored_and_absent,
 };
+use strata_value::Value;
 
 use super::no_module;
 use crate::real;
@@ -90,8 +91,11 @@ impl LoadRecipe {
         stack: &StackDefinition,
         checkout: &Checkout,
     ) -> Result<Self, Diagnostics> {
-        let stack = checkout.open(stack)?;
-        Ok(Self {
+        Ok(Self::of_open_stack(checkout.open(stack)?, checkout))
+    }
+
+    pub(super) fn of_open_stack(stack: OpenStack, checkout: &Checkout) -> Self {
+        Self {
             directory: stack.directory.clone(),
             machine: Arc::clone(&stack.host),
             revision: None,
@@ -100,7 +104,7 @@ impl LoadRecipe {
             inputs: stack.inputs.clone(),
             sources: Arc::clone(&checkout.sources),
             stack: Some(stack),
-        })
+        }
     }
 
     /// Makes the files unknown that git ignores in the repository at the absolute path `top`.
@@ -142,6 +146,9 @@ impl LoadRecipe {
             }
         }
         places.extend(self.inputs.opaque.iter().cloned());
+        if let Some(stack) = &self.stack {
+            places.extend(stack.unknown_code.iter().cloned());
+        }
         places
     }
 
@@ -205,6 +212,11 @@ impl LoadRecipe {
 impl LoadedModule {
     pub(super) fn items(&mut self) -> Vec<Item> {
         self.module.items(&Scope::new().with_functions(&self.functions).keeping_marks())
+    }
+
+    /// See [`Review::secrets`].
+    pub(super) fn declared_secrets(&mut self) -> Vec<Value> {
+        self.module.review(&Scope::new().with_functions(&self.functions).keeping_marks()).secrets
     }
 
     /// See [`Module::boundary`].

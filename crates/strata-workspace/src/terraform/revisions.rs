@@ -14,7 +14,7 @@ use std::sync::Arc;
 
 use strata_diagnostics::{Diagnostic, Diagnostics, SourceMap, first_of};
 use strata_files::{DiffSide, OldAndNew, path};
-use strata_site::diff::{Diff, Gap, Ledger};
+use strata_site::diff::{Diff, Gap, Ledger, Verdict};
 use strata_site::parallel;
 use strata_terraform::stacks::{Listing, Repository, StackDefinition, Survey};
 use strata_terraform::{Footprint, ParsedModules};
@@ -26,6 +26,7 @@ use super::changed::ChangedPaths;
 use super::coverage::{CombinedReach, StackCoverage};
 use super::fetched::ModuleNotes;
 use super::hiding::SecretInputs;
+use super::module::no_effect_note;
 use super::moved::follow_moves;
 use super::outcome::StackOutcome;
 use super::pair::{DiffContext, StackPair};
@@ -127,6 +128,7 @@ impl StackSite {
             boundaries: &boundaries,
             moved_stacks,
             stack_paths: self.paths_of(&found, &revisions.changes.root),
+            new_stacks: &found.new.stacks,
             is_wanted: &|address| request.wants(address),
             paths: request.paths,
             secret_inputs: &secret_inputs,
@@ -227,9 +229,20 @@ impl SurveyedRevisions<'_> {
             is_partial: choice.is_partial(),
         };
         let unplanned = &coverage.enter(&mut ledger) - &explained;
-        let changes = outcomes.into_iter().map(|outcome| outcome.enter(&mut ledger)).collect();
+        let mut compared_files = BTreeSet::new();
+        let mut changes = Vec::new();
+        for outcome in outcomes {
+            compared_files.extend(outcome.verdicts.changed_code());
+            changes.push(outcome.enter(&mut ledger));
+        }
+        let is_partial = choice.is_partial() || changes.iter().any(|stack| stack.is_partial);
+        let diff = ledger.settle_stacks(changes);
+        if diff.verdict() == Verdict::Clear && !is_partial && !compared_files.is_empty() {
+            let hint = "if you plan with other variables, list them in `strata.toml`";
+            notes.push(no_effect_note(&compared_files).hint(hint));
+        }
         Ok(StacksComparison {
-            diff: ledger.settle_stacks(changes),
+            diff,
             stacks: selected.iter().map(PairedStack::newest).collect(),
             tools: to_plan.iter().map(|&position| self.tool_for(&selected[position])).collect(),
             to_plan,
@@ -352,6 +365,12 @@ impl SurveyedRevisions<'_> {
             let footprint = selected[position].new_footprint(&self.surveys.new);
             assumptions.add(&outcomes[position], footprint);
         }
+        for (paired, outcome) in selected.iter().zip(outcomes) {
+            if !outcome.needs_plan() && !outcome.files_of_twins.is_empty() {
+                assumptions.files_of_twins.extend(outcome.files_of_twins.iter().cloned());
+                assumptions.units_with_twins.insert(paired.name.to_owned());
+            }
+        }
         assumptions
     }
 
@@ -408,6 +427,9 @@ struct Assumptions {
     environment_variables: BTreeSet<String>,
     /// Whether a unit has taken its local module, although an unknown condition chooses the source.
     has_assumed_source: bool,
+    /// The changed files that are taken to be for another environment than that of `units_with_twins`.
+    files_of_twins: BTreeSet<String>,
+    units_with_twins: BTreeSet<String>,
 }
 
 impl Assumptions {
@@ -429,6 +451,10 @@ impl Assumptions {
             phrases.push(
                 "the local module where an unknown condition chooses the `source`".to_owned(),
             );
+        }
+        if !self.files_of_twins.is_empty() {
+            let files = first_of(&self.files_of_twins);
+            phrases.push(format!("no use of {files} in {}", first_of(&self.units_with_twins)));
         }
         let mut notes = self.modules.diagnostics();
         if !phrases.is_empty() {

@@ -38,7 +38,15 @@ pub(super) struct EvaluatedSide {
     pub secret_variables: BTreeSet<String>,
     recipe: Option<LoadRecipe>,
     /// The [sketch](Self::sketch), once a comparison has needed it.
-    sketched: OnceLock<Vec<Item>>,
+    sketched: OnceLock<Sketch>,
+}
+
+/// An evaluation with stand-ins for the unknown values.
+#[derive(Default)]
+struct Sketch {
+    items: Vec<Item>,
+    /// The values that the code declares sensitive. Here, a partly unknown one has its known text.
+    secrets: Vec<Value>,
 }
 
 impl EvaluatedSide {
@@ -220,12 +228,17 @@ impl EvaluatedSide {
 
     /// Evaluates the items again, with stand-ins for the unknown values. Later calls reuse the result.
     pub(super) fn sketch(&self) -> &[Item] {
-        self.sketched.get_or_init(|| {
-            let Some(mut recipe) = self.recipe.clone() else { return Vec::new() };
+        let sketch = self.sketched.get_or_init(|| {
+            let Some(mut recipe) = self.recipe.clone() else { return Sketch::default() };
             recipe.inputs.purpose = Purpose::Sketch;
-            let Ok(mut loaded) = recipe.load() else { return Vec::new() };
-            loaded.items()
-        })
+            let Ok(mut loaded) = recipe.load() else { return Sketch::default() };
+            let mut sketch = Sketch { items: loaded.items(), secrets: Vec::new() };
+            if !self.plan.review.secrets.is_empty() {
+                sketch.secrets = loaded.declared_secrets();
+            }
+            sketch
+        });
+        &sketch.items
     }
 
     /// Loads the module again, without evaluating it.
@@ -235,7 +248,12 @@ impl EvaluatedSide {
 
     /// Returns the sketch if a comparison has needed it, and no items otherwise.
     pub(super) fn sketch_if_made(&self) -> &[Item] {
-        self.sketched.get().map_or(&[], Vec::as_slice)
+        self.sketched.get().map_or(&[], |sketch| &sketch.items)
+    }
+
+    /// Returns the declared secrets of the sketch, if a comparison has needed it.
+    pub(super) fn sketched_secrets(&self) -> &[Value] {
+        self.sketched.get().map_or(&[], |sketch| &sketch.secrets)
     }
 }
 

@@ -58,15 +58,9 @@ impl FileVerdicts {
         }
     }
 
-    /// Names the changed files of code and variables that were compared.
+    /// Names the changed files that were compared: code, variables, and the files that functions read.
     pub(super) fn changed_code(&self) -> BTreeSet<String> {
-        let mut names = BTreeSet::new();
-        for file in self.compared_files() {
-            if file.is_loaded {
-                names.insert(file.name.clone());
-            }
-        }
-        names
+        self.compared_files().map(|file| file.name.clone()).collect()
     }
 
     pub(super) fn has_compared_a_file(&self) -> bool {

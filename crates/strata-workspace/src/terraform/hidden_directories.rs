@@ -1,0 +1,51 @@
+//! Recognizes the files of Terraform and Terragrunt in hidden directories, such as `.infra/main.tf`.
+//!
+//! The guess finds no stack there, and most hidden files belong to other tools. But a diff must not pass over code.
+
+use std::path::Path;
+
+use strata_site::diff::Gap;
+use strata_terraform::stacks::{Listing, Repository, below};
+
+use super::pair::DiffContext;
+use super::paths::{has_extension, is_in_any, is_incidental, is_terraform_file};
+
+/// These have only copies of code, which is compared at its source.
+const COPIES: [&str; 4] =
+    [".external_modules", ".terraform", ".terragrunt-cache", ".terragrunt-stack"];
+
+/// Returns the innermost hidden directory around a file, unless the file is a copy.
+pub(super) fn around(path: &str) -> Option<&str> {
+    let mut innermost = None;
+    for (end, _) in path.match_indices('/') {
+        let name = path[..end].rsplit('/').next()?;
+        if COPIES.contains(&name) {
+            return None;
+        }
+        if name.starts_with('.') {
+            innermost = Some(&path[..end]);
+        }
+    }
+    innermost
+}
+
+/// Returns the gap for a file in the directory `hidden`, or `None` if it belongs to no module or unit there.
+pub(super) fn gap_for(path: &str, hidden: &str, context: &DiffContext<'_>) -> Option<Gap> {
+    let inner = below(hidden, path)?;
+    if is_incidental(Path::new(inner)) {
+        return None;
+    }
+    let directory = Repository::new(&context.site.repository.locate(hidden), ".", None);
+    for files in context.revisions.files() {
+        let Ok(listing) = Listing::read(&*files, &directory) else { continue };
+        let is_hcl = has_extension(Path::new(inner), &["hcl"]);
+        let units = &listing.terragrunt_units;
+        if is_in_any(units, inner) || (is_hcl && !units.is_empty()) {
+            return Some(Gap::Terragrunt);
+        }
+        if is_in_any(&listing.modules, inner) || is_terraform_file(inner) {
+            return Some(Gap::UncalledModule);
+        }
+    }
+    None
+}

@@ -1,0 +1,53 @@
+//! Tells the files of one environment from those of another, for a unit whose own file is missing.
+//!
+//! Suppose that all units read `../../${get_env("STAGE")}.tfvars`, and that git has `live.tfvars` but no
+//! `sandbox.tfvars`. The guess then has no value for `sandbox/dns`, and any such file fits its path. But `live/dns` is
+//! its *twin*: the same unit in the directory of a value. A repository has no need for two such units with one file,
+//! so `live.tfvars` is taken to be for the twin alone. A unit without a twin, such as `shared/iam`, may read it.
+
+use strata_files::OldAndNew;
+use strata_terraform::stacks::below;
+
+use super::pair::StackPair;
+use super::side::{EvaluatedSide, all_units};
+
+impl StackPair<'_> {
+    /// Whether a file fits only a partly unknown path of this unit, and a twin selects it by its environment.
+    pub(super) fn is_file_of_twin(&self, absolute: &str, sides: &OldAndNew<EvaluatedSide>) -> bool {
+        let Some(stack) = self.stacks.new else { return false };
+        let top = &self.context.revisions.changes.root;
+        for mention in all_units(sides).flat_map(|unit| &unit.unseen) {
+            if mention.is_exact() && mention.covers(absolute, top) {
+                return false;
+            }
+        }
+        let from_top = below(top, absolute).unwrap_or_default();
+        for twin in self.context.new_stacks {
+            let mut variables = twin.environment.iter();
+            let is_twin_for_file = variables.any(|(name, value)| {
+                !stack.environment.contains_key(name)
+                    && from_top.contains(value)
+                    && is_twin_in(value, &twin.directory, &stack.directory)
+            });
+            if is_twin_for_file
+                && let Ok(open) = self.context.checkouts.new.open(twin)
+                && let Some(unit) = &open.unit
+                && (unit.looked_at.contains(absolute) || unit.loaded.contains(absolute))
+            {
+                return true;
+            }
+        }
+        false
+    }
+}
+
+/// Whether two directories differ only in that the `twin` has a `value` as one of its names.
+///
+/// A directory such as `live-backup` may well use the file of `live`, so it has no twin there.
+fn is_twin_in(value: &str, twin: &str, own: &str) -> bool {
+    if own.contains(value) || own.split('/').count() != twin.split('/').count() {
+        return false;
+    }
+    let mut differences = twin.split('/').zip(own.split('/')).filter(|(theirs, own)| theirs != own);
+    matches!((differences.next(), differences.next()), (Some((theirs, _)), None) if theirs == value)
+}
