@@ -23,7 +23,7 @@ from pathlib import Path
 
 from cases import Broken, attempt, commit, require, run, write
 from catalog_diff import SITE
-from mistakes import PUPPET_7, PUPPET_8, Edit, Edits
+from mistakes import PUPPET_7, PUPPET_8, WITHOUT_HOST, Edit, Edits
 from puppet8 import upgrade
 
 JUDGE = Path(__file__).resolve().with_name("rspec_puppet.rb")
@@ -79,7 +79,9 @@ def diff(site: Path, facts: str) -> str | None:
 
 def judge(site: Path, rspec: RspecPuppet, edit: Edit) -> Verdicts:
     run(site, "git", "reset", "--quiet", "--hard")
-    if edit.file:
+    if edit.file and not edit.old:
+        write(site / edit.file, edit.new)
+    elif edit.file:
         text = (site / edit.file).read_text()
         require(text.count(edit.old) == 1, f"{edit.file} must contain {edit.old!r} once")
         write(site / edit.file, text.replace(edit.old, edit.new))
@@ -92,6 +94,8 @@ def require_law(name: str, verdicts: Verdicts, edits: Edits) -> None:
     complaints = {check: complaint for check, complaint in verdicts.items() if complaint}
     if not edits.is_mistake(name):
         require(not complaints, f"false error: {complaints}")
+    elif name in WITHOUT_HOST:
+        require("diff" in complaints, "missed by diff")
     elif failure := verdicts["rspec-puppet"]:
         silent = [check for check in verdicts if check not in complaints]
         require(not silent, f"missed by {' and '.join(silent)}: {failure.splitlines()[0]}")
@@ -102,7 +106,7 @@ def require_law(name: str, verdicts: Verdicts, edits: Edits) -> None:
 
 def choose(options: argparse.Namespace, known: Edits) -> dict[str, Edit]:
     """Returns the cases, starting with the untouched site for each host that they use."""
-    edits = known.harmless | known.mistakes | known.beyond_rspec
+    edits = known.harmless | known.mistakes | known.beyond_rspec | WITHOUT_HOST
     if options.only:
         edits = {name: edit for name, edit in edits.items() if options.only in name}
     elif options.count is not None:

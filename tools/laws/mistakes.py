@@ -16,7 +16,7 @@ EPP = "site/profile/templates/job.service.epp"
 
 @dataclass(frozen=True)
 class Edit:
-    """Replaces the only occurrence of `old` in a file that `host` reads. Without a file, it changes nothing."""
+    """Replaces the only occurrence of `old` in a file. Without `old` it adds the file, and without a file nothing."""
 
     file: str = ""
     old: str = ""
@@ -33,7 +33,7 @@ class Edits:
     harmless: dict[str, Edit]
 
     def is_mistake(self, name: str) -> bool:
-        return name in self.mistakes or name in self.beyond_rspec
+        return name in self.mistakes or name in self.beyond_rspec or name in WITHOUT_HOST
 
 
 def profile(name: str, old: str, new: str, host: str = DEBIAN) -> Edit:
@@ -189,8 +189,19 @@ BEYOND_RSPEC = {
     "fragment without its target": profile("allow", "'/etc/motd'", "'/etc/mtod'"),
 }
 
+# These fail no host yet, so rspec-puppet passes them. The law requires that `diff` stops them.
+WITHOUT_HOST = {
+    "Puppetfile with an open quote": Edit("Puppetfile", new="moduledir 'vendor\nforge 'forge.example.com'\n"),
+    "unknown resource type in an unused class": add("pakage { 'jq': }", to="mysql"),
+    "unknown defined type in an unused class": add("profile::alow { 'db': ports => [3306] }", to="mysql"),
+    "unknown data type in an unused class": add("assert_type(Strng, 'a')", to="mysql"),
+    "unknown alias in an unused class": add("assert_type(Stdlib::Ports, 3306)", to="mysql"),
+}
+
 # Most of these resemble a mistake above.
 HARMLESS = {
+    "Puppetfile with a loop": Edit("Puppetfile", new="%w[ntp].each { |name| mod name, local: true }\n"),
+    "known types in an unused class": add("file_line { 'a': path => assert_type(Stdlib::Unixpath, '/a') }", to="mysql"),
     "another package": Edit(COMMON, "tmux]", "tmux, jq]"),
     "reworded template": Edit(ERB, "these tools", "these <%= @packages.size %> tools"),
     "symbolic mode": profile("accounts", "'0440'", "'ug=r,o='"),

@@ -3,6 +3,8 @@
 //! Only literal names count. One that the file tests with `defined` or `find_template` is left alone. So is one
 //! that the lines around a syntax error may explain.
 
+mod slips;
+
 use std::sync::Arc;
 
 use hashbrown::HashSet;
@@ -39,6 +41,8 @@ pub struct UnknownName {
     pub name: String,
     /// The error at its use.
     pub error: Diagnostic,
+    /// Whether it is the name of a resource type or a data type.
+    pub is_type: bool,
 }
 
 /// The kinds of [`UnknownName`].
@@ -61,6 +65,10 @@ pub enum NameKind {
     Attribute,
     /// The same for a class that is declared like a resource. Hiera may have it.
     ClassParameter,
+    /// No name, but a warning: the `content` of a resource is a URL that only `source` would fetch.
+    UrlAsContent,
+    /// No name, but a warning: a template computes a value in a tag that prints nothing.
+    SilentTag,
 }
 
 /// Like a sample, it may have modules that the repository does not list.
@@ -118,9 +126,17 @@ impl Environment {
                 if let Some(error) = file.syntax_error(language) {
                     checker.add_refusal(error);
                 }
+                checker.check_erb_tags(&file);
             }
             Language::Epp => match file.template() {
-                Ok(template) => checker.check_all(&parts_of(&template)),
+                Ok(template) => {
+                    let parts = parts_of(&template);
+                    checker.check_all(&parts);
+                    checker.check_epp_tags(file.source(), &parts);
+                }
+                Err(error) if crate::read(file.source(), language).is_ok() => {
+                    checker.add_refusal(*error);
+                }
                 Err(_) => checker.check_broken(file.source(), language, None),
             },
             Language::Manifest => match file.manifest(module) {
@@ -160,12 +176,24 @@ impl Checker<'_> {
         if !self.tested.contains(&bare(name)) {
             let error =
                 Diagnostic { hint, ..Diagnostic::error("puppet-error", message).at(span, "") };
-            self.found.push(UnknownName { kind, name: name.to_owned(), error });
+            self.found.push(UnknownName { kind, name: name.to_owned(), error, is_type: false });
         }
     }
 
+    fn add_type(&mut self, kind: NameKind, name: &str, span: Span, message: String) {
+        let position = self.found.len();
+        self.add(kind, name, span, message, None);
+        if let Some(added) = self.found.get_mut(position) {
+            added.is_type = true;
+        }
+    }
+
+    fn add_without_name(&mut self, kind: NameKind, error: Diagnostic) {
+        self.found.push(UnknownName { kind, name: String::new(), error, is_type: false });
+    }
+
     fn add_refusal(&mut self, error: Diagnostic) {
-        self.found.push(UnknownName { kind: NameKind::Syntax, name: String::new(), error });
+        self.add_without_name(NameKind::Syntax, error);
     }
 
     fn check_manifest(&mut self, manifest: &Manifest) {
@@ -183,7 +211,7 @@ impl Checker<'_> {
         } else {
             self.check_manifest(&lower::manifest_of_tree(file, &root, module));
         }
-        self.found.retain(|UnknownName { kind, name, error }| {
+        self.found.retain(|UnknownName { kind, name, error, .. }| {
             // The skipped text may be a part of any resource.
             let is_lacking = matches!(kind, NameKind::Attribute | NameKind::ClassParameter);
             let Some(label) = error.primary.as_ref().filter(|_| !is_lacking) else { return false };
@@ -329,6 +357,7 @@ impl Checker<'_> {
     }
 
     fn check_declaration(&mut self, declaration: &Declaration) {
+        self.check_contents(declaration);
         let Some(ty) = declaration.ty.literal_text() else { return };
         if let ("file", [(_, settings)]) = (ty.as_str(), &declaration.bodies[..]) {
             self.check_source(settings);
@@ -397,13 +426,8 @@ impl Checker<'_> {
         let name = bare(written);
         let Some(ty) = environment.resource_type(Key::new(&name), &mut Reads::new()).ok()? else {
             if !name.contains("::") || self.is_installed(&name) {
-                self.add(
-                    kind_of(&name),
-                    &name,
-                    span,
-                    format!("unknown resource type `{name}`"),
-                    None,
-                );
+                let message = format!("unknown resource type `{name}`");
+                self.add_type(kind_of(&name), &name, span, message);
             }
             return None;
         };
@@ -438,7 +462,19 @@ impl Checker<'_> {
         if let Err(Stop::Error(error)) = self.evaluator.type_named(text, span)
             && error.primary.as_ref().is_some_and(|it| it.span == span)
         {
-            self.add(kind, text, span, error.message, None);
+            self.add_type(kind, text, span, error.message);
+            return;
+        }
+        // The evaluator takes `Strng` for a defined type in a module that only the server has.
+        let environment = self.evaluator.environment;
+        for name in &ty.other_names {
+            let is_unknown = !name.contains("::")
+                && name != "Node"
+                && !self.evaluator.is_of_pcore(name)
+                && matches!(environment.resource_type(Key::new(name), &mut Reads::new()), Ok(None));
+            if is_unknown {
+                self.add_type(NameKind::Global, name, span, format!("unknown type `{name}`"));
+            }
         }
     }
 

@@ -25,6 +25,11 @@ fn catalogs_are_the_same_after_a_fix() {
 }
 
 #[test]
+fn a_puppetfile_is_an_error_if_ruby_refuses_it() {
+    law(&["ruby"], "puppetfile.py", 12);
+}
+
+#[test]
 fn a_diff_names_each_changed_host_or_says_what_it_left_out() {
     law(&[], "diff.py", sample_or(1, 12));
 }

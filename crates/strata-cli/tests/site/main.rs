@@ -13,6 +13,7 @@ mod fix;
 mod fmt;
 mod fresh_clone;
 mod gate;
+mod gate_without_host;
 mod gpg;
 mod hidden_changes;
 mod host_list;

@@ -66,6 +66,9 @@ pub struct Catalog {
     pub failure_conditions: Vec<Value>,
     /// The errors of a [typical](crate::Host::is_typical) host. Each has cut one statement short.
     pub tolerated_errors: Diagnostics,
+    /// The references to undeclared resources. Each is an error, unless a [missing module](Self::missing_modules)
+    /// declares its resource.
+    pub excused_errors: Diagnostics,
     /// The bodies that a typical host has run.
     pub(crate) entered: HashSet<Span>,
     pub(crate) bounds: Bounds,

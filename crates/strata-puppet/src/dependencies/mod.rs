@@ -14,6 +14,7 @@ mod of_module;
 mod puppetfile;
 
 pub use of_module::needs_puppet_8;
+pub use puppetfile::validity::puppetfile_error;
 
 /// The file of a control repository.
 pub const PUPPETFILE: &str = "Puppetfile";
@@ -42,7 +43,7 @@ pub struct Dependencies {
     pub unversioned: Vec<String>,
 }
 
-/// Something in a Puppetfile that Strata reads past, such as a stray comma or an unknown option.
+/// Something in a Puppetfile that r10k may refuse, such as a stray comma or an unknown option.
 #[derive(Clone)]
 #[non_exhaustive]
 pub struct Flaw {

@@ -39,6 +39,7 @@ impl Evaluator<'_> {
                 })?;
             }
         }
+        self.drop_errors_with_other_excuses();
         self.check_realized()
     }
 
@@ -173,6 +174,7 @@ impl Evaluator<'_> {
             possible_errors: log.possible_errors,
             failure_conditions,
             tolerated_errors: log.tolerated_errors,
+            excused_errors: log.excused_errors,
             entered: log.entered,
             bounds: log.bounds,
             files,

@@ -18,6 +18,7 @@ pub(crate) mod collectors;
 pub(crate) mod conditions;
 pub(crate) mod declarations;
 mod defaults;
+mod excuses;
 mod expressions;
 mod finish;
 pub(crate) mod hazards;
@@ -142,6 +143,7 @@ pub(crate) struct Log {
     blind_spots: Vec<BlindSpot>,
     possible_errors: Diagnostics,
     tolerated_errors: Diagnostics,
+    excused_errors: Diagnostics,
     entered: HashSet<Span>,
     pub bounds: Bounds,
     pub reads: Reads,
@@ -301,6 +303,7 @@ impl<'e> Evaluator<'e> {
     /// Like [`Self::add_gap`], if they may have any type. Then no resource is certain to be absent.
     pub(crate) fn add_wide_gap(&mut self, cause: Value, span: Span) {
         self.resources.unseen.get_or_insert_with(|| cause.clone());
+        self.resources.wide_causes.push(cause.clone());
         self.add_gap(cause, span);
     }
 }

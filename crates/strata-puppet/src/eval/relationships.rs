@@ -257,6 +257,9 @@ impl Evaluator<'_> {
     fn ends(&mut self, operand: &Value, is_first: bool, span: Span) -> Outcome<Vec<End>> {
         let Some(at) = collection_of(operand) else {
             let found = self.resolve_reference(operand, span)?;
+            if found.is_none() {
+                self.note_undeclared(operand, span);
+            }
             if found.is_none() && is_first {
                 return Ok(self.possible_starts(operand, span));
             }
@@ -318,7 +321,7 @@ impl Evaluator<'_> {
     }
 
     /// A type in Ruby may find a resource by any attribute, or by a part of its title.
-    fn may_be_alias(&self, text: &str) -> bool {
+    pub(super) fn may_be_alias(&self, text: &str) -> bool {
         let Some((ty, title)) = reference::parts(text) else { return false };
         let ids = self.resources.by_type.get(&Key::new(ty)).into_iter().flatten();
         let mut in_ruby =
@@ -334,10 +337,16 @@ impl Evaluator<'_> {
 
     pub(super) fn check_relationships(&mut self, id: ResourceId) -> Outcome<()> {
         let is_relationship = |it: &&Attribute| RELATIONSHIPS.contains(&it.name);
+        let mut undeclared = Vec::new();
         for attribute in self.resources[id].attributes.iter().filter(is_relationship) {
             for target in flat(&attribute.value).iter().filter(|it| !is_undef(it)) {
-                self.resolve_reference(target, attribute.span)?;
+                if self.resolve_reference(target, attribute.span)?.is_none() {
+                    undeclared.push((target.clone(), attribute.span));
+                }
             }
+        }
+        for (target, span) in undeclared {
+            self.note_undeclared(&target, span);
         }
         Ok(())
     }

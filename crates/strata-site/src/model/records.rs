@@ -183,6 +183,7 @@ fn remainder(remainder: &diff::Remainder) -> Value {
         diff::RemainderKind::Trial(_) => "trial",
         diff::RemainderKind::Unreached => "unreached",
         diff::RemainderKind::Text => "text",
+        diff::RemainderKind::Error => "error",
     };
     record([
         ("kind", Value::string(kind)),

@@ -10,7 +10,9 @@ use strata_diagnostics::{Diagnostic, Diagnostics, Severity, count};
 use strata_fetch::FETCH;
 use strata_fetch::modules::{self, Fetched, Servers};
 use strata_files::path::{PathExt as _, clean};
-use strata_puppet::dependencies::{Dependencies, FILES, Module, Source};
+use strata_puppet::dependencies::{
+    Dependencies, FILES, Module, PUPPETFILE, Source, puppetfile_error,
+};
 
 use super::{Context, Ending};
 use crate::output::brief::first_of;
@@ -82,6 +84,10 @@ pub(super) fn fetch(context: &Context<'_>) -> Result<Ending, Failure> {
     let mut tally = Tally::default();
     for (home, listed) in homes {
         let file = clean(&home.join(listed.file).slashed());
+        if let Some(error) = syntax_error(&home, &file) {
+            context.show(error);
+            tally.has_failed = true;
+        }
         for unread in &listed.unread {
             let message = format!("{file}:{}: {}", unread.line, unread.reason);
             let hint = "install such modules by other means; Strata fetches the rest";
@@ -101,6 +107,14 @@ pub(super) fn fetch(context: &Context<'_>) -> Result<Ending, Failure> {
     let Tally { fetched, unchanged, has_failed } = tally;
     context.say(&format!("fetched {}, {unchanged} up to date", count(fetched, "module")))?;
     Ok(Ending::Done(if has_failed { Status::Operational } else { Status::Success }))
+}
+
+/// Returns an error if Ruby refuses the Puppetfile in `home`, which messages call `file`.
+fn syntax_error(home: &Path, file: &str) -> Option<Diagnostic> {
+    let flaw = puppetfile_error(&fs::read(home.join(PUPPETFILE)).ok()?)?;
+    let message = format!("{file}:{}: this is not valid Ruby: {}", flaw.line, flaw.reason);
+    let error = Diagnostic::error(FETCH, message).note("r10k cannot deploy the environment");
+    Some(error.hint("check the quotes and commas on this line and above it"))
 }
 
 /// Warns of the installed modules that hide the fetched ones. The commit of a tag is known only after the fetch.

@@ -7,6 +7,7 @@
 
 mod script;
 mod unread;
+pub(super) mod validity;
 
 use std::collections::BTreeMap;
 

@@ -240,8 +240,9 @@ impl Evaluator<'_> {
             has_unseen_reader: _,
             missing_modules: _,
             possible_errors: _,
-            // This is set before any instance runs.
+            // These are set before any instance runs, or after the last.
             node_block: _,
+            excused_errors: _,
             // Only samples have these, and they record nothing.
             tolerated_errors: _,
             entered: _,

@@ -153,7 +153,7 @@ impl Diff {
         }
     }
 
-    /// Whether a host, a lookup or the typical host of a sample has an error that it did not have.
+    /// Whether a host, a lookup, the typical host of a sample or a changed file has an error that it did not have.
     pub fn has_new_errors(&self) -> bool {
         for group in self.groups.iter().chain(&self.resources) {
             for change in &group.changes {
@@ -164,7 +164,7 @@ impl Diff {
                 }
             }
         }
-        false
+        self.remainders.iter().any(Remainder::is_error)
     }
 
     /// Whether no key and no resource differs.
@@ -173,6 +173,7 @@ impl Diff {
             && self.resources.is_empty()
             && self.no_effect.is_empty()
             && !self.remainders.iter().any(Remainder::is_trial)
+            && !self.remainders.iter().any(Remainder::is_error)
             && self.possible.is_empty()
     }
 
@@ -187,6 +188,7 @@ impl Diff {
         self.is_complete()
             && self.possible.is_empty()
             && !self.remainders.iter().any(Remainder::is_trial)
+            && !self.remainders.iter().any(Remainder::is_error)
             && changes.all(|change| change.edit.kind != Kind::StillFails)
     }
 

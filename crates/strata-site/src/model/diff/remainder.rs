@@ -29,6 +29,8 @@ pub enum RemainderKind {
     Unreached,
     /// The changes are shown as they are written, because their effect is unknown.
     Text,
+    /// The change brings errors that no compared host has, such as a Puppetfile that is not valid Ruby.
+    Error,
 }
 
 impl Remainder {
@@ -38,7 +40,12 @@ impl Remainder {
             RemainderKind::Trial(title) => title,
             RemainderKind::Unreached => "not reached by any sample:",
             RemainderKind::Text => "as written",
+            RemainderKind::Error => "new error in",
         }
+    }
+
+    pub(crate) const fn is_error(&self) -> bool {
+        matches!(self.kind, RemainderKind::Error)
     }
 
     pub(crate) const fn is_trial(&self) -> bool {

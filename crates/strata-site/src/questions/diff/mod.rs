@@ -19,6 +19,7 @@
 //! compared it, or knows that it cannot matter. The ledger makes the result, and reports each entry that is
 //! still open as a [`Gap`]: something that was not compared.
 
+mod broken_files;
 mod catalogs;
 mod hiding;
 mod inputs;

@@ -60,7 +60,8 @@ fn check_unknown_data(site: &Site, report: &mut Report) {
         }
         if level.reader().is_some() {
             for absent in absent(&site.tree, level) {
-                if reported.insert(absent.path.clone()) {
+                // `wrong-token` says why there is no data at such a path.
+                if !absent.path.contains("${") && reported.insert(absent.path.clone()) {
                     add_absent(site, &absent, report);
                 }
             }

@@ -36,8 +36,10 @@ mod upgrade;
 mod values;
 
 use strata_diagnostics::{Diagnostic, Diagnostics, Severity, SourceMap, Span};
+use strata_files::path::clean;
 use strata_hiera::Layer;
 
+use crate::kinds::puppet::code::puppetfile;
 use crate::kinds::puppet::data_file::span;
 use crate::kinds::puppet::keys::IndexedKey;
 use crate::kinds::puppet::{Fleet, Site};
@@ -156,6 +158,11 @@ impl Site {
     fn lint_in(&self, focus: Focus<'_>, settings: &Settings, fleet: Option<&Fleet>) -> Report {
         let mut report = Report::default();
         levels::check(self, focus, &mut report);
+        if focus == Focus::Site {
+            let path = puppetfile::path(&self.tree);
+            let error = puppetfile::syntax_error(&self.tree, &path, &clean(&path));
+            report.findings.extend(error.map(|error| Rule::Syntax.adopt(error)));
+        }
         if self.has_valid_hierarchy() {
             // The catalogs come first, because the check of names can use the types that they load.
             let surveyed = fleet.map(|it| (it, catalogs::survey(it)));

@@ -1,4 +1,5 @@
-//! `unknown-class`, `unknown-name` and `unknown-variable` in the site's own code, whether or not a host runs it.
+//! The rules for the site's own code, whether or not a host runs it: `unknown-class`, `unknown-name`,
+//! `unknown-variable`, `url-as-content` and `silent-tag`.
 
 use strata_diagnostics::{Diagnostic, Severity, did_you_mean};
 use strata_puppet::{Language, NameKind, UnknownName};
@@ -21,9 +22,6 @@ const BUILT_IN: [&str; 10] = [
     "servername",
     "serverversion",
 ];
-
-/// Nearly every server has stdlib, and so these.
-const OF_STDLIB: [&str; 2] = ["anchor", "file_line"];
 
 pub(super) fn check(site: &Site, focus: Focus<'_>, report: &mut Report) {
     // The errors of Ruby are reported with the file.
@@ -56,15 +54,15 @@ fn finding(
     let code = &site.code;
     let rule = match kind {
         NameKind::Syntax => Rule::Syntax,
+        NameKind::UrlAsContent => Rule::UrlAsContent,
+        NameKind::SilentTag => Rule::SilentTag,
         NameKind::Class => {
             error.hint =
                 did_you_mean(&name, code.classes("")).map(|it| format!("did you mean `{it}`?"));
             Rule::UnknownClass
         }
         NameKind::Global => {
-            let has_all_modules =
-                site.missing_modules().is_empty() && !code.environment().layout().may_lack_modules;
-            if !has_all_modules || OF_STDLIB.iter().any(|it| it.eq_ignore_ascii_case(&name)) {
+            if site.may_lack_plugin(&name) {
                 return None;
             }
             error.hint.get_or_insert_with(|| {

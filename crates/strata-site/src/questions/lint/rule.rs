@@ -42,7 +42,7 @@ rules! {
     DamagedSecret, "lint-damaged-secret", Error, "An encrypted value is cut short, or is not Base64";
     UnknownClass, "lint-unknown-class", Error, "Data or code names a class that does not exist";
     FailingHost, "lint-failing-host", Error, "With `--catalogs`: a host does not compile, or a run would refuse it";
-    WrongToken, "lint-wrong-token", Warning, "A value has `${lookup(…)}` instead of `%{lookup(…)}`";
+    WrongToken, "lint-wrong-token", Warning, "A value or a path has `${…}` instead of `%{…}`";
     MissingKey, "lint-missing-key", Warning, "A call without a default looks up a key that no file has";
     UnknownName, "lint-unknown-name", Error, "Code names a type, attribute, function or template that does not exist";
     UnknownVariable, "lint-unknown-variable", Warning, "Code reads a variable that nothing sets";
@@ -51,6 +51,9 @@ rules! {
     MisspelledKey, "lint-misspelled-key", Warning, "A key of an environment is nearly one of the base's";
     SensitiveInString, "lint-sensitive-in-string", Warning, "With `--catalogs`: a resource gets a placeholder instead of a secret";
     StrayFragment, "lint-stray-fragment", Warning, "With `--catalogs`: a host has a fragment without its `concat`";
+    UrlAsContent, "lint-url-as-content", Warning, "A `puppet://` URL is the `content` instead of the `source`";
+    SilentTag, "lint-silent-tag", Warning, "A template has a value in `<% %>` instead of `<%= %>`";
+    TextAfterSecret, "lint-text-after-secret", Warning, "An encrypted value is followed by stray text";
 }
 
 impl Rule {

@@ -1,4 +1,6 @@
-//! `damaged-secret` and `wrong-token`: strings that look as if they were decrypted or interpolated, and are not.
+//! `damaged-secret`, `text-after-secret` and `wrong-token`: strings that are not decrypted or interpolated as they look.
+
+use std::collections::BTreeSet;
 
 use base64ct::{Base64, Encoding as _};
 use strata_diagnostics::Diagnostic;
@@ -13,6 +15,9 @@ use crate::secrets::content::ENCRYPTED;
 const FUNCTIONS: [&str; 3] = ["hiera", "lookup", "alias"];
 
 pub(super) fn check(site: &Site, focus: Focus<'_>, report: &mut Report) {
+    if focus == Focus::Site {
+        check_paths(site, report);
+    }
     for file in focus.files_in_use(site) {
         let decrypts = file.reader == Some(Reader::Eyaml) && file.text.text().contains(ENCRYPTED);
         if !decrypts && !file.text.text().contains("${") {
@@ -22,7 +27,7 @@ pub(super) fn check(site: &Site, focus: Focus<'_>, report: &mut Report) {
             for (_, leaf) in entry.value.leaves() {
                 let mut findings = Vec::from_iter(wrong_token(leaf));
                 if decrypts {
-                    findings.extend(damaged(leaf));
+                    findings.extend(damaged(leaf).or_else(|| text_after_secret(leaf)));
                 }
                 report.findings.extend(
                     findings.into_iter().map(|it| it.at(span(leaf.origin()), "").path(key)),
@@ -30,6 +35,38 @@ pub(super) fn check(site: &Site, focus: Focus<'_>, report: &mut Report) {
             }
         }
     }
+}
+
+fn check_paths(site: &Site, report: &mut Report) {
+    // The levels may share a `datadir`.
+    let mut places = BTreeSet::new();
+    for level in site.hierarchy.levels.iter() {
+        for (path, place) in level.paths().chain([level.datadir()]) {
+            if path.contains("${") {
+                places.insert(place);
+            }
+        }
+    }
+    for place in places {
+        let finding = Rule::WrongToken.finding("`${…}` in a path stays as it is").at(place, "");
+        let note = "Hiera interpolates only `%{…}`, so hosts silently miss this data";
+        report.findings.push(finding.note(note).hint("write `%{` instead of `${`"));
+    }
+}
+
+/// Whether a level would probably read a file, if its path had `%{` instead of `${`.
+pub(super) fn is_behind_wrong_token(site: &Site, file: &str) -> bool {
+    for level in site.hierarchy.levels.iter() {
+        let (datadir, _) = level.datadir();
+        for (path, _) in level.paths() {
+            if let Some((start, _)) = format!("{datadir}/{path}").split_once("${")
+                && file.starts_with(start.split("%{").next().unwrap_or(start))
+            {
+                return true;
+            }
+        }
+    }
+    false
 }
 
 fn wrong_token(leaf: &Value) -> Option<Diagnostic> {
@@ -49,6 +86,27 @@ fn damaged(leaf: &Value) -> Option<Diagnostic> {
     let damage = leaf.as_str()?.split(ENCRYPTED).skip(1).find_map(damage)?;
     let finding = Rule::DamagedSecret.finding(format!("an encrypted value {damage}"));
     Some(finding.hint("restore it from git, or encrypt the secret again").hide_source())
+}
+
+/// hiera-eyaml decrypts each block in a string, keeps the text around it, and drops one final line break.
+///
+/// People use that to build a value such as `user:ENC[…]@db`. So this looks only at a string that starts with a block.
+fn text_after_secret(leaf: &Value) -> Option<Diagnostic> {
+    let block = leaf.as_str()?.trim_start_matches([' ', '"', '\'']).strip_prefix(ENCRYPTED)?;
+    let (_, after) = block.split_once(']')?;
+    let next_line = after.trim_start_matches('\n');
+    // A key and its certificate may each have a line.
+    let has_only_blocks =
+        next_line.is_empty() || after.starts_with('\n') && next_line.starts_with(ENCRYPTED);
+    let is_joined = after.starts_with(['@', ':', '/', '.', ',', ';', '&', '?', '-', '_', '%'])
+        && after.trim_end().len() > 1;
+    if has_only_blocks || is_joined {
+        return None;
+    }
+    let finding = Rule::TextAfterSecret
+        .finding("an encrypted value has text after its `]`")
+        .note("hosts get the secret with that text appended");
+    Some(finding.hint("remove the text, including any space").hide_source())
 }
 
 /// Takes the text after `ENC[`. The form of a block is that of `EncHieraTokenType` in hiera-eyaml.

@@ -6,7 +6,7 @@ use hashbrown::HashSet;
 use strata_diagnostics::{Diagnostic, did_you_mean};
 use strata_hiera::index::{Level, Section};
 
-use super::{Focus, Report, Rule};
+use super::{Focus, Report, Rule, strings};
 use crate::kinds::puppet::Site;
 use crate::kinds::puppet::hierarchy::EXTENSIONS;
 
@@ -33,7 +33,12 @@ pub(super) fn check(site: &Site, focus: Focus<'_>, report: &mut Report) {
     }
     let others = site.unnamed_files();
     report.findings.extend(others.errors.iter().map(|error| Rule::Syntax.adopt(error.clone())));
-    report.findings.extend(others.unread.iter().map(|path| unnamed(site, path)));
+    for path in &others.unread {
+        // `wrong-token` reports the cause, and the file is right as it is.
+        if !strings::is_behind_wrong_token(site, path) {
+            report.findings.push(unnamed(site, path));
+        }
+    }
 }
 
 fn for_no_host(level: &Level) -> Diagnostic {

@@ -6,9 +6,9 @@ use std::sync::{Arc, OnceLock};
 
 use strata_files::{FileError, Files};
 use strata_hiera::{Store, Tree};
-use strata_puppet::{Environment, Language, ParsedFile, ParsedFiles, Part};
+use strata_puppet::{Environment, Language, ParsedFile, ParsedFiles, Part, UnknownName};
 
-use super::layout::Layout;
+use super::layout::{Layout, tidy};
 use super::sensitive::SensitiveKeys;
 use super::sensitive_types::SensitiveTypes;
 use super::{Code, CodeEdit};
@@ -167,6 +167,31 @@ impl LazyCode {
             }
         }
         texts
+    }
+
+    /// Checks the names in one manifest, without reading the others. It skips a file that looks like part of a library.
+    pub(crate) fn unknown_names_in_own_file(&self, path: &str) -> Vec<UnknownName> {
+        let files = self.tree().files();
+        let layout = self.layout();
+        let mut listings = vec![&layout.environment];
+        for module in &layout.roots {
+            let is_own = layout.modules.own.as_deref() == Some(module.name());
+            if module.contains(path) && (is_own || !module.is_like_library(files)) {
+                listings.push(module.listing(files));
+            }
+        }
+        let wanted = tidy(path);
+        for place in listings.into_iter().flat_map(|listing| &listing.places) {
+            if place.language == Some(Language::Manifest)
+                && !place.is_external
+                && place.path.ends_with(path.rsplit('/').next().unwrap_or(path))
+                && tidy(&place.path) == wanted
+            {
+                let name = place.name.as_deref();
+                return self.environment().unknown_names(&place.path, name, Language::Manifest);
+            }
+        }
+        Vec::new()
     }
 
     pub(crate) fn layout(&self) -> &Layout {

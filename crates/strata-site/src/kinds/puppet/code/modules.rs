@@ -152,6 +152,15 @@ impl Site {
         self.code.lacks_module(name) || self.missing_modules().contains(name)
     }
 
+    /// Whether a module that is not in the module path may have a function or a type whose name has no `::`.
+    pub(crate) fn may_lack_plugin(&self, name: &str) -> bool {
+        /// Nearly every server has stdlib, and so these.
+        const OF_STDLIB: [&str; 2] = ["anchor", "file_line"];
+        !self.missing_modules().is_empty()
+            || self.code.environment().layout().may_lack_modules
+            || OF_STDLIB.iter().any(|known| known.eq_ignore_ascii_case(name))
+    }
+
     /// Lists the classes that the data names for `include`, whether or not they exist.
     pub(crate) fn classes_in_data(&self) -> BTreeSet<String> {
         let mut classes = BTreeSet::new();

@@ -5,7 +5,7 @@ use std::collections::BTreeSet;
 use strata_diagnostics::Diagnostic;
 use strata_files::Entries;
 use strata_hiera::Tree;
-use strata_puppet::dependencies::{Dependencies, PUPPETFILE};
+use strata_puppet::dependencies::{Dependencies, PUPPETFILE, puppetfile_error};
 
 use super::file::lossy;
 use super::layout::{has_manifests, join, own_module};
@@ -17,8 +17,26 @@ pub(crate) fn read(tree: &Tree) -> (String, Dependencies) {
     read_with(tree, lossy)
 }
 
+/// Returns the path that the Puppetfile of a tree has, if there is one.
+pub(crate) fn path(tree: &Tree) -> String {
+    join(&tree.layout().environment_directory(tree.files()), PUPPETFILE)
+}
+
+/// Returns the error with which Ruby refuses the Puppetfile at `path`. Its location is in a file called `name`.
+pub(crate) fn syntax_error(tree: &Tree, path: &str, name: &str) -> Option<Diagnostic> {
+    let bytes = tree.files().read(path, u64::MAX).ok()??;
+    let flaw = puppetfile_error(&bytes)?;
+    // An address may have a password, so no message quotes the file.
+    let file = tree.sources().add_private(name, String::from_utf8_lossy(&bytes).into());
+    let start = file.line_start(flaw.line).unwrap_or_default();
+    let message = format!("the Puppetfile is not valid Ruby: {}", flaw.reason);
+    let error = Diagnostic::error("puppet-syntax", message).at(file.span(start..start), "");
+    let hint = "check the quotes and commas on this line and above it";
+    Some(error.note("r10k cannot deploy the environment").hint(hint).hide_source())
+}
+
 fn read_with(tree: &Tree, decode: fn(&[u8]) -> String) -> (String, Dependencies) {
-    let path = join(&tree.layout().environment_directory(tree.files()), PUPPETFILE);
+    let path = path(tree);
     let contents = tree.files().read(&path, u64::MAX).ok().flatten();
     (path, contents.map(|bytes| Dependencies::of_puppetfile(&decode(&bytes))).unwrap_or_default())
 }

@@ -254,6 +254,8 @@ impl<'d> SectionBuilder<'d> {
         let remainder_sections =
             remainders.map(|remainder| remainder_section(remainder, &self.listing));
         sections.splice(position..position, remainder_sections);
+        // An error comes first, whether or not a host has it.
+        sections.sort_by_key(|section| !section.remainder.is_some_and(Remainder::is_error));
         sections
     }
 }

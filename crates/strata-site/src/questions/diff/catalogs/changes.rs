@@ -45,7 +45,7 @@ pub(super) fn host_may_change(doubt: String, cause: Option<&str>, at: SideLocati
 }
 
 /// Returns a change which says that a host starts failing.
-pub(super) fn host_fails(error: Diagnostic, sources: &SourceMap) -> Change {
+pub(crate) fn host_fails(error: Diagnostic, sources: &SourceMap) -> Change {
     let failed = State::failed(&error.into(), sources);
     let edit = Edit::whole(WHOLE_HOST, Kind::Fails, State::Missing, failed);
     catalog_change(edit, None, SideLocation::NONE)
@@ -57,6 +57,6 @@ pub(super) fn add_last(tally: &mut Tally, hosts: Vec<HostId>, change: Change) {
 }
 
 /// Lists the changes of resources in all groups of hosts.
-pub(super) fn of_resources(found: &Differences) -> impl Iterator<Item = &Change> {
+pub(crate) fn of_resources(found: &Differences) -> impl Iterator<Item = &Change> {
     found.resources.iter().flatten().flat_map(|group| &group.changes)
 }

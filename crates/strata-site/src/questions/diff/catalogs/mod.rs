@@ -24,7 +24,7 @@ pub(super) mod attributes;
 mod beside;
 mod causes;
 mod changed_keys;
-mod changes;
+pub(super) mod changes;
 mod comparison;
 mod coverage;
 mod exports;
@@ -43,9 +43,9 @@ mod typical;
 use strata_files::{Changes, DiffSide, OldAndNew};
 use strata_value::Value;
 
-use super::remainder;
 use super::sites::MergeSource;
 use super::tree_changes::TreeChanges;
+use super::{broken_files, remainder};
 use crate::kinds::puppet::Fleet;
 use crate::model::HostId;
 use crate::model::diff::ledger::HostEvidence;
@@ -83,7 +83,8 @@ impl Fleet {
         let mut found = self.diff_keys(new, &|_| true, DiffPaths::default(), MergeSource::OfCode);
         let files = TreeChanges::sort(fleets.into_array(), ledger);
         let files = files.as_ref();
-        let typical = if new.is_typical() { files.map(TypicalComparison::new) } else { None };
+        let typical =
+            files.filter(|_| new.is_typical()).map(|files| TypicalComparison::new(files, &found));
         let comparison = CatalogComparison {
             samples: samples.map(OldAndNew::from),
             listed: ledger.listed.clone(),
@@ -103,6 +104,11 @@ impl Fleet {
         if let Some(files) = files {
             comparison.close_files(files, extent, &reached, ledger);
             add_remainders(&comparison, files, &mut found, ledger);
+            // A diff of selected hosts is not about the classes of the others.
+            if !ledger.others_may_change() {
+                broken_files::add_unknown_types(files, &mut found);
+            }
+            broken_files::add_puppetfiles(files, &mut found);
         }
         if new.is_of_module() && has_other_options(fleets.into_array()) {
             ledger.add_gap(Gap::OtherUses, "lookup_options");

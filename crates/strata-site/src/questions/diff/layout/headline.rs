@@ -31,6 +31,11 @@ pub(super) fn headline(diff: &Diff, options: &LayoutOptions<'_>) -> String {
             clauses.push(format!("{hosts} {adjective}"));
         }
     }
+    let with_errors = diff.remainders.iter().filter(|remainder| remainder.is_error());
+    let errors = with_errors.map(|remainder| remainder.changes.len()).sum();
+    if errors > 0 {
+        clauses.push(count(errors, "new error"));
+    }
     clauses.extend(destructions(diff));
     if !diff.unknown.is_empty() {
         clauses.push(format!("{} may differ", count(diff.unknown.len(), "unknown value")));

@@ -16,8 +16,8 @@ use std::collections::BTreeMap;
 use strata_files::{Changes, DiffSide, OldAndNew};
 use strata_hiera::LookupKey;
 
-use super::remainder;
 use super::tree_changes::TreeChanges;
+use super::{broken_files, remainder};
 use crate::kinds::puppet::question::Question;
 use crate::kinds::puppet::{Fleet, Site};
 use crate::model::HostId;
@@ -96,6 +96,10 @@ impl Fleet {
             files.close_without_catalogs(&mut ledger);
             if wants_everything {
                 remainder::add_texts(&files, &[], &|_| Vec::new(), &ledger, &mut found);
+                if !ledger.others_may_change() {
+                    broken_files::add_unknown_types(&files, &mut found);
+                }
+                broken_files::add_puppetfiles(&files, &mut found);
             }
         }
         for host in ledger.host_ids() {

@@ -14,6 +14,7 @@ mod conventions;
 mod machine;
 mod names;
 mod pairing;
+mod renaming;
 mod system;
 mod votes;
 

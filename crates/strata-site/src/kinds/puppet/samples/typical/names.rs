@@ -150,7 +150,7 @@ fn parse(pattern: &str) -> Option<Hir> {
 }
 
 /// Lists short strings that match a pattern.
-fn examples(pattern: &str) -> Vec<String> {
+pub(super) fn examples(pattern: &str) -> Vec<String> {
     parse(pattern).as_ref().map(examples_of).unwrap_or_default()
 }
 

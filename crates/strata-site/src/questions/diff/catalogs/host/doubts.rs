@@ -29,6 +29,7 @@ impl HostPair<'_> {
             self.add_errors_in_branches();
         }
         self.add_tolerated_errors();
+        self.add_excused_errors();
         self.add_unseen_reads();
         self.add_reordered_nodes();
         self.add_changed_variables();

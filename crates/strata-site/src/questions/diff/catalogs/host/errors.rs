@@ -8,6 +8,7 @@
 //! | from the agent, which refuses the catalog | a failure, unless the catalog rests on assumptions |
 //! | tolerated, so that a typical host could go on | a failure if its sample fails too, and otherwise a doubt |
 //! | possible, in a branch that an opaque value chooses | a doubt |
+//! | excused, because a missing module may declare the resource | a doubt, if it starts |
 
 use std::iter::repeat;
 
@@ -158,6 +159,22 @@ impl HostPair<'_> {
             self.add_likely_failure(error);
         }
         self.add_refusals();
+    }
+
+    /// Adds a doubt for each new reference to a resource that only a missing module could declare.
+    pub(super) fn add_excused_errors(&mut self) {
+        let OldAndNew { old, new } = self.catalogs.map(|host| &host.catalog);
+        for error in &new.excused_errors {
+            if !is_among(error, &old.excused_errors) {
+                let doubt = ErrorTrend::Starts.doubt(error);
+                let span = error.primary.as_ref().map_or(Span::NONE, |label| label.span);
+                self.push_doubt(
+                    format!("{doubt}, unless a missing module declares it"),
+                    self.causes.only_key(),
+                    self.locate(DiffSide::New, span),
+                );
+            }
+        }
     }
 
     /// Adds the errors that start or stop in branches that an opaque value chooses.

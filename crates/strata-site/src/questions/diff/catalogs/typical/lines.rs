@@ -34,7 +34,7 @@ pub(super) struct ChangedCode<'t> {
     /// The position of its tree in the fleets.
     pub part: usize,
     /// The path as a catalog lists it.
-    path: String,
+    pub path: String,
     /// The name by which code refers to it, such as `web/site.erb` or `web::port`.
     name: String,
     pub lines: Vec<ChangedLine>,

@@ -6,6 +6,7 @@
 //! 1. `choice` picks the samples to evaluate, if there are too many. `nearness` ranks them.
 //! 2. `lines` keeps track of the changed lines that their catalogs reach.
 //! 3. `trials` tries further hosts for the other lines, and `unreached` lists the lines that are left.
+//!    `name_branches` adds trials with other names.
 //! 4. `keys` keeps a key from counting as one without effect only because the hosts are typical.
 //!
 //! A `part` is the position of a tree in the fleets.
@@ -14,6 +15,7 @@ mod choice;
 mod keys;
 mod line_diff;
 mod lines;
+mod name_branches;
 mod nearness;
 mod trials;
 mod unreached;
@@ -43,6 +45,7 @@ use crate::questions::diff::tree_changes::TreeChanges;
 pub(super) use choice::FEW_SAMPLES;
 use choice::WorkDone;
 use lines::ChangedCode;
+use name_branches::NameBranches;
 
 /// The name of the main manifest among the names of definitions.
 const MAIN_MANIFEST: &str = "";
@@ -52,6 +55,7 @@ pub(super) struct TypicalComparison<'t> {
     files: &'t TreeChanges<'t>,
     fleets: OldAndNew<&'t Fleet>,
     changed_code: Vec<ChangedCode<'t>>,
+    name_branches: NameBranches,
     /// For each tree of the new side, which code uses which name. Built on first use.
     uses: Vec<OnceLock<Uses>>,
     /// For each class, type and node definition, the first host that has it and can be tried on other systems.
@@ -66,13 +70,15 @@ pub(super) struct TypicalComparison<'t> {
 }
 
 impl<'t> TypicalComparison<'t> {
-    pub(super) fn new(files: &'t TreeChanges<'t>) -> Self {
+    /// `found` has the changes of the keys.
+    pub(super) fn new(files: &'t TreeChanges<'t>, found: &Differences) -> Self {
         let fleets = OldAndNew::from(files.fleets);
         let changed_code = lines::changed_code(files);
         Self {
             files,
             fleets,
             edited_keys: edited_keys(files, fleets.new, &changed_code),
+            name_branches: NameBranches::find(fleets.new, &changed_code, found),
             changed_code,
             old_errors: Mutex::default(),
             has_skipped: AtomicBool::default(),
@@ -166,6 +172,7 @@ impl<'t> TypicalComparison<'t> {
         host: HostId,
         catalogs: OldAndNew<&HostCatalog>,
     ) {
+        let compiled = catalogs.new;
         let catalogs = catalogs.map(|host| &host.catalog);
         for code in &self.changed_code {
             code.mark_reached_lines(catalogs);
@@ -183,6 +190,7 @@ impl<'t> TypicalComparison<'t> {
         for code in &self.changed_code {
             code.note_reader(host, catalogs);
         }
+        self.name_branches.note_catalog(host, fleet.typical_hosts[host as usize].part, compiled);
         if fleet.typical_hosts[host as usize].has_free_system() {
             self.note_definitions(host, catalogs.new);
         }

@@ -3,17 +3,23 @@
 //! Suppose that a line of `web::tls` is not reached. If a sample has that class, or code that declares it, the sample
 //! is tried on the other operating systems that those classes name. Otherwise the class is tried on its own. A trial
 //! is shown only if it reaches more.
+//!
+//! A sample with [another name](super::name_branches) is a trial too. Real hosts have such names, so its new errors
+//! count like those of a sample.
 
 use std::sync::Arc;
 
 use hashbrown::HashSet;
 use strata_files::OldAndNew;
 
-use super::TypicalComparison;
 use super::lines::{ChangedCode, ChangedLine};
+use super::name_branches::RenamedSample;
+use super::{TypicalComparison, lock};
 use crate::kinds::puppet::Fleet;
 use crate::kinds::puppet::samples::{System, TypicalHost};
-use crate::model::diff::{Change, Differences, Group, Remainder, RemainderKind, Role, WHOLE_HOST};
+use crate::model::diff::{
+    Change, Differences, Group, Kind, Remainder, RemainderKind, Role, WHOLE_HOST,
+};
 use crate::model::hosts::label;
 use crate::model::parallel;
 use crate::questions::diff::catalogs::causes::CauseSearch;
@@ -35,6 +41,8 @@ struct Trial {
     subject: String,
     /// The files that the trial is for, as positions in [`TypicalComparison::changed_code`].
     files: Vec<usize>,
+    /// Whether the host is a sample with another name. It then has no files.
+    is_renamed: bool,
 }
 
 impl Trial {
@@ -56,6 +64,14 @@ impl TypicalComparison<'_> {
             }
         }
         trials.truncate(MAX_TRIALS);
+        let mut renamed = Vec::new();
+        for RenamedSample { sample, host } in self.rename_samples(found) {
+            let title = format!("with the name `{}`", host.name());
+            let subject = label(self.fleets.new.names()[sample as usize]).to_owned();
+            renamed.push(Trial { host, title, subject, files: Vec::new(), is_renamed: true });
+        }
+        // They come first, because they may reach the lines of the others.
+        trials.splice(..0, renamed);
         if !trials.is_empty() && self.has_budget_left() {
             self.run_trials(trials, found);
         }
@@ -67,7 +83,7 @@ impl TypicalComparison<'_> {
         let comparison = CatalogComparison::new(fleets, Some(self.files), Some(self));
         for (id, trial) in (0..).zip(trials) {
             let unreached_before = self.count_unreached(&trial);
-            if unreached_before == 0 || !self.has_budget_left() {
+            if !trial.is_renamed && (unreached_before == 0 || !self.has_budget_left()) {
                 continue;
             }
             let hosts = [HostToCompare::on_both_sides(id)];
@@ -77,7 +93,12 @@ impl TypicalComparison<'_> {
                 HostPair::compare(&comparison, host.ids, &HashSet::new(), search).changes
             };
             let mut changes = parallel::map_deep(&hosts, compare).concat();
-            if self.count_unreached(&trial) == unreached_before {
+            if trial.is_renamed && changes.iter().any(is_error) {
+                // The other changes mostly follow from the error.
+                self.add_errors(&trial, changes, found);
+                continue;
+            }
+            if !trial.is_renamed && self.count_unreached(&trial) == unreached_before {
                 continue;
             }
             keep_news(&mut changes, found);
@@ -96,6 +117,29 @@ impl TypicalComparison<'_> {
         found.secret_inputs.extend(&comparison.secret_inputs.take());
     }
 
+    /// Adds the errors among the changes of a renamed sample, unless other samples have them on either side.
+    fn add_errors(&self, trial: &Trial, changes: Vec<Change>, found: &mut Differences) {
+        let mut errors = Vec::new();
+        for change in changes.into_iter().filter(is_error) {
+            let doubt = &change.edit.doubt;
+            let is_old = doubt.as_ref().is_some_and(|doubt| lock(&self.old_errors).contains(doubt));
+            let of_remainders = found.remainders.iter().flat_map(|remainder| &remainder.changes);
+            let mut shown = changes::of_resources(found).chain(of_remainders);
+            let is_shown = doubt.is_some() && shown.any(|other| other.edit.doubt == *doubt);
+            if !is_old && !is_shown {
+                errors.push(change);
+            }
+        }
+        if !errors.is_empty() {
+            found.remainders.push(Remainder {
+                kind: RemainderKind::Error,
+                subject: format!("{} {}", trial.subject, trial.title),
+                readers: Vec::new(),
+                changes: errors,
+            });
+        }
+    }
+
     /// Counts the lines that are not reached in the files of a trial.
     fn count_unreached(&self, trial: &Trial) -> usize {
         trial.files.iter().map(|file| self.changed_code[*file].unreached().count()).sum()
@@ -112,8 +156,9 @@ impl TypicalComparison<'_> {
             owners.push(&user.owner);
         }
         let named_systems = self.systems_named_near(code, line);
-        let mut add =
-            |host, title, subject| trials.push(Trial { host, title, subject, files: vec![file] });
+        let mut add = |host, title, subject| {
+            trials.push(Trial { host, title, subject, files: vec![file], is_renamed: false });
+        };
 
         // Try a sample that has one of the owners on other systems.
         if let Some(id) = owners.iter().find_map(|owner| self.first_host(owner)) {
@@ -161,6 +206,10 @@ impl TypicalComparison<'_> {
         let condition = line.condition(site);
         System::named_in(&format!("{} {text}", condition.unwrap_or_default()))
     }
+}
+
+fn is_error(change: &Change) -> bool {
+    change.may_break || change.edit.kind == Kind::Fails
 }
 
 /// Returns a fleet with the trees of `fleet` and the hosts of the trials.
