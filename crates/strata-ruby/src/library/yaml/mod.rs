@@ -1,5 +1,6 @@
 //! `YAML`, which is Psych 4 with libyaml 0.2.5.
 
+mod parsed;
 mod read;
 mod scalar;
 mod write;
