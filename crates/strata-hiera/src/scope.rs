@@ -169,6 +169,17 @@ impl MapScope {
         self.source.as_ref().is_some_and(|source| source.sample().is_some())
     }
 
+    /// Whether both are samples that know the same facts and variables.
+    pub fn is_same_sample(&self, other: &Self) -> bool {
+        let (Some(source), Some(other_source)) = (&self.source, &other.source) else {
+            return false;
+        };
+        source.sample().is_some()
+            && source.sample() == other_source.sample()
+            && (&self.variables, &self.facts, &self.node)
+                == (&other.variables, &other.facts, &other.node)
+    }
+
     /// Returns the scope without the variables of the main manifest.
     #[must_use]
     pub fn without_code(&self) -> Self {

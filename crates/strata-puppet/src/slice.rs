@@ -31,6 +31,8 @@ pub(crate) struct Needs {
     pub classes: bool,
     /// Whether `$1` and its kin are read.
     pub groups: bool,
+    /// The functions that the statements call.
+    pub functions: HashSet<Key>,
 }
 
 /// What one statement does, with all that is nested in it.
@@ -39,6 +41,7 @@ pub(crate) struct Needs {
 pub(crate) struct Effects {
     pub assigned: Vec<Key>,
     read: Vec<Key>,
+    calls: Vec<Key>,
     /// Those of the assigned variables that Ruby sets, perhaps in the top scope.
     pub assigned_by_ruby: Vec<Key>,
     pub reads_scope: bool,
@@ -77,6 +80,7 @@ impl Needs {
             return false;
         }
         self.variables.extend(effects.read);
+        self.functions.extend(effects.calls);
         self.classes |= effects.reads_class;
         self.groups |= effects.reads_groups;
         self.scope |= effects.may_run_ruby;
@@ -108,8 +112,7 @@ impl Effects {
             }
             Form::Call(call) => {
                 let name = call.name.as_str().unwrap_or_default();
-                // A function of the site or of a module sees at least the top scope.
-                self.reads_scope |= !is_builtin(name);
+                self.calls.push(call.name);
                 if let Some(effect) = Effect::of(name) {
                     self.declares_class |= effect.may_declare_class();
                     self.reads_scope |= effect.reads_scope();
@@ -120,14 +123,8 @@ impl Effects {
                             | Effect::ReadsFile(FileUse::Rendered(Language::Erb))
                     );
                 }
-                if !is_builtin(name)
-                    && let Ok(Some(script)) = environment.script(call.name, &mut Reads::new())
-                {
-                    let mentions = script.own_mentions();
-                    self.may_run_ruby = true;
-                    self.declares_class |= mentions.may_declare_code;
-                    self.assigned.extend(&mentions.sets);
-                    self.assigned_by_ruby.extend(&mentions.sets);
+                if !is_builtin(name) {
+                    self.add_function_of_site(call.name, environment);
                 }
             }
             Form::MatchGroup(_) => self.reads_groups = true,
@@ -138,6 +135,27 @@ impl Effects {
             _ => {}
         }
         expr.for_each_child(&mut |child| self.add(child, environment));
+    }
+
+    fn add_function_of_site(&mut self, name: Key, environment: &Environment) {
+        let Ok(Some(script)) = environment.script(name, &mut Reads::new()) else {
+            // A function in Puppet's language sees the top scope.
+            self.reads_scope = true;
+            return;
+        };
+        let mentions = script.own_mentions();
+        self.declares_class |= mentions.may_declare_code;
+        self.assigned.extend(&mentions.sets);
+        self.assigned_by_ruby.extend(&mentions.sets);
+        match &mentions.only_reads {
+            Some(names) if mentions.helpers.is_empty() && !script.has_state => {
+                self.read.extend(names);
+            }
+            _ => {
+                self.reads_scope = true;
+                self.may_run_ruby = true;
+            }
+        }
     }
 }
 

@@ -94,3 +94,84 @@ fn hosts_share_only_the_misses_that_are_the_same_for_them() {
         check(&[(4, &script, "1 host  web6\n  + Notify[rare www.x]")]);
     }
 }
+
+/// Six hosts, a backend with the given body, and a manifest that looks `key` up twice.
+const SIX_HOSTS: &str = r#"rm -rf ./*; mkdir -p data facts manifests lib/puppet/functions
+for i in 1 2 3 4 5 6; do echo "{\"rack\": \"r$((i % 2))\"}" >facts/web$i.json; done
+cat >hiera.yaml <<'END'
+version: 5
+hierarchy:
+  - {name: own, lookup_key: rows, path: rows.yaml, options: {OPTIONS}}
+END
+cat >data/rows.yaml <<'END'
+plain: same
+rack: "in %{facts.rack}"
+names: &names [a]
+more_names: *names
+'^web[56]': {plain: late, only_late: 'yes'}
+END
+cat >lib/puppet/functions/rows.rb <<'END'
+Puppet::Functions.create_function(:rows) do
+  def rows(key, options, context)
+    rows = context.cached_file_data(options['path']) { |text| YAML.safe_load(text, aliases: true) }
+    BODY
+  end
+end
+END
+cat >manifests/site.pp <<'END'
+$values = KEYS.map |$key| { lookup($key, undef, undef, '-') }
+notify { "got ${values.flatten.join(' ')}": }
+END
+# With one thread, each host finds what those before it have shared.
+RAYON_NUM_THREADS=1 strata catalog --node 'web*' --format json | grep -o 'got [^]"]*' | uniq -c | sed 's/.*got //'"#;
+
+/// Expects the values of some keys for each host. Neighbors with the same values count once.
+fn check_values(options: &str, body: &str, keys: &str, wanted: &[&str]) {
+    let Some(site) = Scratch::with(&[]) else { return };
+    let script = SIX_HOSTS.replace("OPTIONS", options).replace("BODY", body).replace("KEYS", keys);
+    assert_eq!(site.run(&script).lines().collect::<Vec<_>>(), wanted, "{body}");
+}
+
+const INTERPOLATING: &str = "rows.key?(key) ? context.interpolate(rows[key]) : context.not_found";
+
+#[test]
+fn a_shared_answer_has_the_tokens_of_each_host() {
+    let racks = ["same in r1", "same in r0"].repeat(3);
+    check_values("", INTERPOLATING, "[plain, rack]", &racks);
+
+    let body = "rows.key?(key) ? context.interpolate(rows[key]).tr('0', 'o') : context.not_found";
+    check_values("", body, "[rack]", &["in r1", "in ro"].repeat(3));
+}
+
+#[test]
+fn a_backend_with_the_name_of_the_host_answers_for_each() {
+    let options = "host: '%{trusted.certname}'";
+    let by_pattern = "rows.each do |pattern, values|
+      next unless pattern.start_with?('^') && Regexp.new(pattern).match?(options['host'])
+      return values[key] if values.key?(key)
+    end
+    context.not_found";
+    check_values(options, by_pattern, "[other, plain, only_late]", &["- - -", "- late yes"]);
+
+    // No hash has these keys, so that a probe must not rule them out.
+    for condition in ["key == 'b'", "key.start_with?('b')", "%w[b].include?(key)", "key =~ /^b/"] {
+        let body = format!("{condition} && options['host'] == 'web6' ? key : context.not_found");
+        check_values(options, &body, "[a, b]", &["- -", "- b"]);
+    }
+}
+
+#[test]
+fn a_backend_that_changes_its_data_does_so_for_each_host() {
+    let body = "context.not_found unless rows.key?(key)
+    rows['names'] << context.interpolate('%{facts.rack}') if key == 'plain'
+    rows[key].dup";
+    let wanted = ["a same a r1", "a same a r0"].repeat(3);
+    check_values("", body, "[names, plain, more_names]", &wanted);
+}
+
+#[test]
+fn a_backend_that_counts_its_calls_starts_again_for_each_host() {
+    let body = "context.not_found unless rows.key?(key)
+    context.cache('calls', (context.cached_value('calls') || 0) + 1)";
+    check_values("", body, "[plain, names]", &["1 2"]);
+}

@@ -13,9 +13,14 @@ use pattern::Pattern;
 
 /// Returns a pattern for [`Files::glob`] that matches only `path`.
 pub fn escape_glob(path: &str) -> String {
-    path.chars()
-        .flat_map(|c| r"\*?[]{},".contains(c).then_some('\\').into_iter().chain([c]))
-        .collect()
+    let mut pattern = String::with_capacity(path.len());
+    for character in path.chars() {
+        if matches!(character, '\\' | '*' | '?' | '[' | ']' | '{' | '}' | ',') {
+            pattern.push('\\');
+        }
+        pattern.push(character);
+    }
+    pattern
 }
 
 pub(crate) fn glob<W: Walkable>(files: &W, pattern: &str) -> Result<Vec<String>, W::Error> {

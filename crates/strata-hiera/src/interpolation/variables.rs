@@ -50,6 +50,29 @@ impl Host<'_> {
         at: Occurrence<'_>,
         run: &mut Invocation<'_>,
     ) -> Outcome<Option<Value>> {
+        if !run.in_location || run.local.is_some() {
+            return self.read_variable(reference, at, run);
+        }
+        if let Some((_, known)) = run.path_variables.iter().find(|(name, _)| name == reference) {
+            if known.is_none() {
+                run.undefined.push(reference.to_owned());
+            }
+            return Ok(known.clone());
+        }
+        let value = self.read_variable(reference, at, run)?;
+        // The token of an unknown variable stays as it is written, which may differ between paths.
+        if run.wants_gaps || !self.has_unresolved_token.get() {
+            run.path_variables.push((reference.to_owned(), value.clone()));
+        }
+        Ok(value)
+    }
+
+    fn read_variable(
+        &self,
+        reference: &str,
+        at: Occurrence<'_>,
+        run: &mut Invocation<'_>,
+    ) -> Outcome<Option<Value>> {
         if !self.knows(reference, run) {
             if self.scope().cannot_read(reference) {
                 let unknown = self.scope().why_unreadable(reference);

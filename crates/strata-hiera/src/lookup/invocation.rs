@@ -40,6 +40,8 @@ pub(crate) struct Invocation<'q> {
     pub local: Option<(ArcStr, Value)>,
     /// The undefined variables in the current path.
     pub undefined: Vec<String>,
+    /// The references that paths have read so far, each with its value. A hierarchy repeats them in many paths.
+    pub path_variables: Vec<(String, Option<Value>)>,
     frames: SmallVec<[Frame; 2]>,
     budget: Budget,
 }
@@ -125,6 +127,7 @@ impl Invocation<'_> {
         let outer = std::mem::replace(&mut self.in_location, true);
         let result = step(self);
         self.in_location = outer;
+        self.path_variables.clear();
         (self.overrides, self.defaults) = (overrides, defaults);
         result
     }

@@ -96,7 +96,7 @@ pub(crate) fn may_notice_frozen(code: &str) -> bool {
     code.contains("rescue") || code.contains("frozen?")
 }
 
-fn copy(data: &Data) -> Data {
+pub(super) fn copy(data: &Data) -> Data {
     with_elements(data, &mut |_, element| copy(element))
 }
 
@@ -403,7 +403,7 @@ impl Evaluator<'_> {
     /// Copies the frozen strings in a value, as Puppet does for a legacy function.
     pub(crate) fn thawed(&self, data: &Data) -> Data {
         /// From this size on, it pays to go through the facts once, and not for each string.
-        const LARGE: usize = 512;
+        const LARGE: usize = 4;
         if !is_collection(data) || (data.content_len() as usize) < LARGE {
             return self.thawed_with(data, &|_| true);
         }

@@ -246,6 +246,13 @@ impl Session<'_, '_> {
         if ty == "Any" || is_object && ruby.class_name(ruby.class_of(value)?) == ty {
             return Ok(Fit::Certain);
         }
+        if self.evaluator.bridge.backends.is_key_of_probe(value) {
+            return if super::backend::probe::takes_every_key(ty) {
+                Ok(Fit::Certain)
+            } else {
+                Err(ruby.unsupported("this type of a key"))
+            };
+        }
         let info = self.type_in(interface, ty)?;
         let data = self.data_of(value)?;
         ruby.spend(data.content_len() as usize / 16)?;

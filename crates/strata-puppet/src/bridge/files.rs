@@ -131,11 +131,15 @@ impl Session<'_, '_> {
         }
     }
 
+    /// Finds the file for a path as Ruby has it, and notes the read.
+    pub(super) fn file_on_server(&mut self, path: &str) -> Result<Option<Arc<ParsedFile>>> {
+        let path = self.evaluator.path_in_site(path);
+        self.file_at(&path.ok_or_else(|| self.ruby.outside("reading a file"))?)
+    }
+
     pub(super) fn content_of(&mut self, path: &str) -> Result<Option<Value>> {
         let ruby = self.ruby;
-        let path =
-            self.evaluator.path_in_site(path).ok_or_else(|| ruby.outside("reading a file"))?;
-        let Some(file) = self.file_at(&path)? else { return Ok(None) };
+        let Some(file) = self.file_on_server(path)? else { return Ok(None) };
         self.evaluator.bridge.backends.note_read(&file);
         let content = ruby.string(Text::new(file.bytes().to_vec(), Encoding::Utf8));
         let content = ruby.at(content, Origin::at(file.source().base()));

@@ -53,6 +53,16 @@ impl Session<'_, '_> {
         let path = arguments.first().and_then(server_paths::made_up);
         let Some(path) = path.filter(|_| script.is_of_stdlib()) else { return Ok(None) };
         let default = arguments.get(1).cloned().unwrap_or(Data::NULL);
+
+        // Each call makes new objects, so a host can take the shared ones only once.
+        let shared = &self.evaluator.environment.loaded_data;
+        let name = Key::new(&format!("{} {path}", self.span.start));
+        let may_share = !self.evaluator.provenance.is_kept()
+            && self.evaluator.bridge.loaded_data.insert(path.clone());
+        if may_share && let Some(data) = shared.known(name) {
+            self.file_on_server(&path)?;
+            return Ok(Some(data));
+        }
         let Some(text) = self.content_of(&path)? else { return Ok(Some(default)) };
 
         let allows_aliases = script.file.text().contains("aliases: true");
@@ -62,7 +72,11 @@ impl Session<'_, '_> {
         let parsed = ruby.with(self).call(&parse);
         match parsed {
             Ok(data) if matches!(ruby.type_of(data)?, Type::Hash | Type::Array) => {
-                self.data_of(data).map(Some)
+                let data = self.data_of(data)?;
+                if may_share && !data.contains_marks() {
+                    shared.get(name, || data.clone());
+                }
+                Ok(Some(data))
             }
             Ok(data) if module == "YAML" && ruby.is_nil(data)? => Ok(Some(default)),
             Ok(_) | Err(Stop::Raise(_)) => {

@@ -40,7 +40,7 @@ pub(crate) mod writers;
 use std::rc::Rc;
 use std::sync::Arc;
 
-use hashbrown::HashMap;
+use hashbrown::{HashMap, HashSet};
 use strata_diagnostics::Span;
 use strata_ruby::{
     Builtin, Call, Class, Isolation, Options, Program, Result, Ruby, Skipped, Stop, Value, Version,
@@ -51,7 +51,7 @@ use crate::eval::Evaluator;
 use crate::eval::scopes::ScopeId;
 use crate::eval::stop::Outcome;
 use crate::functions::erb::ErbFile;
-pub(crate) use backend::misses;
+pub(crate) use backend::shared as shared_answers;
 pub(crate) use errors::shown_message;
 pub(crate) use library::{constant, is_absolute};
 pub(crate) use obstacles::Unfinished;
@@ -79,7 +79,9 @@ pub(crate) struct Bridge {
     twins: values::Twins,
     pub changes: changes::Changes,
     pub functions: functions::Functions,
-    backends: backend::Backends,
+    pub backends: backend::Backends,
+    /// The paths that `loadyaml` or `loadjson` has read.
+    loaded_data: HashSet<String>,
     templates: templates::Templates,
     errors: errors::InFlight,
     scopes: HashMap<ScopeId, Value>,
@@ -110,8 +112,12 @@ impl Bridge {
 
     /// Whether a result so far may depend on which of several equal values are one object.
     pub(crate) fn has_seen_addresses(&self) -> bool {
+        self.changes.shares_copies() || self.has_told_strings_apart()
+    }
+
+    /// Like [`Self::has_seen_addresses`], for strings.
+    pub(crate) fn has_told_strings_apart(&self) -> bool {
         self.changes.has_strings
-            || self.changes.shares_copies()
             || self.ruby.as_ref().is_some_and(|ruby| ruby.has_compared_objects())
     }
 }
@@ -173,6 +179,9 @@ impl<'e> Evaluator<'e> {
 
 impl strata_ruby::Host for Session<'_, '_> {
     fn call(&mut self, ruby: &Ruby, call: &Call<'_>) -> Result {
+        if let Some(answer) = self.answer_in_probe(call) {
+            return answer;
+        }
         self.record_call(call);
         self.evaluator.bridge.backends.note_method(call.word());
         if self.evaluator.replay.is_recording() && !RECORDED_METHODS.contains(&call.word()) {
@@ -246,6 +255,9 @@ impl strata_ruby::Host for Session<'_, '_> {
     }
 
     fn stand_in(&mut self, _: &Ruby, skipped: &Skipped<'_>) -> Option<Data> {
+        if self.evaluator.bridge.backends.is_probing() {
+            return None;
+        }
         self.recording = None;
         self.evaluator.stop_recording();
         self.evaluator.bridge.backends.stop_sharing();

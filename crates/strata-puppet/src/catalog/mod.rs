@@ -66,6 +66,8 @@ pub struct Catalog {
     pub failure_conditions: Vec<Value>,
     /// The errors of a [typical](crate::Host::is_typical) host. Each has cut one statement short.
     pub tolerated_errors: Diagnostics,
+    /// Whether one of those has ended a statement. The others only name code that the server may have.
+    pub has_failed_statement: bool,
     /// The references to undeclared resources. Each is an error, unless a [missing module](Self::missing_modules)
     /// declares its resource.
     pub excused_errors: Diagnostics,

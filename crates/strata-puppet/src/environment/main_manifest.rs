@@ -16,6 +16,8 @@ use crate::ast::{Definition, DefinitionKind, Expr, Manifest};
 pub(crate) struct MainManifest {
     /// In the order in which they run.
     pub files: Vec<Arc<Manifest>>,
+    /// The text of each of them.
+    pub texts: Vec<String>,
     /// Classes and defined types share their names.
     pub definitions: HashMap<Key, Arc<Definition>>,
     pub functions: HashMap<Key, Arc<Definition>>,
@@ -58,6 +60,7 @@ impl Environment {
                 main.add(definition)?;
             }
             main.files.push(file);
+            main.texts.extend(self.file(&path).ok().flatten().map(|file| file.text().to_owned()));
         }
         for definition in main.files.iter().flat_map(|file| &file.definitions) {
             main.check_class_name(definition)?;

@@ -24,7 +24,7 @@ use strata_value::Key;
 
 use crate::agent::ruby::RubyType;
 use crate::ast::{Callable, Definition, Manifest};
-use crate::bridge::misses::Misses;
+use crate::bridge::shared_answers::SharedAnswers;
 use crate::eval::Evaluator;
 use crate::eval::replay::Recordings;
 use crate::eval::resource_types::ResourceType;
@@ -128,7 +128,9 @@ pub struct Environment {
     selections: Cache<Arc<Selection>>,
     ahead: Ahead,
     pub(crate) recordings: Recordings,
-    pub(crate) misses: Misses,
+    pub(crate) backend_answers: SharedAnswers,
+    /// The results of `loadyaml` and `loadjson`, by the place of the call and the path.
+    pub(crate) loaded_data: Cache<strata_value::Value>,
     /// The largest of the catalogs so far.
     pub(crate) sizes: Mutex<Sizes>,
 }
@@ -185,7 +187,8 @@ impl Environment {
             selections: Cache::default(),
             ahead: Ahead::default(),
             recordings: Recordings::default(),
-            misses: Misses::default(),
+            backend_answers: SharedAnswers::default(),
+            loaded_data: Cache::default(),
             sizes: Mutex::default(),
         }
     }

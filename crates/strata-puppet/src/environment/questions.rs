@@ -7,7 +7,7 @@ use strata_diagnostics::{Diagnostics, Span};
 use strata_value::{Key, Origin, Value};
 
 use super::shared_runs::SharedRuns;
-use super::{Environment, MainManifest};
+use super::{Environment, MainManifest, Reads};
 use crate::ast::{DefinitionKind, Expr};
 use crate::eval::Evaluator;
 use crate::eval::nodes::{ChosenNode, NodeChoice, unknown_node};
@@ -15,6 +15,7 @@ use crate::eval::outline::{Outline, undeclared};
 use crate::eval::scopes::TOP;
 use crate::eval::stop::{Outcome, Stop};
 use crate::eval::variables::RESERVED;
+use crate::functions::is_builtin;
 use crate::slice::{Effects, Needs};
 use crate::value::text_of;
 use crate::{Host, NodeMatch};
@@ -113,6 +114,26 @@ impl Environment {
     /// Whether such an assignment may depend on a lookup.
     pub fn may_set_from_data(&self) -> bool {
         self.assigned().reads_data
+    }
+
+    /// Whether the main manifests of two versions are certain to give a variable the same value for the same facts.
+    pub fn sets_alike(&self, other: &Self, name: Key) -> bool {
+        let (Ok(main), Ok(other_main)) = (self.main(), other.main()) else { return false };
+        if main.texts != other_main.texts
+            || self.layout.is_strict != other.layout.is_strict
+            || self.may_set_in_node(name)
+        {
+            return false;
+        }
+        let needs = &self.select(main, Some(name), None).needs;
+        let is_same_function = |function: &Key| {
+            let text_in = |environment: &Self| {
+                let script = environment.script(*function, &mut Reads::new()).ok()?;
+                Some(script.map(|script| script.file.text().to_owned()))
+            };
+            function.as_str().is_some_and(is_builtin) && text_in(self) == text_in(other)
+        };
+        !needs.scope && !needs.classes && needs.functions.iter().all(is_same_function)
     }
 
     fn assigned(&self) -> &Assigned {

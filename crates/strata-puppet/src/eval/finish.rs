@@ -174,6 +174,7 @@ impl Evaluator<'_> {
             possible_errors: log.possible_errors,
             failure_conditions,
             tolerated_errors: log.tolerated_errors,
+            has_failed_statement: log.has_failed_statement,
             excused_errors: log.excused_errors,
             entered: log.entered,
             bounds: log.bounds,

@@ -143,6 +143,7 @@ pub(crate) struct Log {
     blind_spots: Vec<BlindSpot>,
     possible_errors: Diagnostics,
     tolerated_errors: Diagnostics,
+    has_failed_statement: bool,
     excused_errors: Diagnostics,
     entered: HashSet<Span>,
     pub bounds: Bounds,

@@ -68,6 +68,7 @@ fn has_among(resource: &Resource, added: &[Tag], wanted: &str) -> Option<bool> {
     let is_wanted = |tag: &str| {
         let is_or_has = tag.eq_ignore_ascii_case(wanted)
             || tag.len() > wanted.len()
+                && memchr::memchr(b':', tag.as_bytes()).is_some()
                 && tag.as_bytes().split(|it| *it == b':').any(is_start)
                 && tag.split("::").any(|it| it.eq_ignore_ascii_case(wanted));
         is_or_has && is_valid(tag)

@@ -64,6 +64,7 @@ impl Evaluator<'_> {
                 let cause = opaque::value(&format!("the sample fails: {}", error.message), &[]);
                 self.resources.unseen.get_or_insert_with(|| cause.clone());
                 self.log.tolerated_errors.push_once(*error);
+                self.log.has_failed_statement = true;
                 Ok(cause)
             }
             other => Err(other),

@@ -16,7 +16,7 @@ use super::legacy;
 use super::mentions::{Mentions, Reach};
 use crate::ast::{Callable, Variable};
 use crate::bridge::changes::may_notice_frozen;
-use crate::bridge::misses;
+use crate::bridge::shared_answers;
 use crate::environment::{Environment, Loaded, Reads};
 use crate::eval::Evaluator;
 use crate::eval::scopes::{ScopeId, TOP};
@@ -56,7 +56,7 @@ impl Script {
             has_state: false,
             may_use_other_state: program
                 .iter()
-                .any(|it| misses::may_use_other_state(&it.code.body)),
+                .any(|it| shared_answers::may_use_other_state(&it.code.body)),
             isolation: program.as_deref().ok().and_then(isolation_of).map(Arc::new),
             has_def: false,
             changes_in_place: false,

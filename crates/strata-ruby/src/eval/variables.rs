@@ -52,6 +52,9 @@ impl<Name: Eq + std::hash::Hash> Store<Name> {
 impl Ruby {
     /// Forgets the variables of an object, and all global ones, after code that may or may not have run.
     pub fn spoil(&self, object: Value) {
+        if self.has_absent_key() {
+            return;
+        }
         let mut variables = self.state.variables.borrow_mut();
         variables.shared.spoil();
         self.state.generator.set(None);

@@ -39,6 +39,12 @@ pub struct Table {
     pub(crate) default_proc: Option<Value>,
 }
 
+/// The state of [`Ruby::with_absent_key`].
+pub(super) struct AbsentKey {
+    address: u32,
+    others: Vec<Text>,
+}
+
 impl Table {
     /// Its keys and values, in order.
     pub fn pairs(&self) -> impl ExactSizeIterator<Item = (Value, Value)> {
@@ -47,6 +53,17 @@ impl Table {
 
     /// Looks up a key, and ignores the default.
     pub fn get(&self, ruby: &Ruby, key: Value) -> Result<Option<Value>> {
+        if let Some(absent) = &mut *ruby.absent_key.borrow_mut()
+            && key.address() == Some(absent.address)
+        {
+            ruby.spend(self.entries.len())?;
+            for other in self.entries.keys() {
+                if let HashKey::String(text) = other {
+                    absent.others.push(text.clone());
+                }
+            }
+            return Ok(None);
+        }
         Ok(self.entries.get(&ruby.hash_key(key)?).map(|pair| pair.1))
     }
 
@@ -57,6 +74,21 @@ impl Table {
 }
 
 impl Ruby {
+    /// Runs code for which no hash has `key`, an opaque string.
+    ///
+    /// Also returns the strings that the searched hashes have as keys. The run holds for any other string.
+    /// The code must keep no state, because an obstacle in it [spoils](Self::spoil) nothing.
+    pub fn with_absent_key<T>(&self, key: Value, run: impl FnOnce() -> T) -> (T, Vec<Text>) {
+        let absent = key.address().map(|address| AbsentKey { address, others: Vec::new() });
+        let outer = self.absent_key.replace(absent);
+        let result = run();
+        (result, self.absent_key.replace(outer).map(|absent| absent.others).unwrap_or_default())
+    }
+
+    pub(crate) fn has_absent_key(&self) -> bool {
+        self.absent_key.borrow().is_some()
+    }
+
     /// Makes a hash. This reads the keys.
     pub fn hash(&self, pairs: impl IntoIterator<Item = (Value, Value)>) -> Result {
         let pairs = pairs.into_iter();

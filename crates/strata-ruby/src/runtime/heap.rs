@@ -184,6 +184,24 @@ impl Ruby {
         }
     }
 
+    /// Like [`Self::watch`], but also for the elements of arrays and the values of hashes, at any depth.
+    pub fn watch_deeply(&self, value: Value) {
+        let mut pending = vec![value];
+        while let Some(value) = pending.pop() {
+            let Some(address) = value.address() else { continue };
+            let heap = self.heap.borrow();
+            let slot = &heap.slots[address as usize];
+            match &slot.content {
+                _ if slot.is_watched => continue,
+                Content::Array(items) => pending.extend(items.iter()),
+                Content::Hash(table) => pending.extend(table.pairs().map(|(_, value)| value)),
+                _ => {}
+            }
+            drop(heap);
+            self.watch(value);
+        }
+    }
+
     /// Whether the host has a hash with a default, which its own values cannot show.
     pub(crate) fn has_watched_default(&self) -> bool {
         self.heap.borrow().has_watched_default

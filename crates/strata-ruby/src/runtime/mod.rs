@@ -81,6 +81,7 @@ pub struct Ruby {
     /// How many HMACs it has computed.
     pub(crate) hmacs: Cell<u32>,
     heap: RefCell<heap::Heap>,
+    absent_key: RefCell<Option<hashes::AbsentKey>>,
     traces: trace::Traces,
     pins: digest::Pins,
     visits: RefCell<hashbrown::HashSet<(Visit, Option<u32>)>>,

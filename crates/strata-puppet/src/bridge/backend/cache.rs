@@ -22,6 +22,8 @@ pub(super) struct Cache {
     hash: Option<Value>,
     written: HashSet<Name>,
     uncertain_writes: Vec<(Name, ConditionId)>,
+    /// The entries of the calls that other hosts have answered. Each goes into `hash` when code asks for it.
+    deferred: HashMap<Data, Data>,
     /// The entries that code has read, and so may change in place, by the address of their value.
     lent: HashMap<u32, Name>,
     loss: Option<Loss>,
@@ -40,6 +42,11 @@ impl Cache {
         if condition != ALWAYS {
             self.uncertain_writes.push((name, condition));
         }
+    }
+
+    pub(super) fn defer_write(&mut self, name: &Data, value: &Data, condition: ConditionId) {
+        self.note_write(Some(name.clone()), condition);
+        self.deferred.insert(name.clone(), value.clone());
     }
 
     pub(super) fn is_sure_to_lack(&self, name: Option<&Data>) -> bool {
@@ -110,6 +117,10 @@ impl Session<'_, '_> {
         }
         let condition = self.evaluator.conditions.current;
         let hash = *self.cache(context).hash.get_or_insert(ruby.hash([])?);
+        self.write_deferred(context, hash, name.as_ref())?;
+        if call.word() == "cache" {
+            self.note_cached(call.get(1));
+        }
         if matches!(call.word(), "cache" | "cache_all") {
             self.cache(context).note_write(name.clone(), condition);
         } else {
@@ -139,6 +150,31 @@ impl Session<'_, '_> {
                 ruby.freeze(hash);
                 Ok(Value::NIL)
             }
+        }
+    }
+
+    fn write_deferred(&mut self, context: u64, hash: Value, name: Option<&Data>) -> Result<()> {
+        let deferred = &mut self.cache(context).deferred;
+        let entries: Vec<_> = match name {
+            Some(name) => deferred.remove_entry(name).into_iter().collect(),
+            None => deferred.drain().collect(),
+        };
+        for entry in entries {
+            let pair = self.values_of(&<[Data; 2]>::from(entry))?;
+            self.ruby.with(self).send(hash, "store", &pair)?;
+        }
+        Ok(())
+    }
+
+    /// Lets a plain call remember the value that it puts into the cache.
+    fn note_cached(&mut self, value: Value) {
+        if !self.evaluator.bridge.backends.running.last().is_some_and(|frame| frame.is_plain) {
+            return;
+        }
+        let cached = self.data_of(value).ok();
+        if let Some(frame) = self.evaluator.bridge.backends.running.last_mut() {
+            frame.is_plain &= cached.is_some();
+            frame.cached = cached;
         }
     }
 

@@ -2,21 +2,22 @@
 //!
 //! A backend also has its options, `closure_scope` and `call_function`, and can set
 //! `lookup_options`. If its level has a path, it can read the environment's files that are not
-//! hidden. Hosts share no cache, and in `strata lookup` each call starts with an empty one. The
+//! hidden. Each host has its own cache, and in `strata lookup` each call starts with an empty one. The
 //! block of `context.explain` does not run. A value's location is the function's name in
 //! `hiera.yaml`.
 
 use strata_ruby::{
     Builtin, Call, Cause, Native, OBJECT, Result, Ruby, Stop, Value, hosted, method,
 };
+use strata_value::Kind;
 
-use super::FileData;
+use super::{FileData, Interpolation};
+use crate::BackendCall;
 use crate::ast::Variable;
-use crate::bridge::{Data, Session, unsupported};
+use crate::bridge::{Data, Session, changes, unsupported};
 use crate::environment::Reads;
 use crate::eval::Evaluator;
 use crate::eval::scopes::TOP;
-use crate::{BackendCall, Question};
 
 pub(super) const NOT_FOUND: &str = "no_such_key";
 
@@ -63,12 +64,21 @@ impl Session<'_, '_> {
         let data = self.data_of(call.get(0))?;
         let frame = self.evaluator.bridge.backends.running.last();
         let extra = frame.ok_or_else(|| unsupported(self.ruby, call))?.extra.clone();
-        let question = Question { tokens: Some(&data), ..Question::plain("") };
         self.ruby.spend(data.content_len() as usize)?;
-        let found =
-            self.ruby.with_large_stack(|| self.evaluator.look_up_with(question, &extra, self.span));
-        let mut result = self.unless_stopped(found)?.unwrap_or(Data::NULL);
-        self.evaluator.bridge.changes.separate(&mut result);
+        let result = if is_literal(&data) {
+            // This copy is not counted, because the hosts that share the answer do not make it.
+            changes::copy(&data)
+        } else {
+            let resolve = || self.evaluator.resolve_tokens(&data, &extra, self.span);
+            let result = self.ruby.with_large_stack(resolve);
+            if let Some(frame) = self.evaluator.bridge.backends.running.last_mut() {
+                frame.is_plain &= frame.interpolated.is_none() && !data.contains_marks();
+                let result = result.as_ref().ok().cloned();
+                frame.is_plain &= result.is_some();
+                frame.interpolated = result.map(|result| Interpolation { written: data, result });
+            }
+            self.unless_stopped(result)?
+        };
         if let Some(frame) = self.evaluator.bridge.backends.running.last_mut() {
             frame.inputs.push(result.clone());
         }
@@ -87,6 +97,9 @@ impl Session<'_, '_> {
             }
             return result.map_err(|cause| ruby.obstacle(Cause::Input(cause)));
         }
+        if bridge.backends.is_probing() {
+            return Err(unsupported(ruby, call));
+        }
         let vm = ruby.with(self);
         let text =
             vm.send(crate::bridge::library::constant(&vm, "File")?, "read", call.arguments)?;
@@ -97,7 +110,7 @@ impl Session<'_, '_> {
             Err(_) => return result,
         };
         if let Ok(data) = kept {
-            ruby.watch(data);
+            ruby.watch_deeply(data);
         }
         // The log has only the reads of the running call.
         let Evaluator { bridge, log, .. } = self.evaluator;
@@ -105,5 +118,18 @@ impl Session<'_, '_> {
         let reads = if is_plain { log.reads.clone() } else { Reads::new() };
         bridge.backends.file_data.insert(path, FileData { result: kept, reads, is_plain });
         result
+    }
+}
+
+/// Whether a value has no token and no mark, so that interpolation leaves it as it is.
+fn is_literal(data: &Data) -> bool {
+    let has_token = |text: Option<&str>| text.is_some_and(|text| text.contains("%{"));
+    match data.kind() {
+        _ if data.contains_marks() => false,
+        Kind::List(list) => list.iter().all(is_literal),
+        Kind::Map(map) => {
+            map.iter().all(|entry| !has_token(entry.key.as_str()) && is_literal(&entry.value))
+        }
+        _ => !has_token(data.as_str()),
     }
 }

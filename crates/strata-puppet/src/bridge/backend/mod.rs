@@ -8,16 +8,19 @@
 //!               ─► the host needs a::urls('url')            ─► it interpolates, which is a question of its own
 //!               ─► the host has both replies, and merges
 //! ```
+//!
+//! Most calls need no run, because another host has [shared] the answer, or a [probe] has shown that there is none.
 
 mod cache;
 mod context;
 pub(super) mod data_files;
-pub(crate) mod misses;
+pub(super) mod probe;
 mod results;
+pub(crate) mod shared;
 
-use std::sync::{Arc, OnceLock};
+use std::sync::{Arc, Mutex, OnceLock, PoisonError};
 
-use hashbrown::HashMap;
+use hashbrown::{HashMap, HashSet};
 use strata_diagnostics::{Diagnostics, Severity, Span};
 use strata_ruby::{Result, Value};
 use strata_value::{Entry, Key};
@@ -33,14 +36,25 @@ use crate::{
     BackendCall, BackendReply, Environment, Found, Host, ParsedFile, Question, Variables, opaque,
 };
 pub(super) use context::CONTEXT;
+use probe::Probe;
+use shared::{Answer, SharedAnswers};
 
 /// What one host's backends keep between calls.
 #[derive(Default)]
-pub(super) struct Backends {
+#[expect(clippy::struct_excessive_bools, reason = "the flags are independent")]
+pub(crate) struct Backends {
     /// The reply to each call of a function that is absent, or whose file does not load.
     unusable: HashMap<Key, BackendReply>,
+    /// The functions that have loaded, and that keep no state outside their cache.
+    stateless: HashSet<Key>,
     /// By [`BackendCall::context`].
     caches: HashMap<u64, cache::Cache>,
+    /// By that number too. `None` stands for a probe that has proved nothing.
+    probes: HashMap<u64, Option<Probe>>,
+    key_of_probe: Option<Value>,
+    /// Whether this evaluation may take the values of other hosts, and whether it has.
+    pub shares_values: bool,
+    pub has_shared_value: bool,
     /// By path.
     file_data: HashMap<String, FileData>,
     /// Whether a call has tried to change the data of a file in place, or one of its arguments.
@@ -57,7 +71,7 @@ struct FileData {
     /// An obstacle is kept too, so that no file is parsed for each key.
     result: std::result::Result<Value, Data>,
     reads: Reads,
-    /// Whether a [plain](misses) call has made it.
+    /// Whether a [plain](shared) call has made it.
     is_plain: bool,
 }
 
@@ -67,16 +81,28 @@ struct Frame {
     extra: Vec<Entry>,
     /// The results of its interpolations.
     inputs: Vec<Data>,
-    /// Whether the call is [plain](misses) so far.
+    /// Whether the call is [plain](shared) so far.
     is_plain: bool,
+    /// The value that it has put into the cache, if it is plain.
+    cached: Option<Data>,
+    /// Its first interpolation of a value with tokens.
+    interpolated: Option<Interpolation>,
+}
+
+struct Interpolation {
+    written: Data,
+    result: Data,
 }
 
 /// The evaluator, as the host sees it during one search.
 struct Asker<'a> {
     extra: &'a [Entry],
     scopes: &'a dyn Variables,
-    unusable: &'a HashMap<Key, BackendReply>,
+    backends: &'a Backends,
+    shared: &'a SharedAnswers,
     replies: &'a [(BackendCall, BackendReply)],
+    /// The calls that have needed no run.
+    answered: Mutex<Vec<(BackendCall, Arc<Answer>)>>,
     wanted: OnceLock<BackendCall>,
 }
 
@@ -92,15 +118,30 @@ impl Variables for Asker<'_> {
 
     fn backend_reply(&self, call: BackendCall) -> Option<BackendReply> {
         let earlier = self.replies.iter().find(|it| it.0.is_like(&call)).map(|it| &it.1);
-        let reply = earlier.or_else(|| self.unusable.get(&call.function));
-        if reply.is_none() {
-            self.wanted.get_or_init(|| call);
+        if let Some(reply) = earlier.or_else(|| self.backends.unusable.get(&call.function)) {
+            return Some(reply.clone());
         }
-        reply.cloned()
+        if let Some((answer, reply)) = self.backends.known_answer(&call, self.shared) {
+            self.answered.lock().unwrap_or_else(PoisonError::into_inner).push((call, answer));
+            return Some(reply);
+        }
+        self.wanted.get_or_init(|| call);
+        None
     }
 }
 
 impl Backends {
+    fn begin_call(&mut self, call: &BackendCall, extra: &[Entry], is_plain: bool) {
+        self.running.push(Frame {
+            call: call.clone(),
+            extra: extra.to_vec(),
+            inputs: Vec::new(),
+            is_plain,
+            cached: None,
+            interpolated: None,
+        });
+    }
+
     /// Whether the running function has a path, from which it may go to the environment's other files.
     pub(super) fn has_path(&self) -> bool {
         self.running.last().is_some_and(|it| it.call.path.is_some())
@@ -144,16 +185,21 @@ impl Evaluator<'_> {
         self.stop_recording();
         let mut replies = Vec::new();
         loop {
-            let unusable = &self.bridge.backends.unusable;
             let asker = Asker {
                 extra,
                 scopes: &self.scopes,
-                unusable,
+                backends: &self.bridge.backends,
+                shared: &self.environment.backend_answers,
                 replies: &replies,
+                answered: Mutex::default(),
                 wanted: OnceLock::new(),
             };
             let result = self.host.lookup(question, &asker);
-            let Some(call) = asker.wanted.into_inner() else {
+            let Asker { answered, wanted, .. } = asker;
+            for (call, answer) in answered.into_inner().unwrap_or_else(PoisonError::into_inner) {
+                self.take_answer(&call, &answer, answer.finding.value());
+            }
+            let Some(call) = wanted.into_inner() else {
                 return result.map_err(|errors| {
                     match errors.into_iter().find(|it| it.severity == Severity::Error) {
                         Some(error) => Stop::Error(error.into()),
@@ -188,33 +234,37 @@ impl Evaluator<'_> {
             return Ok(reply);
         }
 
-        let is_plain = self.may_share_miss(&script, call);
-        if is_plain && let Some(reads) = self.environment.misses.reads_of(call) {
-            self.log.reads.extend(reads.iter());
-            return Ok(BackendReply::Missing);
+        if !script.has_state && !script.may_use_other_state && !self.host.notes_hazards() {
+            self.bridge.backends.stateless.insert(call.function);
         }
 
         let lookups_before = self.log.lookups.len();
+        if let Some(data) = self.shared_interpolation(call, extra, span) {
+            return results::reply(call, &data, self.log.lookups.len() > lookups_before);
+        }
         let changes_before = self.ruby().attempted_changes();
         let earlier_reads = std::mem::take(&mut self.log.reads);
-        let frame =
-            Frame { call: call.clone(), extra: extra.to_vec(), inputs: Vec::new(), is_plain };
-        self.bridge.backends.running.push(frame);
+        let is_plain = self.bridge.backends.may_share(call);
+        self.bridge.backends.begin_call(call, extra, is_plain);
         let mut is_found = false;
         let attempt = self.attempt(span, None, |session| {
             let found = session.run_backend(&script, call)?;
             is_found = found.is_some();
             Ok(found.unwrap_or(Data::NULL))
         });
-        let frame = self.bridge.backends.running.pop();
-        let (inputs, is_plain) = frame.map(|it| (it.inputs, it.is_plain)).unwrap_or_default();
+        let Some(frame) = self.bridge.backends.running.pop() else { return Err(Stop::Unsupported) };
         let reads = std::mem::replace(&mut self.log.reads, earlier_reads);
+        self.log.reads.extend(&reads);
         if self.ruby().attempted_changes() > changes_before {
             self.bridge.backends.has_changed_input = true;
-        } else if is_plain && !is_found && matches!(attempt, Ok(Ok(_))) {
-            self.environment.misses.add(call, &reads);
+        } else if let Ok(Ok(data)) = &attempt
+            && frame.is_plain
+        {
+            self.share_answer(&frame, is_found.then_some(data), reads);
+            if !is_found {
+                self.probe(&script, call, span);
+            }
         }
-        self.log.reads.extend(reads);
         let mut attempt = attempt.map_err(|stop| self.without_secrets(stop, call))?;
         if script.has_state {
             self.note_state(&script, call.key.as_slice(), &mut attempt);
@@ -227,10 +277,18 @@ impl Evaluator<'_> {
             Err(unfinished) => {
                 let cache = self.bridge.backends.caches.entry(call.context).or_default();
                 cache.note_obstacle(&script, call, &unfinished.cause);
-                let inputs = [vec![unfinished.cause], unfinished.inputs, inputs].concat();
+                let inputs = [vec![unfinished.cause], unfinished.inputs, frame.inputs].concat();
                 self.unfinished_backend(&script, call, inputs).map(BackendReply::Unfinished)
             }
         }
+    }
+
+    /// Does the work of `context.interpolate`.
+    fn resolve_tokens(&mut self, data: &Data, extra: &[Entry], span: Span) -> Outcome<Data> {
+        let question = Question { tokens: Some(data), ..Question::plain("") };
+        let mut result = self.look_up_with(question, extra, span)?.unwrap_or(Data::NULL);
+        self.bridge.changes.separate(&mut result);
+        Ok(result)
     }
 
     /// Returns an opaque value that changes with all that the function may have read.
@@ -280,8 +338,19 @@ impl Evaluator<'_> {
 impl Session<'_, '_> {
     /// Returns `None` after `not_found`.
     fn run_backend(&mut self, script: &Script, call: &BackendCall) -> Result<Option<Data>> {
-        let ruby = self.ruby;
         self.require_known_state(script)?;
+        let key = self.values_of(call.key.as_slice())?;
+        self.send_to_backend(script, call, &key)?.map(|value| self.data_of(value)).transpose()
+    }
+
+    /// Calls the function with `key` for the key of the call.
+    fn send_to_backend(
+        &mut self,
+        script: &Script,
+        call: &BackendCall,
+        key: &[Value],
+    ) -> Result<Option<Value>> {
+        let ruby = self.ruby;
         let function = self.function_object(script)?;
         let mut options = Vec::new();
         for option in &call.options {
@@ -294,7 +363,7 @@ impl Session<'_, '_> {
             options.push((self.value_of(&option.key.to_value())?, value));
         }
         let mut arguments = vec![self.scope_object(self.evaluator.scopes.current)];
-        arguments.extend(self.values_of(call.key.as_slice())?);
+        arguments.extend(key);
         arguments.push(ruby.hash(options)?);
         arguments.push(context::new(ruby, call));
 
@@ -305,6 +374,6 @@ impl Session<'_, '_> {
         });
         self.forget_uncertain_state(script, function);
         ended?;
-        found.map(|it| self.data_of(it)).transpose()
+        Ok(found)
     }
 }

@@ -23,7 +23,8 @@
 //! In rare cases, it turns out too late that a replay may differ from a run. The host then *starts over* without any:
 //!
 //! * An input of a later stretch does not hold.
-//! * Ruby can tell a recorded value from the host's equal one, for example because it changes one in place.
+//! * Ruby can tell a recorded or [shared](crate::bridge::shared_answers) value from the host's equal one, for example
+//!   because it changes one in place.
 
 mod inputs;
 mod player;
@@ -110,7 +111,11 @@ impl Evaluator<'_> {
     pub(crate) fn compile_with_replays(mut self) -> Option<Result<Catalog, Diagnostics>> {
         let recordings = &self.environment.recordings;
         self.replay.is_enabled = !self.host.is_sample() && recordings.admit_host();
+        self.bridge.backends.shares_values = true;
         let outcome = self.run();
+        if self.bridge.backends.has_shared_value && self.bridge.has_told_strings_apart() {
+            return None;
+        }
         // A replay cannot name the place at which a limit is reached.
         if self.bridge.has_seen_addresses() || matches!(outcome, Err(Stop::Fatal(_))) {
             self.replay.start_over();

@@ -245,6 +245,7 @@ impl Evaluator<'_> {
             excused_errors: _,
             // Only samples have these, and they record nothing.
             tolerated_errors: _,
+            has_failed_statement: _,
             entered: _,
             // A recording has no opaque value.
             bounds: _,

@@ -50,6 +50,8 @@ pub(crate) struct Mentions {
     pub data_types: Vec<ArcStr>,
     /// Whether it may read any variable of its scope.
     pub reads_everything: bool,
+    /// If a function in Ruby reads nothing of Puppet but some variables by their names, those names.
+    pub only_reads: Option<Vec<Key>>,
     /// Whether it may also read those of any class.
     pub reads_all_classes: bool,
     /// Whether it reads the names or the tags of the classes so far.

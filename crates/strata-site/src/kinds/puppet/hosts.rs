@@ -232,6 +232,14 @@ impl Host {
         Some((length, self.lookup(&reference[..length])?))
     }
 
+    /// Whether both are the same sample, so that code gets the same input from them.
+    pub(crate) fn has_facts_of(&self, other: &Self) -> bool {
+        match (&self.scope, &other.scope) {
+            (Some(own), Some(other)) => own.is_same_sample(other),
+            _ => false,
+        }
+    }
+
     /// Whether a token reads the same for both hosts. An undefined one can fail for only one of them.
     pub(crate) fn agrees_with(&self, other: &Self, reference: &str) -> bool {
         match (self.lookup(reference), other.lookup(reference)) {

@@ -12,7 +12,7 @@ use std::collections::BTreeSet;
 
 use hashbrown::HashSet;
 use strata_files::{DiffSide, OldAndNew};
-use strata_value::{Entry, Value};
+use strata_value::{Entry, Key, Value};
 
 use crate::kinds::puppet::Site;
 use crate::kinds::puppet::keys::{IndexedKey, Link};
@@ -146,8 +146,19 @@ fn changed_variables(sites: OldAndNew<&Site>) -> HashSet<&str> {
 }
 
 fn differs_for_some_host(sites: OldAndNew<&Site>, variable: &str) -> bool {
-    let mut hosts = sites.old.hosts.iter().zip(sites.new.hosts.iter());
-    hosts.any(|(old, new)| !old.agrees_with(new, variable))
+    let root = variable.trim_start_matches("::").split('.').next().unwrap_or_default();
+    let code = sites.map(|site| site.code.environment());
+    // Running the main manifest for each of many samples takes long.
+    let is_set_alike = sites.new.hosts.are_samples
+        && code.new.may_set(Key::new(root))
+        && code.new.sets_alike(code.old, Key::new(root));
+    for (old, new) in sites.old.hosts.iter().zip(sites.new.hosts.iter()) {
+        let is_same = is_set_alike && old.has_facts_of(new);
+        if !is_same && !old.agrees_with(new, variable) {
+            return true;
+        }
+    }
+    false
 }
 
 /// Whether a token refers to a key of a broken layer. Only running the lookup tells if it gets that far.

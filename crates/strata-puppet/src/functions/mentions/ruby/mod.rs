@@ -69,6 +69,16 @@ impl Mentions {
             || self.calls_unknown_method
     }
 
+    /// Whether the code may read more of Puppet than the variables outside of classes that it names.
+    fn may_read_other_than_variables(&self) -> bool {
+        self.reads_everything
+            || self.reads_all_classes
+            || self.reads_catalog
+            || !self.scopes.is_empty()
+            || self.variables.iter().any(|variable| matches!(variable.place, Place::Class(_)))
+            || !self.functions.is_empty()
+    }
+
     fn of_program(program: &Program) -> Self {
         let file = RubyFile::new(program);
         let mut mentions = Reader::read(&file, &program.code.body);

@@ -5,6 +5,8 @@ use strata_value::{Key, Value};
 
 use super::file::RubyFile;
 use super::{Mentions, variable, words};
+use crate::ast::{Place, Variable};
+use crate::functions::Effect;
 use crate::functions::mentions::calls::Argument;
 use crate::lexer::is_word;
 use crate::pattern::HOLE;
@@ -26,18 +28,28 @@ pub(super) struct Reader<'r, 'p> {
     paths: Vec<&'p Node>,
     /// Those that name a variable which the code sets.
     assigned: Vec<&'p Node>,
+    /// The variables outside of classes whose existence the code tests.
+    tested: Vec<Key>,
+    /// The calls such as `include`, with their arguments. They are added last, as only their classes read anything.
+    includes: Vec<(String, Vec<Argument<'p>>)>,
 }
 
 impl<'r, 'p> Reader<'r, 'p> {
     pub(super) fn read(file: &'r RubyFile<'p>, node: &'p Node) -> Mentions {
-        let mut reader =
-            Self { file, mentions: Mentions::default(), paths: Vec::new(), assigned: Vec::new() };
+        let mut reader = Self {
+            file,
+            mentions: Mentions::default(),
+            paths: Vec::new(),
+            assigned: Vec::new(),
+            tested: Vec::new(),
+            includes: Vec::new(),
+        };
         if file.hides_scope {
             reader.lose_scope();
         }
         reader.visit(node);
 
-        let Self { mut mentions, paths, assigned, .. } = reader;
+        let Self { mut mentions, paths, assigned, tested, includes, .. } = reader;
         if !paths.is_empty() {
             // It reads some file even if no string names one.
             mentions.disk_reads.push(Value::NULL);
@@ -53,6 +65,14 @@ impl<'r, 'p> Reader<'r, 'p> {
             let names = symbols.chain(strings).filter_map(literal);
             mentions.sets.extend(names.flat_map(words).map(Key::new));
         }
+        if !mentions.may_read_other_than_variables() {
+            let read = mentions.variables.iter().map(|variable| variable.name);
+            mentions.only_reads = Some(read.chain(tested.iter().copied()).collect());
+        }
+        for (function, arguments) in &includes {
+            mentions.add_call(function, arguments);
+        }
+        mentions.reads_everything |= !tested.is_empty();
         // A function may see the top scope or that of its caller, so a short name is ambiguous.
         mentions.reads_everything |= !file.is_template && mentions.has_short_name();
         mentions
@@ -235,7 +255,10 @@ impl<'r, 'p> Reader<'r, 'p> {
 
     fn test_of_variable(&mut self, arguments: &[Node]) {
         match arguments.first().and_then(literal) {
-            Some(name) => self.mentions.add_scope_of(name),
+            Some(name) => match Variable::named(name) {
+                Variable { place: Place::Class(class), .. } => self.mentions.scopes.push(class),
+                variable => self.tested.push(variable.name),
+            },
             None => self.mentions.add_computed_variable(""),
         }
     }
@@ -251,13 +274,18 @@ impl<'r, 'p> Reader<'r, 'p> {
     }
 
     /// With `is_packed`, the arguments come as one array. A scope takes them so.
-    fn function(&mut self, name: &str, arguments: &[Node], is_packed: bool) {
+    fn function(&mut self, name: &str, arguments: &'p [Node], is_packed: bool) {
         self.mentions.may_raise |= name == "fail" || crate::functions::is_check(name);
-        match &arguments.iter().map(argument).collect::<Vec<_>>()[..] {
-            [Argument::List(packed), ..] if is_packed => self.mentions.add_call(name, packed),
+        let arguments = match arguments.first().map(argument) {
+            Some(Argument::List(packed)) if is_packed => packed,
+            Some(_) => arguments.iter().map(argument).collect(),
             // The object from `method(:name)` gets its arguments elsewhere.
-            [] => self.mentions.add_call(name, &[Argument::Computed("")]),
-            all => self.mentions.add_call(name, all),
+            None => vec![Argument::Computed("")],
+        };
+        if matches!(Effect::of(name), Some(Effect::Includes)) {
+            self.includes.push((name.to_owned(), arguments));
+        } else {
+            self.mentions.add_call(name, &arguments);
         }
     }
 

@@ -118,6 +118,12 @@ impl Fleet {
             .map_err(|errors| State::failed(&errors, self.tree(host).sources()))
     }
 
+    /// Returns the errors of [`Self::catalog`], without the further evaluations that only improve a catalog.
+    pub(crate) fn errors_of_catalog(&self, host: HostId) -> Option<Diagnostics> {
+        let run: Run<'_> = &|environment, target| environment.compile_with_replays(target);
+        self.evaluate_once(host, run, Doubts::Opaque, SecretInputs::default()).err()
+    }
+
     /// Reads what all catalogs need, on all cores. A first use in parallel work would have only one.
     pub fn prepare_catalogs(&self) {
         for part in &self.parts {

@@ -28,8 +28,12 @@ impl Fleet {
             return evaluate(self, host);
         };
         let catalog = &mut typical.catalog;
+        if catalog.has_failed_statement
+            && let Some(errors) = self.errors_of_catalog(host)
+        {
+            return Err(errors);
+        }
         if !catalog.tolerated_errors.is_empty() {
-            self.catalog(host)?;
             let others =
                 mem::replace(&mut catalog.possible_errors, catalog.tolerated_errors.clone());
             catalog.possible_errors.extend(others);

@@ -9,7 +9,7 @@ use strata_hiera::index::{Level, Reader, Section};
 use strata_hiera::{Layer, Tree};
 
 use super::locate::{Located, Locator};
-use super::{Failure, Hierarchy, LevelId, Reach, Source, SourceId};
+use super::{Failure, Hierarchy, LevelId, LevelOutline, Reach, Source, SourceId};
 use crate::kinds::puppet::data_file::{DataFile, FileId};
 use crate::kinds::puppet::hosts::Hosts;
 use crate::model::{HostId, parallel};
@@ -65,6 +65,7 @@ impl Hierarchy {
         let of_paths = located.iter().flat_map(|level| level.failures.clone()).collect();
         let mut hierarchy = Self {
             named_by: names.into_iter().map(|(level, _)| level).collect(),
+            outlines: levels.iter().map(LevelOutline::of).collect(),
             levels: levels.into(),
             files,
             by_path: Arc::new(by_path),

@@ -17,6 +17,8 @@ mod locate;
 mod new_hosts;
 mod unnamed;
 
+use std::collections::BTreeSet;
+use std::hash::{DefaultHasher, Hash as _, Hasher as _};
 use std::sync::{Arc, OnceLock};
 
 use hashbrown::HashMap;
@@ -41,6 +43,8 @@ pub(crate) type SourceId = u32;
 pub(crate) struct Hierarchy {
     /// The levels of all layers, in search order.
     pub levels: Arc<[Level]>,
+    /// One for each level.
+    pub outlines: Arc<[LevelOutline]>,
     /// The files within the [`Reach`].
     pub files: Vec<DataFile>,
     /// The file at each path. Symbolic links give a file several.
@@ -60,6 +64,23 @@ pub(crate) struct Hierarchy {
     /// Warnings about the `hiera.yaml` files.
     pub warnings: Diagnostics,
     unnamed: Arc<OnceLock<unnamed::Unnamed>>,
+}
+
+/// The short form of a level's paths. A level may have dozens, which all repeat a few variables.
+pub(crate) struct LevelOutline {
+    pub variables: BTreeSet<String>,
+    /// It is the same for two levels with the same directory, paths and variables.
+    digest: u64,
+}
+
+impl LevelOutline {
+    fn of(level: &Level) -> Self {
+        let variables: Vec<_> = level.tokens().variables.iter().map(|used| &used.name).collect();
+        let paths: Vec<_> = level.paths().map(|(path, _)| path).collect();
+        let mut hasher = DefaultHasher::new();
+        (level.datadir().0, paths, &variables).hash(&mut hasher);
+        Self { variables: variables.into_iter().cloned().collect(), digest: hasher.finish() }
+    }
 }
 
 /// The files to read.
@@ -123,12 +144,9 @@ impl Hierarchy {
 
     /// Says which values of which variables make a host read a source, as the file and the paths of its level.
     pub(crate) fn choice_of(&self, id: SourceId) -> String {
-        let level = self.level_of(id);
-        let file = self.source(id).file.map_or("", |file| self.files[file].text.name());
-        let mut parts = vec![file, level.datadir().0];
-        parts.extend(level.paths().map(|(path, _)| path));
-        parts.extend(level.tokens().variables.iter().map(|used| used.name.as_str()));
-        format!("{} {}", self.source(id).slot.position, parts.join("\0"))
+        let source = self.source(id);
+        let file = source.file.map_or("", |file| self.files[file].text.name());
+        format!("{} {:x} {file}", source.slot.position, self.outlines[source.level].digest)
     }
 
     /// Orders sources as far as that is known. The matches of one pattern have the same rank.

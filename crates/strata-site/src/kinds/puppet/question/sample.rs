@@ -93,11 +93,15 @@ impl<'s> Question<'s> {
     /// Lists the variables that a sample lacks, in the paths of its open files and in tokens.
     pub(crate) fn open_variables(&self, host: HostId) -> BTreeSet<&'s str> {
         let mut variables = self.inputs.variables.clone();
+        let hierarchy = &self.site.hierarchy;
+        let mut open_levels = BTreeSet::new();
         for (link, _) in self.deciding_links(host) {
             if self.site.is_open(link.source) {
-                let used = &self.site.hierarchy.level_of(link.source).tokens().variables;
-                variables.extend(used.iter().map(|it| it.name.as_str()));
+                open_levels.insert(hierarchy.source(link.source).level);
             }
+        }
+        for level in open_levels {
+            variables.extend(hierarchy.outlines[level].variables.iter().map(String::as_str));
         }
         variables.retain(|name| !self.site.hosts[host].knows(name));
         variables

@@ -69,9 +69,10 @@ impl FactSource for TypicalFacts {
         let is_known = self.machine.get(name).is_some() && !self.lacks_device(name, path)
             || value.is_some_and(|it| has_path(it, path))
             || self.agent.withholds(name)
-            || (0..=path.len()).any(|end| {
-                self.unset.contains(&crate::kinds::puppet::catalog::dotted(name, &path[..end]))
-            });
+            || !self.unset.is_empty()
+                && (0..=path.len()).any(|end| {
+                    self.unset.contains(&crate::kinds::puppet::catalog::dotted(name, &path[..end]))
+                });
         if is_known { Ok(value.cloned()) } else { Err(UnknownFact::of_sample()) }
     }
 

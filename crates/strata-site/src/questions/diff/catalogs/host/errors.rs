@@ -95,7 +95,7 @@ pub(super) fn certain_errors(
     }
     // The sample has no assumed facts, so it must confirm the error of the typical host.
     let samples = comparison.samples?;
-    let errors = OldAndNew::from_fn(|side| samples[side].catalog(hosts[side]).err());
+    let errors = OldAndNew::from_fn(|side| samples[side].errors_of_catalog(hosts[side]));
     let failing_side = trend.side();
     let is_confirmed = errors[failing_side].is_some() && errors[failing_side.other()].is_none();
     is_confirmed.then_some(errors)
