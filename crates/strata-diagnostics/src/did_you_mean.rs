@@ -29,6 +29,8 @@ pub fn did_you_mean<'a>(
         }
         let distance = if without_separators(&wanted).eq(without_separators(&letters)) {
             0
+        } else if unmatched_letters(&wanted, &letters) > limit {
+            continue;
         } else {
             distance(&wanted, &letters)
         };
@@ -42,6 +44,23 @@ pub fn did_you_mean<'a>(
 
 fn without_separators(letters: &[char]) -> impl Iterator<Item = &char> {
     letters.iter().filter(|c| !matches!(c, '_' | '-'))
+}
+
+/// Returns a lower bound of [`distance`] in linear time: the letters of one name that the other lacks.
+fn unmatched_letters(a: &[char], b: &[char]) -> usize {
+    // Letters that share a counter only lower the bound.
+    let mut unused = [0_usize; 64];
+    for letter in b {
+        unused[*letter as usize % 64] += 1;
+    }
+    let mut only_in_a = 0;
+    for letter in a {
+        match &mut unused[*letter as usize % 64] {
+            0 => only_in_a += 1,
+            count => *count -= 1,
+        }
+    }
+    only_in_a.max(unused.iter().sum())
 }
 
 fn letters_of(name: &str) -> impl Iterator<Item = char> {

@@ -217,9 +217,10 @@ impl<'m> Assignments<'m> {
 
     /// Lets an unknown value stand over one variable, or else over all. It may as well leave the value below it.
     fn cover(&mut self, only: Option<&str>, kind: &'static str, unknown: &Value) {
-        let all = self.variables.keys().chain(self.settings.keys()).map(String::as_str);
-        let mut names: BTreeSet<_> = all.chain(only).map(str::to_owned).collect();
-        names.retain(|name| only.is_none_or(|it| it == name));
+        let names: BTreeSet<_> = match only {
+            Some(name) => [name.to_owned()].into(),
+            None => self.variables.keys().chain(self.settings.keys()).cloned().collect(),
+        };
         for name in names {
             let last = self.settings.get(&name).and_then(|it| it.last()?.assigned.as_ref().ok());
             let below = last.or_else(|| self.variables.get(&name)?.default.as_ref());
