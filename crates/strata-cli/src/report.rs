@@ -118,6 +118,22 @@ impl Report {
         result
     }
 
+    /// Like [`Self::while_asking`], for a diff that counts its catalogs in `progress`.
+    pub(crate) fn while_comparing<T>(
+        &self,
+        workspace: &Workspace,
+        progress: &strata_site::diff::Progress,
+        compare: impl FnOnce() -> T,
+    ) -> T {
+        let status = || match progress.hosts() {
+            Some((finished, all)) => format!("comparing catalogs: {finished}/{all} hosts"),
+            None => status_of(workspace, "comparing"),
+        };
+        let result = self.progress.during(status, compare);
+        self.show_warnings(workspace);
+        result
+    }
+
     /// Like [`Self::while_asking`], but the workspace keeps its warnings.
     pub(crate) fn with_progress<T>(
         &self,
@@ -125,11 +141,7 @@ impl Report {
         activity: &str,
         ask: impl FnOnce() -> T,
     ) -> T {
-        let status = || match workspace.facts_progress() {
-            Some((finished, all)) => format!("reading facts: {finished}/{all} files"),
-            None => activity.to_owned(),
-        };
-        self.progress.during(status, ask)
+        self.progress.during(|| status_of(workspace, activity), ask)
     }
 
     pub(crate) fn show_warnings(&self, workspace: &Workspace) {
@@ -198,6 +210,14 @@ impl Report {
                 Status::Operational
             }
         }
+    }
+}
+
+/// Says what a workspace is doing. It reads the facts before any other `activity`.
+fn status_of(workspace: &Workspace, activity: &str) -> String {
+    match workspace.facts_progress() {
+        Some((finished, all)) => format!("reading facts: {finished}/{all} files"),
+        None => activity.to_owned(),
     }
 }
 

@@ -204,6 +204,8 @@ impl Checkout {
         let revisions = TreeRevisions {
             is_selection: false,
             paths: DiffPaths::default(),
+            is_gate: false,
+            progress: None,
             module_path: &module_path,
             modules: &Modules::default(),
             options: None,

@@ -33,6 +33,10 @@ pub struct DiffRequest<'r> {
     /// For a caller that checks whether its keys exist. A diff of stacks asks `keys` only about those that
     /// the change reaches. While this returns true, it also asks about the addresses of the other stacks.
     pub awaits_key: Option<&'r (dyn Fn() -> bool + Sync)>,
+    /// Whether the diff must find each new error. It then compiles every sample that the change reaches.
+    pub is_gate: bool,
+    /// Counts the hosts whose catalogs are compared.
+    pub progress: Option<&'r strata_site::diff::Progress>,
     /// The hosts to compare, in this order, instead of those that the options select.
     pub(crate) hosts: Option<&'r Arc<[Facts]>>,
 }
@@ -72,6 +76,8 @@ impl DiffRequest<'_> {
             keys: None,
             paths: DiffPaths::new(&[]),
             awaits_key: None,
+            is_gate: false,
+            progress: None,
             hosts: None,
         }
     }

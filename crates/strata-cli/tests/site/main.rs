@@ -17,6 +17,7 @@ mod gate_without_host;
 mod gpg;
 mod hidden_changes;
 mod host_list;
+mod large_gate;
 mod laws;
 mod layered;
 mod other_hosts;

@@ -7,7 +7,7 @@ use strata_diagnostics::{Diagnostic, Diagnostics, Report};
 use strata_files::OldAndNew;
 use strata_files::path::PathExt as _;
 use strata_hiera::Facts;
-use strata_site::diff::{DiffPaths, Gap, Ledger};
+use strata_site::diff::{DiffPaths, Gap, Ledger, Progress};
 use strata_site::{DEFAULT_ENVIRONMENT, Fleet, HostId};
 use strata_sources::{Revision, Version as GitVersion};
 use strata_value::Map;
@@ -64,6 +64,8 @@ impl Workspace {
             options: Some(&self.options.tree),
             host_files: &self.host_files()?,
             paths: request.paths,
+            is_gate: request.is_gate,
+            progress: request.progress,
             is_selection: hosts.len() < site.all.len(),
             open: &|versions| open(versions).map_err(unlocated),
         };
@@ -160,6 +162,8 @@ pub(crate) struct TreeRevisions<'r> {
     pub options: Option<&'r TreeOptions>,
     pub host_files: &'r HostFiles,
     pub paths: DiffPaths<'r>,
+    pub is_gate: bool,
+    pub progress: Option<&'r Progress>,
     /// Whether the site has further hosts.
     pub is_selection: bool,
     /// Gives both versions their hosts.
@@ -180,7 +184,10 @@ impl TreeRevisions<'_> {
         let [old, new] = self.modules.beside_both(&revisions, &mut changes).map(Version::of);
         let BothSides { fleets, lists } = (self.open)([&old, &new])?;
 
-        let mut ledger = Ledger::of_changes(&changes, &fleets[1].names()).only_at(self.paths);
+        let mut ledger = Ledger::of_changes(&changes, &fleets[1].names())
+            .only_at(self.paths)
+            .for_gate(self.is_gate)
+            .with_progress(self.progress);
         if self.is_selection {
             ledger.leave_out_hosts();
         }

@@ -9,7 +9,7 @@ use std::path::PathBuf;
 
 use globset::GlobMatcher;
 use strata_diagnostics::{Diagnostic, Diagnostics};
-use strata_site::diff::DiffPaths;
+use strata_site::diff::{DiffPaths, Gap, Progress};
 use strata_value::written_path::WrittenPath;
 use strata_workspace::{DiffRequest, Settings, SiteDiff, Workspace};
 
@@ -72,7 +72,7 @@ pub(crate) struct Args {
 enum FailOn {
     /// Any difference
     Changes,
-    /// Only an error that a host did not have; any other result gives 0
+    /// Only an error that a host did not have; changes give 0
     Errors,
 }
 
@@ -94,10 +94,12 @@ pub(crate) fn run(
     let keys = KeyFilter::new(&args.key, &args.path);
     let mut lacking_keys = Vec::new();
     for (at, site) in sites.selected.iter().enumerate() {
+        let progress = Progress::default();
         let mut request = args.request();
+        request.progress = Some(&progress);
         // The option is for the other sites, and stacks would refuse it.
         request.is_data_only &= at == 0 || !site.about().has_plans;
-        match report.while_asking(site, "comparing", || args.review(site, request, &keys)) {
+        match report.while_comparing(site, &progress, || args.review(site, request, &keys)) {
             Ok((result, false)) => lacking_keys.push(result),
             Ok((mut result, true)) => {
                 if global.verbose {
@@ -132,6 +134,9 @@ pub(crate) fn run(
     Ok(status.joined(match args.fail_on {
         FailOn::Changes => of_changes,
         FailOn::Errors if results.iter().any(|it| it.diff.has_new_errors()) => Status::Found,
+        FailOn::Errors if results.iter().any(|site| site.diff.gaps.contains_key(&Gap::Limit)) => {
+            Status::Operational
+        }
         FailOn::Errors => Status::Success,
     }))
 }
@@ -142,6 +147,7 @@ impl Args {
         request.revisions = &self.revisions;
         request.is_staged = self.staged;
         request.is_data_only = self.data_only;
+        request.is_gate = matches!(self.fail_on, FailOn::Errors);
         request.paths = DiffPaths::new(&self.path);
         if let [old, new] = &self.between[..] {
             request.between = Some([old, new]);

@@ -123,6 +123,8 @@ pub enum Gap {
     Hierarchy,
     /// Changed files that Atmos or Terramate passes to Terraform.
     Wrapper,
+    /// The hosts whose catalogs pass a limit of Strata on both sides.
+    Limit,
 }
 
 /// The files, keys or modules of each kind of gap.
@@ -158,6 +160,7 @@ impl Gap {
             Self::OtherHost => "other-host",
             Self::Unreached => "unreached",
             Self::Skipped => "skipped-samples",
+            Self::Limit => "limit",
             Self::Untypical => "untypical-hosts",
             Self::PrivateData => "private-data",
             Self::Decryption => "decryption",
@@ -303,6 +306,10 @@ impl Gap {
             ),
             Self::Wrapper => ("changed files of Atmos or Terramate", "plan them with that tool"),
             Self::Unreached => ("changed lines that no sample runs", BY_HAND),
+            Self::Limit => (
+                "the catalogs of hosts that pass a limit of Strata",
+                "`strata catalog --node HOST` names the limit",
+            ),
             Self::Skipped => ("to save time, the catalogs of", "choose some with `--node`"),
             Self::Untypical => (
                 "other classes than the typical ones, for",

@@ -28,6 +28,7 @@ mod not_read;
 pub mod outline;
 mod paths;
 pub(crate) mod printed_path;
+mod progress;
 pub(crate) mod refreshes;
 mod remainder;
 pub(crate) mod subject;
@@ -51,6 +52,7 @@ pub(crate) use group::{GroupCollector, count_hosts, groups_of_resources};
 pub use ledger::{Differences, Evidence, Ledger, is_document};
 pub use not_read::FileClass;
 pub use paths::DiffPaths;
+pub use progress::Progress;
 pub use refreshes::Refreshes;
 pub use remainder::{Remainder, RemainderKind};
 

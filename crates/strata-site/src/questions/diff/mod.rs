@@ -39,7 +39,7 @@ mod unevaluated;
 
 pub use crate::model::diff::{
     Change, Diff, DiffPaths, Differences, Edit, Evidence, Excerpt, FileClass, Gap, Gaps, Group,
-    Hunk, Kind, Ledger, Refreshes, Remainder, RemainderKind, ResourceFate, Role, Verdict,
+    Hunk, Kind, Ledger, Progress, Refreshes, Remainder, RemainderKind, ResourceFate, Role, Verdict,
     WHOLE_HOST, is_document, outline,
 };
 pub use layered::ChangedFiles;

@@ -9,12 +9,15 @@ use hashbrown::HashMap;
 use strata_puppet::{Language, Passage};
 
 use super::LazyCode;
+use crate::kinds::puppet::samples::is_role;
 use crate::model::parallel;
 
 pub(crate) struct Uses {
     passages: Vec<Passage>,
     /// For each name, the positions of the passages that have it.
     users: HashMap<String, Vec<usize>>,
+    /// Whether `include "web::${kind}"` leads to each class whose name starts with `web::`.
+    pub follows_computed_names: bool,
 }
 
 impl Uses {
@@ -33,7 +36,7 @@ impl Uses {
                 users.entry(name).or_default().push(at);
             }
         }
-        Self { passages, users }
+        Self { passages, users, follows_computed_names: false }
     }
 
     /// Lists the passages that have a name. If none has that of a file, those count that have the longest start of it.
@@ -42,6 +45,28 @@ impl Uses {
         let mut starts = (shortest..=name.len()).rev().filter_map(|end| name.get(..end));
         let users = starts.find_map(|it| self.users.get(it));
         users.into_iter().flatten().map(|at| &self.passages[*at])
+    }
+
+    /// Lists the definitions with a computed name that may be this one.
+    ///
+    /// For a role, the main manifest is left out. It may compute that of every host, and running it tells which.
+    fn computing(&self, name: &str) -> Vec<&str> {
+        let mut owners = Vec::new();
+        for (at, _) in name.match_indices([':', '_', '-', '/', '.']) {
+            for user in self.users.get(&name[..=at]).into_iter().flatten() {
+                let owner = self.passages[*user].owner.as_str();
+                let is_role_of_main = owner.is_empty() || owner.starts_with("node ");
+                if !is_role_of_main || !is_role(name) {
+                    owners.push(owner);
+                }
+            }
+        }
+        owners
+    }
+
+    /// Whether any code names something, or may compute its name.
+    pub(crate) fn has_user(&self, name: &str) -> bool {
+        self.of(name).next().is_some() || !self.computing(name).is_empty()
     }
 
     /// Returns some names and all definitions that lead to them, each with the number of steps.
@@ -55,6 +80,10 @@ impl Uses {
             if !distances.contains_key(name) {
                 distances.insert(name, distance);
                 pending.extend(self.of(name).map(|it| (it.owner.as_str(), distance + 1)));
+                if self.follows_computed_names {
+                    let owners = self.computing(name).into_iter();
+                    pending.extend(owners.map(|owner| (owner, distance + 1)));
+                }
             }
         }
         distances

@@ -32,7 +32,7 @@ use hashbrown::HashSet;
 use strata_files::Changes;
 use strata_files::path::PathExt as _;
 
-use super::{DiffPaths, Gap, Gaps};
+use super::{DiffPaths, Gap, Gaps, Progress};
 use crate::model::{Assumption, HostId};
 pub use differences::Differences;
 pub(crate) use listed::{FACTS, ListedHosts};
@@ -53,6 +53,9 @@ pub struct Ledger<'l> {
     /// The parts of values that the comparison is about.
     pub(crate) value_paths: DiffPaths<'l>,
     pub(crate) listed: ListedHosts,
+    /// See [`Self::for_gate`].
+    pub(crate) is_gate: bool,
+    pub(crate) progress: Option<&'l Progress>,
 }
 
 /// Why a changed path needs no further look. If a path has several reasons, the last variant wins.
@@ -130,6 +133,8 @@ impl<'l> Ledger<'l> {
             has_further_hosts: false,
             value_paths: DiffPaths::default(),
             listed: ListedHosts::default(),
+            is_gate: false,
+            progress: None,
         }
     }
 
@@ -137,6 +142,20 @@ impl<'l> Ledger<'l> {
     #[must_use]
     pub const fn only_at(mut self, paths: DiffPaths<'l>) -> Self {
         self.value_paths = paths;
+        self
+    }
+
+    /// With `is_gate`, the comparison compiles every sample that the change reaches, however many there are.
+    #[must_use]
+    pub const fn for_gate(mut self, is_gate: bool) -> Self {
+        self.is_gate = is_gate;
+        self
+    }
+
+    /// Lets the comparison of catalogs count its hosts.
+    #[must_use]
+    pub const fn with_progress(mut self, progress: Option<&'l Progress>) -> Self {
+        self.progress = progress;
         self
     }
 

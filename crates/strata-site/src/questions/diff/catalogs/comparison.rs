@@ -24,7 +24,7 @@ use super::{coverage, templates};
 use crate::kinds::puppet::Fleet;
 use crate::model::diff::ledger::{HostEvidence, ListedHosts};
 use crate::model::diff::tally::{ChangeOfHosts, Tally};
-use crate::model::diff::{Differences, Gap, Ledger, groups_of_resources};
+use crate::model::diff::{Differences, Gap, Ledger, Progress, groups_of_resources};
 use crate::model::{HostId, parallel};
 use crate::questions::diff::hiding::SharedInputs;
 use crate::questions::diff::names::ChangedFileNames;
@@ -55,6 +55,7 @@ pub(super) struct CatalogComparison<'f> {
     pub samples: Option<OldAndNew<&'f Fleet>>,
     pub own_samples: OldAndNew<OwnSamples>,
     pub listed: ListedHosts,
+    pub progress: Option<&'f Progress>,
 }
 
 /// One host of the diff, and the two hosts whose catalogs it compares.
@@ -105,6 +106,7 @@ impl<'f> CatalogComparison<'f> {
             samples: None,
             own_samples: OldAndNew::default(),
             listed: ListedHosts::default(),
+            progress: None,
         };
         if let Some(files) = files {
             comparison.code_may_differ = files.code_may_differ;
@@ -157,6 +159,11 @@ impl<'f> CatalogComparison<'f> {
         };
         found.secret_inputs = self.secret_inputs.take();
         let extent = close_hosts(&outcomes, ledger);
+        for (id, outcome) in &outcomes {
+            if ledger.is_gate && matches!(outcome, HostOutcome::StillFails { is_at_limit: true }) {
+                ledger.add_gap(Gap::Limit, names[*id as usize]);
+            }
+        }
 
         // If no host has a catalog, Strata probably lacks a part of the site. The data is then all that it knows.
         if !hosts.is_empty() && outcomes.values().all(|outcome| outcome.compared().is_none()) {
@@ -239,8 +246,12 @@ impl<'f> CatalogComparison<'f> {
             CauseSearch::WithoutExplaining
         };
         let tallies = Mutex::new((tally, UnexplainedEdits::default()));
+        let unseen = Progress::default();
+        let progress = self.progress.unwrap_or(&unseen);
+        progress.plan(hosts.len());
         let outcomes = parallel::map_deep(hosts, |host| {
             let HostDiff { outcome, changes } = self.compare_host(*host, changed_keys, search);
+            progress.finish_one();
             let (tally, unexplained) = &mut *tallies.lock().unwrap_or_else(PoisonError::into_inner);
             let tally = match outcome.compared() {
                 Some(compared) if !compared.undecided_keys.is_empty() => {
@@ -296,7 +307,7 @@ fn close_hosts(outcomes: &BTreeMap<HostId, HostOutcome>, ledger: &mut Ledger<'_>
                     ledger.add_gap(Gap::Module, module);
                 }
             }
-            HostOutcome::StillFails => {
+            HostOutcome::StillFails { .. } => {
                 ledger.leave_host_open(*id, Gap::Failing);
                 extent = extent.max(CatalogExtent::CompilingHosts);
             }

@@ -83,15 +83,20 @@ impl Fleet {
         let mut found = self.diff_keys(new, &|_| true, DiffPaths::default(), MergeSource::OfCode);
         let files = TreeChanges::sort(fleets.into_array(), ledger);
         let files = files.as_ref();
-        let typical =
-            files.filter(|_| new.is_typical()).map(|files| TypicalComparison::new(files, &found));
+        let typical = match files {
+            Some(files) if new.is_typical() => {
+                Some(TypicalComparison::new(files, &found, ledger.is_gate))
+            }
+            _ => None,
+        };
         let comparison = CatalogComparison {
             samples: samples.map(OldAndNew::from),
             listed: ledger.listed.clone(),
+            progress: ledger.progress,
             ..CatalogComparison::new(fleets, files, typical.as_ref())
         };
 
-        let reached = ReachedHosts::find(fleets, &found, files);
+        let reached = ReachedHosts::find(fleets, &found, files, ledger.is_gate);
         let mut hosts = Vec::new();
         for id in ledger.host_ids() {
             if reached.hosts.contains(&id) || ledger.listed.differs(id) {

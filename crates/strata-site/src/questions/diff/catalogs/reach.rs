@@ -38,6 +38,7 @@ impl ReachedHosts {
         fleets: OldAndNew<&Fleet>,
         found: &Differences,
         files: Option<&TreeChanges<'_>>,
+        is_gate: bool,
     ) -> Self {
         let all = 0..fleets.new.hosts().len() as HostId;
 
@@ -53,7 +54,8 @@ impl ReachedHosts {
             reached.hosts.extend(&group.hosts);
         }
         reached.hosts.extend(found.possible.values().flatten());
-        if fleets.new.is_typical() && all.len() > FEW_SAMPLES {
+        let has_many_samples = fleets.new.is_typical() && all.len() > FEW_SAMPLES;
+        if has_many_samples && !(is_gate && files.may_name_foreign_file()) {
             // There are too many samples to evaluate them all.
             reached.has_unknown_reader = true;
         } else if !files.foreign.is_empty() {

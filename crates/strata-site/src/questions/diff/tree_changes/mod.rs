@@ -132,6 +132,11 @@ impl<'t> TreeChanges<'t> {
         }
     }
 
+    /// Whether a path in the code or the data may lead to a changed foreign file.
+    pub(super) fn may_name_foreign_file(&self) -> bool {
+        !self.named_in_text(&self.foreign).is_empty()
+    }
+
     /// Whether a symbolic link leads to a file, or to a directory above it.
     pub(super) fn is_linked(&self, path: &str) -> bool {
         self.changes.links.iter().any(|(_, target)| Path::new(path).starts_with(target))

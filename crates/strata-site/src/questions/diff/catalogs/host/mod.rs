@@ -91,9 +91,10 @@ impl<'p> HostPair<'p> {
         }
         let catalogs = match (old, &new) {
             (Ok(old), Ok(new)) => OldAndNew { old, new },
-            (Err(_), Err(_)) => {
+            (Err(_), Err(errors)) => {
                 comparison.reads().is_partial = true;
-                return HostDiff::without_changes(HostOutcome::StillFails);
+                let is_at_limit = errors.iter().any(|error| error.code == "puppet-limit");
+                return HostDiff::without_changes(HostOutcome::StillFails { is_at_limit });
             }
             (old, new) => {
                 let errors = OldAndNew {

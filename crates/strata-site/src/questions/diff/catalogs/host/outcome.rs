@@ -26,7 +26,10 @@ pub(in crate::questions::diff::catalogs) enum HostOutcome {
     /// No code declares anything for the host, so a node classifier that Strata does not know may do so.
     NoCatalog,
     /// The host compiles on neither side.
-    StillFails,
+    StillFails {
+        /// Whether a limit of Strata ends the new side, so that Puppet may well go on.
+        is_at_limit: bool,
+    },
 }
 
 /// The facts about a compared host that the rest of the diff needs.

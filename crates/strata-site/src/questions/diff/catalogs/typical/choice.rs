@@ -82,7 +82,7 @@ impl TypicalComparison<'_> {
         }
         if self.changes_only_roles() {
             let reached = self.reached_by_roles(hosts, changed_keys);
-            if reached.len() <= FEW_SAMPLES {
+            if reached.len() <= FEW_SAMPLES || self.is_gate {
                 evaluate(&reached);
                 let unreached = hosts.iter().copied().filter(|id| !reached.contains(id)).collect();
                 return LeftOut { unreached, near: Vec::new() };
@@ -93,6 +93,10 @@ impl TypicalComparison<'_> {
         {
             // The data of a single role has changed.
             evaluate(hosts);
+            return LeftOut::default();
+        }
+        if self.is_gate {
+            evaluate(&self.reached_for_gate(hosts, changed_keys));
             return LeftOut::default();
         }
         LeftOut { near: self.evaluate_nearest(hosts, evaluate), ..LeftOut::default() }
@@ -153,20 +157,32 @@ impl TypicalComparison<'_> {
     fn reached_by_roles(&self, hosts: &[HostId], changed_keys: &ChangedKeys<'_>) -> Vec<HostId> {
         let mut reached: BTreeSet<_> = self.distances().into_keys().collect();
         reached.extend(self.files.readers.iter().flatten());
-        for (part, tree) in self.fleets.new.parts.iter().enumerate() {
-            let distances = self.uses(part).leading_to(self.changed_definitions(part).into_iter());
-            reached.extend(self.hosts_with_class_in_data(part, &distances));
-            let leads_to_change = parallel::map_deep(&tree.ids, |id| {
-                self.first_classes(*id).iter().any(|class| may_be_among(class, &distances))
-            });
-            for (id, leads_to_change) in tree.ids.iter().zip(leads_to_change) {
-                if leads_to_change {
-                    reached.insert(*id);
-                }
-            }
+        for part in 0..self.fleets.new.parts.len() {
+            reached
+                .extend(self.hosts_with_classes_leading_to(part, self.changed_definitions(part)));
         }
         let is_reached = |id: &HostId| reached.contains(id) || !changed_keys.of(*id).is_empty();
         hosts.iter().copied().filter(is_reached).collect()
+    }
+
+    /// Lists the hosts whose data or first classes may lead to some names.
+    pub(super) fn hosts_with_classes_leading_to(
+        &self,
+        part: usize,
+        names: BTreeSet<&str>,
+    ) -> Vec<HostId> {
+        let distances = self.uses(part).leading_to(names.into_iter());
+        let mut hosts = self.hosts_with_class_in_data(part, &distances);
+        let ids = &self.fleets.new.parts[part].ids;
+        let leads_to_names = parallel::map_deep(ids, |id| {
+            self.first_classes(*id).iter().any(|class| may_be_among(class, &distances))
+        });
+        for (id, leads_to_names) in ids.iter().zip(leads_to_names) {
+            if leads_to_names {
+                hosts.push(*id);
+            }
+        }
+        hosts
     }
 
     /// Whether the hosts have the same roles. Up to [`FIRST_HOSTS`] of them may have none.
@@ -210,7 +226,7 @@ impl TypicalComparison<'_> {
     }
 
     pub(super) fn has_budget_left(&self) -> bool {
-        self.has_room_for(0)
+        self.is_gate || self.has_room_for(0)
     }
 
     /// Whether the budget allows this many more hosts of the average size so far.

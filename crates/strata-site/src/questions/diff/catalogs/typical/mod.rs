@@ -4,6 +4,7 @@
 //! sample with assumed facts. It is only an example, so other hosts may change although it does not.
 //!
 //! 1. `choice` picks the samples to evaluate, if there are too many. `nearness` ranks them.
+//!    For a gate, `gate` picks all that the change reaches instead.
 //! 2. `lines` keeps track of the changed lines that their catalogs reach.
 //! 3. `trials` tries further hosts for the other lines, and `unreached` lists the lines that are left.
 //!    `name_branches` adds trials with other names.
@@ -12,6 +13,7 @@
 //! A `part` is the position of a tree in the fleets.
 
 mod choice;
+mod gate;
 mod keys;
 mod line_diff;
 mod lines;
@@ -67,11 +69,13 @@ pub(super) struct TypicalComparison<'t> {
     /// Whether a sample is left out although it probably reaches the change.
     has_skipped: AtomicBool,
     work: WorkDone,
+    /// Whether the diff must find each new error, so that no budget applies.
+    is_gate: bool,
 }
 
 impl<'t> TypicalComparison<'t> {
     /// `found` has the changes of the keys.
-    pub(super) fn new(files: &'t TreeChanges<'t>, found: &Differences) -> Self {
+    pub(super) fn new(files: &'t TreeChanges<'t>, found: &Differences, is_gate: bool) -> Self {
         let fleets = OldAndNew::from(files.fleets);
         let changed_code = lines::changed_code(files);
         Self {
@@ -85,6 +89,7 @@ impl<'t> TypicalComparison<'t> {
             uses: fleets.new.parts.iter().map(|_| OnceLock::new()).collect(),
             first_hosts: Mutex::default(),
             work: WorkDone::default(),
+            is_gate,
         }
     }
 
@@ -94,7 +99,11 @@ impl<'t> TypicalComparison<'t> {
     }
 
     fn uses(&self, part: usize) -> &Uses {
-        self.uses[part].get_or_init(|| Uses::new(&self.site(part).code))
+        self.uses[part].get_or_init(|| {
+            let mut uses = Uses::new(&self.site(part).code);
+            uses.follows_computed_names = self.is_gate;
+            uses
+        })
     }
 
     /// Compares as many of the hosts as the budget allows.

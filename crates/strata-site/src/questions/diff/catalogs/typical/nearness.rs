@@ -76,7 +76,11 @@ impl TypicalComparison<'_> {
     }
 
     /// Returns the hosts whose node definitions, classes or data lead to some names, each with its distance.
-    fn hosts_leading_to(&self, part: usize, names: BTreeSet<&str>) -> BTreeMap<HostId, usize> {
+    pub(super) fn hosts_leading_to(
+        &self,
+        part: usize,
+        names: BTreeSet<&str>,
+    ) -> BTreeMap<HostId, usize> {
         let fleet = self.fleets.new;
         let distances = self.uses(part).leading_to(names.into_iter());
         let mut hosts = BTreeMap::new();
