@@ -33,6 +33,7 @@ class Edit:
     new: str
     shown: str
     """A part of the diff."""
+    options: tuple[str, ...] = ()
 
     def measure(self, strata: Path, top: Path) -> float:
         file = top / self.file
@@ -40,7 +41,8 @@ class Edit:
         file.write_text(text.replace(self.old, self.new, 1))
         start = cpu_seconds()
         repository = top / self.file.split("/")[0]
-        result = subprocess.run([strata, "diff"], cwd=repository, capture_output=True, text=True, check=False)
+        command = [str(strata), "diff", *self.options]
+        result = subprocess.run(command, cwd=repository, capture_output=True, text=True, check=False)
         seconds = cpu_seconds() - start
         file.write_text(text)
         if self.shown not in result.stdout:
@@ -48,11 +50,14 @@ class Edit:
         return seconds
 
 
+GATE = ("--fail-on", "errors")
 EDITS = [
     Edit("one call", "wide/main.tf", "local.memory + 7\n", "local.memory + 8\n", "module.job7.aws_lambda_function"),
     Edit("one role", "backend/modules/role/manifests/r7.pp", "}", "  package { 'jq': }\n}", "Package[jq]"),
     Edit("one profile", "backend/modules/profile/manifests/p20.pp", "/p20/0", "/p20/a", "File[/etc/p20/a]"),
     Edit("one location", "certname/data/osl/common.yaml", ": osl", ": oslo", "File[/etc/p4/0]"),
+    Edit("a gate", "patterns/modules/profile/manifests/p1.pp", "/p1/0", "/p1/a", "File[/etc/p1/a]", GATE),
+    Edit("one path", "paths/data/site/osl/role/r7.yaml", "osl-r7", "oslo", "File[/etc/p0/0]"),
 ]
 
 

@@ -6,6 +6,9 @@
 * `wide`: a Terraform root with 178 calls of local modules, in four workspaces. Most arguments are unknown strings.
 * `backend`: a Puppet site whose levels are a function in Ruby, with a node definition for each of 300 roles.
 * `certname`: a Puppet site whose main manifest takes the variables of its levels from the name of the host.
+* `patterns`: a Puppet site with a level in Ruby that matches the host's name against patterns. Its Ruby also reads
+  a large file with aliases. Each of 300 roles has a node definition.
+* `paths`: a Puppet site with 120 paths, of which most name no file.
 """
 
 import sys
@@ -30,6 +33,31 @@ Puppet::Functions.create_function(:by_namespace) do
     values = context.cached_file_data(file) { |text| YAML.safe_load(text) }
     context.not_found unless values.key?(key)
     context.cache(key, context.interpolate(values[key]))
+  end
+end
+"""
+
+BY_PATTERN = """\
+require 'yaml'
+
+Puppet::Functions.create_function(:by_pattern) do
+  def by_pattern(key, options, context)
+    sections = context.cached_file_data(options['path']) { |text| YAML.load(text) }
+    sections.each_value do |section|
+      next unless section.key?(key) && Regexp.new(section['pattern']).match?(options['host'])
+      return context.interpolate(section[key])
+    end
+    context.not_found
+  end
+end
+"""
+
+MEMBERS_OF = """\
+require 'yaml'
+
+Puppet::Functions.create_function(:members_of) do
+  def members_of(team)
+    YAML.load_file(File.join(__dir__, '../../../files/teams.yaml'))[team]['members']
   end
 end
 """
@@ -146,6 +174,45 @@ def certname(top: Path) -> None:
     write(top, files)
 
 
+def patterns(top: Path) -> None:
+    levels = (
+        "  - {name: pattern, lookup_key: by_pattern, path: patterns.yaml, options: {host: '%{trusted.certname}'}}\n"
+    )
+    files = profiles() | {"hiera.yaml": f"version: 5\nhierarchy:\n{levels}  - {{name: common, path: common.yaml}}\n"}
+    files["data/common.yaml"] = "profile::p1::p0: common\n"
+    files["modules/teams/lib/puppet/functions/by_pattern.rb"] = BY_PATTERN
+    files["modules/teams/lib/puppet/functions/members_of.rb"] = MEMBERS_OF
+    sections = nodes = teams = ""
+    for role in range(ROLES):
+        members = "".join(f"    - user{role}-{at}\n" for at in range(20))
+        teams += f"team{role}:\n  members: &team{role}\n{members}oncall{role}:\n  members: *team{role}\n"
+        nodes += f"node /^r{role}-\\d/ {{\n  include role::r{role}\n}}\n"
+        body = f"  include {', '.join(profiles_of(role))}\n  user {{ members_of('oncall{role}'): }}\n"
+        files[f"modules/role/manifests/r{role}.pp"] = f"class role::r{role} {{\n{body}}}\n"
+        if role % 5 == 0:
+            sections += f"r{role}:\n  pattern: '^r{role}-'\n  profile::p0::p0: r{role}\n"
+    write(
+        top,
+        files | {"data/patterns.yaml": sections, "manifests/site.pp": nodes, "modules/teams/files/teams.yaml": teams},
+    )
+
+
+def paths(top: Path) -> None:
+    owners = ["site/%{site}/role/%{role}", "site/%{site}", "role/%{role}", "cluster/%{cluster}", "common"]
+    details = ["", "/%{facts.os.family}", "/%{facts.os.family}/%{facts.os.release.major}", "/%{facts.virtual}"]
+    listed = "".join(f"      - '{owner}{detail}.yaml'\n" for owner in owners for detail in reversed(details))
+    directories = ["secrets", "private", "vendor", "staging", "generated", "data"]
+    levels = "".join(f"  - name: {it}\n    datadir: {it}\n    paths:\n{listed}" for it in directories)
+    files = profiles() | {"hiera.yaml": f"version: 5\nhierarchy:\n{levels}"}
+    files["manifests/site.pp"] = "lookup('classes', Array, 'unique', []).include\n"
+    files["data/common.yaml"] = "profile::p1::p0: common\n"
+    for role in range(ROLES // 3):
+        files[f"data/role/r{role}.yaml"] = f"classes: [{', '.join(profiles_of(role))}]\n"
+        for location in LOCATIONS:
+            files[f"data/site/{location}/role/r{role}.yaml"] = f"profile::p0::p0: {location}-r{role}\n"
+    write(top, files)
+
+
 if __name__ == "__main__":
-    for shape in wide, backend, certname:
+    for shape in wide, backend, certname, patterns, paths:
         shape(Path(sys.argv[1], shape.__name__))
