@@ -9,12 +9,40 @@ env:
   # A fixed compiler lets others reproduce the packages.
   RUSTUP_TOOLCHAIN: 1.95.0
 jobs:
-  build:
+  # These packages are optimized with a profile, which is published with them.
+  linux:
     strategy:
       matrix:
         include:
-          - {target: x86_64-unknown-linux-musl, runner: ubuntu-24.04, apt: musl-tools rpm}
-          - {target: aarch64-unknown-linux-musl, runner: ubuntu-24.04-arm, apt: musl-tools rpm}
+          - {target: x86_64-unknown-linux-musl, runner: ubuntu-24.04}
+          - {target: aarch64-unknown-linux-musl, runner: ubuntu-24.04-arm}
+    runs-on: ${{ matrix.runner }}
+    # The training needs the Puppet modules of Debian 12.
+    container: rust:1.95-bookworm
+    steps:
+      - uses: actions/checkout@v6
+        with:
+          persist-credentials: false
+      - uses: actions/setup-node@v6
+        with: {node-version: "20"}
+      - name: Prepare the container
+        shell: bash
+        run: |
+          git config --system --add safe.directory '*'
+          apt-get update
+          apt-get install -y musl-tools rpm python3 puppet-module-{camptocamp-systemd,saz-ssh} \
+            puppet-module-puppetlabs-{apache,apt,concat,firewall,haproxy,inifile,mysql,ntp,postgresql,stdlib}
+          rustup toolchain install "$RUSTUP_TOOLCHAIN" --profile minimal --component llvm-tools --target ${{ matrix.target }}
+      - run: cargo xtask dist --vscode --train
+      - uses: actions/upload-artifact@v6
+        with:
+          name: ${{ matrix.target }}
+          path: dist/strata[-_]*
+
+  others:
+    strategy:
+      matrix:
+        include:
           - {target: x86_64-pc-windows-gnu, runner: ubuntu-24.04, apt: gcc-mingw-w64-x86-64-win32}
           - {target: aarch64-apple-darwin, runner: macos-15}
           - {target: x86_64-apple-darwin, runner: macos-15-intel}
@@ -34,7 +62,7 @@ jobs:
           path: dist/strata[-_]*
 
   try:
-    needs: build
+    needs: [linux, others]
     strategy:
       matrix:
         runner: [ubuntu-24.04, ubuntu-24.04-arm, macos-15, macos-15-intel, windows-2025]

@@ -4,7 +4,7 @@ use std::path::PathBuf;
 use std::process::ExitCode;
 
 use clap::{Parser, Subcommand};
-use xtask::dist::{self, Target};
+use xtask::dist::{self, Guidance, Target};
 #[cfg(unix)]
 use xtask::{compare, conformance, conformance::catalog};
 
@@ -79,8 +79,14 @@ enum Task {
         /// Also pack the extension for VS Code with the program; this needs npm
         #[arg(long)]
         vscode: bool,
+        /// Build twice, to optimize for what `benches/train.py` runs; Linux only
+        #[arg(long)]
+        train: bool,
+        /// Optimize with the profile that `--train` wrote beside earlier packages
+        #[arg(long, value_name = "FILE", conflicts_with = "train")]
+        trained: Option<PathBuf>,
         /// Build nothing; write the formula, recipe and checksums for the packages that are there
-        #[arg(long, conflicts_with_all = ["targets", "vscode"])]
+        #[arg(long, conflicts_with_all = ["targets", "vscode", "train", "trained"])]
         index: bool,
     },
 }
@@ -100,7 +106,14 @@ fn main() -> ExitCode {
         Task::Programs { count, seed, out } => {
             catalog::puppet::compare_programs(seed..seed + count, &out).map(|it| print_suite(&it))
         }
-        Task::Dist { targets, out, vscode, index } => run_dist(targets, out, vscode, index),
+        Task::Dist { targets, out, vscode, train, trained, index } => {
+            let guidance = match trained {
+                Some(file) => Guidance::Profile(file),
+                None if train => Guidance::Training,
+                None => Guidance::None,
+            };
+            run_dist(targets, out, vscode, &guidance, index)
+        }
     };
     match done {
         Ok(true) => ExitCode::SUCCESS,
@@ -154,6 +167,7 @@ fn run_dist(
     mut targets: Vec<Target>,
     out: Option<PathBuf>,
     vscode: bool,
+    guidance: &Guidance,
     index: bool,
 ) -> Result<bool, String> {
     if targets.is_empty() {
@@ -161,7 +175,7 @@ fn run_dist(
             Target::native().ok_or("there are no packages for this machine; pass `--target`")?,
         );
     }
-    let paths = if index { dist::index(out) } else { dist::run(&targets, out, vscode) };
+    let paths = if index { dist::index(out) } else { dist::run(&targets, out, vscode, guidance) };
     for path in paths.map_err(|error| error.to_string())? {
         println!("{}", path.display());
     }

@@ -8,7 +8,9 @@ use serde_json::Value as Json;
 
 use super::archive::File;
 use super::sbom::Crates;
-use super::{Contents, ROOT, Result, System, Target, cannot, cargo, list, name, output, read};
+use super::{
+    Contents, ROOT, Result, System, Target, cannot, cargo, list, name, output, read, training,
+};
 use crate::sha256;
 
 /// Where each shell looks for completions. PowerShell looks nowhere.
@@ -45,8 +47,9 @@ pub(super) fn require_tools(target: Target) -> Result<()> {
     Err(format!("cannot find `{programs}`; on Debian, run `apt-get install {packages}`").into())
 }
 
-pub(super) fn contents(target: Target) -> Result<Contents> {
-    let (time, path) = (time()?, program(target)?);
+pub(super) fn contents(target: Target, profile: Option<&File>) -> Result<Contents> {
+    let time = time()?;
+    let path = program(target, profile.map(training::flag).transpose()?)?;
     let strata = if Target::native() == Some(target) {
         path.clone()
     } else {
@@ -80,7 +83,8 @@ fn time() -> Result<u64> {
     Ok(time.trim().parse().map_err(|_| "`SOURCE_DATE_EPOCH` must be a number of seconds")?)
 }
 
-fn program(target: Target) -> Result<PathBuf> {
+/// `profile_flag` makes all crates record a profile, or use one.
+pub(super) fn program(target: Target, profile_flag: Option<String>) -> Result<PathBuf> {
     let home = env::var_os("CARGO_HOME").map(PathBuf::from);
     let home = home.or_else(|| Some(env::home_dir()?.join(".cargo"))).unwrap_or_default();
     let home = home.display();
@@ -88,12 +92,13 @@ fn program(target: Target) -> Result<PathBuf> {
     let (sysroot, about) = (rustc(&["--print", "sysroot"])?, rustc(&["-vV"])?);
     let commit =
         about.lines().find_map(|line| line.strip_prefix("commit-hash: ")).unwrap_or_default();
-    let flags = [
+    let mut flags = vec![
         format!("--remap-path-prefix={home}=/cargo"),
         // Prism's bindings are generated there.
         format!("--remap-path-prefix={}=/target", target_directory()?),
         format!("--remap-path-prefix={sysroot}/lib/rustlib/src/rust=/rustc/{commit}"),
     ];
+    flags.extend(profile_flag);
     let mut build = cargo("rustc");
     build.args(["--profile", "dist", "--package", "strata-cli", "--bin", "strata"]);
     build.args(["--target", &target.triple()]);
@@ -103,7 +108,7 @@ fn program(target: Target) -> Result<PathBuf> {
     executable(&mut build, &link_flags(target)?)
 }
 
-fn target_directory() -> Result<String> {
+pub(super) fn target_directory() -> Result<String> {
     let metadata = output(cargo("metadata").args(["--format-version=1", "--no-deps"]))?;
     let metadata: Json = serde_json::from_str(&metadata)?;
     let directory = metadata["target_directory"].as_str();
@@ -177,7 +182,7 @@ fn executable(build: &mut Command, flags: &[String]) -> Result<PathBuf> {
     Ok(path.ok_or("cargo did not report the path of strata")?)
 }
 
-fn rustc(arguments: &[&str]) -> Result<String> {
+pub(super) fn rustc(arguments: &[&str]) -> Result<String> {
     let mut rustc = Command::new(env::var_os("RUSTC").unwrap_or_else(|| "rustc".into()));
     Ok(output(rustc.current_dir(ROOT).args(arguments))?.trim().to_owned())
 }

@@ -1,6 +1,6 @@
 //! `cargo xtask dist`: builds the program and its packages.
 //!
-//! The same commit and tools give the same bytes: no file records a path, user or host of the
+//! The same commit, tools and profile give the same bytes: no file records a path, user or host of the
 //! build, and every time is that of the commit.
 
 mod archive;
@@ -9,6 +9,7 @@ mod index;
 mod linux;
 mod sbom;
 mod target;
+mod training;
 mod vscode;
 mod wheel;
 
@@ -21,6 +22,7 @@ use crate::sha256;
 use archive::File;
 use target::System;
 pub use target::Target;
+pub use training::Guidance;
 
 const ROOT: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/..");
 const VERSION: &str = env!("CARGO_PKG_VERSION");
@@ -45,14 +47,22 @@ struct Contents {
 /// Writes the packages for `targets` to `out`, in place of those of an earlier run.
 ///
 /// Returns the paths of all files.
-pub fn run(targets: &[Target], out: Option<PathBuf>, with_vscode: bool) -> Result<Vec<PathBuf>> {
+pub fn run(
+    targets: &[Target],
+    out: Option<PathBuf>,
+    with_vscode: bool,
+    guidance: &Guidance,
+) -> Result<Vec<PathBuf>> {
+    guidance.check(targets)?;
     for target in targets {
         build::require_tools(*target)?;
     }
     let extension = with_vscode.then(vscode::Extension::read).transpose()?;
     let mut packages = Vec::new();
     for target in targets {
-        let contents = build::contents(*target)?;
+        let profile = guidance.profile(*target)?;
+        let contents = build::contents(*target, profile.as_ref())?;
+        packages.extend(profile);
         packages.extend([plain_archive(&contents)?, wheel::build(&contents)?]);
         if target.system == System::Linux {
             packages.extend([linux::deb(&contents)?, linux::rpm(&contents)?]);
