@@ -66,10 +66,10 @@ def copy_facts(directory: Path, hosts: list[str], copies: int) -> Path:
     return directory
 
 
-def record(facts: Path) -> tuple[Timing, dict[str, int]]:
+def record(facts: Path, site: Path = SITE) -> tuple[Timing, dict[str, int]]:
     """Times Puppet, and returns the number of resources of each host."""
     with tempfile.TemporaryDirectory() as out:
-        timing = measure(["ruby", RECORDER, "--site", SITE, "--facts", facts, "--out", out])
+        timing = measure(["ruby", RECORDER, "--site", site, "--facts", facts, "--out", out])
         resources = {}
         for file in sorted(Path(out).glob("*.json")):
             catalog = json.loads(file.read_text())
