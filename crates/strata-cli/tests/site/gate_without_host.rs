@@ -56,6 +56,32 @@ fn an_unknown_type_needs_no_host() {
 }
 
 #[test]
+fn a_syntax_error_needs_no_host() {
+    needs!("git");
+    let old = ("modules/spare/manifests/old.pp", "class spare::old {\n file { a b }\n}");
+    for more in [&[MAIN][..], &[MAIN, FACTS], &[]] {
+        let site = site(&[&[LEVELS, SPARE, old], more].concat());
+        for (file, text) in [
+            ("manifests/init.pp", "class spare { file { a b } }"),
+            ("manifests/job.pp", "define spare::job {"),
+            ("manifests/twice.pp", "class spare::twice ($a, $a) { }"),
+            ("templates/a.erb", "<% if @a %>"),
+            ("templates/a.epp", "<% if $a { %>"),
+        ] {
+            let path = format!("modules/spare/{file}");
+            let write = format!("mkdir -p $(dirname {path}); echo '{text}' >{path}");
+            site.says(4, &format!("{write}; {GATE}"), &format!("new error in  {path}"));
+            site.run("git restore .; git clean -qfd");
+        }
+        // An old error passes, also on another line or in another directory.
+        site.run(&format!("sed -i '1a notice(1)' {}; {GATE}", old.0));
+        site.run(&format!(
+            "git mv modules site; echo 'modulepath = site' >environment.conf; {GATE}"
+        ));
+    }
+}
+
+#[test]
 fn a_type_that_the_server_may_have_passes() {
     needs!("git");
     let listed = site(&[LEVELS, MAIN, SPARE, PUPPETFILE]);

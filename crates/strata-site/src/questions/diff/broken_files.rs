@@ -1,14 +1,14 @@
 //! Finds the new errors in changed files that need no host to show them.
 //!
-//! r10k deploys nothing if the Puppetfile is not valid Ruby. An unknown type fails the first host that gets its
-//! class, which may be long after the change.
+//! r10k deploys nothing if the Puppetfile is not valid Ruby. A syntax error or an unknown type fails the first
+//! host that gets its class, which may be long after the change.
 
 use std::path::Path;
 
 use strata_diagnostics::Diagnostic;
 use strata_files::OldAndNew;
 use strata_puppet::dependencies::PUPPETFILE;
-use strata_puppet::{NameKind, UnknownName};
+use strata_puppet::{Language, NameKind, UnknownName};
 
 use super::catalogs::changes::{host_fails, of_resources};
 use super::tree_changes::TreeChanges;
@@ -17,6 +17,7 @@ use crate::kinds::puppet::code::puppetfile;
 use crate::model::diff::ledger::from_root;
 use crate::model::diff::{Differences, Kind, Remainder, RemainderKind};
 use crate::model::parallel;
+use crate::model::state::is_among;
 
 /// Adds an error for each changed Puppetfile that Ruby could parse before, and now cannot.
 pub(super) fn add_puppetfiles(files: &TreeChanges<'_>, found: &mut Differences) {
@@ -38,14 +39,56 @@ pub(super) fn add_puppetfiles(files: &TreeChanges<'_>, found: &mut Differences) 
     }
 }
 
-/// Adds an error for each unknown type that is new in the changed manifests of the site's own modules.
-pub(super) fn add_unknown_types(files: &TreeChanges<'_>, found: &mut Differences) {
-    // A failing host has most likely met the type, and says more.
+/// Adds the errors that are new in the changed code, unless the diff has a failure already.
+pub(super) fn add_code(files: &TreeChanges<'_>, found: &mut Differences) {
+    // A failing host has most likely met the error, and says more.
     let has_failure =
         of_resources(found).any(|change| change.may_break || change.edit.kind == Kind::Fails);
     if has_failure || found.remainders.iter().any(Remainder::is_error) {
         return;
     }
+    add_syntax_errors(files, found);
+    add_unknown_types(files, found);
+}
+
+/// Adds an error for each changed manifest or template that Puppet now refuses, unless it did so before.
+fn add_syntax_errors(files: &TreeChanges<'_>, found: &mut Differences) {
+    let names: Vec<_> = files.pending.values().map(|file| file.name.as_str()).collect();
+    let mut reported = Vec::new();
+    for sites in sites(files) {
+        let broken = parallel::map_deep(&names, |name| {
+            let language = sites.new.code.language_of_own_file(name)?;
+            let error = sites.new.code.syntax_error(name, language)?;
+            let is_old = sites.old.code.syntax_error(name, language).is_some()
+                || has_moved(sites, &names, language, &error);
+            (!is_old).then_some(error)
+        });
+        for (name, error) in names.iter().zip(broken) {
+            if let Some(error) = error
+                && !reported.contains(name)
+            {
+                add_error(found, sites.new, name, error);
+                reported.push(name);
+            }
+        }
+    }
+}
+
+/// Whether one of the changed files had this syntax error, and is gone.
+fn has_moved(
+    sites: OldAndNew<&Site>,
+    changed: &[&str],
+    language: Language,
+    error: &Diagnostic,
+) -> bool {
+    changed.iter().any(|name| {
+        !sites.new.tree.files().exists(name)
+            && is_among(error, &sites.old.code.syntax_error(name, language))
+    })
+}
+
+/// Adds an error for each unknown type that is new in the changed manifests of the site's own modules.
+fn add_unknown_types(files: &TreeChanges<'_>, found: &mut Differences) {
     let mut names = Vec::new();
     for (path, file) in &files.pending {
         if Path::new(path).extension() == Some("pp".as_ref()) {

@@ -4,11 +4,12 @@ use std::collections::BTreeSet;
 use std::ops::Deref;
 use std::sync::{Arc, OnceLock};
 
+use strata_diagnostics::Diagnostic;
 use strata_files::{FileError, Files};
 use strata_hiera::{Store, Tree};
-use strata_puppet::{Environment, Language, ParsedFile, ParsedFiles, Part, UnknownName};
+use strata_puppet::{Environment, Language, NameKind, ParsedFile, ParsedFiles, Part, UnknownName};
 
-use super::layout::{Layout, tidy};
+use super::layout::{Layout, Module, Place, tidy};
 use super::sensitive::SensitiveKeys;
 use super::sensitive_types::SensitiveTypes;
 use super::{Code, CodeEdit};
@@ -159,7 +160,7 @@ impl LazyCode {
     pub(crate) fn own_manifests(&self) -> Vec<&str> {
         let libraries =
             self.layout().roots.iter().filter(|it| it.is_like_library(self.tree().files()));
-        let libraries: BTreeSet<_> = libraries.map(super::layout::Module::name).collect();
+        let libraries: BTreeSet<_> = libraries.map(Module::name).collect();
         let mut texts = Vec::new();
         for file in self.read().files.iter().filter(|it| it.place.directory == "manifests") {
             if file.place.module().is_none_or(|it| !libraries.contains(it)) {
@@ -171,27 +172,51 @@ impl LazyCode {
 
     /// Checks the names in one manifest, without reading the others. It skips a file that looks like part of a library.
     pub(crate) fn unknown_names_in_own_file(&self, path: &str) -> Vec<UnknownName> {
-        let files = self.tree().files();
+        let is_own = |module: &Module| {
+            self.layout().modules.own.as_deref() == Some(module.name())
+                || !module.is_like_library(self.tree().files())
+        };
+        match self.own_place(path, is_own) {
+            Some(place) if place.language == Some(Language::Manifest) => {
+                let name = place.name.as_deref();
+                self.environment().unknown_names(&place.path, name, Language::Manifest)
+            }
+            _ => Vec::new(),
+        }
+    }
+
+    /// Returns the language of a manifest or a template, unless the file is in a fetched module.
+    pub(crate) fn language_of_own_file(&self, path: &str) -> Option<Language> {
+        self.own_place(path, |_| true)?.language.filter(|language| *language != Language::Ruby)
+    }
+
+    /// Finds a file in the environment or in a wanted module. It skips the fetched modules.
+    fn own_place(&self, path: &str, is_wanted: impl Fn(&Module) -> bool) -> Option<&Place> {
         let layout = self.layout();
         let mut listings = vec![&layout.environment];
         for module in &layout.roots {
-            let is_own = layout.modules.own.as_deref() == Some(module.name());
-            if module.contains(path) && (is_own || !module.is_like_library(files)) {
-                listings.push(module.listing(files));
+            if module.contains(path) && is_wanted(module) {
+                listings.push(module.listing(self.tree().files()));
             }
         }
         let wanted = tidy(path);
-        for place in listings.into_iter().flat_map(|listing| &listing.places) {
-            if place.language == Some(Language::Manifest)
-                && !place.is_external
-                && place.path.ends_with(path.rsplit('/').next().unwrap_or(path))
-                && tidy(&place.path) == wanted
-            {
-                let name = place.name.as_deref();
-                return self.environment().unknown_names(&place.path, name, Language::Manifest);
-            }
+        let file_name = path.rsplit('/').next().unwrap_or(path);
+        let mut places = listings.into_iter().flat_map(|listing| &listing.places);
+        places.find(|place| {
+            !place.is_external && place.path.ends_with(file_name) && tidy(&place.path) == wanted
+        })
+    }
+
+    /// Returns the first error for which Puppet refuses a file. The file need not be in the module path.
+    pub(crate) fn syntax_error(&self, path: &str, language: Language) -> Option<Diagnostic> {
+        let file = self.file(path, u64::MAX).ok()??;
+        if let Err(errors) = file.signatures(language) {
+            // A limit of Strata says nothing about Puppet.
+            return errors.into_iter().find(|error| error.code == "puppet-syntax");
         }
-        Vec::new()
+        // Puppet also validates the code that it has parsed.
+        let mut checked = self.environment().unknown_names(path, None, language).into_iter();
+        Some(checked.find(|found| found.kind == NameKind::Syntax)?.error)
     }
 
     pub(crate) fn layout(&self) -> &Layout {

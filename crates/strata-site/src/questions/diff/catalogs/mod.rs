@@ -111,7 +111,7 @@ impl Fleet {
             add_remainders(&comparison, files, &mut found, ledger);
             // A diff of selected hosts is not about the classes of the others.
             if !ledger.others_may_change() {
-                broken_files::add_unknown_types(files, &mut found);
+                broken_files::add_code(files, &mut found);
             }
             broken_files::add_puppetfiles(files, &mut found);
         }

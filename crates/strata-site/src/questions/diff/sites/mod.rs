@@ -97,7 +97,7 @@ impl Fleet {
             if wants_everything {
                 remainder::add_texts(&files, &[], &|_| Vec::new(), &ledger, &mut found);
                 if !ledger.others_may_change() {
-                    broken_files::add_unknown_types(&files, &mut found);
+                    broken_files::add_code(&files, &mut found);
                 }
                 broken_files::add_puppetfiles(&files, &mut found);
             }
