@@ -1,8 +1,8 @@
 #!/usr/bin/env python3
-"""Law: `strata lint` reports an error for a Puppetfile exactly if Ruby cannot compile it.
+"""Law: `strata lint` reports an error for a Puppetfile if Ruby cannot compile it, and none if Ruby can run it.
 
 Each case makes one or two small edits in a Puppetfile. Needs `strata` and `ruby` on PATH.
-To start from real files instead of the example, list them in PUPPETFILES, separated by colons.
+To start from real files instead of the example, list them in PUPPETFILES, separated by colons. Ruby runs them.
 """
 
 import os
@@ -42,6 +42,20 @@ rescue SyntaxError, EncodingError
 end
 """
 
+# As in r10k, the file runs in an object that has only these declarations.
+RUN = """
+class Declarations
+  def mod(name, options = nil) = nil
+  def forge(address) = nil
+  def moduledir(path) = nil
+end
+Declarations.new.instance_eval(File.read('Puppetfile', encoding: 'UTF-8'))
+"""
+
+
+def ruby_accepts(directory: Path, script: str) -> bool:
+    return attempt(directory, "ruby", "--disable-gems", "-W0", "-e", script).returncode == 0
+
 
 def mutated(rng: random.Random, text: bytes) -> bytes:
     # Most slips are next to punctuation.
@@ -65,8 +79,11 @@ def law(rng: random.Random, directory: Path) -> list[str]:
     (directory / "Puppetfile").write_bytes(text)
     write(directory / "hiera.yaml", "version: 5\n")
 
-    is_valid = attempt(directory, "ruby", "--disable-gems", "-W0", "-e", COMPILE).returncode == 0
+    is_valid = ruby_accepts(directory, COMPILE)
     result = attempt(directory, "strata", "lint", "--select", "syntax", "--fail-on", "errors")
+    if is_valid and not ruby_accepts(directory, RUN):
+        # Strata finds only some of the errors that come up while the file runs.
+        return ["invalid"]
     require(result.returncode == (0 if is_valid else 4), f"valid: {is_valid}, but lint says: {result.stdout}")
     return ["valid" if is_valid else "invalid"]
 

@@ -38,6 +38,27 @@ fn a_puppetfile_must_be_ruby() {
     }
 }
 
+#[test]
+fn a_puppetfile_must_have_no_unknown_word() {
+    needs!("git");
+    let site = site(&[LEVELS, MAIN, ("Puppetfile", "mod 'acme/clock', '2.0.0'")]);
+    let adding = |code| format!("git restore .; echo \"{code}\" >>Puppetfile; {GATE}");
+    for code in ["asdf", "mod 'a/b', latest", "mods 'a/b'", "mod 'b', git: url", "def a; end; b"] {
+        site.says(4, &adding(code), "undefined variable or method");
+    }
+    for code in [
+        "latest = :latest; mod 'a/b', latest",
+        "def latest; :latest; end; mod 'a/b', latest",
+        "require './helpers'; mod 'a/b', latest",
+        "asdf if ENV['A']",
+        "return; asdf",
+        "puts 'a'",
+        "metadata",
+    ] {
+        site.run(&adding(code));
+    }
+}
+
 fn with_spare_line(line: &str) -> String {
     format!("git restore .; sed -i '1a {line}' modules/spare/manifests/init.pp; {GATE}")
 }

@@ -114,7 +114,7 @@ fn syntax_error(home: &Path, file: &str) -> Option<Diagnostic> {
     let flaw = puppetfile_error(&fs::read(home.join(PUPPETFILE)).ok()?)?;
     let message = format!("{file}:{}: this is not valid Ruby: {}", flaw.line, flaw.reason);
     let error = Diagnostic::error(FETCH, message).note("r10k cannot deploy the environment");
-    Some(error.hint("check the quotes and commas on this line and above it"))
+    Some(error.hint("check the spelling, quotes and commas on this line and above it"))
 }
 
 /// Warns of the installed modules that hide the fetched ones. The commit of a tag is known only after the fetch.

@@ -31,7 +31,7 @@ pub(crate) fn syntax_error(tree: &Tree, path: &str, name: &str) -> Option<Diagno
     let start = file.line_start(flaw.line).unwrap_or_default();
     let message = format!("the Puppetfile is not valid Ruby: {}", flaw.reason);
     let error = Diagnostic::error("puppet-syntax", message).at(file.span(start..start), "");
-    let hint = "check the quotes and commas on this line and above it";
+    let hint = "check the spelling, quotes and commas on this line and above it";
     Some(error.note("r10k cannot deploy the environment").hint(hint).hide_source())
 }
 
