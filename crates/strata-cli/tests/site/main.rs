@@ -13,6 +13,7 @@ mod fix;
 mod fmt;
 mod fresh_clone;
 mod gate;
+mod gate_of_samples;
 mod gate_without_host;
 mod gpg;
 mod hidden_changes;

@@ -39,6 +39,8 @@ pub struct Change {
     pub is_indirect: bool,
     /// Whether it is a new error of a typical host.
     pub(crate) may_break: bool,
+    /// Whether that error breaks a host even if other samples had it before.
+    pub(crate) is_regression: bool,
     /// Whether its resource is of a defined type whose own resources are known. Their changes say more.
     pub(crate) is_of_container: bool,
     /// Whether its resource leaves the catalog, where its only job was to remove something.
@@ -88,6 +90,7 @@ impl Change {
             is_of_blind_spot: false,
             is_indirect: false,
             may_break: false,
+            is_regression: false,
             is_of_container: false,
             was_absent: false,
             effect: Effect::Direct,

@@ -49,6 +49,8 @@ impl ChangeOfHosts {
         known.new_locations.extend(added.new_locations);
         known.refreshes.merge(added.refreshes);
         known.effect = known.effect.max(added.effect);
+        known.may_break |= added.may_break;
+        known.is_regression |= added.is_regression;
         known.is_of_container &= added.is_of_container;
         known.was_absent &= added.was_absent;
         known.missing_input = known.missing_input.take().max(added.missing_input);

@@ -16,7 +16,7 @@ use strata_diagnostics::{Diagnostic, Diagnostics, Span};
 use strata_files::{DiffSide, OldAndNew};
 
 use super::HostPair;
-use crate::kinds::puppet::catalog::HostCatalog;
+use crate::kinds::puppet::catalog::{Catalog, HostCatalog};
 use crate::model::diff::{Change, Kind};
 use crate::model::state::is_among;
 use crate::model::{Assumption, HostId};
@@ -63,7 +63,26 @@ fn changed_errors<'e>(
 fn first_changed_tolerated_error(
     OldAndNew { old, new }: OldAndNew<&HostCatalog>,
 ) -> Option<(ErrorTrend, &Diagnostic)> {
-    changed_errors(&old.catalog.tolerated_errors, &new.catalog.tolerated_errors).next()
+    let errors = changed_errors(&old.catalog.tolerated_errors, &new.catalog.tolerated_errors);
+    // Other samples may excuse an error about unlisted code, so it must not hide a new error of another kind.
+    errors.min_by_key(|(trend, error)| {
+        *trend == ErrorTrend::Stops || is_of_unlisted_code(error, &new.catalog)
+    })
+}
+
+/// Whether a tolerated error only names code that the repository neither has nor lists. The server may have it.
+fn is_of_unlisted_code(error: &Diagnostic, catalog: &Catalog) -> bool {
+    if !catalog.has_failed_statement {
+        return true;
+    }
+    // The evaluation goes on with a gap at such a name. A later error there is of another class in the same `include`.
+    let span = span_of(error);
+    let first_there = catalog.tolerated_errors.iter().find(|other| span_of(other) == span);
+    first_there == Some(error) && catalog.gaps.iter().any(|gap| gap.span == span)
+}
+
+fn span_of(error: &Diagnostic) -> Span {
+    error.primary.as_ref().map_or(Span::NONE, |label| label.span)
 }
 
 fn changed_possible_errors(
@@ -147,7 +166,10 @@ impl HostPair<'_> {
             change.new_locations.iter().any(|location| changed_code.contains(&&*location.file))
         });
         match trend {
-            ErrorTrend::Starts => self.add_likely_failure(error),
+            ErrorTrend::Starts => {
+                let is_regression = !is_of_unlisted_code(error, &self.catalogs.new.catalog);
+                self.add_likely_failure(error).is_regression = is_regression;
+            }
             ErrorTrend::Stops => {
                 self.add_error(trend, error);
             }
@@ -167,11 +189,10 @@ impl HostPair<'_> {
         for error in &new.excused_errors {
             if !is_among(error, &old.excused_errors) {
                 let doubt = ErrorTrend::Starts.doubt(error);
-                let span = error.primary.as_ref().map_or(Span::NONE, |label| label.span);
                 self.push_doubt(
                     format!("{doubt}, unless a missing module declares it"),
                     self.causes.only_key(),
-                    self.locate(DiffSide::New, span),
+                    self.locate(DiffSide::New, span_of(error)),
                 );
             }
         }
@@ -198,14 +219,15 @@ impl HostPair<'_> {
     }
 
     /// Adds a doubt for a new error, and marks it as one that may break the host.
-    fn add_likely_failure(&mut self, error: &Diagnostic) {
-        self.add_error(ErrorTrend::Starts, error).may_break = true;
+    fn add_likely_failure(&mut self, error: &Diagnostic) -> &mut Change {
+        let change = self.add_error(ErrorTrend::Starts, error);
+        change.may_break = true;
+        change
     }
 
     /// Adds a doubt for an error, and returns its change.
     fn add_error(&mut self, trend: ErrorTrend, error: &Diagnostic) -> &mut Change {
-        let span = error.primary.as_ref().map_or(Span::NONE, |label| label.span);
-        let at = self.locate(trend.side(), span);
+        let at = self.locate(trend.side(), span_of(error));
         self.push_doubt(trend.doubt(error), self.causes.only_key(), at)
     }
 }

@@ -41,7 +41,7 @@ use crate::kinds::puppet::{Fleet, Site};
 use crate::model::HostId;
 use crate::model::diff::ledger::HostEvidence;
 use crate::model::diff::tally::Tally;
-use crate::model::diff::{Differences, Gap, Ledger};
+use crate::model::diff::{Change, Differences, Gap, Ledger};
 use crate::questions::diff::remainder;
 use crate::questions::diff::tree_changes::TreeChanges;
 pub(super) use choice::FEW_SAMPLES;
@@ -158,18 +158,20 @@ impl<'t> TypicalComparison<'t> {
 
     /// Keeps an error from counting as a break if other samples already had it.
     ///
-    /// Such an error comes from the assumptions, and not from the change.
+    /// For example, a new node of a role inherits the errors that come from the assumptions about that role.
     fn excuse_old_errors(&self, found: &mut Differences) {
-        let old_errors = lock(&self.old_errors);
         for group in found.resources.iter_mut().flatten() {
             for change in &mut group.changes {
-                if let Some(doubt) = &change.edit.doubt
-                    && old_errors.contains(doubt)
-                {
+                if self.is_excused(change) {
                     change.may_break = false;
                 }
             }
         }
+    }
+
+    fn is_excused(&self, change: &Change) -> bool {
+        let Some(doubt) = &change.edit.doubt else { return false };
+        !change.is_regression && lock(&self.old_errors).contains(doubt)
     }
 
     /// Records the lines, the errors and the work of a host's catalogs.

@@ -12,9 +12,9 @@ use std::sync::Arc;
 use hashbrown::HashSet;
 use strata_files::OldAndNew;
 
+use super::TypicalComparison;
 use super::lines::{ChangedCode, ChangedLine};
 use super::name_branches::RenamedSample;
-use super::{TypicalComparison, lock};
 use crate::kinds::puppet::Fleet;
 use crate::kinds::puppet::samples::{System, TypicalHost};
 use crate::model::diff::{
@@ -117,16 +117,15 @@ impl TypicalComparison<'_> {
         found.secret_inputs.extend(&comparison.secret_inputs.take());
     }
 
-    /// Adds the errors among the changes of a renamed sample, unless other samples have them on either side.
+    /// Adds the errors among the changes of a renamed sample, unless they are excused or shown already.
     fn add_errors(&self, trial: &Trial, changes: Vec<Change>, found: &mut Differences) {
         let mut errors = Vec::new();
         for change in changes.into_iter().filter(is_error) {
             let doubt = &change.edit.doubt;
-            let is_old = doubt.as_ref().is_some_and(|doubt| lock(&self.old_errors).contains(doubt));
             let of_remainders = found.remainders.iter().flat_map(|remainder| &remainder.changes);
             let mut shown = changes::of_resources(found).chain(of_remainders);
             let is_shown = doubt.is_some() && shown.any(|other| other.edit.doubt == *doubt);
-            if !is_old && !is_shown {
+            if !self.is_excused(&change) && !is_shown {
                 errors.push(change);
             }
         }
