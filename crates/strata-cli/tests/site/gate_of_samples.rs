@@ -30,3 +30,16 @@ fn the_old_error_of_one_sample_excuses_no_other() {
     site.run(&adding_to_c("include ntp"));
     site.run(&after("echo 'node d { include web }' >>manifests/site.pp"));
 }
+
+#[test]
+fn a_new_reference_is_a_doubt_beside_any_unseen_code() {
+    needs!("git");
+    for unseen in ["include ntp", "include $facts['classes']", "include web"] {
+        let main = format!("{unseen}\nfile {{ '/a': notify => Service['old'] }}");
+        let site = site(&[("manifests/site.pp", &main), WEB]);
+        let add = r#"echo "file { '/b': require => Service['new'] }" >>manifests/site.pp"#;
+        let output = site.run(&after(add));
+        assert!(output.contains("cannot find the resource `Service['new']`"), "{output}");
+        assert!(!output.contains("resource `Service['old']`"), "{output}");
+    }
+}

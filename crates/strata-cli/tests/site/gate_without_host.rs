@@ -191,7 +191,7 @@ fn a_branch_that_no_name_takes_passes() {
 }
 
 #[test]
-fn a_new_reference_that_only_a_missing_module_excuses_is_a_doubt() {
+fn a_new_reference_that_a_missing_module_excuses_is_a_doubt() {
     needs!("git");
     let main = ("manifests/site.pp", "include clock\nfile { '/a': notify => Service['old'] }\n");
     for more in [&[][..], &[FACTS]] {
@@ -209,7 +209,6 @@ fn a_new_reference_that_only_a_missing_module_excuses_is_a_doubt() {
         for code in [
             "file { '/b': require => [File['/a'], Class['clock::install']] }",
             "if defined(Package['new']) { file { '/b': require => Package['new'] } }",
-            "include generate('/bin/classes') file { '/b': require => Package['new'] }",
         ] {
             let output = add(code);
             assert!(!output.contains("cannot find"), "{output}");

@@ -68,8 +68,8 @@ pub struct Catalog {
     pub tolerated_errors: Diagnostics,
     /// Whether one of those has ended a statement. The others only name code that the server may have.
     pub has_failed_statement: bool,
-    /// The references to undeclared resources. Each is an error, unless a [missing module](Self::missing_modules)
-    /// declares its resource.
+    /// The references to undeclared resources. Each is an error, unless unseen code declares its resource,
+    /// such as a [missing module](Self::missing_modules).
     pub excused_errors: Diagnostics,
     /// The bodies that a typical host has run.
     pub(crate) entered: HashSet<Span>,

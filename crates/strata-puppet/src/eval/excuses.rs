@@ -1,8 +1,9 @@
-//! Notes the references that are no errors only because a module is not installed.
+//! Notes the references that are no errors only because unseen code may declare their resources.
 //!
 //! With `include nginx` and without that module, `notify => Service['ngnix']` may be right, for all that Strata knows.
+//! An opaque class name, or a statement that an error has cut short, has the same effect.
 
-use strata_diagnostics::{Diagnostics, Span};
+use strata_diagnostics::Span;
 use strata_value::{Key, Value};
 
 use super::Evaluator;
@@ -19,7 +20,7 @@ impl Evaluator<'_> {
     pub(super) fn note_undeclared(&mut self, target: &Value, span: Span) {
         // An opaque condition may well test whether the resource is declared.
         let is_certain = self.conditions.holds_given(self.conditions.current, ALWAYS);
-        if self.log.missing_modules.is_empty() || !is_certain || opaque::is(target) {
+        if !is_certain || opaque::is(target) {
             return;
         }
         let Some(text) = reference_text(target) else { return };
@@ -32,22 +33,6 @@ impl Evaluator<'_> {
         if !is_of_missing_module && !has_other_excuse {
             let error = Stop::error(span, format!("cannot find the resource `{}`", shown(target)));
             self.log.excused_errors.push_once(error.into_diagnostic());
-        }
-    }
-
-    /// Forgets the references if anything but a missing module may declare their resources.
-    pub(super) fn drop_errors_with_other_excuses(&mut self) {
-        if self.log.excused_errors.is_empty() {
-            return;
-        }
-        let mut of_modules = Vec::new();
-        for module in &self.log.missing_modules {
-            of_modules.push(Some(opaque::not_installed(module)));
-        }
-        let mut causes = self.resources.wide_causes.iter();
-        let has_other_gap = causes.any(|cause| !of_modules.contains(&opaque::reason(cause)));
-        if has_other_gap || !self.log.tolerated_errors.is_empty() {
-            self.log.excused_errors = Diagnostics::new();
         }
     }
 }

@@ -39,7 +39,6 @@ impl Evaluator<'_> {
                 })?;
             }
         }
-        self.drop_errors_with_other_excuses();
         self.check_realized()
     }
 

@@ -304,7 +304,6 @@ impl<'e> Evaluator<'e> {
     /// Like [`Self::add_gap`], if they may have any type. Then no resource is certain to be absent.
     pub(crate) fn add_wide_gap(&mut self, cause: Value, span: Span) {
         self.resources.unseen.get_or_insert_with(|| cause.clone());
-        self.resources.wide_causes.push(cause.clone());
         self.add_gap(cause, span);
     }
 }

@@ -68,8 +68,6 @@ pub(crate) struct Resources {
     pub open_types: HashMap<Key, Value>,
     /// The same for all types.
     pub unseen: Option<Value>,
-    /// The causes of all gaps that may declare resources of any type.
-    pub wide_causes: Vec<Value>,
 }
 
 #[expect(clippy::struct_excessive_bools, reason = "the flags are independent")]
@@ -133,7 +131,6 @@ impl Resources {
             with_bodies: Vec::new(),
             open_types: HashMap::new(),
             unseen: None,
-            wide_causes: Vec::new(),
         };
         for (name, kind) in
             [("Class", TypeKind::Ruby(Some(NAMES.name))), ("Stage", TypeKind::Core(&STAGE))]

@@ -8,7 +8,7 @@
 //! | from the agent, which refuses the catalog | a failure, unless the catalog rests on assumptions |
 //! | tolerated, so that a typical host could go on | a failure if its sample fails too, and otherwise a doubt |
 //! | possible, in a branch that an opaque value chooses | a doubt |
-//! | excused, because a missing module may declare the resource | a doubt, if it starts |
+//! | excused, because unseen code may declare the resource | a doubt, if it starts |
 
 use std::iter::repeat;
 
@@ -183,14 +183,18 @@ impl HostPair<'_> {
         self.add_refusals();
     }
 
-    /// Adds a doubt for each new reference to a resource that only a missing module could declare.
+    /// Adds a doubt for each new reference to a resource that only unseen code could declare.
     pub(super) fn add_excused_errors(&mut self) {
+        // A new error cuts off declarations, and the references to those say nothing more.
+        if let Some((ErrorTrend::Starts, _)) = first_changed_tolerated_error(self.catalogs) {
+            return;
+        }
         let OldAndNew { old, new } = self.catalogs.map(|host| &host.catalog);
         for error in &new.excused_errors {
             if !is_among(error, &old.excused_errors) {
                 let doubt = ErrorTrend::Starts.doubt(error);
                 self.push_doubt(
-                    format!("{doubt}, unless a missing module declares it"),
+                    format!("{doubt}, unless code that Strata cannot see declares it"),
                     self.causes.only_key(),
                     self.locate(DiffSide::New, span_of(error)),
                 );
