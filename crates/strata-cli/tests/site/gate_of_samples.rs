@@ -43,3 +43,26 @@ fn a_new_reference_is_a_doubt_beside_any_unseen_code() {
         assert!(!output.contains("resource `Service['old']`"), "{output}");
     }
 }
+
+#[test]
+fn a_sample_that_fails_without_its_data_file_is_retired() {
+    needs!("git");
+    let remove = after("rm data/nodes/web1.yaml");
+    for main in ["include web", "node default { include web }", "node /^web/ { include web }"] {
+        let site = site(&[
+            ("manifests/site.pp", main),
+            WEB,
+            ("data/nodes/web1.yaml", "web::port: 1"),
+            ("data/nodes/web2.yaml", "web::port: 2"),
+        ]);
+        site.says(0, &remove, "retired host");
+        // These changes leave the host's name in the repository.
+        site.says(4, &after("git mv data/nodes data/hosts"), "needs a value");
+        site.says(4, &after("sed -i s,nodes/,node/, hiera.yaml"), "needs a value");
+        site.run("git reset -q --hard; echo 'web1:' >strata-hosts.yaml; commit");
+        site.says(4, &remove, "needs a value");
+    }
+    let data = ("data/nodes/web1.yaml", "web::port: 1");
+    let named = site(&[("manifests/site.pp", "node web1 { include web }"), WEB, data]);
+    named.says(4, &remove, "needs a value");
+}

@@ -70,6 +70,10 @@ fn first_changed_tolerated_error(
     })
 }
 
+pub(super) fn has_new_tolerated_error(catalogs: OldAndNew<&HostCatalog>) -> bool {
+    matches!(first_changed_tolerated_error(catalogs), Some((ErrorTrend::Starts, _)))
+}
+
 /// Whether a tolerated error only names code that the repository neither has nor lists. The server may have it.
 fn is_of_unlisted_code(error: &Diagnostic, catalog: &Catalog) -> bool {
     if !catalog.has_failed_statement {
@@ -186,7 +190,7 @@ impl HostPair<'_> {
     /// Adds a doubt for each new reference to a resource that only unseen code could declare.
     pub(super) fn add_excused_errors(&mut self) {
         // A new error cuts off declarations, and the references to those say nothing more.
-        if let Some((ErrorTrend::Starts, _)) = first_changed_tolerated_error(self.catalogs) {
+        if has_new_tolerated_error(self.catalogs) {
             return;
         }
         let OldAndNew { old, new } = self.catalogs.map(|host| &host.catalog);

@@ -3,7 +3,10 @@
 //! If a change removes `node 'web1'`, and no data file has that name, nothing says that the host still exists. So it
 //! does not matter that it would fail. A host with facts is never retired.
 //!
-//! If the change also adds or edits a node pattern, no host is retired.
+//! If the change also adds or edits a node pattern, that alone retires no host.
+//!
+//! A sample that only a data file names is retired if the change deletes that file, and the sample fails without it.
+//! If it still compiles, the file may have had only overrides, so the diff shows the effects.
 //!
 //! For a host of `strata-hosts.yaml`, only that list decides.
 
@@ -15,11 +18,12 @@ use strata_files::{DiffSide, OldAndNew};
 use strata_value::Value;
 
 use super::HostPair;
-use super::errors::is_syntax_error;
+use super::errors::{has_new_tolerated_error, is_syntax_error};
 use crate::kinds::puppet::catalog::{Catalog, HostCatalog};
 use crate::kinds::puppet::{Fleet, samples};
 use crate::model::HostId;
 use crate::model::diff::{Kind, WHOLE_HOST};
+use crate::model::hosts::SUFFIX;
 use crate::model::records::{list, record};
 use crate::questions::diff::catalogs::changes::{catalog_change, edit_without_values};
 use crate::questions::diff::catalogs::comparison::CatalogComparison;
@@ -37,7 +41,7 @@ impl OwnSamples {
     }
 }
 
-/// Returns the side that has a sample and its node definition, if the other has neither.
+/// Returns the side that has a host, if the other does not.
 pub(super) fn only_side(
     comparison: &CatalogComparison<'_>,
     host: HostId,
@@ -46,6 +50,38 @@ pub(super) fn only_side(
     if comparison.listed.has(host) {
         return comparison.listed.only_side(host);
     }
+    if has_new_tolerated_error(catalogs) && loses_last_file(comparison, host) {
+        return Some(DiffSide::Old);
+    }
+    only_side_with_node_definition(comparison, host, catalogs)
+}
+
+/// Whether the change deletes the data file of a named sample, and nothing else has its name.
+fn loses_last_file(comparison: &CatalogComparison<'_>, host: HostId) -> bool {
+    let (Some(fleets), Some(typical)) = (comparison.samples, comparison.typical) else {
+        return false;
+    };
+    let Some(name) = fleets.old.names()[host as usize].strip_suffix(SUFFIX) else { return false };
+    let first_part = name.split(['.', ',', '@']).next().unwrap_or_default();
+    let mut is_deleted = false;
+    for path in &typical.files.changes.changed {
+        if path.split(['/', '.']).any(|word| word == first_part) {
+            // A file that has moved to where no level reads it is an error, and no retirement.
+            if fleets.new.tree(host).files().exists(path) {
+                return false;
+            }
+            is_deleted = true;
+        }
+    }
+    is_deleted && !is_among(name, comparison.own_samples.new.labels(fleets.new))
+}
+
+/// Returns the side that has a sample and its node definition, if the other has neither.
+fn only_side_with_node_definition(
+    comparison: &CatalogComparison<'_>,
+    host: HostId,
+    catalogs: OldAndNew<&HostCatalog>,
+) -> Option<DiffSide> {
     let fleets = comparison.samples?;
     let side = match catalogs.map(has_own_node_definition) {
         OldAndNew { old: true, new: false } => DiffSide::Old,

@@ -54,7 +54,7 @@ const MAIN_MANIFEST: &str = "";
 
 /// The state that the typical hosts of one comparison share.
 pub(super) struct TypicalComparison<'t> {
-    files: &'t TreeChanges<'t>,
+    pub files: &'t TreeChanges<'t>,
     fleets: OldAndNew<&'t Fleet>,
     changed_code: Vec<ChangedCode<'t>>,
     name_branches: NameBranches,
