@@ -66,3 +66,20 @@ fn a_sample_that_fails_without_its_data_file_is_retired() {
     let named = site(&[("manifests/site.pp", "node web1 { include web }"), WEB, data]);
     named.says(4, &remove, "needs a value");
 }
+
+#[test]
+fn an_unreadable_level_may_have_a_required_key() {
+    needs!("git");
+    let main = ("manifests/site.pp", "node default { }");
+    for levels in [
+        ":backends: [yaml, db]\n:yaml:\n  :datadir: data\n:db:\n  :datadir: data\n:hierarchy: [common]",
+        "{version: 5, hierarchy: [{name: A, path: common.yaml}, {name: B, lookup_key: hiera_vault}]}",
+    ] {
+        for more in [&[][..], &[("facts/web1.yaml", "kernel: Linux")]] {
+            let site = site(&[&[("hiera.yaml", levels), main, WEB], more].concat());
+            site.run(&after("echo 'include web' >>manifests/site.pp"));
+            let lookup = after("echo 'notify { lookup(motd): }' >>manifests/site.pp");
+            site.says(0, &lookup, "a level that Strata cannot read");
+        }
+    }
+}

@@ -33,7 +33,7 @@ use crate::model::marks::{has_leaf, replace_leaves};
 use crate::model::{Ciphertext, SecretInputs};
 use crate::secrets::content;
 
-pub(super) const ABSENT_DATA: &str = "it may come from data that the checkout lacks";
+const ABSENT_DATA: &str = "it may come from data that the checkout lacks";
 const UNKNOWN_LEVEL: &str = "it may come from a level that Strata cannot read";
 
 /// A tree as Puppet's compiler reads it. All hosts share it.
@@ -69,6 +69,8 @@ pub(super) struct HostData<'d> {
     pub has_unknown_level: bool,
     pub has_failed_lookup: bool,
     has_run_backend: bool,
+    /// Whether the last lookup of a typical host has passed over a level that Strata cannot read.
+    has_skipped_level: bool,
     /// Whether the host takes nothing from the files and levels that it cannot see.
     pub is_typical: bool,
 }
@@ -89,6 +91,17 @@ impl Site {
     /// Whether data that the checkout lacks may have the missing key of a token.
     pub(crate) fn may_lack_keys(&self) -> bool {
         self.data().is_partial(self.hosts.are_samples)
+    }
+
+    /// Whether a level may be a backend of Hiera 3. Puppet asks such a backend even if none of its files exists.
+    fn has_hiera_3_backend(&self) -> bool {
+        self.hierarchy.levels.iter().any(|level| {
+            *level.layer() == Layer::Global
+                && level.reader().is_none()
+                && !level.is_assumed_missing()
+                && level.paths().next().is_some()
+                && !self.code.environment().has_backend(level.function().0)
+        })
     }
 }
 
@@ -167,6 +180,7 @@ impl<'d> HostData<'d> {
             has_unknown_level: false,
             has_failed_lookup: false,
             has_run_backend: false,
+            has_skipped_level: false,
             is_typical: indexed.is_some_and(|it| it.site.is_typical),
         }
     }
@@ -175,8 +189,16 @@ impl<'d> HostData<'d> {
         self.data.has_version_3
     }
 
-    pub(super) fn lacks_data(&self, is_sample: bool) -> bool {
-        self.data.is_partial(is_sample)
+    /// Returns an opaque value if data that Strata cannot see may have a key that the last lookup has not found.
+    pub(super) fn unseen_value(&self, key: &str, is_sample: bool) -> Option<Value> {
+        let reason = if self.data.is_partial(is_sample) {
+            ABSENT_DATA
+        } else if self.has_skipped_level || self.site().is_some_and(Site::has_hiera_3_backend) {
+            UNKNOWN_LEVEL
+        } else {
+            return None;
+        };
+        Some(opaque::value(reason, &[&Value::string(key)]))
     }
 
     pub(super) fn lookup(
@@ -189,10 +211,10 @@ impl<'d> HostData<'d> {
         let backends = CatalogInterpreter::new(code, self.site());
         let mut scope = CallerScope { code, facts, data, backends };
         let mut result = search(&mut self.session, &data.tree, &scope, asked);
-        if self.is_typical
+        self.has_skipped_level = self.is_typical
             && !scope.backends.calls().is_waiting
-            && result.as_ref().is_err_and(Unknown::caused)
-        {
+            && result.as_ref().is_err_and(Unknown::caused);
+        if self.has_skipped_level {
             self.has_unknown_level = true;
             result = self.search_known_levels(asked, &mut scope);
         }
@@ -432,7 +454,7 @@ impl<'d> HostData<'d> {
         let root = root_of(key);
         let is_all_seen = root.as_str() == Some(key)
             && self.data.tree.unknown_levels().is_empty()
-            && !self.lacks_data(false)
+            && !self.data.is_partial(false)
             && !self.data.missing_modules.contains(strata_puppet::loading::module_of(key));
         // A file that the host may read can ask for a merge, so the values below the found one count too.
         let mut all = vec![found.clone()];

@@ -340,11 +340,8 @@ impl strata_puppet::Host for Target<'_> {
             || self.data.site().is_some_and(|it| it.names_secret_key(text))
     }
 
-    /// A checkout lacks private and generated data.
     fn unseen_value(&self, key: &str) -> Option<Value> {
-        self.data
-            .lacks_data(self.is_sample())
-            .then(|| strata_puppet::opaque::value(data::ABSENT_DATA, &[&Value::string(key)]))
+        self.data.unseen_value(key, self.is_sample())
     }
 
     fn lookup(&mut self, asked: Question<'_>, code: &dyn Variables) -> Result<Found, Diagnostics> {
