@@ -83,3 +83,21 @@ fn an_unreadable_level_may_have_a_required_key() {
         }
     }
 }
+
+#[test]
+fn an_old_error_that_the_module_path_uncovers_is_a_doubt() {
+    needs!("git");
+    for code in ["file { a b }", "file { '/a': } file { '/a': }", "file { '/a': mode => 1 }"] {
+        let class = format!("class queue {{ {code} }}");
+        let site = site(&[
+            ("environment.conf", "modulepath = modules"),
+            ("manifests/site.pp", "node a { include queue }\nnode b { }"),
+            ("extra/queue/manifests/init.pp", &class),
+            WEB,
+        ]);
+        let widen = "echo 'modulepath = modules:extra' >environment.conf";
+        site.says(0, &after(widen), "it may start failing");
+        let new_user = "sed -i '/node b/s/{/{ include queue/' manifests/site.pp";
+        site.says(4, &after(&format!("{widen}; {new_user}")), "starts failing");
+    }
+}

@@ -8,6 +8,7 @@
 //! | from the agent, which refuses the catalog | a failure, unless the catalog rests on assumptions |
 //! | tolerated, so that a typical host could go on | a failure if its sample fails too, and otherwise a doubt |
 //! | possible, in a branch that an opaque value chooses | a doubt |
+//! | in old code that only the new module path shows | a doubt |
 //! | excused, because unseen code may declare the resource | a doubt, if it starts |
 
 use std::iter::repeat;
@@ -19,7 +20,7 @@ use super::HostPair;
 use crate::kinds::puppet::catalog::{Catalog, HostCatalog};
 use crate::model::diff::{Change, Kind};
 use crate::model::state::is_among;
-use crate::model::{Assumption, HostId};
+use crate::model::{Assumption, HostId, Location};
 use crate::questions::diff::catalogs::changes::host_fails;
 use crate::questions::diff::catalogs::comparison::CatalogComparison;
 
@@ -104,6 +105,28 @@ pub(super) fn is_syntax_error(error: &Diagnostic) -> bool {
     error.code == "puppet-syntax"
 }
 
+/// Whether an error may have been there before, in a module that the old module path hid from a sample.
+fn is_uncovered(
+    comparison: &CatalogComparison<'_>,
+    hosts: OldAndNew<HostId>,
+    catalogs: OldAndNew<&HostCatalog>,
+    error: &Diagnostic,
+) -> bool {
+    if !comparison.has_typical_hosts() {
+        return false;
+    }
+    let location = Location::at(span_of(error).start, &catalogs.new.sources);
+    if location.is_some_and(|location| comparison.changed_code.contains(&&*location.file)) {
+        return false;
+    }
+    let old_files = comparison.fleets.old.tree(hosts.old).files();
+    let (new_part, _) = comparison.fleets.new.place(hosts.new);
+    catalogs.old.catalog.missing_modules.iter().any(|module| {
+        let directory = new_part.site.code.environment().module_directory(module);
+        directory.is_some_and(|directory| old_files.exists(&format!("{directory}/manifests")))
+    })
+}
+
 /// Returns the error of each side, if the sample starts or stops failing whatever its other facts are.
 pub(super) fn certain_errors(
     comparison: &CatalogComparison<'_>,
@@ -111,6 +134,9 @@ pub(super) fn certain_errors(
     catalogs: OldAndNew<&HostCatalog>,
 ) -> Option<OldAndNew<Option<Diagnostics>>> {
     let (trend, error) = first_changed_tolerated_error(catalogs)?;
+    if trend == ErrorTrend::Starts && is_uncovered(comparison, hosts, catalogs, error) {
+        return None;
+    }
     // Any host fails that has a class with a syntax error.
     let has_known_classes = !catalogs.new.assumptions.contains(&Assumption::Classes);
     if trend == ErrorTrend::Starts && is_syntax_error(error) && has_known_classes {
@@ -143,7 +169,7 @@ impl HostPair<'_> {
             || new.assumptions.contains(&Assumption::NoErrors)
             || (self.comparison.has_typical_hosts() && self.comparison.samples.is_none());
         for error in errors {
-            if is_guessed {
+            if is_guessed || is_uncovered(self.comparison, self.hosts, self.catalogs, &error) {
                 self.add_likely_failure(&error);
             } else {
                 self.changes.push(host_fails(error, &new.sources));
@@ -226,10 +252,11 @@ impl HostPair<'_> {
         }
     }
 
-    /// Adds a doubt for a new error, and marks it as one that may break the host.
+    /// Adds a doubt for a new error, and marks it as one that may break the host, unless it [is uncovered](is_uncovered).
     fn add_likely_failure(&mut self, error: &Diagnostic) -> &mut Change {
+        let may_break = !is_uncovered(self.comparison, self.hosts, self.catalogs, error);
         let change = self.add_error(ErrorTrend::Starts, error);
-        change.may_break = true;
+        change.may_break = may_break;
         change
     }
 
