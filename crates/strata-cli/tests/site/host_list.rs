@@ -114,3 +114,13 @@ fn facts_win_over_the_list() {
     site.run("mkdir facts; echo '{role: mail, kernel: Linux}' >facts/web2.yaml; commit");
     check(&site, "sed -i /db1/d strata-hosts.yaml", "", 0, "no host changes (1 compared)");
 }
+
+#[test]
+fn a_key_around_the_hosts_is_an_error() {
+    needs!("git");
+    let site = site_without_list();
+    for list in ["hosts: {web1: {role: web}}", "hosts: [web1, db1]", "nodes: {web1: }"] {
+        let script = format!("echo '{list}' >strata-hosts.yaml; strata hosts || true");
+        site.says(0, &script, "the hosts must be at the top level");
+    }
+}

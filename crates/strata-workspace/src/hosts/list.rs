@@ -129,6 +129,12 @@ fn parse(file: &SourceFile) -> Result<Vec<ListedHost>, Diagnostics> {
 
 fn host(entry: &Entry) -> Result<ListedHost, Diagnostics> {
     let name = entry.key.to_string();
+    // Nobody calls a host so, and the names below such a key would pass for its facts.
+    if matches!(name.as_str(), "hosts" | "nodes") {
+        let message = format!("the hosts must be at the top level, not below `{name}`");
+        let hint = format!("remove this key, and {EXAMPLE}");
+        return Err(error_at(message, entry.key_origin).hint(hint).into());
+    }
     let is_allowed = |c: char| c.is_alphanumeric() || matches!(c, '.' | '-' | '_');
     if name.is_empty() || !name.chars().all(is_allowed) {
         let message = format!("`{}` is not a valid host name", one_line(&name));
