@@ -373,3 +373,28 @@ fn a_type_gets_its_defaults_and_the_constants_of_its_provider() {
         );
     }
 }
+
+#[test]
+fn a_function_of_two_modules_is_the_one_that_puppet_finds() {
+    needs!("git");
+    let site = host("include b, a, c, d", &[("environment.conf", "modulepath = site:modules")]);
+    site.run(
+        r#"write() { mkdir -p $(dirname $1); echo "$2" >$1; }
+        legacy() { write $1/lib/puppet/parser/functions/$2.rb "Puppet::Parser::Functions.newfunction(:$2, type: :rvalue) { |_| '$1' }"; }
+        legacy site/a old; legacy modules/b old; legacy site/a mixed
+        write modules/b/lib/puppet/functions/mixed.rb "Puppet::Functions.create_function(:mixed) { def mixed; 'modules/b'; end }"
+        write modules/d/metadata.json '{"name": "acme-d", "dependencies": [{"name": "acme/b"}]}'
+        for home in site/a modules/b modules/c modules/d; do
+          write $home/manifests/init.pp "class ${home#*/} { notify { \"\${name} \${old()} \${mixed()}\": } }"
+        done"#,
+    );
+    let catalog = site.run("strata catalog --node web1 Notify");
+    for title in [
+        "a modules/b site/a",
+        "b modules/b modules/b",
+        "c modules/b site/a",
+        "d modules/b modules/b",
+    ] {
+        assert!(catalog.contains(title), "{catalog}");
+    }
+}

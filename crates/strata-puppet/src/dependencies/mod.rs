@@ -10,7 +10,7 @@
 //!
 //! An address may contain a password, so no type here implements `Debug`.
 
-mod of_module;
+pub(crate) mod of_module;
 mod puppetfile;
 
 pub use of_module::needs_puppet_8;

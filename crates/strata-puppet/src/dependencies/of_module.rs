@@ -37,7 +37,7 @@ pub(super) fn fixtures(text: &str) -> Dependencies {
     reader.found
 }
 
-pub(super) fn metadata(text: &str) -> Dependencies {
+pub(crate) fn metadata(text: &str) -> Dependencies {
     let mut reader = Reader::new(METADATA, text);
     let Ok(document) = json::read(&reader.file, json::Mode::Strict, &Limits::default()) else {
         return reader.broken("it is not valid JSON");

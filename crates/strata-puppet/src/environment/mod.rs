@@ -31,6 +31,7 @@ use crate::eval::resource_types::ResourceType;
 use crate::eval::sizes::Sizes;
 use crate::functions::erb::ErbFile;
 use crate::functions::mentions::Mentions;
+use crate::functions::namesakes::Namesake;
 use crate::functions::ruby::Script;
 use crate::limits::MAX_FILE_BYTES;
 use crate::{Catalog, Host, ParsedFile, ParsedFiles, lower};
@@ -102,7 +103,11 @@ pub struct Environment {
     /// What the Ruby files that match a pattern mention.
     pub(crate) helpers: Cache<Vec<Arc<Mentions>>>,
     pub(crate) mentions: Cache<Arc<Mentions>>,
-    /// By the path below a module.
+    /// The files that define a function in Ruby, by its name.
+    pub(crate) namesakes: Cache<Arc<[Namesake]>>,
+    /// The directories in which a file's calls look for a function first, by the path of that file.
+    pub(crate) nearest_homes: Searches<Arc<[String]>>,
+    /// By the path below a module, or by the whole path if several modules have the function.
     pub(crate) scripts: Searches<Loaded<Option<Arc<Script>>>>,
     /// Those of texts, by the path of a file, or of a module for all its Ruby.
     pub(crate) identities: Cache<strata_value::Value>,
@@ -170,6 +175,8 @@ impl Environment {
             templates: Cache::default(),
             helpers: Cache::default(),
             mentions: Cache::default(),
+            namesakes: Cache::default(),
+            nearest_homes: Cache::default(),
             scripts: Cache::default(),
             identities: Cache::default(),
             class_titles: Cache::default(),
@@ -204,6 +211,7 @@ impl Environment {
             modules: self.modules.shared(),
             module_paths: self.module_paths.shared(),
             plugins: self.plugins.shared(),
+            namesakes: self.namesakes.shared(),
             missing_files: self.missing_files.shared(),
             ruby_types: self.ruby_types.shared(),
             providers: self.providers.shared(),

@@ -23,6 +23,7 @@ mod iteration;
 mod legacy;
 mod lookup;
 pub(crate) mod mentions;
+pub(crate) mod namesakes;
 mod numbers;
 mod patterns;
 mod random;
@@ -251,7 +252,7 @@ impl Evaluator<'_> {
         block: Option<&Arc<Callable>>,
         span: Span,
     ) -> Outcome<Value> {
-        let Some(callee) = self.function(name)? else {
+        let Some(callee) = self.function_at(name, span)? else {
             // `$uri.host` reads an attribute of an object.
             if let [object] = arguments
                 && (opaque::is_any(object)
@@ -388,16 +389,24 @@ impl Evaluator<'_> {
 
     #[inline]
     pub(crate) fn function(&mut self, name: Key) -> Outcome<Option<Callee>> {
+        self.function_at(name, Span::NONE)
+    }
+
+    /// Finds the function that a call at `span` gets.
+    #[inline]
+    fn function_at(&mut self, name: Key, span: Span) -> Outcome<Option<Callee>> {
         if let Some(known) = self.known.functions.get(&name) {
             return Ok(Some(known.clone()));
         }
-        let callee = self.find_function(name)?;
-        self.known.functions.extend(callee.clone().map(|callee| (name, callee)));
+        let callee = self.find_function(name, span)?;
+        if self.environment.serves_all_callers(name, span) {
+            self.known.functions.extend(callee.clone().map(|callee| (name, callee)));
+        }
         Ok(callee)
     }
 
     #[inline(never)]
-    fn find_function(&mut self, key: Key) -> Outcome<Option<Callee>> {
+    fn find_function(&mut self, key: Key, span: Span) -> Outcome<Option<Callee>> {
         let name = key.as_str().unwrap_or_default();
         // Only the main manifest can replace one of Puppet's own functions.
         if let Ok(main) = self.environment.main()
@@ -424,6 +433,9 @@ impl Evaluator<'_> {
         }
         if let Some(written) = self.environment.function(key, &mut self.log.reads)? {
             return Ok(Some(Callee::Written(written)));
+        }
+        if let Some(chosen) = self.choose_namesake(key, span)? {
+            return Ok(Some(chosen));
         }
         if let Some(builtin) = self.stdlib_function(name) {
             return Ok(Some(Callee::Builtin(builtin)));

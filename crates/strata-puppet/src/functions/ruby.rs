@@ -147,24 +147,40 @@ impl Environment {
         is_legacy: bool,
         reads: &mut Reads,
     ) -> Loaded<Option<Arc<Script>>> {
-        let text = name.as_str().unwrap_or_default();
-        // Ruby can compute any name, and the path must stay in its module.
-        if !text.bytes().all(|it| crate::lexer::is_word(it) || matches!(it, b':' | b'-')) {
-            return Ok(None);
-        }
-        let directory = if is_legacy { "parser/functions" } else { "functions" };
-        let below = format!("lib/puppet/{directory}/{}.rb", text.replace("::", "/"));
+        let Some(below) = path_in_module(name, is_legacy) else { return Ok(None) };
         self.scripts.find(Key::new(&below), reads, |reads| {
             let Some(path) = self.plugin(&below, reads) else { return Ok(None) };
-            let file = match self.text_file(&path, reads) {
-                // Only the loader for Puppet 3 takes comments that are not UTF-8.
-                Err(error) if is_legacy => self.file(&path).map_err(|_| error)?,
-                other => other?,
-            };
-            let home = path.strip_suffix(&below).unwrap_or_default();
-            Ok(file.map(|file| Arc::new(Script::new(name, file, is_legacy, home))))
+            self.read_script(name, &path, is_legacy, reads)
         })
     }
+
+    pub(super) fn read_script(
+        &self,
+        name: Key,
+        path: &str,
+        is_legacy: bool,
+        reads: &mut Reads,
+    ) -> Loaded<Option<Arc<Script>>> {
+        let file = match self.text_file(path, reads) {
+            // Only the loader for Puppet 3 takes comments that are not UTF-8.
+            Err(error) if is_legacy => self.file(path).map_err(|_| error)?,
+            other => other?,
+        };
+        let below = path_in_module(name, is_legacy).unwrap_or_default();
+        let home = path.strip_suffix(&below).unwrap_or_default();
+        Ok(file.map(|file| Arc::new(Script::new(name, file, is_legacy, home))))
+    }
+}
+
+/// Returns where a module would have a function, or `None` if the name is not valid.
+pub(super) fn path_in_module(name: Key, is_legacy: bool) -> Option<String> {
+    let text = name.as_str().unwrap_or_default();
+    // Ruby can compute any name, and the path must stay in its module.
+    if !text.bytes().all(|it| crate::lexer::is_word(it) || matches!(it, b':' | b'-')) {
+        return None;
+    }
+    let directory = if is_legacy { "parser/functions" } else { "functions" };
+    Some(format!("lib/puppet/{directory}/{}.rb", text.replace("::", "/")))
 }
 
 impl Evaluator<'_> {

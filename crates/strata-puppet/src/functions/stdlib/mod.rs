@@ -43,7 +43,7 @@ pub(super) fn kept_function(name: &str) -> Option<&'static Builtin> {
     BY_NAME.get(unqualified(name)).copied()
 }
 
-fn function_of_any_version(name: &str) -> Option<&'static Builtin> {
+pub(super) fn function_of_any_version(name: &str) -> Option<&'static Builtin> {
     kept_function(name).or_else(|| validation::REMOVED_IN_9.iter().find(|it| it.name == name))
 }
 
