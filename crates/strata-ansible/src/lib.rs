@@ -1,7 +1,49 @@
-//! Ansible's rules for inventories, variables, plays and roles.
+//! Ansible's rules for inventories, variables, plays and roles, as in ansible-core 2.19.
+//!
+//! It runs no task, script or plug-in, and reads only through [`strata_files::Files`]. A value that needs more than the
+//! repository has a [`Flaw`], and stays as it is written.
+//!
+//! ```
+//! use std::sync::Arc;
+//! use strata_ansible::{Layout, Project, Selection};
+//! use strata_files::Memory;
+//! use strata_value::{Key, Value};
+//!
+//! let files = Memory::from_iter([
+//!     ("hosts", "[web]\nweb1 port=443"),
+//!     ("group_vars/web.yml", "url: 'https://{{ inventory_hostname }}:{{ port }}'"),
+//! ]);
+//! let project = Project::read(Arc::new(files), Arc::default(), &Layout::new("."));
+//! let values = project.values(project.host("web1").unwrap(), &Selection::default()).unwrap();
+//! assert_eq!(values.variants(Key::new("url"))[0].answer.value, Value::string("https://web1:443"));
+//! ```
 
+// From the files to the hosts.
 mod config;
+mod discover;
 mod inventory;
-mod jinja;
+mod layers;
+mod plays;
+mod project;
 mod store;
 mod tagged;
+
+// From a host to its values.
+mod jinja;
+mod precedence;
+mod stack;
+mod values;
+
+// Questions about all hosts.
+mod changes;
+mod lint;
+mod names;
+mod reach;
+
+pub use changes::{KeyChange, SharedChanges};
+pub use layers::{Layer, Level};
+pub use lint::Findings;
+pub use plays::ScopeId;
+pub use project::{Host, Layout, Project};
+pub use reach::{FileReach, FileRole, Reach};
+pub use values::{Answer, Flaw, Selection, Values, Variant};

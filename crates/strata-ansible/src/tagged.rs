@@ -1,6 +1,8 @@
 //! The values that YAML's tags give. Each is a capsule with the text of its scalar.
 
-use strata_value::{Capsule, CapsuleData, Kind, Value};
+use std::convert::Infallible;
+
+use strata_value::{Capsule, CapsuleData, Kind, Marks, Value};
 
 /// `!vault`. No output may show its text.
 pub(crate) const VAULT: &str = "vault";
@@ -19,4 +21,19 @@ pub(crate) fn text_of<'v>(tag: &str, value: &'v Value) -> Option<&'v str> {
         }
         _ => None,
     }
+}
+
+/// Returns a leaf as plain data, if it has a tag. A value of Vault becomes a secret without its text.
+pub(crate) fn as_data(leaf: &Value) -> Option<Value> {
+    let data = match text_of(UNSAFE, leaf).or_else(|| text_of(TIMESTAMP, leaf)) {
+        Some(text) => Value::string(text),
+        None => text_of(VAULT, leaf).map(|_| Value::text("(encrypted)").marked(Marks::SENSITIVE))?,
+    };
+    Some(data.at(leaf.origin()))
+}
+
+/// Applies [`as_data`] to all leaves.
+pub(crate) fn untagged(value: &Value) -> Value {
+    let Ok(data) = value.replace_leaves::<Infallible>(&mut |_, leaf| Ok(as_data(leaf)));
+    data
 }

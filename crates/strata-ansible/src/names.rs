@@ -1,0 +1,76 @@
+//! Decides whether a string, which may have Jinja, can be the name of a file.
+//!
+//! Each expression is a *hole* that stands for any text. So `conf/{{ item }}.j2` fits `conf/a.j2`.
+
+use crate::jinja::is_template;
+
+/// Lists the text around the holes. A string without Jinja is one piece.
+fn pieces(text: &str) -> Vec<&str> {
+    let mut pieces = Vec::new();
+    let mut rest = text.trim();
+    // A statement may repeat or drop any text, so nothing is known after its start.
+    if let Some((before, _)) = rest.split_once("{%") {
+        pieces = self::pieces(before);
+        pieces.push("");
+        return pieces;
+    }
+    while let Some((before, after)) = rest.split_once("{{") {
+        pieces.push(before);
+        rest = after.split_once("}}").map_or("", |(_, after)| after);
+    }
+    pieces.push(rest);
+    pieces
+}
+
+/// Whether a string may give exactly this name.
+pub(crate) fn fits(text: &str, name: &str) -> bool {
+    let pieces = pieces(text);
+    let [first, middle @ .., last] = &pieces[..] else { return pieces[0] == name };
+    let Some(mut rest) = name.strip_prefix(first) else { return false };
+    for piece in middle {
+        let Some((_, after)) = rest.split_once(piece) else { return false };
+        rest = after;
+    }
+    rest.ends_with(last)
+}
+
+/// Whether a string says nothing about the last part of a path, as `{{ item }}` does.
+pub(crate) fn is_any_name(text: &str) -> bool {
+    is_template(text) && pieces(text).iter().all(|piece| piece.chars().all(|c| "./".contains(c)))
+}
+
+/// Whether a relative path may lead to a file, or to a directory above it, from anywhere.
+pub(crate) fn may_name(text: &str, path: &str) -> bool {
+    let text = text.replace('*', "{{ }}");
+    let mut text = text.trim().trim_end_matches('/');
+    // In `{{ playbook_dir }}/../files/a`, only the end is certain.
+    if let Some((_, end)) = text.rsplit_once("../") {
+        text = end;
+    }
+    text = text.trim_start_matches("./");
+    if text.is_empty() || text.starts_with('/') {
+        return false;
+    }
+    let ends = path.match_indices('/').map(|(at, _)| at).chain([path.len()]);
+    for end in ends {
+        let directory = &path[..end];
+        let mut starts = directory.match_indices('/').map(|(at, _)| at + 1).chain([0]);
+        if starts.any(|start| fits(text, &directory[start..])) {
+            return true;
+        }
+    }
+    false
+}
+
+/// Whether a template may call a lookup.
+pub(crate) fn has_lookup(text: &str) -> bool {
+    ["lookup", "query", "q("].iter().any(|word| text.contains(word))
+}
+
+/// Whether a text has a name, and not only as a part of a longer one.
+pub(crate) fn has_word(text: &str, word: &str) -> bool {
+    let is_part = |c: char| c.is_alphanumeric() || c == '_';
+    text.match_indices(word).any(|(at, _)| {
+        !text[..at].ends_with(is_part) && !text[at + word.len()..].starts_with(is_part)
+    })
+}

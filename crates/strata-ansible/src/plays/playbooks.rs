@@ -1,0 +1,218 @@
+//! Reads playbooks, and follows their imports.
+
+use std::collections::BTreeSet;
+use std::sync::Arc;
+
+use strata_diagnostics::Diagnostic;
+use strata_files::path;
+use strata_value::{Key, Origin, Value};
+
+use super::roles::{PlayReader, Position};
+use super::{Condition, Play, Plays, member, members, short_name, span, without_repeats};
+use crate::config::Config;
+use crate::layers::{Layers, Level, Rank, variables_in};
+use crate::store::Content;
+
+/// The most plays of one project. Imports with variables could multiply them without end.
+const MAX_PLAYS: usize = 20_000;
+
+/// The deepest nesting of imports, includes and roles.
+pub(super) const MAX_DEPTH: usize = 40;
+
+const TASK_LISTS: [&str; 4] = ["pre_tasks", "tasks", "post_tasks", "handlers"];
+
+pub(super) struct Loader<'l> {
+    pub layers: &'l Layers,
+    pub config: &'l Config,
+    /// Where Ansible runs.
+    pub home: &'l str,
+    pub plays: Plays,
+    /// The playbooks that are being read, outermost first.
+    open: Vec<String>,
+}
+
+/// What the imports around a playbook add to its plays.
+#[derive(Clone, Default)]
+struct Import {
+    /// The outermost playbook that adds anything.
+    playbook: Option<String>,
+    /// Weakest first.
+    variables: Vec<Level>,
+    conditions: Vec<Condition>,
+}
+
+/// Reads some playbooks. One that another of them imports counts only with what that import adds.
+pub(crate) fn read(layers: &Layers, config: &Config, home: &str, paths: &[String]) -> Plays {
+    let mut loader = Loader { layers, config, home, plays: Plays::default(), open: Vec::new() };
+    let mut imported = BTreeSet::new();
+    for file in paths {
+        for entry in loader.list_in(file) {
+            imported.extend(import_of(&entry).and_then(|name| imported_path(file, name)));
+        }
+    }
+    let (inner, outer): (Vec<_>, Vec<_>) = paths.iter().partition(|file| imported.contains(*file));
+    for file in outer.into_iter().chain(inner) {
+        if !loader.plays.by_playbook.contains_key(file) {
+            let positions = loader.playbook(file, &Import::default());
+            loader.pass_on_names(&positions);
+        }
+    }
+    loader.plays
+}
+
+impl Loader<'_> {
+    /// Returns the members of a file of plays or tasks. After an error, there are none.
+    pub(super) fn list_in(&mut self, file: &str) -> Vec<Value> {
+        let Some(value) = self.value_in(file) else { return Vec::new() };
+        if value.as_seq().is_none() {
+            self.error(file, value.origin(), "expected a list of plays or tasks", "start each with `- `");
+            return Vec::new();
+        }
+        members(Some(&value))
+    }
+
+    /// Returns `None` for a file that is missing, empty, encrypted or broken.
+    pub(super) fn value_in(&mut self, file: &str) -> Option<Value> {
+        let document = self.layers.store.document(file)?;
+        self.plays.files.insert(file.to_owned());
+        match &document.content {
+            Content::Plain(value) if !value.is_null() => return Some(value.clone()),
+            Content::Broken(errors) => drop(self.plays.errors.insert(file.to_owned(), errors.clone())),
+            _ => {}
+        }
+        None
+    }
+
+    pub(super) fn error(&mut self, file: &str, origin: Origin, message: &str, hint: &str) {
+        let error = Diagnostic::error("ansible-structure", message).at(span(origin), "").hint(hint);
+        self.plays.errors.entry(file.to_owned()).or_default().push_once(error);
+    }
+
+    /// Returns the level for the `vars` of a play, a role or a task.
+    pub(super) fn level_of(&self, owner: &Value, file: &str, rank: Rank, name: &Arc<str>) -> Option<Level> {
+        let layer = self.layers.of_section(file, &variables_in(member(owner, "vars")?)?)?;
+        Some(Level::new(rank, name, layer))
+    }
+
+    pub(super) fn line_of(&self, value: &Value) -> usize {
+        let Some(address) = value.origin().address() else { return 0 };
+        let file = self.layers.store.sources.file_at(address);
+        file.map_or(0, |file| file.line_at(address - file.base()))
+    }
+
+    /// Returns the positions of its plays.
+    fn playbook(&mut self, file: &str, import: &Import) -> Vec<usize> {
+        if import.playbook.is_none()
+            && let Some(known) = self.plays.by_playbook.get(file)
+            && known.iter().all(|at| self.plays.all[*at].playbook == self.plays.all[*at].file)
+        {
+            return known.clone();
+        }
+        self.open.push(file.to_owned());
+        let mut positions = Vec::new();
+        for entry in self.list_in(file) {
+            if self.plays.all.len() >= MAX_PLAYS || positions.len() >= MAX_PLAYS {
+                let message = format!("there are more than {MAX_PLAYS} plays");
+                self.error(file, entry.origin(), &message, "list fewer `playbooks` in `strata.toml`");
+                break;
+            } else if let Some(name) = import_of(&entry) {
+                positions.extend(self.import(file, &entry, name, import));
+            } else if let Some(pattern) = member(&entry, "hosts") {
+                let play = self.play(file, &entry, pattern, import);
+                positions.push(self.plays.all.len());
+                self.plays.all.push(play);
+            } else {
+                self.error(file, entry.origin(), "the play has no `hosts`", "name a group or a host");
+            }
+        }
+        self.open.pop();
+        let known = self.plays.by_playbook.entry(file.to_owned()).or_default();
+        known.extend(&positions);
+        positions
+    }
+
+    fn import(&mut self, file: &str, entry: &Value, name: &Value, outer: &Import) -> Vec<usize> {
+        // A playbook with a computed name, or from a collection, is at most among the project's own.
+        let Some(target) = imported_path(file, name) else { return Vec::new() };
+        if self.open.contains(&target) || self.open.len() > MAX_DEPTH {
+            self.error(file, name.origin(), "the imports of playbooks form a cycle", "remove one of them");
+            return Vec::new();
+        }
+        let mut import = outer.clone();
+        let owner = format!("import in {file}").into();
+        import.variables.splice(0..0, self.level_of(entry, file, Rank::Play, &owner));
+        for expression in members(member(entry, "when")) {
+            import.conditions.push(Condition { expression, scope: None });
+        }
+        if !import.variables.is_empty() || !import.conditions.is_empty() {
+            import.playbook.get_or_insert_with(|| file.to_owned());
+        }
+        self.playbook(&target, &import)
+    }
+
+    fn play(&mut self, file: &str, play: &Value, pattern: &Value, import: &Import) -> Play {
+        let line = self.line_of(play);
+        let owner = format!("play in {file}").into();
+        let mut variables = Vec::from_iter(self.level_of(play, file, Rank::Play, &owner));
+        variables.extend(import.variables.iter().cloned());
+
+        let layers = self.layers;
+        let position = Position::of_play(file, line, import.conditions.clone());
+        let mut reader = PlayReader::new(self, path::parent(file), &position);
+        for entry in members(member(play, "roles")) {
+            let line = reader.loader.line_of(&entry);
+            reader.listed_role(&entry, &Position { line, ..position.clone() });
+        }
+        for name in TASK_LISTS {
+            reader.tasks(&members(member(play, name)), &position);
+        }
+        for prompt in members(member(play, "vars_prompt")) {
+            reader.effects.set_names.extend(member(&prompt, "name").and_then(Value::as_str).map(Key::new));
+        }
+
+        let mut body = Vec::new();
+        for entry in play.as_map().into_iter().flatten() {
+            if !matches!(entry.key.as_str(), Some("hosts" | "name" | "vars" | "vars_files")) {
+                body.push(entry.clone());
+            }
+        }
+        let conditions: Vec<_> = import.conditions.iter().map(|it| it.expression.clone()).collect();
+        let files = members(member(play, "vars_files"));
+        Play {
+            playbook: import.playbook.clone().unwrap_or_else(|| file.to_owned()),
+            file: file.to_owned(),
+            line,
+            pattern: pattern.clone(),
+            body: Value::list(vec![Value::map(body), Value::list(conditions)]),
+            variables: layers.segment(variables),
+            variable_files: files.iter().map(|entry| members(Some(entry))).collect(),
+            defaults: layers.segment(without_repeats(reader.defaults)),
+            exports: layers.segment(without_repeats(reader.exports)),
+            scopes: reader.scopes,
+            effects: reader.effects,
+        }
+    }
+
+    /// A fact that a task sets lasts until the end of the run.
+    fn pass_on_names(&mut self, positions: &[usize]) {
+        let mut names = hashbrown::HashSet::new();
+        for position in positions {
+            let own = &mut self.plays.all[*position].effects.set_names;
+            own.extend(names);
+            names = own.clone();
+        }
+    }
+}
+
+fn import_of(entry: &Value) -> Option<&Value> {
+    let is_import = |key: Key| key.as_str().map(short_name) == Some("import_playbook");
+    entry.as_map()?.iter().find(|entry| is_import(entry.key)).map(|entry| &entry.value)
+}
+
+fn imported_path(file: &str, name: &Value) -> Option<String> {
+    let name = name.as_str()?.trim_start_matches("{{ playbook_dir }}/");
+    if crate::jinja::is_template(name) || path::is_absolute(name) {
+        return None;
+    }
+    Some(path::join(path::parent(file), name))
+}

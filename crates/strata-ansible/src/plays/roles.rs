@@ -1,0 +1,304 @@
+//! Finds the roles of one play, and makes a scope for each use of one.
+//!
+//! A role sees the `defaults` and `vars` of all public roles of its play. Above those, it has the ones of its
+//! dependencies, of the roles that use it, and its own.
+
+use std::sync::Arc;
+
+use strata_files::path;
+use strata_value::{Map, Value};
+
+use super::playbooks::{Loader, MAX_DEPTH};
+use super::{Condition, Effects, Scope, Target, Use, member, members, without_repeats};
+use crate::jinja::is_template;
+use crate::layers::{Level, Rank};
+
+/// The most uses of roles in one play. Shared dependencies can double them at each step.
+const MAX_USES: usize = 5_000;
+
+/// In the entry of a role, these set no variable.
+const KEYWORDS: &str = "any_errors_fatal become become_exe become_flags become_method become_user \
+    check_mode collections connection debugger delegate_facts delegate_to diff environment \
+    ignore_errors ignore_unreachable module_defaults name no_log port remote_user role run_once \
+    tags throttle timeout vars when";
+
+/// Collects the roles and the tasks of one play.
+pub(super) struct PlayReader<'r, 'l> {
+    pub loader: &'r mut Loader<'l>,
+    /// The directory of the playbook.
+    pub directory: &'r str,
+    pub scopes: Vec<Scope>,
+    pub effects: Effects,
+    pub defaults: Vec<Level>,
+    pub exports: Vec<Level>,
+    uses_of_roles: usize,
+}
+
+/// Where the reader is, with all that an entry there inherits.
+#[derive(Clone)]
+pub(super) struct Position {
+    /// The files that are being read, outermost first.
+    pub files: Vec<String>,
+    /// The line of the playbook that has led here.
+    pub line: usize,
+    pub scope: usize,
+    /// The roles around it, outermost first.
+    pub roles: Vec<Arc<Role>>,
+    pub conditions: Vec<Condition>,
+    /// The `vars` of blocks and static imports.
+    pub variables: Vec<Level>,
+    /// The `vars` of dynamic includes.
+    pub parameters: Vec<Level>,
+}
+
+/// One use of a role.
+pub(super) struct Role {
+    name: String,
+    pub directory: String,
+    defaults: Vec<Level>,
+    variables: Vec<Level>,
+    /// The `vars` of its entry.
+    entry_variables: Option<Level>,
+    parameters: Option<Level>,
+    conditions: Vec<Value>,
+    dependencies: Vec<Arc<Role>>,
+}
+
+impl Position {
+    pub(super) fn of_play(file: &str, line: usize, conditions: Vec<Condition>) -> Self {
+        let files = vec![file.to_owned()];
+        Self { files, line, scope: 0, roles: Vec::new(), conditions, variables: Vec::new(), parameters: Vec::new() }
+    }
+
+    pub(super) fn file(&self) -> &str {
+        &self.files[self.files.len() - 1]
+    }
+}
+
+impl Role {
+    fn all_defaults(&self) -> Vec<Level> {
+        let mut levels: Vec<_> = self.dependencies.iter().flat_map(|role| role.all_defaults()).collect();
+        levels.extend(self.defaults.iter().cloned());
+        levels
+    }
+
+    fn all_variables(&self) -> Vec<Level> {
+        let mut levels: Vec<_> = self.dependencies.iter().flat_map(|role| role.all_variables()).collect();
+        levels.extend(self.variables.iter().cloned());
+        levels
+    }
+}
+
+impl<'r, 'l> PlayReader<'r, 'l> {
+    pub(super) fn new(loader: &'r mut Loader<'l>, directory: &'r str, play: &Position) -> Self {
+        let own = Scope { line: play.line, conditions: play.conditions.clone(), ..Scope::default() };
+        Self {
+            loader,
+            directory,
+            scopes: vec![own],
+            effects: Effects::default(),
+            defaults: Vec::new(),
+            exports: Vec::new(),
+            uses_of_roles: 0,
+        }
+    }
+
+    /// Reads an entry of `roles`.
+    pub(super) fn listed_role(&mut self, entry: &Value, position: &Position) {
+        if let Some(role) = self.role_of_entry(entry, position, &[]) {
+            if !self.loader.config.has_private_role_variables {
+                self.publish(&role);
+            }
+            self.enter(&role, position, None);
+        }
+    }
+
+    /// Reads the arguments of `include_role` or `import_role`.
+    pub(super) fn included_role(&mut self, name: &Value, arguments: &Value, is_public: bool, position: &Position) {
+        let part = |option| member(arguments, option).and_then(Value::as_str);
+        let parts = [part("defaults_from"), part("vars_from")];
+        if let Some(role) = self.role(name, parts, position, &[]) {
+            let role = Arc::new(role);
+            if is_public {
+                self.publish(&role);
+            }
+            self.enter(&role, position, member(arguments, "tasks_from"));
+        }
+    }
+
+    pub(super) fn add_use(&mut self, target: Target, position: &Position) {
+        self.effects.uses.push(Use { target, scope: position.scope, conditions: position.conditions.clone() });
+    }
+
+    fn publish(&mut self, role: &Role) {
+        self.defaults.extend(role.all_defaults());
+        self.exports.extend(role.all_variables());
+    }
+
+    /// Reads a role's name, or a map with its name and its parameters. `users` are the directories of those that depend on it.
+    fn role_of_entry(&mut self, entry: &Value, position: &Position, users: &[String]) -> Option<Arc<Role>> {
+        let name = ["role", "name", "src"].iter().find_map(|key| member(entry, key)).unwrap_or(entry);
+        let mut role = self.role(name, [None, None], position, users)?;
+        let mut parameters = Vec::new();
+        for entry in entry.as_map().into_iter().flatten() {
+            if !KEYWORDS.split(' ').any(|keyword| entry.key.as_str() == Some(keyword)) {
+                parameters.push(entry.clone());
+            }
+        }
+        let owner = format!("role {}, in {}", role.name, position.file()).into();
+        let layer = self.loader.layers.of_section(position.file(), &Map::new(parameters));
+        role.parameters = layer.map(|layer| Level::new(Rank::Parameters, &owner, layer));
+        role.entry_variables = self.loader.level_of(entry, position.file(), Rank::Role, &owner);
+        role.conditions = members(member(entry, "when"));
+        Some(Arc::new(role))
+    }
+
+    /// `parts` are the files to read instead of `main` in `defaults` and in `vars`.
+    fn role(&mut self, written: &Value, parts: [Option<&str>; 2], position: &Position, users: &[String]) -> Option<Role> {
+        // An old dependency may be `source,version,name`.
+        let name = written.as_str()?.rsplit(',').next()?.trim_start_matches("{{ playbook_dir }}/");
+        if is_template(name) {
+            self.effects.unseen_source.get_or_insert_with(|| "a role with a computed name".to_owned());
+            self.add_use(Target::Role(written.clone()), position);
+            return None;
+        }
+        let user = users.last().or(position.roles.last().map(|role| &role.directory));
+        let Some(directory) = self.find(name, user) else {
+            self.effects.unseen_source.get_or_insert_with(|| format!("the absent role `{name}`"));
+            self.effects.absent_roles.insert(name.to_owned());
+            return None;
+        };
+        self.uses_of_roles += 1;
+        if users.contains(&directory) || users.len() > MAX_DEPTH {
+            let message = format!("the role `{name}` depends on itself");
+            self.loader.error(position.file(), written.origin(), &message, "remove one of the dependencies");
+            return None;
+        } else if self.uses_of_roles > MAX_USES {
+            let message = format!("a play uses roles more than {MAX_USES} times");
+            self.loader.error(&position.files[0], strata_value::Origin::NONE, &message, "split the play");
+            return None;
+        }
+        let owner = format!("role {name}").into();
+        Some(Role {
+            name: name.to_owned(),
+            defaults: self.levels_in(&directory, "defaults", parts[0], &owner),
+            variables: self.levels_in(&directory, "vars", parts[1], &owner),
+            entry_variables: None,
+            parameters: None,
+            conditions: Vec::new(),
+            dependencies: self.dependencies(&directory, position, users),
+            directory,
+        })
+    }
+
+    fn levels_in(&mut self, role: &str, folder: &str, part: Option<&str>, owner: &Arc<str>) -> Vec<Level> {
+        let rank = if folder == "defaults" { Rank::RoleDefaults } else { Rank::Role };
+        let mut levels = Vec::new();
+        if part.is_some_and(is_template) {
+            let name = Value::string(part.unwrap_or_default());
+            for file in self.candidates(&name, &[path::join(role, folder)]) {
+                self.may_load(&file);
+            }
+            return levels;
+        }
+        for layer in self.loader.layers.named(&path::join(role, folder), part.unwrap_or("main")) {
+            if layer.errors.has_errors() {
+                self.effects.unseen_source.get_or_insert_with(|| format!("`{}`", layer.file));
+                self.loader.plays.errors.insert(layer.file.clone(), layer.errors.clone());
+            }
+            levels.push(Level::new(rank, owner, layer));
+        }
+        levels
+    }
+
+    fn dependencies(&mut self, directory: &str, position: &Position, users: &[String]) -> Vec<Arc<Role>> {
+        let users = [users, &[directory.to_owned()]].concat();
+        let mut roles = Vec::new();
+        for file in self.loader.layers.store.variable_files(&path::join(directory, "meta"), "main") {
+            let Some(meta) = self.loader.value_in(&file) else { continue };
+            let mut position = position.clone();
+            position.files.push(file);
+            for entry in members(member(&meta, "dependencies")) {
+                roles.extend(self.role_of_entry(&entry, &position, &users));
+            }
+        }
+        roles
+    }
+
+    /// Searches as Ansible does. `user` is the directory of the role that names it.
+    fn find(&self, name: &str, user: Option<&String>) -> Option<String> {
+        let Loader { config, home, layers, .. } = &*self.loader;
+        let mut candidates = Vec::new();
+        if let [namespace, collection, role] = name.split('.').collect::<Vec<_>>()[..] {
+            let inside = format!("ansible_collections/{namespace}/{collection}/roles/{role}");
+            let beside = path::join(self.directory, "collections");
+            candidates.extend([&beside].into_iter().chain(&config.collections_path).map(|top| path::join(top, &inside)));
+        }
+        let mut parents = vec![path::join(self.directory, "roles")];
+        parents.extend(config.roles_path.iter().cloned());
+        parents.extend(user.map(|directory| path::parent(directory).to_owned()));
+        // The last is not among Ansible's, but a wrapper or `ANSIBLE_ROLES_PATH` often adds it.
+        parents.extend([self.directory.to_owned(), (*home).to_owned(), path::join(home, "roles")]);
+        candidates.extend(parents.iter().map(|parent| path::join(parent, name)));
+        // The directory of a submodule exists even without its files.
+        let is_role = |directory: &String| {
+            let folders = ["tasks", "defaults", "vars", "meta", "handlers", "templates", "files", "library"];
+            folders.iter().any(|folder| layers.store.is_directory(&path::join(directory, folder)))
+        };
+        candidates.into_iter().filter(|_| !path::is_absolute(name)).find(is_role)
+    }
+
+    /// Adds the scopes of a role and of its dependencies, and reads their tasks.
+    fn enter(&mut self, role: &Arc<Role>, outer: &Position, first_tasks: Option<&Value>) {
+        let mut position = outer.clone();
+        position.roles.push(Arc::clone(role));
+        for expression in &role.conditions {
+            position.conditions.push(Condition { expression: expression.clone(), scope: None });
+        }
+        for dependency in &role.dependencies {
+            self.enter(dependency, &position, None);
+        }
+        position.scope = self.scopes.len();
+        self.scopes.push(self.scope_of(role, &position));
+
+        let store = &self.loader.layers.store;
+        let main = Value::text("main");
+        for (folder, name) in [("tasks", first_tasks.unwrap_or(&main)), ("handlers", &main)] {
+            let folder = path::join(&role.directory, folder);
+            let files = match name.as_str() {
+                Some(text) if !is_template(text) => store.variable_files(&folder, text),
+                _ => self.candidates(name, &[folder]),
+            };
+            for file in files {
+                self.task_file(&file, &Value::NULL, &position);
+            }
+        }
+    }
+
+    fn scope_of(&self, role: &Role, position: &Position) -> Scope {
+        let users = &position.roles[..position.roles.len() - 1];
+        let mut defaults: Vec<_> = role.dependencies.iter().flat_map(|it| it.all_defaults()).collect();
+        let mut variables = Vec::new();
+        let mut parameters = Vec::new();
+        for user in users {
+            defaults.extend(user.defaults.iter().cloned());
+            variables.extend(user.entry_variables.iter().chain(&user.variables).cloned());
+            parameters.extend(user.parameters.clone());
+        }
+        defaults.extend(role.defaults.iter().cloned());
+        variables.extend(role.all_variables());
+        variables.extend(role.entry_variables.iter().chain(&position.variables).cloned());
+        parameters.extend(role.parameters.iter().chain(&position.parameters).cloned());
+
+        let layers = self.loader.layers;
+        Scope {
+            role: Some(role.name.clone()),
+            directories: position.roles.iter().rev().map(|role| role.directory.clone()).collect(),
+            line: position.line,
+            defaults: layers.segment(without_repeats(defaults)),
+            variables: layers.segment(without_repeats(variables)),
+            parameters: layers.segment(parameters),
+            conditions: position.conditions.clone(),
+        }
+    }
+}

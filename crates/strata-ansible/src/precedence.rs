@@ -1,0 +1,78 @@
+//! The levels that a host gets from its inventory, and from `group_vars` and `host_vars`.
+//!
+//! At each step, the files beside the playbook are above those beside the inventory. So a parent group there beats a
+//! child group here.
+
+use std::sync::{Arc, PoisonError};
+
+use strata_files::path;
+
+use crate::inventory::{ALL, GroupId, Inventory, Section};
+use crate::layers::{Level, Rank, Segment};
+use crate::project::{Host, Project};
+
+impl Project {
+    /// Returns the levels of a host's groups, and its own. `directory` is a position among the play directories.
+    pub(crate) fn segments_of<'h>(&self, host: &'h Host, directory: Option<usize>) -> &'h [Arc<Segment>; 2] {
+        host.segments[directory.map_or(0, |position| position + 1)].get_or_init(|| {
+            let fleet = self.fleet_of(host);
+            let inventory = &fleet.inventory;
+            // Reading the same files again would change nothing.
+            let beside_play = directory.map(|position| &self.play_directories[position]);
+            let beside_play = beside_play.filter(|own| inventory.directories.last() != Some(own));
+
+            let own = &inventory.hosts[host.id];
+            let known = || fleet.segments.lock().unwrap_or_else(PoisonError::into_inner);
+            let key = (own.groups.clone(), directory);
+            let shared = known().get(&key).cloned();
+            let of_groups = shared.unwrap_or_else(|| {
+                let segment = self.layers.segment(self.levels_of_groups(inventory, &own.groups, beside_play));
+                Arc::clone(known().entry(key).or_insert(segment))
+            });
+
+            let owner = format!("host {}", own.name).into();
+            let mut levels = self.levels_of_sections(&own.variables, Rank::HostLine, &owner);
+            for directory in inventory.directories.iter().chain(beside_play) {
+                for layer in self.layers.named(&path::join(directory, "host_vars"), &own.name) {
+                    levels.push(Level::new(Rank::HostFile, &owner, layer));
+                }
+            }
+            [of_groups, self.layers.segment(levels)]
+        })
+    }
+
+    fn levels_of_groups(&self, inventory: &Inventory, groups: &[GroupId], beside_play: Option<&String>) -> Vec<Level> {
+        let mut levels = Vec::new();
+        let mut add = |id: GroupId, rank, directory: Option<&String>| {
+            let group = &inventory.groups[id];
+            let owner = format!("group {}", group.name).into();
+            let own = match directory {
+                None => self.levels_of_sections(&group.variables, rank, &owner),
+                Some(directory) => {
+                    let layers = self.layers.named(&path::join(directory, "group_vars"), &group.name);
+                    layers.into_iter().map(|layer| Level::new(rank, &owner, layer)).collect()
+                }
+            };
+            let standing = Some((group.depth, group.priority));
+            levels.extend(own.into_iter().map(|level| Level { standing, ..level }));
+        };
+        for id in [ALL].iter().chain(groups) {
+            add(*id, Rank::GroupSection, None);
+        }
+        for directory in inventory.directories.iter().chain(beside_play) {
+            add(ALL, Rank::AllFile, Some(directory));
+        }
+        for directory in inventory.directories.iter().chain(beside_play) {
+            let rank = if Some(directory) == beside_play { Rank::GroupFileOfPlay } else { Rank::GroupFile };
+            for id in groups {
+                add(*id, rank, Some(directory));
+            }
+        }
+        levels
+    }
+
+    fn levels_of_sections(&self, sections: &[Section], rank: Rank, owner: &Arc<str>) -> Vec<Level> {
+        let layers = sections.iter().filter_map(|section| self.layers.of_section(&section.file, &section.values));
+        layers.map(|layer| Level::new(rank, owner, layer)).collect()
+    }
+}

@@ -1,0 +1,404 @@
+//! [`Project`]: the inventories and the plays of one directory, and which hosts each play has.
+
+use std::collections::BTreeSet;
+use std::sync::{Arc, Mutex, OnceLock};
+
+use hashbrown::{HashMap, HashSet};
+use strata_diagnostics::{Diagnostic, Diagnostics, SourceMap};
+use strata_files::{Entries, Files, path};
+use strata_value::{Key, Value};
+
+use crate::config::Config;
+use crate::discover::{Candidates, is_inside, name_of};
+use crate::inventory::{GroupId, Inventory, terms_of};
+use crate::layers::{Layers, Segment};
+use crate::names::fits;
+use crate::plays::{self, Play, Plays, ScopeId};
+use crate::stack::pattern_of;
+use crate::store::Store;
+
+const PLUGIN_FOLDERS: [&str; 4] = ["filter_plugins", "test_plugins", "lookup_plugins", "vars_plugins"];
+
+/// Says where a project is. Its paths are those of the [`Files`].
+#[derive(Clone, Debug, Default)]
+#[non_exhaustive]
+pub struct Layout {
+    /// Where Ansible runs, and so where `ansible.cfg` is.
+    pub directory: String,
+    /// The name and the sources of each inventory. Without any, they are those of `ansible.cfg` and those that look like one.
+    pub inventories: Vec<(String, Vec<String>)>,
+    /// Globs for the playbooks. By default, they are all files that look like one.
+    pub playbooks: Option<Vec<String>>,
+}
+
+/// One state of a repository with Ansible's files.
+pub struct Project {
+    pub(crate) directory: String,
+    pub(crate) config: Config,
+    pub(crate) layers: Layers,
+    pub(crate) fleets: Vec<Fleet>,
+    pub(crate) plays: Plays,
+    hosts: Vec<Host>,
+    by_name: HashMap<String, usize>,
+    errors: Diagnostics,
+    /// The directories of playbooks that have `group_vars` or `host_vars`.
+    pub(crate) play_directories: Vec<String>,
+    /// The names that a task of any play may set, or that a group has which only a task makes.
+    pub(crate) set_names: HashSet<Key>,
+    pub(crate) has_plugins: bool,
+    /// The files that lookups have read so far.
+    pub(crate) looked_up: Mutex<BTreeSet<String>>,
+}
+
+/// One inventory, with the plays that its hosts have.
+pub(crate) struct Fleet {
+    pub name: String,
+    pub sources: Vec<String>,
+    pub inventory: Inventory,
+    /// The position of its first host among those of the project.
+    pub first_host: usize,
+    /// The hosts from this position on stand in for groups.
+    pub real_hosts: usize,
+    /// For each play. `None` if only a run can tell.
+    pub hosts_of_plays: Vec<Option<Vec<usize>>>,
+    /// The value of `groups`.
+    pub groups: OnceLock<Value>,
+    /// The levels of some groups, with those in one of the play directories.
+    pub segments: Mutex<HashMap<(Vec<GroupId>, Option<usize>), Arc<Segment>>>,
+}
+
+/// A host of an inventory, or a stand-in for the hosts of a group.
+#[non_exhaustive]
+pub struct Host {
+    /// With several inventories, it starts with that of its own, as in `live:web1`.
+    pub name: String,
+    /// The name of its inventory.
+    pub inventory: String,
+    /// The value of `group_names`.
+    pub groups: Vec<String>,
+    /// Its name for `--limit`.
+    pub limit: String,
+    /// Whether it stands in for the unknown hosts of a group.
+    pub is_stand_in: bool,
+    pub(crate) fleet: usize,
+    /// Its position in that inventory.
+    pub(crate) id: usize,
+    pub(crate) plays: Vec<usize>,
+    /// Its levels without a playbook, and then with each of the play directories.
+    pub(crate) segments: Vec<OnceLock<[Arc<Segment>; 2]>>,
+}
+
+impl Layout {
+    /// Leaves all but the directory to a guess.
+    pub fn new(directory: &str) -> Self {
+        Self { directory: path::clean(directory), ..Self::default() }
+    }
+}
+
+impl Project {
+    /// Reads the inventories, the playbooks and the roles. Variables are read when a host needs them.
+    pub fn read(files: Arc<dyn Files>, sources: Arc<SourceMap>, layout: &Layout) -> Self {
+        let store = Store::new(files, sources);
+        let directory = &layout.directory;
+        let mut errors = Diagnostics::new();
+        let config = Config::read(&store, directory).unwrap_or_else(|broken| {
+            errors = broken;
+            Config::default()
+        });
+        let layers = Layers::new(store, config.merges_maps);
+        let candidates = Candidates::new(&layers.store, directory, &config.roles_path);
+        let playbooks = match &layout.playbooks {
+            Some(globs) => matches_of(globs, &layers.store, &mut errors),
+            None => candidates.playbooks(),
+        };
+        let inventories = inventories_of(layout, &config, &candidates, &layers.store);
+        let plays = plays::read(&layers, &config, directory, &playbooks);
+
+        let mut project = Self {
+            directory: directory.clone(),
+            config,
+            layers,
+            fleets: Vec::new(),
+            plays,
+            hosts: Vec::new(),
+            by_name: HashMap::new(),
+            errors,
+            play_directories: Vec::new(),
+            set_names: HashSet::new(),
+            has_plugins: false,
+            looked_up: Mutex::default(),
+        };
+        project.survey_directories();
+        let has_several = inventories.len() > 1;
+        for (name, sources) in inventories {
+            match Inventory::read(&project.layers.store, &project.config, &project.layers.templates, &sources) {
+                Ok(inventory) => project.add_fleet(name, sources, inventory, has_several),
+                Err(errors) => project.errors.extend(errors),
+            }
+        }
+        project.collect_set_names();
+        project
+    }
+
+    /// The hosts of all inventories.
+    pub fn hosts(&self) -> &[Host] {
+        &self.hosts
+    }
+
+    /// Returns the position of the host with this [name](Host::name).
+    pub fn host(&self, name: &str) -> Option<usize> {
+        self.by_name.get(name).copied()
+    }
+
+    /// The errors in `ansible.cfg` and in inventories. With any, hosts may be missing.
+    pub const fn errors(&self) -> &Diagnostics {
+        &self.errors
+    }
+
+    /// Returns a layout that names the inventories which were read.
+    pub fn layout(&self) -> Layout {
+        let inventories = self.fleets.iter().map(|fleet| (fleet.name.clone(), fleet.sources.clone()));
+        Layout { inventories: inventories.collect(), ..Layout::new(&self.directory) }
+    }
+
+    /// Lists the sources of a host's inventory, unless `ansible.cfg` names them.
+    pub fn sources_of(&self, host: usize) -> &[String] {
+        let sources = &self.fleets[self.hosts[host].fleet].sources;
+        if *sources == self.config.inventory { &[] } else { sources }
+    }
+
+    /// Returns the playbook to run for a scope.
+    pub fn playbook_of(&self, scope: ScopeId) -> &str {
+        &self.plays.all[scope.play].playbook
+    }
+
+    /// Returns the role of a scope, unless it is that of a play's own tasks.
+    pub fn role_of(&self, id: ScopeId) -> Option<&str> {
+        self.plays.all[id.play].scopes[id.scope].role.as_deref()
+    }
+
+    /// Describes a scope, as in "role proxy, in web.yml".
+    pub fn describe(&self, id: ScopeId, with_line: bool) -> String {
+        let play = &self.plays.all[id.play];
+        let place = if with_line {
+            format!("{}:{}", play.file, play.scopes[id.scope].line)
+        } else {
+            play.playbook.clone()
+        };
+        match self.role_of(id) {
+            Some(role) => format!("role {role}, in {place}"),
+            None => place,
+        }
+    }
+
+    /// Says what Strata could not read, and what it assumes instead. It covers the variables that were read so far.
+    pub fn notes(&self) -> Diagnostics {
+        let mut notes = self.config.warnings.clone();
+        let mut note = |items: Vec<&str>, what: &str, assumption: &str| {
+            if !items.is_empty() {
+                let message = format!("{what} {}; {assumption}", strata_diagnostics::first_of(items));
+                notes.push(Diagnostic::info("ansible-unread", message));
+            }
+        };
+        let unread: BTreeSet<_> = self.fleets.iter().flat_map(|fleet| &fleet.inventory.unread).collect();
+        note(unread.iter().map(|it| it.as_str()).collect(), "cannot run", "groups stand in for the hosts");
+        let layers = self.layers.files();
+        let encrypted = layers.iter().filter(|layer| layer.is_encrypted).map(|layer| layer.file.as_str());
+        note(encrypted.collect(), "cannot decrypt", "Strata assumes that this replaces no plain value");
+        let absent: BTreeSet<_> = self.plays.all.iter().flat_map(|play| &play.effects.absent_roles).collect();
+        note(absent.iter().map(|it| it.as_str()).collect(), "cannot find the roles", "Strata assumes that their `vars` replace no value");
+        notes
+    }
+
+    pub(crate) fn fleet_of(&self, host: &Host) -> &Fleet {
+        &self.fleets[host.fleet]
+    }
+
+    /// Returns the position of a play's directory among those with variables.
+    pub(crate) fn directory_of(&self, play: &Play) -> Option<usize> {
+        self.play_directories.iter().position(|directory| directory == path::parent(&play.file))
+    }
+
+    /// Whether a task may make a group with this name.
+    pub(crate) fn may_make_group(&self, name: &str) -> bool {
+        let mut patterns = self.plays.all.iter().flat_map(|play| &play.effects.new_groups);
+        patterns.any(|pattern| fits(pattern, name))
+    }
+
+    /// Lists the directories that have the `group_vars` and `host_vars` of an inventory.
+    pub(crate) fn variable_directories<'p>(&'p self, inventory: &'p Inventory) -> BTreeSet<&'p String> {
+        inventory.directories.iter().chain(&self.play_directories).collect()
+    }
+
+    /// Lists the groups or the hosts that have an entry in `group_vars` or `host_vars`.
+    pub(crate) fn names_in(&self, directory: &str) -> BTreeSet<String> {
+        let mut names = BTreeSet::new();
+        for entry in self.layers.store.files.list(directory, Entries::All).ok().flatten().unwrap_or_default() {
+            let stem = [".yml", ".yaml", ".json"].iter().find_map(|end| entry.strip_suffix(end));
+            let is_other = stem.is_none() && entry.rsplit_once('.').is_some_and(|(_, end)| OTHER_FILES.contains(&end));
+            if !entry.starts_with('.') && !entry.ends_with('~') && !is_other && entry != "README" {
+                names.insert(stem.unwrap_or(&entry).to_owned());
+            }
+        }
+        names
+    }
+
+    fn survey_directories(&mut self) {
+        let store = &self.layers.store;
+        let has_any = |directory: &str, folders: &[&str]| folders.iter().any(|folder| store.is_directory(&path::join(directory, folder)));
+        let mut directories = BTreeSet::from([self.directory.as_str()]);
+        directories.extend(self.plays.all.iter().map(|play| path::parent(&play.file)));
+        for directory in &directories {
+            if has_any(directory, &["group_vars", "host_vars"]) {
+                self.play_directories.push((*directory).to_owned());
+            }
+        }
+        let scopes = self.plays.all.iter().flat_map(|play| &play.scopes);
+        directories.extend(scopes.filter_map(|scope| scope.directories.first()).map(String::as_str));
+        // An absent role may bring plug-ins too.
+        self.has_plugins = !self.config.plugins_path.is_empty()
+            || self.plays.all.iter().any(|play| !play.effects.absent_roles.is_empty())
+            || directories.iter().any(|directory| has_any(directory, &PLUGIN_FOLDERS));
+    }
+
+    fn add_fleet(&mut self, name: String, sources: Vec<String>, mut inventory: Inventory, has_several: bool) {
+        let real_hosts = inventory.hosts.len();
+        let is_dynamic = !inventory.unread.is_empty() || sources.is_empty();
+        if is_dynamic {
+            inventory.add_stand_ins(&self.groups_without_hosts(&inventory));
+        }
+        let mut fleet = Fleet {
+            name,
+            sources,
+            inventory,
+            first_host: self.hosts.len(),
+            real_hosts,
+            hosts_of_plays: Vec::new(),
+            groups: OnceLock::new(),
+            segments: Mutex::default(),
+        };
+        for (id, host) in fleet.inventory.hosts.iter().enumerate() {
+            let mut groups: Vec<_> = host.groups.iter().map(|group| fleet.inventory.groups[*group].name.clone()).collect();
+            groups.sort();
+            let is_stand_in = id >= real_hosts;
+            let name = if has_several { format!("{}:{}", fleet.name, host.name) } else { host.name.clone() };
+            self.by_name.insert(name.clone(), self.hosts.len());
+            self.hosts.push(Host {
+                name,
+                inventory: fleet.name.clone(),
+                groups,
+                limit: host.name.strip_prefix("group=").filter(|_| is_stand_in).unwrap_or(&host.name).to_owned(),
+                is_stand_in,
+                fleet: self.fleets.len(),
+                id,
+                plays: Vec::new(),
+                segments: (0..=self.play_directories.len()).map(|_| OnceLock::new()).collect(),
+            });
+        }
+        for (position, play) in self.plays.all.iter().enumerate() {
+            let hosts = self.hosts_of(play, &fleet, is_dynamic);
+            for id in hosts.iter().flatten() {
+                self.hosts[fleet.first_host + id].plays.push(position);
+            }
+            fleet.hosts_of_plays.push(hosts);
+        }
+        self.fleets.push(fleet);
+    }
+
+    /// Returns `None` if only a run can tell.
+    fn hosts_of(&self, play: &Play, fleet: &Fleet, is_dynamic: bool) -> Option<Vec<usize>> {
+        let pattern = pattern_of(self, fleet, play)?;
+        let hosts = fleet.inventory.matching(&pattern).ok()?;
+        for term in terms_of(&pattern) {
+            let name = term.trim_start_matches(['&', '!']);
+            let is_known = fleet.inventory.group(name).is_some() || fleet.inventory.host(name).is_some();
+            if !is_known && self.may_make_group(name) {
+                return None;
+            }
+        }
+        let is_local = terms_of(&pattern).iter().any(|term| ["localhost", "127.0.0.1"].contains(&term.as_str()));
+        if hosts.is_empty() && (is_dynamic || is_local) { None } else { Some(hosts) }
+    }
+
+    /// Lists the groups that have variables or plays, but no known host.
+    fn groups_without_hosts(&self, inventory: &Inventory) -> Vec<String> {
+        let mut names = BTreeSet::new();
+        for directory in self.variable_directories(inventory) {
+            names.extend(self.names_in(&path::join(directory, "group_vars")));
+        }
+        for play in &self.plays.all {
+            for pattern in plays::members(Some(&play.pattern)) {
+                let terms = pattern.as_str().map(terms_of).unwrap_or_default();
+                let is_name = |term: &String| term.chars().all(|c| c.is_alphanumeric() || "_-".contains(c));
+                names.extend(terms.into_iter().filter(is_name));
+            }
+        }
+        names.extend(inventory.groups.iter().filter(|group| !group.variables.is_empty()).map(|group| group.name.clone()));
+        names.retain(|name| match inventory.group(name) {
+            Some(group) => inventory.groups[group].hosts.is_empty(),
+            None => inventory.host(name).is_none() && name != "localhost",
+        });
+        names.insert("all".to_owned());
+        names.into_iter().collect()
+    }
+
+    /// The variables of a group from `group_by` may replace those of any host.
+    fn collect_set_names(&mut self) {
+        let mut of_groups = HashSet::new();
+        for fleet in &self.fleets {
+            for directory in self.variable_directories(&fleet.inventory) {
+                let folder = path::join(directory, "group_vars");
+                for name in self.names_in(&folder) {
+                    if fleet.inventory.group(&name).is_none() && self.may_make_group(&name) {
+                        let layers = self.layers.named(&folder, &name);
+                        of_groups.extend(layers.iter().flat_map(|layer| &layer.values).map(|entry| entry.key));
+                    }
+                }
+            }
+        }
+        for play in &mut self.plays.all {
+            play.effects.set_names.extend(&of_groups);
+            self.set_names.extend(&play.effects.set_names);
+        }
+    }
+}
+
+/// The extensions of files that people keep beside variables.
+const OTHER_FILES: [&str; 8] = ["bak", "dist", "example", "j2", "md", "orig", "sample", "txt"];
+
+fn matches_of(globs: &[String], store: &Store, errors: &mut Diagnostics) -> Vec<String> {
+    let mut files = Vec::new();
+    for glob in globs {
+        match store.files.glob(glob) {
+            Ok(found) => files.extend(found.iter().map(|file| path::clean(file))),
+            Err(error) => errors.push(Diagnostic::error("io", format!("cannot list `{glob}`: {}", error.message))),
+        }
+    }
+    files
+}
+
+/// Returns at least one inventory, which may have no source.
+fn inventories_of(layout: &Layout, config: &Config, candidates: &Candidates<'_>, store: &Store) -> Vec<(String, Vec<String>)> {
+    if !layout.inventories.is_empty() {
+        return layout.inventories.clone();
+    }
+    let mut inventories = Vec::new();
+    // A source that git ignores is missing from a clone.
+    let mut named = config.inventory.clone();
+    named.retain(|source| store.files.exists(source));
+    if let Some(first) = named.first() {
+        inventories.push((name_of(first, &layout.directory), named.clone()));
+    }
+    for (mut name, sources) in candidates.inventories(&named) {
+        if inventories.iter().any(|(other, _)| *other == name) {
+            let first = &sources[0];
+            let inside = first.strip_prefix(&layout.directory).filter(|_| is_inside(first, &layout.directory));
+            inside.unwrap_or(first).trim_start_matches('/').clone_into(&mut name);
+        }
+        inventories.push((name, sources));
+    }
+    if inventories.is_empty() {
+        inventories.push(("inventory".to_owned(), Vec::new()));
+    }
+    inventories
+}

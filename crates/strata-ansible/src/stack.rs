@@ -1,0 +1,307 @@
+//! [`Stack`]: all variables that one host sees in one scope, as Jinja asks for them.
+
+use std::cell::RefCell;
+use std::sync::{Arc, PoisonError};
+
+use hashbrown::HashMap;
+use strata_files::path;
+use strata_value::{Key, Map, Value};
+
+use crate::discover::text_of;
+use crate::jinja::{Binding, Evaluator, Variables, is_template};
+use crate::layers::{Definition, Level, Rank, Segment};
+use crate::plays::{Condition, Play, Scope, members};
+use crate::project::{Fleet, Host, Project};
+
+/// The variables that Ansible defines from the inventory and the play.
+pub(crate) const MAGIC: [&str; 5] =
+    ["ansible_play_hosts_all", "group_names", "groups", "inventory_hostname", "inventory_hostname_short"];
+
+/// The variables that depend on the run, or on the machine that it starts from.
+const OF_RUN: &str = "discovered_interpreter_python environment gather_subset inventory_dir inventory_file item \
+    module_setup play_hosts playbook_dir role_name role_names role_path role_uuid";
+
+/// The starts of the names of facts, and of those that modules add to them.
+const OF_FACTS: [&str; 4] = ["ansible_", "facter_", "getent_", "ohai_"];
+
+#[derive(Clone)]
+pub(crate) struct Stack<'p> {
+    pub project: &'p Project,
+    fleet: &'p Fleet,
+    /// `None` for the pattern of a play.
+    host: Option<&'p Host>,
+    /// The position of the play.
+    play: Option<usize>,
+    /// See [`Project::segments_of`].
+    directory: Option<usize>,
+    /// Weakest first.
+    pub segments: Vec<Arc<Segment>>,
+    /// The parameters of a role, which beat the names that tasks set.
+    parameters: Option<&'p Segment>,
+    /// Something that may define any further name.
+    pub unseen_source: Option<String>,
+    /// Whether it is for a task, whose own `vars` it lacks.
+    is_of_task: bool,
+    /// For each reason that it has given, the variable, and whether that simply has no definition here.
+    causes: RefCell<HashMap<String, (String, bool)>>,
+}
+
+impl<'p> Stack<'p> {
+    /// Returns the variables of a host outside of any play.
+    pub(crate) fn of_host(project: &'p Project, host: &'p Host, directory: Option<usize>) -> Self {
+        let mut stack = Self { host: Some(host), directory, ..Self::empty(project, project.fleet_of(host)) };
+        stack.add(0, project.segments_of(host, directory));
+        if host.is_stand_in {
+            stack.unseen_source = Some("the real inventory".to_owned());
+        }
+        stack
+    }
+
+    /// Returns the variables of a host in the tasks of a play.
+    pub(crate) fn of_play(project: &'p Project, host: &'p Host, position: usize) -> Self {
+        let play = &project.plays.all[position];
+        let mut stack = Self { play: Some(position), ..Self::of_host(project, host, project.directory_of(play)) };
+        stack.add_play(play);
+        stack
+    }
+
+    /// Returns the variables in one scope of its play.
+    pub(crate) fn within(&self, scope: &'p Scope) -> Self {
+        let mut stack = Self { parameters: Some(&scope.parameters), ..self.clone() };
+        stack.add(1, std::slice::from_ref(&scope.defaults));
+        stack.add(stack.segments.len(), &[Arc::clone(&scope.variables), Arc::clone(&scope.parameters)]);
+        stack
+    }
+
+    /// Returns the variable that wins for a name.
+    pub(crate) fn definition(&self, name: Key) -> Option<Arc<Definition>> {
+        let layers = &self.project.layers;
+        let mut definitions = self.segments.iter().filter_map(|segment| segment.get(name));
+        if !layers.merges_maps {
+            return definitions.next_back().cloned();
+        }
+        let weakest = Arc::clone(definitions.next()?);
+        Some(definitions.fold(weakest, |below, above| layers.joined(&below, above)))
+    }
+
+    pub(crate) const fn is_in_play(&self) -> bool {
+        self.play.is_some()
+    }
+
+    /// Whether a task may replace the value of a name.
+    pub(crate) fn may_be_set(&self, name: Key) -> bool {
+        let Some(position) = self.play else { return false };
+        let effects = &self.project.plays.all[position].effects;
+        let is_parameter = self.parameters.is_some_and(|parameters| parameters.get(name).is_some());
+        effects.set_names.contains(&name) && !is_parameter || self.is_of_task && effects.local_names.contains(&name)
+    }
+
+    /// Returns the variable behind the reason for an unknown value, and whether it simply has no definition here.
+    pub(crate) fn cause_of(&self, reason: &str) -> Option<(String, bool)> {
+        self.causes.borrow().get(reason).cloned()
+    }
+
+    /// Evaluates an argument of a task in a scope of its play.
+    pub(crate) fn argument(&self, scope: &'p Scope, written: &Value) -> Option<Value> {
+        let stack = Self { is_of_task: true, ..self.within(scope) };
+        Evaluator::new(&stack, &self.project.layers.templates).evaluate(written).ok()
+    }
+
+    /// Whether one of some conditions is certainly false. `scope` is that of the task which has inherited them.
+    pub(crate) fn rules_out(&self, conditions: &[Condition], scope: usize) -> bool {
+        let Some(position) = self.play else { return false };
+        let scopes = &self.project.plays.all[position].scopes;
+        conditions.iter().any(|Condition { expression, scope: own }| {
+            let Some(text) = expression.as_str() else { return expression.as_bool() == Some(false) };
+            let stack = Self { is_of_task: true, ..self.within(&scopes[own.unwrap_or(scope)]) };
+            let evaluator = Evaluator::new(&stack, &self.project.layers.templates);
+            !is_template(text) && evaluator.expression(text, expression.origin()) == Ok(Value::bool(false))
+        })
+    }
+
+    fn empty(project: &'p Project, fleet: &'p Fleet) -> Self {
+        Self {
+            project,
+            fleet,
+            host: None,
+            play: None,
+            directory: None,
+            segments: Vec::new(),
+            parameters: None,
+            unseen_source: None,
+            is_of_task: false,
+            causes: RefCell::default(),
+        }
+    }
+
+    fn add(&mut self, position: usize, segments: &[Arc<Segment>]) {
+        if segments.iter().any(|segment| segment.has_encrypted_file) {
+            self.unseen_source.get_or_insert_with(|| "an encrypted file".to_owned());
+        }
+        self.segments.splice(position..position, segments.iter().cloned());
+    }
+
+    fn add_play(&mut self, play: &Play) {
+        self.add(0, std::slice::from_ref(&play.defaults));
+        self.add(self.segments.len(), std::slice::from_ref(&play.variables));
+        for alternatives in &play.variable_files {
+            self.add_variable_file(play, alternatives);
+        }
+        self.add(self.segments.len(), std::slice::from_ref(&play.exports));
+        self.unseen_source = self.unseen_source.take().or_else(|| play.effects.unseen_source.clone());
+    }
+
+    /// Adds the first of some files that exists. Their names see only the variables so far.
+    fn add_variable_file(&mut self, play: &Play, alternatives: &[Value]) {
+        let layers = &self.project.layers;
+        let directory = path::parent(&play.file);
+        for written in alternatives {
+            let text = written.as_str().unwrap_or_default().replace("{{ playbook_dir }}/", "");
+            let name = Evaluator::new(self, &layers.templates).evaluate(&Value::string(text));
+            let Some(name) = name.as_ref().ok().and_then(Value::as_str) else { break };
+            let places = [path::join(directory, "vars"), directory.to_owned()];
+            if !path::is_absolute(name)
+                && let Some(layer) = places.iter().find_map(|place| layers.of_file(&path::join(place, name)))
+            {
+                let level = Level::new(Rank::PlayFile, &format!("play in {}", play.file).into(), layer);
+                return self.add(self.segments.len(), &[layers.segment(vec![level])]);
+            }
+        }
+        self.unseen_source.get_or_insert_with(|| format!("the `vars_files` of {}", play.file));
+    }
+
+    fn unknown(&self, name: &str, why: &str, is_missing: bool) -> Binding {
+        let reason = format!("`{name}` {why}");
+        self.causes.borrow_mut().insert(reason.clone(), (name.to_owned(), is_missing));
+        Binding::Unknown(reason)
+    }
+
+    fn magic(&self, name: &str) -> Option<Value> {
+        let inventory = &self.fleet.inventory;
+        let names_of = |ids: &[usize]| Value::list(ids.iter().map(|id| Value::string(&inventory.hosts[*id].name)).collect::<Vec<_>>());
+        let is_static = self.fleet.real_hosts == inventory.hosts.len();
+        let host = self.host.filter(|host| !host.is_stand_in);
+        Some(match name {
+            "groups" if is_static => {
+                let groups = inventory.groups.iter().map(|group| (Key::new(&group.name), names_of(&group.hosts)));
+                self.fleet.groups.get_or_init(|| Value::map(groups.collect::<Map>())).clone()
+            }
+            "ansible_play_hosts_all" if is_static => names_of(self.fleet.hosts_of_plays.get(self.play?)?.as_ref()?),
+            "group_names" => Value::list(host?.groups.iter().map(Value::string).collect::<Vec<_>>()),
+            "inventory_hostname" => Value::string(&host?.limit),
+            "inventory_hostname_short" => {
+                let name = &host?.limit;
+                let is_address = name.parse::<std::net::IpAddr>().is_ok();
+                Value::string(if is_address { name } else { name.split('.').next()? })
+            }
+            _ => return None,
+        })
+    }
+}
+
+impl Variables for Stack<'_> {
+    fn find(&self, name: &str) -> Binding {
+        if MAGIC.contains(&name) {
+            return match self.magic(name) {
+                Some(value) => Binding::Final(value),
+                None => self.unknown(name, "depends on the run", false),
+            };
+        }
+        // A name that was never interned is in no file.
+        let key = Key::known(name);
+        if key.is_some_and(|key| self.may_be_set(key)) {
+            return self.unknown(name, "may be set by a task", false);
+        } else if let Some(definition) = key.and_then(|key| self.definition(key)) {
+            return Binding::Written(definition.entry.value.clone());
+        } else if OF_RUN.split(' ').any(|own| own == name) {
+            return self.unknown(name, "depends on the run", false);
+        } else if OF_FACTS.iter().any(|start| name.starts_with(start)) {
+            return self.unknown(name, "is a fact", false);
+        }
+        match &self.unseen_source {
+            Some(source) => self.unknown(name, &format!("may come from {source}"), true),
+            None => Binding::Undefined,
+        }
+    }
+
+    fn find_of_host(&self, host: &str, name: &str) -> Binding {
+        let Some(id) = self.fleet.inventory.host(host) else { return Binding::Undefined };
+        if self.play.is_some() && Key::known(name).is_some_and(|key| self.project.set_names.contains(&key)) {
+            return self.unknown(name, "may be set by a task", false);
+        }
+        let host = &self.project.hosts()[self.fleet.first_host + id];
+        Self::of_host(self.project, host, self.directory).find(name)
+    }
+
+    fn has_host(&self, host: &str) -> Result<bool, String> {
+        let inventory = &self.fleet.inventory;
+        if inventory.host(host).is_some() {
+            return Ok(true);
+        }
+        let is_open = self.fleet.real_hosts < inventory.hosts.len()
+            || ["localhost", "127.0.0.1"].contains(&host)
+            || self.project.plays.all.iter().any(|play| !play.effects.new_groups.is_empty());
+        if is_open { Err("only a run has all hosts".to_owned()) } else { Ok(false) }
+    }
+
+    /// The place of the task that uses a value decides, so a name must have one meaning in the whole play.
+    fn read(&self, folder: &str, name: &str) -> Result<Arc<str>, String> {
+        let project = self.project;
+        let mut directories = vec![project.directory.as_str()];
+        if let Some(position) = self.play {
+            let play = &project.plays.all[position];
+            directories = play.scopes.iter().flat_map(|scope| &scope.directories).map(String::as_str).collect();
+            directories.push(path::parent(&play.file));
+        }
+        let mut files = Vec::new();
+        for directory in directories {
+            let paths = [path::join(&path::join(directory, folder), name), path::join(directory, name)];
+            files.extend(paths.into_iter().find(|file| project.is_inside(name, file) && project.layers.store.is_file(file)));
+        }
+        files.sort();
+        files.dedup();
+        project.looked_up.lock().unwrap_or_else(PoisonError::into_inner).extend(files.iter().cloned());
+        let reason = match &files[..] {
+            [file] => match text_of(&project.layers.store, file) {
+                Some(text) if !text.starts_with("$ANSIBLE_VAULT") && !text.contains('\u{fffd}') => return Ok(text.into()),
+                _ => "a lookup reads a file that is encrypted, or is no text",
+            },
+            [] => "a lookup reads a file that the repository lacks",
+            _ => "several roles have the file of a lookup",
+        };
+        self.causes.borrow_mut().insert(reason.to_owned(), ("lookup".to_owned(), files.is_empty()));
+        Err(reason.to_owned())
+    }
+
+    fn has_plugins(&self) -> bool {
+        self.project.has_plugins
+    }
+}
+
+impl Project {
+    /// Whether the file of a lookup is below the project's directory, also after all links, and is not hidden.
+    fn is_inside(&self, name: &str, file: &str) -> bool {
+        let files = &self.layers.store.files;
+        let top = files.identity(&self.directory);
+        let identity = files.identity(file);
+        let inside = if top == "." { Some(identity.as_str()) } else { identity.strip_prefix(&format!("{top}/")) };
+        !path::is_absolute(name) && inside.is_some_and(|inside| !inside.split('/').any(|part| part.starts_with('.')))
+    }
+}
+
+/// Evaluates the `hosts` of a play. Returns `None` if only a run can tell.
+pub(crate) fn pattern_of(project: &Project, fleet: &Fleet, play: &Play) -> Option<String> {
+    let mut stack = Stack::empty(project, fleet);
+    let mut pattern = play.pattern.clone();
+    if pattern.leaves().any(|(_, leaf)| leaf.as_str().is_some_and(is_template)) {
+        stack.add_play(play);
+        // A default such as that of `target | default('web')` is the usual case.
+        stack.unseen_source = None;
+        pattern = Evaluator::new(&stack, &project.layers.templates).evaluate(&pattern).ok()?;
+    }
+    let mut terms = Vec::new();
+    for member in members(Some(&pattern)) {
+        terms.push(member.as_str()?.to_owned());
+    }
+    Some(terms.join(","))
+}

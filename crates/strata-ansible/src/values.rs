@@ -1,0 +1,382 @@
+//! [`Values`]: what each variable of one host is, in each of its plays and roles.
+//!
+//! Most variables are the same everywhere. So the scopes form a tree of *frames*: the inventory, below it the plays,
+//! and below each its roles. A frame evaluates only the names whose definition differs from that in its parent, and
+//! those that read them.
+
+use std::convert::Infallible;
+use std::hash::{BuildHasher as _, BuildHasherDefault, DefaultHasher};
+use std::sync::Arc;
+
+use hashbrown::{HashMap, HashSet};
+use strata_diagnostics::Diagnostics;
+use strata_files::path;
+use strata_value::{Key, Origin, Path, Value};
+
+use crate::jinja::{Binding, Evaluator, Failure, Variables as _, is_template};
+use crate::layers::Level;
+use crate::plays::ScopeId;
+use crate::project::{Host, Project};
+use crate::stack::{MAGIC, Stack};
+use crate::tagged;
+
+/// Chooses among the plays and the roles of a host. The default is all of them.
+#[derive(Clone, Debug, Default)]
+#[non_exhaustive]
+pub struct Selection {
+    /// A playbook, perhaps followed by `:` and the line of a play or a role. `none` leaves only the inventory.
+    pub play: Option<String>,
+    /// The name of a role. Without one, a chosen play stands for its own tasks.
+    pub role: Option<String>,
+}
+
+/// The variables of one host.
+#[derive(Default)]
+#[non_exhaustive]
+pub struct Values {
+    /// The levels of all its scopes, weakest first.
+    pub levels: Vec<Level>,
+    /// The names of its variables, in alphabetical order.
+    pub keys: Vec<Key>,
+    pub(crate) host: usize,
+    pub(crate) frames: Vec<Frame>,
+    /// For each name, the frames that have evaluated it, in ascending order.
+    records: HashMap<Key, Vec<(usize, Answer)>>,
+}
+
+pub(crate) struct Frame {
+    /// `None` for the inventory.
+    pub scope: Option<ScopeId>,
+    parent: Option<usize>,
+    /// Whether the host runs anything there.
+    pub is_used: bool,
+}
+
+/// A value in one scope.
+#[derive(Clone, Debug)]
+#[non_exhaustive]
+pub struct Answer {
+    /// A string with a flaw stays as it is written.
+    pub value: Value,
+    /// The parts of the value that are not known.
+    pub flaws: Vec<Flaw>,
+    /// Where the name of the variable that wins is written.
+    pub definition: Origin,
+}
+
+/// A part of a value that Strata does not know, or for which Ansible fails.
+#[derive(Clone, Debug)]
+#[non_exhaustive]
+pub struct Flaw {
+    /// The way to it in the value.
+    pub path: Path,
+    /// Where it is written, or where the error is.
+    pub origin: Origin,
+    /// A sentence that quotes no value.
+    pub reason: String,
+    /// A name for what it depends on, such as that of a fact.
+    pub cause: String,
+    /// Whether Ansible fails for it in any run.
+    pub is_error: bool,
+    /// Whether it needs a variable or a file that is missing in this scope.
+    pub(crate) is_incomplete: bool,
+    /// For a value of Vault, a number that changes with its text.
+    pub(crate) cipher: u64,
+}
+
+/// One of the different values that a variable has for a host.
+#[non_exhaustive]
+pub struct Variant {
+    /// The value.
+    pub answer: Answer,
+    /// If there are several variants, the scopes that have this one.
+    pub scopes: Vec<ScopeId>,
+}
+
+impl Answer {
+    /// Whether both have the same value, with the same unknown parts.
+    pub fn is_like(&self, other: &Self) -> bool {
+        let is_alike = |(a, b): (&Flaw, &Flaw)| a.path == b.path && a.is_error == b.is_error && a.cipher == b.cipher;
+        self.value == other.value && self.flaws.len() == other.flaws.len() && self.flaws.iter().zip(&other.flaws).all(is_alike)
+    }
+}
+
+impl Values {
+    /// Lists the different values of a variable. Usually there is one, or none.
+    ///
+    /// A scope in which the value lacks a variable does not count if another scope has all that it needs.
+    pub fn variants(&self, key: Key) -> Vec<Variant> {
+        let Some(records) = self.records.get(&key) else { return Vec::new() };
+        let first = &records[0].1;
+        if records[1..].iter().all(|(_, answer)| answer.definition == first.definition && answer.is_like(first)) {
+            return vec![Variant { answer: first.clone(), scopes: Vec::new() }];
+        }
+        let mut variants: Vec<Variant> = Vec::new();
+        for (scope, answer) in self.answers(key) {
+            let Some(answer) = answer else { continue };
+            match variants.iter_mut().find(|variant| variant.answer.is_like(answer)) {
+                Some(variant) => variant.scopes.extend(scope),
+                None => variants.push(Variant { answer: answer.clone(), scopes: Vec::from_iter(scope) }),
+            }
+        }
+        let is_complete = |variant: &Variant| variant.answer.flaws.iter().all(|flaw| !flaw.is_incomplete);
+        if variants.iter().any(is_complete) {
+            variants.retain(is_complete);
+        }
+        variants
+    }
+
+    /// Lists the definitions of a variable that win in some scope.
+    pub fn winners(&self, key: Key) -> Vec<Origin> {
+        self.answers(key).filter_map(|(_, answer)| Some(answer?.definition)).collect()
+    }
+
+    /// Lists the scopes in which the host runs anything.
+    pub fn scopes(&self) -> impl Iterator<Item = ScopeId> {
+        self.frames.iter().filter(|frame| frame.is_used).filter_map(|frame| frame.scope)
+    }
+
+    /// Returns a variable in each scope in which the host runs anything.
+    pub(crate) fn answers(&self, key: Key) -> impl Iterator<Item = (Option<ScopeId>, Option<&Answer>)> {
+        let records = self.records.get(&key).map_or(&[][..], Vec::as_slice);
+        let used = self.frames.iter().enumerate().filter(|(_, frame)| frame.is_used);
+        used.map(move |(position, frame)| {
+            let mut line = std::iter::successors(Some(position), |at| self.frames[*at].parent);
+            let found = line.find_map(|at| records.binary_search_by_key(&at, |record| record.0).ok());
+            (frame.scope, found.map(|at| &records[at].1))
+        })
+    }
+
+    /// Whether each frame that has evaluated a name has the same result on both sides.
+    pub(crate) fn has_same_records(&self, other: &Self, key: Key) -> bool {
+        let (Some(own), Some(others)) = (self.records.get(&key), other.records.get(&key)) else { return false };
+        own.iter().chain(others).all(|(_, answer)| answer.is_like(&own[0].1))
+    }
+
+    fn add_frame(&mut self, frame: Frame, stack: &Stack<'_>, names: &[Key]) -> usize {
+        let position = self.frames.len();
+        self.frames.push(frame);
+        let evaluator = Evaluator::new(stack, &stack.project.layers.templates);
+        for name in names {
+            if let Some(answer) = answer_of(*name, stack, &evaluator) {
+                self.records.entry(*name).or_default().push((position, answer));
+            }
+        }
+        position
+    }
+}
+
+impl Project {
+    /// Evaluates all variables of the host at a position. It fails if a file that the host always loads is broken.
+    pub fn values(&self, position: usize, selection: &Selection) -> Result<Values, Diagnostics> {
+        let host = &self.hosts()[position];
+        let mut values = Values { host: position, ..Values::default() };
+        let mut segments = Vec::new();
+        // For each play directory, the frame of the inventory and its variables.
+        let mut roots: Vec<(Option<usize>, usize, Stack<'_>)> = Vec::new();
+        for (play, stack, used) in self.chosen_plays(host, selection) {
+            let directory = self.directory_of(&self.plays.all[play]);
+            let root = roots.iter().position(|root| root.0 == directory).unwrap_or_else(|| {
+                let stack = Stack::of_host(self, host, directory);
+                let frame = Frame { scope: None, parent: None, is_used: false };
+                roots.push((directory, values.add_frame(frame, &stack, &all_names(&stack)), stack));
+                roots.len() - 1
+            });
+            let (_, root, of_inventory) = &roots[root];
+            let frame = Frame { scope: Some(ScopeId { play, scope: 0 }), parent: Some(*root), is_used: used[0] == 0 };
+            let of_play = values.add_frame(frame, &stack, &names_that_differ(&stack, of_inventory));
+            for scope in used.into_iter().filter(|scope| *scope > 0) {
+                let own = &self.plays.all[play].scopes[scope];
+                let inner = stack.within(own);
+                let frame = Frame { scope: Some(ScopeId { play, scope }), parent: Some(of_play), is_used: true };
+                values.add_frame(frame, &inner, &names_that_differ(&inner, &stack));
+                segments.extend(own.segments().map(Arc::clone));
+            }
+            segments.extend(stack.segments);
+        }
+        let is_inventory = selection.play.as_deref() == Some("none");
+        if values.frames.is_empty() && (is_inventory || selection.play.is_none() && selection.role.is_none()) {
+            let home = self.play_directories.iter().position(|directory| *directory == self.directory);
+            let stack = Stack::of_host(self, host, home.filter(|_| !is_inventory));
+            values.add_frame(Frame { scope: None, parent: None, is_used: true }, &stack, &all_names(&stack));
+            segments.extend(stack.segments);
+        }
+
+        let mut seen = HashSet::new();
+        segments.retain(|segment| seen.insert(Arc::as_ptr(segment)));
+        let mut seen = HashSet::new();
+        let levels = segments.iter().flat_map(|segment| &segment.levels);
+        values.levels = levels.filter(|level| seen.insert((level.rank, Arc::as_ptr(&level.layer)))).cloned().collect();
+        values.levels.sort_by_key(|level| level.rank);
+        values.keys = values.records.keys().copied().collect();
+        values.keys.sort_by(|a, b| a.cmp_text(*b));
+
+        // The errors of a role are those of its plays.
+        let mut errors = Diagnostics::new();
+        for level in values.levels.iter().filter(|level| !self.plays.errors.contains_key(&level.layer.file)) {
+            errors.extend(level.layer.errors.clone());
+        }
+        if errors.has_errors() { Err(errors) } else { Ok(values) }
+    }
+
+    /// Returns a variable that Ansible defines itself, such as `group_names`, for the last scope of a host.
+    pub fn magic(&self, values: &Values, name: &str) -> Option<Value> {
+        let host = &self.hosts()[values.host];
+        let stack = match values.scopes().last() {
+            _ if !MAGIC.contains(&name) => return None,
+            Some(scope) => Stack::of_play(self, host, scope.play),
+            None => Stack::of_host(self, host, None),
+        };
+        if let Binding::Final(value) = stack.find(name) { Some(value) } else { None }
+    }
+
+    /// Whether a selection names any play or role.
+    pub fn has_scope(&self, selection: &Selection) -> bool {
+        let has_scope = |play| !self.chosen_scopes(play, selection).is_empty();
+        selection.play.as_deref() == Some("none") || (0..self.plays.all.len()).any(has_scope)
+    }
+
+    /// Lists the plays in which a host runs anything, each with its variables and its scopes.
+    fn chosen_plays<'p>(&'p self, host: &'p Host, selection: &Selection) -> Vec<(usize, Stack<'p>, Vec<usize>)> {
+        let mut plays = Vec::new();
+        for &position in &host.plays {
+            let mut scopes = self.chosen_scopes(position, selection);
+            if scopes.is_empty() {
+                continue;
+            }
+            let stack = Stack::of_play(self, host, position);
+            scopes.retain(|scope| !stack.rules_out(&self.plays.all[position].scopes[*scope].conditions, *scope));
+            if !scopes.is_empty() {
+                plays.push((position, stack, scopes));
+            }
+        }
+        plays
+    }
+
+    fn chosen_scopes(&self, position: usize, selection: &Selection) -> Vec<usize> {
+        let play = &self.plays.all[position];
+        let mut line = None;
+        if let Some(mut playbook) = selection.play.as_deref() {
+            if let Some((file, number)) = playbook.rsplit_once(':').filter(|(_, number)| number.parse::<usize>().is_ok()) {
+                playbook = file;
+                line = number.parse::<usize>().ok();
+            }
+            let is_meant = |file: &String| *file == path::clean(playbook) || file.ends_with(&format!("/{playbook}"));
+            if !self.plays.by_playbook.iter().any(|(file, plays)| is_meant(file) && plays.contains(&position)) {
+                return Vec::new();
+            }
+        }
+        let mut scopes = Vec::new();
+        for (at, scope) in play.scopes.iter().enumerate() {
+            let is_wanted = match (&selection.role, &selection.play) {
+                (Some(_), _) => scope.role == selection.role,
+                (None, Some(_)) => at == 0 || line.is_some_and(|line| line != play.line),
+                (None, None) => at > 0 || play.effects.has_tasks || play.scopes.len() == 1 || play.effects.unseen_source.is_some(),
+            };
+            if is_wanted && line.is_none_or(|line| line == play.line || line == scope.line) {
+                scopes.push(at);
+            }
+        }
+        scopes
+    }
+}
+
+fn all_names(stack: &Stack<'_>) -> Vec<Key> {
+    let mut seen = HashSet::new();
+    stack.segments.iter().flat_map(|segment| &segment.names).copied().filter(|name| seen.insert(*name)).collect()
+}
+
+/// Lists the names that may have another value in a stack than in its parent.
+fn names_that_differ(stack: &Stack<'_>, parent: &Stack<'_>) -> Vec<Key> {
+    let mut names = Vec::new();
+    let mut known = HashSet::new();
+    let is_own = |segment: &&Arc<_>| !parent.segments.iter().any(|other| Arc::ptr_eq(segment, other));
+    for name in stack.segments.iter().filter(is_own).flat_map(|segment| &segment.names) {
+        let is_same = match (stack.definition(*name), parent.definition(*name)) {
+            (Some(own), Some(other)) => Arc::ptr_eq(&own, &other) && stack.may_be_set(*name) == parent.may_be_set(*name),
+            _ => false,
+        };
+        if !is_same && known.insert(*name) {
+            names.push(*name);
+        }
+    }
+    let is_new_play = stack.is_in_play() != parent.is_in_play();
+    if is_new_play {
+        for name in parent.segments.iter().flat_map(|segment| &segment.names) {
+            if stack.may_be_set(*name) && known.insert(*name) {
+                names.push(*name);
+            }
+        }
+    }
+    let has_other_gaps = stack.unseen_source.is_some() != parent.unseen_source.is_some();
+    if names.is_empty() && !is_new_play && !has_other_gaps {
+        return names;
+    }
+
+    // Then those that read one of them, until there are no more.
+    let mut pending = Vec::new();
+    for name in stack.segments.iter().flat_map(|segment| &segment.computed) {
+        pending.extend(stack.definition(*name).filter(|_| !known.contains(name)));
+    }
+    let of_play = [Key::new("ansible_play_hosts_all"), Key::new("hostvars")];
+    loop {
+        let count = names.len();
+        pending.retain(|definition| {
+            let Some(reads) = &definition.reads else { return false };
+            let differs = |name: &Key| known.contains(name) || is_new_play && (stack.may_be_set(*name) || of_play.contains(name));
+            let is_affected = has_other_gaps || reads.is_open || reads.variables.iter().any(differs);
+            if is_affected && known.insert(definition.entry.key) {
+                names.push(definition.entry.key);
+            }
+            !is_affected
+        });
+        if names.len() == count {
+            return names;
+        }
+    }
+}
+
+/// Evaluates each string of a variable by itself, so that one unknown part hides no other.
+fn answer_of(name: Key, stack: &Stack<'_>, evaluator: &Evaluator<'_>) -> Option<Answer> {
+    let definition = stack.definition(name)?;
+    let written = &definition.entry.value;
+    let mut answer = Answer { value: written.clone(), flaws: Vec::new(), definition: definition.entry.key_origin };
+    if definition.reads.is_some() {
+        let Ok(value) = written.replace_leaves::<Infallible>(&mut |path, leaf| {
+            if let Some(text) = tagged::text_of(tagged::VAULT, leaf) {
+                let cipher = BuildHasherDefault::<DefaultHasher>::default().hash_one(text);
+                answer.flaws.push(Flaw { cipher, ..Flaw::new(path, leaf, "it is encrypted".to_owned(), "Vault") });
+            }
+            if !leaf.as_str().is_some_and(is_template) {
+                return Ok(tagged::as_data(leaf));
+            }
+            let result = evaluator.evaluate(leaf);
+            Ok(result.map_err(|failure| answer.flaws.push(Flaw::of(failure, path, leaf, stack))).ok())
+        });
+        answer.value = value;
+    }
+    if stack.may_be_set(name) {
+        answer.flaws.insert(0, Flaw::new(&Path::default(), written, "a task may set it".to_owned(), "tasks"));
+    }
+    Some(answer)
+}
+
+impl Flaw {
+    fn new(path: &Path, written: &Value, reason: String, cause: &str) -> Self {
+        Self { path: path.clone(), origin: written.origin(), reason, cause: cause.to_owned(), is_error: false, is_incomplete: false, cipher: 0 }
+    }
+
+    fn of(failure: Failure, path: &Path, written: &Value, stack: &Stack<'_>) -> Self {
+        match failure {
+            // `-e` may define it, so this is no error.
+            Failure::Undefined(name) => Self { is_incomplete: true, ..Self::new(path, written, format!("`{name}` is not defined"), &name) },
+            Failure::Error(message, origin) => {
+                Self { is_error: true, origin: origin.or(written.origin()), ..Self::new(path, written, message, "Jinja") }
+            }
+            Failure::Unknown(reason) => {
+                let (cause, is_incomplete) = stack.cause_of(&reason).unwrap_or_else(|| ("Jinja".to_owned(), false));
+                Self { is_incomplete, ..Self::new(path, written, reason, &cause) }
+            }
+        }
+    }
+}
