@@ -7,7 +7,7 @@ use self::maps::{NodeKind, merged_entries};
 use super::psych::SYMBOL;
 use super::scalar::Scalar;
 use super::tags::{self, Shape, Tag};
-use super::{Flavor, goccy};
+use super::{Flavor, goccy, pyyaml};
 use crate::duplicates::MapBuilder;
 use crate::limits::Budget;
 use crate::source::{ReadError, Source};
@@ -126,7 +126,8 @@ impl<'f> Builder<'f> {
             let value = tags::scalar(&tag, text, is_plain, at, self.flavor, self.source)?;
             return self.complete(value, start, anchor, NodeKind::Scalar, !is_str);
         }
-        let scalar = if is_plain {
+        // `PyYAML` rejects `=` only as a value.
+        let scalar = if is_plain && !(text == "=" && self.wants_key()) {
             Scalar::plain(text, self.flavor)
                 .map_err(|error| error.into_error(text, at, self.source))?
         } else {
@@ -186,8 +187,13 @@ impl<'f> Builder<'f> {
         self.budget.count(1, at, self.source)?;
         self.budget.depth(self.open.len() + 1, at, self.source)?;
         self.define(anchor, None);
+        let shape = if self.is_unsafe() { Shape::Unsafe } else { shape };
         self.open.push(Open { content, at, anchor, shape, nodes_before });
         Ok(())
+    }
+
+    fn is_unsafe(&self) -> bool {
+        self.open.last().is_some_and(|open| open.shape == Shape::Unsafe)
     }
 
     /// Ends the innermost collection.
@@ -221,6 +227,7 @@ impl<'f> Builder<'f> {
         node: NodeKind,
         can_merge: bool,
     ) -> Result<(), ReadError> {
+        let value = if self.is_unsafe() { pyyaml::as_unsafe(value) } else { value };
         let value = value.at(self.source.origin(at));
         if anchor != 0 {
             self.define(anchor, Some(Anchored { value: value.clone(), nodes: 1 }));
@@ -257,7 +264,10 @@ impl<'f> Builder<'f> {
                 let Some(PendingKey { key, at: key_at, can_merge }) = key.take() else {
                     return Ok(());
                 };
-                if can_merge
+                if can_merge && self.flavor == Flavor::PyYaml {
+                    // It is merged when the map ends, after any duplicate has replaced it.
+                    merged.push(entries.len()..entries.len() + 1);
+                } else if can_merge
                     && self.flavor != Flavor::Strict
                     && key == self.merge_key
                     && let Some(more) = merged_entries(&value, node, self.flavor)
@@ -274,6 +284,12 @@ impl<'f> Builder<'f> {
     }
 
     fn count_collection_key(&mut self, at: usize) -> Result<(), ReadError> {
+        if self.flavor == Flavor::PyYaml {
+            return Err(Diagnostic::error("yaml-key", "a key cannot be a list or a map")
+                .at(self.source.span(at..at), "")
+                .hint("put it in quotes if it is a string")
+                .into());
+        }
         self.collection_keys += 1;
         if self.collection_keys <= MAX_COLLECTION_KEYS {
             return Ok(());
@@ -335,11 +351,13 @@ fn non_string_key(value: &Value, at: usize, source: Source<'_>) -> ReadError {
         .into()
 }
 
-/// A symbol becomes a string key, as in Puppet.
+/// A symbol becomes a string key, as in Puppet. So does an unsafe string.
 fn key_of(value: &Value, flavor: Flavor) -> Key {
     match value.kind() {
         _ if flavor == Flavor::Goccy => goccy::key_of(value),
-        strata_value::Kind::Capsule(capsule) if capsule.type_name == SYMBOL => {
+        strata_value::Kind::Capsule(capsule)
+            if matches!(capsule.type_name, SYMBOL | pyyaml::UNSAFE) =>
+        {
             match &capsule.data {
                 strata_value::CapsuleData::Text(name) => Key::new(name),
                 strata_value::CapsuleData::Bytes(_) => Key::of(value),

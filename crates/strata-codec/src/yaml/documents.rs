@@ -25,7 +25,7 @@ pub(super) fn end(
         warnings.push(found);
     }
     let count = count(source.text(), end);
-    if flavor == Flavor::Strict && count > 1 {
+    if flavor.allows_one_document() && count > 1 {
         return Err(more_than_one(source));
     }
     Ok(count)

@@ -14,7 +14,7 @@ use crate::{Comments, Document, Limits};
 pub(super) fn options(flavor: Flavor, limits: &Limits) -> Options {
     granit_parser::options! {
         emit_unresolved_aliases: true,
-        emit_anchor_events: flavor.is_psych(),
+        emit_anchor_events: flavor.has_libyaml_errors(),
         block_scalar_eof_without_line_feed: flavor.is_libyaml(),
         max_buffered_comment_events: usize::MAX,
         flow_nesting_limit: limits.depth as usize,

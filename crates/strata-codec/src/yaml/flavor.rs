@@ -24,12 +24,25 @@ pub enum Flavor {
     /// [`Flavor::Core`], booleans follow YAML 1.1, and timestamps become RFC 3339 strings. The last
     /// duplicate key wins, merged or not.
     Cty,
+    /// `PyYAML` as used by Ansible: YAML 1.1 with libyaml's syntax. Further documents are an error.
+    /// Dates, `!vault` and the strings at or below `!unsafe` are capsules with their text, of the
+    /// types `timestamp`, `vault` and `unsafe`.
+    PyYaml,
 }
 
 impl Flavor {
     /// Whether the implementation scans with libyaml, or a port of it.
     pub(super) const fn is_libyaml(self) -> bool {
-        self.is_psych() || matches!(self, Self::Cty)
+        self.has_libyaml_errors() || matches!(self, Self::Cty)
+    }
+
+    /// Whether the reader rejects what only libyaml rejects.
+    pub(super) const fn has_libyaml_errors(self) -> bool {
+        self.is_psych() || matches!(self, Self::PyYaml)
+    }
+
+    pub(super) const fn allows_one_document(self) -> bool {
+        matches!(self, Self::Strict | Self::PyYaml)
     }
 
     pub(super) const fn is_psych(self) -> bool {

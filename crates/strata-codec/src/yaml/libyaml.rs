@@ -17,6 +17,8 @@ pub(super) const OLD_LINE_BREAKS: [char; 3] = ['\u{85}', '\u{2028}', '\u{2029}']
 pub(super) struct Rules<'f> {
     source: Source<'f>,
     is_active: bool,
+    /// The program that messages name.
+    program: &'static str,
     has_tabs: bool,
     /// How many flow collections are open.
     flow: usize,
@@ -26,9 +28,10 @@ pub(super) struct Rules<'f> {
 
 impl<'f> Rules<'f> {
     pub(super) fn new(source: Source<'f>, flavor: Flavor) -> Self {
-        let is_active = flavor.is_psych();
+        let is_active = flavor.has_libyaml_errors();
         let has_tabs = is_active && memchr::memchr(b'\t', source.text().as_bytes()).is_some();
-        Self { source, is_active, has_tabs, flow: 0, open: Vec::new() }
+        let program = if flavor == Flavor::PyYaml { "Ansible" } else { "Puppet" };
+        Self { source, is_active, program, has_tabs, flow: 0, open: Vec::new() }
     }
 
     pub(super) fn begin(&mut self, style: StructureStyle) {
@@ -45,7 +48,7 @@ impl<'f> Rules<'f> {
     fn reject(&self, at: Range, message: String, hint: impl Into<String>) -> ReadError {
         Diagnostic::error("yaml-syntax", message)
             .at(self.source.span(at), "")
-            .note("Puppet's YAML parser, libyaml, rejects this")
+            .note(format!("{}'s YAML parser, libyaml, rejects this", self.program))
             .hint(hint)
             .into()
     }

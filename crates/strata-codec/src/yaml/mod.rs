@@ -21,6 +21,7 @@ mod loose;
 mod outline;
 mod plain;
 mod psych;
+mod pyyaml;
 mod ruby_number;
 mod scalar;
 mod tags;
@@ -94,10 +95,13 @@ pub fn read_general(
 
 fn general(source: Source<'_>, flavor: Flavor, limits: &Limits) -> Result<Document, ReadError> {
     let budget = Budget::of(limits, source)?;
-    if flavor.is_psych() {
+    if flavor.has_libyaml_errors() {
         characters::check(source)?;
     }
-    events::read(source, flavor, limits, budget)
+    match events::read(source, flavor, limits, budget) {
+        Err(error) if flavor == Flavor::PyYaml => Err(pyyaml::explain_braces(error, source)),
+        result => result,
+    }
 }
 
 fn without_locations(errors: Diagnostics) -> Diagnostics {

@@ -161,10 +161,10 @@ fn is_time(text: &str) -> bool {
 }
 
 /// The input that is still to be matched.
-struct Cursor<'t>(&'t [u8]);
+pub(super) struct Cursor<'t>(pub(super) &'t [u8]);
 
 impl Cursor<'_> {
-    fn byte(&mut self, byte: u8) -> bool {
+    pub(super) fn byte(&mut self, byte: u8) -> bool {
         let found = self.0.first() == Some(&byte);
         if found {
             self.0 = &self.0[1..];
@@ -172,13 +172,13 @@ impl Cursor<'_> {
         found
     }
 
-    fn digits(&mut self, least: usize, most: usize) -> bool {
+    pub(super) fn digits(&mut self, least: usize, most: usize) -> bool {
         let count = self.0.iter().take(most).take_while(|b| b.is_ascii_digit()).count();
         self.0 = &self.0[count..];
         count >= least
     }
 
-    fn spaces(&mut self) -> usize {
+    pub(super) fn spaces(&mut self) -> usize {
         let is_space = |b: &&u8| b.is_ascii_whitespace() || **b == 0x0B;
         let count = self.0.iter().take_while(is_space).count();
         self.0 = &self.0[count..];

@@ -3,7 +3,7 @@
 use strata_diagnostics::Diagnostic;
 use strata_value::{Capsule, CapsuleData, Key, Value};
 
-use super::{Flavor, core, cty, goccy, psych};
+use super::{Flavor, core, cty, goccy, psych, pyyaml};
 use crate::number::NumberLimit;
 use crate::source::{ReadError, Source};
 
@@ -20,6 +20,8 @@ pub(super) enum Scalar<'t> {
     Symbol(&'t str),
     /// A normalized date or time.
     Time(String),
+    /// A date or time as it is written.
+    Timestamp(&'t str),
     Text(&'t str),
 }
 
@@ -32,6 +34,8 @@ pub(super) enum ScalarError {
     Number,
     NumberLimit(NumberLimit),
     NotFinite,
+    /// `PyYAML` recognizes its type but fails to construct it.
+    Python,
 }
 
 impl<'t> Scalar<'t> {
@@ -58,6 +62,7 @@ impl<'t> Scalar<'t> {
             },
             Flavor::Goccy => Ok(goccy::scalar(text)),
             Flavor::Cty => cty::scalar(text),
+            Flavor::PyYaml => pyyaml::scalar(text),
         }
     }
 
@@ -74,6 +79,7 @@ impl<'t> Scalar<'t> {
                 Value::capsule(Capsule { type_name: psych::SYMBOL, data })
             }
             Self::Text(text) => Value::string(text),
+            Self::Timestamp(text) => pyyaml::capsule(pyyaml::TIMESTAMP, text),
             Self::Time(text) => Value::string(text),
         }
     }
@@ -107,6 +113,12 @@ impl ScalarError {
                 Diagnostic::error("yaml-number", "this looks like a number, but is not one")
                     .at(source.span(at), "")
                     .note("Ruby fails to parse it, so Puppet rejects the whole file")
+                    .hint(quote)
+            }
+            Self::Python => {
+                Diagnostic::error("yaml-syntax", "Ansible cannot read this without quotes")
+                    .at(source.span(at), "")
+                    .note("YAML 1.1 reserves `=`, and the forms of dates and numbers")
                     .hint(quote)
             }
             Self::NotFinite => Diagnostic::error("yaml-not-finite", "the number is not finite")

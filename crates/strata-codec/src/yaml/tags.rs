@@ -3,7 +3,7 @@
 use strata_diagnostics::Diagnostic;
 use strata_value::{BigNumber, Capsule, CapsuleData, Kind, Value};
 
-use super::{Flavor, cty, goccy, scalar::Scalar};
+use super::{Flavor, cty, goccy, pyyaml, scalar::Scalar};
 use crate::source::{ReadError, Source};
 
 /// The prefix of the standard tags, written `!!`.
@@ -25,6 +25,8 @@ pub(super) enum Shape {
     OrderedMap,
     /// A map becomes the value of its `str` entry.
     Text,
+    /// The strings below it are no templates of Ansible.
+    Unsafe,
 }
 
 impl Tag {
@@ -70,7 +72,7 @@ impl Tag {
     }
 
     #[cold]
-    fn unknown(&self, source: Source<'_>) -> ReadError {
+    pub(super) fn unknown(&self, source: Source<'_>) -> ReadError {
         let message = format!("{} is not in the YAML core schema", self.shown(source));
         Diagnostic::error("yaml-tag", message)
             .at(source.span(self.at.clone()), "")
@@ -89,7 +91,7 @@ impl Tag {
     }
 
     #[cold]
-    fn mismatch(&self, source: Source<'_>) -> ReadError {
+    pub(super) fn mismatch(&self, source: Source<'_>) -> ReadError {
         Diagnostic::error("yaml-tag", format!("{} does not match its value", self.shown(source)))
             .at(source.span(self.at.clone()), "")
             .hint("remove the tag, or correct the value")
@@ -121,6 +123,7 @@ pub(super) fn scalar(
             None => Ok(resolved(flavor)?.into_value()),
         },
         Flavor::Goccy => goccy::tagged(tag, text, is_plain).ok_or_else(|| tag.mismatch(source)),
+        Flavor::PyYaml => pyyaml::tagged(tag, text, source),
         Flavor::Cty if cty::has(tag) => {
             cty::tagged(tag, text, is_plain).ok_or_else(|| tag.mismatch(source))
         }
@@ -194,7 +197,10 @@ fn psych_scalar(tag: &Tag) -> Option<Meaning> {
 }
 
 pub(super) fn sequence(tag: &Tag, flavor: Flavor, source: Source<'_>) -> Result<Shape, ReadError> {
-    if matches!(flavor, Flavor::Strict | Flavor::Cty) {
+    if flavor == Flavor::PyYaml && tag.name == "!unsafe" {
+        return Ok(Shape::Unsafe);
+    }
+    if matches!(flavor, Flavor::Strict | Flavor::Cty | Flavor::PyYaml) {
         return tag.plain_collection("seq", source);
     }
     let local = tag.name.strip_prefix('!').unwrap_or_default();
@@ -210,7 +216,10 @@ pub(super) fn sequence(tag: &Tag, flavor: Flavor, source: Source<'_>) -> Result<
 }
 
 pub(super) fn mapping(tag: &Tag, flavor: Flavor, source: Source<'_>) -> Result<Shape, ReadError> {
-    if matches!(flavor, Flavor::Strict | Flavor::Cty) {
+    if flavor == Flavor::PyYaml && tag.name == "!unsafe" {
+        return Ok(Shape::Unsafe);
+    }
+    if matches!(flavor, Flavor::Strict | Flavor::Cty | Flavor::PyYaml) {
         return tag.plain_collection("map", source);
     }
     if !flavor.is_psych() {
@@ -280,7 +289,11 @@ fn ruby_float(scalar: Scalar<'_>) -> Option<f64> {
             let trimmed = text.trim();
             trimmed.bytes().all(is_number).then(|| trimmed.parse().ok()).flatten()
         }
-        Scalar::Null | Scalar::Bool(_) | Scalar::Symbol(_) | Scalar::Time(_) => None,
+        Scalar::Null
+        | Scalar::Bool(_)
+        | Scalar::Symbol(_)
+        | Scalar::Time(_)
+        | Scalar::Timestamp(_) => None,
     }
 }
 

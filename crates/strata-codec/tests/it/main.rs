@@ -10,6 +10,7 @@ mod outline;
 mod plain;
 mod plain_law;
 mod psych;
+mod pyyaml;
 mod ruby;
 mod strict;
 mod support;

@@ -1,7 +1,7 @@
 //! Map construction, including merge keys and tags.
 
 use hashbrown::HashSet;
-use strata_diagnostics::Diagnostic;
+use strata_diagnostics::{Diagnostic, Span};
 use strata_value::{Entry, Key, Value};
 
 use super::Builder;
@@ -23,6 +23,8 @@ impl Builder<'_> {
         };
         let map = if merged.is_empty() {
             self.maps.make(entries, |_| false)
+        } else if self.flavor == Flavor::PyYaml {
+            return self.merged_first(entries);
         } else if self.flavor.is_psych() || self.flavor == Flavor::Cty {
             self.maps.make(entries, is_merged)
         } else {
@@ -43,6 +45,25 @@ impl Builder<'_> {
             .hint("remove the tag")
             .into()),
         }
+    }
+
+    /// Builds a map that has the key `<<` as `PyYAML` does: the merged entries come first.
+    fn merged_first(&mut self, entries: Vec<Entry>) -> Result<Value, ReadError> {
+        let mut own = self.maps.make(entries, |_| false).entries().to_vec();
+        let mut all = Vec::new();
+        for Entry { value, key_origin, .. } in own.extract_if(.., |e| e.key == self.merge_key) {
+            let node =
+                if value.as_seq().is_some() { NodeKind::Sequence } else { NodeKind::Mapping };
+            let Some(merged) = merged_entries(&value, node, self.flavor) else {
+                return Err(Diagnostic::error("yaml-key", "`<<` needs a map or a list of maps")
+                    .at(key_origin.address().map_or(Span::NONE, Span::at), "")
+                    .hint("merge a map, or put the key in quotes")
+                    .into());
+            };
+            all = merged;
+        }
+        all.extend(own);
+        Ok(Value::map(all))
     }
 
     /// Builds an `!!omap` from a list of single-entry maps.

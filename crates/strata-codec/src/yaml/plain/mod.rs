@@ -39,7 +39,7 @@ pub(super) fn read(source: Source<'_>, flavor: Flavor, limits: &Limits) -> Optio
     };
     let value = reader.document()?;
     let count = documents::count(text, reader.at);
-    if reader.nodes > limits.nodes as usize || flavor == Flavor::Strict && count > 1 {
+    if reader.nodes > limits.nodes as usize || flavor.allows_one_document() && count > 1 {
         return None;
     }
     Some(Document {
