@@ -1,15 +1,31 @@
 //! Reads each file of a repository once.
 
-use std::sync::Arc;
+mod data;
 
-use strata_diagnostics::{Diagnostics, SourceFile, SourceMap};
-use strata_files::Files;
+use std::sync::{Arc, Mutex, OnceLock, PoisonError};
+
+use hashbrown::{HashMap, HashSet};
+use sha2::{Digest, Sha256};
+use strata_codec::Limits;
+use strata_diagnostics::{Diagnostic, Diagnostics, SourceFile, SourceMap};
+use strata_files::{Entries, FileError, Files, path};
 use strata_value::Value;
+
+pub(crate) use data::{loses_digits, parse, tagged};
+
+/// The endings of a file of variables, in the order in which Ansible tries them.
+pub(crate) const EXTENSIONS: [&str; 4] = ["", ".yml", ".yaml", ".json"];
+
+/// Ends a walk through symbolic links that [`Files::identity`] does not resolve.
+const MAX_FOLDER_DEPTH: usize = 32;
 
 /// The files of one revision. All paths are clean, and are those of `files`.
 pub(crate) struct Store {
     pub files: Arc<dyn Files>,
     pub sources: Arc<SourceMap>,
+    texts: Cache<Result<Option<Text>, Diagnostics>>,
+    documents: Cache<Option<Arc<Document>>>,
+    listings: Cache<Result<Option<Arc<[String]>>, FileError>>,
 }
 
 /// A file of YAML or JSON.
@@ -30,28 +46,184 @@ pub(crate) enum Content {
     Broken(Diagnostics),
 }
 
+/// A file of any format.
+#[derive(Clone)]
+pub(crate) enum Text {
+    /// The source lacks the byte order mark.
+    Plain {
+        source: Arc<SourceFile>,
+        has_byte_order_mark: bool,
+    },
+    Encrypted([u8; 32]),
+}
+
+/// Computes the value of each path once, and holds no lock for the other paths meanwhile.
+struct Cache<T>(Mutex<HashMap<String, Arc<OnceLock<T>>>>);
+
+impl<T: Clone> Cache<T> {
+    fn new() -> Self {
+        Self(Mutex::default())
+    }
+
+    fn get(&self, path: &str, compute: impl FnOnce() -> T) -> T {
+        let mut cells = self.0.lock().unwrap_or_else(PoisonError::into_inner);
+        let cell = Arc::clone(cells.entry_ref(path).or_default());
+        drop(cells);
+        cell.get_or_init(compute).clone()
+    }
+}
+
 impl Store {
     pub(crate) fn new(files: Arc<dyn Files>, sources: Arc<SourceMap>) -> Self {
-        Self { files, sources }
+        Self {
+            files,
+            sources,
+            texts: Cache::new(),
+            documents: Cache::new(),
+            listings: Cache::new(),
+        }
     }
 
     /// Returns `None` if there is no such file. Any thread may call it.
-    pub(crate) fn document(&self, _path: &str) -> Option<Arc<Document>> {
-        None
+    pub(crate) fn document(&self, path: &str) -> Option<Arc<Document>> {
+        self.documents.get(path, || self.read_document(path).map(Arc::new))
+    }
+
+    fn read_document(&self, path: &str) -> Option<Document> {
+        let mut warnings = Diagnostics::new();
+        let (source, content) = match self.text(path).transpose()? {
+            Ok(Text::Encrypted(digest)) => (None, Content::Encrypted(digest)),
+            Ok(Text::Plain { source, has_byte_order_mark }) => {
+                let value = parse(&source, has_byte_order_mark, &mut warnings);
+                (Some(source), value.map_or_else(Content::Broken, Content::Plain))
+            }
+            Err(errors) => (None, Content::Broken(errors)),
+        };
+        Some(Document { path: path.to_owned(), source, content, warnings })
+    }
+
+    /// Returns `None` if there is no such file.
+    pub(crate) fn text(&self, path: &str) -> Result<Option<Text>, Diagnostics> {
+        self.texts.get(path, || self.read_text(path))
+    }
+
+    fn read_text(&self, path: &str) -> Result<Option<Text>, Diagnostics> {
+        let name = self.files.display(path);
+        let bytes = match self.files.read(path, Limits::BYTES as u64) {
+            Ok(Some(bytes)) => bytes,
+            Ok(None) => return Ok(None),
+            Err(error) => {
+                let code = if error.too_large { "limit-bytes" } else { "io" };
+                let mut found = Diagnostic::error(code, format!("cannot read `{name}`: {error}"));
+                found.hint = error.hint;
+                return Err(found.into());
+            }
+        };
+        let unmarked = bytes.strip_prefix("\u{feff}".as_bytes());
+        let content = unmarked.unwrap_or(&bytes);
+        if content.starts_with(b"$ANSIBLE_VAULT")
+            || content.starts_with(b"\0GITCRYPT")
+            || data::is_sops(content)
+        {
+            return Ok(Some(Text::Encrypted(Sha256::digest(&*bytes).into())));
+        }
+        let has_byte_order_mark = unmarked.is_some();
+        let text = strata_codec::decode(&name, bytes.into_vec())?;
+        let source = if self.files.is_secret(path) {
+            self.sources.add_private(name, text)
+        } else {
+            self.sources.add(name, text)
+        };
+        source.hide_values();
+        Ok(Some(Text::Plain { source, has_byte_order_mark }))
     }
 
     /// Lists the files that Ansible reads for a name in a directory such as `group_vars`, weakest first.
     ///
-    /// Each directory is listed once.
-    pub(crate) fn variable_files(&self, _directory: &str, _name: &str) -> Vec<String> {
+    /// Each directory is listed once. One that cannot be listed counts as a file, whose document is broken.
+    pub(crate) fn variable_files(&self, directory: &str, name: &str) -> Vec<String> {
+        let names = match self.listing(directory) {
+            Ok(Some(names)) => names,
+            Ok(None) => return Vec::new(),
+            Err(_) => return vec![directory.to_owned()],
+        };
+        for extension in EXTENSIONS {
+            let name = format!("{name}{extension}");
+            if names.binary_search(&name).is_err() {
+                continue;
+            }
+            let path = path::join(directory, &name);
+            if self.is_directory(&path) {
+                return self.files_below(&path, &has_variables);
+            }
+            if !self.is_dangling(&path) {
+                return vec![path];
+            }
+        }
         Vec::new()
     }
 
-    pub(crate) fn is_file(&self, _path: &str) -> bool {
-        false
+    /// Lists a tree, depth first and in byte order. `is_wanted` gets a name, and whether it is a directory.
+    pub(crate) fn files_below(
+        &self,
+        directory: &str,
+        is_wanted: &dyn Fn(&str, bool) -> bool,
+    ) -> Vec<String> {
+        let mut found = Vec::new();
+        let mut visited = HashSet::new();
+        let mut pending = vec![(directory.to_owned(), 0)];
+        while let Some((path, depth)) = pending.pop() {
+            let Ok(Some(names)) = self.listing(&path) else {
+                if !self.is_dangling(&path) {
+                    found.push(path);
+                }
+                continue;
+            };
+            if depth > MAX_FOLDER_DEPTH {
+                // Reading the directory as a file reports it.
+                found.push(path);
+                break;
+            }
+            if !visited.insert(self.files.identity(&path)) {
+                continue;
+            }
+            for name in names.iter().rev() {
+                let inner = path::join(&path, name);
+                if is_wanted(name, self.is_directory(&inner)) {
+                    pending.push((inner, depth + 1));
+                }
+            }
+        }
+        found
     }
 
-    pub(crate) fn is_directory(&self, _path: &str) -> bool {
-        false
+    fn listing(&self, path: &str) -> Result<Option<Arc<[String]>>, FileError> {
+        self.listings.get(path, || Ok(self.files.list(path, Entries::All)?.map(Arc::from)))
     }
+
+    /// Whether a listed name is a symbolic link to nothing.
+    fn is_dangling(&self, path: &str) -> bool {
+        matches!(self.files.read(path, 0), Ok(None))
+    }
+
+    pub(crate) fn is_file(&self, path: &str) -> bool {
+        self.files.exists(path) && !self.is_directory(path)
+    }
+
+    pub(crate) fn is_directory(&self, path: &str) -> bool {
+        matches!(self.listing(path), Ok(Some(_)))
+    }
+}
+
+/// Whether Ansible reads an entry in a folder of variables.
+fn has_variables(name: &str, is_directory: bool) -> bool {
+    let extension = extension(name);
+    let fits = if is_directory { extension.is_empty() } else { EXTENSIONS.contains(&extension) };
+    fits && !name.starts_with('.') && !name.ends_with('~')
+}
+
+/// Returns the extension with its dot, or an empty string.
+pub(crate) fn extension(path: &str) -> &str {
+    let name = path.rsplit('/').next().unwrap_or(path).trim_start_matches('.');
+    name.rfind('.').map_or("", |dot| &name[dot..])
 }

@@ -16,7 +16,9 @@ pub(crate) const TIMESTAMP: &str = "timestamp";
 /// Returns the text of a value with this tag.
 pub(crate) fn text_of<'v>(tag: &str, value: &'v Value) -> Option<&'v str> {
     match value.kind() {
-        Kind::Capsule(Capsule { type_name, data: CapsuleData::Text(text) }) if *type_name == tag => {
+        Kind::Capsule(Capsule { type_name, data: CapsuleData::Text(text) })
+            if *type_name == tag =>
+        {
             Some(text)
         }
         _ => None,

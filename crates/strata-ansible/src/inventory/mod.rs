@@ -1,13 +1,29 @@
 //! An inventory: hosts, groups, and the variables that its own files give them.
 
+mod address;
+mod constructed;
+mod graph;
+mod guess;
+mod ini;
+mod literal;
+mod pattern;
+mod sources;
+#[cfg(test)]
+mod tests;
+mod yaml;
+
 use std::sync::Arc;
 
-use strata_diagnostics::Diagnostics;
+use strata_diagnostics::{Diagnostic, Diagnostics, Span};
 use strata_value::{Map, Origin};
 
 use crate::config::Config;
 use crate::jinja::Templates;
 use crate::store::Store;
+
+pub(crate) use address::short_name;
+pub(crate) use guess::looks_like_inventory;
+pub(crate) use pattern::terms_of;
 
 /// A position in [`Inventory::hosts`].
 pub(crate) type HostId = usize;
@@ -17,6 +33,12 @@ pub(crate) type GroupId = usize;
 
 pub(crate) const ALL: GroupId = 0;
 
+/// The hosts of one inventory. More are an error, because a typo in a range can ask for billions.
+const MAX_HOSTS: usize = 100_000;
+
+const CODE: &str = "ansible-inventory";
+
+#[derive(Default)]
 pub(crate) struct Inventory {
     /// In the order of `groups.all`.
     pub hosts: Vec<Host>,
@@ -29,6 +51,7 @@ pub(crate) struct Inventory {
     pub unread: Vec<String>,
     /// The surprises of INI and YAML.
     pub warnings: Diagnostics,
+    links: graph::Links,
 }
 
 pub(crate) struct Host {
@@ -65,35 +88,39 @@ pub(crate) struct Section {
 impl Inventory {
     /// `paths` are files and directories, as for `-i`.
     pub(crate) fn read(
-        _store: &Store,
-        _config: &Config,
-        _templates: &Templates,
-        _paths: &[String],
+        store: &Store,
+        config: &Config,
+        templates: &Templates,
+        paths: &[String],
     ) -> Result<Self, Diagnostics> {
-        Err(Diagnostics::new())
+        let mut inventory = Self::new(config.repairs_group_names);
+        let reader = sources::Reader { store, config, templates };
+        for path in paths {
+            reader.read(path, &mut inventory)?;
+        }
+        inventory.finish()?;
+        Ok(inventory)
     }
-
-    /// Adds a host for each of these groups, with the name `group=NAME`. A group that is new becomes a child of `all`.
-    ///
-    /// They stand in for the hosts of a script or a plug-in.
-    pub(crate) fn add_stand_ins(&mut self, _groups: &[String]) {}
 
     /// Takes constant time, as does [`Self::group`].
-    pub(crate) fn host(&self, _name: &str) -> Option<HostId> {
-        None
+    pub(crate) fn host(&self, name: &str) -> Option<HostId> {
+        self.links.host_ids.get(name).copied()
     }
 
-    pub(crate) fn group(&self, _name: &str) -> Option<GroupId> {
-        None
+    pub(crate) fn group(&self, name: &str) -> Option<GroupId> {
+        self.links.group_ids.get(name).copied()
     }
 
-    /// Lists the hosts of a play, in Ansible's order. The implicit `localhost` is none of them. The error is a message.
-    pub(crate) fn matching(&self, _pattern: &str) -> Result<Vec<HostId>, String> {
-        Ok(Vec::new())
+    /// Reports something that Ansible skips.
+    fn warn(&mut self, origin: Origin, message: &str, hint: &str) {
+        self.warnings.push(Diagnostic::warning(CODE, message).at(span(origin), "").hint(hint));
     }
 }
 
-/// Splits a pattern into its terms, such as `web`, `&live` and `!web[0]`.
-pub(crate) fn terms_of(_pattern: &str) -> Vec<String> {
-    Vec::new()
+fn span(origin: Origin) -> Span {
+    origin.address().map_or(Span::NONE, Span::at)
+}
+
+fn error(origin: Origin, message: impl Into<String>, hint: &str) -> Diagnostics {
+    Diagnostic::error(CODE, message).at(span(origin), "").hint(hint).into()
 }
