@@ -4,7 +4,7 @@ use super::*;
 
 /// Reads `i`. Returns the names of the hosts, and the messages.
 fn read(files: &[(&str, &str)]) -> (String, String) {
-    let store = Store::new(Arc::new(Memory::from_iter(files.iter().copied())), Arc::default());
+    let store = Store::new(Arc::new(files.iter().copied().collect::<Memory>()), Arc::default());
     let result = Config::read(&store, ".").and_then(|config| {
         Inventory::read(&store, &config, &Templates::default(), &["i".to_owned()])
     });
@@ -13,7 +13,7 @@ fn read(files: &[(&str, &str)]) -> (String, String) {
         Err(errors) => (Vec::new(), errors),
     };
     let mut shown = String::new();
-    messages.render(&store.sources, strata_diagnostics::Format::Human, false, &mut shown);
+    messages.render(&store.sources, strata_diagnostics::Format::Terminal, false, &mut shown);
     assert!(!shown.contains("hunter"), "{shown}");
     (hosts.into_iter().map(|host| host.name).collect(), messages.concise(&store.sources).collect())
 }
@@ -23,7 +23,7 @@ fn messages_have_a_line_and_no_value() {
     for (text, line, cause) in [
         ("[a]\nw[0:99999999999999999999]", 2, "more than 100000"),
         ("w[1:999][1:999]", 1, "more than 100000"),
-        ("[a:children]\nb\n[b:children]\na", 2, "cycle"),
+        ("[a:children]\nb\n[b:children]\na", 4, "cycle"),
         ("[a:children]\nall", 2, "cycle"),
         ("[a]\n[b:vars]", 2, "not defined"),
         ("[a]\nw p=hunter hunter", 2, "key=value"),
