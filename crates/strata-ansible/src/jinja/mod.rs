@@ -1,9 +1,38 @@
 //! Evaluates Jinja in values, exactly as ansible-core 2.19 does, or says that it cannot.
 
+//!
+//! `minijinja` only parses. Ansible's values are lazy, and its failures are values that filters pass on, so this module
+//! walks the syntax tree itself. Its data is [`Value`], with capsules for the [`special`] objects.
+//! A function that returns `None` does not know the result, which becomes [`Failure::Unknown`].
+
+mod access;
+mod arguments;
+mod cache;
+mod expression;
+mod filters;
+mod format;
+mod functions;
+mod lazy;
+mod limits;
+mod methods;
+mod operators;
+mod parse;
+mod predicates;
+mod python;
+mod regex;
+mod render;
+mod special;
+#[cfg(test)]
+mod tests;
+
+use std::cell::RefCell;
 use std::collections::BTreeSet;
 use std::sync::Arc;
 
 use strata_value::{Origin, Value};
+
+use cache::Cache;
+use parse::{Body, Escapes, Template};
 
 /// Says why there is no value.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -15,6 +44,19 @@ pub(crate) enum Failure {
     /// Strata cannot tell. The reason reads like "`ansible_fqdn` is a fact", and quotes no value.
     Unknown(String),
 }
+
+impl Failure {
+    /// The template that is being evaluated adds its origin later.
+    fn error(message: impl Into<String>) -> Self {
+        Self::Error(message.into(), Origin::NONE)
+    }
+
+    fn unsupported(name: &str) -> Self {
+        Self::Unknown(format!("Strata does not evaluate this use of `{name}`"))
+    }
+}
+
+type Outcome<T = Value> = Result<T, Failure>;
 
 /// What a name stands for.
 pub(crate) enum Binding {
@@ -59,22 +101,42 @@ pub(crate) struct Mentions {
 
 /// Parses each text once, for all threads.
 #[derive(Default)]
-pub(crate) struct Templates {}
+pub(crate) struct Templates {
+    of_values: Cache<String, Arc<Template>>,
+    of_files: Cache<String, Arc<Template>>,
+    regexes: Cache<String, Option<Arc<fancy_regex::Regex>>>,
+    /// Large written collections by address, each with its lazy form. Keeping the collection reserves the address.
+    collections: Cache<usize, (Value, Value)>,
+}
 
 /// Whether a string has Jinja. Any other string is its own value.
 pub(crate) fn is_template(text: &str) -> bool {
-    text.contains("{{") || text.contains("{%") || text.contains("{#")
+    text.contains("{{")
+        || text.contains("{%")
+        || text.contains("{#")
+        || text.starts_with(parse::HEADER)
 }
 
 impl Templates {
     /// Returns the syntax error of a value, unless Ansible may parse it.
-    pub(crate) fn syntax_error(&self, _text: &str) -> Option<String> {
-        None
+    pub(crate) fn syntax_error(&self, text: &str) -> Option<String> {
+        match &self.parsed(text, Escapes::OnlyInBlocks).body {
+            Body::Invalid(message) => Some(message.clone()),
+            Body::Statements(_) | Body::Unsupported(_) => None,
+        }
     }
 
     /// For a text that does not parse, each word counts as a variable.
-    pub(crate) fn mentions(&self, _text: &str) -> Arc<Mentions> {
-        Arc::default()
+    pub(crate) fn mentions(&self, text: &str) -> Arc<Mentions> {
+        Arc::clone(&self.parsed(text, Escapes::OnlyInBlocks).mentions)
+    }
+
+    fn parsed(&self, text: &str, escapes: Escapes) -> Arc<Template> {
+        let cache = match escapes {
+            Escapes::OnlyInBlocks => &self.of_values,
+            Escapes::Everywhere => &self.of_files,
+        };
+        cache.get_or_make(text, || Arc::new(parse::template(text, escapes)))
     }
 }
 
@@ -82,20 +144,34 @@ impl Templates {
 pub(crate) struct Evaluator<'e> {
     variables: &'e dyn Variables,
     templates: &'e Templates,
+    memory: RefCell<lazy::Memory>,
+    budget: limits::Budget,
 }
 
 impl<'e> Evaluator<'e> {
     pub(crate) fn new(variables: &'e dyn Variables, templates: &'e Templates) -> Self {
-        Self { variables, templates }
+        Self { variables, templates, memory: RefCell::default(), budget: limits::Budget::default() }
     }
 
     /// Evaluates all templates in a written value. The result has only plain data, with the origin of its template.
     pub(crate) fn evaluate(&self, written: &Value) -> Result<Value, Failure> {
-        Ok(written.clone())
+        self.budget.restart();
+        let lazy = self.defer(written, None);
+        if !lazy.contains_capsule() {
+            return Ok(lazy);
+        }
+        special::plain(&self.resolve(&lazy)?)
     }
 
     /// Evaluates an expression without braces, as for `when` and the keys of `constructed`.
-    pub(crate) fn expression(&self, _text: &str, _origin: Origin) -> Result<Value, Failure> {
-        Err(Failure::Unknown(String::new()))
+    pub(crate) fn expression(&self, text: &str, origin: Origin) -> Result<Value, Failure> {
+        // Ansible evaluates braces in a condition first, and their result again.
+        if is_template(text) || text.trim().is_empty() {
+            return Err(Failure::Unknown("the expression is empty or has braces".to_owned()));
+        }
+        self.budget.restart();
+        // The parentheses keep a stray `}}` from ending the expression.
+        let result = self.render(&format!("{{{{ ({text}) }}}}"), Escapes::Everywhere, None, origin);
+        Ok(special::plain(&self.resolve(&result)?)?.at(origin))
     }
 }
