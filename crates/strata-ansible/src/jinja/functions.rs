@@ -82,7 +82,10 @@ impl<'r> Rendering<'r> {
             results.push(match (plugin, default.unless_null().0) {
                 ("vars", default)
                     if self.host.is_none()
-                        && !default.is_some_and(|value| special::is(special::RANGE, value)) =>
+                        && !default.is_some_and(|value| {
+                            special::is(special::RANGE, value)
+                                || special::is(special::MARKUP, value)
+                        }) =>
                 {
                     let found = self.entry(&special::new(special::VARS, ""), &term)?;
                     found.or(default.cloned()).unwrap_or(special::new(special::UNDEFINED, name))

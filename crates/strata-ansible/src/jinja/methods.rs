@@ -42,7 +42,7 @@ impl Rendering<'_> {
             }
             ("values" | "items", Kind::Map(map), _) if arguments.is_empty() => {
                 let mut listed = Vec::new();
-                for (key, value) in self.entries(map)? {
+                for (key, value) in self.entries(map).map_err(special::doubt)? {
                     listed.push(if name == "items" {
                         Value::tuple(vec![key, value])
                     } else {

@@ -44,10 +44,10 @@ fn is_known(callee: Callee, name: &str) -> bool {
     python::is_listed(name, if callee == Callee::Test { TESTS } else { FILTERS })
 }
 
-/// Returns the error for a short name that only a plug-in could supply.
+/// Returns the error for a name that only a plug-in could supply. A name from a collection has at least two dots.
 pub(super) fn missing(callee: Callee, name: &str) -> Option<String> {
     let noun = if callee == Callee::Test { "test" } else { "filter" };
-    (!name.contains('.') && !is_known(callee, name))
+    (name.matches('.').count() < 2 && !is_known(callee, name))
         .then(|| format!("Ansible has no {noun} `{name}`"))
 }
 

@@ -151,6 +151,7 @@ pub(super) fn survey(source: &str, syntax: SyntaxConfig) -> Result<bool, &'stati
     // For each open block, the depth outside of it.
     let mut blocks: Vec<usize> = Vec::new();
     let mut block_depth = 0;
+    let mut is_in_set = false;
     let mut operators = 0;
     let mut previous = Token::BlockEnd;
     let mut end_of_previous = 0;
@@ -166,13 +167,14 @@ pub(super) fn survey(source: &str, syntax: SyntaxConfig) -> Result<bool, &'stati
         match (&previous, &token) {
             (_, Token::VariableStart | Token::BlockStart) => operators = 0,
             (Token::BlockStart, Token::Ident(name)) => {
+                is_in_set = *name == "set";
                 may_be_valid |= RARE_STATEMENTS.contains(name);
-                if matches!(*name, "endif" | "endfor") {
+                if matches!(*name, "endif" | "endfor" | "endset") {
                     block_depth = blocks.pop().unwrap_or(0);
-                } else if matches!(*name, "if" | "for") {
+                } else if matches!(*name, "if" | "for" | "set") {
                     blocks.push(block_depth);
                     block_depth += 1;
-                } else if matches!(*name, "elif" | "endset") || RARE_STATEMENTS.contains(name) {
+                } else if *name == "elif" || RARE_STATEMENTS.contains(name) {
                     block_depth += 1;
                 }
             }
@@ -195,6 +197,11 @@ pub(super) fn survey(source: &str, syntax: SyntaxConfig) -> Result<bool, &'stati
             }
             (Token::BracketOpen, Token::BracketClose) => {
                 may_be_valid |= brackets.last() == Some(&true);
+            }
+            // A `set` with a value opens no block.
+            (_, Token::Assign) if is_in_set && brackets.is_empty() => {
+                is_in_set = false;
+                block_depth = blocks.pop().unwrap_or(0);
             }
             (_, Token::Plus) => may_be_valid |= !follows_operand,
             (_, Token::Comma) => may_be_valid |= brackets.last() != Some(&false),
