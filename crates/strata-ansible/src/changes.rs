@@ -33,11 +33,17 @@ pub struct SharedChanges {
     pub groups: BTreeSet<String>,
 }
 
+/// The description of a scope, and how many of a host's scopes have had it so far.
+type Label = (String, usize);
+
 impl Project {
     /// Lists the variables that differ between a host of this project and one of the `new` state.
     pub fn changed_keys(&self, old: &Values, new: (&Self, &Values)) -> Vec<KeyChange> {
         let (new_project, new) = new;
-        let only_old = old.keys.iter().filter(|key| new.keys.binary_search_by(|it| it.cmp_text(**key)).is_err());
+        let only_old = old
+            .keys
+            .iter()
+            .filter(|key| new.keys.binary_search_by(|it| it.cmp_text(**key)).is_err());
         let mut changes = Vec::new();
         for &key in new.keys.iter().chain(only_old) {
             if old.has_same_records(new, key) {
@@ -45,7 +51,8 @@ impl Project {
             }
             let mut variants = [old.variants(key), new.variants(key)];
             if variants.iter().all(|side| side.len() <= 1) {
-                let [old, new] = variants.each_mut().map(|side| side.pop().map(|variant| variant.answer));
+                let [old, new] =
+                    variants.each_mut().map(|side| side.pop().map(|variant| variant.answer));
                 if !are_alike(old.as_ref(), new.as_ref()) {
                     changes.push(KeyChange { key, old, new, scopes: Vec::new() });
                 }
@@ -55,11 +62,21 @@ impl Project {
             let before = self.by_label(old, key);
             let start = changes.len();
             for (label, (scope, new)) in new_project.by_label(new, key) {
-                let Some((_, old)) = before.get(&label).filter(|(_, old)| !are_alike(*old, new)) else { continue };
-                let is_same = |change: &&mut KeyChange| are_alike(change.old.as_ref(), *old) && are_alike(change.new.as_ref(), new);
+                let Some((_, old)) = before.get(&label).filter(|(_, old)| !are_alike(*old, new))
+                else {
+                    continue;
+                };
+                let is_same = |change: &&mut KeyChange| {
+                    are_alike(change.old.as_ref(), *old) && are_alike(change.new.as_ref(), new)
+                };
                 match changes[start..].iter_mut().find(is_same) {
                     Some(change) => change.scopes.extend(scope),
-                    None => changes.push(KeyChange { key, old: old.cloned(), new: new.cloned(), scopes: Vec::from_iter(scope) }),
+                    None => changes.push(KeyChange {
+                        key,
+                        old: old.cloned(),
+                        new: new.cloned(),
+                        scopes: Vec::from_iter(scope),
+                    }),
                 }
             }
         }
@@ -69,13 +86,23 @@ impl Project {
     /// Lists the unknown values of a host that read something which differs, each with that name and its own place.
     ///
     /// `changed` has the names that differ for this host.
-    pub fn keys_in_doubt(&self, values: &Values, mut changed: BTreeSet<String>, shared: &SharedChanges) -> Vec<(Key, String, Value)> {
+    pub fn keys_in_doubt(
+        &self,
+        values: &Values,
+        mut changed: BTreeSet<String>,
+        shared: &SharedChanges,
+    ) -> Vec<(Key, String, Value)> {
         let mut pending = Vec::new();
         for &key in &values.keys {
             for variant in values.variants(key) {
-                let parts = variant.answer.flaws.iter().filter_map(|flaw| flaw.path.get(&variant.answer.value));
+                let parts = variant
+                    .answer
+                    .flaws
+                    .iter()
+                    .filter_map(|flaw| flaw.path.get(&variant.answer.value));
                 for part in parts {
-                    if let Some(text) = part.as_str().filter(|text| crate::jinja::is_template(text)) {
+                    if let Some(text) = part.as_str().filter(|text| crate::jinja::is_template(text))
+                    {
                         pending.push((key, self.layers.templates.mentions(text), part.clone()));
                     }
                 }
@@ -118,7 +145,11 @@ impl Project {
     }
 
     /// Returns a variable in each scope, under a name that the scope has in any state.
-    fn by_label<'v>(&self, values: &'v Values, key: Key) -> BTreeMap<(String, usize), (Option<ScopeId>, Option<&'v Answer>)> {
+    fn by_label<'v>(
+        &self,
+        values: &'v Values,
+        key: Key,
+    ) -> BTreeMap<Label, (Option<ScopeId>, Option<&'v Answer>)> {
         let mut counts: HashMap<String, usize> = HashMap::new();
         let mut answers = BTreeMap::new();
         for (scope, answer) in values.answers(key) {
@@ -139,7 +170,11 @@ fn are_alike(old: Option<&Answer>, new: Option<&Answer>) -> bool {
 }
 
 /// Returns the name of something that differs, and that a template may read.
-fn changed_input(mentions: &Mentions, changed: &BTreeSet<String>, shared: &SharedChanges) -> Option<String> {
+fn changed_input(
+    mentions: &Mentions,
+    changed: &BTreeSet<String>,
+    shared: &SharedChanges,
+) -> Option<String> {
     if let Some(name) = mentions.variables.intersection(changed).next() {
         return Some(name.clone());
     }
@@ -147,15 +182,30 @@ fn changed_input(mentions: &Mentions, changed: &BTreeSet<String>, shared: &Share
         return Some(format!("groups.{group}"));
     }
     let reads = |name: &str| mentions.variables.contains(name);
-    let lists_hosts = ["groups", "play_hosts", "ansible_play_hosts", "ansible_play_hosts_all", "ansible_play_batch"];
+    let lists_hosts = [
+        "groups",
+        "play_hosts",
+        "ansible_play_hosts",
+        "ansible_play_hosts_all",
+        "ansible_play_batch",
+    ];
     if !shared.groups.is_empty() && lists_hosts.iter().any(|name| reads(name)) {
         return Some("groups".to_owned());
     }
     // A word such as `port_` may be the start of a computed name.
-    let is_named = |key: &&String| mentions.words.iter().any(|word| word == *key || word.ends_with('_') && key.starts_with(word));
+    let is_named = |key: &&String| {
+        mentions
+            .words
+            .iter()
+            .any(|word| word == *key || word.ends_with('_') && key.starts_with(word))
+    };
     if reads("hostvars") {
         return shared.keys.iter().find(is_named).cloned();
     }
     // A template in a file, or a name from a variable, may be any.
-    if mentions.reads_by_name { changed.iter().find(is_named).or(changed.first()).cloned() } else { None }
+    if mentions.reads_by_name {
+        changed.iter().find(is_named).or(changed.first()).cloned()
+    } else {
+        None
+    }
 }

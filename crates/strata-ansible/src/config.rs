@@ -31,7 +31,6 @@ pub(crate) struct Config {
     pub collections_path: Vec<String>,
     /// The directories of plug-ins for filters, tests, lookups and variables.
     pub plugins_path: Vec<String>,
-    pub playbook_dir: Option<String>,
     /// `hash_behaviour = merge`
     pub merges_maps: bool,
     /// `private_role_vars`
@@ -74,7 +73,6 @@ impl Config {
             collections_path: [paths("collections_path", ':'), paths("collections_paths", ':')]
                 .concat(),
             plugins_path: plugins.map(|key| paths(key, ':')).concat(),
-            playbook_dir: paths("playbook_dir", '\n').pop(),
             merges_maps: settings.text("hash_behaviour") == "merge",
             has_private_role_variables: ["y", "yes", "on", "1", "true", "t"]
                 .contains(&&*is_private),

@@ -1,6 +1,6 @@
 //! Finds the playbooks and the inventories that nothing names.
 
-use strata_files::{Entries, path};
+use strata_files::{Entries, Files, path};
 
 use crate::inventory::looks_like_inventory;
 use crate::store::Store;
@@ -26,15 +26,19 @@ pub(crate) struct Candidates<'s> {
 impl<'s> Candidates<'s> {
     pub(crate) fn new(store: &'s Store, directory: &'s str, roles_path: &[String]) -> Self {
         let is_skipped = |name: &str| {
-            name.starts_with('.') || name.ends_with("_plugins") || SKIPPED.split(' ').any(|it| it == name)
+            name.starts_with('.')
+                || name.ends_with("_plugins")
+                || SKIPPED.split(' ').any(|it| it == name)
         };
-        let enters = |child: &str| !is_skipped(file_name(child)) && !roles_path.iter().any(|it| it == child);
+        let enters =
+            |child: &str| !is_skipped(file_name(child)) && !roles_path.iter().any(|it| it == child);
         Self { store, directory, files: files_below(store, directory, &enters) }
     }
 
     pub(crate) fn playbooks(&self) -> Vec<String> {
         let mut playbooks = self.files.clone();
-        playbooks.retain(|file| is_yaml(file) && self.text(file).is_some_and(|text| has_plays(&text)));
+        playbooks
+            .retain(|file| is_yaml(file) && self.text(file).is_some_and(|text| has_plays(&text)));
         playbooks
     }
 
@@ -65,7 +69,9 @@ impl<'s> Candidates<'s> {
     fn is_inventory(&self, file: &str) -> bool {
         let name = file_name(file);
         let (stem, extension) = name.rsplit_once('.').unwrap_or((name, ""));
-        if name.starts_with('.') || ["bak", "dist", "example", "j2", "md", "orig", "sample"].contains(&extension) {
+        if name.starts_with('.')
+            || ["bak", "dist", "example", "j2", "md", "orig", "sample"].contains(&extension)
+        {
             return false;
         }
         let inside = file.strip_prefix(self.directory).unwrap_or(file);
@@ -74,17 +80,23 @@ impl<'s> Candidates<'s> {
             || path::parent(inside).split('/').any(|it| OF_INVENTORIES.contains(&it));
         let parent = path::parent(file);
         let is_well_placed = ["", "ini", "yaml", "yml"].contains(&extension)
-            && (parent == self.directory || self.store.is_directory(&path::join(parent, "group_vars")));
+            && (parent == self.directory
+                || self.store.is_directory(&path::join(parent, "group_vars")));
         if !is_named && !is_well_placed {
             return false;
         }
         let Some(text) = self.text(file) else { return false };
         let is_script = text.starts_with("#!") && text.contains("--list");
         let is_plugin = is_yaml(file) && text.lines().any(|line| line.starts_with("plugin:"));
-        let is_encrypted = text.starts_with("$ANSIBLE_VAULT") && ["hosts", "inventory"].contains(&stem);
+        let is_encrypted =
+            text.starts_with("$ANSIBLE_VAULT") && ["hosts", "inventory"].contains(&stem);
         // A list of names without a group could be any file.
-        let has_structure = is_named || is_yaml(file) || text.lines().any(|line| line.starts_with('['));
-        is_named && is_script || is_plugin || is_encrypted || has_structure && looks_like_inventory(&text)
+        let has_structure =
+            is_named || is_yaml(file) || text.lines().any(|line| line.starts_with('['));
+        is_named && is_script
+            || is_plugin
+            || is_encrypted
+            || has_structure && looks_like_inventory(&text)
     }
 
     fn text(&self, file: &str) -> Option<String> {
@@ -104,7 +116,8 @@ pub(crate) fn files_below(store: &Store, top: &str, enters: &dyn Fn(&str) -> boo
     let mut files = Vec::new();
     let mut pending = vec![(top.to_owned(), 0)];
     while let Some((directory, depth)) = pending.pop() {
-        let list = |entries| store.files.list(&directory, entries).ok().flatten().unwrap_or_default();
+        let list =
+            |entries| store.files.list(&directory, entries).ok().flatten().unwrap_or_default();
         files.extend(list(Entries::Files).iter().map(|name| path::join(&directory, name)));
         for name in list(Entries::Directories).iter().rev() {
             let child = path::join(&directory, name);
@@ -166,4 +179,13 @@ pub(crate) fn file_name(path: &str) -> &str {
 /// Whether a path is a directory or a file, or is below it.
 pub(crate) fn is_inside(path: &str, top: &str) -> bool {
     path.strip_prefix(top).is_some_and(|rest| rest.is_empty() || rest.starts_with('/'))
+}
+
+/// Whether a file belongs to a role or a collection that `ansible-galaxy` has installed.
+pub fn is_installed(file: &str, files: &dyn Files) -> bool {
+    let mut directories = file.rmatch_indices('/').map(|(end, _)| &file[..end]);
+    directories.any(|directory| {
+        file_name(directory) == "ansible_collections"
+            || files.exists(&path::join(directory, "meta/.galaxy_install_info"))
+    })
 }

@@ -26,7 +26,8 @@ pub struct Layer {
     pub values: Map,
     /// With any error, it has no values.
     pub errors: Diagnostics,
-    pub(crate) is_encrypted: bool,
+    /// Whether the whole file is encrypted, so that even its names are unknown.
+    pub is_encrypted: bool,
     pub(crate) definitions: Vec<Arc<Definition>>,
 }
 
@@ -117,6 +118,11 @@ impl Level {
         self.rank as usize
     }
 
+    /// Whether it has the defaults, the variables or the parameters of a role.
+    pub const fn is_of_role(&self) -> bool {
+        matches!(self.rank, Rank::RoleDefaults | Rank::Role | Rank::Parameters)
+    }
+
     /// Whether only the alphabet puts its group above that of another level.
     pub fn wins_by_name(&self, other: &Self) -> bool {
         self.standing.is_some()
@@ -189,12 +195,11 @@ impl Layers {
             segment.has_encrypted_file |= level.layer.is_encrypted;
             for definition in &level.layer.definitions {
                 let name = definition.entry.key;
-                let winner = match segment.winners.get(&name) {
-                    Some(below) => self.joined(below, definition),
-                    None => {
-                        segment.names.push(name);
-                        Arc::clone(definition)
-                    }
+                let winner = if let Some(below) = segment.winners.get(&name) {
+                    self.joined(below, definition)
+                } else {
+                    segment.names.push(name);
+                    Arc::clone(definition)
                 };
                 segment.winners.insert(name, winner);
             }
@@ -212,25 +217,28 @@ impl Layers {
         if !self.merges_maps || above.entry.value.as_map().is_none() {
             return Arc::clone(above);
         }
-        self.definition(Entry { value: merged(&below.entry.value, &above.entry.value), ..above.entry })
+        self.definition(Entry {
+            value: merged(&below.entry.value, &above.entry.value),
+            ..above.entry
+        })
     }
 
     fn read(&self, path: &str) -> Option<Layer> {
         let document = self.store.document(path)?;
         let empty = self.layer(path, document.source.clone(), &Map::default());
         Some(match &document.content {
-            Content::Encrypted(_) => Layer { is_encrypted: true, ..empty },
+            Content::Encrypted => Layer { is_encrypted: true, ..empty },
             Content::Broken(errors) => Layer { errors: errors.clone(), ..empty },
-            Content::Plain(value) => match variables_in(value) {
-                Some(values) => self.layer(path, document.source.clone(), &values),
-                None => {
-                    let error = Diagnostic::error("ansible-structure", "variables must be a map")
-                        .at(crate::plays::span(value.origin()), "")
-                        .hint("write each as `name: value`")
-                        .hide_source();
-                    Layer { errors: error.into(), ..empty }
+            Content::Plain(value) => {
+                if let Some(values) = variables_in(value) {
+                    return Some(self.layer(path, document.source.clone(), &values));
                 }
-            },
+                let error = Diagnostic::error("ansible-structure", "variables must be a map")
+                    .at(crate::plays::span(value.origin()), "")
+                    .hint("write each as `name: value`")
+                    .hide_source();
+                Layer { errors: error.into(), ..empty }
+            }
         })
     }
 
@@ -269,7 +277,7 @@ pub(crate) fn variables_in(value: &Value) -> Option<Map> {
     }
     let Some(list) = value.as_seq() else { return value.as_map().cloned() };
     let mut entries = Vec::new();
-    for member in list.iter() {
+    for member in list {
         entries.extend(member.as_map()?.iter().cloned());
     }
     Some(Map::new(entries))

@@ -14,6 +14,7 @@ use crate::jinja::is_template;
 use crate::layers::{Layer, Rank};
 use crate::plays::{Target, members, span};
 use crate::project::{Fleet, Project};
+use crate::stack::Stack;
 use crate::values::Values;
 
 /// What is wrong with a project, by kind.
@@ -28,6 +29,8 @@ pub struct Findings {
     pub unread_files: Vec<Diagnostic>,
     /// Plays that match no host.
     pub idle_plays: Vec<Diagnostic>,
+    /// Conditions that are not booleans, which Ansible refuses since 2.19.
+    pub conditions: Vec<Diagnostic>,
     /// The variables that win for no host, each with the definitions that replace it.
     pub dead_values: Vec<(Entry, Vec<Origin>)>,
 }
@@ -37,11 +40,15 @@ impl Project {
     pub fn findings(&self, hosts: &[&Values]) -> Findings {
         let mut findings = Findings::default();
         findings.errors.extend(self.plays.errors.values().flatten().cloned());
-        findings.errors.extend(self.named_templates().iter().filter_map(|file| self.error_in_template(file)));
+        findings
+            .errors
+            .extend(self.named_templates().iter().filter_map(|file| self.error_in_template(file)));
 
         let mut seen = HashSet::new();
         let mut layers = self.layers.files();
-        layers.extend(hosts.iter().flat_map(|values| &values.levels).map(|level| Arc::clone(&level.layer)));
+        layers.extend(
+            hosts.iter().flat_map(|values| &values.levels).map(|level| Arc::clone(&level.layer)),
+        );
         layers.retain(|layer| seen.insert(Arc::as_ptr(layer)));
         let mut files = self.plays.files.clone();
         for layer in &layers {
@@ -53,9 +60,12 @@ impl Project {
         for document in files.iter().filter_map(|file| self.layers.store.document(file)) {
             findings.warnings.extend(document.warnings.iter().cloned());
         }
-        findings.warnings.extend(self.fleets.iter().flat_map(|fleet| &fleet.inventory.warnings).cloned());
+        findings
+            .warnings
+            .extend(self.fleets.iter().flat_map(|fleet| &fleet.inventory.warnings).cloned());
         findings.unread_files = self.unread_files();
         findings.idle_plays = self.idle_plays();
+        findings.conditions = self.conditions_without_boolean(hosts);
         if hosts.len() == self.hosts().len() {
             findings.dead_values = self.dead_values(hosts);
         }
@@ -69,11 +79,17 @@ impl Project {
         for play in &self.plays.all {
             for used in &play.effects.uses {
                 let Target::Source { name, is_template: true } = &used.target else { continue };
-                let Some(name) = name.as_str().filter(|name| !is_template(name) && !path::is_absolute(name)) else { continue };
+                let Some(name) =
+                    name.as_str().filter(|name| !is_template(name) && !path::is_absolute(name))
+                else {
+                    continue;
+                };
                 let own = play.scopes[used.scope].directories.iter().map(String::as_str);
                 let directories: Vec<_> = own.chain([path::parent(&play.file)]).collect();
                 if seen.insert((name, directories.clone())) {
-                    let mut paths = directories.iter().flat_map(|top| [path::join(&path::join(top, "templates"), name), path::join(top, name)]);
+                    let mut paths = directories.iter().flat_map(|top| {
+                        [path::join(&path::join(top, "templates"), name), path::join(top, name)]
+                    });
                     files.extend(paths.find(|file| self.layers.store.is_file(file)));
                 }
             }
@@ -113,30 +129,51 @@ impl Project {
     fn unread_files(&self) -> Vec<Diagnostic> {
         let store = &self.layers.store;
         let mut findings = Vec::new();
-        let directories: BTreeSet<_> = self.fleets.iter().flat_map(|fleet| self.variable_directories(&fleet.inventory)).collect();
+        let directories: BTreeSet<_> = self
+            .fleets
+            .iter()
+            .flat_map(|fleet| self.variable_directories(&fleet.inventory))
+            .collect();
         for directory in directories {
-            let is_reader = |fleet: &&Fleet| self.variable_directories(&fleet.inventory).contains(directory);
+            let is_reader =
+                |fleet: &&Fleet| self.variable_directories(&fleet.inventory).contains(directory);
             let readers: Vec<_> = self.fleets.iter().filter(is_reader).collect();
             if readers.iter().any(|fleet| fleet.real_hosts < fleet.inventory.hosts.len()) {
                 continue;
             }
             let inventories = readers.iter().map(|fleet| &fleet.inventory);
-            let groups = inventories.clone().flat_map(|inventory| &inventory.groups).map(|group| group.name.as_str());
-            let hosts = inventories.flat_map(|inventory| &inventory.hosts).map(|host| host.name.as_str());
-            for (noun, known) in [("group", groups.collect::<BTreeSet<_>>()), ("host", hosts.collect())] {
+            let groups = inventories
+                .clone()
+                .flat_map(|inventory| &inventory.groups)
+                .map(|group| group.name.as_str());
+            let hosts =
+                inventories.flat_map(|inventory| &inventory.hosts).map(|host| host.name.as_str());
+            for (noun, known) in
+                [("group", groups.collect::<BTreeSet<_>>()), ("host", hosts.collect())]
+            {
                 let folder = path::join(directory, &format!("{noun}_vars"));
                 for name in self.names_in(&folder) {
                     let is_of_run = name == "localhost" || self.may_make_group(&name);
                     if known.contains(name.as_str()) || is_of_run {
                         continue;
                     }
-                    let Some(file) = store.variable_files(&folder, &name).into_iter().next() else { continue };
+                    let Some(file) = store.variable_files(&folder, &name).into_iter().next() else {
+                        continue;
+                    };
                     let hint = match did_you_mean(&name, known.iter().copied()) {
                         Some(close) => format!("did you mean `{close}`?"),
                         None => format!("remove the file, or add the {noun} to an inventory"),
                     };
-                    let start = store.sources.add_private(store.files.display(&file), "".into()).span(0..0);
-                    findings.push(Diagnostic::warning("ansible-unread", format!("there is no {noun} `{name}`")).at(start, "").hint(hint));
+                    let start =
+                        store.sources.add_private(store.files.display(&file), "".into()).span(0..0);
+                    findings.push(
+                        Diagnostic::warning(
+                            "ansible-unread",
+                            format!("there is no {noun} `{name}`"),
+                        )
+                        .at(start, "")
+                        .hint(hint),
+                    );
                 }
             }
         }
@@ -149,21 +186,70 @@ impl Project {
         let mut seen = HashSet::new();
         let mut findings = Vec::new();
         for (position, play) in self.plays.all.iter().enumerate() {
-            let is_idle = self.fleets.iter().all(|fleet| fleet.hosts_of_plays[position].as_ref().is_some_and(Vec::is_empty));
+            let is_idle = self
+                .fleets
+                .iter()
+                .all(|fleet| fleet.hosts_of_plays[position].as_ref().is_some_and(Vec::is_empty));
             let patterns = members(Some(&play.pattern));
             let texts = patterns.iter().filter_map(Value::as_str).filter(|text| !is_template(text));
-            let mut names = texts.flat_map(terms_of).map(|term| term.trim_start_matches('&').to_owned());
+            let mut names =
+                texts.flat_map(terms_of).map(|term| term.trim_start_matches('&').to_owned());
             let is_unknown = |name: &String| {
                 let group = name.split('[').next().unwrap_or(name);
-                !name.starts_with('!') && inventories().all(|inventory| inventory.group(group).is_none() && inventory.host(name).is_none())
+                !name.starts_with('!')
+                    && inventories().all(|inventory| {
+                        inventory.group(group).is_none() && inventory.host(name).is_none()
+                    })
             };
-            if is_idle && let Some(name) = names.find(is_unknown) && seen.insert(play.pattern.origin()) {
-                let groups = inventories().flat_map(|inventory| &inventory.groups).map(|group| group.name.as_str());
+            if is_idle
+                && let Some(name) = names.find(is_unknown)
+                && seen.insert(play.pattern.origin())
+            {
+                let groups = inventories()
+                    .flat_map(|inventory| &inventory.groups)
+                    .map(|group| group.name.as_str());
                 let hint = match did_you_mean(&name, groups) {
                     Some(close) => format!("did you mean `{close}`?"),
                     None => format!("add `{name}` to an inventory, or remove the play"),
                 };
-                findings.push(Diagnostic::warning("ansible-unread", "the play matches no host").at(span(play.pattern.origin()), "").hint(hint));
+                findings.push(
+                    Diagnostic::warning("ansible-unread", "the play matches no host")
+                        .at(span(play.pattern.origin()), "")
+                        .hint(hint),
+                );
+            }
+        }
+        findings
+    }
+
+    /// Hosts with the same files have the same types, so the first of them stands for all.
+    fn conditions_without_boolean(&self, hosts: &[&Values]) -> Vec<Diagnostic> {
+        let mut seen = HashSet::new();
+        let mut reported = HashSet::new();
+        let mut findings = Vec::new();
+        for values in hosts {
+            let layers: Vec<_> =
+                values.levels.iter().map(|level| Arc::as_ptr(&level.layer)).collect();
+            let host = &self.hosts()[values.host];
+            if !seen.insert((layers, &host.plays)) {
+                continue;
+            }
+            for &position in &host.plays {
+                let stack = Stack::of_play(self, host, position);
+                for (expression, scope) in &self.plays.all[position].effects.conditions {
+                    if !reported.contains(&expression.origin())
+                        && stack
+                            .condition(expression, *scope)
+                            .is_some_and(|result| result.as_bool().is_none())
+                    {
+                        reported.insert(expression.origin());
+                        let message = format!("the condition is not a boolean for `{}`", host.name);
+                        let finding = Diagnostic::warning("ansible-jinja", message)
+                            .at(span(expression.origin()), "")
+                            .hint("ansible-core 2.19 refuses that; compare the value, or add `| bool` or `| length > 0`");
+                        findings.push(finding);
+                    }
+                }
             }
         }
         findings
@@ -171,28 +257,37 @@ impl Project {
 
     /// The defaults of a role are meant to be replaced, and a play without known hosts may need any value.
     fn dead_values(&self, hosts: &[&Values]) -> Vec<(Entry, Vec<Origin>)> {
-        let has_unplaced_play = self.fleets.iter().any(|fleet| fleet.hosts_of_plays.contains(&None));
+        let has_unplaced_play =
+            self.fleets.iter().any(|fleet| fleet.hosts_of_plays.contains(&None));
         let mut needed = HashSet::new();
         let mut dead: HashMap<Origin, (Entry, Vec<Origin>)> = HashMap::new();
         let mut order = Vec::new();
         for values in hosts {
             let is_stand_in = self.hosts()[values.host].is_stand_in;
-            let levels = values.levels.iter().filter(|level| !matches!(level.rank, Rank::RoleDefaults | Rank::Role | Rank::Parameters));
+            let levels = values.levels.iter().filter(|level| !level.is_of_role());
             for level in levels {
-                for entry in level.layer.values.iter().filter(|entry| entry.key_origin != Origin::NONE) {
+                for entry in
+                    level.layer.values.iter().filter(|entry| entry.key_origin != Origin::NONE)
+                {
                     if needed.contains(&entry.key_origin) {
                         continue;
                     }
                     let winners = values.winners(entry.key);
                     let winning = || {
-                        let entries = values.levels.iter().filter_map(|level| Some((level.rank, level.layer.values.entry(entry.key)?)));
+                        let entries = values.levels.iter().filter_map(|level| {
+                            Some((level.rank, level.layer.values.entry(entry.key)?))
+                        });
                         entries.filter(|(_, other)| winners.contains(&other.key_origin))
                     };
                     // The same value further up is a repetition, and no surprise.
                     let is_needed = is_stand_in
                         || self.layers.merges_maps && entry.value.as_map().is_some()
-                        || winning().any(|(_, other)| other.key_origin == entry.key_origin || other.value == entry.value)
-                        || has_unplaced_play && (level.rank <= Rank::AllFile || winning().any(|(rank, _)| rank >= Rank::Play));
+                        || winning().any(|(_, other)| {
+                            other.key_origin == entry.key_origin || other.value == entry.value
+                        })
+                        || has_unplaced_play
+                            && (level.rank <= Rank::AllFile
+                                || winning().any(|(rank, _)| rank >= Rank::Play));
                     if is_needed {
                         needed.insert(entry.key_origin);
                         continue;

@@ -13,7 +13,11 @@ use crate::project::{Host, Project};
 
 impl Project {
     /// Returns the levels of a host's groups, and its own. `directory` is a position among the play directories.
-    pub(crate) fn segments_of<'h>(&self, host: &'h Host, directory: Option<usize>) -> &'h [Arc<Segment>; 2] {
+    pub(crate) fn segments_of<'h>(
+        &self,
+        host: &'h Host,
+        directory: Option<usize>,
+    ) -> &'h [Arc<Segment>; 2] {
         host.segments[directory.map_or(0, |position| position + 1)].get_or_init(|| {
             let fleet = self.fleet_of(host);
             let inventory = &fleet.inventory;
@@ -26,7 +30,8 @@ impl Project {
             let key = (own.groups.clone(), directory);
             let shared = known().get(&key).cloned();
             let of_groups = shared.unwrap_or_else(|| {
-                let segment = self.layers.segment(self.levels_of_groups(inventory, &own.groups, beside_play));
+                let segment =
+                    self.layers.segment(self.levels_of_groups(inventory, &own.groups, beside_play));
                 Arc::clone(known().entry(key).or_insert(segment))
             });
 
@@ -41,7 +46,12 @@ impl Project {
         })
     }
 
-    fn levels_of_groups(&self, inventory: &Inventory, groups: &[GroupId], beside_play: Option<&String>) -> Vec<Level> {
+    fn levels_of_groups(
+        &self,
+        inventory: &Inventory,
+        groups: &[GroupId],
+        beside_play: Option<&String>,
+    ) -> Vec<Level> {
         let mut levels = Vec::new();
         let mut add = |id: GroupId, rank, directory: Option<&String>| {
             let group = &inventory.groups[id];
@@ -49,7 +59,8 @@ impl Project {
             let own = match directory {
                 None => self.levels_of_sections(&group.variables, rank, &owner),
                 Some(directory) => {
-                    let layers = self.layers.named(&path::join(directory, "group_vars"), &group.name);
+                    let layers =
+                        self.layers.named(&path::join(directory, "group_vars"), &group.name);
                     layers.into_iter().map(|layer| Level::new(rank, &owner, layer)).collect()
                 }
             };
@@ -63,7 +74,11 @@ impl Project {
             add(ALL, Rank::AllFile, Some(directory));
         }
         for directory in inventory.directories.iter().chain(beside_play) {
-            let rank = if Some(directory) == beside_play { Rank::GroupFileOfPlay } else { Rank::GroupFile };
+            let rank = if Some(directory) == beside_play {
+                Rank::GroupFileOfPlay
+            } else {
+                Rank::GroupFile
+            };
             for id in groups {
                 add(*id, rank, Some(directory));
             }
@@ -72,7 +87,9 @@ impl Project {
     }
 
     fn levels_of_sections(&self, sections: &[Section], rank: Rank, owner: &Arc<str>) -> Vec<Level> {
-        let layers = sections.iter().filter_map(|section| self.layers.of_section(&section.file, &section.values));
+        let layers = sections
+            .iter()
+            .filter_map(|section| self.layers.of_section(&section.file, &section.values));
         layers.map(|layer| Level::new(rank, owner, layer)).collect()
     }
 }

@@ -17,7 +17,8 @@ use crate::plays::{self, Play, Plays, ScopeId};
 use crate::stack::pattern_of;
 use crate::store::Store;
 
-const PLUGIN_FOLDERS: [&str; 4] = ["filter_plugins", "test_plugins", "lookup_plugins", "vars_plugins"];
+const PLUGIN_FOLDERS: [&str; 4] =
+    ["filter_plugins", "test_plugins", "lookup_plugins", "vars_plugins"];
 
 /// Says where a project is. Its paths are those of the [`Files`].
 #[derive(Clone, Debug, Default)]
@@ -64,8 +65,10 @@ pub(crate) struct Fleet {
     /// The value of `groups`.
     pub groups: OnceLock<Value>,
     /// The levels of some groups, with those in one of the play directories.
-    pub segments: Mutex<HashMap<(Vec<GroupId>, Option<usize>), Arc<Segment>>>,
+    pub segments: Mutex<HashMap<GroupsAndDirectory, Arc<Segment>>>,
 }
+
+type GroupsAndDirectory = (Vec<GroupId>, Option<usize>);
 
 /// A host of an inventory, or a stand-in for the hosts of a group.
 #[non_exhaustive]
@@ -131,7 +134,12 @@ impl Project {
         project.survey_directories();
         let has_several = inventories.len() > 1;
         for (name, sources) in inventories {
-            match Inventory::read(&project.layers.store, &project.config, &project.layers.templates, &sources) {
+            match Inventory::read(
+                &project.layers.store,
+                &project.config,
+                &project.layers.templates,
+                &sources,
+            ) {
                 Ok(inventory) => project.add_fleet(name, sources, inventory, has_several),
                 Err(errors) => project.errors.extend(errors),
             }
@@ -155,9 +163,15 @@ impl Project {
         &self.errors
     }
 
+    /// Whether `hash_behaviour` is `merge`.
+    pub const fn merges_maps(&self) -> bool {
+        self.config.merges_maps
+    }
+
     /// Returns a layout that names the inventories which were read.
     pub fn layout(&self) -> Layout {
-        let inventories = self.fleets.iter().map(|fleet| (fleet.name.clone(), fleet.sources.clone()));
+        let inventories =
+            self.fleets.iter().map(|fleet| (fleet.name.clone(), fleet.sources.clone()));
         Layout { inventories: inventories.collect(), ..Layout::new(&self.directory) }
     }
 
@@ -165,6 +179,12 @@ impl Project {
     pub fn sources_of(&self, host: usize) -> &[String] {
         let sources = &self.fleets[self.hosts[host].fleet].sources;
         if *sources == self.config.inventory { &[] } else { sources }
+    }
+
+    /// Lists the sources of the inventories that `ansible.cfg` does not name.
+    pub fn guessed_sources(&self) -> Vec<&String> {
+        let sources = self.fleets.iter().flat_map(|fleet| &fleet.sources);
+        sources.filter(|source| !self.config.inventory.contains(source)).collect()
     }
 
     /// Returns the playbook to run for a scope.
@@ -194,19 +214,30 @@ impl Project {
     /// Says what Strata could not read, and what it assumes instead. It covers the variables that were read so far.
     pub fn notes(&self) -> Diagnostics {
         let mut notes = self.config.warnings.clone();
-        let mut note = |items: Vec<&str>, what: &str, assumption: &str| {
+        let mut note = |items: Vec<&String>, what: &str, assumption: &str| {
             if !items.is_empty() {
-                let message = format!("{what} {}; {assumption}", strata_diagnostics::first_of(items));
+                let message =
+                    format!("{what} {}; {assumption}", strata_diagnostics::first_of(items));
                 notes.push(Diagnostic::info("ansible-unread", message));
             }
         };
-        let unread: BTreeSet<_> = self.fleets.iter().flat_map(|fleet| &fleet.inventory.unread).collect();
-        note(unread.iter().map(|it| it.as_str()).collect(), "cannot run", "groups stand in for the hosts");
+        let unread: BTreeSet<_> =
+            self.fleets.iter().flat_map(|fleet| &fleet.inventory.unread).collect();
+        note(Vec::from_iter(unread), "cannot run", "groups stand in for the hosts");
         let layers = self.layers.files();
-        let encrypted = layers.iter().filter(|layer| layer.is_encrypted).map(|layer| layer.file.as_str());
-        note(encrypted.collect(), "cannot decrypt", "Strata assumes that this replaces no plain value");
-        let absent: BTreeSet<_> = self.plays.all.iter().flat_map(|play| &play.effects.absent_roles).collect();
-        note(absent.iter().map(|it| it.as_str()).collect(), "cannot find the roles", "Strata assumes that their `vars` replace no value");
+        let encrypted = layers.iter().filter(|layer| layer.is_encrypted).map(|layer| &layer.file);
+        note(
+            encrypted.collect(),
+            "cannot decrypt",
+            "Strata assumes that this replaces no plain value",
+        );
+        let absent: BTreeSet<_> =
+            self.plays.all.iter().flat_map(|play| &play.effects.absent_roles).collect();
+        note(
+            Vec::from_iter(absent),
+            "cannot find the roles",
+            "Strata assumes that their `vars` replace no value",
+        );
         notes
     }
 
@@ -226,16 +257,22 @@ impl Project {
     }
 
     /// Lists the directories that have the `group_vars` and `host_vars` of an inventory.
-    pub(crate) fn variable_directories<'p>(&'p self, inventory: &'p Inventory) -> BTreeSet<&'p String> {
+    pub(crate) fn variable_directories<'p>(
+        &'p self,
+        inventory: &'p Inventory,
+    ) -> BTreeSet<&'p String> {
         inventory.directories.iter().chain(&self.play_directories).collect()
     }
 
     /// Lists the groups or the hosts that have an entry in `group_vars` or `host_vars`.
     pub(crate) fn names_in(&self, directory: &str) -> BTreeSet<String> {
         let mut names = BTreeSet::new();
-        for entry in self.layers.store.files.list(directory, Entries::All).ok().flatten().unwrap_or_default() {
+        for entry in
+            self.layers.store.files.list(directory, Entries::All).ok().flatten().unwrap_or_default()
+        {
             let stem = [".yml", ".yaml", ".json"].iter().find_map(|end| entry.strip_suffix(end));
-            let is_other = stem.is_none() && entry.rsplit_once('.').is_some_and(|(_, end)| OTHER_FILES.contains(&end));
+            let is_other = stem.is_none()
+                && entry.rsplit_once('.').is_some_and(|(_, end)| OTHER_FILES.contains(&end));
             if !entry.starts_with('.') && !entry.ends_with('~') && !is_other && entry != "README" {
                 names.insert(stem.unwrap_or(&entry).to_owned());
             }
@@ -245,7 +282,9 @@ impl Project {
 
     fn survey_directories(&mut self) {
         let store = &self.layers.store;
-        let has_any = |directory: &str, folders: &[&str]| folders.iter().any(|folder| store.is_directory(&path::join(directory, folder)));
+        let has_any = |directory: &str, folders: &[&str]| {
+            folders.iter().any(|folder| store.is_directory(&path::join(directory, folder)))
+        };
         let mut directories = BTreeSet::from([self.directory.as_str()]);
         directories.extend(self.plays.all.iter().map(|play| path::parent(&play.file)));
         for directory in &directories {
@@ -254,14 +293,21 @@ impl Project {
             }
         }
         let scopes = self.plays.all.iter().flat_map(|play| &play.scopes);
-        directories.extend(scopes.filter_map(|scope| scope.directories.first()).map(String::as_str));
+        directories
+            .extend(scopes.filter_map(|scope| scope.directories.first()).map(String::as_str));
         // An absent role may bring plug-ins too.
         self.has_plugins = !self.config.plugins_path.is_empty()
             || self.plays.all.iter().any(|play| !play.effects.absent_roles.is_empty())
             || directories.iter().any(|directory| has_any(directory, &PLUGIN_FOLDERS));
     }
 
-    fn add_fleet(&mut self, name: String, sources: Vec<String>, mut inventory: Inventory, has_several: bool) {
+    fn add_fleet(
+        &mut self,
+        name: String,
+        sources: Vec<String>,
+        mut inventory: Inventory,
+        has_several: bool,
+    ) {
         let real_hosts = inventory.hosts.len();
         let is_dynamic = !inventory.unread.is_empty() || sources.is_empty();
         if is_dynamic {
@@ -278,16 +324,29 @@ impl Project {
             segments: Mutex::default(),
         };
         for (id, host) in fleet.inventory.hosts.iter().enumerate() {
-            let mut groups: Vec<_> = host.groups.iter().map(|group| fleet.inventory.groups[*group].name.clone()).collect();
+            let mut groups: Vec<_> = host
+                .groups
+                .iter()
+                .map(|group| fleet.inventory.groups[*group].name.clone())
+                .collect();
             groups.sort();
             let is_stand_in = id >= real_hosts;
-            let name = if has_several { format!("{}:{}", fleet.name, host.name) } else { host.name.clone() };
+            let name = if has_several {
+                format!("{}:{}", fleet.name, host.name)
+            } else {
+                host.name.clone()
+            };
             self.by_name.insert(name.clone(), self.hosts.len());
             self.hosts.push(Host {
                 name,
                 inventory: fleet.name.clone(),
                 groups,
-                limit: host.name.strip_prefix("group=").filter(|_| is_stand_in).unwrap_or(&host.name).to_owned(),
+                limit: host
+                    .name
+                    .strip_prefix("group=")
+                    .filter(|_| is_stand_in)
+                    .unwrap_or(&host.name)
+                    .to_owned(),
                 is_stand_in,
                 fleet: self.fleets.len(),
                 id,
@@ -311,12 +370,15 @@ impl Project {
         let hosts = fleet.inventory.matching(&pattern).ok()?;
         for term in terms_of(&pattern) {
             let name = term.trim_start_matches(['&', '!']);
-            let is_known = fleet.inventory.group(name).is_some() || fleet.inventory.host(name).is_some();
+            let is_known =
+                fleet.inventory.group(name).is_some() || fleet.inventory.host(name).is_some();
             if !is_known && self.may_make_group(name) {
                 return None;
             }
         }
-        let is_local = terms_of(&pattern).iter().any(|term| ["localhost", "127.0.0.1"].contains(&term.as_str()));
+        let is_local = terms_of(&pattern)
+            .iter()
+            .any(|term| ["localhost", "127.0.0.1"].contains(&term.as_str()));
         if hosts.is_empty() && (is_dynamic || is_local) { None } else { Some(hosts) }
     }
 
@@ -329,11 +391,18 @@ impl Project {
         for play in &self.plays.all {
             for pattern in plays::members(Some(&play.pattern)) {
                 let terms = pattern.as_str().map(terms_of).unwrap_or_default();
-                let is_name = |term: &String| term.chars().all(|c| c.is_alphanumeric() || "_-".contains(c));
+                let is_name =
+                    |term: &String| term.chars().all(|c| c.is_alphanumeric() || "_-".contains(c));
                 names.extend(terms.into_iter().filter(is_name));
             }
         }
-        names.extend(inventory.groups.iter().filter(|group| !group.variables.is_empty()).map(|group| group.name.clone()));
+        names.extend(
+            inventory
+                .groups
+                .iter()
+                .filter(|group| !group.variables.is_empty())
+                .map(|group| group.name.clone()),
+        );
         names.retain(|name| match inventory.group(name) {
             Some(group) => inventory.groups[group].hosts.is_empty(),
             None => inventory.host(name).is_none() && name != "localhost",
@@ -351,7 +420,9 @@ impl Project {
                 for name in self.names_in(&folder) {
                     if fleet.inventory.group(&name).is_none() && self.may_make_group(&name) {
                         let layers = self.layers.named(&folder, &name);
-                        of_groups.extend(layers.iter().flat_map(|layer| &layer.values).map(|entry| entry.key));
+                        of_groups.extend(
+                            layers.iter().flat_map(|layer| &layer.values).map(|entry| entry.key),
+                        );
                     }
                 }
             }
@@ -371,14 +442,20 @@ fn matches_of(globs: &[String], store: &Store, errors: &mut Diagnostics) -> Vec<
     for glob in globs {
         match store.files.glob(glob) {
             Ok(found) => files.extend(found.iter().map(|file| path::clean(file))),
-            Err(error) => errors.push(Diagnostic::error("io", format!("cannot list `{glob}`: {}", error.message))),
+            Err(error) => errors
+                .push(Diagnostic::error("io", format!("cannot list `{glob}`: {}", error.message))),
         }
     }
     files
 }
 
 /// Returns at least one inventory, which may have no source.
-fn inventories_of(layout: &Layout, config: &Config, candidates: &Candidates<'_>, store: &Store) -> Vec<(String, Vec<String>)> {
+fn inventories_of(
+    layout: &Layout,
+    config: &Config,
+    candidates: &Candidates<'_>,
+    store: &Store,
+) -> Vec<(String, Vec<String>)> {
     if !layout.inventories.is_empty() {
         return layout.inventories.clone();
     }
@@ -392,7 +469,9 @@ fn inventories_of(layout: &Layout, config: &Config, candidates: &Candidates<'_>,
     for (mut name, sources) in candidates.inventories(&named) {
         if inventories.iter().any(|(other, _)| *other == name) {
             let first = &sources[0];
-            let inside = first.strip_prefix(&layout.directory).filter(|_| is_inside(first, &layout.directory));
+            let inside = first
+                .strip_prefix(&layout.directory)
+                .filter(|_| is_inside(first, &layout.directory));
             inside.unwrap_or(first).trim_start_matches('/').clone_into(&mut name);
         }
         inventories.push((name, sources));

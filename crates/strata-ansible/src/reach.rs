@@ -57,11 +57,16 @@ pub enum FileRole {
     Optional,
     /// It may matter to a run in a way that Strata does not follow.
     Unfollowed,
+    /// It is `ansible.cfg`, or an inventory that Strata cannot run.
+    Settings,
     /// It names the roles or the collections to install.
     Requirements,
     /// The hosts and the values show all that it does.
     Compared,
 }
+
+/// The plays of a playbook, by the position of the host. `None` has those whose hosts only a run can tell.
+type Runs = BTreeMap<Option<usize>, Vec<(ScopeId, Value)>>;
 
 /// One way from a scope to a file.
 struct Way<'p> {
@@ -80,23 +85,35 @@ impl<'p> Reach<'p> {
     /// Says what a file is, apart from the hosts that it [reaches](Self::of_file).
     pub fn role_of(&self, file: &str) -> FileRole {
         let project = self.project;
-        let is_among = |paths: &mut dyn Iterator<Item = &'p String>| paths.map(|path| self.identity(path)).any(|own| own == file);
+        let is_among = |paths: &mut dyn Iterator<Item = &'p String>| {
+            paths.map(|path| self.identity(path)).any(|own| own == file)
+        };
         let store = &project.layers.store;
         let name = file_name(file);
-        let is_named = |path: &String| file_name(path) == name || !store.files.identity(path).ends_with(file_name(path));
+        let is_named = |path: &String| {
+            file_name(path) == name || !store.files.identity(path).ends_with(file_name(path))
+        };
         let looked_up = project.looked_up.lock().unwrap_or_else(PoisonError::into_inner).clone();
-        let mut levels = self.hosts.iter().flat_map(|values| &values.levels).map(|level| &level.layer);
+        let mut levels =
+            self.hosts.iter().flat_map(|values| &values.levels).map(|level| &level.layer);
 
         if is_among(&mut project.fleets.iter().flat_map(|fleet| &fleet.inventory.unread))
             || is_among(&mut project.config.path.iter())
-            || file.split('/').any(|part| part.ends_with("_plugins") || part == "library" || part == "plugins")
-                && self.is_at_home(file)
-                && self.role_around(file).is_none_or(|role| !self.is_used(role))
+        {
+            FileRole::Settings
+        } else if file
+            .split('/')
+            .any(|part| part.ends_with("_plugins") || part == "library" || part == "plugins")
+            && self.is_at_home(file)
+            && self.role_around(file).is_none_or(|role| !self.is_used(role))
         {
             FileRole::Unfollowed
         } else if is_among(&mut project.fleets.iter().flat_map(|fleet| &fleet.inventory.files))
             || is_among(&mut project.plays.by_playbook.keys())
-            || looked_up.iter().filter(|path| is_named(path)).any(|path| store.files.identity(path) == file)
+            || looked_up
+                .iter()
+                .filter(|path| is_named(path))
+                .any(|path| store.files.identity(path) == file)
             || levels.any(|layer| layer.is_whole_file && self.identity(&layer.file) == file)
         {
             FileRole::Compared
@@ -108,7 +125,10 @@ impl<'p> Reach<'p> {
             role
         } else if self.role_around(file).is_some() {
             FileRole::Optional
-        } else if file.split('/').any(|part| ["files", "templates", "tasks", "vars"].contains(&part)) {
+        } else if file
+            .split('/')
+            .any(|part| ["files", "templates", "tasks", "vars"].contains(&part))
+        {
             FileRole::Unfollowed
         } else {
             FileRole::Other
@@ -120,7 +140,9 @@ impl<'p> Reach<'p> {
         let mut reach = FileReach::default();
         let mut is_layer = false;
         for values in &self.hosts {
-            for level in values.levels.iter().filter(|level| level.layer.is_whole_file && self.identity(&level.layer.file) == file) {
+            for level in values.levels.iter().filter(|level| {
+                level.layer.is_whole_file && self.identity(&level.layer.file) == file
+            }) {
                 is_layer = true;
                 if level.layer.is_encrypted {
                     reach.hosts.entry(values.host).or_default();
@@ -135,7 +157,10 @@ impl<'p> Reach<'p> {
                 self.add_hosts_that_name(&file, &mut reach);
                 // A template may include another.
                 for (other, text) in self.texts() {
-                    let may_include = !is_yaml(other) && ["include", "import", "extends", "lookup"].iter().any(|it| text.contains(it));
+                    let may_include = !is_yaml(other)
+                        && ["include", "import", "extends", "lookup"]
+                            .iter()
+                            .any(|it| text.contains(it));
                     if may_include && text.contains(file_name(&file)) && !files.contains(other) {
                         files.push(other.clone());
                     }
@@ -146,22 +171,45 @@ impl<'p> Reach<'p> {
         reach
     }
 
+    /// Whether a file of variables is encrypted as a whole.
+    pub fn is_encrypted(&self, file: &str) -> bool {
+        let store = &self.project.layers.store;
+        self.project
+            .layers
+            .files()
+            .iter()
+            .any(|layer| layer.is_encrypted && store.files.identity(&layer.file) == file)
+    }
+
     /// For each host, describes what a playbook runs there. It is the same in two states if nothing differs.
-    pub fn runs_of(&self, playbook: &str) -> Option<BTreeMap<Option<usize>, Vec<(ScopeId, Value)>>> {
+    pub fn runs_of(&self, playbook: &str) -> Option<Runs> {
         let project = self.project;
-        let (file, plays) = project.plays.by_playbook.iter().find(|(file, _)| self.identity(file) == playbook)?;
+        let (file, plays) =
+            project.plays.by_playbook.iter().find(|(file, _)| self.identity(file) == playbook)?;
         let mut runs: BTreeMap<_, Vec<_>> = BTreeMap::new();
         for &position in plays {
             let play = &project.plays.all[position];
-            let step = if play.file == *file || play.playbook == *file { play.body.clone() } else { Value::string(&play.file) };
+            let step = if play.file == *file || play.playbook == *file {
+                play.body.clone()
+            } else {
+                Value::string(&play.file)
+            };
             let scope = ScopeId { play: position, scope: 0 };
             for values in self.hosts_in(position) {
                 runs.entry(Some(values.host)).or_default().push((scope, step.clone()));
             }
             if self.is_unplaced(position) {
-                let variables = play.variables.levels.iter().map(|level| Value::map(level.layer.values.clone()));
+                let variables = play
+                    .variables
+                    .levels
+                    .iter()
+                    .map(|level| Value::map(level.layer.values.clone()));
                 let files = play.variable_files.iter().flatten().cloned();
-                let parts: Vec<_> = [step, play.pattern.clone()].into_iter().chain(variables).chain(files).collect();
+                let parts: Vec<_> = [step, play.pattern.clone()]
+                    .into_iter()
+                    .chain(variables)
+                    .chain(files)
+                    .collect();
                 runs.entry(None).or_default().push((scope, Value::list(parts)));
             }
         }
@@ -176,13 +224,19 @@ impl<'p> Reach<'p> {
         }
         for (file, text) in self.texts() {
             let names_group = |group: &&String| {
-                let forms = [format!("groups.{group}"), format!("groups['{group}']"), format!("groups[\"{group}\"]")];
+                let forms = [
+                    format!("groups.{group}"),
+                    format!("groups['{group}']"),
+                    format!("groups[\"{group}\"]"),
+                ];
                 has_word(text, &forms[0]) || text.contains(&forms[1]) || text.contains(&forms[2])
             };
             if let Some(group) = shared.groups.iter().find(names_group) {
                 readers.push((file.clone(), format!("groups.{group}")));
             } else if text.contains("hostvars")
-                && let Some(key) = shared.keys.iter().find(|key| text.lines().any(|line| line.contains("hostvars") && has_word(line, key)))
+                && let Some(key) = shared.keys.iter().find(|key| {
+                    text.lines().any(|line| line.contains("hostvars") && has_word(line, key))
+                })
             {
                 readers.push((file.clone(), key.clone()));
             }
@@ -193,10 +247,13 @@ impl<'p> Reach<'p> {
     /// Whether the tasks or the templates of a scope may read a variable.
     pub fn may_read(&self, id: ScopeId, key: &str) -> bool {
         let play = &self.project.plays.all[id.play];
-        let role = play.scopes[id.scope].directories.first().map(|directory| self.identity(directory));
+        let role =
+            play.scopes[id.scope].directories.first().map(|directory| self.identity(directory));
         let is_own = |file: &str| match &role {
             Some(role) => is_inside(file, role),
-            None => self.role_around(file).is_none() && (!is_yaml(file) || self.is_of_play(file, play)),
+            None => {
+                self.role_around(file).is_none() && (!is_yaml(file) || self.is_of_play(file, play))
+            }
         };
         key.starts_with("ansible_")
             || id.scope == 0 && play.effects.unseen_source.is_some()
@@ -206,18 +263,29 @@ impl<'p> Reach<'p> {
     /// Returns the content of a file of YAML, which is the same in two states if only its form differs.
     pub fn data_in(&self, file: &str) -> Option<Value> {
         let own = self.project.plays.files.iter().find(|own| self.identity(own) == file)?;
-        if let Content::Plain(value) = &self.project.layers.store.document(own)?.content { Some(value.clone()) } else { None }
+        if let Content::Plain(value) = &self.project.layers.store.document(own)?.content {
+            Some(value.clone())
+        } else {
+            None
+        }
     }
 
     /// Returns the errors in a playbook, in a file of a role, or in a template that a task names.
     pub fn errors_in(&self, file: &str) -> Diagnostics {
-        let mut errors = self.project.plays.errors.iter().filter(|(own, _)| self.identity(own) == file);
+        let mut errors =
+            self.project.plays.errors.iter().filter(|(own, _)| self.identity(own) == file);
         if let Some((_, errors)) = errors.next() {
             return errors.clone();
         }
-        let mut templates = self.project.named_templates().into_iter().filter(|own| file_name(own) == file_name(file));
+        let mut templates = self
+            .project
+            .named_templates()
+            .into_iter()
+            .filter(|own| file_name(own) == file_name(file));
         let own = templates.find(|own| self.project.layers.store.files.identity(own) == file);
-        own.and_then(|own| self.project.error_in_template(&own)).map(Diagnostics::from).unwrap_or_default()
+        own.and_then(|own| self.project.error_in_template(&own))
+            .map(Diagnostics::from)
+            .unwrap_or_default()
     }
 
     fn identity(&self, path: &'p str) -> String {
@@ -225,7 +293,8 @@ impl<'p> Reach<'p> {
         known.entry(path).or_insert_with(|| self.project.layers.store.files.identity(path)).clone()
     }
 
-    fn is_at_home(&self, file: &str) -> bool {
+    /// Whether a file is in the project's directory, or among its roles.
+    pub fn is_at_home(&self, file: &str) -> bool {
         let project = self.project;
         let mut tops = [&project.directory].into_iter().chain(&project.config.roles_path);
         tops.any(|top| is_inside(file, &self.identity(top)))
@@ -246,29 +315,44 @@ impl<'p> Reach<'p> {
     }
 
     fn hosts_in(&self, play: usize) -> impl Iterator<Item = &&'p Values> {
-        self.hosts.iter().filter(move |values| self.project.hosts()[values.host].plays.binary_search(&play).is_ok())
+        self.hosts.iter().filter(move |values| {
+            self.project.hosts()[values.host].plays.binary_search(&play).is_ok()
+        })
     }
 
     /// Returns the directory of the role that has a file.
     fn role_around<'f>(&self, file: &'f str) -> Option<&'f str> {
         let store = &self.project.layers.store;
         let home = self.identity(&self.project.directory);
-        let mut directories = file.rmatch_indices('/').map(|(at, _)| &file[..at]).take_while(|it| !is_inside(&home, it));
+        let mut directories = file
+            .rmatch_indices('/')
+            .map(|(at, _)| &file[..at])
+            .take_while(|it| !is_inside(&home, it));
         directories.find(|directory| {
-            let has_main = |folder| !store.variable_files(&path::join(directory, folder), "main").is_empty();
-            file_name(path::parent(directory)) == "roles" || ["tasks", "defaults", "meta"].into_iter().any(has_main)
+            let has_main =
+                |folder| !store.variable_files(&path::join(directory, folder), "main").is_empty();
+            file_name(path::parent(directory)) == "roles"
+                || ["tasks", "defaults", "meta"].into_iter().any(has_main)
         })
     }
 
     /// Classifies a file in `group_vars` or `host_vars` that none of the hosts loads.
     fn role_of_variables(&self, file: &str) -> Option<FileRole> {
         let project = self.project;
-        let (top, inside) = file.split_once("/group_vars/").or_else(|| file.split_once("/host_vars/"))?;
+        let (top, inside) =
+            file.split_once("/group_vars/").or_else(|| file.split_once("/host_vars/"))?;
         let entry = inside.split('/').next().unwrap_or(inside);
-        let name = [".yml", ".yaml", ".json"].iter().find_map(|end| entry.strip_suffix(end)).unwrap_or(entry);
+        let name = [".yml", ".yaml", ".json"]
+            .iter()
+            .find_map(|end| entry.strip_suffix(end))
+            .unwrap_or(entry);
         let mut role = FileRole::Other;
         for fleet in &project.fleets {
-            if project.variable_directories(&fleet.inventory).into_iter().any(|own| self.identity(own) == top) {
+            if project
+                .variable_directories(&fleet.inventory)
+                .into_iter()
+                .any(|own| self.identity(own) == top)
+            {
                 let is_dynamic = fleet.real_hosts < fleet.inventory.hosts.len();
                 let may_apply = is_dynamic || name == "localhost" || project.may_make_group(name);
                 role = role.max(if may_apply { FileRole::Unfollowed } else { FileRole::Optional });
@@ -291,12 +375,20 @@ impl<'p> Reach<'p> {
                 reach.unplaced.extend(ways.iter().map(|way| way.scope));
             }
             for values in self.hosts_in(position).take_while(|_| !ways.is_empty()) {
-                let stack = Stack::of_play(self.project, &self.project.hosts()[values.host], position);
+                let stack =
+                    Stack::of_play(self.project, &self.project.hosts()[values.host], position);
                 for way in &ways {
-                    let name = way.name.and_then(|name| stack.argument(&play.scopes[way.scope.scope], name));
-                    if name.as_ref().and_then(Value::as_str).is_none_or(|name| may_name(name, file)) {
+                    let name = way
+                        .name
+                        .and_then(|name| stack.argument(&play.scopes[way.scope.scope], name));
+                    if name.as_ref().and_then(Value::as_str).is_none_or(|name| may_name(name, file))
+                    {
                         let is_spared = stack.rules_out(way.conditions, way.scope.scope);
-                        if is_spared { &mut spared } else { &mut *reach }.hosts.entry(values.host).or_default().insert(way.scope);
+                        if is_spared { &mut spared } else { &mut *reach }
+                            .hosts
+                            .entry(values.host)
+                            .or_default()
+                            .insert(way.scope);
                     }
                 }
             }
@@ -308,36 +400,65 @@ impl<'p> Reach<'p> {
         }
     }
 
-    fn ways_to(&self, file: &str, role: Option<&str>, is_layer: bool, position: usize, play: &'p Play) -> Vec<Way<'p>> {
+    fn ways_to(
+        &self,
+        file: &str,
+        role: Option<&str>,
+        is_layer: bool,
+        position: usize,
+        play: &'p Play,
+    ) -> Vec<Way<'p>> {
         let mut ways = Vec::new();
         let mut is_named = false;
         for Use { target, scope, conditions } in &play.effects.uses {
             let (name, is_way) = match target {
                 Target::File { path, name } => (name, self.identity(path) == file),
-                Target::Source { name, .. } => (name, !is_layer && self.may_be_source(name, file, role, play, *scope)),
+                Target::Source { name, .. } => {
+                    (name, !is_layer && self.may_be_source(name, file, role, play, *scope))
+                }
                 Target::Role(name) => {
-                    let fits_role = |role| name.as_str().is_some_and(|text| fits(text, file_name(role)));
+                    let fits_role =
+                        |role| name.as_str().is_some_and(|text| fits(text, file_name(role)));
                     (name, role.is_some_and(fits_role))
                 }
             };
             if is_way {
                 let is_computed = name.as_str().is_some_and(is_template);
                 is_named |= !is_computed || matches!(target, Target::File { .. });
-                ways.push(Way { scope: ScopeId { play: position, scope: *scope }, conditions, name: is_computed.then_some(name) });
+                ways.push(Way {
+                    scope: ScopeId { play: position, scope: *scope },
+                    conditions,
+                    name: is_computed.then_some(name),
+                });
             }
         }
         // A file of tasks that nothing includes does not run.
         let is_of_tasks = role.is_some_and(|role| is_inside(file, &format!("{role}/tasks")));
         let is_whole_role = !is_named && !is_of_tasks && (!is_layer || self.is_unplaced(position));
         for (scope, own) in play.scopes.iter().enumerate().filter(|_| is_whole_role) {
-            if own.directories.first().is_some_and(|directory| Some(&*self.identity(directory)) == role) {
-                ways.push(Way { scope: ScopeId { play: position, scope }, conditions: &own.conditions, name: None });
+            if own
+                .directories
+                .first()
+                .is_some_and(|directory| Some(&*self.identity(directory)) == role)
+            {
+                ways.push(Way {
+                    scope: ScopeId { play: position, scope },
+                    conditions: &own.conditions,
+                    name: None,
+                });
             }
         }
         ways
     }
 
-    fn may_be_source(&self, name: &Value, file: &str, role: Option<&str>, play: &'p Play, scope: usize) -> bool {
+    fn may_be_source(
+        &self,
+        name: &Value,
+        file: &str,
+        role: Option<&str>,
+        play: &'p Play,
+        scope: usize,
+    ) -> bool {
         let Some(name) = name.as_str() else { return false };
         let directories = &play.scopes[scope].directories;
         let Some(role) = role else {
@@ -346,19 +467,26 @@ impl<'p> Reach<'p> {
                 return may_name(name, self.path_from_home(file));
             }
             let directory = self.identity(path::parent(&play.file));
-            return directories.is_empty() && ["files", "templates"].iter().any(|folder| is_inside(file, &path::join(&directory, folder)));
+            return directories.is_empty()
+                && ["files", "templates"]
+                    .iter()
+                    .any(|folder| is_inside(file, &path::join(&directory, folder)));
         };
         let inside = &file[role.len() + 1..];
         if directories.iter().any(|directory| self.identity(directory) == role) {
             let is_content = is_inside(inside, "files") || is_inside(inside, "templates");
             return if is_any_name(name) { is_content } else { may_name(name, inside) };
         }
-        has_word(name, file_name(role)) && name.contains('/') && may_name(name, self.path_from_home(file))
+        has_word(name, file_name(role))
+            && name.contains('/')
+            && may_name(name, self.path_from_home(file))
     }
 
     fn path_from_home<'f>(&self, file: &'f str) -> &'f str {
         let home = self.identity(&self.project.directory);
-        file.strip_prefix(&home).filter(|_| is_inside(file, &home)).map_or(file, |inside| inside.trim_start_matches('/'))
+        file.strip_prefix(&home)
+            .filter(|_| is_inside(file, &home))
+            .map_or(file, |inside| inside.trim_start_matches('/'))
     }
 
     /// A plain word may be anything, so a value must have a dot or a slash to name a file.
@@ -367,18 +495,24 @@ impl<'p> Reach<'p> {
         let inside = self.path_from_home(file);
         let templates = &self.project.layers.templates;
         let names_file = |text: &str| {
-            let is_name = |text: &str| text.contains(['.', '/']) && !is_any_name(text) && may_name(text, inside);
+            let is_name = |text: &str| {
+                text.contains(['.', '/']) && !is_any_name(text) && may_name(text, inside)
+            };
             if is_template(text) && has_lookup(text) {
                 return templates.mentions(text).words.iter().any(|word| is_name(word));
             }
             // Many roles have a file such as `nginx.conf`.
-            role.is_none_or(|role| has_word(text, file_name(role))) && !text.contains('\n') && is_name(text)
+            role.is_none_or(|role| has_word(text, file_name(role)))
+                && !text.contains('\n')
+                && is_name(text)
         };
         let mut verdicts: HashMap<Value, bool> = HashMap::new();
         for values in &self.hosts {
             for variant in values.keys.iter().flat_map(|key| values.variants(*key)) {
                 let value = variant.answer.value;
-                let is_named = *verdicts.entry(value.clone()).or_insert_with(|| value.leaves().any(|(_, leaf)| leaf.as_str().is_some_and(names_file)));
+                let is_named = *verdicts.entry(value.clone()).or_insert_with(|| {
+                    value.leaves().any(|(_, leaf)| leaf.as_str().is_some_and(names_file))
+                });
                 if is_named {
                     reach.hosts.entry(values.host).or_default();
                 }
@@ -393,14 +527,22 @@ impl<'p> Reach<'p> {
             let mut tops = BTreeSet::new();
             for play in &project.plays.all {
                 tops.insert(path::parent(&play.file));
-                tops.extend(play.scopes.iter().filter_map(|scope| scope.directories.first()).map(String::as_str));
+                tops.extend(
+                    play.scopes
+                        .iter()
+                        .filter_map(|scope| scope.directories.first())
+                        .map(String::as_str),
+                );
             }
             let mut files = project.plays.files.clone();
             files.extend(project.named_templates());
             for top in tops {
                 files.extend(files_below(store, &path::join(top, "templates"), &|_| true));
             }
-            files.iter().filter_map(|file| Some((store.files.identity(file), text_of(store, file)?))).collect()
+            files
+                .iter()
+                .filter_map(|file| Some((store.files.identity(file), text_of(store, file)?)))
+                .collect()
         })
     }
 }

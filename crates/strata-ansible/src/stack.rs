@@ -8,14 +8,20 @@ use strata_files::path;
 use strata_value::{Key, Map, Value};
 
 use crate::discover::text_of;
+use crate::inventory::short_name;
 use crate::jinja::{Binding, Evaluator, Variables, is_template};
 use crate::layers::{Definition, Level, Rank, Segment};
 use crate::plays::{Condition, Play, Scope, members};
 use crate::project::{Fleet, Host, Project};
 
 /// The variables that Ansible defines from the inventory and the play.
-pub(crate) const MAGIC: [&str; 5] =
-    ["ansible_play_hosts_all", "group_names", "groups", "inventory_hostname", "inventory_hostname_short"];
+pub(crate) const MAGIC: [&str; 5] = [
+    "ansible_play_hosts_all",
+    "group_names",
+    "groups",
+    "inventory_hostname",
+    "inventory_hostname_short",
+];
 
 /// The variables that depend on the run, or on the machine that it starts from.
 const OF_RUN: &str = "discovered_interpreter_python environment gather_subset inventory_dir inventory_file item \
@@ -49,7 +55,8 @@ pub(crate) struct Stack<'p> {
 impl<'p> Stack<'p> {
     /// Returns the variables of a host outside of any play.
     pub(crate) fn of_host(project: &'p Project, host: &'p Host, directory: Option<usize>) -> Self {
-        let mut stack = Self { host: Some(host), directory, ..Self::empty(project, project.fleet_of(host)) };
+        let mut stack =
+            Self { host: Some(host), directory, ..Self::empty(project, project.fleet_of(host)) };
         stack.add(0, project.segments_of(host, directory));
         if host.is_stand_in {
             stack.unseen_source = Some("the real inventory".to_owned());
@@ -60,7 +67,10 @@ impl<'p> Stack<'p> {
     /// Returns the variables of a host in the tasks of a play.
     pub(crate) fn of_play(project: &'p Project, host: &'p Host, position: usize) -> Self {
         let play = &project.plays.all[position];
-        let mut stack = Self { play: Some(position), ..Self::of_host(project, host, project.directory_of(play)) };
+        let mut stack = Self {
+            play: Some(position),
+            ..Self::of_host(project, host, project.directory_of(play))
+        };
         stack.add_play(play);
         stack
     }
@@ -69,7 +79,10 @@ impl<'p> Stack<'p> {
     pub(crate) fn within(&self, scope: &'p Scope) -> Self {
         let mut stack = Self { parameters: Some(&scope.parameters), ..self.clone() };
         stack.add(1, std::slice::from_ref(&scope.defaults));
-        stack.add(stack.segments.len(), &[Arc::clone(&scope.variables), Arc::clone(&scope.parameters)]);
+        stack.add(
+            stack.segments.len(),
+            &[Arc::clone(&scope.variables), Arc::clone(&scope.parameters)],
+        );
         stack
     }
 
@@ -93,7 +106,8 @@ impl<'p> Stack<'p> {
         let Some(position) = self.play else { return false };
         let effects = &self.project.plays.all[position].effects;
         let is_parameter = self.parameters.is_some_and(|parameters| parameters.get(name).is_some());
-        effects.set_names.contains(&name) && !is_parameter || self.is_of_task && effects.local_names.contains(&name)
+        effects.set_names.contains(&name) && !is_parameter
+            || self.is_of_task && effects.local_names.contains(&name)
     }
 
     /// Returns the variable behind the reason for an unknown value, and whether it simply has no definition here.
@@ -109,14 +123,20 @@ impl<'p> Stack<'p> {
 
     /// Whether one of some conditions is certainly false. `scope` is that of the task which has inherited them.
     pub(crate) fn rules_out(&self, conditions: &[Condition], scope: usize) -> bool {
-        let Some(position) = self.play else { return false };
-        let scopes = &self.project.plays.all[position].scopes;
-        conditions.iter().any(|Condition { expression, scope: own }| {
-            let Some(text) = expression.as_str() else { return expression.as_bool() == Some(false) };
-            let stack = Self { is_of_task: true, ..self.within(&scopes[own.unwrap_or(scope)]) };
-            let evaluator = Evaluator::new(&stack, &self.project.layers.templates);
-            !is_template(text) && evaluator.expression(text, expression.origin()) == Ok(Value::bool(false))
+        conditions.iter().any(|condition| {
+            self.condition(&condition.expression, condition.scope.unwrap_or(scope))
+                == Some(Value::bool(false))
         })
+    }
+
+    /// Evaluates one expression of a `when` in a scope of its play. Returns `None` if it is unknown or fails.
+    pub(crate) fn condition(&self, expression: &Value, scope: usize) -> Option<Value> {
+        let Some(text) = expression.as_str() else { return Some(expression.clone()) };
+        let scope = &self.project.plays.all[self.play?].scopes[scope];
+        let stack = Self { is_of_task: true, ..self.within(scope) };
+        Evaluator::new(&stack, &self.project.layers.templates)
+            .expression(text, expression.origin())
+            .ok()
     }
 
     fn empty(project: &'p Project, fleet: &'p Fleet) -> Self {
@@ -148,7 +168,8 @@ impl<'p> Stack<'p> {
             self.add_variable_file(play, alternatives);
         }
         self.add(self.segments.len(), std::slice::from_ref(&play.exports));
-        self.unseen_source = self.unseen_source.take().or_else(|| play.effects.unseen_source.clone());
+        self.unseen_source =
+            self.unseen_source.take().or_else(|| play.effects.unseen_source.clone());
     }
 
     /// Adds the first of some files that exists. Their names see only the variables so far.
@@ -161,9 +182,11 @@ impl<'p> Stack<'p> {
             let Some(name) = name.as_ref().ok().and_then(Value::as_str) else { break };
             let places = [path::join(directory, "vars"), directory.to_owned()];
             if !path::is_absolute(name)
-                && let Some(layer) = places.iter().find_map(|place| layers.of_file(&path::join(place, name)))
+                && let Some(layer) =
+                    places.iter().find_map(|place| layers.of_file(&path::join(place, name)))
             {
-                let level = Level::new(Rank::PlayFile, &format!("play in {}", play.file).into(), layer);
+                let level =
+                    Level::new(Rank::PlayFile, &format!("play in {}", play.file).into(), layer);
                 return self.add(self.segments.len(), &[layers.segment(vec![level])]);
             }
         }
@@ -178,22 +201,29 @@ impl<'p> Stack<'p> {
 
     fn magic(&self, name: &str) -> Option<Value> {
         let inventory = &self.fleet.inventory;
-        let names_of = |ids: &[usize]| Value::list(ids.iter().map(|id| Value::string(&inventory.hosts[*id].name)).collect::<Vec<_>>());
+        let names_of = |ids: &[usize]| {
+            Value::list(
+                ids.iter().map(|id| Value::string(&inventory.hosts[*id].name)).collect::<Vec<_>>(),
+            )
+        };
         let is_static = self.fleet.real_hosts == inventory.hosts.len();
         let host = self.host.filter(|host| !host.is_stand_in);
         Some(match name {
             "groups" if is_static => {
-                let groups = inventory.groups.iter().map(|group| (Key::new(&group.name), names_of(&group.hosts)));
+                let groups = inventory
+                    .groups
+                    .iter()
+                    .map(|group| (Key::new(&group.name), names_of(&group.hosts)));
                 self.fleet.groups.get_or_init(|| Value::map(groups.collect::<Map>())).clone()
             }
-            "ansible_play_hosts_all" if is_static => names_of(self.fleet.hosts_of_plays.get(self.play?)?.as_ref()?),
-            "group_names" => Value::list(host?.groups.iter().map(Value::string).collect::<Vec<_>>()),
-            "inventory_hostname" => Value::string(&host?.limit),
-            "inventory_hostname_short" => {
-                let name = &host?.limit;
-                let is_address = name.parse::<std::net::IpAddr>().is_ok();
-                Value::string(if is_address { name } else { name.split('.').next()? })
+            "ansible_play_hosts_all" if is_static => {
+                names_of(self.fleet.hosts_of_plays.get(self.play?)?.as_ref()?)
             }
+            "group_names" => {
+                Value::list(host?.groups.iter().map(Value::string).collect::<Vec<_>>())
+            }
+            "inventory_hostname" => Value::string(&host?.limit),
+            "inventory_hostname_short" => Value::string(short_name(&host?.limit)),
             _ => return None,
         })
     }
@@ -226,7 +256,9 @@ impl Variables for Stack<'_> {
 
     fn find_of_host(&self, host: &str, name: &str) -> Binding {
         let Some(id) = self.fleet.inventory.host(host) else { return Binding::Undefined };
-        if self.play.is_some() && Key::known(name).is_some_and(|key| self.project.set_names.contains(&key)) {
+        if self.play.is_some()
+            && Key::known(name).is_some_and(|key| self.project.set_names.contains(&key))
+        {
             return self.unknown(name, "may be set by a task", false);
         }
         let host = &self.project.hosts()[self.fleet.first_host + id];
@@ -250,20 +282,36 @@ impl Variables for Stack<'_> {
         let mut directories = vec![project.directory.as_str()];
         if let Some(position) = self.play {
             let play = &project.plays.all[position];
-            directories = play.scopes.iter().flat_map(|scope| &scope.directories).map(String::as_str).collect();
+            directories = play
+                .scopes
+                .iter()
+                .flat_map(|scope| &scope.directories)
+                .map(String::as_str)
+                .collect();
             directories.push(path::parent(&play.file));
         }
         let mut files = Vec::new();
         for directory in directories {
-            let paths = [path::join(&path::join(directory, folder), name), path::join(directory, name)];
-            files.extend(paths.into_iter().find(|file| project.is_inside(name, file) && project.layers.store.is_file(file)));
+            let paths =
+                [path::join(&path::join(directory, folder), name), path::join(directory, name)];
+            files.extend(
+                paths.into_iter().find(|file| {
+                    project.is_inside(name, file) && project.layers.store.is_file(file)
+                }),
+            );
         }
         files.sort();
         files.dedup();
-        project.looked_up.lock().unwrap_or_else(PoisonError::into_inner).extend(files.iter().cloned());
+        project
+            .looked_up
+            .lock()
+            .unwrap_or_else(PoisonError::into_inner)
+            .extend(files.iter().cloned());
         let reason = match &files[..] {
             [file] => match text_of(&project.layers.store, file) {
-                Some(text) if !text.starts_with("$ANSIBLE_VAULT") && !text.contains('\u{fffd}') => return Ok(text.into()),
+                Some(text) if !text.starts_with("$ANSIBLE_VAULT") && !text.contains('\u{fffd}') => {
+                    return Ok(text.into());
+                }
                 _ => "a lookup reads a file that is encrypted, or is no text",
             },
             [] => "a lookup reads a file that the repository lacks",
@@ -284,8 +332,13 @@ impl Project {
         let files = &self.layers.store.files;
         let top = files.identity(&self.directory);
         let identity = files.identity(file);
-        let inside = if top == "." { Some(identity.as_str()) } else { identity.strip_prefix(&format!("{top}/")) };
-        !path::is_absolute(name) && inside.is_some_and(|inside| !inside.split('/').any(|part| part.starts_with('.')))
+        let inside = if top == "." {
+            Some(identity.as_str())
+        } else {
+            identity.strip_prefix(&format!("{top}/"))
+        };
+        !path::is_absolute(name)
+            && inside.is_some_and(|inside| !inside.split('/').any(|part| part.starts_with('.')))
     }
 }
 

@@ -5,7 +5,6 @@ mod data;
 use std::sync::{Arc, Mutex, OnceLock, PoisonError};
 
 use hashbrown::{HashMap, HashSet};
-use sha2::{Digest, Sha256};
 use strata_codec::Limits;
 use strata_diagnostics::{Diagnostic, Diagnostics, SourceFile, SourceMap};
 use strata_files::{Entries, FileError, Files, path};
@@ -30,7 +29,6 @@ pub(crate) struct Store {
 
 /// A file of YAML or JSON.
 pub(crate) struct Document {
-    pub path: String,
     /// `None` if it is encrypted, or cannot be read.
     pub source: Option<Arc<SourceFile>>,
     pub content: Content,
@@ -41,8 +39,8 @@ pub(crate) struct Document {
 pub(crate) enum Content {
     /// An empty file is null.
     Plain(Value),
-    /// A whole file of Vault or of `sops`, with the SHA-256 of its bytes.
-    Encrypted([u8; 32]),
+    /// A whole file of Vault or of `sops`.
+    Encrypted,
     Broken(Diagnostics),
 }
 
@@ -54,7 +52,7 @@ pub(crate) enum Text {
         source: Arc<SourceFile>,
         has_byte_order_mark: bool,
     },
-    Encrypted([u8; 32]),
+    Encrypted,
 }
 
 /// Computes the value of each path once, and holds no lock for the other paths meanwhile.
@@ -92,14 +90,14 @@ impl Store {
     fn read_document(&self, path: &str) -> Option<Document> {
         let mut warnings = Diagnostics::new();
         let (source, content) = match self.text(path).transpose()? {
-            Ok(Text::Encrypted(digest)) => (None, Content::Encrypted(digest)),
+            Ok(Text::Encrypted) => (None, Content::Encrypted),
             Ok(Text::Plain { source, has_byte_order_mark }) => {
                 let value = parse(&source, has_byte_order_mark, &mut warnings);
                 (Some(source), value.map_or_else(Content::Broken, Content::Plain))
             }
             Err(errors) => (None, Content::Broken(errors)),
         };
-        Some(Document { path: path.to_owned(), source, content, warnings })
+        Some(Document { source, content, warnings })
     }
 
     /// Returns `None` if there is no such file.
@@ -125,7 +123,7 @@ impl Store {
             || content.starts_with(b"\0GITCRYPT")
             || data::is_sops(content)
         {
-            return Ok(Some(Text::Encrypted(Sha256::digest(&*bytes).into())));
+            return Ok(Some(Text::Encrypted));
         }
         let has_byte_order_mark = unmarked.is_some();
         let text = strata_codec::decode(&name, bytes.into_vec())?;

@@ -29,7 +29,9 @@ pub(crate) fn text_of<'v>(tag: &str, value: &'v Value) -> Option<&'v str> {
 pub(crate) fn as_data(leaf: &Value) -> Option<Value> {
     let data = match text_of(UNSAFE, leaf).or_else(|| text_of(TIMESTAMP, leaf)) {
         Some(text) => Value::string(text),
-        None => text_of(VAULT, leaf).map(|_| Value::text("(encrypted)").marked(Marks::SENSITIVE))?,
+        None => {
+            text_of(VAULT, leaf).map(|_| Value::text("(encrypted)").marked(Marks::SENSITIVE))?
+        }
     };
     Some(data.at(leaf.origin()))
 }

@@ -93,11 +93,33 @@ pub struct Variant {
     pub scopes: Vec<ScopeId>,
 }
 
+impl Selection {
+    /// Whether it leaves out anything.
+    pub const fn is_given(&self) -> bool {
+        self.play.is_some() || self.role.is_some()
+    }
+}
+
 impl Answer {
+    /// Lists its values of Vault whose text is not that of an `older` answer.
+    pub fn secrets_changed_since(&self, older: &Self) -> Vec<&Flaw> {
+        let differs = |flaw: &&Flaw| {
+            older
+                .flaws
+                .iter()
+                .any(|old| old.path == flaw.path && old.cipher != 0 && old.cipher != flaw.cipher)
+        };
+        self.flaws.iter().filter(|flaw| flaw.cipher != 0).filter(differs).collect()
+    }
+
     /// Whether both have the same value, with the same unknown parts.
     pub fn is_like(&self, other: &Self) -> bool {
-        let is_alike = |(a, b): (&Flaw, &Flaw)| a.path == b.path && a.is_error == b.is_error && a.cipher == b.cipher;
-        self.value == other.value && self.flaws.len() == other.flaws.len() && self.flaws.iter().zip(&other.flaws).all(is_alike)
+        let is_alike = |(a, b): (&Flaw, &Flaw)| {
+            a.path == b.path && a.is_error == b.is_error && a.cipher == b.cipher
+        };
+        self.value == other.value
+            && self.flaws.len() == other.flaws.len()
+            && self.flaws.iter().zip(&other.flaws).all(is_alike)
     }
 }
 
@@ -108,7 +130,10 @@ impl Values {
     pub fn variants(&self, key: Key) -> Vec<Variant> {
         let Some(records) = self.records.get(&key) else { return Vec::new() };
         let first = &records[0].1;
-        if records[1..].iter().all(|(_, answer)| answer.definition == first.definition && answer.is_like(first)) {
+        if records[1..]
+            .iter()
+            .all(|(_, answer)| answer.definition == first.definition && answer.is_like(first))
+        {
             return vec![Variant { answer: first.clone(), scopes: Vec::new() }];
         }
         let mut variants: Vec<Variant> = Vec::new();
@@ -116,10 +141,14 @@ impl Values {
             let Some(answer) = answer else { continue };
             match variants.iter_mut().find(|variant| variant.answer.is_like(answer)) {
                 Some(variant) => variant.scopes.extend(scope),
-                None => variants.push(Variant { answer: answer.clone(), scopes: Vec::from_iter(scope) }),
+                None => {
+                    variants
+                        .push(Variant { answer: answer.clone(), scopes: Vec::from_iter(scope) });
+                }
             }
         }
-        let is_complete = |variant: &Variant| variant.answer.flaws.iter().all(|flaw| !flaw.is_incomplete);
+        let is_complete =
+            |variant: &Variant| variant.answer.flaws.iter().all(|flaw| !flaw.is_incomplete);
         if variants.iter().any(is_complete) {
             variants.retain(is_complete);
         }
@@ -137,19 +166,25 @@ impl Values {
     }
 
     /// Returns a variable in each scope in which the host runs anything.
-    pub(crate) fn answers(&self, key: Key) -> impl Iterator<Item = (Option<ScopeId>, Option<&Answer>)> {
+    pub(crate) fn answers(
+        &self,
+        key: Key,
+    ) -> impl Iterator<Item = (Option<ScopeId>, Option<&Answer>)> {
         let records = self.records.get(&key).map_or(&[][..], Vec::as_slice);
         let used = self.frames.iter().enumerate().filter(|(_, frame)| frame.is_used);
         used.map(move |(position, frame)| {
             let mut line = std::iter::successors(Some(position), |at| self.frames[*at].parent);
-            let found = line.find_map(|at| records.binary_search_by_key(&at, |record| record.0).ok());
+            let found =
+                line.find_map(|at| records.binary_search_by_key(&at, |record| record.0).ok());
             (frame.scope, found.map(|at| &records[at].1))
         })
     }
 
     /// Whether each frame that has evaluated a name has the same result on both sides.
     pub(crate) fn has_same_records(&self, other: &Self, key: Key) -> bool {
-        let (Some(own), Some(others)) = (self.records.get(&key), other.records.get(&key)) else { return false };
+        let (Some(own), Some(others)) = (self.records.get(&key), other.records.get(&key)) else {
+            return false;
+        };
         own.iter().chain(others).all(|(_, answer)| answer.is_like(&own[0].1))
     }
 
@@ -183,22 +218,35 @@ impl Project {
                 roots.len() - 1
             });
             let (_, root, of_inventory) = &roots[root];
-            let frame = Frame { scope: Some(ScopeId { play, scope: 0 }), parent: Some(*root), is_used: used[0] == 0 };
+            let frame = Frame {
+                scope: Some(ScopeId { play, scope: 0 }),
+                parent: Some(*root),
+                is_used: used[0] == 0,
+            };
             let of_play = values.add_frame(frame, &stack, &names_that_differ(&stack, of_inventory));
             for scope in used.into_iter().filter(|scope| *scope > 0) {
                 let own = &self.plays.all[play].scopes[scope];
                 let inner = stack.within(own);
-                let frame = Frame { scope: Some(ScopeId { play, scope }), parent: Some(of_play), is_used: true };
+                let frame = Frame {
+                    scope: Some(ScopeId { play, scope }),
+                    parent: Some(of_play),
+                    is_used: true,
+                };
                 values.add_frame(frame, &inner, &names_that_differ(&inner, &stack));
                 segments.extend(own.segments().map(Arc::clone));
             }
             segments.extend(stack.segments);
         }
         let is_inventory = selection.play.as_deref() == Some("none");
-        if values.frames.is_empty() && (is_inventory || selection.play.is_none() && selection.role.is_none()) {
-            let home = self.play_directories.iter().position(|directory| *directory == self.directory);
+        if values.frames.is_empty() && (is_inventory || !selection.is_given()) {
+            let home =
+                self.play_directories.iter().position(|directory| *directory == self.directory);
             let stack = Stack::of_host(self, host, home.filter(|_| !is_inventory));
-            values.add_frame(Frame { scope: None, parent: None, is_used: true }, &stack, &all_names(&stack));
+            values.add_frame(
+                Frame { scope: None, parent: None, is_used: true },
+                &stack,
+                &all_names(&stack),
+            );
             segments.extend(stack.segments);
         }
 
@@ -206,14 +254,19 @@ impl Project {
         segments.retain(|segment| seen.insert(Arc::as_ptr(segment)));
         let mut seen = HashSet::new();
         let levels = segments.iter().flat_map(|segment| &segment.levels);
-        values.levels = levels.filter(|level| seen.insert((level.rank, Arc::as_ptr(&level.layer)))).cloned().collect();
+        values.levels = levels
+            .filter(|level| seen.insert((level.rank, Arc::as_ptr(&level.layer))))
+            .cloned()
+            .collect();
         values.levels.sort_by_key(|level| level.rank);
         values.keys = values.records.keys().copied().collect();
         values.keys.sort_by(|a, b| a.cmp_text(*b));
 
         // The errors of a role are those of its plays.
         let mut errors = Diagnostics::new();
-        for level in values.levels.iter().filter(|level| !self.plays.errors.contains_key(&level.layer.file)) {
+        for level in
+            values.levels.iter().filter(|level| !self.plays.errors.contains_key(&level.layer.file))
+        {
             errors.extend(level.layer.errors.clone());
         }
         if errors.has_errors() { Err(errors) } else { Ok(values) }
@@ -230,6 +283,31 @@ impl Project {
         if let Binding::Final(value) = stack.find(name) { Some(value) } else { None }
     }
 
+    /// Says why a host may have a variable that none of its levels shows.
+    pub fn unseen_definition(&self, values: &Values, key: Key) -> Option<Flaw> {
+        let flaw = |reason, cause| Some(Flaw::new(&Path::default(), &Value::NULL, reason, cause));
+        if values.scopes().any(|scope| self.plays.all[scope.play].effects.set_names.contains(&key))
+        {
+            return flaw("a task may set it".to_owned(), "tasks");
+        }
+        let level = values.levels.iter().rfind(|level| level.layer.is_encrypted)?;
+        flaw(format!("the encrypted `{}` may set it", level.layer.file), "Vault")
+    }
+
+    /// Lists the variables that the templates in a written value name, each with the location of its template.
+    pub fn inputs_of(&self, written: &Value) -> Vec<(String, Origin)> {
+        let mut inputs: Vec<(String, Origin)> = Vec::new();
+        for (_, leaf) in written.leaves() {
+            let Some(text) = leaf.as_str().filter(|text| is_template(text)) else { continue };
+            for name in &self.layers.templates.mentions(text).variables {
+                if inputs.iter().all(|(known, _)| known != name) {
+                    inputs.push((name.clone(), leaf.origin()));
+                }
+            }
+        }
+        inputs
+    }
+
     /// Whether a selection names any play or role.
     pub fn has_scope(&self, selection: &Selection) -> bool {
         let has_scope = |play| !self.chosen_scopes(play, selection).is_empty();
@@ -237,7 +315,11 @@ impl Project {
     }
 
     /// Lists the plays in which a host runs anything, each with its variables and its scopes.
-    fn chosen_plays<'p>(&'p self, host: &'p Host, selection: &Selection) -> Vec<(usize, Stack<'p>, Vec<usize>)> {
+    fn chosen_plays<'p>(
+        &'p self,
+        host: &'p Host,
+        selection: &Selection,
+    ) -> Vec<(usize, Stack<'p>, Vec<usize>)> {
         let mut plays = Vec::new();
         for &position in &host.plays {
             let mut scopes = self.chosen_scopes(position, selection);
@@ -245,7 +327,9 @@ impl Project {
                 continue;
             }
             let stack = Stack::of_play(self, host, position);
-            scopes.retain(|scope| !stack.rules_out(&self.plays.all[position].scopes[*scope].conditions, *scope));
+            scopes.retain(|scope| {
+                !stack.rules_out(&self.plays.all[position].scopes[*scope].conditions, *scope)
+            });
             if !scopes.is_empty() {
                 plays.push((position, stack, scopes));
             }
@@ -257,12 +341,21 @@ impl Project {
         let play = &self.plays.all[position];
         let mut line = None;
         if let Some(mut playbook) = selection.play.as_deref() {
-            if let Some((file, number)) = playbook.rsplit_once(':').filter(|(_, number)| number.parse::<usize>().is_ok()) {
+            if let Some((file, number)) =
+                playbook.rsplit_once(':').filter(|(_, number)| number.parse::<usize>().is_ok())
+            {
                 playbook = file;
                 line = number.parse::<usize>().ok();
             }
-            let is_meant = |file: &String| *file == path::clean(playbook) || file.ends_with(&format!("/{playbook}"));
-            if !self.plays.by_playbook.iter().any(|(file, plays)| is_meant(file) && plays.contains(&position)) {
+            let is_meant = |file: &String| {
+                *file == path::clean(playbook) || file.ends_with(&format!("/{playbook}"))
+            };
+            if !self
+                .plays
+                .by_playbook
+                .iter()
+                .any(|(file, plays)| is_meant(file) && plays.contains(&position))
+            {
                 return Vec::new();
             }
         }
@@ -271,7 +364,12 @@ impl Project {
             let is_wanted = match (&selection.role, &selection.play) {
                 (Some(_), _) => scope.role == selection.role,
                 (None, Some(_)) => at == 0 || line.is_some_and(|line| line != play.line),
-                (None, None) => at > 0 || play.effects.has_tasks || play.scopes.len() == 1 || play.effects.unseen_source.is_some(),
+                (None, None) => {
+                    at > 0
+                        || play.effects.has_tasks
+                        || play.scopes.len() == 1
+                        || play.effects.unseen_source.is_some()
+                }
             };
             if is_wanted && line.is_none_or(|line| line == play.line || line == scope.line) {
                 scopes.push(at);
@@ -283,17 +381,26 @@ impl Project {
 
 fn all_names(stack: &Stack<'_>) -> Vec<Key> {
     let mut seen = HashSet::new();
-    stack.segments.iter().flat_map(|segment| &segment.names).copied().filter(|name| seen.insert(*name)).collect()
+    stack
+        .segments
+        .iter()
+        .flat_map(|segment| &segment.names)
+        .copied()
+        .filter(|name| seen.insert(*name))
+        .collect()
 }
 
 /// Lists the names that may have another value in a stack than in its parent.
 fn names_that_differ(stack: &Stack<'_>, parent: &Stack<'_>) -> Vec<Key> {
     let mut names = Vec::new();
     let mut known = HashSet::new();
-    let is_own = |segment: &&Arc<_>| !parent.segments.iter().any(|other| Arc::ptr_eq(segment, other));
+    let is_own =
+        |segment: &&Arc<_>| !parent.segments.iter().any(|other| Arc::ptr_eq(segment, other));
     for name in stack.segments.iter().filter(is_own).flat_map(|segment| &segment.names) {
         let is_same = match (stack.definition(*name), parent.definition(*name)) {
-            (Some(own), Some(other)) => Arc::ptr_eq(&own, &other) && stack.may_be_set(*name) == parent.may_be_set(*name),
+            (Some(own), Some(other)) => {
+                Arc::ptr_eq(&own, &other) && stack.may_be_set(*name) == parent.may_be_set(*name)
+            }
             _ => false,
         };
         if !is_same && known.insert(*name) {
@@ -323,8 +430,12 @@ fn names_that_differ(stack: &Stack<'_>, parent: &Stack<'_>) -> Vec<Key> {
         let count = names.len();
         pending.retain(|definition| {
             let Some(reads) = &definition.reads else { return false };
-            let differs = |name: &Key| known.contains(name) || is_new_play && (stack.may_be_set(*name) || of_play.contains(name));
-            let is_affected = has_other_gaps || reads.is_open || reads.variables.iter().any(differs);
+            let differs = |name: &Key| {
+                known.contains(name)
+                    || is_new_play && (stack.may_be_set(*name) || of_play.contains(name))
+            };
+            let is_affected =
+                has_other_gaps || reads.is_open || reads.variables.iter().any(differs);
             if is_affected && known.insert(definition.entry.key) {
                 names.push(definition.entry.key);
             }
@@ -340,41 +451,67 @@ fn names_that_differ(stack: &Stack<'_>, parent: &Stack<'_>) -> Vec<Key> {
 fn answer_of(name: Key, stack: &Stack<'_>, evaluator: &Evaluator<'_>) -> Option<Answer> {
     let definition = stack.definition(name)?;
     let written = &definition.entry.value;
-    let mut answer = Answer { value: written.clone(), flaws: Vec::new(), definition: definition.entry.key_origin };
+    let mut answer = Answer {
+        value: written.clone(),
+        flaws: Vec::new(),
+        definition: definition.entry.key_origin,
+    };
     if definition.reads.is_some() {
         let Ok(value) = written.replace_leaves::<Infallible>(&mut |path, leaf| {
             if let Some(text) = tagged::text_of(tagged::VAULT, leaf) {
                 let cipher = BuildHasherDefault::<DefaultHasher>::default().hash_one(text);
-                answer.flaws.push(Flaw { cipher, ..Flaw::new(path, leaf, "it is encrypted".to_owned(), "Vault") });
+                answer.flaws.push(Flaw {
+                    cipher,
+                    ..Flaw::new(path, leaf, "it is encrypted".to_owned(), "Vault")
+                });
             }
             if !leaf.as_str().is_some_and(is_template) {
                 return Ok(tagged::as_data(leaf));
             }
             let result = evaluator.evaluate(leaf);
-            Ok(result.map_err(|failure| answer.flaws.push(Flaw::of(failure, path, leaf, stack))).ok())
+            Ok(result
+                .map_err(|failure| answer.flaws.push(Flaw::of(failure, path, leaf, stack)))
+                .ok())
         });
         answer.value = value;
     }
     if stack.may_be_set(name) {
-        answer.flaws.insert(0, Flaw::new(&Path::default(), written, "a task may set it".to_owned(), "tasks"));
+        answer.flaws.insert(
+            0,
+            Flaw::new(&Path::default(), written, "a task may set it".to_owned(), "tasks"),
+        );
     }
     Some(answer)
 }
 
 impl Flaw {
     fn new(path: &Path, written: &Value, reason: String, cause: &str) -> Self {
-        Self { path: path.clone(), origin: written.origin(), reason, cause: cause.to_owned(), is_error: false, is_incomplete: false, cipher: 0 }
+        Self {
+            path: path.clone(),
+            origin: written.origin(),
+            reason,
+            cause: cause.to_owned(),
+            is_error: false,
+            is_incomplete: false,
+            cipher: 0,
+        }
     }
 
     fn of(failure: Failure, path: &Path, written: &Value, stack: &Stack<'_>) -> Self {
         match failure {
             // `-e` may define it, so this is no error.
-            Failure::Undefined(name) => Self { is_incomplete: true, ..Self::new(path, written, format!("`{name}` is not defined"), &name) },
-            Failure::Error(message, origin) => {
-                Self { is_error: true, origin: origin.or(written.origin()), ..Self::new(path, written, message, "Jinja") }
-            }
+            Failure::Undefined(name) => Self {
+                is_incomplete: true,
+                ..Self::new(path, written, format!("`{name}` is not defined"), &name)
+            },
+            Failure::Error(message, origin) => Self {
+                is_error: true,
+                origin: origin.or(written.origin()),
+                ..Self::new(path, written, message, "Jinja")
+            },
             Failure::Unknown(reason) => {
-                let (cause, is_incomplete) = stack.cause_of(&reason).unwrap_or_else(|| ("Jinja".to_owned(), false));
+                let (cause, is_incomplete) =
+                    stack.cause_of(&reason).unwrap_or_else(|| ("Jinja".to_owned(), false));
                 Self { is_incomplete, ..Self::new(path, written, reason, &cause) }
             }
         }

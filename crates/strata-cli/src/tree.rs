@@ -40,7 +40,7 @@ pub(crate) struct TreeOptions {
     /// Treat a level as empty if Strata cannot run its function, such as `hiera_vault`; repeatable
     #[arg(long, value_name = "LEVEL", help_heading = "Tree")]
     assume_missing: Vec<String>,
-    /// The environment: `%{environment}` in Hiera, or one of plain settings
+    /// The environment: `%{environment}` in Hiera, one of plain settings, or an inventory of Ansible
     #[arg(short = 'E', long, value_name = "NAME", help_heading = "Tree", add = candidates::environments())]
     pub(crate) environment: Option<String>,
     /// The rules to follow where implementations differ
@@ -56,6 +56,15 @@ pub(crate) struct TreeOptions {
     /// Likewise, use only its plain settings
     #[arg(long, conflicts_with = "stacks", help_heading = "Tree")]
     settings: bool,
+    /// Likewise, use only Ansible
+    #[arg(long, conflicts_with_all = ["stacks", "settings"], help_heading = "Ansible")]
+    ansible: bool,
+    /// Take the values of one playbook, or of the play or role at a line; `none` leaves only the inventory
+    #[arg(long, value_name = "FILE[:LINE]", help_heading = "Ansible")]
+    play: Option<String>,
+    /// Take the values that this role sees
+    #[arg(long, value_name = "NAME", help_heading = "Ansible")]
+    role: Option<String>,
     /// Puppet's setting: its hiera.yaml is the default global layer
     #[arg(long, value_name = "DIR", hide = true)]
     confdir: Option<PathBuf>,
@@ -91,7 +100,9 @@ impl TreeOptions {
         options.codedir = given.codedir;
         options.data_hierarchy = given.data_hierarchy;
         options.stacks = given.stacks;
-        options.kind = given.settings.then_some("settings");
+        options.kind = given.settings.then_some("settings").or(given.ansible.then_some("ansible"));
+        options.play = given.play;
+        options.role = given.role;
         options.cache = crate::directories::cache().map(strata_fetch::Cache::new);
         options.dialect = given.dialect.map(|name| match name {
             DialectName::Hiera => Dialect::Hiera,

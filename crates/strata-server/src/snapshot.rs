@@ -222,7 +222,7 @@ impl Snapshot {
         key: &LookupKey,
         merge: Option<&Value>,
     ) -> BTreeSet<String> {
-        self.fleet.hiera().map(|it| it.depends_on(host, key, merge)).unwrap_or_default()
+        self.fleet.depends_on(host, key, merge)
     }
 
     /// Returns the most specific file of Puppet data that a host reads.

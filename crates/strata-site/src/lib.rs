@@ -44,7 +44,9 @@ pub use kinds::puppet::{
     catalog, has_code, is_own_module, merging_call, missing_modules, missing_modules_warning,
     module_directories, samples, type_aliases,
 };
-pub use kinds::{AnyFile, AnyFleet, LevelName, LevelOfHost, Line, Place, project as layered};
+pub use kinds::{
+    AnyFile, AnyFleet, LevelName, LevelOfHost, Line, Place, ansible, project as layered,
+};
 pub use model::{
     About, Ciphertext, DEFAULT_ENVIRONMENT, Error, HostId, Location, Row, Selection, State,
     facts_changed, host_name, host_noun, parallel, paths, records, unknown_fact,

@@ -4,7 +4,7 @@ use std::sync::Arc;
 
 use strata_diagnostics::{Diagnostic, Diagnostics, Report, SourceMap};
 use strata_hiera::Facts;
-use strata_site::diff::{Diff, DiffPaths};
+use strata_site::diff::{Diff, DiffPaths, PlaybookRun};
 use strata_site::secrets::{Audience, PublishingFilter};
 use strata_site::{About, AnyFleet, DEFAULT_ENVIRONMENT, Fleet, Selection, host_name, samples};
 
@@ -15,6 +15,7 @@ use crate::{Settings, Sides, Workspace};
 /// The arguments of `strata diff`.
 #[derive(Clone, Copy)]
 #[non_exhaustive]
+#[expect(clippy::struct_excessive_bools, reason = "the options are independent")]
 pub struct DiffRequest<'r> {
     /// Who reads the result.
     pub audience: Audience,
@@ -37,6 +38,8 @@ pub struct DiffRequest<'r> {
     pub is_gate: bool,
     /// Counts the hosts whose catalogs are compared.
     pub progress: Option<&'r strata_site::diff::Progress>,
+    /// Whether to fill in [`SiteDiff::runs`].
+    pub wants_runs: bool,
     /// The hosts to compare, in this order, instead of those that the options select.
     pub(crate) hosts: Option<&'r Arc<[Facts]>>,
 }
@@ -62,6 +65,8 @@ pub struct SiteDiff {
     pub warnings: Vec<Report>,
     /// The old and the new side, if they are fleets.
     pub fleets: Vec<Arc<dyn AnyFleet>>,
+    /// The runs of playbooks that show the changes on the hosts.
+    pub runs: Vec<PlaybookRun>,
 }
 
 impl DiffRequest<'_> {
@@ -78,6 +83,7 @@ impl DiffRequest<'_> {
             awaits_key: None,
             is_gate: false,
             progress: None,
+            wants_runs: false,
             hosts: None,
         }
     }
@@ -119,6 +125,7 @@ impl SiteDiff {
             notes: Vec::new(),
             warnings: Vec::new(),
             fleets: Vec::new(),
+            runs: Vec::new(),
         }
     }
 }

@@ -55,7 +55,9 @@ impl Workspace {
         hosts: &Arc<[Facts]>,
     ) -> Result<LayeredFleet, Diagnostics> {
         let fleet = self.kind().layers(reading, hosts)?;
-        self.warn(fleet.warnings());
+        let mut messages = fleet.warnings();
+        messages.extend(fleet.notes());
+        self.warn(messages);
         match fleet.errors() {
             Some(errors) => Err(errors.clone()),
             None => Ok(fleet),

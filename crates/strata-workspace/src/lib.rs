@@ -18,6 +18,7 @@
 //! # Ok::<(), strata_hiera::Report>(())
 //! ```
 
+mod ansible;
 mod changes;
 mod checkout;
 mod compare;

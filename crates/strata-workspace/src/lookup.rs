@@ -97,6 +97,11 @@ pub trait HostLookup {
     /// Returns the value of one key.
     fn query_key(&self, key: &LookupKey, query: &Query<'_>) -> Result<Option<Answer>, Diagnostics>;
 
+    /// Says why the real value of a key may not be the one that was returned.
+    fn doubts(&self, _key: &LookupKey) -> Diagnostics {
+        Diagnostics::new()
+    }
+
     /// The explanation has its secrets marked.
     fn explain(&self, key: &LookupKey, query: &Query<'_>) -> Explanation;
 
@@ -155,6 +160,10 @@ impl HostLookup for LayeredFleet {
             Some(value) => Some(answer(value, FoundIn::Data)),
             None => query.default.map(|value| answer(value.clone(), FoundIn::Default)),
         })
+    }
+
+    fn doubts(&self, key: &LookupKey) -> Diagnostics {
+        self.errors_of_doubts(0, key)
     }
 
     fn explain(&self, key: &LookupKey, query: &Query<'_>) -> Explanation {

@@ -52,6 +52,8 @@ pub struct TreeOptions {
     pub codedir: Option<PathBuf>,
     pub data_hierarchy: Option<PathBuf>,
     pub stacks: bool,
+    pub play: Option<String>,
+    pub role: Option<String>,
     /// Selects the sites of one kind by its [name](strata_site::About::name), as `--settings` does.
     pub kind: Option<&'static str>,
     /// Whether Puppet code without any `hiera.yaml` is a site too. It has no data.
@@ -141,6 +143,8 @@ impl Options {
             ("--confdir", tree.confdir.is_some()),
             ("--codedir", tree.codedir.is_some()),
             ("--data-hierarchy", tree.data_hierarchy.is_some()),
+            ("--play", tree.play.is_some()),
+            ("--role", tree.role.is_some()),
         ];
         all.into_iter().filter(|(_, is_given)| *is_given).map(|(name, _)| name)
     }

@@ -1,5 +1,6 @@
 //! Checks Strata against vectors recorded from the reference implementations.
 
+mod ansible;
 mod apply;
 mod baseline;
 mod cases;
@@ -107,6 +108,7 @@ const SUITES: &[(&str, Runner)] = &[
     ("hcl/dynamic", hcl::schema::run),
     ("hcl/specsuite", hcl::specsuite::run),
     ("terragrunt", terragrunt::run),
+    ("ansible", ansible::run),
     ("ccm/templates", ccm::templates::run),
     ("ccm/gjson", ccm::gjson::run),
     ("ccm/manifest", ccm::manifest::run),

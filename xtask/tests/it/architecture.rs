@@ -154,12 +154,13 @@ fn few_files_ask_for_the_kind_of_a_site() {
         "about().name == \"",
         "noun == ",
     ];
-    const OWN_FOLDERS: [&str; 9] = [
+    const OWN_FOLDERS: [&str; 10] = [
         "site/src/kinds/",
         "site/src/questions/diff/catalogs/",
         "site/src/questions/diff/layered/",
         "site/src/questions/lint/layered/",
         "workspace/src/kinds/",
+        "workspace/src/ansible/",
         "workspace/src/hiera/",
         "workspace/src/project/",
         "workspace/src/terraform/",

@@ -174,7 +174,7 @@ impl<'p> Plugin<'p> {
             match result.as_ref().map(Value::kind) {
                 Some(Kind::Bool(true)) => {
                     let group = inventory.add_group(&valid_name(&key.to_string()), *key_origin);
-                    inventory.add_host(&scope.name, group, *key_origin);
+                    inventory.add_host(&scope.name, group);
                 }
                 None | Some(Kind::Bool(false) | Kind::Unknown(_)) => {}
                 Some(_) => self.fail(value, "gives no boolean", scope)?,
@@ -220,7 +220,7 @@ impl<'p> Plugin<'p> {
         };
         for name in names {
             let group = inventory.add_group(&valid_name(&name), origin);
-            inventory.add_host(&scope.name, group, origin);
+            inventory.add_host(&scope.name, group);
             if !parent.is_empty() {
                 let parent = inventory.add_group(&valid_name(parent), origin);
                 inventory.add_child(parent, group, origin);

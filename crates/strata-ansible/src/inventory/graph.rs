@@ -67,11 +67,11 @@ impl Inventory {
         }
     }
 
-    pub(super) fn add_host(&mut self, name: &str, group: GroupId, origin: Origin) -> HostId {
+    pub(super) fn add_host(&mut self, name: &str, group: GroupId) -> HostId {
         let id = *self.links.host_ids.entry_ref(name).or_insert(self.hosts.len());
         if id == self.hosts.len() {
             let (groups, variables) = Default::default();
-            self.hosts.push(Host { name: name.to_owned(), origin, groups, variables });
+            self.hosts.push(Host { name: name.to_owned(), groups, variables });
             self.links.hosts_as_written.push(id);
         }
         self.links.members[group].push(id);
@@ -94,7 +94,7 @@ impl Inventory {
         });
         for name in address::expand(pattern, origin)? {
             let is_new = self.host(&name).is_none();
-            let host = self.add_host(&name, group, origin);
+            let host = self.add_host(&name, group);
             address::check_count(self.hosts.len(), origin)?;
             // Ansible takes the port only where it first meets the host.
             if is_new {
@@ -172,7 +172,7 @@ impl Inventory {
                 self.add_child(ALL, group, Origin::NONE);
                 self.groups[group].depth = 1;
             }
-            self.add_host(&format!("group={name}"), group, self.groups[group].origin);
+            self.add_host(&format!("group={name}"), group);
         }
         self.find_members();
         // The other hosts keep their numbers.

@@ -89,7 +89,7 @@ pub(super) fn read(
             reader.end_section(group, mem::take(&mut variables))?;
             kind = next_kind;
             group = reader.begin_section(name, kind, origin)?;
-        } else if line.starts_with('[') && line.ends_with(']') {
+        } else if line.starts_with('[') && (line.ends_with(']') || !line.contains(']')) {
             return Err(error(
                 origin,
                 "the section's name is not valid",

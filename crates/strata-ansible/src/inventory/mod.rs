@@ -56,8 +56,6 @@ pub(crate) struct Inventory {
 
 pub(crate) struct Host {
     pub name: String,
-    /// Where it is first named.
-    pub origin: Origin,
     /// All its groups and their ancestors but `all`, weakest first: by depth, priority and name.
     pub groups: Vec<GroupId>,
     /// Weakest first.

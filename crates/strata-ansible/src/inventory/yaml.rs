@@ -90,7 +90,7 @@ impl Reader<'_> {
             let hosts =
                 if entry.value.as_map().is_some() { part("hosts") } else { Some(&entry.value) };
             for (name, origin) in names_of(hosts)? {
-                self.inventory.add_host(name, group, origin);
+                self.inventory.add_host(name, group);
                 address::check_count(self.inventory.hosts.len(), origin)?;
             }
             for (name, origin) in names_of(part("children"))? {

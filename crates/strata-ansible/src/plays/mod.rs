@@ -55,6 +55,8 @@ pub(crate) struct Play {
 #[derive(Default)]
 pub(crate) struct Effects {
     pub uses: Vec<Use>,
+    /// The expressions in the `when` of its tasks, each with its scope.
+    pub conditions: Vec<(Value, usize)>,
     /// Whether the play has tasks outside of roles, other than those that include a role.
     pub has_tasks: bool,
     /// The names from `set_fact`, `register` and the like, also in earlier plays of a playbook.

@@ -65,7 +65,12 @@ impl Loader<'_> {
     pub(super) fn list_in(&mut self, file: &str) -> Vec<Value> {
         let Some(value) = self.value_in(file) else { return Vec::new() };
         if value.as_seq().is_none() {
-            self.error(file, value.origin(), "expected a list of plays or tasks", "start each with `- `");
+            self.error(
+                file,
+                value.origin(),
+                "expected a list of plays or tasks",
+                "start each with `- `",
+            );
             return Vec::new();
         }
         members(Some(&value))
@@ -77,7 +82,9 @@ impl Loader<'_> {
         self.plays.files.insert(file.to_owned());
         match &document.content {
             Content::Plain(value) if !value.is_null() => return Some(value.clone()),
-            Content::Broken(errors) => drop(self.plays.errors.insert(file.to_owned(), errors.clone())),
+            Content::Broken(errors) => {
+                self.plays.errors.insert(file.to_owned(), errors.clone());
+            }
             _ => {}
         }
         None
@@ -89,7 +96,13 @@ impl Loader<'_> {
     }
 
     /// Returns the level for the `vars` of a play, a role or a task.
-    pub(super) fn level_of(&self, owner: &Value, file: &str, rank: Rank, name: &Arc<str>) -> Option<Level> {
+    pub(super) fn level_of(
+        &self,
+        owner: &Value,
+        file: &str,
+        rank: Rank,
+        name: &Arc<str>,
+    ) -> Option<Level> {
         let layer = self.layers.of_section(file, &variables_in(member(owner, "vars")?)?)?;
         Some(Level::new(rank, name, layer))
     }
@@ -113,7 +126,12 @@ impl Loader<'_> {
         for entry in self.list_in(file) {
             if self.plays.all.len() >= MAX_PLAYS || positions.len() >= MAX_PLAYS {
                 let message = format!("there are more than {MAX_PLAYS} plays");
-                self.error(file, entry.origin(), &message, "list fewer `playbooks` in `strata.toml`");
+                self.error(
+                    file,
+                    entry.origin(),
+                    &message,
+                    "list fewer `playbooks` in `strata.toml`",
+                );
                 break;
             } else if let Some(name) = import_of(&entry) {
                 positions.extend(self.import(file, &entry, name, import));
@@ -122,7 +140,12 @@ impl Loader<'_> {
                 positions.push(self.plays.all.len());
                 self.plays.all.push(play);
             } else {
-                self.error(file, entry.origin(), "the play has no `hosts`", "name a group or a host");
+                self.error(
+                    file,
+                    entry.origin(),
+                    "the play has no `hosts`",
+                    "name a group or a host",
+                );
             }
         }
         self.open.pop();
@@ -135,7 +158,12 @@ impl Loader<'_> {
         // A playbook with a computed name, or from a collection, is at most among the project's own.
         let Some(target) = imported_path(file, name) else { return Vec::new() };
         if self.open.contains(&target) || self.open.len() > MAX_DEPTH {
-            self.error(file, name.origin(), "the imports of playbooks form a cycle", "remove one of them");
+            self.error(
+                file,
+                name.origin(),
+                "the imports of playbooks form a cycle",
+                "remove one of them",
+            );
             return Vec::new();
         }
         let mut import = outer.clone();
@@ -167,7 +195,10 @@ impl Loader<'_> {
             reader.tasks(&members(member(play, name)), &position);
         }
         for prompt in members(member(play, "vars_prompt")) {
-            reader.effects.set_names.extend(member(&prompt, "name").and_then(Value::as_str).map(Key::new));
+            reader
+                .effects
+                .set_names
+                .extend(member(&prompt, "name").and_then(Value::as_str).map(Key::new));
         }
 
         let mut body = Vec::new();
@@ -198,8 +229,8 @@ impl Loader<'_> {
         let mut names = hashbrown::HashSet::new();
         for position in positions {
             let own = &mut self.plays.all[*position].effects.set_names;
-            own.extend(names);
-            names = own.clone();
+            own.extend(&names);
+            names.clone_from(own);
         }
     }
 }

@@ -67,7 +67,15 @@ pub(super) struct Role {
 impl Position {
     pub(super) fn of_play(file: &str, line: usize, conditions: Vec<Condition>) -> Self {
         let files = vec![file.to_owned()];
-        Self { files, line, scope: 0, roles: Vec::new(), conditions, variables: Vec::new(), parameters: Vec::new() }
+        Self {
+            files,
+            line,
+            scope: 0,
+            roles: Vec::new(),
+            conditions,
+            variables: Vec::new(),
+            parameters: Vec::new(),
+        }
     }
 
     pub(super) fn file(&self) -> &str {
@@ -77,13 +85,15 @@ impl Position {
 
 impl Role {
     fn all_defaults(&self) -> Vec<Level> {
-        let mut levels: Vec<_> = self.dependencies.iter().flat_map(|role| role.all_defaults()).collect();
+        let mut levels: Vec<_> =
+            self.dependencies.iter().flat_map(|role| role.all_defaults()).collect();
         levels.extend(self.defaults.iter().cloned());
         levels
     }
 
     fn all_variables(&self) -> Vec<Level> {
-        let mut levels: Vec<_> = self.dependencies.iter().flat_map(|role| role.all_variables()).collect();
+        let mut levels: Vec<_> =
+            self.dependencies.iter().flat_map(|role| role.all_variables()).collect();
         levels.extend(self.variables.iter().cloned());
         levels
     }
@@ -91,7 +101,8 @@ impl Role {
 
 impl<'r, 'l> PlayReader<'r, 'l> {
     pub(super) fn new(loader: &'r mut Loader<'l>, directory: &'r str, play: &Position) -> Self {
-        let own = Scope { line: play.line, conditions: play.conditions.clone(), ..Scope::default() };
+        let own =
+            Scope { line: play.line, conditions: play.conditions.clone(), ..Scope::default() };
         Self {
             loader,
             directory,
@@ -114,7 +125,13 @@ impl<'r, 'l> PlayReader<'r, 'l> {
     }
 
     /// Reads the arguments of `include_role` or `import_role`.
-    pub(super) fn included_role(&mut self, name: &Value, arguments: &Value, is_public: bool, position: &Position) {
+    pub(super) fn included_role(
+        &mut self,
+        name: &Value,
+        arguments: &Value,
+        is_public: bool,
+        position: &Position,
+    ) {
         let part = |option| member(arguments, option).and_then(Value::as_str);
         let parts = [part("defaults_from"), part("vars_from")];
         if let Some(role) = self.role(name, parts, position, &[]) {
@@ -127,7 +144,11 @@ impl<'r, 'l> PlayReader<'r, 'l> {
     }
 
     pub(super) fn add_use(&mut self, target: Target, position: &Position) {
-        self.effects.uses.push(Use { target, scope: position.scope, conditions: position.conditions.clone() });
+        self.effects.uses.push(Use {
+            target,
+            scope: position.scope,
+            conditions: position.conditions.clone(),
+        });
     }
 
     fn publish(&mut self, role: &Role) {
@@ -136,8 +157,14 @@ impl<'r, 'l> PlayReader<'r, 'l> {
     }
 
     /// Reads a role's name, or a map with its name and its parameters. `users` are the directories of those that depend on it.
-    fn role_of_entry(&mut self, entry: &Value, position: &Position, users: &[String]) -> Option<Arc<Role>> {
-        let name = ["role", "name", "src"].iter().find_map(|key| member(entry, key)).unwrap_or(entry);
+    fn role_of_entry(
+        &mut self,
+        entry: &Value,
+        position: &Position,
+        users: &[String],
+    ) -> Option<Arc<Role>> {
+        let name =
+            ["role", "name", "src"].iter().find_map(|key| member(entry, key)).unwrap_or(entry);
         let mut role = self.role(name, [None, None], position, users)?;
         let mut parameters = Vec::new();
         for entry in entry.as_map().into_iter().flatten() {
@@ -154,11 +181,19 @@ impl<'r, 'l> PlayReader<'r, 'l> {
     }
 
     /// `parts` are the files to read instead of `main` in `defaults` and in `vars`.
-    fn role(&mut self, written: &Value, parts: [Option<&str>; 2], position: &Position, users: &[String]) -> Option<Role> {
+    fn role(
+        &mut self,
+        written: &Value,
+        parts: [Option<&str>; 2],
+        position: &Position,
+        users: &[String],
+    ) -> Option<Role> {
         // An old dependency may be `source,version,name`.
         let name = written.as_str()?.rsplit(',').next()?.trim_start_matches("{{ playbook_dir }}/");
         if is_template(name) {
-            self.effects.unseen_source.get_or_insert_with(|| "a role with a computed name".to_owned());
+            self.effects
+                .unseen_source
+                .get_or_insert_with(|| "a role with a computed name".to_owned());
             self.add_use(Target::Role(written.clone()), position);
             return None;
         }
@@ -171,11 +206,21 @@ impl<'r, 'l> PlayReader<'r, 'l> {
         self.uses_of_roles += 1;
         if users.contains(&directory) || users.len() > MAX_DEPTH {
             let message = format!("the role `{name}` depends on itself");
-            self.loader.error(position.file(), written.origin(), &message, "remove one of the dependencies");
+            self.loader.error(
+                position.file(),
+                written.origin(),
+                &message,
+                "remove one of the dependencies",
+            );
             return None;
         } else if self.uses_of_roles > MAX_USES {
             let message = format!("a play uses roles more than {MAX_USES} times");
-            self.loader.error(&position.files[0], strata_value::Origin::NONE, &message, "split the play");
+            self.loader.error(
+                &position.files[0],
+                strata_value::Origin::NONE,
+                &message,
+                "split the play",
+            );
             return None;
         }
         let owner = format!("role {name}").into();
@@ -191,7 +236,13 @@ impl<'r, 'l> PlayReader<'r, 'l> {
         })
     }
 
-    fn levels_in(&mut self, role: &str, folder: &str, part: Option<&str>, owner: &Arc<str>) -> Vec<Level> {
+    fn levels_in(
+        &mut self,
+        role: &str,
+        folder: &str,
+        part: Option<&str>,
+        owner: &Arc<str>,
+    ) -> Vec<Level> {
         let rank = if folder == "defaults" { Rank::RoleDefaults } else { Rank::Role };
         let mut levels = Vec::new();
         if part.is_some_and(is_template) {
@@ -211,10 +262,16 @@ impl<'r, 'l> PlayReader<'r, 'l> {
         levels
     }
 
-    fn dependencies(&mut self, directory: &str, position: &Position, users: &[String]) -> Vec<Arc<Role>> {
+    fn dependencies(
+        &mut self,
+        directory: &str,
+        position: &Position,
+        users: &[String],
+    ) -> Vec<Arc<Role>> {
         let users = [users, &[directory.to_owned()]].concat();
         let mut roles = Vec::new();
-        for file in self.loader.layers.store.variable_files(&path::join(directory, "meta"), "main") {
+        for file in self.loader.layers.store.variable_files(&path::join(directory, "meta"), "main")
+        {
             let Some(meta) = self.loader.value_in(&file) else { continue };
             let mut position = position.clone();
             position.files.push(file);
@@ -232,7 +289,12 @@ impl<'r, 'l> PlayReader<'r, 'l> {
         if let [namespace, collection, role] = name.split('.').collect::<Vec<_>>()[..] {
             let inside = format!("ansible_collections/{namespace}/{collection}/roles/{role}");
             let beside = path::join(self.directory, "collections");
-            candidates.extend([&beside].into_iter().chain(&config.collections_path).map(|top| path::join(top, &inside)));
+            candidates.extend(
+                [&beside]
+                    .into_iter()
+                    .chain(&config.collections_path)
+                    .map(|top| path::join(top, &inside)),
+            );
         }
         let mut parents = vec![path::join(self.directory, "roles")];
         parents.extend(config.roles_path.iter().cloned());
@@ -242,7 +304,8 @@ impl<'r, 'l> PlayReader<'r, 'l> {
         candidates.extend(parents.iter().map(|parent| path::join(parent, name)));
         // The directory of a submodule exists even without its files.
         let is_role = |directory: &String| {
-            let folders = ["tasks", "defaults", "vars", "meta", "handlers", "templates", "files", "library"];
+            let folders =
+                ["tasks", "defaults", "vars", "meta", "handlers", "templates", "files", "library"];
             folders.iter().any(|folder| layers.store.is_directory(&path::join(directory, folder)))
         };
         candidates.into_iter().filter(|_| !path::is_absolute(name)).find(is_role)
@@ -277,7 +340,8 @@ impl<'r, 'l> PlayReader<'r, 'l> {
 
     fn scope_of(&self, role: &Role, position: &Position) -> Scope {
         let users = &position.roles[..position.roles.len() - 1];
-        let mut defaults: Vec<_> = role.dependencies.iter().flat_map(|it| it.all_defaults()).collect();
+        let mut defaults: Vec<_> =
+            role.dependencies.iter().flat_map(|it| it.all_defaults()).collect();
         let mut variables = Vec::new();
         let mut parameters = Vec::new();
         for user in users {

@@ -36,7 +36,12 @@ impl PlayReader<'_, '_> {
         }
         if self.effects.uses.len() > MAX_USES {
             let message = format!("a play includes files more than {MAX_USES} times");
-            self.loader.error(&position.files[0], strata_value::Origin::NONE, &message, "split the play");
+            self.loader.error(
+                &position.files[0],
+                strata_value::Origin::NONE,
+                &message,
+                "split the play",
+            );
             return;
         }
         self.add_use(Target::File { path: file.to_owned(), name: name.clone() }, position);
@@ -59,7 +64,9 @@ impl PlayReader<'_, '_> {
         }
         if !is_template(name) {
             let mut paths = directories.iter().map(|directory| path::join(directory, name));
-            return Vec::from_iter(paths.find(|file| !path::is_absolute(name) && store.is_file(file)));
+            return Vec::from_iter(
+                paths.find(|file| !path::is_absolute(name) && store.is_file(file)),
+            );
         }
         // The known directories at its start narrow the search.
         let known = name.split('{').next().unwrap_or_default().rfind('/').map_or(0, |at| at + 1);
@@ -68,8 +75,11 @@ impl PlayReader<'_, '_> {
         for directory in directories {
             let top = path::join(directory, start);
             // A directory such as the playbook's has all kinds of files.
-            let is_general = start.is_empty() && !["tasks", "vars", "defaults"].contains(&file_name(&top));
-            if path::is_absolute(start) || is_general && (is_any_name(rest) || directories.len() > 1) {
+            let is_general =
+                start.is_empty() && !["tasks", "vars", "defaults"].contains(&file_name(&top));
+            if path::is_absolute(start)
+                || is_general && (is_any_name(rest) || directories.len() > 1)
+            {
                 continue;
             }
             for file in files_below(store, &top, &|_| true) {
@@ -95,13 +105,16 @@ impl PlayReader<'_, '_> {
     fn task(&mut self, task: &Value, mut position: Position) {
         let Some(entries) = task.as_map() else { return };
         let action_of = |entry: &Entry| short_name(entry.key.as_str().unwrap_or_default());
-        let is_dynamic = entries.iter().any(|entry| matches!(action_of(entry), "include_tasks" | "include_role"));
+        let is_dynamic = entries
+            .iter()
+            .any(|entry| matches!(action_of(entry), "include_tasks" | "include_role"));
         self.inherit(task, is_dynamic, &mut position);
 
         let mut is_work = true;
         for entry in entries {
             let arguments = arguments_of(&entry.value, member(task, "args"));
-            let argument = |name| member(&arguments, name).or_else(|| member(&arguments, FREE_FORM));
+            let argument =
+                |name| member(&arguments, name).or_else(|| member(&arguments, FREE_FORM));
             let named = |name| names_of(argument(name), task);
             match action_of(entry) {
                 "block" | "rescue" | "always" => {
@@ -114,23 +127,35 @@ impl PlayReader<'_, '_> {
                         Some(is_public) => is_public,
                         None => !is_dynamic && !self.loader.config.has_private_role_variables,
                     };
-                    for name in names_of(member(&arguments, "name").or(member(&arguments, "role")), task) {
+                    for name in
+                        names_of(member(&arguments, "name").or(member(&arguments, "role")), task)
+                    {
                         self.included_role(&name, &arguments, is_public, &position);
                     }
                 }
-                "include_tasks" | "import_tasks" | "include" => self.include_tasks(&named("file"), &position),
+                "include_tasks" | "import_tasks" | "include" => {
+                    self.include_tasks(&named("file"), &position);
+                }
                 "include_vars" => self.include_variables(&named("file"), &arguments, &position),
                 "set_fact" => self.set_facts(&arguments),
                 "register" => self.effects.set_names.extend(entry.value.as_str().map(Key::new)),
                 "group_by" => self.add_groups(argument("key")),
-                "add_host" => self.add_groups(["groups", "group", "groupname"].iter().find_map(|it| member(&arguments, it))),
+                "add_host" => self.add_groups(
+                    ["groups", "group", "groupname"].iter().find_map(|it| member(&arguments, it)),
+                ),
                 "script" => self.add_sources(named("cmd"), false, &position),
                 "name" | "vars" | "args" | "when" | "environment" => {}
                 action => {
-                    let options = ["variable_start_string", "block_start_string", "comment_start_string"];
-                    let has_usual_delimiters = options.iter().all(|option| member(&arguments, option).is_none());
+                    let options =
+                        ["variable_start_string", "block_start_string", "comment_start_string"];
+                    let has_usual_delimiters =
+                        options.iter().all(|option| member(&arguments, option).is_none());
                     let sources = names_of(member(&arguments, "src"), task);
-                    self.add_sources(sources, action == "template" && has_usual_delimiters, &position);
+                    self.add_sources(
+                        sources,
+                        action == "template" && has_usual_delimiters,
+                        &position,
+                    );
                 }
             }
         }
@@ -143,7 +168,10 @@ impl PlayReader<'_, '_> {
     /// Adds the conditions and the variables of a task to those that it passes on.
     fn inherit(&mut self, task: &Value, is_dynamic: bool, position: &mut Position) {
         for expression in members(member(task, "when")) {
-            position.conditions.push(Condition { expression, scope: is_dynamic.then_some(position.scope) });
+            self.effects.conditions.push((expression.clone(), position.scope));
+            position
+                .conditions
+                .push(Condition { expression, scope: is_dynamic.then_some(position.scope) });
         }
         let owner = format!("task in {}", position.file()).into();
         let rank = if is_dynamic { Rank::Parameters } else { Rank::Role };
@@ -153,7 +181,9 @@ impl PlayReader<'_, '_> {
         }
         if let Some(control) = member(task, "loop_control") {
             for option in ["loop_var", "index_var"] {
-                self.effects.set_names.extend(member(control, option).and_then(Value::as_str).map(Key::new));
+                self.effects
+                    .set_names
+                    .extend(member(control, option).and_then(Value::as_str).map(Key::new));
             }
         }
     }
@@ -211,8 +241,12 @@ impl PlayReader<'_, '_> {
         for entry in arguments.as_map().into_iter().flatten() {
             match entry.key.as_str() {
                 Some("cacheable") => {}
-                Some(name) if !is_template(name) && name != FREE_FORM => drop(self.effects.set_names.insert(entry.key)),
-                _ => drop(self.effects.unseen_source.get_or_insert_with(|| "`set_fact`".to_owned())),
+                Some(name) if !is_template(name) && name != FREE_FORM => {
+                    self.effects.set_names.insert(entry.key);
+                }
+                _ => {
+                    self.effects.unseen_source.get_or_insert_with(|| "`set_fact`".to_owned());
+                }
             }
         }
     }
@@ -240,7 +274,9 @@ impl PlayReader<'_, '_> {
         for (_, leaf) in task.leaves() {
             if let Some(text) = leaf.as_str().filter(|text| is_template(text) && has_lookup(text)) {
                 let words = &self.loader.layers.templates.mentions(text).words;
-                names.extend(words.iter().filter(|word| word.contains(['.', '/'])).map(Value::string));
+                names.extend(
+                    words.iter().filter(|word| word.contains(['.', '/'])).map(Value::string),
+                );
             }
         }
         for lookup in ["with_file", "with_fileglob", "with_filetree", "with_template"] {
@@ -254,16 +290,21 @@ impl PlayReader<'_, '_> {
 fn names_of(argument: Option<&Value>, task: &Value) -> Vec<Value> {
     let Some(text) = argument.and_then(Value::as_str) else { return Vec::new() };
     let is_item = text.replace(' ', "") == "{{item}}";
-    let items = ["loop", "with_items", "with_list", "with_first_found"].iter().find_map(|it| member(task, it));
+    let items = ["loop", "with_items", "with_list", "with_first_found"]
+        .iter()
+        .find_map(|it| member(task, it));
     match items.and_then(Value::as_seq) {
-        Some(items) if is_item && items.iter().all(|item| item.as_str().is_some()) => items.to_vec(),
+        Some(items) if is_item && items.iter().all(|item| item.as_str().is_some()) => {
+            items.to_vec()
+        }
         _ => Vec::from_iter(argument.cloned()),
     }
 }
 
 /// Returns the arguments of a module as a map, also if they are a string such as `src=a dest={{ b }}`.
 fn arguments_of(written: &Value, more: Option<&Value>) -> Value {
-    let mut entries: Vec<Entry> = more.and_then(Value::as_map).into_iter().flatten().cloned().collect();
+    let mut entries: Vec<Entry> =
+        more.and_then(Value::as_map).into_iter().flatten().cloned().collect();
     entries.extend(written.as_map().into_iter().flatten().cloned());
     let mut has_free_form = false;
     for word in words_of(written.as_str().unwrap_or_default()) {

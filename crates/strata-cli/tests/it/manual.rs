@@ -1,4 +1,4 @@
-//! Runs the examples in the README, in `docs` and in the tutorial of `examples/settings`, and checks their links.
+//! Runs the examples in the README, in `docs` and in the tutorials of `examples`, and checks their links.
 //!
 //! A `console` block has commands, each followed by its standard output and then its standard
 //! error. A last line `…` omits the rest. A page starts in a scratch directory with a copy of
@@ -62,7 +62,7 @@ pub(crate) fn update() -> Result<(), Failed> {
 }
 
 fn pages() -> Vec<PathBuf> {
-    let entries = ["", "docs", "docs/resources", "examples/settings"]
+    let entries = ["", "docs", "docs/resources", "examples/settings", "examples/ansible"]
         .map(|dir| fs::read_dir(root().join(dir)).expect("a directory"));
     let paths = entries.into_iter().flatten().map(|entry| entry.expect("an entry").path());
     paths.filter(|path| path.extension().is_some_and(|extension| extension == "md")).collect()

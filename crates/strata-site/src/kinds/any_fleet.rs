@@ -331,6 +331,19 @@ impl dyn AnyFleet + '_ {
         Ok((state, locations))
     }
 
+    /// Names what is unknown, and may give a host another value for a key.
+    pub fn depends_on(
+        &self,
+        host: HostId,
+        key: &LookupKey,
+        merge: Option<&Value>,
+    ) -> BTreeSet<String> {
+        self.by_kind(
+            |fleet| fleet.depends_on(host, key, merge),
+            |fleet| fleet.causes_of_doubts(host, key),
+        )
+    }
+
     /// Asks with the merge that a host's code would use.
     pub(crate) fn ask_as_code_does(&self, key: &LookupKey) -> Box<dyn Asked + '_> {
         self.ask(key, Merging::OfCode).expect("only a given merge can be invalid")
@@ -339,6 +352,7 @@ impl dyn AnyFleet + '_ {
 
 /// Other crates cannot name these, and so cannot implement [`AnyFleet`].
 mod sealed {
+    use std::borrow::Cow;
     use std::collections::BTreeSet;
 
     use strata_value::Value;
@@ -395,7 +409,7 @@ mod sealed {
         }
 
         /// Lists the unknown variables that may give a host another result.
-        fn doubts(&self, _: HostId) -> BTreeSet<&str> {
+        fn doubts(&self, _: HostId) -> BTreeSet<Cow<'_, str>> {
             BTreeSet::new()
         }
 

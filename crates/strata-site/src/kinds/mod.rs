@@ -1,5 +1,6 @@
 //! The kinds of site. Each reads its files, finds its declared secrets, and answers through [`AnyFleet`].
 
+pub mod ansible;
 pub(crate) mod any_fleet;
 pub(crate) mod listing;
 mod paths;

@@ -58,7 +58,7 @@ impl dyn AnyFleet + '_ {
             });
             rows[at].hosts.extend(hosts);
             rows[at].locations.extend(locations);
-            rows[at].depends_on.extend(doubts.into_iter().map(|it| short_name(it).to_owned()));
+            rows[at].depends_on.extend(doubts.into_iter().map(|name| short_name(&name).to_owned()));
         }
         for row in &mut rows {
             row.hosts.sort_unstable();

@@ -24,6 +24,8 @@ pub struct About {
     pub has_variables: bool,
     /// Whether a change takes effect through a plan, which destroys a resource that has left the code.
     pub has_plans: bool,
+    /// Whether Strata can decrypt its secrets, if it has the key.
+    pub decrypts: bool,
     /// The rules by which its YAML and its tests are read.
     pub flavor: Flavor,
     /// The words for its explanations.
@@ -49,6 +51,7 @@ impl About {
         has_classes: false,
         has_variables: false,
         has_plans: false,
+        decrypts: true,
         flavor: Flavor::Core,
         terms: Terms::Layers,
         host_variables: &[],
@@ -63,7 +66,7 @@ impl About {
 ",
     };
 
-    /// Whether values have no declared types, and nothing computes them.
+    /// Whether values have no declared types, and hosts no facts.
     pub const fn is_plain(&self) -> bool {
         !self.has_facts && !self.has_variables
     }

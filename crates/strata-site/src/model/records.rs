@@ -103,6 +103,7 @@ pub fn change(change: &Change) -> Vec<Field> {
         diff::Role::Assembled => fields.push(flag("assembled")),
     }
     fields.extend(unless_empty("templates", &change.templates));
+    fields.extend(unless_empty("scopes", &change.scopes));
     fields.extend(unless_empty("refreshes", &change.refreshes.certain));
     fields.extend(unless_empty("may_refresh", &change.refreshes.possible));
     if let Some(field) = assumes(&change.assumes) {

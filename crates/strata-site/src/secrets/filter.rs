@@ -104,6 +104,7 @@ impl Filter<'_> {
         for change in diff.changes_mut() {
             change.refreshes.hide(|name| search.finds(name) || self.guesses_secret_in(name));
             change.templates.retain(|path| !search.finds(path));
+            change.scopes.retain(|scope| !search.finds(scope));
             if let Some(MissingInput::Module(name) | MissingInput::Fact(name)) =
                 &change.missing_input
                 && search.finds(name)

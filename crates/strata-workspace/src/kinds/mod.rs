@@ -30,11 +30,16 @@ use crate::lookup::{HostLookup, LookupOptions};
 use crate::{DiffRequest, SiteDiff, TreeOptions, Workspace, hiera, real};
 pub use find::Sites;
 pub(crate) use find::{Search, no_site};
-pub(crate) use listing::Listing;
+pub(crate) use listing::{Directory, Listing};
 
 /// An earlier kind claims its files first.
-const KINDS: &[Kind] =
-    &[crate::project::KIND, crate::hiera::KIND, crate::terraform::KIND, crate::plain::KIND];
+const KINDS: &[Kind] = &[
+    crate::project::KIND,
+    crate::hiera::KIND,
+    crate::terraform::KIND,
+    crate::plain::KIND,
+    crate::ansible::KIND,
+];
 
 /// How to find a site of one kind.
 pub(crate) struct Kind {

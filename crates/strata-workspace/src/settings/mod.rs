@@ -1,5 +1,6 @@
 //! The site file, `strata.toml`: defaults for the options that describe a site.
 
+mod ansible;
 mod draft;
 mod groups;
 mod of_path;
@@ -41,6 +42,8 @@ pub struct Settings {
     pub(crate) tool: Option<&'static str>,
     /// Those of `[[settings]]`.
     pub(crate) environments: Vec<EnvironmentTable>,
+    /// The table `[ansible]`.
+    pub(crate) ansible: Option<strata_ansible::Layout>,
     #[cfg_attr(not(unix), allow(dead_code, reason = "only Unix can deploy"))]
     pub(crate) groups: Vec<GroupSettings>,
     pub(crate) config: Option<PathBuf>,

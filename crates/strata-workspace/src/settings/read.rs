@@ -81,7 +81,7 @@ fn syntax_error(error: &toml_span::Error, file: &SourceFile) -> Diagnostic {
 
 pub(super) struct Reader<'a> {
     file: &'a SourceFile,
-    directory: &'a Path,
+    pub directory: &'a Path,
     errors: Diagnostics,
     lint: lint::Settings,
     lint_errors: Diagnostics,
@@ -95,12 +95,14 @@ impl Reader<'_> {
         let mut stacks = Vec::new();
         let mut groups = Vec::new();
         let mut environments = Vec::new();
+        let mut ansible = None;
         for (key, value) in self.entries(root) {
             match &*key.name {
                 "site" => site = self.site(value),
                 "lint" => self.lint(value),
                 "secrets" => secret_names = self.secrets(value),
                 "puppetdb" => puppetdb = self.puppetdb(value),
+                "ansible" => ansible = Some(self.ansible(value)),
                 "group" => groups = self.groups(value),
                 "stack" => stacks = self.stacks(value),
                 "settings" => {
@@ -109,12 +111,24 @@ impl Reader<'_> {
                 }
                 _ => self.unknown_setting(
                     key,
-                    &["site", "lint", "secrets", "puppetdb", "group", "stack", "settings"],
+                    &[
+                        "site", "lint", "secrets", "puppetdb", "group", "stack", "settings",
+                        "ansible",
+                    ],
                 ),
             }
         }
         let Settings { host_filter, more_facts, .. } = puppetdb;
-        Settings { stacks, environments, groups, host_filter, more_facts, secret_names, ..site }
+        Settings {
+            stacks,
+            environments,
+            ansible,
+            groups,
+            host_filter,
+            more_facts,
+            secret_names,
+            ..site
+        }
     }
 
     fn stacks(&mut self, value: &Value<'_>) -> Vec<StackDefinition> {
@@ -210,7 +224,7 @@ impl Reader<'_> {
         settings
     }
 
-    fn owned_strings(&mut self, value: &Value<'_>) -> Vec<String> {
+    pub(super) fn owned_strings(&mut self, value: &Value<'_>) -> Vec<String> {
         self.strings(value).into_iter().map(|(text, _)| text.to_owned()).collect()
     }
 

@@ -2,6 +2,7 @@
 
 mod keys;
 mod module;
+mod playbooks;
 mod to_plan;
 
 use std::mem::ManuallyDrop;
@@ -61,7 +62,7 @@ pub(crate) struct Args {
     /// Compare the module in this directory [default: the working directory, unless there is a site]
     #[arg(long, value_name = "DIR", help_heading = "Terraform")]
     pub(crate) module: Option<PathBuf>,
-    /// Print only the stacks that change or may, with the options for `tofu plan`
+    /// Print only the commands that plan the changed stacks, or that check the changed hosts of Ansible
     #[arg(long, conflicts_with_all = ["between", "module", "var_file", "set", "key", "path", "stat", "limit", "fail_on"], help_heading = "Terraform")]
     to_plan: bool,
     #[command(flatten)]

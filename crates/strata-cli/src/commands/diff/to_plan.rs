@@ -12,7 +12,7 @@ use strata_value::{Key, Map, Value};
 use strata_workspace::terraform::{PlanTool, StacksComparison};
 use strata_workspace::{Settings, Sites};
 
-use super::Args;
+use super::{Args, playbooks};
 use crate::global::Global;
 use crate::report::{Failure, Report, Status, one_line};
 use crate::{output, terminal};
@@ -25,6 +25,9 @@ pub(super) fn list(
     report: &Report,
 ) -> Result<Status, Failure> {
     let mut options = args.fleet.plain()?;
+    if let Some(sites) = playbooks::sites(site, &options) {
+        return playbooks::list(args, &sites, global, report);
+    }
     options.tree.stacks = true;
     let sites = Sites::find(site, &options)?;
     let mut comparisons = Vec::new();
@@ -169,13 +172,13 @@ impl<'p> Plan<'p> {
     }
 }
 
-fn change_to(directory: &str) -> String {
+pub(super) fn change_to(directory: &str) -> String {
     let start = if directory.starts_with('-') { "./" } else { "" };
     format!("cd {start}{}", quoted(directory))
 }
 
 /// The names come from a pull request, and a shell must take them as text.
-fn quoted(word: &str) -> String {
+pub(super) fn quoted(word: &str) -> String {
     if word.bytes().all(|it| it.is_ascii_alphanumeric() || b"-_./".contains(&it)) {
         return word.to_owned();
     }

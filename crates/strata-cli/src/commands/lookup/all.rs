@@ -1,6 +1,6 @@
 //! `--all`: every key of a host.
 
-use strata_diagnostics::{Diagnostic, Diagnostics, Span};
+use strata_diagnostics::{Diagnostic, Diagnostics, Span, first_of};
 use strata_hiera::{LookupKey, Query, UnknownLevel};
 use strata_value::{Map, Value};
 
@@ -44,6 +44,10 @@ impl Command<'_> {
         errors.extend(keys_unknown(&unknown, left_out));
         errors.sort();
         self.show(&self.host.safe_to_show(errors.clone()));
+        let mut in_doubt = Vec::new();
+        for (key, _) in found.iter().filter(|(key, _)| !self.host.doubts(key).is_empty()) {
+            in_doubt.push(key.as_str().to_owned());
+        }
         if self.args.explain.is_some() {
             self.print_explanations(&text, values)?;
         } else if self.args.blame {
@@ -52,7 +56,19 @@ impl Command<'_> {
             let entries = found.into_iter().map(|(key, value)| (key.root(), value));
             self.print(&Value::map(entries.collect::<Map>()))?;
         }
-        Ok(if errors.is_empty() { Status::Success } else { status_of(&errors) })
+        if !in_doubt.is_empty() {
+            let message =
+                format!("unknown, or not the same in all plays and roles: {}", first_of(&in_doubt));
+            let hint = "`strata lookup KEY` says why, and `--explain` shows each level";
+            self.show(&Diagnostic::error("value-unknown", message).hint(hint).into());
+        }
+        Ok(if !errors.is_empty() {
+            status_of(&errors)
+        } else if in_doubt.is_empty() {
+            Status::Success
+        } else {
+            Status::Operational
+        })
     }
 }
 

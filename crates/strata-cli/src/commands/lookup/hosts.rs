@@ -95,6 +95,11 @@ impl<'a> KeyRows<'a> {
             (Status::Invalid, unknown.map(Diagnostics::from).unwrap_or_default())
         } else if let Some(note) = unknown {
             (Status::Operational, note.into())
+        } else if self.fleet.has_own_hosts()
+            && self.rows.iter().any(|row| !row.depends_on.is_empty())
+        {
+            let note = Diagnostic::info("value-unknown", "the value is not known for all hosts");
+            (Status::Operational, note.hint("`--node NAME` says why").into())
         } else if hosts(State::Missing) == Some(self.fleet.hosts().len()) {
             (Status::NotFound, self.not_found().into())
         } else {

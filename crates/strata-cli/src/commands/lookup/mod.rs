@@ -146,6 +146,11 @@ impl Command<'_> {
         let Some(answer) = answer else {
             // A warning may explain why the key is missing.
             self.show(&self.warnings());
+            let doubts = self.host.doubts(&self.host.typed_key(keys[0])?);
+            if !doubts.is_empty() {
+                self.show(&doubts);
+                return Ok(Status::Operational);
+            }
             self.show(&self.not_found(&keys, query.merge).into());
             return Ok(Status::NotFound);
         };
@@ -156,13 +161,15 @@ impl Command<'_> {
                 return Ok(self.failed(warnings));
             }
         }
+        let key = self.host.typed_key(&answer.key)?;
+        let doubts = self.host.doubts(&key);
         if self.args.blame {
-            let key = self.host.typed_key(&answer.key)?;
             self.blame(&[(key, answer.value)])?;
         } else {
             self.print(&answer.value)?;
         }
-        Ok(Status::Success)
+        self.show(&doubts);
+        Ok(if doubts.is_empty() { Status::Success } else { Status::Operational })
     }
 
     fn not_found(&self, keys: &[&str], merge: Option<&Value>) -> Diagnostic {
@@ -211,7 +218,8 @@ impl Command<'_> {
             std::io::stdout().write_all(text.as_bytes())?;
         } else {
             let shown = output::printable(value, revealed, format, &mut warnings)?;
-            if is_settings && value.contains_marks() && !self.args.reveal {
+            let can_reveal = is_settings && self.workspace.about().decrypts;
+            if can_reveal && value.contains_marks() && !self.args.reveal {
                 warnings.push(layers::hidden_secrets(value));
             }
             if is_settings && format == output::Format::Yaml {
@@ -253,6 +261,13 @@ impl Command<'_> {
                 self.add_explanation(key, &explanation, detail.into(), &mut out, &mut values);
                 if let Err(more) = &explanation.result {
                     errors.extend(more.clone());
+                }
+                if explanation.result.is_ok()
+                    && let doubts = self.host.doubts(key)
+                    && !doubts.is_empty()
+                {
+                    errors.extend(doubts);
+                    status = Status::Operational;
                 }
                 if status != Status::NotFound {
                     break;

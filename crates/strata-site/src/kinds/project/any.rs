@@ -1,5 +1,6 @@
 //! A layered fleet as [any fleet](AnyFleet).
 
+use std::borrow::Cow;
 use std::collections::BTreeSet;
 use std::sync::Arc;
 
@@ -21,7 +22,10 @@ struct Question<'f> {
 
 impl Asked for Question<'_> {
     fn groups(&self) -> Vec<Vec<HostId>> {
-        self.fleet.groups(self.key.root())
+        match self.fleet.table.form.evaluated() {
+            Some(kind) => self.fleet.groups_by_result(kind, &self.key),
+            None => self.fleet.groups(self.key.root()),
+        }
     }
 
     fn state(&self, host: HostId) -> State {
@@ -30,6 +34,14 @@ impl Asked for Question<'_> {
 
     fn is_secret(&self) -> bool {
         self.fleet.is_secret(&self.key)
+    }
+
+    fn doubts(&self, host: HostId) -> BTreeSet<Cow<'_, str>> {
+        self.fleet.causes_of_doubts(host, &self.key).into_iter().map(Cow::Owned).collect()
+    }
+
+    fn state_to_judge(&self, host: HostId) -> State {
+        if self.doubts(host).is_empty() { self.state(host) } else { State::Unknown }
     }
 }
 
@@ -72,6 +84,9 @@ impl AnyFleet for LayeredFleet {
     }
 
     fn keys_of(&self, host: HostId) -> Vec<&LookupKey> {
+        if self.table.form.evaluated().is_some() {
+            return self.keys_to_print(host);
+        }
         let is_own =
             |key: &&LookupKey| self.has_catalogs() || !self.chain(host, key.root()).is_empty();
         self.keys.values().map(|key| &key.name).filter(is_own).collect()

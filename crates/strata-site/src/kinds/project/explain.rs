@@ -35,7 +35,10 @@ impl LayeredFleet {
             self.merged(root, &self.chain(host, key.root()), |_| false, &mut log);
             decisions.extend(log.iter().filter_map(|(path, it)| Some((key.below(path)?, *it))));
         }
-        let levels = if self.about.is_plain() {
+        let evaluated = self.table.form.evaluated();
+        let levels = if let Some(kind) = evaluated {
+            kind.reports(host, key)
+        } else if self.about.is_plain() {
             self.reports_on_plain_files(host, key)
         } else {
             self.reports_on_part(host, key, deep_merge.is_some())
@@ -46,15 +49,19 @@ impl LayeredFleet {
             }
             _ => StrategySource::Default,
         };
+        let is_deep = match evaluated {
+            Some(_) => levels.iter().any(|level| matches!(level.outcome, Outcome::Merged(_))),
+            None => deep_merge.is_some() || self.about.is_plain(),
+        };
         Explanation {
             key: key.as_str().to_owned(),
             levels,
             result,
-            strategy: if deep_merge.is_some() || self.about.is_plain() { "deep" } else { "first" },
+            strategy: if is_deep { "deep" } else { "first" },
             strategy_source,
             convert_to: None,
             decisions,
-            references: Vec::new(),
+            references: evaluated.map(|kind| kind.references(host, key)).unwrap_or_default(),
             difference: None,
         }
     }

@@ -33,6 +33,7 @@ impl<'f> File<'f> {
     /// Whether the keys in the text are those of its values. A convention splits and respells them.
     fn has_outline(&self, text: &SourceFile) -> bool {
         !self.fleet.table.form.has_hcl_layers()
+            && self.layers.iter().all(|layer| self.fleet.table.form.is_whole_file(*layer))
             && has_outline(text)
             && self.fleet.convention_of_layer(self.layers[0]).is_none()
     }

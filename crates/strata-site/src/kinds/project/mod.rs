@@ -39,6 +39,7 @@ mod credentials;
 mod directory;
 mod document;
 mod encrypted;
+mod evaluated;
 mod explain;
 mod file;
 mod inputs;
@@ -72,6 +73,7 @@ use crate::secrets::{EncryptedKeys, scalar_text};
 pub(crate) use catalog::root_of;
 pub use catalog::{Compiled, CompiledResource, Derived};
 pub(crate) use document::DocumentForm;
+pub(crate) use evaluated::{Doubt, Evaluated, Found};
 pub(crate) use explain::level_report;
 pub use manifest::ABOUT as ABOUT_PROJECT;
 pub(crate) use manifest::ManifestForm;
@@ -253,6 +255,21 @@ pub(crate) trait Form: Any + Send + Sync {
     fn evaluate_name(&self, _name: &NamedValue<'_>) -> Option<Evaluation> {
         None
     }
+
+    /// Returns the kind's own answers, if it has any.
+    fn evaluated(&self) -> Option<&dyn Evaluated> {
+        None
+    }
+
+    /// Whether a listing may show all lines of a layer's file. The rest of a playbook may have secrets.
+    fn is_whole_file(&self, _layer: LayerId) -> bool {
+        true
+    }
+
+    /// Says what the reader could not read, and what it assumes instead.
+    fn notes(&self) -> Vec<Diagnostic> {
+        Vec::new()
+    }
 }
 
 /// The form of a site that cannot be read. Each host fails with these errors.
@@ -393,6 +410,11 @@ impl LayeredFleet {
         self.form().map(|it: &DocumentForm| it.warnings.clone()).unwrap_or_default()
     }
 
+    /// Says what was not read, and what the values assume instead.
+    pub fn notes(&self) -> Vec<Diagnostic> {
+        self.table.form.notes()
+    }
+
     /// Lists the data files that no host reads.
     pub fn unread_files(&self) -> Vec<&str> {
         let Some(ManifestForm { strays, .. }) = self.form() else { return Vec::new() };
@@ -455,7 +477,7 @@ impl LayeredFleet {
 }
 
 impl Table {
-    fn broken(errors: Diagnostics, hosts: usize) -> Self {
+    pub(crate) fn broken(errors: Diagnostics, hosts: usize) -> Self {
         Self {
             form: Box::new(Broken(errors.clone())),
             levels: Vec::new(),

@@ -25,6 +25,9 @@ impl LayeredFleet {
     pub fn value(&self, host: HostId, key: &LookupKey) -> Result<Option<Value>, Diagnostics> {
         let key = &*self.own_key(key);
         let values = self.result(host).as_ref().map_err(Clone::clone)?;
+        if let Some(kind) = self.table.form.evaluated() {
+            return Ok(kind.find(host, key)?.value);
+        }
         let key = &*self.key_in(host, values, key);
         let Some(root) = values.get(key.root()) else { return Ok(None) };
         let marks = root.marks();

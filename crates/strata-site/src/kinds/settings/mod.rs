@@ -234,6 +234,7 @@ impl LayeredFleet {
             Ok(values) if self.about.is_plain() => {
                 values.iter().filter_map(|entry| Some(&self.key(entry.key)?.name)).collect()
             }
+            Err(_) if self.table.form.evaluated().is_some() => Vec::new(),
             _ => self.keys_of(host),
         }
     }

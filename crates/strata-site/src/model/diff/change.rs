@@ -27,6 +27,8 @@ pub struct Change {
     pub refreshes: Refreshes,
     /// For a text in a Puppet catalog, the templates that write the changed lines on the first host.
     pub templates: BTreeSet<String>,
+    /// For Ansible, the plays and roles through which the change reaches any of its hosts.
+    pub scopes: BTreeSet<String>,
     /// The cause of the edit's doubt, if a fetch would remove it.
     pub(crate) missing_input: Option<MissingInput>,
     /// How the change acts on a host by itself.
@@ -85,6 +87,7 @@ impl Change {
             is_per_host: false,
             refreshes: Refreshes::default(),
             templates: BTreeSet::new(),
+            scopes: BTreeSet::new(),
             missing_input: None,
             assumes: BTreeSet::new(),
             is_of_blind_spot: false,

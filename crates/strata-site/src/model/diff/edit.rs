@@ -45,7 +45,7 @@ pub struct Edit {
     pub fate: Option<ResourceFate>,
     /// Whether the key is a resource rather than a root key.
     pub(crate) is_of_resource: bool,
-    /// Whether the key is the name of a file.
+    /// Whether the key is no path into data, but a name such as that of a file.
     pub(crate) is_of_file: bool,
     /// For a new resource, its attributes.
     pub(crate) declared: Declared,

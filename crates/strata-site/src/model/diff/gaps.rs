@@ -125,6 +125,10 @@ pub enum Gap {
     Wrapper,
     /// The hosts whose catalogs pass a limit of Strata on both sides.
     Limit,
+    /// Changed files of Ansible's plays whose hosts only a run can tell.
+    UnplacedPlay,
+    /// Changed lists of the roles and collections that Ansible needs.
+    Requirements,
 }
 
 /// The files, keys or modules of each kind of gap.
@@ -161,6 +165,8 @@ impl Gap {
             Self::Unreached => "unreached",
             Self::Skipped => "skipped-samples",
             Self::Limit => "limit",
+            Self::UnplacedPlay => "unplaced-play",
+            Self::Requirements => "requirements",
             Self::Untypical => "untypical-hosts",
             Self::PrivateData => "private-data",
             Self::Decryption => "decryption",
@@ -309,6 +315,14 @@ impl Gap {
             Self::Limit => (
                 "the catalogs of hosts that pass a limit of Strata",
                 "`strata catalog --node HOST` names the limit",
+            ),
+            Self::UnplacedPlay => (
+                "changed files of plays that run on `localhost`, or whose hosts only a run can tell",
+                BY_HAND,
+            ),
+            Self::Requirements => (
+                "changed requirements of Ansible",
+                "review the new versions of their roles and collections",
             ),
             Self::Skipped => ("to save time, the catalogs of", "choose some with `--node`"),
             Self::Untypical => (

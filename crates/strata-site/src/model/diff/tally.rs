@@ -47,6 +47,7 @@ impl ChangeOfHosts {
         let mut added = other.change;
         known.old_locations.extend(added.old_locations);
         known.new_locations.extend(added.new_locations);
+        known.scopes.extend(added.scopes);
         known.refreshes.merge(added.refreshes);
         known.effect = known.effect.max(added.effect);
         known.may_break |= added.may_break;

@@ -42,6 +42,6 @@ pub use crate::model::diff::{
     Hunk, Kind, Ledger, Progress, Refreshes, Remainder, RemainderKind, ResourceFate, Role, Verdict,
     WHOLE_HOST, is_document, outline,
 };
-pub use layered::ChangedFiles;
+pub use layered::{AnsibleDiff, ChangedFiles, PlaybookRun};
 pub use stacks::StackChanges;
 pub(crate) use unchanged::is_same_order;

@@ -54,6 +54,8 @@ rules! {
     UrlAsContent, "lint-url-as-content", Warning, "A `puppet://` URL is the `content` instead of the `source`";
     SilentTag, "lint-silent-tag", Warning, "A template has a value in `<% %>` instead of `<%= %>`";
     TextAfterSecret, "lint-text-after-secret", Warning, "An encrypted value is followed by stray text";
+    IdlePlay, "lint-idle-play", Warning, "A play of Ansible matches no host";
+    LooseCondition, "lint-loose-condition", Warning, "A `when` of Ansible is not a boolean";
 }
 
 impl Rule {

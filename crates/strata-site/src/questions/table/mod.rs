@@ -272,7 +272,7 @@ impl TableBuilder<'_> {
                     state = marker.mark(path, &state);
                 }
                 let doubts = question.doubts(hosts[0]).into_iter();
-                let depends_on = doubts.map(|name| short_name(name).to_owned()).collect();
+                let depends_on = doubts.map(|name| short_name(&name).to_owned()).collect();
                 groups_by_table[position].push(HostGroup { hosts, state, depends_on });
             }
         }

@@ -75,7 +75,7 @@ impl Fleet {
         }
         let merge = merge.and_then(|it| Merge::new(it).ok());
         let question = FleetQuestion::new(self, key, merge.as_ref());
-        question.doubts(host).into_iter().map(|it| short_name(it).to_owned()).collect()
+        question.doubts(host).into_iter().map(|name| short_name(&name).to_owned()).collect()
     }
 
     /// Returns the error of a broken file, if it makes all of a host's lookups fail.

@@ -1,5 +1,6 @@
 //! A question to all sites of a fleet.
 
+use std::borrow::Cow;
 use std::collections::BTreeSet;
 
 use strata_hiera::{Explanation, LookupKey};
@@ -80,9 +81,9 @@ impl Asked for FleetQuestion<'_> {
         state.map(|value| hidden_if(self.is_secret(), value))
     }
 
-    fn doubts(&self, host: HostId) -> BTreeSet<&str> {
+    fn doubts(&self, host: HostId) -> BTreeSet<Cow<'_, str>> {
         let (part, local) = self.fleet.places[host as usize];
-        self.parts[part].doubts(local)
+        self.parts[part].doubts(local).into_iter().map(Cow::Borrowed).collect()
     }
 
     /// A sample lacks a key that its real hosts get from another level, and shows tokens where they have text.

@@ -144,7 +144,9 @@ pub(super) fn add_untracked(new: &LayeredFleet, changes: &Changes, ledger: &mut 
         return;
     }
     for name in new.sources.names() {
-        if let Some(around) = untracked_around(new.files.identity(&name).as_ref(), &untracked) {
+        if let Some(around) = untracked_around(new.files.identity(&name).as_ref(), &untracked)
+            && !strata_ansible::is_installed(&name, &*new.files)
+        {
             add_gap(around);
         }
     }

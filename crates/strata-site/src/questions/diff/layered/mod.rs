@@ -3,6 +3,7 @@
 //! A layered project is a manifest with its layers, a CCM document, or plain settings. This file has the entry
 //! points. `files` accounts for the changed files, `comparison` compares the keys, and `resources` the catalogs.
 
+mod ansible;
 mod catalog_pair;
 mod comparison;
 mod files;
@@ -20,6 +21,7 @@ use crate::kinds::project::{DocumentForm, LayeredFleet};
 use crate::kinds::settings::spelling::respelled;
 use crate::model::diff::{Diff, DiffPaths, Gap, Kind, Ledger};
 use crate::model::{HostId, Location};
+pub use ansible::{AnsibleDiff, PlaybookRun};
 use comparison::ProjectComparison;
 
 /// Says which root keys to compare. With `None`, it is all of them, and the catalogs too.
@@ -94,6 +96,9 @@ impl LayeredFleet {
         is_wanted: Option<&dyn Fn(&str) -> bool>,
         paths: DiffPaths<'_>,
     ) -> Diff {
+        if let Some(diff) = ansible::diff_hosts(self, hosts.into(), is_wanted, paths) {
+            return diff;
+        }
         let fleets = OldAndNew { old: self, new: self };
         let mut comparison = ProjectComparison::new(fleets, Some(hosts.into()));
         // The facts differ too, so a changed key is not the only possible cause.

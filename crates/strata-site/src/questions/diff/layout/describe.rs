@@ -196,7 +196,9 @@ impl LayoutOptions<'_> {
             (None, Some(new)) => self.value_between("unset → ", new, ""),
             (Some(old), None) if is_scalar(old) => Detail::pair(text(old), "unset".to_owned()),
             (Some(old), None) => self.value_between("", old, " → unset"),
-            (None, None) if edit.doubt.is_some() || edit.is_one_sided() => Detail::NONE,
+            (None, None) if edit.doubt.is_some() || edit.is_one_sided() || edit.is_of_file => {
+                Detail::NONE
+            }
             (None, None) if change.is_per_host => Detail::words("differs by host"),
             (None, None) => Detail::words("changed"),
         }

@@ -49,7 +49,19 @@ impl LayoutOptions<'_> {
             push_separated(&mut pieces, Style::Plain.on("was "));
             pieces.extend(old_pieces);
         }
+        self.push_scopes(&mut pieces, &change.scopes);
         pieces
+    }
+
+    /// Appends the plays and roles of a change. A brief layout names the first, and counts the others.
+    fn push_scopes(&self, pieces: &mut Vec<Piece>, scopes: &BTreeSet<String>) {
+        let shown = if self.is_whole() { scopes.len() } else { 1 };
+        for scope in scopes.iter().take(shown) {
+            push_separated(pieces, Style::Plain.on(one_line(scope)));
+        }
+        if scopes.len() > shown {
+            pieces.push(Style::Plain.on(format!(" and {} more", scopes.len() - shown)));
+        }
     }
 
     /// Appends the locations of one side, at least one, and counts the ones that do not fit.

@@ -1,5 +1,6 @@
 //! The rules for the kinds of site that are not a Hiera tree.
 
+mod ansible;
 mod dead;
 mod fix;
 mod hosts;
@@ -60,10 +61,14 @@ impl LayeredFleet {
                 findings.extend(self.unread(layer));
             }
         }
-        findings.extend(match self.form() {
-            Some(SettingsForm { warnings, .. }) => settings::check(self, warnings),
-            None => dead::check(self),
-        });
+        if let Some(SettingsForm { warnings, .. }) = self.form() {
+            findings.extend(settings::check(self, warnings));
+        } else if let Some(form) = self.form() {
+            findings.extend(ansible::check(form));
+        } else {
+            findings.extend(dead::check(self));
+        }
+        report.notices.extend(self.notes());
         if let Some(stacks) = self.form::<Stacks>() {
             // People repeat a default on purpose, so that the environments read alike.
             if !settings.select.contains(&Rule::Redundant) {

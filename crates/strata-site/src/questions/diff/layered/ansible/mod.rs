@@ -1,0 +1,194 @@
+//! Compares two revisions of an Ansible project.
+//!
+//! A host changes if one of its values does, if it joins or leaves a group or a role, or if a changed file reaches it.
+//! `hosts` finds the first two, and `files` the third. Both evaluate all hosts, because one may read another's values.
+
+mod files;
+mod hosts;
+mod runs;
+
+use std::collections::BTreeSet;
+
+use hashbrown::HashMap;
+use strata_ansible::{Reach, ScopeId, SharedChanges, Values};
+use strata_files::OldAndNew;
+use strata_value::Key;
+
+use super::{WantedKeys, files::add_untracked};
+use crate::kinds::ansible::{ABOUT, AnsibleForm};
+use crate::kinds::project::LayeredFleet;
+use crate::model::diff::tally::{ChangeOfHosts, Tally};
+use crate::model::diff::{
+    Change, Diff, DiffPaths, Edit, GroupCollector, Kind, Ledger, WHOLE_HOST, fold,
+};
+use crate::model::{HostId, State, host_name, parallel};
+use crate::questions::diff::hiding;
+use hosts::HostComparison;
+pub use runs::PlaybookRun;
+
+/// The diff of an Ansible project.
+#[non_exhaustive]
+pub struct AnsibleDiff {
+    /// The differences.
+    pub diff: Diff,
+    /// If they were asked for, the runs that show the changes on the hosts.
+    pub runs: Vec<PlaybookRun>,
+}
+
+/// What has changed for one host.
+#[derive(Default)]
+struct HostChanges {
+    changes: Vec<Change>,
+    /// The variables that differ, or may.
+    keys: Vec<Key>,
+    /// The scopes of the new side that a changed file reaches, or that the host joins.
+    scopes: BTreeSet<ScopeId>,
+    /// Whether any of its scopes may do something else now.
+    is_of_all_scopes: bool,
+}
+
+/// One revision.
+struct Side<'f> {
+    fleet: &'f LayeredFleet,
+    form: &'f AnsibleForm,
+    reach: Reach<'f>,
+    /// For each position in the project, its host in the diff.
+    hosts: HashMap<usize, HostId>,
+}
+
+impl LayeredFleet {
+    /// Compares two [fleets of Ansible](crate::ansible::fleet_of) with the same hosts, and accounts for the changed files.
+    ///
+    /// With `is_wanted`, it compares only those variables.
+    pub fn diff_ansible(
+        &self,
+        new: &Self,
+        mut ledger: Ledger<'_>,
+        is_wanted: Option<&dyn Fn(&str) -> bool>,
+        wants_runs: bool,
+    ) -> AnsibleDiff {
+        let fleets = OldAndNew { old: self, new };
+        let (Some(old), Some(new)) = (Side::of(self), Side::of(new)) else {
+            // An inventory is broken, so all hosts fail on that side.
+            return AnsibleDiff { diff: self.diff_in(new, ledger, is_wanted), runs: Vec::new() };
+        };
+        let sides = OldAndNew { old, new };
+        let paths = ledger.value_paths;
+        let shared = shared_changes(&sides);
+        let mut of_hosts = parallel::map_deep(&self.all_hosts(), |host| {
+            let forms = OldAndNew { old: sides.old.form, new: sides.new.form };
+            HostComparison { fleets, forms, hosts: OldAndNew { old: *host, new: *host }, paths }
+                .compare(&shared)
+        });
+        keep_wanted(&mut of_hosts, is_wanted);
+
+        let shows_files = is_wanted.is_none() && !sides.new.form.selection.is_given();
+        let mut account = files::Account {
+            sides: &sides,
+            of_hosts: &mut of_hosts,
+            shows_files,
+            errors: Vec::new(),
+        };
+        account.add_changed_files(&mut ledger);
+        account.add_readers(&shared, &mut ledger);
+        let remainders = account.errors;
+        if let Some(changes) = ledger.changes() {
+            add_untracked(fleets.new, changes, &mut ledger);
+        }
+        let runs = if wants_runs { runs::runs_for(&sides.new, &of_hosts) } else { Vec::new() };
+
+        let names: Vec<_> = self.hosts.iter().map(host_name).collect();
+        let groups = GroupCollector::default();
+        groups.add(fold::by_name(tally_of(of_hosts), &names));
+        let mut found = groups.finish();
+        found.remainders = remainders;
+        found.moved_secrets = hiding::moved_in_layers(fleets.into_array());
+        for host in ledger.host_ids() {
+            ledger.close_host(host);
+        }
+        AnsibleDiff { diff: Diff { about: ABOUT, ..ledger.settle(found) }, runs }
+    }
+}
+
+/// Compares two hosts, if the fleet is of Ansible.
+pub(super) fn diff_hosts(
+    fleet: &LayeredFleet,
+    hosts: OldAndNew<HostId>,
+    is_wanted: WantedKeys<'_>,
+    paths: DiffPaths<'_>,
+) -> Option<Diff> {
+    let form: &AnsibleForm = fleet.form()?;
+    let fleets = OldAndNew { old: fleet, new: fleet };
+    let comparison =
+        HostComparison { fleets, forms: OldAndNew { old: form, new: form }, hosts, paths };
+    let mut of_hosts = vec![comparison.compare(&SharedChanges::default())];
+    keep_wanted(&mut of_hosts, is_wanted);
+    let changes = tally_of(of_hosts).into_sorted().into_iter().map(|tallied| tallied.change);
+    Some(Diff { about: ABOUT, ..Diff::of_changes(changes.collect()) })
+}
+
+impl<'f> Side<'f> {
+    /// Returns `None` if the project is broken.
+    fn of(fleet: &'f LayeredFleet) -> Option<Self> {
+        let form: &AnsibleForm = fleet.form()?;
+        let positions: Vec<_> = (0..form.project.hosts().len()).collect();
+        let values =
+            parallel::map_deep(&positions, |position| form.values_at(*position).as_ref().ok());
+        let mut hosts = HashMap::new();
+        for (host, position) in (0..).zip(&form.positions) {
+            hosts.extend(position.map(|position| (position, host)));
+        }
+        Some(Self {
+            fleet,
+            form,
+            reach: Reach::new(&form.project, values.into_iter().flatten().collect()),
+            hosts,
+        })
+    }
+
+    fn values_at(&self, position: usize) -> Option<&'f Values> {
+        self.form.values_at(position).as_ref().ok()
+    }
+}
+
+/// Finds what differs for any host of the project, also for one that the diff leaves out.
+fn shared_changes(sides: &OldAndNew<Side<'_>>) -> SharedChanges {
+    let (old, new) = (&sides.old.form.project, &sides.new.form.project);
+    let of_hosts = parallel::map(&crate::ansible::hosts_of(new), |host| {
+        let before = sides.old.values_at(crate::ansible::position_of(old, host)?)?;
+        let after = sides.new.values_at(crate::ansible::position_of(new, host)?)?;
+        Some(old.changed_keys(before, (new, after)))
+    });
+    let mut shared = SharedChanges::default();
+    shared.keys.extend(of_hosts.iter().flatten().flatten().map(|change| change.key.to_string()));
+    shared.groups = old.changed_groups(new);
+    shared
+}
+
+/// Keeps the changes of some variables, and those of whole hosts.
+fn keep_wanted(of_hosts: &mut [HostChanges], is_wanted: WantedKeys<'_>) {
+    let Some(is_wanted) = is_wanted else { return };
+    for of_host in of_hosts {
+        of_host.changes.retain(|Change { edit, .. }| {
+            edit.key == WHOLE_HOST || !edit.is_of_file && is_wanted(&edit.key)
+        });
+    }
+}
+
+fn tally_of(of_hosts: Vec<HostChanges>) -> Tally {
+    let mut tally = Tally::default();
+    for (host, of_host) in (0..).zip(of_hosts) {
+        for (position, change) in of_host.changes.into_iter().enumerate() {
+            tally.merge(ChangeOfHosts::new(vec![host], change, position));
+        }
+    }
+    tally
+}
+
+/// Returns the change of something that has no value, such as a file or a role.
+fn named_change(name: &str, kind: Kind) -> Change {
+    Change::new(Edit {
+        is_of_file: true,
+        ..Edit::whole(name, kind, State::Missing, State::Missing)
+    })
+}

@@ -1,0 +1,32 @@
+//! Gives each finding of an Ansible project its rule.
+
+use strata_diagnostics::Diagnostic;
+
+use crate::kinds::ansible::AnsibleForm;
+use crate::model::HostId;
+use crate::questions::lint::Rule;
+use crate::questions::lint::dead::finding;
+
+pub(super) fn check(form: &AnsibleForm) -> Vec<Diagnostic> {
+    let hosts: Vec<_> =
+        (0..form.positions.len() as HostId).filter_map(|host| form.values_of(host)).collect();
+    let found = form.project.findings(&hosts);
+    let mut findings = Vec::new();
+    findings.extend(found.errors.into_iter().map(|error| Rule::Syntax.adopt(error)));
+    for warning in found.warnings {
+        let rule = match warning.code {
+            "ansible-ini-value" | "lint-yaml-surprise" => Rule::YamlSurprise,
+            "ansible-inventory" => Rule::IgnoredData,
+            _ => Rule::DuplicateKey,
+        };
+        findings.push(rule.adopt(warning));
+    }
+    findings.extend(found.unread_files.into_iter().map(|file| Rule::UnreachableFile.adopt(file)));
+    findings.extend(found.idle_plays.into_iter().map(|play| Rule::IdlePlay.adopt(play)));
+    findings.extend(found.conditions.into_iter().map(|when| Rule::LooseCondition.adopt(when)));
+    // With only some plays, any value may win in another.
+    for (entry, winners) in found.dead_values.iter().filter(|_| !form.selection.is_given()) {
+        findings.push(finding(Rule::NeverWins, entry, winners).path(entry.key.to_string()));
+    }
+    findings
+}

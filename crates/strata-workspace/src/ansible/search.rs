@@ -1,0 +1,72 @@
+//! Finds the directory in which people run Ansible.
+
+use std::path::{Path, PathBuf};
+use std::sync::Arc;
+
+use strata_ansible::{Layout, Project};
+use strata_files::Disk;
+use strata_files::path::PathExt as _;
+use strata_site::diff::FileClass;
+
+use crate::kinds::{Directory, Listing, Search};
+
+/// The variables in one of these are beside the inventory, and Ansible runs above it.
+const OF_INVENTORIES: [&str; 5] = ["inventories", "inventory", "environments", "envs", "hosts"];
+
+/// Returns the highest directory with a sign of Ansible, at or below the nearest place that has any.
+pub(super) fn home(search: &Search<'_>) -> Option<PathBuf> {
+    let tops = search.directories();
+    // Inside `roles` or `inventories/live`, the project is further up.
+    let around = tops.iter().find(|top| search.listing.directory(top).has("ansible.cfg"));
+    let is_home = |top: &&PathBuf| has_sign(top, &search.listing.directory(top), search.listing);
+    let home = match around.or_else(|| tops.iter().rfind(is_home)) {
+        Some(home) => home.clone(),
+        None => tops.iter().find_map(|top| highest_below(top, search.listing))?,
+    };
+    // Beside other sites, an empty one must not make a command fail.
+    (search.earlier.is_empty() || has_hosts_or_errors(&home)).then_some(home)
+}
+
+fn highest_below(top: &Path, listing: &Listing) -> Option<PathBuf> {
+    let mut homes = Vec::new();
+    for (path, directory) in listing.walk(top).directories {
+        let inside = path.strip_prefix(top).unwrap_or(&path);
+        if has_sign(&path, &directory, listing) && !FileClass::is_among_samples(&inside.slashed()) {
+            let is_above_inventories = |name: &&std::ffi::OsStr| {
+                directory.has("ansible.cfg") || !OF_INVENTORIES.iter().any(|own| name == own)
+            };
+            let home: PathBuf = inside.iter().take_while(is_above_inventories).collect();
+            homes.push((home.iter().count(), !directory.has("ansible.cfg"), home));
+        }
+    }
+    homes.into_iter().min().map(|(.., home)| top.join(home))
+}
+
+fn has_sign(path: &Path, directory: &Directory, listing: &Listing) -> bool {
+    let has_role = || {
+        let roles = path.join("roles");
+        listing.directory(&roles).children.iter().any(|role| {
+            let tasks = listing.directory(&roles.join(role).join("tasks"));
+            tasks.has("main.yml") || tasks.has("main.yaml")
+        })
+    };
+    let has_file = |stems: &[&str]| {
+        directory.files.iter().any(|file| stems.contains(&file.split('.').next().unwrap_or(file)))
+    };
+    // A collection or a role has no hosts of its own.
+    let is_library = directory.has("galaxy.yml") || directory.has("meta") && directory.has("tasks");
+    let has_own_sign =
+        ["ansible.cfg", "group_vars", "host_vars"].iter().any(|name| directory.has(name))
+            || directory.has("roles") && has_role()
+            || has_file(&["hosts", "inventory"])
+                && ["site.yml", "site.yaml", "playbook.yml", "playbook.yaml", "playbooks"]
+                    .iter()
+                    .any(|name| directory.has(name));
+    has_own_sign && !is_library
+}
+
+fn has_hosts_or_errors(home: &Path) -> bool {
+    let project =
+        Project::read(Arc::new(Disk::unconfined()), Arc::default(), &Layout::new(&home.slashed()));
+    !project.hosts().is_empty() || project.errors().has_errors()
+}

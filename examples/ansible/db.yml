@@ -1,0 +1,3 @@
+- hosts: db
+  roles:
+    - database

@@ -1,0 +1,2 @@
+domain: test.example.com
+workers: "{{ ansible_processor_vcpus * 2 }}"

@@ -1,0 +1,3 @@
+domain: example.com
+proxy_scheme: https
+proxy_port: 443

@@ -1,0 +1,2 @@
+- import_playbook: web.yml
+- import_playbook: db.yml
