@@ -19,6 +19,7 @@ from collections.abc import Callable
 from dataclasses import dataclass
 from pathlib import Path
 
+import ansible_speed
 import commits
 import facts
 import host_lists
@@ -108,6 +109,11 @@ def terragrunt(repository: Project) -> None:
     repository.run("diff", "diff --fail-on errors --format json")
 
 
+def ansible(repository: Project) -> None:
+    ansible_speed.generate(repository.top, 300)
+    repository.run("lookup --all --hosts --format json", "diff", "lint")
+
+
 def layered(project: Project) -> None:
     shutil.copytree(PROJECT / "examples/webstack", project.top, dirs_exist_ok=True)
     (project.top / "peers.hcl").write_text(host_lists.PEERS.format(hosts=host_lists.VARIANTS["with"]))
@@ -127,6 +133,7 @@ WORKLOADS: list[Callable[[Project], None]] = [
     settings,
     stacks,
     terragrunt,
+    ansible,
     layered,
 ]
 

@@ -2,6 +2,7 @@
 
 #![cfg(target_os = "linux")]
 
+mod ansible;
 mod backends;
 mod between_stacks;
 mod consumers;

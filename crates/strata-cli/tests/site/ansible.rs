@@ -1,0 +1,179 @@
+//! Ansible repositories with git, beside Terraform, and in the explorer.
+
+use crate::Scratch;
+use crate::layered::SERVE;
+
+/// A part of the text of the example's value of Vault.
+const CIPHERTEXT: &str = "36343961316437";
+
+const ENCRYPTED_FILE: &str = r"printf '$ANSIBLE_VAULT;1.1;AES256\n6162\n' >group_vars/test.yml";
+
+/// Makes `examples/ansible` the repository, with the changes of `script` committed.
+pub(crate) fn ansible(programs: &[&str], script: &str) -> Option<Scratch> {
+    let site = Scratch::with(&[&["git"], programs].concat())?;
+    site.run(&format!(
+        r#"rm -rf ./* ./.[a-z]*; cp -R "$PROJECT/examples/ansible/." .
+        {script}
+        commit"#
+    ));
+    Some(site)
+}
+
+impl Scratch {
+    /// Checks the diff of one change to the last commit.
+    #[track_caller]
+    fn diff_of(&self, change: &str, status: i32, wanted: &str) {
+        self.says(
+            status,
+            &format!("git reset -q --hard; git clean -fdq; {change}; strata diff"),
+            wanted,
+        );
+    }
+}
+
+#[test]
+fn a_lookup_never_picks_a_role_silently() {
+    let script = "sed -i 's/- proxy/- proxy\\n    - {role: proxy, proxy_port: 81}/' web.yml";
+    let Some(site) = ansible(&[], script) else { return };
+    let text = site.expect(1, "strata lookup proxy_port --node web1");
+    assert!(
+        text.contains(r#""role proxy, in web.yml:4":81"#) && text.contains("value-ambiguous"),
+        "{text}"
+    );
+    site.says(1, "strata lookup proxy_port --hosts", "may differ by");
+    site.says(0, "strata lookup proxy_url --node web1 --play web.yml:4", "https://example.com:81");
+    site.says(0, "strata lookup proxy_port --node web1 --play none", "443");
+    site.says(2, "strata lookup proxy_port --node web1 --role proxi", "no play has the role");
+}
+
+#[test]
+fn an_explanation_says_when_the_alphabet_decides() {
+    let Some(site) = ansible(&[], "echo 'proxy_port: 1' >group_vars/web.yml") else { return };
+    site.says(
+        0,
+        "strata lookup proxy_port --node web1 --explain",
+        "group web, by the alphabet over group live",
+    );
+}
+
+#[test]
+fn a_path_is_known_beside_an_unknown_part() {
+    let script = r#"echo 'app: {port: 80, name: "{{ ansible_fqdn }}"}' >>group_vars/all.yml"#;
+    let Some(site) = ansible(&[], script) else { return };
+    site.says(0, "strata lookup app.port --node web1", "80");
+    site.says(1, "strata lookup app.name --node web1", "`ansible_fqdn` is a fact");
+    let test = "mkdir tests; echo '[{name: a, expect: {app.name: x}}]' >tests/a.yaml; strata test";
+    site.says(1, test, "unknown");
+}
+
+#[test]
+fn hosts_join_and_leave() {
+    let Some(site) = ansible(&[], "") else { return };
+    site.diff_of("sed -i 's/^test1$/test1\\ntest2/' hosts.ini", 4, "+ role proxy");
+    site.diff_of("sed -i '/test2/d; s/test.1:2./test1/' hosts.ini", 4, "retired");
+    site.diff_of("sed -i 's/hosts: web/hosts: web:!test/' web.yml", 4, "- role proxy");
+    // A second inventory changes all names, but no values.
+    site.diff_of("printf '[web]\\nedge1\\n' >edge.ini", 4, "1 of 6 hosts changes; 1 new");
+}
+
+#[test]
+fn each_changed_file_is_shown_or_named() {
+    let script = format!(
+        "{ENCRYPTED_FILE}; mkdir files; echo a >files/motd; echo 'motd: files/motd' >host_vars/web1.yml
+        echo '- {{hosts: \"{{{{ target }}}}\", tasks: [ping: ]}}' >adhoc.yml; echo '[]' >requirements.yml"
+    );
+    let Some(site) = ansible(&[], &script) else { return };
+    for file in
+        ["hosts.ini", "ansible.cfg", "web.yml", "group_vars/all.yml", "roles/proxy/tasks/main.yml"]
+    {
+        site.diff_of(&format!("echo '# A comment' >>{file}"), 0, "no host changes");
+    }
+    site.diff_of("echo 'Read me' >roles/proxy/README.md", 0, "no host changes");
+    site.diff_of("echo b >files/motd", 4, "1 host  web1");
+    site.diff_of("echo 63 >>group_vars/test.yml", 4, "2 hosts  test1, test2");
+    site.diff_of(
+        "sed -i s/3331/3332/ host_vars/db1.yml",
+        4,
+        "database_password  (sensitive) changed",
+    );
+    site.diff_of("echo 'hash_behaviour = replace' >>ansible.cfg", 1, "not compared");
+    site.diff_of("echo '[{src: acme.ntp}]' >requirements.yml", 1, "requirements");
+    site.diff_of("sed -i 's/ping/reboot/' adhoc.yml", 1, "only a run can tell");
+    site.says(1, "strata diff --to-plan", "cannot name the hosts");
+}
+
+#[test]
+fn a_false_condition_spares_a_host() {
+    let script = "echo \"  when: proxy_scheme == 'https'\" >>roles/proxy/tasks/main.yml";
+    let Some(site) = ansible(&[], script) else { return };
+    site.diff_of("echo a >>roles/proxy/templates/site.conf.j2", 4, "2 hosts  web1, web2");
+}
+
+#[test]
+fn the_gate_stops_only_new_errors() {
+    let Some(site) = ansible(&[], "echo '- [' >>roles/database/tasks/main.yml") else { return };
+    site.run("sed -i s/443/444/ group_vars/live.yml; strata diff --fail-on errors");
+    for (change, wanted) in [
+        ("echo '[web' >>hosts.ini", "hosts.ini:15"),
+        ("echo '[all:children]\nweb\n[web:children]\ndb\n[db:children]\nweb' >>hosts.ini", "cycle"),
+        ("echo 'web[0:99999999]' >>hosts.ini", "hosts.ini:15"),
+        ("echo 'a: [' >>group_vars/live.yml", "group_vars/live.yml:4"),
+        ("echo 'a: \"{{ a }}\"' >>group_vars/live.yml", "group_vars/live.yml:4"),
+        ("echo '- [' >>roles/proxy/tasks/main.yml", "roles/proxy/tasks/main.yml:5"),
+        ("echo '{% if a %}' >>roles/proxy/templates/site.conf.j2", "new error in"),
+    ] {
+        site.says(4, &format!("git restore .; {change}; strata diff --fail-on errors"), wanted);
+    }
+}
+
+#[test]
+fn groups_stand_in_for_the_hosts_of_a_script() {
+    let script = "printf '#!/bin/sh\\necho --list >ran\\n' >hosts.ini; chmod +x hosts.ini";
+    let Some(site) = ansible(&[], script) else { return };
+    site.diff_of("echo a >>roles/proxy/templates/site.conf.j2", 4, "group=web");
+    site.says(0, "strata diff --to-plan; test ! -e ran", "--limit web");
+}
+
+#[test]
+fn jinja_reads_no_file_outside_the_repository() {
+    let script = r#"echo hunter2 >../outside; ln -s ../outside link; echo hello >inside
+        for name in inside link ../outside "$HOME/outside"; do echo "- \"{{ lookup('file', '$name') }}\""; done |
+            sed '1i texts:' >>group_vars/all.yml"#;
+    let Some(site) = ansible(&[], script) else { return };
+    let text = site.expect(1, "strata lookup texts --node web1");
+    assert!(text.contains("hello") && !text.contains("hunter2"), "{text}");
+}
+
+#[test]
+fn it_works_beside_terraform() {
+    let script =
+        "mkdir ../a; mv ./* ../a; mv ../a ansible; cp -R \"$PROJECT/examples/stacks\" infra";
+    let Some(site) = ansible(&[], script) else { return };
+    site.says(0, "strata lookup proxy_port --hosts", "ansible/group_vars/live.yml:3");
+    site.diff_of("echo a >>ansible/roles/proxy/templates/site.conf.j2", 4, "3 of 5 hosts change");
+    site.says(4, "strata diff --format json", r#""ansible":{"#);
+    site.says(0, "strata diff --to-plan --ansible", "(cd ansible && ansible-playbook web.yml");
+    site.says(0, "strata init; git add .; strata hosts --ansible", "web1");
+}
+
+#[test]
+fn no_output_has_the_text_of_vault() {
+    let inline = format!(
+        r#"printf -- '- hosts: db\n  vars:\n    a: 1\n  tasks:\n    - debug:\n        msg: !vault "$ANSIBLE_VAULT;1.1;AES256 {CIPHERTEXT}"\n' >>db.yml
+        echo 'copy: "x{{{{ database_password }}}}"' >>host_vars/db1.yml"#
+    );
+    let Some(site) = ansible(&["curl"], &inline) else { return };
+    let pages = "hosts hosts/db1 hosts/db1/keys/database_password keys keys/copy files files/host_vars/db1.yml
+        files/db.yml compare/hosts?a=db1&b=test2 compare/revisions findings search?q=pass";
+    let text = site.run(&format!(
+        r#"cp host_vars/db1.yml host_vars/test2.yml; cat host_vars/db1.yml host_vars/db1.yml >group_vars/db.yml
+        for command in 'lookup --all --node db1 --reveal' 'lookup --all --node db1 --blame' 'lookup --all --node db1 --explain' \
+            'lookup --all --hosts' 'search ANSIBLE' lint 'diff --verbose' 'diff --format json' 'diff --format markdown'; do
+            strata $command || true
+        done
+        {SERVE} pages='{pages}'; set -f
+        for page in $pages; do get "api/$page"; get "$page"; done"#
+    ));
+    assert!(text.contains("database_password") && text.contains("5 hosts"), "{text}");
+    assert!(!text.contains(CIPHERTEXT), "{text}");
+}
