@@ -15,9 +15,9 @@ import sys
 import tempfile
 from collections import Counter
 from pathlib import Path
-from typing import NamedTuple
+from typing import Any, NamedTuple
 
-from cases import write
+from cases import attempt, write
 
 VARIABLES: dict[str, object] = {
     "word": "Web-01.example.org",
@@ -33,13 +33,19 @@ VARIABLES: dict[str, object] = {
     "later": "{{ gone }}",
     "broken": "{{ 1 + 'a' }}",
 }
+UNSAFE = """\
+raw: !unsafe "{{ port }}"
+raws: !unsafe ["{{ gone }}", {k: "{% if %}"}]
+via_raw: "<{{ raw }}>"
+"""
 
 # In a form, `$S` is a string, `$N` a number, `$B` a boolean, `$L` a list, `$M` a map, `$P` a pattern and `$A` anything.
 LEAVES = {
-    "S": r"word ; lines ; '' ; 'a' ; 'Ab c' ; '12' ; ' 1.5' ; 'yes' ; '/a/b.c/' ; 'é<' ; 'a\nb' ; 'it\'s' ; site.a.url",
+    "S": r"""word ; lines ; '' ; 'a' ; 'Ab c' ; '12' ; ' 1.5' ; 'yes' ; '/a/b.c/' ; 'é<' ; 'a\nb' ; 'it\'s' ; site.a.url
+        raw ; via_raw ; raws[1].k""",
     "N": "0 ; 1 ; 2 ; -3 ; 7 ; port ; ratio ; 0.5 ; 2.0 ; 1e16 ; site.z ; partial.z",
     "B": "true ; false",
-    "L": "names ; numbers ; users ; [] ; site.l ; site.a.k ; [1, 'a', none] ; [[1], [2, [3]]] ; (1, 2) ; range(3)",
+    "L": "names ; numbers ; users ; [] ; site.l ; site.a.k ; [1, 'a', none] ; [[1], [2, [3]]] ; (1, 2) ; range(3) ; raws",
     "M": "site ; site.a ; partial ; {} ; users[0] ; {'k': [2], 'z': {'y': 1} } ; {1: 'a', 0: 'b'}",
     "P": r"'a' ; '^' ; '$' ; '(.*)' ; '\d+' ; '(\w)(\W)?' ; '[a-c.]+' ; '^(a|W).*?b' ; 'x*' ; '\s' ; '(?i)w' ; '.$'",
     "A": "gone ; later ; broken ; nothing ; none ; omit ; partial.bad ; site.gone ; gone.x[0] ; site.items",
@@ -152,23 +158,44 @@ def template(rng: random.Random) -> str:
     return text
 
 
-def ask_strata(directory: Path, templates: dict[str, str]) -> dict[str, Answer]:
-    """Writes the tree, and evaluates each key for `web1`."""
-    write(directory / "hosts", "web1\n")
+def write_tree(directory: Path, templates: dict[str, str]) -> None:
+    """Only `web1` has the templates, so each is in the table of the values that differ between hosts."""
+    write(directory / "hosts", "web1\nweb2\n")
     write(directory / "ansible.cfg", "[defaults]\ninventory = hosts\n")
-    write(directory / "group_vars/all.yml", json.dumps(VARIABLES | templates, indent=1))
-    raise NotImplementedError("this law does not call the program yet")
+    lines = [f"{key}: {json.dumps(value)}\n" for key, value in VARIABLES.items()]
+    write(directory / "group_vars/all.yml", "".join(lines) + UNSAFE)
+    write(directory / "host_vars/web1.yml", json.dumps(templates, indent=1))
+
+
+def look_up_all(directory: Path, *options: str) -> Any:
+    result = attempt(directory, "strata", "lookup", "--all", "--format=json", *options)
+    return json.loads(result.stdout or sys.exit(result.stderr))
+
+
+def ask_strata(directory: Path) -> dict[str, Answer]:
+    """The table says which keys are unknown or fail. It splits maps into rows, so the values need a second run."""
+    values = look_up_all(directory, "--node=web1")
+    answers = {key: Answer("value", json.dumps(value)) for key, value in values.items()}
+    for row in look_up_all(directory, "--hosts")["tables"][0]["rows"]:
+        key = re.split(r"\W", row["path"])[0]
+        cell = next(cell for cell in row["values"] if "web1" in cell["hosts"])
+        if "error" in cell:
+            answers[key] = Answer("failed", cell["error"]["message"])
+        elif "depends_on" in cell:
+            answers[key] = Answer("unknown", ", ".join(cell["depends_on"]))
+    return answers
 
 
 def ask_ansible(directory: Path, keys: list[str]) -> dict[str, Answer]:
     program = shutil.which("ansible-playbook") or sys.exit("ansible-playbook is not on PATH")
     python = Path(program).read_text().splitlines()[0].removeprefix("#!").split()
-    offline = Path(__file__).resolve().parents[1] / "offline"
-    command = [str(offline), *python, "-c", REFERENCE]
+    command = [*python, "-c", REFERENCE]
     result = subprocess.run(command, cwd=directory, input=json.dumps(keys), capture_output=True, text=True, check=False)
     if result.returncode != 0:
         sys.exit(result.stderr)
-    return {key: Answer(*answer) for key, answer in json.loads(result.stdout).items()}
+    # As a key in JSON, Strata writes null as an empty string.
+    answers = json.loads(result.stdout).items()
+    return {key: Answer(state, re.sub(r'(?<=[{ ])"null": ', '"": ', text)) for key, (state, text) in answers}
 
 
 def main() -> None:
@@ -179,7 +206,8 @@ def main() -> None:
     seeds = range(options.seed, options.seed + options.count)
     templates = {f"case_{seed}": template(random.Random(seed)) for seed in seeds}
     with tempfile.TemporaryDirectory() as directory:
-        ours = ask_strata(Path(directory), templates)
+        write_tree(Path(directory), templates)
+        ours = ask_strata(Path(directory))
         theirs = ask_ansible(Path(directory), list(templates))
 
     counts: Counter[str] = Counter()
