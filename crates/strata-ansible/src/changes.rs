@@ -55,9 +55,10 @@ impl Project {
                     variants.each_mut().map(|side| side.pop().map(|variant| variant.answer));
                 if !are_alike(old.as_ref(), new.as_ref()) {
                     changes.push(KeyChange { key, old, new, scopes: Vec::new() });
+                    continue;
                 }
-                continue;
             }
+            // Even with one value on both sides, some scope may gain or lose it.
             // A scope that only one side has is a change of its own.
             let before = self.by_label(old, key);
             let start = changes.len();

@@ -22,7 +22,6 @@ const NOT_FOLLOWED: [(&str, &str); 5] = [
 
 /// The settings that matter to values. Paths start where those of the store do, and those outside of it are left out.
 #[derive(Default)]
-#[expect(clippy::struct_excessive_bools, reason = "each is a setting of its own")]
 pub(crate) struct Config {
     /// `None` if there is no file.
     pub path: Option<String>,
@@ -33,8 +32,8 @@ pub(crate) struct Config {
     pub plugins_path: Vec<String>,
     /// `hash_behaviour = merge`
     pub merges_maps: bool,
-    /// `private_role_vars`
-    pub has_private_role_variables: bool,
+    /// `private_role_vars`. Without it, only the roles of `include_role` are private.
+    pub has_private_role_variables: Option<bool>,
     /// `force_valid_group_names`
     pub repairs_group_names: bool,
     /// Whether `fact_caching` keeps facts between runs.
@@ -74,8 +73,8 @@ impl Config {
                 .concat(),
             plugins_path: plugins.map(|key| paths(key, ':')).concat(),
             merges_maps: settings.text("hash_behaviour") == "merge",
-            has_private_role_variables: ["y", "yes", "on", "1", "true", "t"]
-                .contains(&&*is_private),
+            has_private_role_variables: (!is_private.is_empty())
+                .then(|| ["y", "yes", "on", "1", "true", "t"].contains(&&*is_private)),
             repairs_group_names: matches!(
                 settings.text("force_valid_group_names"),
                 "always" | "silently"

@@ -255,9 +255,13 @@ impl<'p> Reach<'p> {
                 self.role_around(file).is_none() && (!is_yaml(file) || self.is_of_play(file, play))
             }
         };
+        // The playbook has the conditions and the keywords of its roles.
+        let playbooks = [self.identity(&play.file), self.identity(&play.playbook)];
         key.starts_with("ansible_")
             || id.scope == 0 && play.effects.unseen_source.is_some()
-            || self.texts().iter().any(|(file, text)| has_word(text, key) && is_own(file))
+            || self.texts().iter().any(|(file, text)| {
+                has_word(text, key) && (is_own(file) || playbooks.contains(file))
+            })
     }
 
     /// Returns the content of a file of YAML, which is the same in two states if only its form differs.

@@ -30,6 +30,8 @@ const OF_RUN: &str = "discovered_interpreter_python environment gather_subset in
 /// The starts of the names of facts, and of those that modules add to them.
 const OF_FACTS: [&str; 4] = ["ansible_", "facter_", "getent_", "ohai_"];
 
+pub(crate) const UNCLEAR_MERGE: &str = "has maps that Ansible may not merge";
+
 #[derive(Clone)]
 pub(crate) struct Stack<'p> {
     pub project: &'p Project,
@@ -95,6 +97,27 @@ impl<'p> Stack<'p> {
         }
         let weakest = Arc::clone(definitions.next()?);
         Some(definitions.fold(weakest, |below, above| layers.joined(&below, above)))
+    }
+
+    /// Whether `hash_behaviour = merge` may give something else than merging all levels in order.
+    ///
+    /// Ansible first merges some neighboring levels, so a string between two maps may or may not hide the lower one.
+    /// The `vars` of an import replace those of its plays, and the `vars` of nested tasks replace each other.
+    pub(crate) fn has_unclear_merge(&self, name: Key) -> bool {
+        if !self.project.layers.merges_maps {
+            return false;
+        }
+        let levels = self.segments.iter().flat_map(|segment| &segment.levels);
+        let written: Vec<_> =
+            levels.filter_map(|level| Some((level, level.layer.values.get(name)?))).collect();
+        let Some(((_, winner), lower)) = written.split_last() else { return false };
+        let is_inline = |level: &Level| level.rank >= Rank::Play && !level.layer.is_whole_file;
+        let in_play = written.iter().filter(|(level, _)| level.rank == Rank::Play).count();
+        let inline = written.iter().filter(|(level, _)| is_inline(level)).count();
+        let hides_lower =
+            |at: usize| lower[..at].iter().any(|(_, below)| hides_map(below, lower[at].1));
+        winner.as_map().is_some()
+            && (in_play > 1 || inline - in_play > 1 || (0..lower.len()).any(hides_lower))
     }
 
     pub(crate) const fn is_in_play(&self) -> bool {
@@ -241,6 +264,8 @@ impl Variables for Stack<'_> {
         let key = Key::known(name);
         if key.is_some_and(|key| self.may_be_set(key)) {
             return self.unknown(name, "may be set by a task", false);
+        } else if key.is_some_and(|key| self.has_unclear_merge(key)) {
+            return self.unknown(name, UNCLEAR_MERGE, false);
         } else if let Some(definition) = key.and_then(|key| self.definition(key)) {
             return Binding::Written(definition.entry.value.clone());
         } else if OF_RUN.split(' ').any(|own| own == name) {
@@ -340,6 +365,13 @@ impl Project {
         !path::is_absolute(name)
             && inside.is_some_and(|inside| !inside.split('/').any(|part| part.starts_with('.')))
     }
+}
+
+/// Whether a merge replaces a map, at any depth, by something else.
+fn hides_map(below: &Value, above: &Value) -> bool {
+    let Some(lower) = below.as_map() else { return false };
+    let Some(upper) = above.as_map() else { return true };
+    lower.iter().any(|entry| upper.get(entry.key).is_some_and(|own| hides_map(&entry.value, own)))
 }
 
 /// Evaluates the `hosts` of a play. Returns `None` if only a run can tell.

@@ -17,7 +17,7 @@ use crate::jinja::{Binding, Evaluator, Failure, Variables as _, is_template};
 use crate::layers::Level;
 use crate::plays::ScopeId;
 use crate::project::{Host, Project};
-use crate::stack::{MAGIC, Stack};
+use crate::stack::{MAGIC, Stack, UNCLEAR_MERGE};
 use crate::tagged;
 
 /// Chooses among the plays and the roles of a host. The default is all of them.
@@ -121,6 +121,14 @@ impl Answer {
             && self.flaws.len() == other.flaws.len()
             && self.flaws.iter().zip(&other.flaws).all(is_alike)
     }
+
+    fn add_doubt_of_tasks(&mut self) {
+        let flaw =
+            Flaw::new(&Path::default(), &self.value, "a task may set it".to_owned(), "tasks");
+        if self.flaws.first().is_none_or(|first| first.reason != flaw.reason) {
+            self.flaws.insert(0, flaw);
+        }
+    }
 }
 
 impl Values {
@@ -180,12 +188,13 @@ impl Values {
         })
     }
 
-    /// Whether each frame that has evaluated a name has the same result on both sides.
+    /// Whether the same frames have evaluated a name on both sides, each with the same result.
     pub(crate) fn has_same_records(&self, other: &Self, key: Key) -> bool {
         let (Some(own), Some(others)) = (self.records.get(&key), other.records.get(&key)) else {
             return false;
         };
-        own.iter().chain(others).all(|(_, answer)| answer.is_like(&own[0].1))
+        own.iter().map(|(frame, _)| frame).eq(others.iter().map(|(frame, _)| frame))
+            && own.iter().chain(others).all(|(_, answer)| answer.is_like(&own[0].1))
     }
 
     fn add_frame(&mut self, frame: Frame, stack: &Stack<'_>, names: &[Key]) -> usize {
@@ -249,6 +258,8 @@ impl Project {
             );
             segments.extend(stack.segments);
         }
+
+        self.doubt_names_of_tasks(&mut values);
 
         let mut seen = HashSet::new();
         segments.retain(|segment| seen.insert(Arc::as_ptr(segment)));
@@ -314,6 +325,23 @@ impl Project {
         selection.play.as_deref() == Some("none") || (0..self.plays.all.len()).any(has_scope)
     }
 
+    /// If a task sets a name in a scope without a definition, the other scopes do not tell the host's value.
+    fn doubt_names_of_tasks(&self, values: &mut Values) {
+        for &name in &self.set_names {
+            let sets_it =
+                |scope: ScopeId| self.plays.all[scope.play].effects.set_names.contains(&name);
+            if values.records.contains_key(&name)
+                && values
+                    .answers(name)
+                    .any(|(scope, answer)| answer.is_none() && scope.is_some_and(sets_it))
+            {
+                for (_, answer) in values.records.get_mut(&name).into_iter().flatten() {
+                    answer.add_doubt_of_tasks();
+                }
+            }
+        }
+    }
+
     /// Lists the plays in which a host runs anything, each with its variables and its scopes.
     fn chosen_plays<'p>(
         &'p self,
@@ -350,11 +378,11 @@ impl Project {
             let is_meant = |file: &String| {
                 *file == path::clean(playbook) || file.ends_with(&format!("/{playbook}"))
             };
-            if !self
-                .plays
-                .by_playbook
-                .iter()
-                .any(|(file, plays)| is_meant(file) && plays.contains(&position))
+            let has_play =
+                |(file, plays): (_, &Vec<_>)| is_meant(file) && plays.contains(&position);
+            // A line is one of the named file, and not of a playbook that it imports.
+            if !self.plays.by_playbook.iter().any(has_play)
+                || line.is_some() && !is_meant(&play.file)
             {
                 return Vec::new();
             }
@@ -475,11 +503,16 @@ fn answer_of(name: Key, stack: &Stack<'_>, evaluator: &Evaluator<'_>) -> Option<
         });
         answer.value = value;
     }
+    if stack.has_unclear_merge(name) {
+        answer.flaws.push(Flaw::new(
+            &Path::default(),
+            written,
+            format!("it {UNCLEAR_MERGE}"),
+            "merge",
+        ));
+    }
     if stack.may_be_set(name) {
-        answer.flaws.insert(
-            0,
-            Flaw::new(&Path::default(), written, "a task may set it".to_owned(), "tasks"),
-        );
+        answer.add_doubt_of_tasks();
     }
     Some(answer)
 }

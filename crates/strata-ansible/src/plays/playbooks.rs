@@ -19,7 +19,8 @@ const MAX_PLAYS: usize = 20_000;
 /// The deepest nesting of imports, includes and roles.
 pub(super) const MAX_DEPTH: usize = 40;
 
-const TASK_LISTS: [&str; 4] = ["pre_tasks", "tasks", "post_tasks", "handlers"];
+/// In the order in which Ansible loads them, which decides between the roles that they import.
+const TASK_LISTS: [&str; 4] = ["handlers", "pre_tasks", "post_tasks", "tasks"];
 
 pub(super) struct Loader<'l> {
     pub layers: &'l Layers,
@@ -187,10 +188,7 @@ impl Loader<'_> {
         let layers = self.layers;
         let position = Position::of_play(file, line, import.conditions.clone());
         let mut reader = PlayReader::new(self, path::parent(file), &position);
-        for entry in members(member(play, "roles")) {
-            let line = reader.loader.line_of(&entry);
-            reader.listed_role(&entry, &Position { line, ..position.clone() });
-        }
+        reader.listed_roles(&members(member(play, "roles")), &position);
         for name in TASK_LISTS {
             reader.tasks(&members(member(play, name)), &position);
         }

@@ -49,6 +49,8 @@ pub(super) struct Position {
     pub variables: Vec<Level>,
     /// The `vars` of dynamic includes.
     pub parameters: Vec<Level>,
+    /// Whether a dynamic include has led here, so that Ansible reads this only during the run.
+    pub is_dynamic: bool,
 }
 
 /// One use of a role.
@@ -57,6 +59,8 @@ pub(super) struct Role {
     pub directory: String,
     defaults: Vec<Level>,
     variables: Vec<Level>,
+    /// The `vars` of its dependencies, and then its own.
+    exports: Vec<Level>,
     /// The `vars` of its entry.
     entry_variables: Option<Level>,
     parameters: Option<Level>,
@@ -75,6 +79,7 @@ impl Position {
             conditions,
             variables: Vec::new(),
             parameters: Vec::new(),
+            is_dynamic: false,
         }
     }
 
@@ -91,11 +96,23 @@ impl Role {
         levels
     }
 
-    fn all_variables(&self) -> Vec<Level> {
-        let mut levels: Vec<_> =
-            self.dependencies.iter().flat_map(|role| role.all_variables()).collect();
-        levels.extend(self.variables.iter().cloned());
-        levels
+    /// Whether Ansible takes both for the same use of a role.
+    fn is_like(&self, other: &Self) -> bool {
+        let values = |level: &Option<Level>| level.as_ref().map(|level| level.layer.values.clone());
+        self.directory == other.directory
+            && self.conditions == other.conditions
+            && values(&self.parameters) == values(&other.parameters)
+            && values(&self.entry_variables) == values(&other.entry_variables)
+    }
+}
+
+/// Lists some dependencies, each after its own. One that comes again keeps its first place.
+fn add_in_order<'r>(dependencies: &'r [Arc<Role>], ordered: &mut Vec<&'r Role>) {
+    for role in dependencies {
+        if !ordered.iter().any(|known| known.is_like(role)) {
+            add_in_order(&role.dependencies, ordered);
+            ordered.push(role);
+        }
     }
 }
 
@@ -114,13 +131,19 @@ impl<'r, 'l> PlayReader<'r, 'l> {
         }
     }
 
-    /// Reads an entry of `roles`.
-    pub(super) fn listed_role(&mut self, entry: &Value, position: &Position) {
-        if let Some(role) = self.role_of_entry(entry, position, &[]) {
-            if !self.loader.config.has_private_role_variables {
+    /// Reads the entries of `roles`. The roles that their tasks import come after all of them.
+    pub(super) fn listed_roles(&mut self, entries: &[Value], play: &Position) {
+        let mut roles = Vec::new();
+        for entry in entries {
+            let position = Position { line: self.loader.line_of(entry), ..play.clone() };
+            let Some(role) = self.role_of_entry(entry, &position, &[]) else { continue };
+            if self.loader.config.has_private_role_variables != Some(true) {
                 self.publish(&role);
             }
-            self.enter(&role, position, None);
+            roles.push((role, position));
+        }
+        for (role, position) in roles {
+            self.enter(&role, &position, None);
         }
     }
 
@@ -134,12 +157,16 @@ impl<'r, 'l> PlayReader<'r, 'l> {
     ) {
         let part = |option| member(arguments, option).and_then(Value::as_str);
         let parts = [part("defaults_from"), part("vars_from")];
-        if let Some(role) = self.role(name, parts, position, &[]) {
-            let role = Arc::new(role);
-            if is_public {
-                self.publish(&role);
-            }
-            self.enter(&role, position, member(arguments, "tasks_from"));
+        let Some(role) = self.role(name, parts, position, &[]) else { return };
+        let role = Arc::new(role);
+        // The parameters of the role that has the task beat the task's `vars`.
+        let mut inner = position.clone();
+        inner.parameters.extend(position.roles.last().and_then(|user| user.parameters.clone()));
+        self.enter(&role, &inner, member(arguments, "tasks_from"));
+        if is_public && position.is_dynamic {
+            self.publish_during_run(&role, position);
+        } else if is_public {
+            self.publish(&role);
         }
     }
 
@@ -153,7 +180,17 @@ impl<'r, 'l> PlayReader<'r, 'l> {
 
     fn publish(&mut self, role: &Role) {
         self.defaults.extend(role.all_defaults());
-        self.exports.extend(role.all_variables());
+        self.exports.extend(role.exports.iter().cloned());
+    }
+
+    /// Only later tasks see the variables of the role. They see them on all hosts, even if a condition spares some.
+    fn publish_during_run(&mut self, role: &Role, position: &Position) {
+        let of_play = Position { scope: 0, conditions: Vec::new(), ..position.clone() };
+        for level in role.all_defaults().iter().chain(&role.exports) {
+            self.may_load(&level.layer.file);
+            let path = level.layer.file.clone();
+            self.add_use(Target::File { path, name: Value::NULL }, &of_play);
+        }
     }
 
     /// Reads a role's name, or a map with its name and its parameters. `users` are the directories of those that depend on it.
@@ -224,14 +261,20 @@ impl<'r, 'l> PlayReader<'r, 'l> {
             return None;
         }
         let owner = format!("role {name}").into();
+        let variables = self.levels_in(&directory, "vars", parts[1], &owner);
+        let dependencies = self.dependencies(&directory, position, users);
+        let mut ordered = Vec::new();
+        add_in_order(&dependencies, &mut ordered);
+        let exports = ordered.iter().flat_map(|role| &role.exports).chain(&variables);
         Some(Role {
             name: name.to_owned(),
             defaults: self.levels_in(&directory, "defaults", parts[0], &owner),
-            variables: self.levels_in(&directory, "vars", parts[1], &owner),
+            exports: without_repeats(exports.cloned().collect()),
+            variables,
             entry_variables: None,
             parameters: None,
             conditions: Vec::new(),
-            dependencies: self.dependencies(&directory, position, users),
+            dependencies,
             directory,
         })
     }
@@ -350,7 +393,7 @@ impl<'r, 'l> PlayReader<'r, 'l> {
             parameters.extend(user.parameters.clone());
         }
         defaults.extend(role.defaults.iter().cloned());
-        variables.extend(role.all_variables());
+        variables.extend(role.exports.iter().cloned());
         variables.extend(role.entry_variables.iter().chain(&position.variables).cloned());
         parameters.extend(role.parameters.iter().chain(&position.parameters).cloned());
 

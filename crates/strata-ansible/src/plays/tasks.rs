@@ -125,7 +125,9 @@ impl PlayReader<'_, '_> {
                     is_work = false;
                     let is_public = match member(&arguments, "public").and_then(Value::as_bool) {
                         Some(is_public) => is_public,
-                        None => !is_dynamic && !self.loader.config.has_private_role_variables,
+                        None => {
+                            !self.loader.config.has_private_role_variables.unwrap_or(is_dynamic)
+                        }
                     };
                     for name in
                         names_of(member(&arguments, "name").or(member(&arguments, "role")), task)
@@ -173,6 +175,7 @@ impl PlayReader<'_, '_> {
                 .conditions
                 .push(Condition { expression, scope: is_dynamic.then_some(position.scope) });
         }
+        position.is_dynamic |= is_dynamic;
         let owner = format!("task in {}", position.file()).into();
         let rank = if is_dynamic { Rank::Parameters } else { Rank::Role };
         if let Some(level) = self.loader.level_of(task, position.file(), rank, &owner) {

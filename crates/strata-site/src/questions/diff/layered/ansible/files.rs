@@ -3,7 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::Path;
 
-use strata_ansible::{FileReach, FileRole, ScopeId, SharedChanges};
+use strata_ansible::{FileReach, FileRole, Reach, ScopeId, SharedChanges};
 use strata_files::path::PathExt as _;
 use strata_files::{Changes, DiffSide, OldAndNew};
 use strata_value::Value;
@@ -89,10 +89,13 @@ impl Account<'_, '_> {
         let Some(changes) = ledger.changes().filter(|_| self.shows_files) else { return };
         let reach = &self.sides.new.reach;
         let mut readers = reach.readers_of(shared);
-        readers.retain(|(path, _)| !changes.changed.contains(path));
-        for ((path, input), hosts) in
-            readers.iter().zip(parallel::map_deep(&readers, |(path, _)| reach.of_file(path)))
-        {
+        // A changed playbook reaches only the hosts of its changed plays.
+        readers
+            .retain(|(path, _)| !changes.changed.contains(path) || reach.runs_of(path).is_some());
+        let hosts_of = |(path, input): &(String, String)| {
+            reach_of_reading_plays(reach, path, input).unwrap_or_else(|| reach.of_file(path))
+        };
+        for ((path, input), hosts) in readers.iter().zip(parallel::map_deep(&readers, hosts_of)) {
             let name = from_root(path, changes).slashed();
             let mut change = named_change(&name, Kind::Changed);
             change.edit.doubt = Some(format!("it reads `{input}`"));
@@ -213,6 +216,24 @@ fn has_same_lines(sides: &OldAndNew<Side<'_>>, path: &str) -> bool {
     };
     let (Some(old), Some(new)) = (text_on(&sides.old), text_on(&sides.new)) else { return false };
     uncommented_lines(&old).eq(uncommented_lines(&new))
+}
+
+/// Finds the hosts of the plays that name a variable, or a group as in `groups.web`. Returns `None` for other files.
+fn reach_of_reading_plays(reach: &Reach<'_>, path: &str, input: &str) -> Option<FileReach> {
+    let words = input.split_once('.').map_or(["hostvars", input], <[_; 2]>::from);
+    let reads_input = |text: &str| words.iter().all(|word| text.contains(word));
+    let mut found = FileReach::default();
+    for (host, plays) in reach.runs_of(path)? {
+        for (scope, body) in plays {
+            if body.leaves().any(|(_, leaf)| leaf.as_str().is_some_and(reads_input)) {
+                match host {
+                    Some(host) => found.hosts.entry(host).or_default().insert(scope),
+                    None => found.unplaced.insert(scope),
+                };
+            }
+        }
+    }
+    Some(found)
 }
 
 /// Finds the hosts for which a playbook runs something else now.

@@ -157,7 +157,7 @@ fn uses_of<'p>(project: &'p Project, values: &Values) -> Uses<'p> {
     uses
 }
 
-/// Whether a variable comes or goes with a file of a role that the other side lacks. The line of the role says enough.
+/// Whether a variable comes or goes with a role that the other side lacks, at least in some plays. The line of the role says enough.
 fn comes_with_role(change: &KeyChange, values: OldAndNew<&Values>) -> bool {
     let (answer, own, other) = match (&change.old, &change.new) {
         (None, Some(answer)) => (answer, values.new, values.old),
@@ -173,9 +173,8 @@ fn comes_with_role(change: &KeyChange, values: OldAndNew<&Values>) -> bool {
     };
     let Some(level) = own.levels.iter().find(defines_it) else { return false };
     let is_error = answer.flaws.iter().any(|flaw| flaw.is_error);
-    level.is_of_role()
-        && !is_error
-        && other.levels.iter().all(|known| known.layer.file != level.layer.file)
+    let is_new_file = other.levels.iter().all(|known| known.layer.file != level.layer.file);
+    level.is_of_role() && !is_error && (is_new_file || !change.scopes.is_empty())
 }
 
 /// Returns an edit for each value of Vault that has another text now. Both sides look alike without it.

@@ -1,0 +1,120 @@
+//! Values and diffs in Ansible's plays and roles. `tools/laws/plays.py` compares many more with Ansible.
+
+use crate::Scratch;
+
+/// `put FILE LINE...` writes a file.
+const PUT: &str =
+    r#"put() { mkdir -p "$(dirname "$1")"; file=$1; shift; printf '%s\n' "$@" >"$file"; }"#;
+
+/// Commits a project with the hosts `web1` and `db1`, and with the files that `script` writes.
+fn project(script: &str) -> Option<Scratch> {
+    let site = Scratch::with(&["git"])?;
+    site.run(&format!(
+        "rm -rf ./* ./.[a-z]*; {PUT}
+        put ansible.cfg '[defaults]' 'inventory = hosts'
+        put hosts '[db]' db1 '[web]' web1
+        {script}
+        commit"
+    ));
+    Some(site)
+}
+
+#[test]
+fn a_line_selects_no_play_of_an_imported_playbook() {
+    let files = "put site.yml '- hosts: web' '  vars: {x: own}' '- import_playbook: more.yml'
+        put more.yml '- hosts: web' '  vars: {x: imported}'";
+    let Some(site) = project(files) else { return };
+    site.says(0, "strata lookup x --node web1 --play site.yml:1", "own");
+}
+
+#[test]
+fn a_public_include_makes_its_names_unknown() {
+    let files = "put roles/a/vars/main.yml 'x: later'; put group_vars/all.yml 'x: earlier'
+        put site.yml '- hosts: web' '  tasks: [debug: {var: x}, include_role: {name: a, public: true}]'";
+    let Some(site) = project(files) else { return };
+    let lookup = "strata lookup x --node web1 --play site.yml";
+    site.says(1, lookup, "a task may set it");
+    site.says(0, &format!("sed -i 's/, public: true//' site.yml; {lookup}"), "earlier");
+    site.says(
+        1,
+        &format!("echo 'private_role_vars = no' >>ansible.cfg; {lookup}"),
+        "a task may set it",
+    );
+}
+
+#[test]
+fn imported_roles_beat_listed_roles() {
+    let files = "for role in a b c; do put roles/$role/defaults/main.yml \"x: from_$role\"; done
+        put roles/a/tasks/main.yml '- import_role: {name: c}'
+        put site.yml '- hosts: web' '  roles: [a, b]' '  tasks: [debug: {var: x}]'";
+    let Some(site) = project(files) else { return };
+    site.says(0, "strata lookup x --node web1 --play site.yml", "from_c");
+}
+
+#[test]
+fn imports_in_tasks_beat_those_in_post_tasks() {
+    let files = "for role in a b; do put roles/$role/defaults/main.yml \"x: from_$role\"; done
+        put site.yml '- hosts: web' '  tasks: [import_role: {name: a}, debug: {var: x}]' \
+            '  post_tasks: [import_role: {name: b}]'";
+    let Some(site) = project(files) else { return };
+    site.says(0, "strata lookup x --node web1 --play site.yml", "from_a");
+}
+
+#[test]
+fn a_repeated_dependency_keeps_its_first_place() {
+    let files = "for role in b c; do put roles/$role/vars/main.yml \"x: from_$role\"; done
+        put roles/a/meta/main.yml 'dependencies: [b, c]'; put roles/b/meta/main.yml 'dependencies: [c]'
+        put roles/a/tasks/main.yml '- debug: {var: x}'; put site.yml '- hosts: web' '  roles: [a]'";
+    let Some(site) = project(files) else { return };
+    site.says(0, "strata lookup x --node web1 --role a", "from_b");
+}
+
+#[test]
+fn parameters_beat_the_variables_of_an_include() {
+    let files = "put roles/a/tasks/main.yml '- include_role: {name: b}' '  vars: {x: include}'
+        put roles/b/tasks/main.yml '- debug: {var: x}'
+        put site.yml '- hosts: web' '  roles: [{role: a, x: parameter}]'";
+    let Some(site) = project(files) else { return };
+    site.says(0, "strata lookup x --node web1 --role b", "parameter");
+}
+
+#[test]
+fn a_fact_of_another_play_makes_a_value_unknown() {
+    let files = "put site.yml '- hosts: web' '  vars: {x: 1}' '- hosts: web' '  tasks: [set_fact: {x: 2}, debug: {var: x}]'";
+    let Some(site) = project(files) else { return };
+    site.says(1, "strata lookup x --node web1", "a task may set it");
+}
+
+#[test]
+fn maps_that_ansible_may_not_merge_are_unknown() {
+    let files = "echo 'hash_behaviour = merge' >>ansible.cfg
+        put site.yml '- import_playbook: web.yml' '  vars: {x: {a: 1}}'
+        put web.yml '- hosts: web' '  vars: {x: {b: 1}}' '  tasks: [debug: {var: x}, debug: {var: z}]'
+        put group_vars/all.yml 'z: {a: 1}'; echo 'web1 z=1' >>hosts; put host_vars/web1.yml 'z: {b: 1}'";
+    let Some(site) = project(files) else { return };
+    site.says(1, "strata lookup x --node web1", "may not merge");
+    site.says(1, "strata lookup z --node web1", "may not merge");
+}
+
+#[test]
+fn a_play_gains_a_value_that_another_play_has() {
+    let files = "put one.yml '- hosts: web' '  vars: {x: 1}'; put two.yml '- hosts: web' '  tasks: [debug: {var: x}]'";
+    let Some(site) = project(files) else { return };
+    site.says(4, "echo '  vars: {x: 1}' >>two.yml; strata diff", "web1");
+}
+
+#[test]
+fn a_group_reaches_the_plays_that_read_it() {
+    let files = "put site.yml '- hosts: db' '  tasks: [debug: {var: groups.web}]'";
+    let Some(site) = project(files) else { return };
+    site.says(4, "echo web2 >>hosts; strata diff", "db1");
+}
+
+#[test]
+fn a_variable_needs_the_playbooks_whose_conditions_read_it() {
+    let files = "put group_vars/web.yml 'x: 1'; put roles/a/tasks/main.yml '- debug:'
+        put one.yml '- hosts: web' '  tasks: [debug: {var: x}]'
+        put two.yml '- hosts: web' '  roles: [{role: a, when: ansible_processor_vcpus > x}]'";
+    let Some(site) = project(files) else { return };
+    site.says(0, "echo 'x: 2' >group_vars/web.yml; strata diff --to-plan", "two.yml");
+}
