@@ -23,7 +23,7 @@ pub struct KeyChange {
     pub scopes: Vec<ScopeId>,
 }
 
-/// What differs for any host, and so for a template that reads `hostvars` or `groups`.
+/// What differs for any host of an inventory, and so for a template that reads `hostvars` or `groups`.
 #[derive(Default)]
 #[non_exhaustive]
 pub struct SharedChanges {
@@ -126,20 +126,23 @@ impl Project {
         }
     }
 
-    /// Lists the groups whose hosts differ in the `new` state.
-    pub fn changed_groups(&self, new: &Self) -> BTreeSet<String> {
-        let [old, new] = [self, new].map(Self::members_of_groups);
-        let differing = old.keys().chain(new.keys()).filter(|key| old.get(*key) != new.get(*key));
-        differing.map(|(_, group)| (*group).to_owned()).collect()
+    /// Lists the groups of an inventory whose hosts differ in the `new` state.
+    pub fn changed_groups(&self, new: &Self, inventory: &str) -> BTreeSet<String> {
+        let [old, new] = [self, new].map(|project| project.members_of_groups(inventory));
+        let differing =
+            old.keys().chain(new.keys()).filter(|group| old.get(*group) != new.get(*group));
+        differing.map(|group| (*group).to_owned()).collect()
     }
 
-    /// For each inventory and group, the names of its hosts.
-    fn members_of_groups(&self) -> BTreeMap<(&str, &str), Vec<&str>> {
+    /// For each group, the names of its hosts. A project's only inventory may have had any name.
+    fn members_of_groups(&self, inventory: &str) -> BTreeMap<&str, Vec<&str>> {
         let mut members = BTreeMap::new();
-        for fleet in &self.fleets {
+        for fleet in
+            self.fleets.iter().filter(|fleet| fleet.name == inventory || self.fleets.len() == 1)
+        {
             for group in fleet.inventory.groups.iter().filter(|group| !group.hosts.is_empty()) {
                 let names = group.hosts.iter().map(|id| fleet.inventory.hosts[*id].name.as_str());
-                members.insert((fleet.name.as_str(), group.name.as_str()), names.collect());
+                members.insert(group.name.as_str(), names.collect());
             }
         }
         members

@@ -13,6 +13,9 @@ use crate::jinja::{Templates, is_template};
 use crate::store::{Content, Store};
 use crate::tagged;
 
+/// In the name of a file of variables, this may come before the extension.
+pub(crate) const SOPS: &str = ".sops";
+
 /// One set of variables.
 #[non_exhaustive]
 pub struct Layer {
@@ -60,6 +63,7 @@ pub(crate) enum Rank {
     PlayFile,
     Role,
     Parameters,
+    Extra,
 }
 
 /// A layer at its place in the order of precedence.
@@ -99,7 +103,7 @@ pub(crate) struct Layers {
 
 impl Level {
     /// The names of [the steps](Self::step), weakest first.
-    pub const STEPS: [&str; 11] = [
+    pub const STEPS: [&str; 12] = [
         "role defaults",
         "inventory group",
         "group_vars/all",
@@ -111,6 +115,7 @@ impl Level {
         "vars_files",
         "role vars",
         "role parameters",
+        "assumed",
     ];
 
     /// Its position in [`Self::STEPS`].
@@ -166,7 +171,9 @@ impl Layers {
 
     /// Reads the files that a directory such as `group_vars` has for a name, weakest first.
     pub(crate) fn named(&self, directory: &str, name: &str) -> Vec<Arc<Layer>> {
-        let paths = self.store.variable_files(directory, name);
+        let mut paths = self.store.variable_files(directory, name);
+        // The plug-in of `community.sops` reads these.
+        paths.extend(self.store.variable_files(directory, &format!("{name}{SOPS}")));
         paths.iter().filter_map(|path| self.of_file(path)).collect()
     }
 

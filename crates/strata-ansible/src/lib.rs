@@ -23,6 +23,7 @@ mod config;
 mod discover;
 mod inventory;
 mod layers;
+mod placement;
 mod plays;
 mod project;
 mod store;
@@ -30,6 +31,7 @@ mod tagged;
 
 // From a host to its values.
 mod jinja;
+mod lookups;
 mod precedence;
 mod stack;
 mod values;

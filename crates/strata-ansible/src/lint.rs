@@ -157,15 +157,17 @@ impl Project {
                     if known.contains(name.as_str()) || is_of_run {
                         continue;
                     }
-                    let Some(file) = store.variable_files(&folder, &name).into_iter().next() else {
+                    let files = store.variable_files(&folder, &name);
+                    let Some(file) = files.first() else { continue };
+                    if files.iter().any(|file| self.may_load_by_name(file)) {
                         continue;
-                    };
+                    }
                     let hint = match did_you_mean(&name, known.iter().copied()) {
                         Some(close) => format!("did you mean `{close}`?"),
                         None => format!("remove the file, or add the {noun} to an inventory"),
                     };
                     let start =
-                        store.sources.add_private(store.files.display(&file), "".into()).span(0..0);
+                        store.sources.add_private(store.files.display(file), "".into()).span(0..0);
                     findings.push(
                         Diagnostic::warning(
                             "ansible-unread",
@@ -189,7 +191,7 @@ impl Project {
             let is_idle = self
                 .fleets
                 .iter()
-                .all(|fleet| fleet.hosts_of_plays[position].as_ref().is_some_and(Vec::is_empty));
+                .all(|fleet| fleet.placements[position].hosts.as_ref().is_some_and(Vec::is_empty));
             let patterns = members(Some(&play.pattern));
             let texts = patterns.iter().filter_map(Value::as_str).filter(|text| !is_template(text));
             let mut names =
@@ -257,14 +259,19 @@ impl Project {
 
     /// The defaults of a role are meant to be replaced, and a play without known hosts may need any value.
     fn dead_values(&self, hosts: &[&Values]) -> Vec<(Entry, Vec<Origin>)> {
-        let has_unplaced_play =
-            self.fleets.iter().any(|fleet| fleet.hosts_of_plays.contains(&None));
+        let has_unplaced_play = self
+            .fleets
+            .iter()
+            .any(|fleet| fleet.placements.iter().any(|placement| placement.hosts.is_none()));
         let mut needed = HashSet::new();
         let mut dead: HashMap<Origin, (Entry, Vec<Origin>)> = HashMap::new();
         let mut order = Vec::new();
         for values in hosts {
             let is_stand_in = self.hosts()[values.host].is_stand_in;
-            let levels = values.levels.iter().filter(|level| !level.is_of_role());
+            let levels = values
+                .levels
+                .iter()
+                .filter(|level| !level.is_of_role() && level.rank != Rank::Extra);
             for level in levels {
                 for entry in
                     level.layer.values.iter().filter(|entry| entry.key_origin != Origin::NONE)
@@ -304,7 +311,15 @@ impl Project {
                 }
             }
         }
-        order.retain(|origin| !needed.contains(origin));
+        // A run with `-e` may load a file higher up.
+        let mut verdicts = HashMap::new();
+        order.retain(|origin| {
+            let file =
+                origin.address().and_then(|address| self.layers.store.sources.file_at(address));
+            let name = file.map(|file| file.name().to_owned()).unwrap_or_default();
+            !needed.contains(origin)
+                && !*verdicts.entry(name).or_insert_with_key(|name| self.may_load_by_name(name))
+        });
         order.iter().filter_map(|origin| dead.remove(origin)).collect()
     }
 }

@@ -5,7 +5,7 @@
 use crate::jinja::is_template;
 
 /// Lists the text around the holes. A string without Jinja is one piece.
-fn pieces(text: &str) -> Vec<&str> {
+pub(crate) fn pieces(text: &str) -> Vec<&str> {
     let mut pieces = Vec::new();
     let mut rest = text.trim();
     // A statement may repeat or drop any text, so nothing is known after its start.
@@ -34,9 +34,22 @@ pub(crate) fn fits(text: &str, name: &str) -> bool {
     rest.ends_with(last)
 }
 
-/// Whether a string says nothing about the last part of a path, as `{{ item }}` does.
+/// Whether a string says nothing about the last part of a path, as `{{ item }}` and `*` do.
 pub(crate) fn is_any_name(text: &str) -> bool {
-    is_template(text) && pieces(text).iter().all(|piece| piece.chars().all(|c| "./".contains(c)))
+    let has_hole = is_template(text) || text.contains('*');
+    has_hole && pieces(text).iter().all(|piece| piece.chars().all(|c| "./*".contains(c)))
+}
+
+/// Whether a string says nothing about a path but its extension, as `{{ item }}.conf.j2` does.
+pub(crate) fn has_only_extension(text: &str) -> bool {
+    let text = text.replace('*', "{{ }}");
+    let pieces = pieces(&text);
+    let [others @ .., last] = &pieces[..] else { return false };
+    let is_separator = |piece: &&str| piece.chars().all(|c| "./-_".contains(c));
+    !others.is_empty()
+        && others.iter().all(is_separator)
+        && last.starts_with('.')
+        && !last.contains('/')
 }
 
 /// Whether a relative path may lead to a file, or to a directory above it, from anywhere.
@@ -51,15 +64,14 @@ pub(crate) fn may_name(text: &str, path: &str) -> bool {
     if text.is_empty() || text.starts_with('/') {
         return false;
     }
-    let ends = path.match_indices('/').map(|(at, _)| at).chain([path.len()]);
-    for end in ends {
-        let directory = &path[..end];
-        let mut starts = directory.match_indices('/').map(|(at, _)| at + 1).chain([0]);
-        if starts.any(|start| fits(text, &directory[start..])) {
-            return true;
-        }
-    }
-    false
+    let mut ends = path.match_indices('/').map(|(at, _)| at).chain([path.len()]);
+    ends.any(|end| fits_end(text, &path[..end]))
+}
+
+/// Whether a string may give the last parts of a path.
+fn fits_end(text: &str, path: &str) -> bool {
+    let mut starts = path.match_indices('/').map(|(at, _)| at + 1).chain([0]);
+    starts.any(|start| fits(text, &path[start..]))
 }
 
 /// Whether a template may call a lookup.

@@ -4,17 +4,18 @@ use std::collections::BTreeSet;
 use std::sync::{Arc, Mutex, OnceLock};
 
 use hashbrown::{HashMap, HashSet};
-use strata_diagnostics::{Diagnostic, Diagnostics, SourceMap};
+use strata_diagnostics::{Diagnostic, Diagnostics, SourceMap, first_of};
 use strata_files::{Entries, Files, path};
 use strata_value::{Key, Value};
 
 use crate::config::Config;
 use crate::discover::{Candidates, is_inside, name_of};
 use crate::inventory::{GroupId, Inventory, terms_of};
-use crate::layers::{Layers, Segment};
-use crate::names::fits;
-use crate::plays::{self, Play, Plays, ScopeId};
-use crate::stack::pattern_of;
+use crate::layers::{Layers, SOPS, Segment};
+use crate::lookups::Lookups;
+use crate::names::{fits, is_any_name, may_name};
+use crate::placement::Placement;
+use crate::plays::{self, Play, Plays, ScopeId, Target};
 use crate::store::Store;
 
 const PLUGIN_FOLDERS: [&str; 4] =
@@ -47,8 +48,7 @@ pub struct Project {
     /// The names that a task of any play may set, or that a group has which only a task makes.
     pub(crate) set_names: HashSet<Key>,
     pub(crate) has_plugins: bool,
-    /// The files that lookups have read so far.
-    pub(crate) looked_up: Mutex<BTreeSet<String>>,
+    pub(crate) lookups: Lookups,
 }
 
 /// One inventory, with the plays that its hosts have.
@@ -60,8 +60,8 @@ pub(crate) struct Fleet {
     pub first_host: usize,
     /// The hosts from this position on stand in for groups.
     pub real_hosts: usize,
-    /// For each play. `None` if only a run can tell.
-    pub hosts_of_plays: Vec<Option<Vec<usize>>>,
+    /// For each play.
+    pub placements: Vec<Placement>,
     /// The value of `groups`.
     pub groups: OnceLock<Value>,
     /// The levels of some groups, with those in one of the play directories.
@@ -129,7 +129,7 @@ impl Project {
             play_directories: Vec::new(),
             set_names: HashSet::new(),
             has_plugins: false,
-            looked_up: Mutex::default(),
+            lookups: Lookups::default(),
         };
         project.survey_directories();
         let has_several = inventories.len() > 1;
@@ -192,6 +192,14 @@ impl Project {
         &self.plays.all[scope.play].playbook
     }
 
+    /// Returns the `NAME=VALUE` that a run needs after `-e` to have a host in a scope.
+    pub fn extra_variable(&self, host: usize, scope: ScopeId) -> Option<String> {
+        let host = &self.hosts[host];
+        let extra = self.fleet_of(host).placements[scope.play].extra_variables.get(&host.id)?;
+        let entry = extra.levels.first()?.layer.values.iter().next()?;
+        Some(format!("{}={}", entry.key, entry.value.as_str()?))
+    }
+
     /// Returns the role of a scope, unless it is that of a play's own tasks.
     pub fn role_of(&self, id: ScopeId) -> Option<&str> {
         self.plays.all[id.play].scopes[id.scope].role.as_deref()
@@ -216,8 +224,7 @@ impl Project {
         let mut notes = self.config.warnings.clone();
         let mut note = |items: Vec<&String>, what: &str, assumption: &str| {
             if !items.is_empty() {
-                let message =
-                    format!("{what} {}; {assumption}", strata_diagnostics::first_of(items));
+                let message = format!("{what} {}; {assumption}", first_of(items));
                 notes.push(Diagnostic::info("ansible-unread", message));
             }
         };
@@ -238,6 +245,15 @@ impl Project {
             "cannot find the roles",
             "Strata assumes that their `vars` replace no value",
         );
+        if !self.plays.errors.is_empty() {
+            let message = format!(
+                "values may be missing, because of errors in {}",
+                first_of(self.plays.errors.keys())
+            );
+            notes.push(
+                Diagnostic::warning("ansible-unread", message).hint("`strata lint` shows them"),
+            );
+        }
         notes
     }
 
@@ -254,6 +270,17 @@ impl Project {
     pub(crate) fn may_make_group(&self, name: &str) -> bool {
         let mut patterns = self.plays.all.iter().flat_map(|play| &play.effects.new_groups);
         patterns.any(|pattern| fits(pattern, name))
+    }
+
+    /// Whether the `vars_files` or a task of any play may load a file, whatever the host.
+    pub(crate) fn may_load_by_name(&self, file: &str) -> bool {
+        self.plays.all.iter().any(|play| {
+            let is_loaded =
+                |target: &Target| matches!(target, Target::File { path, .. } if path == file);
+            let mut names = play.variable_files.iter().flatten().filter_map(Value::as_str);
+            names.any(|name| !is_any_name(name) && may_name(name, file))
+                || play.effects.uses.iter().any(|used| is_loaded(&used.target))
+        })
     }
 
     /// Lists the directories that have the `group_vars` and `host_vars` of an inventory.
@@ -274,7 +301,7 @@ impl Project {
             let is_other = stem.is_none()
                 && entry.rsplit_once('.').is_some_and(|(_, end)| OTHER_FILES.contains(&end));
             if !entry.starts_with('.') && !entry.ends_with('~') && !is_other && entry != "README" {
-                names.insert(stem.unwrap_or(&entry).to_owned());
+                names.insert(stem.unwrap_or(&entry).trim_end_matches(SOPS).to_owned());
             }
         }
         names
@@ -319,7 +346,7 @@ impl Project {
             inventory,
             first_host: self.hosts.len(),
             real_hosts,
-            hosts_of_plays: Vec::new(),
+            placements: Vec::new(),
             groups: OnceLock::new(),
             segments: Mutex::default(),
         };
@@ -355,31 +382,13 @@ impl Project {
             });
         }
         for (position, play) in self.plays.all.iter().enumerate() {
-            let hosts = self.hosts_of(play, &fleet, is_dynamic);
-            for id in hosts.iter().flatten() {
+            let placement = self.place(play, &fleet, is_dynamic);
+            for id in placement.hosts.iter().flatten() {
                 self.hosts[fleet.first_host + id].plays.push(position);
             }
-            fleet.hosts_of_plays.push(hosts);
+            fleet.placements.push(placement);
         }
         self.fleets.push(fleet);
-    }
-
-    /// Returns `None` if only a run can tell.
-    fn hosts_of(&self, play: &Play, fleet: &Fleet, is_dynamic: bool) -> Option<Vec<usize>> {
-        let pattern = pattern_of(self, fleet, play)?;
-        let hosts = fleet.inventory.matching(&pattern).ok()?;
-        for term in terms_of(&pattern) {
-            let name = term.trim_start_matches(['&', '!']);
-            let is_known =
-                fleet.inventory.group(name).is_some() || fleet.inventory.host(name).is_some();
-            if !is_known && self.may_make_group(name) {
-                return None;
-            }
-        }
-        let is_local = terms_of(&pattern)
-            .iter()
-            .any(|term| ["localhost", "127.0.0.1"].contains(&term.as_str()));
-        if hosts.is_empty() && (is_dynamic || is_local) { None } else { Some(hosts) }
     }
 
     /// Lists the groups that have variables or plays, but no known host.

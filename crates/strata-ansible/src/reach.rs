@@ -14,7 +14,8 @@ use strata_value::Value;
 use crate::changes::SharedChanges;
 use crate::discover::{file_name, files_below, is_inside, is_yaml, text_of};
 use crate::jinja::is_template;
-use crate::names::{fits, has_lookup, has_word, is_any_name, may_name};
+use crate::layers::Rank;
+use crate::names::{fits, has_lookup, has_only_extension, has_word, is_any_name, may_name};
 use crate::plays::{Condition, Play, ScopeId, Target, Use};
 use crate::project::Project;
 use crate::stack::Stack;
@@ -43,8 +44,8 @@ pub struct FileReach {
     pub hosts: BTreeMap<usize, BTreeSet<ScopeId>>,
     /// The scopes that use it in plays whose hosts only a run can tell.
     pub unplaced: BTreeSet<ScopeId>,
-    /// Whether a condition spares each of the hosts. Then a run probably passes a variable that turns it on.
-    pub is_switched_off: bool,
+    /// For some of the hosts, why the file may not matter to them after all.
+    pub doubts: BTreeMap<usize, &'static str>,
 }
 
 /// What a file is to Ansible.
@@ -74,6 +75,19 @@ struct Way<'p> {
     conditions: &'p [Condition],
     /// A computed name, which must give the file for the host.
     name: Option<&'p Value>,
+    /// Whether the name says too little to count while it is unknown.
+    needs_name: bool,
+}
+
+impl FileReach {
+    fn add_doubtful(&mut self, more: Self, reason: &'static str) {
+        for (host, scopes) in more.hosts {
+            if !self.hosts.contains_key(&host) {
+                self.doubts.insert(host, reason);
+            }
+            self.hosts.entry(host).or_default().extend(scopes);
+        }
+    }
 }
 
 impl<'p> Reach<'p> {
@@ -93,7 +107,7 @@ impl<'p> Reach<'p> {
         let is_named = |path: &String| {
             file_name(path) == name || !store.files.identity(path).ends_with(file_name(path))
         };
-        let looked_up = project.looked_up.lock().unwrap_or_else(PoisonError::into_inner).clone();
+        let looked_up = project.lookups.files();
         let mut levels =
             self.hosts.iter().flat_map(|values| &values.levels).map(|level| &level.layer);
 
@@ -114,6 +128,11 @@ impl<'p> Reach<'p> {
                 .iter()
                 .filter(|path| is_named(path))
                 .any(|path| store.files.identity(path) == file)
+            || project
+                .layers
+                .files()
+                .iter()
+                .any(|layer| layer.errors.has_errors() && store.files.identity(&layer.file) == file)
             || levels.any(|layer| layer.is_whole_file && self.identity(&layer.file) == file)
         {
             FileRole::Compared
@@ -138,12 +157,15 @@ impl<'p> Reach<'p> {
     /// Finds the hosts whose tasks may use a file, or that load it while it is encrypted.
     pub fn of_file(&self, file: &str) -> FileReach {
         let mut reach = FileReach::default();
-        let mut is_layer = false;
+        let mut inventories = self.project.fleets.iter().flat_map(|fleet| &fleet.inventory.files);
+        let mut is_layer = inventories.any(|own| self.identity(own) == file);
+        let mut is_in_play = false;
         for values in &self.hosts {
             for level in values.levels.iter().filter(|level| {
                 level.layer.is_whole_file && self.identity(&level.layer.file) == file
             }) {
                 is_layer = true;
+                is_in_play |= level.rank == Rank::PlayFile;
                 if level.layer.is_encrypted {
                     reach.hosts.entry(values.host).or_default();
                 }
@@ -153,8 +175,10 @@ impl<'p> Reach<'p> {
         let mut next = 0;
         while let Some(file) = files.get(next).cloned() {
             self.add_users(&file, is_layer, &mut reach);
-            if !is_layer && !self.project.plays.files.iter().any(|own| self.identity(own) == file) {
-                self.add_hosts_that_name(&file, &mut reach);
+            if !is_layer && !self.is_of_plays(&file) {
+                for host in self.hosts_that_name(&file, false).hosts.into_keys() {
+                    reach.hosts.entry(host).or_default();
+                }
                 // A template may include another.
                 for (other, text) in self.texts() {
                     let may_include = !is_yaml(other)
@@ -168,7 +192,46 @@ impl<'p> Reach<'p> {
             }
             next += 1;
         }
+        if !is_in_play {
+            self.add_computed_variable_files(file, &mut reach);
+        }
+        // Most values that name a directory are only the start of a task's path.
+        if reach.hosts.is_empty() && !is_layer && !self.is_of_plays(file) {
+            reach.add_doubtful(self.hosts_that_name(file, true), "a value names its directory");
+        }
         reach
+    }
+
+    /// A name with a fact or a default may lead to a file that no host loads in Strata's view.
+    fn add_computed_variable_files(&self, file: &str, reach: &mut FileReach) {
+        let mut found = FileReach::default();
+        for (position, play) in self.project.plays.all.iter().enumerate() {
+            let directory = self.identity(path::parent(&play.file));
+            let is_beside = [&directory, &path::join(&directory, "vars")]
+                .iter()
+                .any(|own| *own == path::parent(file));
+            let may_be_file = |name: &str| {
+                let is_vague = is_any_name(name) || has_only_extension(name);
+                is_template(name)
+                    && is_yaml(file)
+                    && !self.is_of_plays(file)
+                    && (is_beside || !is_vague)
+                    && may_name(name, file)
+            };
+            if play.variable_files.iter().flatten().filter_map(Value::as_str).any(may_be_file) {
+                let scope = ScopeId { play: position, scope: 0 };
+                found.hosts.extend(
+                    self.hosts_in(position).map(|values| (values.host, BTreeSet::from([scope]))),
+                );
+                reach.unplaced.extend(self.is_unplaced(position).then_some(scope));
+            }
+        }
+        reach.add_doubtful(found, "`vars_files` may name it");
+    }
+
+    /// Whether a file has plays, tasks or dependencies.
+    fn is_of_plays(&self, file: &str) -> bool {
+        self.project.plays.files.iter().any(|own| self.identity(own) == file)
     }
 
     /// Whether a file of variables is encrypted as a whole.
@@ -315,7 +378,7 @@ impl<'p> Reach<'p> {
     }
 
     fn is_unplaced(&self, play: usize) -> bool {
-        self.project.fleets.iter().any(|fleet| fleet.hosts_of_plays[play].is_none())
+        self.project.fleets.iter().any(|fleet| fleet.placements[play].hosts.is_none())
     }
 
     fn hosts_in(&self, play: usize) -> impl Iterator<Item = &&'p Values> {
@@ -358,7 +421,14 @@ impl<'p> Reach<'p> {
                 .any(|own| self.identity(own) == top)
             {
                 let is_dynamic = fleet.real_hosts < fleet.inventory.hosts.len();
-                let may_apply = is_dynamic || name == "localhost" || project.may_make_group(name);
+                // A wrapper may pass the variables of a known name, although no playbook is beside them.
+                let inventory = &fleet.inventory;
+                let has_hosts = inventory.host(name).is_some()
+                    || inventory
+                        .group(name)
+                        .is_some_and(|group| !inventory.groups[group].hosts.is_empty());
+                let may_apply =
+                    is_dynamic || has_hosts || name == "localhost" || project.may_make_group(name);
                 role = role.max(if may_apply { FileRole::Unfollowed } else { FileRole::Optional });
             }
         }
@@ -376,7 +446,9 @@ impl<'p> Reach<'p> {
         for (position, play) in self.project.plays.all.iter().enumerate() {
             let ways = self.ways_to(file, role, is_layer, position, play);
             if self.is_unplaced(position) {
-                reach.unplaced.extend(ways.iter().map(|way| way.scope));
+                reach
+                    .unplaced
+                    .extend(ways.iter().filter(|way| !way.needs_name).map(|way| way.scope));
             }
             for values in self.hosts_in(position).take_while(|_| !ways.is_empty()) {
                 let stack =
@@ -385,8 +457,8 @@ impl<'p> Reach<'p> {
                     let name = way
                         .name
                         .and_then(|name| stack.argument(&play.scopes[way.scope.scope], name));
-                    if name.as_ref().and_then(Value::as_str).is_none_or(|name| may_name(name, file))
-                    {
+                    let name = name.as_ref().and_then(Value::as_str);
+                    if name.map_or(!way.needs_name, |name| may_name(name, file)) {
                         let is_spared = stack.rules_out(way.conditions, way.scope.scope);
                         if is_spared { &mut spared } else { &mut *reach }
                             .hosts
@@ -399,8 +471,7 @@ impl<'p> Reach<'p> {
         }
         let has_all_hosts = self.hosts.len() == self.project.hosts().len();
         if reach.hosts.is_empty() && !spared.hosts.is_empty() && has_all_hosts {
-            reach.hosts = spared.hosts;
-            reach.is_switched_off = true;
+            reach.add_doubtful(spared, "only if a run turns it on");
         }
     }
 
@@ -433,6 +504,10 @@ impl<'p> Reach<'p> {
                     scope: ScopeId { play: position, scope: *scope },
                     conditions,
                     name: is_computed.then_some(name),
+                    needs_name: matches!(target, Target::Source { .. })
+                        && role.is_none()
+                        && name.as_str().is_some_and(has_only_extension)
+                        && !self.is_in_own_folders(file, play, *scope),
                 });
             }
         }
@@ -449,6 +524,7 @@ impl<'p> Reach<'p> {
                     scope: ScopeId { play: position, scope },
                     conditions: &own.conditions,
                     name: None,
+                    needs_name: false,
                 });
             }
         }
@@ -466,15 +542,10 @@ impl<'p> Reach<'p> {
         let Some(name) = name.as_str() else { return false };
         let directories = &play.scopes[scope].directories;
         let Some(role) = role else {
-            if !is_any_name(name) {
-                // A hole at the start may be the directory of the playbook, but no further one above the repository.
-                return may_name(name, self.path_from_home(file));
+            if is_any_name(name) {
+                return self.is_in_own_folders(file, play, scope);
             }
-            let directory = self.identity(path::parent(&play.file));
-            return directories.is_empty()
-                && ["files", "templates"]
-                    .iter()
-                    .any(|folder| is_inside(file, &path::join(&directory, folder)));
+            return may_name(name, self.path_from_home(file));
         };
         let inside = &file[role.len() + 1..];
         if directories.iter().any(|directory| self.identity(directory) == role) {
@@ -486,6 +557,14 @@ impl<'p> Reach<'p> {
             && may_name(name, self.path_from_home(file))
     }
 
+    /// Whether a scope is that of a play's own tasks, and a file is where those look first.
+    fn is_in_own_folders(&self, file: &str, play: &'p Play, scope: usize) -> bool {
+        let directory = self.identity(path::parent(&play.file));
+        let is_in = |folder| is_inside(file, &path::join(&directory, folder));
+        play.scopes[scope].directories.is_empty()
+            && ["files", "templates", "vars"].into_iter().any(is_in)
+    }
+
     fn path_from_home<'f>(&self, file: &'f str) -> &'f str {
         let home = self.identity(&self.project.directory);
         file.strip_prefix(&home)
@@ -494,13 +573,19 @@ impl<'p> Reach<'p> {
     }
 
     /// A plain word may be anything, so a value must have a dot or a slash to name a file.
-    fn add_hosts_that_name(&self, file: &str, reach: &mut FileReach) {
+    fn hosts_that_name(&self, file: &str, or_directory: bool) -> FileReach {
+        let mut reach = FileReach::default();
         let role = self.role_around(file);
         let inside = self.path_from_home(file);
         let templates = &self.project.layers.templates;
         let names_file = |text: &str| {
             let is_name = |text: &str| {
-                text.contains(['.', '/']) && !is_any_name(text) && may_name(text, inside)
+                let is_vague = is_any_name(text) || has_only_extension(text);
+                let last_part = text.rsplit('/').next().unwrap_or(text).replace('*', "{{ }}");
+                text.contains(['.', '/'])
+                    && !is_vague
+                    && may_name(text, inside)
+                    && (or_directory || fits(&last_part, file_name(file)))
             };
             if is_template(text) && has_lookup(text) {
                 return templates.mentions(text).words.iter().any(|word| is_name(word));
@@ -522,6 +607,7 @@ impl<'p> Reach<'p> {
                 }
             }
         }
+        reach
     }
 
     fn texts(&self) -> &[(String, String)] {

@@ -1,17 +1,17 @@
 //! [`Stack`]: all variables that one host sees in one scope, as Jinja asks for them.
 
 use std::cell::RefCell;
-use std::sync::{Arc, PoisonError};
+use std::sync::Arc;
 
 use hashbrown::HashMap;
 use strata_files::path;
 use strata_value::{Key, Map, Value};
 
-use crate::discover::text_of;
 use crate::inventory::short_name;
-use crate::jinja::{Binding, Evaluator, Variables, is_template};
+use crate::jinja::{Binding, Evaluator, Variables};
 use crate::layers::{Definition, Level, Rank, Segment};
-use crate::plays::{Condition, Play, Scope, members};
+use crate::lookups::Lookup;
+use crate::plays::{Condition, Play, Scope};
 use crate::project::{Fleet, Host, Project};
 
 /// The variables that Ansible defines from the inventory and the play.
@@ -46,6 +46,8 @@ pub(crate) struct Stack<'p> {
     pub segments: Vec<Arc<Segment>>,
     /// The parameters of a role, which beat the names that tasks set.
     parameters: Option<&'p Segment>,
+    /// The variable of `-e` that puts the host into the play. It beats all others.
+    pub extra: Option<Arc<Segment>>,
     /// Something that may define any further name.
     pub unseen_source: Option<String>,
     /// Whether it is for a task, whose own `vars` it lacks.
@@ -73,7 +75,21 @@ impl<'p> Stack<'p> {
             play: Some(position),
             ..Self::of_host(project, host, project.directory_of(play))
         };
-        stack.add_play(play);
+        stack.add_play(play, stack.fleet.placements[position].extra_variables.get(&host.id));
+        stack
+    }
+
+    /// Returns the variables that the `hosts` of a play see.
+    pub(crate) fn of_pattern(
+        project: &'p Project,
+        fleet: &'p Fleet,
+        play: &Play,
+        extra: Option<&Arc<Segment>>,
+    ) -> Self {
+        let mut stack = Self::empty(project, fleet);
+        stack.add_play(play, extra);
+        // A default such as that of `target | default('web')` is the usual case.
+        stack.unseen_source = None;
         stack
     }
 
@@ -90,6 +106,9 @@ impl<'p> Stack<'p> {
 
     /// Returns the variable that wins for a name.
     pub(crate) fn definition(&self, name: Key) -> Option<Arc<Definition>> {
+        if let Some(definition) = self.extra.as_ref().and_then(|extra| extra.get(name)) {
+            return Some(Arc::clone(definition));
+        }
         let layers = &self.project.layers;
         let mut definitions = self.segments.iter().filter_map(|segment| segment.get(name));
         if !layers.merges_maps {
@@ -171,6 +190,7 @@ impl<'p> Stack<'p> {
             directory: None,
             segments: Vec::new(),
             parameters: None,
+            extra: None,
             unseen_source: None,
             is_of_task: false,
             causes: RefCell::default(),
@@ -184,13 +204,15 @@ impl<'p> Stack<'p> {
         self.segments.splice(position..position, segments.iter().cloned());
     }
 
-    fn add_play(&mut self, play: &Play) {
+    fn add_play(&mut self, play: &Play, extra: Option<&Arc<Segment>>) {
+        self.extra = extra.cloned();
         self.add(0, std::slice::from_ref(&play.defaults));
         self.add(self.segments.len(), std::slice::from_ref(&play.variables));
         for alternatives in &play.variable_files {
             self.add_variable_file(play, alternatives);
         }
         self.add(self.segments.len(), std::slice::from_ref(&play.exports));
+        self.segments.extend(extra.cloned());
         self.unseen_source =
             self.unseen_source.take().or_else(|| play.effects.unseen_source.clone());
     }
@@ -240,7 +262,8 @@ impl<'p> Stack<'p> {
                 self.fleet.groups.get_or_init(|| Value::map(groups.collect::<Map>())).clone()
             }
             "ansible_play_hosts_all" if is_static => {
-                names_of(self.fleet.hosts_of_plays.get(self.play?)?.as_ref()?)
+                let placement = self.fleet.placements.get(self.play?)?;
+                names_of(placement.hosts.as_ref().filter(|_| placement.extra_variables.is_empty())?)
             }
             "group_names" => {
                 Value::list(host?.groups.iter().map(Value::string).collect::<Vec<_>>())
@@ -301,69 +324,18 @@ impl Variables for Stack<'_> {
         if is_open { Err("only a run has all hosts".to_owned()) } else { Ok(false) }
     }
 
-    /// The place of the task that uses a value decides, so a name must have one meaning in the whole play.
     fn read(&self, folder: &str, name: &str) -> Result<Arc<str>, String> {
-        let project = self.project;
-        let mut directories = vec![project.directory.as_str()];
-        if let Some(position) = self.play {
-            let play = &project.plays.all[position];
-            directories = play
-                .scopes
-                .iter()
-                .flat_map(|scope| &scope.directories)
-                .map(String::as_str)
-                .collect();
-            directories.push(path::parent(&play.file));
-        }
-        let mut files = Vec::new();
-        for directory in directories {
-            let paths =
-                [path::join(&path::join(directory, folder), name), path::join(directory, name)];
-            files.extend(
-                paths.into_iter().find(|file| {
-                    project.is_inside(name, file) && project.layers.store.is_file(file)
-                }),
-            );
-        }
-        files.sort();
-        files.dedup();
-        project
-            .looked_up
-            .lock()
-            .unwrap_or_else(PoisonError::into_inner)
-            .extend(files.iter().cloned());
-        let reason = match &files[..] {
-            [file] => match text_of(&project.layers.store, file) {
-                Some(text) if !text.starts_with("$ANSIBLE_VAULT") && !text.contains('\u{fffd}') => {
-                    return Ok(text.into());
-                }
-                _ => "a lookup reads a file that is encrypted, or is no text",
-            },
-            [] => "a lookup reads a file that the repository lacks",
-            _ => "several roles have the file of a lookup",
+        let Lookup { files, text } = self.project.look_up(self.play, folder, name);
+        let reason = match text {
+            Ok(text) => return Ok(text),
+            Err(reason) => reason.to_owned(),
         };
-        self.causes.borrow_mut().insert(reason.to_owned(), ("lookup".to_owned(), files.is_empty()));
-        Err(reason.to_owned())
+        self.causes.borrow_mut().insert(reason.clone(), ("lookup".to_owned(), files.is_empty()));
+        Err(reason)
     }
 
     fn has_plugins(&self) -> bool {
         self.project.has_plugins
-    }
-}
-
-impl Project {
-    /// Whether the file of a lookup is below the project's directory, also after all links, and is not hidden.
-    fn is_inside(&self, name: &str, file: &str) -> bool {
-        let files = &self.layers.store.files;
-        let top = files.identity(&self.directory);
-        let identity = files.identity(file);
-        let inside = if top == "." {
-            Some(identity.as_str())
-        } else {
-            identity.strip_prefix(&format!("{top}/"))
-        };
-        !path::is_absolute(name)
-            && inside.is_some_and(|inside| !inside.split('/').any(|part| part.starts_with('.')))
     }
 }
 
@@ -372,21 +344,4 @@ fn hides_map(below: &Value, above: &Value) -> bool {
     let Some(lower) = below.as_map() else { return false };
     let Some(upper) = above.as_map() else { return true };
     lower.iter().any(|entry| upper.get(entry.key).is_some_and(|own| hides_map(&entry.value, own)))
-}
-
-/// Evaluates the `hosts` of a play. Returns `None` if only a run can tell.
-pub(crate) fn pattern_of(project: &Project, fleet: &Fleet, play: &Play) -> Option<String> {
-    let mut stack = Stack::empty(project, fleet);
-    let mut pattern = play.pattern.clone();
-    if pattern.leaves().any(|(_, leaf)| leaf.as_str().is_some_and(is_template)) {
-        stack.add_play(play);
-        // A default such as that of `target | default('web')` is the usual case.
-        stack.unseen_source = None;
-        pattern = Evaluator::new(&stack, &project.layers.templates).evaluate(&pattern).ok()?;
-    }
-    let mut terms = Vec::new();
-    for member in members(Some(&pattern)) {
-        terms.push(member.as_str()?.to_owned());
-    }
-    Some(terms.join(","))
 }

@@ -250,7 +250,7 @@ impl Project {
         if values.frames.is_empty() && (is_inventory || !selection.is_given()) {
             let home =
                 self.play_directories.iter().position(|directory| *directory == self.directory);
-            let stack = Stack::of_host(self, host, home.filter(|_| !is_inventory));
+            let stack = Stack::of_host(self, host, home);
             values.add_frame(
                 Frame { scope: None, parent: None, is_used: true },
                 &stack,

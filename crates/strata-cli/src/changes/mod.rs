@@ -225,7 +225,7 @@ impl<'a> PrintableDiff<'a> {
     }
 
     fn is_clear(&self) -> bool {
-        self.status() == Status::Success
+        self.status() == Status::Success && self.diff.unread.is_empty()
     }
 
     fn notes_of_command(&self) -> Vec<Note> {

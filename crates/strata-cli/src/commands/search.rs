@@ -116,7 +116,10 @@ fn not_searched(index: &ValueIndex) -> Diagnostics {
     if !unread.is_empty() {
         let message =
             format!("did not search {}: {}", count(unread.len(), "file"), first_of(unread));
-        notes.push(Diagnostic::info("search-incomplete", message).hint("`strata lint` says why"));
+        notes.push(
+            Diagnostic::info("search-incomplete", message)
+                .hint("unless they are encrypted, `strata lint` says why"),
+        );
     }
     let unresolved = index.unresolved_keys();
     if !unresolved.is_empty() {

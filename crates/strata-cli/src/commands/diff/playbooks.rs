@@ -97,6 +97,9 @@ fn command_of(run: &PlaybookRun) -> String {
     for source in &run.inventory {
         let _ = write!(command, " -i {}", quoted(&path_in(run, source)));
     }
+    if let Some(variable) = &run.extra_variable {
+        let _ = write!(command, " -e {}", quoted(variable));
+    }
     let limit: Vec<_> = run.limit.iter().map(|name| quoted(name)).collect();
     let _ = write!(command, " --check --diff --limit {}", limit.join(","));
     if run.directory == "." {
@@ -120,6 +123,7 @@ fn record_of(run: &PlaybookRun) -> Value {
             "inventory",
             list_of(run.inventory.iter().map(|source| Value::string(path_in(run, source)))),
         ),
+        ("extra_variable", run.extra_variable.as_ref().map_or(Value::NULL, Value::string)),
         ("limit", list_of(run.limit.iter().map(Value::string))),
     ])
 }

@@ -83,7 +83,7 @@ fn own_names(name: &str) -> Vec<Variable<'static>> {
 }
 
 /// Replaces each edit with its template, if `at_least` edits have the same one.
-fn fold<'n>(
+pub(crate) fn fold<'n>(
     tally: Tally,
     at_least: usize,
     variables: impl Fn(HostId) -> Vec<Variable<'n>>,

@@ -68,7 +68,12 @@ impl LayeredFleet {
         } else {
             findings.extend(dead::check(self));
         }
-        report.notices.extend(self.notes());
+        // The findings say more than a warning about broken files.
+        report.notices.extend(
+            self.notes()
+                .into_iter()
+                .filter(|note| note.code != "ansible-unread" || note.severity == Severity::Note),
+        );
         if let Some(stacks) = self.form::<Stacks>() {
             // People repeat a default on purpose, so that the environments read alike.
             if !settings.select.contains(&Rule::Redundant) {

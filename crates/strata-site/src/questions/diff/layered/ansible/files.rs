@@ -84,8 +84,13 @@ impl Account<'_, '_> {
         }
     }
 
-    /// Adds a doubt for each template or file of tasks that reads what differs for other hosts.
-    pub(super) fn add_readers(&mut self, shared: &SharedChanges, ledger: &mut Ledger<'_>) {
+    /// Adds a doubt for each template or file of tasks that reads what differs for other hosts of an inventory.
+    pub(super) fn add_readers(
+        &mut self,
+        inventory: &str,
+        shared: &SharedChanges,
+        ledger: &mut Ledger<'_>,
+    ) {
         let Some(changes) = ledger.changes().filter(|_| self.shows_files) else { return };
         let reach = &self.sides.new.reach;
         let mut readers = reach.readers_of(shared);
@@ -95,7 +100,10 @@ impl Account<'_, '_> {
         let hosts_of = |(path, input): &(String, String)| {
             reach_of_reading_plays(reach, path, input).unwrap_or_else(|| reach.of_file(path))
         };
-        for ((path, input), hosts) in readers.iter().zip(parallel::map_deep(&readers, hosts_of)) {
+        let all_hosts = self.sides.new.form.project.hosts();
+        for ((path, input), mut hosts) in readers.iter().zip(parallel::map_deep(&readers, hosts_of))
+        {
+            hosts.hosts.retain(|position, _| all_hosts[*position].inventory == inventory);
             let name = from_root(path, changes).slashed();
             let mut change = named_change(&name, Kind::Changed);
             change.edit.doubt = Some(format!("it reads `{input}`"));
@@ -125,12 +133,12 @@ impl Account<'_, '_> {
             }
             let mut change = change.clone();
             change.scopes.extend(scopes.iter().map(|scope| form.project.describe(*scope, false)));
-            // A playbook needs not name itself.
+            // A playbook need not name itself.
             change
                 .scopes
                 .retain(|scope| !change.edit.key.ends_with(scope.trim_start_matches("../")));
-            if reach.is_switched_off {
-                change.edit.doubt.get_or_insert_with(|| "only if a run turns it on".to_owned());
+            if let Some(reason) = reach.doubts.get(position) {
+                change.edit.doubt.get_or_insert_with(|| (*reason).to_owned());
             }
             let of_host = &mut self.of_hosts[host as usize];
             of_host.changes.push(change);

@@ -7,7 +7,7 @@ mod files;
 mod hosts;
 mod runs;
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 
 use hashbrown::HashMap;
 use strata_ansible::{Reach, ScopeId, SharedChanges, Values};
@@ -15,13 +15,13 @@ use strata_files::OldAndNew;
 use strata_value::Key;
 
 use super::{WantedKeys, files::add_untracked};
-use crate::kinds::ansible::{ABOUT, AnsibleForm};
+use crate::kinds::ansible::{ABOUT, AnsibleForm, hosts_of, position_of};
 use crate::kinds::project::LayeredFleet;
 use crate::model::diff::tally::{ChangeOfHosts, Tally};
 use crate::model::diff::{
     Change, Diff, DiffPaths, Edit, GroupCollector, Kind, Ledger, WHOLE_HOST, fold,
 };
-use crate::model::{HostId, State, host_name, parallel};
+use crate::model::{HostId, State, parallel};
 use crate::questions::diff::hiding;
 use hosts::HostComparison;
 pub use runs::PlaybookRun;
@@ -77,8 +77,15 @@ impl LayeredFleet {
         let shared = shared_changes(&sides);
         let mut of_hosts = parallel::map_deep(&self.all_hosts(), |host| {
             let forms = OldAndNew { old: sides.old.form, new: sides.new.form };
+            let position = forms.new.positions[*host as usize];
+            let inventory =
+                position.map(|position| forms.new.project.hosts()[position].inventory.as_str());
             HostComparison { fleets, forms, hosts: OldAndNew { old: *host, new: *host }, paths }
-                .compare(&shared)
+                .compare(
+                    inventory
+                        .and_then(|name| shared.get(name))
+                        .unwrap_or(&SharedChanges::default()),
+                )
         });
         keep_wanted(&mut of_hosts, is_wanted);
 
@@ -90,16 +97,17 @@ impl LayeredFleet {
             errors: Vec::new(),
         };
         account.add_changed_files(&mut ledger);
-        account.add_readers(&shared, &mut ledger);
+        for (inventory, shared) in &shared {
+            account.add_readers(inventory, shared, &mut ledger);
+        }
         let remainders = account.errors;
         if let Some(changes) = ledger.changes() {
             add_untracked(fleets.new, changes, &mut ledger);
         }
         let runs = if wants_runs { runs::runs_for(&sides.new, &of_hosts) } else { Vec::new() };
 
-        let names: Vec<_> = self.hosts.iter().map(host_name).collect();
         let groups = GroupCollector::default();
-        groups.add(fold::by_name(tally_of(of_hosts), &names));
+        groups.add(fold::fold(tally_of(of_hosts), 2, |host| name_variables(&sides.new, host)));
         let mut found = groups.finish();
         found.remainders = remainders;
         found.moved_secrets = hiding::moved_in_layers(fleets.into_array());
@@ -151,18 +159,29 @@ impl<'f> Side<'f> {
     }
 }
 
-/// Finds what differs for any host of the project, also for one that the diff leaves out.
-fn shared_changes(sides: &OldAndNew<Side<'_>>) -> SharedChanges {
+/// Finds what differs for any host of each inventory, also for one that the diff leaves out.
+fn shared_changes<'f>(sides: &OldAndNew<Side<'f>>) -> BTreeMap<&'f str, SharedChanges> {
     let (old, new) = (&sides.old.form.project, &sides.new.form.project);
-    let of_hosts = parallel::map(&crate::ansible::hosts_of(new), |host| {
-        let before = sides.old.values_at(crate::ansible::position_of(old, host)?)?;
-        let after = sides.new.values_at(crate::ansible::position_of(new, host)?)?;
-        Some(old.changed_keys(before, (new, after)))
+    let of_hosts = parallel::map(&hosts_of(new), |host| {
+        let before = sides.old.values_at(position_of(old, host)?)?;
+        let after = sides.new.values_at(position_of(new, host)?)?;
+        Some(
+            old.changed_keys(before, (new, after))
+                .iter()
+                .map(|change| change.key)
+                .collect::<Vec<_>>(),
+        )
     });
-    let mut shared = SharedChanges::default();
-    shared.keys.extend(of_hosts.iter().flatten().flatten().map(|change| change.key.to_string()));
-    shared.groups = old.changed_groups(new);
-    shared
+    let mut by_inventory = BTreeMap::new();
+    for (host, keys) in new.hosts().iter().zip(of_hosts) {
+        let shared = by_inventory.entry(host.inventory.as_str()).or_insert_with(|| {
+            let mut shared = SharedChanges::default();
+            shared.groups = old.changed_groups(new, &host.inventory);
+            shared
+        });
+        shared.keys.extend(keys.iter().flatten().map(Key::to_string));
+    }
+    by_inventory
 }
 
 /// Keeps the changes of some variables, and those of whole hosts.
@@ -173,6 +192,14 @@ fn keep_wanted(of_hosts: &mut [HostChanges], is_wanted: WantedKeys<'_>) {
             edit.key == WHOLE_HOST || !edit.is_of_file && is_wanted(&edit.key)
         });
     }
+}
+
+/// Returns the names of a host, so that edits which differ only by those become one.
+fn name_variables(side: &Side<'_>, host: HostId) -> Vec<fold::Variable<'static>> {
+    let Some(position) = side.form.positions[host as usize] else { return Vec::new() };
+    let name = &side.form.project.hosts()[position].limit;
+    let short_name = name.split('.').next().unwrap_or(name);
+    vec![("inventory_hostname", name.clone()), ("inventory_hostname_short", short_name.to_owned())]
 }
 
 fn tally_of(of_hosts: Vec<HostChanges>) -> Tally {

@@ -17,6 +17,8 @@ pub struct PlaybookRun {
     pub playbook: String,
     /// The sources for `-i`. There are none if `ansible.cfg` names them.
     pub inventory: Vec<String>,
+    /// The `NAME=VALUE` for `-e`, if a pattern needs one to have the hosts.
+    pub extra_variable: Option<String>,
     /// The hosts and groups for `--limit`.
     pub limit: BTreeSet<String>,
 }
@@ -47,17 +49,22 @@ pub(super) fn runs_for(side: &Side<'_>, of_hosts: &[HostChanges]) -> Vec<Playboo
             scopes.extend(values.scopes());
         }
         for scope in scopes.union(&of_host.scopes) {
-            let run = (project.sources_of(position), project.playbook_of(*scope));
+            let run = (
+                project.sources_of(position),
+                project.playbook_of(*scope),
+                project.extra_variable(position, *scope),
+            );
             limits.entry(run).or_default().insert(project.hosts()[position].limit.clone());
         }
     }
     let directory = project.layout().directory;
     let mut runs = Vec::new();
-    for ((inventory, playbook), limit) in limits {
+    for ((inventory, playbook, extra_variable), limit) in limits {
         runs.push(PlaybookRun {
             directory: directory.clone(),
             playbook: playbook.to_owned(),
             inventory: inventory.to_vec(),
+            extra_variable,
             limit,
         });
     }

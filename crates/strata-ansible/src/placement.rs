@@ -1,0 +1,130 @@
+//! Finds the hosts of a play.
+//!
+//! In `hosts: app_{{ stage | default('test') }}`, a run chooses the stage with `-e`. So each group that fits gives one
+//! more value: the hosts of `app_live` are in the play too, and there `stage` is `live`.
+
+use std::collections::BTreeSet;
+use std::sync::Arc;
+
+use hashbrown::HashMap;
+use strata_value::{Entry, Key, Map, Value};
+
+use crate::inventory::{HostId, terms_of};
+use crate::jinja::{Evaluator, is_template};
+use crate::layers::{Level, Rank, Segment};
+use crate::names::pieces;
+use crate::plays::{Play, members};
+use crate::project::{Fleet, Project};
+use crate::stack::Stack;
+
+/// The hosts of a play in one inventory.
+#[derive(Default)]
+pub(crate) struct Placement {
+    /// `None` if only a run can tell.
+    pub hosts: Option<Vec<HostId>>,
+    /// For the hosts that only `-e` selects, the variable that it passes.
+    pub extra_variables: HashMap<HostId, Arc<Segment>>,
+}
+
+impl Project {
+    pub(crate) fn place(&self, play: &Play, fleet: &Fleet, is_dynamic: bool) -> Placement {
+        let mut placement = Placement {
+            hosts: self.hosts_of(play, fleet, None, is_dynamic),
+            ..Placement::default()
+        };
+        let mut placed: BTreeSet<_> = placement.hosts.iter().flatten().copied().collect();
+        for extra in self.extra_variables_for(play, fleet) {
+            for host in self.hosts_of(play, fleet, Some(&extra), is_dynamic).into_iter().flatten() {
+                if placed.insert(host) {
+                    placement.hosts.get_or_insert_default().push(host);
+                    placement.extra_variables.insert(host, Arc::clone(&extra));
+                }
+            }
+        }
+        placement
+    }
+
+    /// Returns `None` if only a run can tell.
+    fn hosts_of(
+        &self,
+        play: &Play,
+        fleet: &Fleet,
+        extra: Option<&Arc<Segment>>,
+        is_dynamic: bool,
+    ) -> Option<Vec<HostId>> {
+        let terms = self.terms_of(play, fleet, extra)?;
+        let inventory = &fleet.inventory;
+        let hosts = inventory.matching(&terms.join(",")).ok()?;
+        let mut is_local = false;
+        for term in terms.iter().flat_map(|text| terms_of(text)) {
+            let name = term.trim_start_matches(['&', '!']);
+            if inventory.group(name).is_none()
+                && inventory.host(name).is_none()
+                && self.may_make_group(name)
+            {
+                return None;
+            }
+            is_local |= ["localhost", "127.0.0.1"].contains(&term.as_str());
+        }
+        if hosts.is_empty() && (is_dynamic || is_local) { None } else { Some(hosts) }
+    }
+
+    /// Evaluates the `hosts` of a play.
+    fn terms_of(
+        &self,
+        play: &Play,
+        fleet: &Fleet,
+        extra: Option<&Arc<Segment>>,
+    ) -> Option<Vec<String>> {
+        let mut pattern = play.pattern.clone();
+        if pattern.leaves().any(|(_, leaf)| leaf.as_str().is_some_and(is_template)) {
+            let stack = Stack::of_pattern(self, fleet, play, extra);
+            pattern = Evaluator::new(&stack, &self.layers.templates).evaluate(&pattern).ok()?;
+        }
+        members(Some(&pattern)).iter().map(|member| Some(member.as_str()?.to_owned())).collect()
+    }
+
+    /// Lists the values that the groups suggest, if a pattern has one variable as a part of a name. Short ones are first.
+    fn extra_variables_for(&self, play: &Play, fleet: &Fleet) -> Vec<Arc<Segment>> {
+        let mut names = BTreeSet::new();
+        let mut values = BTreeSet::new();
+        for member in members(Some(&play.pattern)) {
+            let Some(text) = member.as_str().filter(|text| is_template(text)) else { continue };
+            names.extend(self.layers.templates.mentions(text).variables.iter().cloned());
+            for around in pieces(text).windows(2) {
+                let start = around[0].rsplit(SEPARATORS).next().unwrap_or_default();
+                let end = around[1].split(SEPARATORS).next().unwrap_or_default();
+                for group in
+                    fleet.inventory.groups.iter().filter(|_| !start.is_empty() || !end.is_empty())
+                {
+                    let value =
+                        group.name.strip_prefix(start).and_then(|rest| rest.strip_suffix(end));
+                    // `app_workers_live` belongs to another play.
+                    values.extend(
+                        value
+                            .filter(|value| !value.is_empty() && !value.contains('_'))
+                            .map(|value| (value.len(), value)),
+                    );
+                }
+            }
+        }
+        let Some(name) = names.first().filter(|_| names.len() == 1) else { return Vec::new() };
+        let origin = play.pattern.origin();
+        let mut segments = Vec::new();
+        for (_, value) in values {
+            let entry = Entry {
+                key: Key::new(name),
+                key_origin: origin,
+                value: Value::string(value).at(origin),
+            };
+            let layer = self.layers.of_section(&play.file, &Map::new(vec![entry]));
+            let level = layer
+                .map(|layer| Level::new(Rank::Extra, &format!("-e {name}={value}").into(), layer));
+            segments.push(self.layers.segment(Vec::from_iter(level)));
+        }
+        segments
+    }
+}
+
+/// These end a name in a pattern.
+const SEPARATORS: [char; 5] = [':', ',', '&', '!', ' '];
