@@ -110,6 +110,46 @@ fn a_false_condition_spares_a_host() {
 }
 
 #[test]
+fn a_variable_in_a_pattern_takes_each_group_that_fits() {
+    let script = r#"printf '[app_test]\ntest1\n[app_live]\nweb1\n' >>hosts.ini; mkdir vars
+        echo 'size: 1' >vars/test.yml; echo 'size: 9' >vars/live.yml; echo 'size: 5' >vars/Debian.yml
+        echo "- hosts: app_{{ stage | default('test') }}
+  vars_files: [\"vars/{{ stage | default('test') }}.yml\"]
+  tasks: [debug: {var: size}]" >app.yml"#;
+    let Some(site) = ansible(&[], script) else { return };
+    site.says(0, "strata lookup size --node web1", "9");
+    site.diff_of("echo 'size: 8' >vars/live.yml", 4, "1 host  web1");
+    site.says(0, "strata diff --to-plan", "app.yml -e 'stage=live' --check --diff --limit web1");
+    site.diff_of("echo 'size: 6' >vars/Debian.yml", 4, "`vars_files` may name it");
+}
+
+#[test]
+fn a_vague_name_reaches_no_unrelated_host() {
+    let script = r#"mkdir -p files/app; echo a >files/app/a.j2; echo 'sources: files/app' >>group_vars/all.yml
+        echo '- template: {src: "{{ ansible_os_family }}.j2", dest: /a}' >>roles/proxy/tasks/main.yml
+        echo '  tasks: [copy: {src: "{{ sources }}/a.j2", dest: /a}]' >>db.yml"#;
+    let Some(site) = ansible(&[], script) else { return };
+    site.diff_of("echo b >files/app/a.j2", 4, "2 of 5 hosts change\n");
+}
+
+#[test]
+fn a_file_of_sops_reaches_its_hosts() {
+    let text = "a: ENC[AES256_GCM,data:AAAA,iv:AA==,tag:AA==,type:str]
+sops: {mac: 'ENC[AES256_GCM,data:AA==]', version: 3.9.0}";
+    let Some(site) = ansible(&[], &format!("echo \"{text}\" >group_vars/test.sops.yaml")) else {
+        return;
+    };
+    site.says(0, "strata lint", "no findings");
+    site.diff_of("sed -i s/AAAA/BBBB/ group_vars/test.sops.yaml", 4, "2 hosts  test1, test2");
+}
+
+#[test]
+fn a_lookup_names_a_broken_playbook() {
+    let Some(site) = ansible(&[], "echo '- [' >>web.yml") else { return };
+    site.says(0, "strata lookup proxy_port --hosts", "because of errors in `web.yml`");
+}
+
+#[test]
 fn the_gate_stops_only_new_errors() {
     let Some(site) = ansible(&[], "echo '- [' >>roles/database/tasks/main.yml") else { return };
     site.run("sed -i s/443/444/ group_vars/live.yml; strata diff --fail-on errors");
