@@ -365,7 +365,8 @@ def law(rng: random.Random, top: Path) -> list[str]:
 
 if __name__ == "__main__":
     counts = check(law, ["plays with hosts", "values stated", "hosts changed", "hosts spared", "plays planned"])
-    if counts["values stated"] < 2 * (counts["values unknown"] + counts["values by scope"]):
+    # A value is "by scope" if the chosen plays and roles disagree. That is common here, since all share six keys.
+    if counts["values stated"] < max(3 * counts["values unknown"], counts["values by scope"]):
         sys.exit("too few values are stated")
     if counts["diffs with a gap"] > counts["hosts changed"]:
         sys.exit("too many diffs have a gap")
