@@ -86,3 +86,14 @@ pub(crate) fn has_word(text: &str, word: &str) -> bool {
         !text[..at].ends_with(is_part) && !text[at + word.len()..].starts_with(is_part)
     })
 }
+
+/// Whether a template takes a group by a computed name, as in `groups[name]`, or goes through all of them.
+pub(crate) fn may_read_any_group(text: &str) -> bool {
+    text.match_indices("groups").any(|(at, word)| {
+        let (before, after) = (&text[..at], &text[at + word.len()..]);
+        let is_whole_word = !before.ends_with(|c: char| c.is_alphanumeric() || "_.".contains(c));
+        let is_computed =
+            after.strip_prefix('[').is_some_and(|rest| !rest.starts_with(['\'', '"']));
+        is_whole_word && (is_computed || after.starts_with(".get(") || after.starts_with(".items("))
+    })
+}

@@ -17,6 +17,9 @@ use crate::plays::{Play, members};
 use crate::project::{Fleet, Project};
 use crate::stack::Stack;
 
+/// In a pattern, these name the machine that Ansible runs on, even if no inventory has it.
+pub(crate) const LOCAL_NAMES: [&str; 2] = ["localhost", "127.0.0.1"];
+
 /// The hosts of a play in one inventory.
 #[derive(Default)]
 pub(crate) struct Placement {
@@ -54,7 +57,7 @@ impl Project {
     ) -> Option<Vec<HostId>> {
         let terms = self.terms_of(play, fleet, extra)?;
         let inventory = &fleet.inventory;
-        let hosts = inventory.matching(&terms.join(",")).ok()?;
+        let mut hosts = inventory.matching(&terms.join(",")).ok()?;
         let mut is_local = false;
         for term in terms.iter().flat_map(|text| terms_of(text)) {
             let name = term.trim_start_matches(['&', '!']);
@@ -64,7 +67,10 @@ impl Project {
             {
                 return None;
             }
-            is_local |= ["localhost", "127.0.0.1"].contains(&term.as_str());
+            is_local |= LOCAL_NAMES.contains(&term.as_str());
+        }
+        if is_local && LOCAL_NAMES.iter().all(|name| inventory.host(name).is_none()) {
+            hosts.push(fleet.implicit_host());
         }
         if hosts.is_empty() && (is_dynamic || is_local) { None } else { Some(hosts) }
     }

@@ -25,20 +25,20 @@ impl Project {
             let beside_play = directory.map(|position| &self.play_directories[position]);
             let beside_play = beside_play.filter(|own| inventory.directories.last() != Some(own));
 
-            let own = &inventory.hosts[host.id];
+            let (name, groups, sections) = fleet.entry_of(host.id);
             let known = || fleet.segments.lock().unwrap_or_else(PoisonError::into_inner);
-            let key = (own.groups.clone(), directory);
+            let key = (groups.to_vec(), directory);
             let shared = known().get(&key).cloned();
             let of_groups = shared.unwrap_or_else(|| {
                 let segment =
-                    self.layers.segment(self.levels_of_groups(inventory, &own.groups, beside_play));
+                    self.layers.segment(self.levels_of_groups(inventory, groups, beside_play));
                 Arc::clone(known().entry(key).or_insert(segment))
             });
 
-            let owner = format!("host {}", own.name).into();
-            let mut levels = self.levels_of_sections(&own.variables, Rank::HostLine, &owner);
+            let owner = format!("host {name}").into();
+            let mut levels = self.levels_of_sections(sections, Rank::HostLine, &owner);
             for directory in inventory.directories.iter().chain(beside_play) {
-                for layer in self.layers.named(&path::join(directory, "host_vars"), &own.name) {
+                for layer in self.layers.named(&path::join(directory, "host_vars"), name) {
                     levels.push(Level::new(Rank::HostFile, &owner, layer));
                 }
             }

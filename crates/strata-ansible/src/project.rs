@@ -10,11 +10,11 @@ use strata_value::{Key, Value};
 
 use crate::config::Config;
 use crate::discover::{Candidates, is_inside, name_of};
-use crate::inventory::{GroupId, Inventory, terms_of};
+use crate::inventory::{GroupId, Inventory, Section, terms_of};
 use crate::layers::{Layers, SOPS, Segment};
 use crate::lookups::Lookups;
 use crate::names::{fits, is_any_name, may_name};
-use crate::placement::Placement;
+use crate::placement::{LOCAL_NAMES, Placement};
 use crate::plays::{self, Play, Plays, ScopeId, Target};
 use crate::store::Store;
 
@@ -83,12 +83,29 @@ pub struct Host {
     pub limit: String,
     /// Whether it stands in for the unknown hosts of a group.
     pub is_stand_in: bool,
+    /// Whether it is `localhost`, which a play names although the inventory lacks it. It is in no group.
+    pub is_implicit: bool,
     pub(crate) fleet: usize,
     /// Its position in that inventory.
     pub(crate) id: usize,
     pub(crate) plays: Vec<usize>,
     /// Its levels without a playbook, and then with each of the play directories.
     pub(crate) segments: Vec<OnceLock<[Arc<Segment>; 2]>>,
+}
+
+impl Fleet {
+    /// Returns the position of `localhost`, if only a play names it.
+    pub(crate) const fn implicit_host(&self) -> usize {
+        self.inventory.hosts.len()
+    }
+
+    /// Returns the name, the groups and the variables that the inventory has for a host.
+    pub(crate) fn entry_of(&self, id: usize) -> (&str, &[GroupId], &[Section]) {
+        match self.inventory.hosts.get(id) {
+            Some(host) => (&host.name, &host.groups, &host.variables),
+            None => (LOCAL_NAMES[0], &[], &[]),
+        }
+    }
 }
 
 impl Layout {
@@ -350,45 +367,43 @@ impl Project {
             groups: OnceLock::new(),
             segments: Mutex::default(),
         };
-        for (id, host) in fleet.inventory.hosts.iter().enumerate() {
-            let mut groups: Vec<_> = host
-                .groups
-                .iter()
-                .map(|group| fleet.inventory.groups[*group].name.clone())
-                .collect();
-            groups.sort();
-            let is_stand_in = id >= real_hosts;
-            let name = if has_several {
-                format!("{}:{}", fleet.name, host.name)
-            } else {
-                host.name.clone()
-            };
-            self.by_name.insert(name.clone(), self.hosts.len());
-            self.hosts.push(Host {
-                name,
-                inventory: fleet.name.clone(),
-                groups,
-                limit: host
-                    .name
-                    .strip_prefix("group=")
-                    .filter(|_| is_stand_in)
-                    .unwrap_or(&host.name)
-                    .to_owned(),
-                is_stand_in,
-                fleet: self.fleets.len(),
-                id,
-                plays: Vec::new(),
-                segments: (0..=self.play_directories.len()).map(|_| OnceLock::new()).collect(),
-            });
+        fleet.placements =
+            self.plays.all.iter().map(|play| self.place(play, &fleet, is_dynamic)).collect();
+        let mut placed =
+            fleet.placements.iter().flat_map(|placement| placement.hosts.iter().flatten());
+        let has_implicit_host = placed.any(|id| *id == fleet.implicit_host());
+        for id in 0..fleet.inventory.hosts.len() + usize::from(has_implicit_host) {
+            let host = self.new_host(&fleet, id, has_several);
+            self.by_name.insert(host.name.clone(), self.hosts.len());
+            self.hosts.push(host);
         }
-        for (position, play) in self.plays.all.iter().enumerate() {
-            let placement = self.place(play, &fleet, is_dynamic);
+        for (position, placement) in fleet.placements.iter().enumerate() {
             for id in placement.hosts.iter().flatten() {
                 self.hosts[fleet.first_host + id].plays.push(position);
             }
-            fleet.placements.push(placement);
         }
         self.fleets.push(fleet);
+    }
+
+    fn new_host(&self, fleet: &Fleet, id: usize, has_prefix: bool) -> Host {
+        let (name, groups, _) = fleet.entry_of(id);
+        let mut groups: Vec<_> =
+            groups.iter().map(|group| fleet.inventory.groups[*group].name.clone()).collect();
+        groups.sort();
+        let is_implicit = id == fleet.implicit_host();
+        let is_stand_in = id >= fleet.real_hosts && !is_implicit;
+        Host {
+            name: if has_prefix { format!("{}:{name}", fleet.name) } else { name.to_owned() },
+            inventory: fleet.name.clone(),
+            groups,
+            limit: name.strip_prefix("group=").filter(|_| is_stand_in).unwrap_or(name).to_owned(),
+            is_stand_in,
+            is_implicit,
+            fleet: self.fleets.len(),
+            id,
+            plays: Vec::new(),
+            segments: (0..=self.play_directories.len()).map(|_| OnceLock::new()).collect(),
+        }
     }
 
     /// Lists the groups that have variables or plays, but no known host.

@@ -11,6 +11,7 @@ use crate::inventory::short_name;
 use crate::jinja::{Binding, Evaluator, Variables};
 use crate::layers::{Definition, Level, Rank, Segment};
 use crate::lookups::Lookup;
+use crate::placement::LOCAL_NAMES;
 use crate::plays::{Condition, Play, Scope};
 use crate::project::{Fleet, Host, Project};
 
@@ -52,6 +53,8 @@ pub(crate) struct Stack<'p> {
     pub unseen_source: Option<String>,
     /// Whether it is for a task, whose own `vars` it lacks.
     is_of_task: bool,
+    /// Whether it is for the name of a file, in which the directories of a run stand for any path.
+    is_of_path: bool,
     /// For each reason that it has given, the variable, and whether that simply has no definition here.
     causes: RefCell<HashMap<String, (String, bool)>>,
 }
@@ -157,9 +160,9 @@ impl<'p> Stack<'p> {
         self.causes.borrow().get(reason).cloned()
     }
 
-    /// Evaluates an argument of a task in a scope of its play.
-    pub(crate) fn argument(&self, scope: &'p Scope, written: &Value) -> Option<Value> {
-        let stack = Self { is_of_task: true, ..self.within(scope) };
+    /// Evaluates the name of a file in a scope of its play. The result may have a `*`.
+    pub(crate) fn path(&self, scope: &'p Scope, written: &Value) -> Option<Value> {
+        let stack = Self { is_of_task: true, is_of_path: true, ..self.within(scope) };
         Evaluator::new(&stack, &self.project.layers.templates).evaluate(written).ok()
     }
 
@@ -193,6 +196,7 @@ impl<'p> Stack<'p> {
             extra: None,
             unseen_source: None,
             is_of_task: false,
+            is_of_path: false,
             causes: RefCell::default(),
         }
     }
@@ -263,7 +267,9 @@ impl<'p> Stack<'p> {
             }
             "ansible_play_hosts_all" if is_static => {
                 let placement = self.fleet.placements.get(self.play?)?;
-                names_of(placement.hosts.as_ref().filter(|_| placement.extra_variables.is_empty())?)
+                let hosts =
+                    placement.hosts.as_ref().filter(|_| placement.extra_variables.is_empty())?;
+                names_of(Some(hosts).filter(|hosts| !hosts.contains(&self.fleet.implicit_host()))?)
             }
             "group_names" => {
                 Value::list(host?.groups.iter().map(Value::string).collect::<Vec<_>>())
@@ -291,6 +297,10 @@ impl Variables for Stack<'_> {
             return self.unknown(name, UNCLEAR_MERGE, false);
         } else if let Some(definition) = key.and_then(|key| self.definition(key)) {
             return Binding::Written(definition.entry.value.clone());
+        } else if self.is_of_path && ["inventory_dir", "playbook_dir", "role_path"].contains(&name)
+        {
+            // With two parts, `dirname` leaves one.
+            return Binding::Final(Value::text("*/*"));
         } else if OF_RUN.split(' ').any(|own| own == name) {
             return self.unknown(name, "depends on the run", false);
         } else if OF_FACTS.iter().any(|start| name.starts_with(start)) {
@@ -319,7 +329,7 @@ impl Variables for Stack<'_> {
             return Ok(true);
         }
         let is_open = self.fleet.real_hosts < inventory.hosts.len()
-            || ["localhost", "127.0.0.1"].contains(&host)
+            || LOCAL_NAMES.contains(&host)
             || self.project.plays.all.iter().any(|play| !play.effects.new_groups.is_empty());
         if is_open { Err("only a run has all hosts".to_owned()) } else { Ok(false) }
     }

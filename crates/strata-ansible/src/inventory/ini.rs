@@ -276,7 +276,7 @@ impl Reader<'_> {
     }
 
     fn warn(&mut self, origin: Origin, message: &str, hint: &str) {
-        let warning = Diagnostic::warning("ansible-ini-value", message);
+        let warning = Diagnostic::warning("lint-yaml-surprise", message);
         self.inventory.warnings.push(warning.at(span(origin), "").hint(hint));
     }
 }

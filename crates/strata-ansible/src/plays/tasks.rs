@@ -146,6 +146,9 @@ impl PlayReader<'_, '_> {
                     ["groups", "group", "groupname"].iter().find_map(|it| member(&arguments, it)),
                 ),
                 "script" => self.add_sources(named("cmd"), false, &position),
+                // The `src` of these is on the host.
+                "fetch" | "file" | "slurp" | "mount" | "ansible.posix.mount" => {}
+                _ if member(&arguments, "remote_src").and_then(Value::as_bool) == Some(true) => {}
                 "name" | "vars" | "args" | "when" | "environment" => {}
                 action => {
                     let options =

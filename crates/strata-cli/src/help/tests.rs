@@ -97,6 +97,7 @@ fn form(option: &Arg) -> String {
 /// `--from` and `--to` are the two ends of a conversion, or of a release.
 const SHARED: &str = "\
 --allow-read DIR
+--ansible
 --any-host
 --assume-missing LEVEL
 --basemodulepath DIRS
@@ -144,11 +145,13 @@ const SHARED: &str = "\
 --only ID
 --open
 --out-dir DIR
+--play FILE[:LINE]
 --query QUERY
 --quiet -q
 --read-env
 --registration STREAM
 --reveal
+--role NAME
 --root DIR
 --scope -s FILE
 --set NAME=VALUE

@@ -38,12 +38,12 @@ pub(crate) fn trials() -> Vec<Trial> {
     pages().into_iter().map(trial_of).chain([table]).collect()
 }
 
-/// The table has one command for each of the five kinds of site. It shows no output, so each must just give an answer.
+/// The table has one command for each of the six kinds of site. It shows no output, so each must just give an answer.
 fn run_table() -> Result<(), Failed> {
     let readme = fs::read_to_string(root().join("README.md"))?;
     let cells = readme.lines().filter(|line| line.starts_with('|')).flat_map(|row| row.split('`'));
     let commands: Vec<&str> = cells.filter_map(|cell| cell.strip_prefix("strata ")).collect();
-    assert_eq!(commands.len(), 5);
+    assert_eq!(commands.len(), 6);
     for command in commands {
         let mut strata = strata_testing::command(env!("CARGO_BIN_EXE_strata"));
         let output = strata.args(console::words(command)?).current_dir(root()).output()?;

@@ -8,11 +8,11 @@ const CIPHERTEXT: &str = "36343961316437";
 
 const ENCRYPTED_FILE: &str = r"printf '$ANSIBLE_VAULT;1.1;AES256\n6162\n' >group_vars/test.yml";
 
-/// Makes `examples/ansible` the repository, with the changes of `script` committed.
+/// Makes `examples/ansible` the repository, without its site file and with the changes of `script` committed.
 pub(crate) fn ansible(programs: &[&str], script: &str) -> Option<Scratch> {
     let site = Scratch::with(&[&["git"], programs].concat())?;
     site.run(&format!(
-        r#"rm -rf ./* ./.[a-z]*; cp -R "$PROJECT/examples/ansible/." .
+        r#"rm -rf ./* ./.[a-z]*; cp -R "$PROJECT/examples/ansible/." .; rm strata.toml
         {script}
         commit"#
     ));
@@ -130,6 +130,26 @@ fn a_vague_name_reaches_no_unrelated_host() {
         echo '  tasks: [copy: {src: "{{ sources }}/a.j2", dest: /a}]' >>db.yml"#;
     let Some(site) = ansible(&[], script) else { return };
     site.diff_of("echo b >files/app/a.j2", 4, "2 of 5 hosts change\n");
+}
+
+#[test]
+fn a_play_on_localhost_has_that_host() {
+    let script = "echo '- {hosts: localhost, tasks: [debug: {var: domain}]}' >dns.yml";
+    let Some(site) = ansible(&[], script) else { return };
+    assert!(!site.run("strata hosts").contains("localhost"));
+    site.diff_of(
+        "sed -i s/test.example/qa.example/ group_vars/all.yml",
+        4,
+        "test1, test2, localhost",
+    );
+    site.says(0, "strata diff --to-plan", "dns.yml --check --diff --limit localhost");
+}
+
+#[test]
+fn a_template_may_read_a_group_by_a_computed_name() {
+    let script = "echo '{{ groups[proxy_peers] }}' >>roles/proxy/templates/site.conf.j2";
+    let Some(site) = ansible(&[], script) else { return };
+    site.diff_of("sed -i 's/^test2$/test2\\ndb2/' hosts.ini", 4, "it reads `groups`");
 }
 
 #[test]

@@ -174,7 +174,7 @@ impl<'c> TableView<'c> {
         ];
         html! {
             @if cells().any(|cell| cell.is_inherited) { p.more.soft { "* inherited from a base, a default or a shared file" } }
-            @if cells().any(|cell| !cell.depends_on.is_empty()) { p.more.soft { @if self.context.site().fleet.has_samples() { "? may differ by facts that the sample lacks" } @else { "? not known in full" } } }
+            @if cells().any(|cell| !cell.depends_on.is_empty()) { p.more.soft { "? may differ by unknown input, such as facts" } }
             @for (reason, hosts) in left_out {
                 @if !hosts.is_empty() { div.more.soft { (reason) (self.host_names(hosts)) } }
             }

@@ -111,7 +111,7 @@ impl SiteKind for AnsibleSite {
     fn own_hosts(&self, site: &Workspace) -> Result<(Vec<Facts>, Diagnostics), Diagnostics> {
         let project = self.project_of(site)?;
         Ok((
-            in_inventory(ansible::hosts_of(&project), site.environment())?,
+            in_inventory(ansible::listed_hosts_of(&project), site.environment())?,
             note_of_guess(site, &project),
         ))
     }
@@ -123,7 +123,7 @@ impl SiteKind for AnsibleSite {
         if site.environment().is_none() {
             return Ok(None);
         }
-        Ok(Some(ansible::hosts_of(&self.project_of(site)?)))
+        Ok(Some(ansible::listed_hosts_of(&self.project_of(site)?)))
     }
 
     fn hint_for_hosts(&self, _: &Workspace) -> Result<String, Diagnostics> {

@@ -47,9 +47,15 @@ impl AnsibleSite {
         let names: Vec<_> = hosts.iter().map(host_name).collect();
         let mut ledger = Ledger::of_changes(&sides.changes, &names).only_at(request.paths);
         if request.hosts.is_some() {
-            // The caller has chosen from the working tree, so it could not choose a retired host.
-            for host in all.iter().filter(|host| position_of(&new, host).is_none()) {
-                ledger.add_gap(Gap::NewHost, host_name(host));
+            // The caller has chosen from the working tree's inventories, so it could not choose these.
+            for host in &all {
+                match position_of(&new, host) {
+                    None => ledger.add_gap(Gap::NewHost, host_name(host)),
+                    Some(position) if new.hosts()[position].is_implicit => {
+                        ledger.add_gap(Gap::OtherHost, host_name(host));
+                    }
+                    Some(_) => {}
+                }
             }
         }
         site.warn(note_of_guess(site, &new));

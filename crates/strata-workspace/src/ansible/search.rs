@@ -3,7 +3,7 @@
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
-use strata_ansible::{Layout, Project};
+use strata_ansible::{Host, Layout, Project, Selection};
 use strata_files::Disk;
 use strata_files::path::PathExt as _;
 use strata_site::diff::FileClass;
@@ -23,7 +23,7 @@ pub(super) fn home(search: &Search<'_>) -> Option<PathBuf> {
         Some(home) => home.clone(),
         None => tops.iter().find_map(|top| highest_below(top, search.listing))?,
     };
-    // Beside other sites, an empty one must not make a command fail.
+    // Beside other sites, stray variables make no site, and an empty one must not make a command fail.
     (search.earlier.is_empty() || has_hosts_or_errors(&home)).then_some(home)
 }
 
@@ -68,5 +68,7 @@ fn has_sign(path: &Path, directory: &Directory, listing: &Listing) -> bool {
 fn has_hosts_or_errors(home: &Path) -> bool {
     let project =
         Project::read(Arc::new(Disk::unconfined()), Arc::default(), &Layout::new(&home.slashed()));
-    !project.hosts().is_empty() || project.errors().has_errors()
+    let has_plays = project.has_scope(&Selection::default());
+    let is_real = |host: &Host| !host.is_implicit && (has_plays || !host.is_stand_in);
+    project.hosts().iter().any(is_real) || project.errors().has_errors()
 }

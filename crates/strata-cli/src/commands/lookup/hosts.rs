@@ -95,7 +95,7 @@ impl<'a> KeyRows<'a> {
             (Status::Invalid, unknown.map(Diagnostics::from).unwrap_or_default())
         } else if let Some(note) = unknown {
             (Status::Operational, note.into())
-        } else if self.fleet.has_own_hosts()
+        } else if self.fleet.about().is_plain()
             && self.rows.iter().any(|row| !row.depends_on.is_empty())
         {
             let note = Diagnostic::info("value-unknown", "the value is not known for all hosts");

@@ -61,6 +61,12 @@ pub fn hosts_of(project: &Project) -> Vec<Facts> {
     hosts
 }
 
+/// Like [`hosts_of`], without the `localhost` that only a play names.
+pub fn listed_hosts_of(project: &Project) -> Vec<Facts> {
+    let hosts = hosts_of(project).into_iter().zip(project.hosts());
+    hosts.filter(|(_, host)| !host.is_implicit).map(|(facts, _)| facts).collect()
+}
+
 /// Finds one of the [hosts](hosts_of) of any revision. A second inventory turns `web1` into `live:web1`.
 pub fn position_of(project: &Project, host: &Facts) -> Option<usize> {
     let name = host_name(host);

@@ -316,10 +316,9 @@ impl Gap {
                 "the catalogs of hosts that pass a limit of Strata",
                 "`strata catalog --node HOST` names the limit",
             ),
-            Self::UnplacedPlay => (
-                "changed files of plays that run on `localhost`, or whose hosts only a run can tell",
-                BY_HAND,
-            ),
+            Self::UnplacedPlay => {
+                ("changed files of plays whose hosts only a run can tell", BY_HAND)
+            }
             Self::Requirements => (
                 "changed requirements of Ansible",
                 "review the new versions of their roles and collections",

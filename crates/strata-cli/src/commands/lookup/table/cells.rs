@@ -106,13 +106,7 @@ pub(super) fn legend(all: &[SiteTables<'_>]) -> Vec<String> {
         legend.push(format!("{MISSING} not set"));
     }
     if cells().any(|cell| !cell.depends_on.is_empty()) {
-        let has_samples = all.iter().any(|site| site.fleet.has_samples());
-        let reason = if has_samples {
-            "may differ by facts that the sample lacks"
-        } else {
-            "not known in full"
-        };
-        legend.push(format!("{IN_DOUBT} {reason}"));
+        legend.push(format!("{IN_DOUBT} may differ by unknown input, such as facts"));
     }
     legend
 }

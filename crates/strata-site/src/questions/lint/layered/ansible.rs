@@ -8,14 +8,19 @@ use crate::questions::lint::Rule;
 use crate::questions::lint::dead::finding;
 
 pub(super) fn check(form: &AnsibleForm) -> Vec<Diagnostic> {
-    let hosts: Vec<_> =
+    let mut hosts: Vec<_> =
         (0..form.positions.len() as HostId).filter_map(|host| form.values_of(host)).collect();
+    for (position, _) in
+        form.project.hosts().iter().enumerate().filter(|(_, host)| host.is_implicit)
+    {
+        hosts.extend(form.values_at(position).as_ref().ok());
+    }
     let found = form.project.findings(&hosts);
     let mut findings = Vec::new();
     findings.extend(found.errors.into_iter().map(|error| Rule::Syntax.adopt(error)));
     for warning in found.warnings {
         let rule = match warning.code {
-            "ansible-ini-value" | "lint-yaml-surprise" => Rule::YamlSurprise,
+            "lint-yaml-surprise" => Rule::YamlSurprise,
             "ansible-inventory" => Rule::IgnoredData,
             _ => Rule::DuplicateKey,
         };

@@ -6,6 +6,7 @@ use std::path::Path;
 use strata_ansible::{FileReach, FileRole, Reach, ScopeId, SharedChanges};
 use strata_files::path::PathExt as _;
 use strata_files::{Changes, DiffSide, OldAndNew};
+use strata_terraform::stacks::from_directory;
 use strata_value::Value;
 
 use super::{HostChanges, Side, named_change};
@@ -47,7 +48,7 @@ impl Account<'_, '_> {
         for (path, file) in
             paths.iter().zip(parallel::map_deep(&paths, |path| examine(sides, path, changes)))
         {
-            let name = from_root(path, changes).slashed();
+            let name = self.name_of(path);
             if file.is_harmless {
                 ledger.close_harmless(path);
                 continue;
@@ -61,7 +62,7 @@ impl Account<'_, '_> {
                 };
             let mut is_used = false;
             for (side, reach) in &file.reaches {
-                is_used |= !reach.hosts.is_empty();
+                is_used |= !reach.hosts.is_empty() || !reach.unplaced.is_empty();
                 self.add_reach(*side, reach, &named_change(&name, kind), path, ledger);
             }
             match file.role {
@@ -74,7 +75,9 @@ impl Account<'_, '_> {
                 FileRole::Requirements => ledger.leave_open(path, Gap::Requirements),
                 FileRole::Settings => ledger.leave_open(path, Gap::OtherFile),
                 _ if is_used => ledger.close(path, Evidence::Compared),
-                _ if FileClass::of(&name) == FileClass::Incidental => {
+                _ if FileClass::of(&from_root(path, changes).slashed())
+                    == FileClass::Incidental =>
+                {
                     ledger.close(path, Evidence::NoInput);
                 }
                 FileRole::Unfollowed => ledger.leave_open(path, Gap::OtherFile),
@@ -104,7 +107,7 @@ impl Account<'_, '_> {
         for ((path, input), mut hosts) in readers.iter().zip(parallel::map_deep(&readers, hosts_of))
         {
             hosts.hosts.retain(|position, _| all_hosts[*position].inventory == inventory);
-            let name = from_root(path, changes).slashed();
+            let name = self.name_of(path);
             let mut change = named_change(&name, Kind::Changed);
             change.edit.doubt = Some(format!("it reads `{input}`"));
             self.add_reach(DiffSide::New, &hosts, &change, &name, ledger);
@@ -134,9 +137,7 @@ impl Account<'_, '_> {
             let mut change = change.clone();
             change.scopes.extend(scopes.iter().map(|scope| form.project.describe(*scope, false)));
             // A playbook need not name itself.
-            change
-                .scopes
-                .retain(|scope| !change.edit.key.ends_with(scope.trim_start_matches("../")));
+            change.scopes.retain(|scope| *scope != change.edit.key);
             if let Some(reason) = reach.doubts.get(position) {
                 change.edit.doubt.get_or_insert_with(|| (*reason).to_owned());
             }
@@ -148,6 +149,11 @@ impl Account<'_, '_> {
                 of_host.is_of_all_scopes = true;
             }
         }
+    }
+
+    /// Writes the path of a file from the working directory, as locations have it.
+    fn name_of(&self, path: &str) -> String {
+        from_directory(&self.sides.new.fleet.files.identity("."), path)
     }
 
     fn is_on_both_sides(&self, host: HostId) -> bool {
@@ -179,7 +185,9 @@ impl Account<'_, '_> {
 
 fn examine(sides: &OldAndNew<Side<'_>>, path: &str, changes: &Changes) -> ChangedFile {
     let mut file = ChangedFile { role: FileRole::Other, is_harmless: false, reaches: Vec::new() };
-    let names = names_of(path, changes);
+    let is_compared = sides.new.reach.role_of(path) == FileRole::Compared;
+    let names =
+        if is_compared { BTreeSet::from([path.to_owned()]) } else { names_of(path, changes) };
     for name in &names {
         file.role = file.role.max(sides.old.reach.role_of(name)).max(sides.new.reach.role_of(name));
     }
@@ -228,7 +236,11 @@ fn has_same_lines(sides: &OldAndNew<Side<'_>>, path: &str) -> bool {
 
 /// Finds the hosts of the plays that name a variable, or a group as in `groups.web`. Returns `None` for other files.
 fn reach_of_reading_plays(reach: &Reach<'_>, path: &str, input: &str) -> Option<FileReach> {
-    let words = input.split_once('.').map_or(["hostvars", input], <[_; 2]>::from);
+    let words = match input.split_once('.') {
+        Some(words) => words.into(),
+        None if input == "groups" => [input; 2],
+        None => ["hostvars", input],
+    };
     let reads_input = |text: &str| words.iter().all(|word| text.contains(word));
     let mut found = FileReach::default();
     for (host, plays) in reach.runs_of(path)? {
