@@ -105,7 +105,7 @@ def time_programs(task: str, programs: list[Path], site: Path, arguments: list[s
     row(task, own * 1000, "ms")
     for other in others:
         row("  other / own", other / own, "")
-    return own
+    return float(own)
 
 
 def time_catalogs(name: str, programs: list[Path], site: Path, hosts: str, turns: int) -> None:

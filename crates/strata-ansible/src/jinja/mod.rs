@@ -1,5 +1,4 @@
 //! Evaluates Jinja in values, exactly as ansible-core 2.19 does, or says that it cannot.
-
 //!
 //! `minijinja` only parses. Ansible's values are lazy, and its failures are values that filters pass on, so this module
 //! walks the syntax tree itself. Its data is [`Value`], with capsules for the [`special`] objects.

@@ -23,8 +23,10 @@ pub(super) fn home(search: &Search<'_>) -> Option<PathBuf> {
         Some(home) => home.clone(),
         None => tops.iter().find_map(|top| highest_below(top, search.listing))?,
     };
-    // Beside other sites, stray variables make no site, and an empty one must not make a command fail.
-    (search.earlier.is_empty() || has_hosts_or_errors(&home)).then_some(home)
+    // Stray variables make no site, and an empty one must not make a command fail for the other sites.
+    let is_certain =
+        search.earlier.is_empty() && search.listing.directory(&home).has("ansible.cfg");
+    (is_certain || has_hosts_or_errors(&home)).then_some(home)
 }
 
 fn highest_below(top: &Path, listing: &Listing) -> Option<PathBuf> {
