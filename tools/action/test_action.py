@@ -283,6 +283,16 @@ class GitLab(Scenario):
         self.gitlab(0)
         self.assertIn("8080", self.comment())
 
+    def test_an_ansible_repository_needs_no_setting(self) -> None:
+        self.git("rm", "-r", ".")
+        self.base = self.commit({"hosts": "[web]\nweb1\n", "group_vars/web.yml": "port: 1\n"})
+        self.commit({"group_vars/web.yml": "port: 8080\n"})
+        self.gitlab(0)
+        self.assertIn("8080", self.comment())
+        self.commit({"group_vars/web.yml": 'port: "{{ 1 + }}"\n'})
+        self.gitlab(4)
+        self.assertIn("invalid Jinja", self.comment())
+
     def test_the_cache_lasts_until_the_source_changes(self) -> None:
         self.base = self.pin(self.module("old"))
         self.gitlab(0, STRATA_CI_REF="production")
