@@ -43,7 +43,7 @@ impl Project {
         let only_old = old
             .keys
             .iter()
-            .filter(|key| new.keys.binary_search_by(|it| it.cmp_text(**key)).is_err());
+            .filter(|key| new.keys.binary_search_by(|other| other.cmp_text(**key)).is_err());
         let mut changes = Vec::new();
         for &key in new.keys.iter().chain(only_old) {
             if old.has_same_records(new, key) {

@@ -13,8 +13,8 @@ const SKIPPED: &str = "ansible_collections collections defaults doc docs example
     group_vars handlers host_vars library meta molecule node_modules roles tasks templates tests \
     vars vendor venv";
 
-/// These have one inventory for each entry.
-const OF_INVENTORIES: [&str; 5] = ["inventories", "inventory", "environments", "envs", "hosts"];
+/// The usual names of a directory that has one inventory for each entry.
+pub const OF_INVENTORIES: &[&str] = &["inventories", "inventory", "environments", "envs", "hosts"];
 
 /// The files at and below a directory that may be playbooks or inventories.
 pub(crate) struct Candidates<'s> {
@@ -28,10 +28,11 @@ impl<'s> Candidates<'s> {
         let is_skipped = |name: &str| {
             name.starts_with('.')
                 || name.ends_with("_plugins")
-                || SKIPPED.split(' ').any(|it| it == name)
+                || SKIPPED.split(' ').any(|skipped| skipped == name)
         };
-        let enters =
-            |child: &str| !is_skipped(file_name(child)) && !roles_path.iter().any(|it| it == child);
+        let enters = |child: &str| {
+            !is_skipped(file_name(child)) && !roles_path.iter().any(|roles| roles == child)
+        };
         Self { store, directory, files: files_below(store, directory, &enters) }
     }
 
@@ -77,7 +78,7 @@ impl<'s> Candidates<'s> {
         let inside = file.strip_prefix(self.directory).unwrap_or(file);
         let is_named = stem.contains("hosts")
             || stem.contains("inventory")
-            || path::parent(inside).split('/').any(|it| OF_INVENTORIES.contains(&it));
+            || path::parent(inside).split('/').any(|part| OF_INVENTORIES.contains(&part));
         let parent = path::parent(file);
         let is_well_placed = ["", "ini", "yaml", "yml"].contains(&extension)
             && (parent == self.directory

@@ -10,11 +10,11 @@ use strata_diagnostics::{Diagnostic, Diagnostics, SourceFile};
 use strata_value::{Entry, Key, Kind, Map, Origin, Value};
 
 use crate::jinja::{Templates, is_template};
-use crate::store::{Content, Store};
+use crate::store::{Content, EXTENSIONS, Store, span};
 use crate::tagged;
 
 /// In the name of a file of variables, this may come before the extension.
-pub(crate) const SOPS: &str = ".sops";
+const SOPS: &str = ".sops";
 
 /// One set of variables.
 #[non_exhaustive]
@@ -241,7 +241,7 @@ impl Layers {
                     return Some(self.layer(path, document.source.clone(), &values));
                 }
                 let error = Diagnostic::error("ansible-structure", "variables must be a map")
-                    .at(crate::plays::span(value.origin()), "")
+                    .at(span(value.origin()), "")
                     .hint("write each as `name: value`")
                     .hide_source();
                 Layer { errors: error.into(), ..empty }
@@ -275,6 +275,12 @@ impl Layers {
         }
         Arc::new(Definition { entry, reads })
     }
+}
+
+/// Returns the group or the host that an entry of `group_vars` or `host_vars` is for.
+pub(crate) fn owner_of(entry: &str) -> &str {
+    let stem = EXTENSIONS[1..].iter().find_map(|end| entry.strip_suffix(end));
+    stem.unwrap_or(entry).trim_end_matches(SOPS)
 }
 
 /// Reads a map of variables, or a list of such maps. Nothing at all is an empty map.

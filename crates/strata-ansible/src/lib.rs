@@ -43,7 +43,7 @@ mod names;
 mod reach;
 
 pub use changes::{KeyChange, SharedChanges};
-pub use discover::is_installed;
+pub use discover::{OF_INVENTORIES, is_installed};
 pub use layers::{Layer, Level};
 pub use lint::Findings;
 pub use plays::ScopeId;

@@ -12,9 +12,10 @@ use crate::discover::text_of;
 use crate::inventory::terms_of;
 use crate::jinja::is_template;
 use crate::layers::{Layer, Rank};
-use crate::plays::{Target, members, span};
+use crate::plays::{Target, members};
 use crate::project::{Fleet, Project};
 use crate::stack::Stack;
+use crate::store::span;
 use crate::values::Values;
 
 /// What is wrong with a project, by kind.

@@ -11,7 +11,7 @@ use strata_value::{Key, Value};
 use crate::config::Config;
 use crate::discover::{Candidates, is_inside, name_of};
 use crate::inventory::{GroupId, Inventory, Section, terms_of};
-use crate::layers::{Layers, SOPS, Segment};
+use crate::layers::{Layers, Segment, owner_of};
 use crate::lookups::Lookups;
 use crate::names::{fits, is_any_name, may_name};
 use crate::placement::{LOCAL_NAMES, Placement};
@@ -314,11 +314,10 @@ impl Project {
         for entry in
             self.layers.store.files.list(directory, Entries::All).ok().flatten().unwrap_or_default()
         {
-            let stem = [".yml", ".yaml", ".json"].iter().find_map(|end| entry.strip_suffix(end));
-            let is_other = stem.is_none()
-                && entry.rsplit_once('.').is_some_and(|(_, end)| OTHER_FILES.contains(&end));
+            let is_other =
+                entry.rsplit_once('.').is_some_and(|(_, end)| OTHER_FILES.contains(&end));
             if !entry.starts_with('.') && !entry.ends_with('~') && !is_other && entry != "README" {
-                names.insert(stem.unwrap_or(&entry).trim_end_matches(SOPS).to_owned());
+                names.insert(owner_of(&entry).to_owned());
             }
         }
         names

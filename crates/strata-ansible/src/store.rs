@@ -6,9 +6,9 @@ use std::sync::{Arc, Mutex, OnceLock, PoisonError};
 
 use hashbrown::{HashMap, HashSet};
 use strata_codec::Limits;
-use strata_diagnostics::{Diagnostic, Diagnostics, SourceFile, SourceMap};
+use strata_diagnostics::{Diagnostic, Diagnostics, SourceFile, SourceMap, Span};
 use strata_files::{Entries, FileError, Files, path};
-use strata_value::Value;
+use strata_value::{Origin, Value};
 
 pub(crate) use data::{loses_digits, parse, tagged};
 
@@ -224,4 +224,8 @@ fn has_variables(name: &str, is_directory: bool) -> bool {
 pub(crate) fn extension(path: &str) -> &str {
     let name = path.rsplit('/').next().unwrap_or(path).trim_start_matches('.');
     name.rfind('.').map_or("", |dot| &name[dot..])
+}
+
+pub(crate) fn span(origin: Origin) -> Span {
+    origin.address().map_or(Span::NONE, Span::at)
 }

@@ -14,12 +14,12 @@ mod yaml;
 
 use std::sync::Arc;
 
-use strata_diagnostics::{Diagnostic, Diagnostics, Span};
+use strata_diagnostics::{Diagnostic, Diagnostics};
 use strata_value::{Map, Origin};
 
 use crate::config::Config;
 use crate::jinja::Templates;
-use crate::store::Store;
+use crate::store::{Store, span};
 
 pub(crate) use address::short_name;
 pub(crate) use guess::looks_like_inventory;
@@ -113,10 +113,6 @@ impl Inventory {
     fn warn(&mut self, origin: Origin, message: &str, hint: &str) {
         self.warnings.push(Diagnostic::warning(CODE, message).at(span(origin), "").hint(hint));
     }
-}
-
-fn span(origin: Origin) -> Span {
-    origin.address().map_or(Span::NONE, Span::at)
 }
 
 fn error(origin: Origin, message: impl Into<String>, hint: &str) -> Diagnostics {

@@ -11,8 +11,8 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
 use hashbrown::HashSet;
-use strata_diagnostics::{Diagnostics, Span};
-use strata_value::{Key, Origin, Value};
+use strata_diagnostics::Diagnostics;
+use strata_value::{Key, Value};
 
 use crate::layers::{Level, Segment};
 pub(crate) use playbooks::read;
@@ -150,8 +150,4 @@ pub(crate) fn members(value: Option<&Value>) -> Vec<Value> {
 /// Removes the collection from the name of a built-in module.
 fn short_name(action: &str) -> &str {
     action.trim_start_matches("ansible.builtin.").trim_start_matches("ansible.legacy.")
-}
-
-pub(crate) fn span(origin: Origin) -> Span {
-    origin.address().map_or(Span::NONE, Span::at)
 }

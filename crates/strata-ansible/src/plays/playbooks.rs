@@ -8,10 +8,10 @@ use strata_files::path;
 use strata_value::{Key, Origin, Value};
 
 use super::roles::{PlayReader, Position};
-use super::{Condition, Play, Plays, member, members, short_name, span, without_repeats};
+use super::{Condition, Play, Plays, member, members, short_name, without_repeats};
 use crate::config::Config;
 use crate::layers::{Layers, Level, Rank, variables_in};
-use crate::store::Content;
+use crate::store::{Content, span};
 
 /// The most plays of one project. Imports with variables could multiply them without end.
 const MAX_PLAYS: usize = 20_000;
@@ -205,7 +205,8 @@ impl Loader<'_> {
                 body.push(entry.clone());
             }
         }
-        let conditions: Vec<_> = import.conditions.iter().map(|it| it.expression.clone()).collect();
+        let conditions: Vec<_> =
+            import.conditions.iter().map(|condition| condition.expression.clone()).collect();
         let files = members(member(play, "vars_files"));
         Play {
             playbook: import.playbook.clone().unwrap_or_else(|| file.to_owned()),

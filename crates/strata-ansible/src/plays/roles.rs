@@ -384,7 +384,7 @@ impl<'r, 'l> PlayReader<'r, 'l> {
     fn scope_of(&self, role: &Role, position: &Position) -> Scope {
         let users = &position.roles[..position.roles.len() - 1];
         let mut defaults: Vec<_> =
-            role.dependencies.iter().flat_map(|it| it.all_defaults()).collect();
+            role.dependencies.iter().flat_map(|dependency| dependency.all_defaults()).collect();
         let mut variables = Vec::new();
         let mut parameters = Vec::new();
         for user in users {

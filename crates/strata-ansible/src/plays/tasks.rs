@@ -143,7 +143,9 @@ impl PlayReader<'_, '_> {
                 "register" => self.effects.set_names.extend(entry.value.as_str().map(Key::new)),
                 "group_by" => self.add_groups(argument("key")),
                 "add_host" => self.add_groups(
-                    ["groups", "group", "groupname"].iter().find_map(|it| member(&arguments, it)),
+                    ["groups", "group", "groupname"]
+                        .iter()
+                        .find_map(|option| member(&arguments, option)),
                 ),
                 "script" => self.add_sources(named("cmd"), false, &position),
                 // The `src` of these is on the host.
@@ -298,7 +300,7 @@ fn names_of(argument: Option<&Value>, task: &Value) -> Vec<Value> {
     let is_item = text.replace(' ', "") == "{{item}}";
     let items = ["loop", "with_items", "with_list", "with_first_found"]
         .iter()
-        .find_map(|it| member(task, it));
+        .find_map(|keyword| member(task, keyword));
     match items.and_then(Value::as_seq) {
         Some(items) if is_item && items.iter().all(|item| item.as_str().is_some()) => {
             items.to_vec()

@@ -2,6 +2,7 @@
 
 use super::Reach;
 use crate::discover::{file_name, is_yaml};
+use crate::layers::owner_of;
 
 /// What a file is to Ansible.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -85,11 +86,7 @@ impl<'p> Reach<'p> {
         let project = self.project;
         let (top, inside) =
             file.split_once("/group_vars/").or_else(|| file.split_once("/host_vars/"))?;
-        let entry = inside.split('/').next().unwrap_or(inside);
-        let name = [".yml", ".yaml", ".json"]
-            .iter()
-            .find_map(|end| entry.strip_suffix(end))
-            .unwrap_or(entry);
+        let name = owner_of(inside.split('/').next().unwrap_or(inside));
         let mut role = FileRole::Other;
         for fleet in &project.fleets {
             if project

@@ -142,7 +142,7 @@ impl<'p> Reach<'p> {
         let mut directories = file
             .rmatch_indices('/')
             .map(|(at, _)| &file[..at])
-            .take_while(|it| !is_inside(&home, it));
+            .take_while(|directory| !is_inside(&home, directory));
         directories.find(|directory| {
             let has_main =
                 |folder| !store.variable_files(&path::join(directory, folder), "main").is_empty();

@@ -84,7 +84,7 @@ impl<'p> Reach<'p> {
                     let may_include = !is_yaml(other)
                         && ["include", "import", "extends", "lookup"]
                             .iter()
-                            .any(|it| text.contains(it));
+                            .any(|word| text.contains(word));
                     if may_include && text.contains(file_name(&file)) && !files.contains(other) {
                         files.push(other.clone());
                     }

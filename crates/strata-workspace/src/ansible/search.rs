@@ -3,15 +3,12 @@
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
-use strata_ansible::{Host, Layout, Project, Selection};
+use strata_ansible::{Host, Layout, OF_INVENTORIES, Project, Selection};
 use strata_files::Disk;
 use strata_files::path::PathExt as _;
 use strata_site::diff::FileClass;
 
 use crate::kinds::{Directory, Listing, Search};
-
-/// The variables in one of these are beside the inventory, and Ansible runs above it.
-const OF_INVENTORIES: [&str; 5] = ["inventories", "inventory", "environments", "envs", "hosts"];
 
 /// Returns the highest directory with a sign of Ansible, at or below the nearest place that has any.
 pub(super) fn home(search: &Search<'_>) -> Option<PathBuf> {
@@ -34,6 +31,7 @@ fn highest_below(top: &Path, listing: &Listing) -> Option<PathBuf> {
     for (path, directory) in listing.walk(top).directories {
         let inside = path.strip_prefix(top).unwrap_or(&path);
         if has_sign(&path, &directory, listing) && !FileClass::is_among_samples(&inside.slashed()) {
+            // The variables in `inventories/live` are beside an inventory, and Ansible runs above that.
             let is_above_inventories = |name: &&std::ffi::OsStr| {
                 directory.has("ansible.cfg") || !OF_INVENTORIES.iter().any(|own| name == own)
             };
