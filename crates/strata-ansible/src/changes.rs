@@ -8,6 +8,7 @@ use strata_value::{Key, Value};
 use crate::jinja::Mentions;
 use crate::plays::ScopeId;
 use crate::project::Project;
+use crate::shared::{HOSTS_OF_PLAY, SharedChanges};
 use crate::values::{Answer, Values};
 
 /// One way in which a variable differs for a host.
@@ -21,16 +22,6 @@ pub struct KeyChange {
     pub new: Option<Answer>,
     /// The scopes of the new state that have this change. There are none if the host has one value on each side.
     pub scopes: Vec<ScopeId>,
-}
-
-/// What differs for any host of an inventory, and so for a template that reads `hostvars` or `groups`.
-#[derive(Default)]
-#[non_exhaustive]
-pub struct SharedChanges {
-    /// The variables that differ.
-    pub keys: BTreeSet<String>,
-    /// The groups whose hosts differ.
-    pub groups: BTreeSet<String>,
 }
 
 /// The description of a scope, and how many of a host's scopes have had it so far.
@@ -126,28 +117,6 @@ impl Project {
         }
     }
 
-    /// Lists the groups of an inventory whose hosts differ in the `new` state.
-    pub fn changed_groups(&self, new: &Self, inventory: &str) -> BTreeSet<String> {
-        let [old, new] = [self, new].map(|project| project.members_of_groups(inventory));
-        let differing =
-            old.keys().chain(new.keys()).filter(|group| old.get(*group) != new.get(*group));
-        differing.map(|group| (*group).to_owned()).collect()
-    }
-
-    /// For each group, the names of its hosts. A project's only inventory may have had any name.
-    fn members_of_groups(&self, inventory: &str) -> BTreeMap<&str, Vec<&str>> {
-        let mut members = BTreeMap::new();
-        for fleet in
-            self.fleets.iter().filter(|fleet| fleet.name == inventory || self.fleets.len() == 1)
-        {
-            for group in fleet.inventory.groups.iter().filter(|group| !group.hosts.is_empty()) {
-                let names = group.hosts.iter().map(|id| fleet.inventory.hosts[*id].name.as_str());
-                members.insert(group.name.as_str(), names.collect());
-            }
-        }
-        members
-    }
-
     /// Returns a variable in each scope, under a name that the scope has in any state.
     fn by_label<'v>(
         &self,
@@ -186,14 +155,9 @@ fn changed_input(
         return Some(format!("groups.{group}"));
     }
     let reads = |name: &str| mentions.variables.contains(name);
-    let lists_hosts = [
-        "groups",
-        "play_hosts",
-        "ansible_play_hosts",
-        "ansible_play_hosts_all",
-        "ansible_play_batch",
-    ];
-    if !shared.groups.is_empty() && lists_hosts.iter().any(|name| reads(name)) {
+    if !shared.groups.is_empty() && reads("groups")
+        || !shared.plays.is_empty() && HOSTS_OF_PLAY.into_iter().any(reads)
+    {
         return Some("groups".to_owned());
     }
     // A word such as `port_` may be the start of a computed name.

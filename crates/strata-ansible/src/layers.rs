@@ -7,6 +7,7 @@ use std::sync::{Arc, Mutex, PoisonError};
 
 use hashbrown::HashMap;
 use strata_diagnostics::{Diagnostic, Diagnostics, SourceFile};
+use strata_files::path;
 use strata_value::{Entry, Key, Kind, Map, Origin, Value};
 
 use crate::jinja::{Templates, is_template};
@@ -167,6 +168,17 @@ impl Layers {
         // Other threads need not wait for the file.
         let layer = self.read(path).map(Arc::new);
         known().entry_ref(path).or_insert(layer).clone()
+    }
+
+    /// Finds the file for an entry of `vars_files` in a playbook.
+    pub(crate) fn of_vars_files(&self, playbook: &str, name: &str) -> Option<Arc<Layer>> {
+        let name = name.trim_start_matches("{{ playbook_dir }}/");
+        if path::is_absolute(name) {
+            return None;
+        }
+        let directory = path::parent(playbook);
+        let places = [path::join(directory, "vars"), directory.to_owned()];
+        places.iter().find_map(|place| self.of_file(&path::join(place, name)))
     }
 
     /// Reads the files that a directory such as `group_vars` has for a name, weakest first.

@@ -41,12 +41,14 @@ mod changes;
 mod lint;
 mod names;
 mod reach;
+mod shared;
 
-pub use changes::{KeyChange, SharedChanges};
+pub use changes::KeyChange;
 pub use discover::{OF_INVENTORIES, is_installed};
 pub use layers::{Layer, Level};
 pub use lint::Findings;
 pub use plays::ScopeId;
 pub use project::{Host, Layout, Project};
 pub use reach::{FileReach, FileRole, Reach};
+pub use shared::SharedChanges;
 pub use values::{Answer, Flaw, Selection, Values, Variant};

@@ -80,18 +80,10 @@ impl Project {
         for play in &self.plays.all {
             for used in &play.effects.uses {
                 let Target::Source { name, is_template: true } = &used.target else { continue };
-                let Some(name) =
-                    name.as_str().filter(|name| !is_template(name) && !path::is_absolute(name))
-                else {
-                    continue;
-                };
-                let own = play.scopes[used.scope].directories.iter().map(String::as_str);
-                let directories: Vec<_> = own.chain([path::parent(&play.file)]).collect();
-                if seen.insert((name, directories.clone())) {
-                    let mut paths = directories.iter().flat_map(|top| {
-                        [path::join(&path::join(top, "templates"), name), path::join(top, name)]
-                    });
-                    files.extend(paths.find(|file| self.layers.store.is_file(file)));
+                let Some(name) = name.as_str().filter(|name| !is_template(name)) else { continue };
+                let roles = &play.scopes[used.scope].directories;
+                if seen.insert((name, roles, path::parent(&play.file))) {
+                    files.extend(self.find_source(play, used.scope, "templates", name));
                 }
             }
         }

@@ -262,6 +262,11 @@ impl Project {
             "cannot find the roles",
             "Strata assumes that their `vars` replace no value",
         );
+        note(
+            Vec::from_iter(&self.plays.unread_imports),
+            "cannot find the playbooks",
+            "their plays are missing",
+        );
         if !self.plays.errors.is_empty() {
             let message = format!(
                 "values may be missing, because of errors in {}",
@@ -281,6 +286,28 @@ impl Project {
     /// Returns the position of a play's directory among those with variables.
     pub(crate) fn directory_of(&self, play: &Play) -> Option<usize> {
         self.play_directories.iter().position(|directory| directory == path::parent(&play.file))
+    }
+
+    /// Finds the file for a `src` without Jinja, as Ansible does. `folder` is `files` or `templates`.
+    pub(crate) fn find_source(
+        &self,
+        play: &Play,
+        scope: usize,
+        folder: &str,
+        name: &str,
+    ) -> Option<String> {
+        if path::is_absolute(name) {
+            return None;
+        }
+        let roles = play.scopes[scope].directories.iter().map(String::as_str);
+        for top in roles.chain([path::parent(&play.file)]) {
+            for file in [path::join(&path::join(top, folder), name), path::join(top, name)] {
+                if self.layers.store.is_file(&file) {
+                    return Some(file);
+                }
+            }
+        }
+        None
     }
 
     /// Whether a task may make a group with this name.

@@ -4,7 +4,6 @@ use std::cell::RefCell;
 use std::sync::Arc;
 
 use hashbrown::HashMap;
-use strata_files::path;
 use strata_value::{Key, Map, Value};
 
 use crate::inventory::short_name;
@@ -224,16 +223,11 @@ impl<'p> Stack<'p> {
     /// Adds the first of some files that exists. Their names see only the variables so far.
     fn add_variable_file(&mut self, play: &Play, alternatives: &[Value]) {
         let layers = &self.project.layers;
-        let directory = path::parent(&play.file);
         for written in alternatives {
             let text = written.as_str().unwrap_or_default().replace("{{ playbook_dir }}/", "");
             let name = Evaluator::new(self, &layers.templates).evaluate(&Value::string(text));
             let Some(name) = name.as_ref().ok().and_then(Value::as_str) else { break };
-            let places = [path::join(directory, "vars"), directory.to_owned()];
-            if !path::is_absolute(name)
-                && let Some(layer) =
-                    places.iter().find_map(|place| layers.of_file(&path::join(place, name)))
-            {
+            if let Some(layer) = layers.of_vars_files(&play.file, name) {
                 let level =
                     Level::new(Rank::PlayFile, &format!("play in {}", play.file).into(), layer);
                 return self.add(self.segments.len(), &[layers.segment(vec![level])]);

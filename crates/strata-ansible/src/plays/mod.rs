@@ -27,6 +27,8 @@ pub(crate) struct Plays {
     pub errors: BTreeMap<String, Diagnostics>,
     /// The files of plays, tasks and dependencies.
     pub files: BTreeSet<String>,
+    /// The imported playbooks that Strata cannot find, as written.
+    pub unread_imports: BTreeSet<String>,
 }
 
 pub(crate) struct Play {
@@ -34,7 +36,7 @@ pub(crate) struct Play {
     pub playbook: String,
     pub file: String,
     pub line: usize,
-    /// Its `hosts`, as written.
+    /// Its `hosts`, as written. It is null if the play stands for one of the [`Plays::unread_imports`].
     pub pattern: Value,
     /// Its keywords, other than those whose effect shows in the hosts and the values.
     pub body: Value,
@@ -61,6 +63,8 @@ pub(crate) struct Effects {
     pub has_tasks: bool,
     /// The names from `set_fact`, `register` and the like, also in earlier plays of a playbook.
     pub set_names: HashSet<Key>,
+    /// The names from its own `set_fact`, each with its task.
+    pub facts: Vec<(Key, Value)>,
     /// The names in the `vars` of tasks, and those of loops.
     pub local_names: HashSet<Key>,
     /// Something that may define any further name, such as "the absent role `ntp`".

@@ -137,9 +137,7 @@ impl Loader<'_> {
             } else if let Some(name) = import_of(&entry) {
                 positions.extend(self.import(file, &entry, name, import));
             } else if let Some(pattern) = member(&entry, "hosts") {
-                let play = self.play(file, &entry, pattern, import);
-                positions.push(self.plays.all.len());
-                self.plays.all.push(play);
+                positions.push(self.add_play(file, &entry, pattern, import));
             } else {
                 self.error(
                     file,
@@ -156,8 +154,12 @@ impl Loader<'_> {
     }
 
     fn import(&mut self, file: &str, entry: &Value, name: &Value, outer: &Import) -> Vec<usize> {
-        // A playbook with a computed name, or from a collection, is at most among the project's own.
-        let Some(target) = imported_path(file, name) else { return Vec::new() };
+        let target = imported_path(file, name).filter(|path| self.layers.store.is_file(path));
+        let Some(target) = target else {
+            // It has a computed name, or comes from a collection. A play without a pattern stands for it.
+            self.plays.unread_imports.extend(name.as_str().map(str::to_owned));
+            return vec![self.add_play(file, entry, &Value::NULL, outer)];
+        };
         if self.open.contains(&target) || self.open.len() > MAX_DEPTH {
             self.error(
                 file,
@@ -179,7 +181,8 @@ impl Loader<'_> {
         self.playbook(&target, &import)
     }
 
-    fn play(&mut self, file: &str, play: &Value, pattern: &Value, import: &Import) -> Play {
+    /// Returns the position of the new play.
+    fn add_play(&mut self, file: &str, play: &Value, pattern: &Value, import: &Import) -> usize {
         let line = self.line_of(play);
         let owner = format!("play in {file}").into();
         let mut variables = Vec::from_iter(self.level_of(play, file, Rank::Play, &owner));
@@ -208,19 +211,28 @@ impl Loader<'_> {
         let conditions: Vec<_> =
             import.conditions.iter().map(|condition| condition.expression.clone()).collect();
         let files = members(member(play, "vars_files"));
-        Play {
+        // The values show what a plain file adds, but not what an encrypted or absent one does.
+        let is_plain = |entry: &&Value| {
+            let layer = entry.as_str().and_then(|name| layers.of_vars_files(file, name));
+            layer.is_some_and(|layer| !layer.is_encrypted)
+        };
+        let unseen_files: Vec<_> = files.iter().filter(|entry| !is_plain(entry)).cloned().collect();
+        let body = vec![Value::map(body), Value::list(conditions), Value::list(unseen_files)];
+        let play = Play {
             playbook: import.playbook.clone().unwrap_or_else(|| file.to_owned()),
             file: file.to_owned(),
             line,
             pattern: pattern.clone(),
-            body: Value::list(vec![Value::map(body), Value::list(conditions)]),
+            body: Value::list(body),
             variables: layers.segment(variables),
             variable_files: files.iter().map(|entry| members(Some(entry))).collect(),
             defaults: layers.segment(without_repeats(reader.defaults)),
             exports: layers.segment(without_repeats(reader.exports)),
             scopes: reader.scopes,
             effects: reader.effects,
-        }
+        };
+        self.plays.all.push(play);
+        self.plays.all.len() - 1
     }
 
     /// A fact that a task sets lasts until the end of the run.

@@ -139,7 +139,7 @@ impl PlayReader<'_, '_> {
                     self.include_tasks(&named("file"), &position);
                 }
                 "include_vars" => self.include_variables(&named("file"), &arguments, &position),
-                "set_fact" => self.set_facts(&arguments),
+                "set_fact" => self.set_facts(&arguments, task),
                 "register" => self.effects.set_names.extend(entry.value.as_str().map(Key::new)),
                 "group_by" => self.add_groups(argument("key")),
                 "add_host" => self.add_groups(
@@ -245,12 +245,13 @@ impl PlayReader<'_, '_> {
         directories
     }
 
-    fn set_facts(&mut self, arguments: &Value) {
+    fn set_facts(&mut self, arguments: &Value, task: &Value) {
         for entry in arguments.as_map().into_iter().flatten() {
             match entry.key.as_str() {
                 Some("cacheable") => {}
                 Some(name) if !is_template(name) && name != FREE_FORM => {
                     self.effects.set_names.insert(entry.key);
+                    self.effects.facts.push((entry.key, task.clone()));
                 }
                 _ => {
                     self.effects.unseen_source.get_or_insert_with(|| "`set_fact`".to_owned());

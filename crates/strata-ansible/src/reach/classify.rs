@@ -37,20 +37,22 @@ impl<'p> Reach<'p> {
         let looked_up = project.lookups.files();
         let mut levels =
             self.hosts.iter().flat_map(|values| &values.levels).map(|level| &level.layer);
+        let is_playbook = is_among(&mut project.plays.by_playbook.keys());
+        let is_broken_playbook = is_playbook && is_among(&mut project.plays.errors.keys());
+        let is_of_plugin =
+            |part: &str| part.ends_with("_plugins") || part == "library" || part == "plugins";
+        let is_shared_plugin = file.split('/').any(is_of_plugin)
+            && self.is_at_home(file)
+            && self.role_around(file).is_none_or(|role| !self.is_used(role));
 
         if is_among(&mut project.fleets.iter().flat_map(|fleet| &fleet.inventory.unread))
             || is_among(&mut project.config.path.iter())
         {
             FileRole::Settings
-        } else if file
-            .split('/')
-            .any(|part| part.ends_with("_plugins") || part == "library" || part == "plugins")
-            && self.is_at_home(file)
-            && self.role_around(file).is_none_or(|role| !self.is_used(role))
-        {
+        } else if is_broken_playbook || is_shared_plugin {
             FileRole::Unfollowed
         } else if is_among(&mut project.fleets.iter().flat_map(|fleet| &fleet.inventory.files))
-            || is_among(&mut project.plays.by_playbook.keys())
+            || is_playbook
             || looked_up
                 .iter()
                 .filter(|path| is_named(path))

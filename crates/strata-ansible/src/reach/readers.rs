@@ -1,47 +1,65 @@
 //! Finds the templates and the tasks that may read a variable or a group. It searches their text, and parses none.
 
 use std::collections::BTreeSet;
+use std::fmt::Write as _;
 
+use hashbrown::HashMap;
 use strata_files::path;
 
-use super::Reach;
-use crate::changes::SharedChanges;
+use super::{FileReach, Reach};
 use crate::discover::{files_below, is_inside, is_yaml, text_of};
 use crate::names::{has_word, may_read_any_group};
 use crate::plays::{Play, ScopeId, Target, Use};
+use crate::shared::{HOSTS_OF_PLAY, SharedChanges};
 
 impl<'p> Reach<'p> {
     /// Lists the templates and the tasks that may read something which differs for other hosts, each with its name.
     pub fn readers_of(&self, shared: &SharedChanges) -> Vec<(String, String)> {
         let mut readers = Vec::new();
-        if shared.groups.is_empty() && shared.keys.is_empty() {
+        if shared.groups.is_empty() && shared.keys.is_empty() && shared.plays.is_empty() {
             return readers;
         }
         for (file, text) in self.texts() {
-            let names_group = |group: &&String| {
-                let forms = [
-                    format!("groups.{group}"),
-                    format!("groups['{group}']"),
-                    format!("groups[\"{group}\"]"),
-                ];
-                has_word(text, &forms[0]) || text.contains(&forms[1]) || text.contains(&forms[2])
-            };
-            let has_alias =
-                text.lines().any(|line| line.contains("hostvars") && line.contains(" set "));
-            let names_key = |key: &&String| {
-                let is_near = |line: &&str| line.contains("hostvars") || has_alias;
-                text.contains("hostvars")
-                    && text.lines().filter(is_near).any(|line| has_word(line, key))
-            };
-            if let Some(group) = shared.groups.iter().find(names_group) {
-                readers.push((file.clone(), format!("groups.{group}")));
-            } else if !shared.groups.is_empty() && may_read_any_group(text) {
-                readers.push((file.clone(), "groups".to_owned()));
-            } else if let Some(key) = shared.keys.iter().find(names_key) {
-                readers.push((file.clone(), key.clone()));
-            }
+            readers.extend(shared.input_of(text).map(|input| (file.clone(), input)));
         }
         readers
+    }
+
+    /// Finds the hosts of one of the [readers](Self::readers_of). In a playbook, those are the hosts of the reading plays.
+    pub fn of_reader(&self, file: &str, input: &str, shared: &SharedChanges) -> FileReach {
+        let mut reach = self.of_reading_plays(file, shared).unwrap_or_else(|| self.of_file(file));
+        if HOSTS_OF_PLAY.contains(&input) {
+            reach.unplaced.clear();
+            reach.hosts.retain(|_, scopes| {
+                scopes.retain(|scope| shared.plays.contains(&scope.play));
+                !scopes.is_empty()
+            });
+        }
+        reach
+    }
+
+    fn of_reading_plays(&self, playbook: &str, shared: &SharedChanges) -> Option<FileReach> {
+        let mut reach = FileReach::default();
+        let mut verdicts = HashMap::new();
+        for (host, plays) in self.runs_of(playbook)? {
+            for (scope, body) in plays {
+                let is_reader = *verdicts.entry((scope, host.is_some())).or_insert_with(|| {
+                    let mut text = String::new();
+                    for (path, leaf) in body.leaves() {
+                        // The path has keywords such as `with_inventory_hostnames`.
+                        let _ = writeln!(text, "{path}: {}", leaf.as_str().unwrap_or_default());
+                    }
+                    shared.input_of(&text).is_some()
+                });
+                if is_reader {
+                    match host {
+                        Some(host) => reach.hosts.entry(host).or_default().insert(scope),
+                        None => reach.unplaced.insert(scope),
+                    };
+                }
+            }
+        }
+        Some(reach)
     }
 
     /// Whether the tasks or the templates of a scope may read a variable.
@@ -94,4 +112,49 @@ impl<'p> Reach<'p> {
                 .collect()
         })
     }
+}
+
+impl SharedChanges {
+    /// Names something that differs, and that a template or a task may read.
+    fn input_of(&self, text: &str) -> Option<String> {
+        for group in &self.groups {
+            let name = format!("groups.{group}");
+            if has_word(text, &name)
+                || text.contains(&format!("groups['{group}']"))
+                || text.contains(&format!("groups[\"{group}\"]"))
+            {
+                return Some(name);
+            }
+        }
+        if !self.groups.is_empty() && may_read_any_group(text) {
+            return Some("groups".to_owned());
+        }
+
+        let mut lines: Vec<_> = text.lines().filter(|line| line.contains("hostvars")).collect();
+        if lines.iter().any(|line| makes_alias(line)) {
+            lines = vec![text];
+        }
+        for key in &self.keys {
+            if lines.iter().any(|line| has_word(line, key)) {
+                return Some(key.clone());
+            }
+        }
+
+        if self.plays.is_empty() {
+            return None;
+        }
+        HOSTS_OF_PLAY.into_iter().find(|name| has_word(text, name)).map(str::to_owned)
+    }
+}
+
+/// Whether a line has a statement such as `set peer = hostvars[name]`. After it, any line may read another host.
+fn makes_alias(line: &str) -> bool {
+    for rest in line.split("{%").skip(1) {
+        let statement = rest.split("%}").next().unwrap_or(rest);
+        let binds_name = has_word(statement, "set") || has_word(statement, "for");
+        if binds_name && statement.contains("hostvars") {
+            return true;
+        }
+    }
+    false
 }

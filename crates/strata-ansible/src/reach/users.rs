@@ -183,11 +183,13 @@ impl<'p> Reach<'p> {
     ) -> Vec<Way<'p>> {
         let mut ways = Vec::new();
         let mut is_named = false;
-        for Use { target, scope, conditions } in &play.effects.uses {
+        for used @ Use { target, scope, conditions } in &play.effects.uses {
             let (name, is_way) = match target {
                 Target::File { path, name } => (name, self.identity(path) == file),
+                // Many a role has a template called `hosts`, which is not the inventory.
+                Target::Source { name, .. } if is_layer => (name, self.is_source(used, file, play)),
                 Target::Source { name, .. } => {
-                    (name, !is_layer && self.may_be_source(name, file, role, play, *scope))
+                    (name, self.may_be_source(name, file, role, play, *scope))
                 }
                 Target::Role(name) => {
                     let fits_role =
@@ -197,11 +199,12 @@ impl<'p> Reach<'p> {
             };
             if is_way {
                 let is_computed = name.as_str().is_some_and(is_template);
+                let is_exact = is_layer && matches!(target, Target::Source { .. });
                 is_named |= !is_computed || matches!(target, Target::File { .. });
                 ways.push(Way {
                     scope: ScopeId { play: position, scope: *scope },
                     conditions,
-                    name: is_computed.then_some(name),
+                    name: (is_computed && !is_exact).then_some(name),
                     needs_name: matches!(target, Target::Source { .. })
                         && role.is_none()
                         && name.as_str().is_some_and(has_only_extension)
@@ -227,6 +230,38 @@ impl<'p> Reach<'p> {
             }
         }
         ways
+    }
+
+    /// Whether a task has a file as its `src`, or reads it with a lookup. A computed name does not count.
+    pub fn is_named_by_task(&self, file: &str) -> bool {
+        let mut plays = self.project.plays.all.iter();
+        plays.any(|play| play.effects.uses.iter().any(|used| self.is_source(used, file, play)))
+    }
+
+    fn is_source(&self, used: &Use, file: &str, play: &Play) -> bool {
+        let Target::Source { name, is_template } = &used.target else { return false };
+        let Some(name) = name.as_str() else { return false };
+        let project = self.project;
+        let is_file = |path: &String| project.layers.store.files.identity(path) == file;
+        let mut inventories = project.fleets.iter().map(|fleet| &fleet.inventory);
+        if has_word(name, "inventory_file") {
+            return inventories.any(|inventory| inventory.files.iter().any(is_file));
+        } else if file_name(name) != file_name(file) {
+            return false;
+        }
+        match name.split_once("}}/") {
+            Some((start, rest)) if has_word(start, "inventory_dir") => {
+                let mut directories = inventories.flat_map(|inventory| &inventory.directories);
+                directories.any(|directory| is_file(&path::join(directory, rest)))
+            }
+            Some((start, rest)) if has_word(start, "playbook_dir") => {
+                is_file(&path::join(path::parent(&play.file), rest))
+            }
+            _ => {
+                let folder = if *is_template { "templates" } else { "files" };
+                project.find_source(play, used.scope, folder, name).as_ref().is_some_and(is_file)
+            }
+        }
     }
 
     fn may_be_source(

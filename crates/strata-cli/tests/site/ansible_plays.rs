@@ -118,3 +118,110 @@ fn a_variable_needs_the_playbooks_whose_conditions_read_it() {
     let Some(site) = project(files) else { return };
     site.says(0, "echo 'x: 2' >group_vars/web.yml; strata diff --to-plan", "two.yml");
 }
+
+#[test]
+fn an_import_that_strata_cannot_read_is_no_all_clear() {
+    let Some(site) = project("put site.yml '- hosts: web' '  tasks: [debug: {}]'") else { return };
+    for name in ["acme.base.harden", "\"{{ stage }}.yml\"", "absent.yml"] {
+        let change = format!("git checkout -q .; echo '- import_playbook: {name}' >>site.yml");
+        site.says(1, &format!("{change}; strata diff"), "only a run can tell");
+    }
+    site.says(0, "strata lint", "cannot find the playbooks");
+    site.expect(0, "commit; echo '# A comment.' >>site.yml; strata diff");
+}
+
+#[test]
+fn vars_files_without_known_values_reach_the_hosts_of_their_play() {
+    let files = "put secrets.yml '$ANSIBLE_VAULT;1.1;AES256' 6162; put vars/empty.yml '{}'
+        put site.yml '- hosts: web' '  tasks: [debug: {}]'";
+    let Some(site) = project(files) else { return };
+    let diff_with = |name: &str| {
+        format!("git checkout -q .; echo '  vars_files: [\"{name}\"]' >>site.yml; strata diff")
+    };
+    for name in ["secrets.yml", "/etc/site.yml", "vars/{{ ansible_os_family }}.yml"] {
+        site.says(4, &diff_with(name), "web1");
+    }
+    site.expect(0, &diff_with("empty.yml"));
+}
+
+#[test]
+fn a_copied_inventory_reaches_the_hosts_that_get_it() {
+    for source in ["hosts", "{{ inventory_file }}", "{{ inventory_dir }}/hosts"] {
+        let files = format!(
+            "put site.yml '- hosts: db' '  tasks: [copy: {{src: \"{source}\", dest: /etc/a}}]'"
+        );
+        let Some(site) = project(&files) else { return };
+        site.says(4, "echo web2 >>hosts; strata diff", "db1");
+    }
+}
+
+#[test]
+fn a_template_with_the_name_of_the_inventory_is_another_file() {
+    let files = "put roles/a/templates/hosts '127.0.0.1 localhost'
+        put roles/a/tasks/main.yml '- template: src=hosts dest=/etc/hosts'
+        put site.yml '- hosts: db' '  roles: [a]'";
+    let Some(site) = project(files) else { return };
+    let text = site.expect(4, "echo web2 >>hosts; strata diff");
+    assert!(!text.contains("db1"), "{text}");
+}
+
+#[test]
+fn a_document_counts_if_a_task_installs_it() {
+    let files =
+        "put roles/a/templates/notice.txt one; put roles/a/README.md one; put license.txt one
+        put roles/a/tasks/main.yml '- template: src={{ name }}.txt dest=/etc/issue'
+        put site.yml '- hosts: db' '  roles: [a]' '  tasks: [copy: src=license.txt dest=/opt]'";
+    let Some(site) = project(files) else { return };
+    site.expect(0, "echo two >roles/a/README.md; strata diff");
+    site.says(4, "echo two >license.txt; strata diff", "db1");
+    site.says(4, "git checkout -q .; echo two >roles/a/templates/notice.txt; strata diff", "db1");
+}
+
+#[test]
+fn a_fact_reaches_the_hosts_that_read_it_from_another() {
+    let files = r#"put group_vars/db.yml 'port: 5432' 'other: 1'
+        put db.yml '- hosts: db' '  tasks:' '  - set_fact: {address: "db:{{ port }}"}' \
+            '  - set_fact: {url: "pg://{{ address }}"}'
+        put web.yml '- hosts: web' '  tasks: [debug: {var: hostvars.db1.url}]'"#;
+    let Some(site) = project(files) else { return };
+    site.says(4, "sed -i s/5432/5433/ group_vars/db.yml; strata diff", "web1");
+    site.says(4, "git checkout -q .; sed -i s/pg:/sql:/ db.yml; strata diff", "web1");
+    let text = site.expect(4, "git checkout -q .; sed -i s/1/2/ group_vars/db.yml; strata diff");
+    assert!(!text.contains("web1"), "{text}");
+}
+
+#[test]
+fn a_new_host_reaches_the_templates_that_list_the_hosts_of_its_play() {
+    let files = "put roles/a/templates/peers '{{ ansible_play_hosts | join }}'
+        put roles/a/tasks/main.yml '- template: src=peers dest=/etc/peers'
+        put site.yml '- hosts: db' '  roles: [a]' '- hosts: web' '  roles: [a]'";
+    let Some(site) = project(files) else { return };
+    let text = site.expect(4, "echo web2 >>hosts; strata diff");
+    assert!(text.contains("web1") && !text.contains("db1"), "{text}");
+}
+
+#[test]
+fn other_ways_to_read_the_other_hosts() {
+    let tasks = [
+        "{debug: {var: item}, with_inventory_hostnames: web}",
+        "debug: {msg: \"{% for name in hostvars %}{{ name }}{% endfor %}\"}",
+    ];
+    for task in tasks {
+        let Some(site) = project(&format!("put site.yml '- hosts: db' '  tasks: [{task}]'")) else {
+            return;
+        };
+        site.says(4, "echo web2 >>hosts; strata diff", "db1");
+    }
+
+    let files = r#"put group_vars/web.yml 'port: 80'
+        put templates/peers '{% for peer in groups.web | map("extract", hostvars) %}' '{{ peer.port }}' '{% endfor %}'
+        put site.yml '- hosts: db' '  tasks: [template: src=peers dest=/etc/peers]'"#;
+    let Some(site) = project(files) else { return };
+    site.says(4, "sed -i s/80/81/ group_vars/web.yml; strata diff", "db1");
+}
+
+#[test]
+fn a_playbook_that_stays_broken_is_no_all_clear() {
+    let Some(site) = project("put site.yml '- hosts: web' '  tasks: ['") else { return };
+    site.says(1, "sed -i s/web/db/ site.yml; strata diff", "not compared");
+}

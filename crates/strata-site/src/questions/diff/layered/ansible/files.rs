@@ -3,7 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::Path;
 
-use strata_ansible::{FileReach, FileRole, Reach, ScopeId, SharedChanges};
+use strata_ansible::{FileReach, FileRole, ScopeId, SharedChanges};
 use strata_files::path::PathExt as _;
 use strata_files::{Changes, DiffSide, OldAndNew};
 use strata_terraform::stacks::from_directory;
@@ -100,9 +100,7 @@ impl Account<'_, '_> {
         // A changed playbook reaches only the hosts of its changed plays.
         readers
             .retain(|(path, _)| !changes.changed.contains(path) || reach.runs_of(path).is_some());
-        let hosts_of = |(path, input): &(String, String)| {
-            reach_of_reading_plays(reach, path, input).unwrap_or_else(|| reach.of_file(path))
-        };
+        let hosts_of = |(path, input): &(String, String)| reach.of_reader(path, input, shared);
         let all_hosts = self.sides.new.form.project.hosts();
         for ((path, input), mut hosts) in readers.iter().zip(parallel::map_deep(&readers, hosts_of))
         {
@@ -194,10 +192,14 @@ fn examine(sides: &OldAndNew<Side<'_>>, path: &str, changes: &Changes) -> Change
     let data = sides.old.reach.data_in(path);
     file.is_harmless = data.is_some() && data == sides.new.reach.data_in(path)
         || file.role == FileRole::Settings && has_same_lines(sides, path);
-    if file.is_harmless || is_document(Path::new(path)) && !path.contains("/files/") {
+    let side = if sides.new.fleet.files.exists(path) { DiffSide::New } else { DiffSide::Old };
+    let is_only_prose = is_document(Path::new(path))
+        && !path.contains("/files/")
+        && !path.contains("/templates/")
+        && !sides[side].reach.is_named_by_task(path);
+    if file.is_harmless || is_only_prose {
         return file;
     }
-    let side = if sides.new.fleet.files.exists(path) { DiffSide::New } else { DiffSide::Old };
     for name in &names {
         file.reaches.push((side, sides[side].reach.of_file(name)));
         // A file that is no longer encrypted may have had any variable.
@@ -232,28 +234,6 @@ fn has_same_lines(sides: &OldAndNew<Side<'_>>, path: &str) -> bool {
     };
     let (Some(old), Some(new)) = (text_on(&sides.old), text_on(&sides.new)) else { return false };
     uncommented_lines(&old).eq(uncommented_lines(&new))
-}
-
-/// Finds the hosts of the plays that name a variable, or a group as in `groups.web`. Returns `None` for other files.
-fn reach_of_reading_plays(reach: &Reach<'_>, path: &str, input: &str) -> Option<FileReach> {
-    let words = match input.split_once('.') {
-        Some(words) => words.into(),
-        None if input == "groups" => [input; 2],
-        None => ["hostvars", input],
-    };
-    let reads_input = |text: &str| words.iter().all(|word| text.contains(word));
-    let mut found = FileReach::default();
-    for (host, plays) in reach.runs_of(path)? {
-        for (scope, body) in plays {
-            if body.leaves().any(|(_, leaf)| leaf.as_str().is_some_and(reads_input)) {
-                match host {
-                    Some(host) => found.hosts.entry(host).or_default().insert(scope),
-                    None => found.unplaced.insert(scope),
-                };
-            }
-        }
-    }
-    Some(found)
 }
 
 /// Finds the hosts for which a playbook runs something else now.

@@ -172,14 +172,14 @@ fn shared_changes<'f>(sides: &OldAndNew<Side<'f>>) -> BTreeMap<&'f str, SharedCh
                 .collect::<Vec<_>>(),
         )
     });
-    let mut by_inventory = BTreeMap::new();
+    let mut keys_by_inventory: BTreeMap<_, BTreeSet<String>> = BTreeMap::new();
     for (host, keys) in new.hosts().iter().zip(of_hosts) {
-        let shared = by_inventory.entry(host.inventory.as_str()).or_insert_with(|| {
-            let mut shared = SharedChanges::default();
-            shared.groups = old.changed_groups(new, &host.inventory);
-            shared
-        });
-        shared.keys.extend(keys.iter().flatten().map(Key::to_string));
+        let of_inventory = keys_by_inventory.entry(host.inventory.as_str()).or_default();
+        of_inventory.extend(keys.iter().flatten().map(Key::to_string));
+    }
+    let mut by_inventory = BTreeMap::new();
+    for (inventory, keys) in keys_by_inventory {
+        by_inventory.insert(inventory, old.shared_changes(new, inventory, keys));
     }
     by_inventory
 }

@@ -1,0 +1,103 @@
+//! [`SharedChanges`]: the differences that one host's templates and tasks can see of the other hosts.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use hashbrown::HashSet;
+use strata_value::{Key, Value};
+
+use crate::names::has_word;
+use crate::project::{Fleet, Project};
+
+/// The variables that list the hosts of the running play.
+pub(crate) const HOSTS_OF_PLAY: [&str; 4] =
+    ["ansible_play_hosts", "ansible_play_hosts_all", "ansible_play_batch", "play_hosts"];
+
+/// What differs for any host of an inventory, and so for a template that reads `hostvars` or `groups`.
+#[derive(Default)]
+#[non_exhaustive]
+pub struct SharedChanges {
+    /// The variables that differ, and the facts that tasks may now set differently.
+    pub(crate) keys: BTreeSet<String>,
+    /// The groups whose hosts differ.
+    pub(crate) groups: BTreeSet<String>,
+    /// The positions of the new plays whose hosts differ.
+    pub(crate) plays: BTreeSet<usize>,
+}
+
+impl Project {
+    /// Compares an inventory with that of the `new` state. `keys` are the variables that differ for any of its hosts.
+    pub fn shared_changes(
+        &self,
+        new: &Self,
+        inventory: &str,
+        keys: BTreeSet<String>,
+    ) -> SharedChanges {
+        let mut shared = SharedChanges { keys, ..SharedChanges::default() };
+        let old_groups = self.members_of_groups(inventory);
+        let new_groups = new.members_of_groups(inventory);
+        for group in old_groups.keys().chain(new_groups.keys()) {
+            if old_groups.get(group) != new_groups.get(group) {
+                shared.groups.insert((*group).to_owned());
+            }
+        }
+
+        let old_plays: HashSet<_> = self.members_of_plays(inventory).into_iter().collect();
+        for (position, play) in new.members_of_plays(inventory).iter().enumerate() {
+            if !old_plays.contains(play) {
+                shared.plays.insert(position);
+            }
+        }
+        self.add_changed_facts(new, &mut shared.keys);
+        shared
+    }
+
+    /// Adds the facts whose tasks differ in the `new` state, or name one of the `keys`.
+    fn add_changed_facts(&self, new: &Self, keys: &mut BTreeSet<String>) {
+        let old_facts = self.facts();
+        let new_facts = new.facts();
+        for (name, _) in old_facts.symmetric_difference(&new_facts) {
+            keys.insert(name.to_string());
+        }
+        // One fact may be made of another.
+        let mut pending: Vec<_> = keys.iter().cloned().collect();
+        while let Some(key) = pending.pop() {
+            for (name, task) in &new_facts {
+                let mut texts = task.leaves().filter_map(|(_, leaf)| leaf.as_str());
+                if texts.any(|text| has_word(text, &key)) && keys.insert(name.to_string()) {
+                    pending.push(name.to_string());
+                }
+            }
+        }
+    }
+
+    fn facts(&self) -> HashSet<&(Key, Value)> {
+        self.plays.all.iter().flat_map(|play| &play.effects.facts).collect()
+    }
+
+    /// For each group, the names of its hosts.
+    fn members_of_groups(&self, inventory: &str) -> BTreeMap<&str, Vec<&str>> {
+        let mut members = BTreeMap::new();
+        let Some(fleet) = self.fleet_named(inventory) else { return members };
+        for group in fleet.inventory.groups.iter().filter(|group| !group.hosts.is_empty()) {
+            let names = group.hosts.iter().map(|id| fleet.entry_of(*id).0);
+            members.insert(group.name.as_str(), names.collect());
+        }
+        members
+    }
+
+    /// For each play, its file, its pattern, and the names of its hosts.
+    fn members_of_plays(&self, inventory: &str) -> Vec<(&str, &Value, Vec<&str>)> {
+        let mut members = Vec::new();
+        let Some(fleet) = self.fleet_named(inventory) else { return members };
+        for (play, placement) in self.plays.all.iter().zip(&fleet.placements) {
+            let names = placement.hosts.iter().flatten().map(|id| fleet.entry_of(*id).0);
+            members.push((play.file.as_str(), &play.pattern, names.collect()));
+        }
+        members
+    }
+
+    /// A project's only inventory may have had any name.
+    fn fleet_named(&self, inventory: &str) -> Option<&Fleet> {
+        self.fleets.iter().find(|fleet| fleet.name == inventory || self.fleets.len() == 1)
+    }
+}
