@@ -10,7 +10,7 @@ const MAX_DEPTH: usize = 6;
 
 /// These have neither playbooks nor inventories of the site.
 const SKIPPED: &str = "ansible_collections collections defaults doc docs example examples files \
-    group_vars handlers host_vars library meta molecule node_modules roles tasks templates tests \
+    group_vars handlers host_vars library meta molecule node_modules roles templates tests \
     vars vendor venv";
 
 /// The usual names of a directory that has one inventory for each entry.

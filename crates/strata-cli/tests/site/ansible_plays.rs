@@ -225,3 +225,12 @@ fn a_playbook_that_stays_broken_is_no_all_clear() {
     let Some(site) = project("put site.yml '- hosts: web' '  tasks: ['") else { return };
     site.says(1, "sed -i s/web/db/ site.yml; strata diff", "not compared");
 }
+
+#[test]
+fn a_playbook_may_be_among_files_of_tasks() {
+    let files =
+        "put roles/a/tasks/main.yml '- debug: {}'; put playbooks/tasks/hosts.yml '- debug: {}'
+        put playbooks/tasks/install.yml '- hosts: db' '  roles: [a]'";
+    let Some(site) = project(files) else { return };
+    site.says(4, "echo '- ping: {}' >>roles/a/tasks/main.yml; strata diff", "1 of 2 hosts");
+}
