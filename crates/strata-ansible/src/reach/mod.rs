@@ -29,6 +29,7 @@ pub struct Reach<'p> {
     identities: Mutex<HashMap<&'p str, String>>,
     /// The text of each template, and of each file of tasks.
     texts: OnceLock<Vec<(String, String)>>,
+    strings_like_paths: OnceLock<HashMap<String, Vec<usize>>>,
 }
 
 /// The plays of a playbook, by the position of the host. `None` has those whose hosts only a run can tell.
@@ -37,7 +38,13 @@ type Runs = BTreeMap<Option<usize>, Vec<(ScopeId, Value)>>;
 impl<'p> Reach<'p> {
     /// `hosts` are the values of the hosts to look at.
     pub fn new(project: &'p Project, hosts: Vec<&'p Values>) -> Self {
-        Self { project, hosts, identities: Mutex::default(), texts: OnceLock::new() }
+        Self {
+            project,
+            hosts,
+            identities: Mutex::default(),
+            texts: OnceLock::new(),
+            strings_like_paths: OnceLock::new(),
+        }
     }
 
     /// Whether a file of variables is encrypted as a whole.

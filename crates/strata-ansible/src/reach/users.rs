@@ -305,7 +305,7 @@ impl<'p> Reach<'p> {
             .map_or(file, |inside| inside.trim_start_matches('/'))
     }
 
-    /// A plain word may be anything, so a value must have a dot or a slash to name a file.
+    /// Finds the hosts with a value that names a file.
     fn hosts_that_name(&self, file: &str, or_directory: bool) -> FileReach {
         let mut reach = FileReach::default();
         let role = self.role_around(file);
@@ -329,18 +329,29 @@ impl<'p> Reach<'p> {
                 && !text.contains('\n')
                 && is_name(text)
         };
-        let mut verdicts: HashMap<Value, bool> = HashMap::new();
-        for values in &self.hosts {
-            for variant in values.keys.iter().flat_map(|key| values.variants(*key)) {
-                let value = variant.answer.value;
-                let is_named = *verdicts.entry(value.clone()).or_insert_with(|| {
-                    value.leaves().any(|(_, leaf)| leaf.as_str().is_some_and(names_file))
-                });
-                if is_named {
-                    reach.hosts.entry(values.host).or_default();
-                }
+        for (text, hosts) in self.strings_like_paths() {
+            if names_file(text) {
+                reach.hosts.extend(hosts.iter().map(|host| (*host, BTreeSet::new())));
             }
         }
         reach
+    }
+
+    /// Lists the strings in all values that may name a file, each with its hosts.
+    ///
+    /// A plain word may be anything, so a string must have a dot or a slash.
+    fn strings_like_paths(&self) -> &HashMap<String, Vec<usize>> {
+        self.strings_like_paths.get_or_init(|| {
+            let mut strings: HashMap<String, Vec<usize>> = HashMap::new();
+            for values in &self.hosts {
+                for variant in values.keys.iter().flat_map(|key| values.variants(*key)) {
+                    let texts = variant.answer.value.leaves().filter_map(|(_, leaf)| leaf.as_str());
+                    for text in texts.filter(|text| text.contains(['.', '/'])) {
+                        strings.entry_ref(text).or_default().push(values.host);
+                    }
+                }
+            }
+            strings
+        })
     }
 }
