@@ -79,11 +79,19 @@ pub(crate) fn has_lookup(text: &str) -> bool {
     ["lookup", "query", "q("].iter().any(|word| text.contains(word))
 }
 
+fn is_of_word(c: char) -> bool {
+    c.is_alphanumeric() || c == '_'
+}
+
+/// Lists the words of a text, which may be names of variables.
+pub(crate) fn words(text: &str) -> impl Iterator<Item = &str> {
+    text.split(|c| !is_of_word(c)).filter(|word| !word.is_empty())
+}
+
 /// Whether a text has a name, and not only as a part of a longer one.
 pub(crate) fn has_word(text: &str, word: &str) -> bool {
-    let is_part = |c: char| c.is_alphanumeric() || c == '_';
     text.match_indices(word).any(|(at, _)| {
-        !text[..at].ends_with(is_part) && !text[at + word.len()..].starts_with(is_part)
+        !text[..at].ends_with(is_of_word) && !text[at + word.len()..].starts_with(is_of_word)
     })
 }
 

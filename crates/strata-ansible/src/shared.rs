@@ -2,10 +2,10 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use hashbrown::HashSet;
+use hashbrown::{HashMap, HashSet};
 use strata_value::{Key, Value};
 
-use crate::names::has_word;
+use crate::names::words;
 use crate::project::{Fleet, Project};
 
 /// The variables that list the hosts of the running play.
@@ -59,13 +59,19 @@ impl Project {
             keys.insert(name.to_string());
         }
         // One fact may be made of another.
+        let mut facts_by_word: HashMap<&str, Vec<Key>> = HashMap::new();
+        for (name, task) in new_facts {
+            for (_, leaf) in task.leaves() {
+                for word in words(leaf.as_str().unwrap_or_default()) {
+                    facts_by_word.entry(word).or_default().push(*name);
+                }
+            }
+        }
         let mut pending: Vec<_> = keys.iter().cloned().collect();
         while let Some(key) = pending.pop() {
-            for (name, task) in &new_facts {
-                let mut texts = task.leaves().filter_map(|(_, leaf)| leaf.as_str());
-                if texts.any(|text| has_word(text, &key)) && keys.insert(name.to_string()) {
-                    pending.push(name.to_string());
-                }
+            for name in facts_by_word.remove(key.as_str()).unwrap_or_default() {
+                keys.insert(name.to_string());
+                pending.push(name.to_string());
             }
         }
     }

@@ -63,7 +63,7 @@ pub(crate) struct Effects {
     pub has_tasks: bool,
     /// The names from `set_fact`, `register` and the like, also in earlier plays of a playbook.
     pub set_names: HashSet<Key>,
-    /// The names from its own `set_fact`, each with its task.
+    /// The names from its own `set_fact` and `register`, each with its task.
     pub facts: Vec<(Key, Value)>,
     /// The names in the `vars` of tasks, and those of loops.
     pub local_names: HashSet<Key>,

@@ -140,7 +140,11 @@ impl PlayReader<'_, '_> {
                 }
                 "include_vars" => self.include_variables(&named("file"), &arguments, &position),
                 "set_fact" => self.set_facts(&arguments, task),
-                "register" => self.effects.set_names.extend(entry.value.as_str().map(Key::new)),
+                "register" => {
+                    if let Some(name) = entry.value.as_str() {
+                        self.add_fact(Key::new(name), task);
+                    }
+                }
                 "group_by" => self.add_groups(argument("key")),
                 "add_host" => self.add_groups(
                     ["groups", "group", "groupname"]
@@ -250,14 +254,18 @@ impl PlayReader<'_, '_> {
             match entry.key.as_str() {
                 Some("cacheable") => {}
                 Some(name) if !is_template(name) && name != FREE_FORM => {
-                    self.effects.set_names.insert(entry.key);
-                    self.effects.facts.push((entry.key, task.clone()));
+                    self.add_fact(entry.key, task);
                 }
                 _ => {
                     self.effects.unseen_source.get_or_insert_with(|| "`set_fact`".to_owned());
                 }
             }
         }
+    }
+
+    fn add_fact(&mut self, name: Key, task: &Value) {
+        self.effects.set_names.insert(name);
+        self.effects.facts.push((name, task.clone()));
     }
 
     fn add_groups(&mut self, names: Option<&Value>) {

@@ -234,3 +234,13 @@ fn a_playbook_may_be_among_files_of_tasks() {
     let Some(site) = project(files) else { return };
     site.says(4, "echo '- ping: {}' >>roles/a/tasks/main.yml; strata diff", "1 of 2 hosts");
 }
+
+#[test]
+fn a_registered_result_reaches_the_hosts_that_read_it_from_another() {
+    let files = r#"put group_vars/db.yml 'hours: 24'
+        put db.yml '- hosts: db' '  tasks: [{command: "new-token {{ hours }}", register: token}]'
+        put web.yml '- hosts: web' '  tasks: [debug: {var: hostvars.db1.token.stdout}]'"#;
+    let Some(site) = project(files) else { return };
+    site.says(4, "sed -i s/24/48/ group_vars/db.yml; strata diff", "web1");
+    site.says(4, "git checkout -q .; sed -i s/new-/old-/ db.yml; strata diff", "web1");
+}
