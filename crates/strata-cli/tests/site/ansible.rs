@@ -237,3 +237,10 @@ fn no_output_has_the_text_of_vault() {
     assert!(text.contains("database_password") && text.contains("5 hosts"), "{text}");
     assert!(!text.contains(CIPHERTEXT), "{text}");
 }
+
+#[test]
+fn fetch_says_that_it_has_nothing_to_do() {
+    let Some(site) = ansible(&[], "") else { return };
+    site.says(2, "strata fetch modules", "Strata fetches nothing for the Ansible inventory");
+    site.expect(0, "strata fetch modules --if-any");
+}

@@ -87,10 +87,11 @@ pub(crate) fn run(
     // If this fails, a signal may leave a harmless temporary file in the cache.
     let _ = interrupt::finish_files();
     let context = Context { args, site, cache, global, report };
-    let own_stacks = context.own_stacks();
+    let own_kind = context.site_without_facts().map(|site| site.about());
+    let has_own_stacks = own_kind.is_some_and(|kind| kind.has_plans);
     let if_any = args.modules.if_any && args.part != Some(Part::Hosts);
     // Without a site file, the HCL in a directory may be for any program.
-    let may_be_project = own_stacks.is_none() && (site.project().is_some() || !if_any);
+    let may_be_project = !has_own_stacks && (site.project().is_some() || !if_any);
     if let Some(root_module) = project::root_module(site).filter(|_| may_be_project) {
         let status = project::fetch(&context, &root_module)?;
         if if_any {
@@ -102,8 +103,15 @@ pub(crate) fn run(
         let error = Diagnostic::error("usage", "`--update` is only for a layered project");
         return Err(Diagnostics::from(error.hint("change the versions in the Puppetfile")).into());
     }
-    if own_stacks.is_some() || if_any && !context.may_have_puppet_modules() {
-        return context.fetch_for_stacks(!if_any).map(|status| status.unwrap_or(Status::Success));
+    if has_own_stacks || (if_any || own_kind.is_some()) && !context.may_have_puppet_modules() {
+        return match (context.fetch_for_stacks(!if_any)?, own_kind) {
+            (None, Some(kind)) if !if_any => {
+                let message = format!("Strata fetches nothing for {}", kind.title);
+                let hint = "in a script, use `fetch modules --if-any`";
+                Err(Diagnostics::from(Diagnostic::error("usage", message).hint(hint)).into())
+            }
+            (status, _) => Ok(status.unwrap_or(Status::Success)),
+        };
     }
     let mut endings = Vec::new();
     // The modules come first, because their code says which facts to ask for.
@@ -142,11 +150,12 @@ pub(crate) fn run(
 }
 
 impl Context<'_> {
-    /// Opens the site if it is a Terraform repository.
-    fn own_stacks(&self) -> Option<Workspace> {
+    /// Opens the site if its own files define its hosts, as with Terraform and Ansible.
+    fn site_without_facts(&self) -> Option<Workspace> {
         let mut options = Options::default();
         options.tree = self.args.tree.plain();
-        Workspace::with_settings(self.site.clone(), options).ok().filter(|it| it.about().has_plans)
+        let site = Workspace::with_settings(self.site.clone(), options).ok()?;
+        if site.about().has_facts { None } else { Some(site) }
     }
 
     fn may_have_puppet_modules(&self) -> bool {
