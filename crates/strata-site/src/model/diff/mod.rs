@@ -213,7 +213,11 @@ impl Diff {
             let noun = self.noun();
             let message =
                 format!("no {noun} reads {count} changed {files}: {}", listed(&self.unread));
-            let hint = "check the file names against the hierarchy or the code, and that the facts cover all hosts";
+            let hint = if self.about.has_facts {
+                "check the file names against the hierarchy or the code, and that the facts cover all hosts"
+            } else {
+                "check the file names; if Strata has missed a file that uses them, list that in `strata.toml`"
+            };
             notes.push(Diagnostic::info("diff-unread", message).hint(hint));
         }
         if self.doubts_not_read {
