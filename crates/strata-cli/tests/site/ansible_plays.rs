@@ -244,3 +244,13 @@ fn a_registered_result_reaches_the_hosts_that_read_it_from_another() {
     site.says(4, "sed -i s/24/48/ group_vars/db.yml; strata diff", "web1");
     site.says(4, "git checkout -q .; sed -i s/new-/old-/ db.yml; strata diff", "web1");
 }
+
+#[test]
+fn hosts_with_an_unknown_value_are_not_called_alike() {
+    let files = r#"echo web2 >>hosts
+        put group_vars/web.yml 'port: 80' 'address: "{{ ansible_default_ipv4.address }}"'"#;
+    let Some(site) = project(files) else { return };
+    site.says(0, "strata lookup --all --hosts --node 'web*'", "1 is unknown");
+    let text = site.expect(4, "strata diff --between web1 web2");
+    assert!(text.contains("? address") && !text.contains("port"), "{text}");
+}

@@ -88,7 +88,7 @@ pub struct TableCell {
     pub has_unknown_part: bool,
     /// Where the value is written, for any of the hosts.
     pub locations: BTreeSet<Location>,
-    /// For samples, the unknown variables that may give a host another result.
+    /// The unknown variables that may give a host another result, such as the facts of a sample.
     pub depends_on: BTreeSet<String>,
 }
 

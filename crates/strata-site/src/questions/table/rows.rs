@@ -76,6 +76,12 @@ pub(super) fn of_key(
     };
     let values: Values<'_> = groups.iter().map(|group| group.state.value()).collect();
     walk.compare(path, &values);
+    // A value that Strata cannot evaluate looks alike for all hosts. Samples have so many doubts that no row would tell.
+    let is_unknown = groups.iter().any(|group| !group.depends_on.is_empty());
+    if walk.found.rows.is_empty() && is_unknown && !builder.fleet.about().has_samples {
+        walk.found = KeyRows::default();
+        walk.add_row(path, &values);
+    }
     walk.found
 }
 

@@ -2,7 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use strata_ansible::{Answer, KeyChange, Project, ScopeId, SharedChanges, Values};
+use strata_ansible::{Answer, Flaw, KeyChange, Project, ScopeId, SharedChanges, Values};
 use strata_files::{DiffSide, OldAndNew};
 use strata_value::{Key, Marks, Value};
 
@@ -60,6 +60,21 @@ impl HostComparison<'_> {
             ));
         }
         found
+    }
+
+    /// Adds a doubt for each unknown value that two different hosts have written alike. Each host has its own facts.
+    pub(super) fn add_unknown_values(&self, found: &mut HostChanges) {
+        let Some(values) = self.forms.new.values_of(self.hosts.new) else { return };
+        for &key in values.keys.iter().filter(|key| !found.keys.contains(key)) {
+            let variants = values.variants(key);
+            let Some(flaw) = variants.iter().find_map(|variant| unknown_part(&variant.answer))
+            else {
+                continue;
+            };
+            let name = key.to_string();
+            let location = self.fleets.new.place(flaw.origin);
+            found.changes.push(Change::doubtful(&name, &name, "it is unknown", location));
+        }
     }
 
     /// Returns the edit of a host that only one side has, or that fails on some side.
@@ -147,6 +162,12 @@ impl HostComparison<'_> {
             None => State::Value(answer.value.clone()),
         }
     }
+}
+
+/// Finds a flaw other than a value of Vault, whose text tells whether it is the same.
+fn unknown_part(answer: &Answer) -> Option<&Flaw> {
+    let is_secret = |flaw: &Flaw| flaw.path.get(&answer.value).is_some_and(Value::contains_marks);
+    answer.flaws.iter().find(|flaw| !is_secret(flaw))
 }
 
 fn uses_of<'p>(project: &'p Project, values: &Values) -> Uses<'p> {

@@ -129,7 +129,9 @@ pub(super) fn diff_hosts(
     let fleets = OldAndNew { old: fleet, new: fleet };
     let comparison =
         HostComparison { fleets, forms: OldAndNew { old: form, new: form }, hosts, paths };
-    let mut of_hosts = vec![comparison.compare(&SharedChanges::default())];
+    let mut found = comparison.compare(&SharedChanges::default());
+    comparison.add_unknown_values(&mut found);
+    let mut of_hosts = vec![found];
     keep_wanted(&mut of_hosts, is_wanted);
     let changes = tally_of(of_hosts).into_sorted().into_iter().map(|tallied| tallied.change);
     Some(Diff { about: ABOUT, ..Diff::of_changes(changes.collect()) })
