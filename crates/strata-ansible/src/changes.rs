@@ -3,7 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use hashbrown::HashMap;
-use strata_value::{Key, Value};
+use strata_value::{Key, Kind, Value};
 
 use crate::jinja::Mentions;
 use crate::plays::ScopeId;
@@ -135,10 +135,24 @@ impl Project {
     }
 }
 
-fn are_alike(old: Option<&Answer>, new: Option<&Answer>) -> bool {
+pub(crate) fn are_alike(old: Option<&Answer>, new: Option<&Answer>) -> bool {
     match (old, new) {
-        (Some(old), Some(new)) => old.is_like(new),
+        (Some(old), Some(new)) => old.is_like(new) && has_same_order(&old.value, &new.value),
         _ => old.is_none() && new.is_none(),
+    }
+}
+
+/// Whether two equal values have the keys of their maps in the same order. Loops and templates keep that order.
+fn has_same_order(old: &Value, new: &Value) -> bool {
+    match (old.kind(), new.kind()) {
+        (Kind::Map(old), Kind::Map(new)) => old
+            .iter()
+            .zip(new)
+            .all(|(old, new)| old.key == new.key && has_same_order(&old.value, &new.value)),
+        (Kind::List(old), Kind::List(new)) => {
+            old.iter().zip(new.iter()).all(|(old, new)| has_same_order(old, new))
+        }
+        _ => true,
     }
 }
 

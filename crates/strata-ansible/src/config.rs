@@ -30,6 +30,8 @@ pub(crate) struct Config {
     pub collections_path: Vec<String>,
     /// The directories of plug-ins for filters, tests, lookups and variables.
     pub plugins_path: Vec<String>,
+    /// The directories of modules, and of the other plug-ins that tasks use.
+    pub modules_path: Vec<String>,
     /// `hash_behaviour = merge`
     pub merges_maps: bool,
     /// `private_role_vars`. Without it, only the roles of `include_role` are private.
@@ -63,6 +65,7 @@ impl Config {
         let settings = Settings::parse(&source)?;
         let paths = |key, separator| settings.paths(key, separator, directory);
         let plugins = ["filter_plugins", "test_plugins", "lookup_plugins", "vars_plugins"];
+        let modules = ["library", "module_utils", "action_plugins", "connection_plugins"];
         let is_private = settings.text("private_role_vars").to_lowercase();
         Ok(Self {
             path: Some(path),
@@ -72,6 +75,7 @@ impl Config {
             collections_path: [paths("collections_path", ':'), paths("collections_paths", ':')]
                 .concat(),
             plugins_path: plugins.map(|key| paths(key, ':')).concat(),
+            modules_path: modules.map(|key| paths(key, ':')).concat(),
             merges_maps: settings.text("hash_behaviour") == "merge",
             has_private_role_variables: (!is_private.is_empty())
                 .then(|| ["y", "yes", "on", "1", "true", "t"].contains(&&*is_private)),

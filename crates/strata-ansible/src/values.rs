@@ -13,6 +13,7 @@ use strata_diagnostics::Diagnostics;
 use strata_files::path;
 use strata_value::{Key, Origin, Path, Value};
 
+use crate::changes::are_alike;
 use crate::jinja::{Binding, Evaluator, Failure, Variables as _, is_template};
 use crate::layers::Level;
 use crate::plays::ScopeId;
@@ -194,7 +195,7 @@ impl Values {
             return false;
         };
         own.iter().map(|(frame, _)| frame).eq(others.iter().map(|(frame, _)| frame))
-            && own.iter().chain(others).all(|(_, answer)| answer.is_like(&own[0].1))
+            && own.iter().chain(others).all(|(_, answer)| are_alike(Some(answer), Some(&own[0].1)))
     }
 
     fn add_frame(&mut self, frame: Frame, stack: &Stack<'_>, names: &[Key]) -> usize {

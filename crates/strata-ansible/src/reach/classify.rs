@@ -1,7 +1,7 @@
 //! Says what a changed file is to Ansible, whichever hosts it reaches.
 
 use super::Reach;
-use crate::discover::{file_name, is_yaml};
+use crate::discover::{file_name, is_inside, is_yaml};
 use crate::layers::owner_of;
 
 /// What a file is to Ansible.
@@ -39,17 +39,12 @@ impl<'p> Reach<'p> {
             self.hosts.iter().flat_map(|values| &values.levels).map(|level| &level.layer);
         let is_playbook = is_among(&mut project.plays.by_playbook.keys());
         let is_broken_playbook = is_playbook && is_among(&mut project.plays.errors.keys());
-        let is_of_plugin =
-            |part: &str| part.ends_with("_plugins") || part == "library" || part == "plugins";
-        let is_shared_plugin = file.split('/').any(is_of_plugin)
-            && self.is_at_home(file)
-            && self.role_around(file).is_none_or(|role| !self.is_used(role));
 
         if is_among(&mut project.fleets.iter().flat_map(|fleet| &fleet.inventory.unread))
             || is_among(&mut project.config.path.iter())
         {
             FileRole::Settings
-        } else if is_broken_playbook || is_shared_plugin {
+        } else if is_broken_playbook || self.is_shared_plugin(file) {
             FileRole::Unfollowed
         } else if is_among(&mut project.fleets.iter().flat_map(|fleet| &fleet.inventory.files))
             || is_playbook
@@ -81,6 +76,18 @@ impl<'p> Reach<'p> {
         } else {
             FileRole::Other
         }
+    }
+
+    /// Whether a file is code that any task may use. The plug-ins of a role in use reach the hosts of that role.
+    fn is_shared_plugin(&self, file: &str) -> bool {
+        let config = &self.project.config;
+        let mut directories = config.plugins_path.iter().chain(&config.modules_path);
+        let is_usual = |part: &str| {
+            part.ends_with("_plugins") || ["library", "module_utils", "plugins"].contains(&part)
+        };
+        let is_plugin = file.split('/').any(is_usual) && self.is_at_home(file)
+            || directories.any(|directory| is_inside(file, &self.identity(directory)));
+        is_plugin && self.role_around(file).is_none_or(|role| !self.is_used(role))
     }
 
     /// Classifies a file in `group_vars` or `host_vars` that none of the hosts loads.

@@ -254,3 +254,21 @@ fn hosts_with_an_unknown_value_are_not_called_alike() {
     let text = site.expect(4, "strata diff --between web1 web2");
     assert!(text.contains("? address") && !text.contains("port"), "{text}");
 }
+
+#[test]
+fn the_order_of_a_map_counts_and_that_of_variables_does_not() {
+    let files = "put group_vars/db.yml 'rules: [{allow: 1, deny: 2}]' 'port: 80'";
+    let Some(site) = project(files) else { return };
+    site.expect(0, "sort -o group_vars/db.yml group_vars/db.yml; strata diff");
+    let swap = "sed -i 's/allow: 1, deny: 2/deny: 2, allow: 1/' group_vars/db.yml";
+    site.says(4, &format!("{swap}; strata diff"), "its keys are in another order");
+}
+
+#[test]
+fn the_code_of_modules_is_not_compared() {
+    for file in ["module_utils/net.py", "code/net.py"] {
+        let files = format!("echo 'library = code' >>ansible.cfg; put {file} 'a = 1'");
+        let Some(site) = project(&files) else { return };
+        site.says(1, &format!("echo 'b = 1' >>{file}; strata diff"), "not compared");
+    }
+}

@@ -139,10 +139,14 @@ impl HostComparison<'_> {
         let mut edits = Edit::between_at(&name, self.paths, &old, &new);
         if let (Some(before), Some(after)) = (&change.old, &change.new) {
             edits.extend(edits_of_secrets(&name, before, after));
-            // A value may be written as before, and now be unknown, or no longer.
             if edits.is_empty() && old == new {
                 let location = self.fleets.new.place(after.definition);
-                return vec![Change::doubtful(&name, &name, "one side is unknown", location)];
+                let reason = if before.is_like(after) {
+                    "its keys are in another order"
+                } else {
+                    "one side is unknown"
+                };
+                return vec![Change::doubtful(&name, &name, reason, location)];
             }
         }
         let mut changes =
