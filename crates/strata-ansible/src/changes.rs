@@ -8,7 +8,7 @@ use strata_value::{Key, Kind, Value};
 use crate::jinja::Mentions;
 use crate::plays::ScopeId;
 use crate::project::Project;
-use crate::shared::{HOSTS_OF_PLAY, SharedChanges};
+use crate::shared::{SharedChanges, may_be_named};
 use crate::values::{Answer, Values};
 
 /// One way in which a variable differs for a host.
@@ -165,28 +165,15 @@ fn changed_input(
     if let Some(name) = mentions.variables.intersection(changed).next() {
         return Some(name.clone());
     }
-    if let Some(group) = mentions.groups.intersection(&shared.groups).next() {
-        return Some(format!("groups.{group}"));
+    if let Some(name) = shared.input_of(mentions) {
+        return Some(name);
     }
-    let reads = |name: &str| mentions.variables.contains(name);
-    if !shared.groups.is_empty() && reads("groups")
-        || !shared.plays.is_empty() && HOSTS_OF_PLAY.into_iter().any(reads)
-    {
-        return Some("groups".to_owned());
-    }
-    // A word such as `port_` may be the start of a computed name.
-    let is_named = |key: &&String| {
-        mentions
-            .words
-            .iter()
-            .any(|word| word == *key || word.ends_with('_') && key.starts_with(word))
-    };
-    if reads("hostvars") {
-        return shared.keys.iter().find(is_named).cloned();
-    }
-    // A template in a file, or a name from a variable, may be any.
+    let named = changed.iter().find(|key| may_be_named(key, mentions));
     if mentions.reads_by_name {
-        changed.iter().find(is_named).or(changed.first()).cloned()
+        // A template in a file, or a name from a variable, may be any.
+        named.or(changed.first()).cloned()
+    } else if mentions.variables.contains("hostvars") {
+        named.cloned()
     } else {
         None
     }

@@ -94,17 +94,3 @@ pub(crate) fn has_word(text: &str, word: &str) -> bool {
         !text[..at].ends_with(is_of_word) && !text[at + word.len()..].starts_with(is_of_word)
     })
 }
-
-/// Whether a template takes a group by a computed name, as in `groups[name]`, or goes through all groups or hosts.
-pub(crate) fn may_read_any_group(text: &str) -> bool {
-    if text.contains("inventory_hostnames") || text.contains(" in hostvars ") {
-        return true;
-    }
-    text.match_indices("groups").any(|(at, word)| {
-        let (before, after) = (&text[..at], &text[at + word.len()..]);
-        let is_whole_word = !before.ends_with(|c: char| c.is_alphanumeric() || "_.".contains(c));
-        let is_computed =
-            after.strip_prefix('[').is_some_and(|rest| !rest.starts_with(['\'', '"']));
-        is_whole_word && (is_computed || after.starts_with(".get(") || after.starts_with(".items("))
-    })
-}

@@ -5,6 +5,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use hashbrown::{HashMap, HashSet};
 use strata_value::{Key, Value};
 
+use crate::jinja::{Mentions, PeerUse};
 use crate::names::words;
 use crate::project::{Fleet, Project};
 
@@ -24,6 +25,36 @@ pub struct SharedChanges {
     pub(crate) plays: BTreeSet<usize>,
 }
 
+impl SharedChanges {
+    /// Names something that differs, and that a template may read.
+    pub(crate) fn input_of(&self, mentions: &Mentions) -> Option<String> {
+        if let Some(group) = mentions.groups.intersection(&self.groups).next() {
+            return Some(format!("groups.{group}"));
+        }
+        let reads_any_group = mentions.variables.contains("groups")
+            || mentions.words.iter().any(|word| word.ends_with("inventory_hostnames"));
+        if reads_any_group && !self.groups.is_empty() {
+            return Some("groups".to_owned());
+        }
+
+        let named = || self.keys.iter().find(|key| may_be_named(key, mentions));
+        let key = match mentions.of_peers {
+            PeerUse::Nothing => None,
+            PeerUse::Named => named(),
+            PeerUse::All => named().or(self.keys.first()),
+        };
+        if key.is_some() || self.plays.is_empty() {
+            return key.cloned();
+        }
+        HOSTS_OF_PLAY.into_iter().find(|name| mentions.variables.contains(*name)).map(str::to_owned)
+    }
+}
+
+/// Whether a template may take a variable from `hostvars` or `vars`. A word such as `port_` may start a computed name.
+pub(crate) fn may_be_named(key: &str, mentions: &Mentions) -> bool {
+    mentions.words.iter().any(|word| word == key || word.ends_with('_') && key.starts_with(word))
+}
+
 impl Project {
     /// Compares an inventory with that of the `new` state. `keys` are the variables that differ for any of its hosts.
     pub fn shared_changes(
@@ -38,6 +69,7 @@ impl Project {
         for group in old_groups.keys().chain(new_groups.keys()) {
             if old_groups.get(group) != new_groups.get(group) {
                 shared.groups.insert((*group).to_owned());
+                shared.keys.insert("group_names".to_owned());
             }
         }
 

@@ -91,11 +91,49 @@ pub(crate) struct Mentions {
     /// The variables that it does not set itself. For `groups.web` and `groups['web']`, see `groups`.
     pub variables: BTreeSet<String>,
     /// The groups that it names after `groups`. With any other use, `groups` is among the variables.
+    /// Going through `hostvars` counts as naming `all`.
     pub groups: BTreeSet<String>,
     /// Its attributes and its string constants. They may be names in `hostvars` or `vars`, the starts of those, or files.
     pub words: BTreeSet<String>,
     /// Whether it has `vars`, or a lookup of variables or of a template, and so may read other variables.
     pub reads_by_name: bool,
+    /// What it takes from the `hostvars` of other hosts.
+    pub of_peers: PeerUse,
+}
+
+#[derive(Clone, Copy, Default, PartialEq, Eq, PartialOrd, Ord)]
+pub(crate) enum PeerUse {
+    #[default]
+    Nothing,
+    /// The variables among its words.
+    Named,
+    /// Its result has all their variables, as that of `hostvars[peer]` does.
+    All,
+}
+
+impl Mentions {
+    pub(crate) fn add(&mut self, other: &Self) {
+        self.variables.extend(other.variables.iter().cloned());
+        self.groups.extend(other.groups.iter().cloned());
+        self.words.extend(other.words.iter().cloned());
+        self.reads_by_name |= other.reads_by_name;
+        self.of_peers = self.of_peers.max(other.of_peers);
+    }
+
+    /// Adds a variable that is used as a whole.
+    fn add_variable(&mut self, name: &str) {
+        self.variables.insert(name.to_owned());
+        self.reads_by_name |= name == "vars";
+        if name == "hostvars" {
+            self.add_peer_use(PeerUse::Named);
+            self.groups.insert("all".to_owned());
+        }
+    }
+
+    fn add_peer_use(&mut self, used: PeerUse) {
+        self.variables.insert("hostvars".to_owned());
+        self.of_peers = self.of_peers.max(used);
+    }
 }
 
 /// Parses each text once, for all threads.
@@ -125,7 +163,7 @@ impl Templates {
         }
     }
 
-    /// For a text that does not parse, each word counts as a variable.
+    /// For a text that does not parse, each name counts as a variable.
     pub(crate) fn mentions(&self, text: &str) -> Arc<Mentions> {
         Arc::clone(&self.parsed(text, Escapes::OnlyInBlocks).mentions)
     }

@@ -27,8 +27,7 @@ pub struct Reach<'p> {
     /// The values of the hosts in question.
     hosts: Vec<&'p Values>,
     identities: Mutex<HashMap<&'p str, String>>,
-    /// The text of each template, and of each file of tasks.
-    texts: OnceLock<Vec<(String, String)>>,
+    texts: OnceLock<Vec<readers::SourceText>>,
     strings_like_paths: OnceLock<HashMap<String, Vec<usize>>>,
 }
 

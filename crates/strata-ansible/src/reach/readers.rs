@@ -1,16 +1,33 @@
-//! Finds the templates and the tasks that may read a variable or a group. It searches their text, and parses none.
+//! Finds the templates and the tasks that may read a variable or a group.
 
 use std::collections::BTreeSet;
-use std::fmt::Write as _;
 
 use hashbrown::HashMap;
 use strata_files::path;
+use strata_value::Value;
 
 use super::{FileReach, Reach};
 use crate::discover::{files_below, is_inside, is_yaml, text_of};
-use crate::names::{has_word, may_read_any_group};
+use crate::jinja::{Mentions, Templates, is_template};
+use crate::names::has_word;
 use crate::plays::{Play, ScopeId, Target, Use};
 use crate::shared::{HOSTS_OF_PLAY, SharedChanges};
+use crate::store::Content;
+
+/// A text without any of these reads nothing of other hosts, and needs no parsing.
+const SIGNS_OF_PEERS: [&str; 5] =
+    ["groups", "hostvars", "inventory_hostnames", "play_batch", "play_hosts"];
+
+/// The keywords and arguments that take Jinja without braces.
+const EXPRESSIONS: [&str; 6] = ["changed_when", "failed_when", "that", "until", "var", "when"];
+
+/// A template, or a file of YAML that a play reads.
+pub(super) struct SourceText {
+    pub file: String,
+    pub text: String,
+    /// `None` for a template.
+    data: Option<Value>,
+}
 
 impl<'p> Reach<'p> {
     /// Lists the templates and the tasks that may read something which differs for other hosts, each with its name.
@@ -19,10 +36,23 @@ impl<'p> Reach<'p> {
         if shared.groups.is_empty() && shared.keys.is_empty() && shared.plays.is_empty() {
             return readers;
         }
-        for (file, text) in self.texts() {
-            readers.extend(shared.input_of(text).map(|input| (file.clone(), input)));
+        for SourceText { file, text, data } in self.texts() {
+            if !SIGNS_OF_PEERS.iter().any(|sign| text.contains(sign)) {
+                continue;
+            }
+            let input = match data {
+                Some(data) => shared.input_of(&self.mentions_in(data)),
+                None => shared.input_of(&self.project.layers.templates.mentions(text)),
+            };
+            readers.extend(input.map(|input| (file.clone(), input)));
         }
         readers
+    }
+
+    fn mentions_in(&self, data: &Value) -> Mentions {
+        let mut mentions = Mentions::default();
+        add_mentions(data, false, &self.project.layers.templates, &mut mentions);
+        mentions
     }
 
     /// Finds the hosts of one of the [readers](Self::readers_of). In a playbook, those are the hosts of the reading plays.
@@ -43,14 +73,9 @@ impl<'p> Reach<'p> {
         let mut verdicts = HashMap::new();
         for (host, plays) in self.runs_of(playbook)? {
             for (scope, body) in plays {
-                let is_reader = *verdicts.entry((scope, host.is_some())).or_insert_with(|| {
-                    let mut text = String::new();
-                    for (path, leaf) in body.leaves() {
-                        // The path has keywords such as `with_inventory_hostnames`.
-                        let _ = writeln!(text, "{path}: {}", leaf.as_str().unwrap_or_default());
-                    }
-                    shared.input_of(&text).is_some()
-                });
+                let is_reader = *verdicts
+                    .entry((scope, host.is_some()))
+                    .or_insert_with(|| shared.input_of(&self.mentions_in(&body)).is_some());
                 if is_reader {
                     match host {
                         Some(host) => reach.hosts.entry(host).or_default().insert(scope),
@@ -77,7 +102,7 @@ impl<'p> Reach<'p> {
         let playbooks = [self.identity(&play.file), self.identity(&play.playbook)];
         key.starts_with("ansible_")
             || id.scope == 0 && play.effects.unseen_source.is_some()
-            || self.texts().iter().any(|(file, text)| {
+            || self.texts().iter().any(|SourceText { file, text, .. }| {
                 has_word(text, key) && (is_own(file) || playbooks.contains(file))
             })
     }
@@ -87,74 +112,64 @@ impl<'p> Reach<'p> {
         self.identity(&play.file) == file || play.effects.uses.iter().any(is_included)
     }
 
-    pub(super) fn texts(&self) -> &[(String, String)] {
+    pub(super) fn texts(&self) -> &[SourceText] {
         self.texts.get_or_init(|| {
             let project = self.project;
             let store = &project.layers.store;
             let mut tops = BTreeSet::new();
+            let mut data_files = project.plays.files.clone();
             for play in &project.plays.all {
                 tops.insert(path::parent(&play.file));
-                tops.extend(
-                    play.scopes
-                        .iter()
-                        .filter_map(|scope| scope.directories.first())
-                        .map(String::as_str),
-                );
+                for scope in &play.scopes {
+                    tops.extend(scope.directories.first().map(String::as_str));
+                }
+                for used in &play.effects.uses {
+                    if let Target::File { path, .. } = &used.target {
+                        data_files.insert(path.clone());
+                    }
+                }
             }
-            let mut files = project.plays.files.clone();
+            let mut files = data_files.clone();
             files.extend(project.named_templates());
             for top in tops {
                 files.extend(files_below(store, &path::join(top, "templates"), &|_| true));
             }
-            files
-                .iter()
-                .filter_map(|file| Some((store.files.identity(file), text_of(store, file)?)))
-                .collect()
+
+            let mut texts = Vec::new();
+            for file in &files {
+                let Some(text) = text_of(store, file) else { continue };
+                let mut data = None;
+                if data_files.contains(file)
+                    && let Some(document) = store.document(file)
+                    && let Content::Plain(value) = &document.content
+                {
+                    data = Some(value.clone());
+                }
+                texts.push(SourceText { file: store.files.identity(file), text, data });
+            }
+            texts
         })
     }
 }
 
-impl SharedChanges {
-    /// Names something that differs, and that a template or a task may read.
-    fn input_of(&self, text: &str) -> Option<String> {
-        for group in &self.groups {
-            let name = format!("groups.{group}");
-            if has_word(text, &name)
-                || text.contains(&format!("groups['{group}']"))
-                || text.contains(&format!("groups[\"{group}\"]"))
-            {
-                return Some(name);
-            }
+/// Adds the mentions of all strings in YAML. Below some keys, a string without braces is an expression.
+fn add_mentions(value: &Value, is_expression: bool, templates: &Templates, all: &mut Mentions) {
+    if let Some(map) = value.as_map() {
+        for entry in map {
+            let name = entry.key.as_str().unwrap_or_default();
+            // Such a loop is a lookup, which a template would name in a string.
+            all.words.extend(name.strip_prefix("with_").map(str::to_owned));
+            add_mentions(&entry.value, EXPRESSIONS.contains(&name), templates, all);
         }
-        if !self.groups.is_empty() && may_read_any_group(text) {
-            return Some("groups".to_owned());
+    } else if let Some(members) = value.as_seq() {
+        for member in members.iter() {
+            add_mentions(member, is_expression, templates, all);
         }
-
-        let mut lines: Vec<_> = text.lines().filter(|line| line.contains("hostvars")).collect();
-        if lines.iter().any(|line| makes_alias(line)) {
-            lines = vec![text];
-        }
-        for key in &self.keys {
-            if lines.iter().any(|line| has_word(line, key)) {
-                return Some(key.clone());
-            }
-        }
-
-        if self.plays.is_empty() {
-            return None;
-        }
-        HOSTS_OF_PLAY.into_iter().find(|name| has_word(text, name)).map(str::to_owned)
-    }
-}
-
-/// Whether a line has a statement such as `set peer = hostvars[name]`. After it, any line may read another host.
-fn makes_alias(line: &str) -> bool {
-    for rest in line.split("{%").skip(1) {
-        let statement = rest.split("%}").next().unwrap_or(rest);
-        let binds_name = has_word(statement, "set") || has_word(statement, "for");
-        if binds_name && statement.contains("hostvars") {
-            return true;
+    } else if let Some(text) = value.as_str() {
+        if is_template(text) {
+            all.add(&templates.mentions(text));
+        } else if is_expression {
+            all.add(&templates.mentions(&format!("{{{{ {text} }}}}")));
         }
     }
-    false
 }

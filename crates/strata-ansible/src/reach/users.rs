@@ -10,6 +10,7 @@ use strata_files::path;
 use strata_value::Value;
 
 use super::Reach;
+use super::readers::SourceText;
 use crate::discover::{file_name, is_inside, is_yaml};
 use crate::jinja::is_template;
 use crate::layers::Rank;
@@ -80,7 +81,7 @@ impl<'p> Reach<'p> {
                     reach.hosts.entry(host).or_default();
                 }
                 // A template may include another.
-                for (other, text) in self.texts() {
+                for SourceText { file: other, text, .. } in self.texts() {
                     let may_include = !is_yaml(other)
                         && ["include", "import", "extends", "lookup"]
                             .iter()

@@ -7,7 +7,7 @@ const PUT: &str =
     r#"put() { mkdir -p "$(dirname "$1")"; file=$1; shift; printf '%s\n' "$@" >"$file"; }"#;
 
 /// Commits a project with the hosts `web1` and `db1`, and with the files that `script` writes.
-fn project(script: &str) -> Option<Scratch> {
+pub(crate) fn project(script: &str) -> Option<Scratch> {
     let site = Scratch::with(&["git"])?;
     site.run(&format!(
         "rm -rf ./* ./.[a-z]*; {PUT}
@@ -104,13 +104,6 @@ fn a_play_gains_a_value_that_another_play_has() {
 }
 
 #[test]
-fn a_group_reaches_the_plays_that_read_it() {
-    let files = "put site.yml '- hosts: db' '  tasks: [debug: {var: groups.web}]'";
-    let Some(site) = project(files) else { return };
-    site.says(4, "echo web2 >>hosts; strata diff", "db1");
-}
-
-#[test]
 fn a_variable_needs_the_playbooks_whose_conditions_read_it() {
     let files = "put group_vars/web.yml 'x: 1'; put roles/a/tasks/main.yml '- debug:'
         put one.yml '- hosts: web' '  tasks: [debug: {var: x}]'
@@ -178,49 +171,6 @@ fn a_document_counts_if_a_task_installs_it() {
 }
 
 #[test]
-fn a_fact_reaches_the_hosts_that_read_it_from_another() {
-    let files = r#"put group_vars/db.yml 'port: 5432' 'other: 1'
-        put db.yml '- hosts: db' '  tasks:' '  - set_fact: {address: "db:{{ port }}"}' \
-            '  - set_fact: {url: "pg://{{ address }}"}'
-        put web.yml '- hosts: web' '  tasks: [debug: {var: hostvars.db1.url}]'"#;
-    let Some(site) = project(files) else { return };
-    site.says(4, "sed -i s/5432/5433/ group_vars/db.yml; strata diff", "web1");
-    site.says(4, "git checkout -q .; sed -i s/pg:/sql:/ db.yml; strata diff", "web1");
-    let text = site.expect(4, "git checkout -q .; sed -i s/1/2/ group_vars/db.yml; strata diff");
-    assert!(!text.contains("web1"), "{text}");
-}
-
-#[test]
-fn a_new_host_reaches_the_templates_that_list_the_hosts_of_its_play() {
-    let files = "put roles/a/templates/peers '{{ ansible_play_hosts | join }}'
-        put roles/a/tasks/main.yml '- template: src=peers dest=/etc/peers'
-        put site.yml '- hosts: db' '  roles: [a]' '- hosts: web' '  roles: [a]'";
-    let Some(site) = project(files) else { return };
-    let text = site.expect(4, "echo web2 >>hosts; strata diff");
-    assert!(text.contains("web1") && !text.contains("db1"), "{text}");
-}
-
-#[test]
-fn other_ways_to_read_the_other_hosts() {
-    let tasks = [
-        "{debug: {var: item}, with_inventory_hostnames: web}",
-        "debug: {msg: \"{% for name in hostvars %}{{ name }}{% endfor %}\"}",
-    ];
-    for task in tasks {
-        let Some(site) = project(&format!("put site.yml '- hosts: db' '  tasks: [{task}]'")) else {
-            return;
-        };
-        site.says(4, "echo web2 >>hosts; strata diff", "db1");
-    }
-
-    let files = r#"put group_vars/web.yml 'port: 80'
-        put templates/peers '{% for peer in groups.web | map("extract", hostvars) %}' '{{ peer.port }}' '{% endfor %}'
-        put site.yml '- hosts: db' '  tasks: [template: src=peers dest=/etc/peers]'"#;
-    let Some(site) = project(files) else { return };
-    site.says(4, "sed -i s/80/81/ group_vars/web.yml; strata diff", "db1");
-}
-
-#[test]
 fn a_playbook_that_stays_broken_is_no_all_clear() {
     let Some(site) = project("put site.yml '- hosts: web' '  tasks: ['") else { return };
     site.says(1, "sed -i s/web/db/ site.yml; strata diff", "not compared");
@@ -233,16 +183,6 @@ fn a_playbook_may_be_among_files_of_tasks() {
         put playbooks/tasks/install.yml '- hosts: db' '  roles: [a]'";
     let Some(site) = project(files) else { return };
     site.says(4, "echo '- ping: {}' >>roles/a/tasks/main.yml; strata diff", "1 of 2 hosts");
-}
-
-#[test]
-fn a_registered_result_reaches_the_hosts_that_read_it_from_another() {
-    let files = r#"put group_vars/db.yml 'hours: 24'
-        put db.yml '- hosts: db' '  tasks: [{command: "new-token {{ hours }}", register: token}]'
-        put web.yml '- hosts: web' '  tasks: [debug: {var: hostvars.db1.token.stdout}]'"#;
-    let Some(site) = project(files) else { return };
-    site.says(4, "sed -i s/24/48/ group_vars/db.yml; strata diff", "web1");
-    site.says(4, "git checkout -q .; sed -i s/new-/old-/ db.yml; strata diff", "web1");
 }
 
 #[test]

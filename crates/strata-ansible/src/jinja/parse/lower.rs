@@ -5,8 +5,8 @@ use std::sync::Arc;
 use minijinja::machinery::ast::{self, BinOpKind, CallArg, CompareOpKind, Stmt, UnaryOpKind};
 use strata_value::Value;
 
-use super::{Body, Call, Callee, Expr, Loop, Statement, Target, Template, mention_words};
-use crate::jinja::{Mentions, filters, functions, is_template, special};
+use super::{Body, Call, Callee, Expr, Loop, Statement, Target, Template, skim};
+use crate::jinja::{Mentions, PeerUse, filters, functions, is_template, special};
 
 pub(super) const RARE_SYNTAX: &str = "Strata does not evaluate this form of Jinja";
 pub(super) const TOO_DEEP: &str = "it is nested too deeply";
@@ -59,7 +59,13 @@ impl<'s> Lowering<'s> {
     fn statement(&mut self, node: &Stmt<'s>) -> Lowered<Statement> {
         Ok(match node {
             Stmt::EmitRaw(data) => Statement::Print(Expr::Constant(Value::string(data.raw))),
-            Stmt::EmitExpr(print) => Statement::Print(self.expr(&print.expr)?),
+            Stmt::EmitExpr(print) => {
+                let printed = self.expr(&print.expr)?;
+                if printed.has_whole_peers() {
+                    self.mentions.add_peer_use(PeerUse::All);
+                }
+                Statement::Print(printed)
+            }
             Stmt::IfCond(branch) => {
                 let was_conditional = std::mem::replace(&mut self.is_conditional, true);
                 let condition = self.expr(&branch.expr)?;
@@ -209,8 +215,7 @@ impl<'s> Lowering<'s> {
             return Err(RARE_SYNTAX);
         }
         if !is_bound {
-            self.mentions.variables.insert(name.to_owned());
-            self.mentions.reads_by_name |= name == "vars";
+            self.mentions.add_variable(name);
             if self.frame > 0 && !self.read_in_frames.contains(&(name, self.frame)) {
                 self.read_in_frames.push((name, self.frame));
             }
@@ -253,19 +258,24 @@ impl<'s> Lowering<'s> {
     }
 
     fn item(&mut self, get: &ast::GetItem<'s>) -> Lowered<Expr> {
-        let key = match &get.subscript_expr {
-            ast::Expr::Const(constant) => constant.value.as_str(),
-            _ => None,
-        };
-        Ok(Expr::Item(Box::new([self.owner(&get.expr, key)?, self.expr(&get.subscript_expr)?])))
+        let peer_use = self.mentions.of_peers;
+        let owner = self.owner(&get.expr, string_of(&get.subscript_expr))?;
+        if is_name(&get.expr, "hostvars") && is_name(&get.subscript_expr, "inventory_hostname") {
+            self.mentions.of_peers = peer_use;
+        }
+        Ok(Expr::Item(Box::new([owner, self.expr(&get.subscript_expr)?])))
     }
 
-    /// Converts the `a` of `a.key`. For `groups`, it mentions only that group.
+    /// Converts the `a` of `a.key`. For `groups` it mentions only that group, and for `hostvars` none.
     fn owner(&mut self, node: &ast::Expr<'s>, key: Option<&str>) -> Lowered<Expr> {
         match key {
             Some(group) if is_name(node, "groups") && !self.bound.contains(&"groups") => {
                 self.mentions.groups.insert(group.to_owned());
                 Ok(Expr::Name("groups".to_owned()))
+            }
+            _ if is_name(node, "hostvars") && !self.bound.contains(&"hostvars") => {
+                self.mentions.add_peer_use(PeerUse::Named);
+                Ok(Expr::Name("hostvars".to_owned()))
             }
             _ => self.expr(node),
         }
@@ -352,11 +362,17 @@ impl<'s> Lowering<'s> {
         let mut call =
             Call { callee, name: name.to_owned(), positional: Vec::new(), named: Vec::new() };
         if let Some(subject) = subject {
-            call.positional.push(self.expr(subject)?);
+            call.positional.push(match (callee, name, arguments) {
+                (Callee::Method, "get", [CallArg::Pos(key), ..]) => {
+                    self.owner(subject, string_of(key))?
+                }
+                _ => self.expr(subject)?,
+            });
         }
         for argument in arguments {
             match argument {
-                CallArg::Pos(value) => call.positional.push(self.expr(value)?),
+                // The filter `extract` takes an item of its argument.
+                CallArg::Pos(value) => call.positional.push(self.owner(value, None)?),
                 CallArg::Kwarg(name, value)
                     if !call.named.iter().any(|(other, _)| other == name) =>
                 {
@@ -386,7 +402,7 @@ impl<'s> Lowering<'s> {
             matches!(plugin, None | Some("vars" | "varnames" | "template"));
         for term in arguments.iter().filter_map(Expr::as_str) {
             if is_template(term) {
-                mention_words(term, &mut self.mentions);
+                skim::skim(term, &mut self.mentions);
             }
         }
     }
@@ -397,8 +413,33 @@ impl Expr {
     pub(in crate::jinja) fn as_str(&self) -> Option<&str> {
         if let Self::Constant(value) = self { value.as_str() } else { None }
     }
+
+    /// Whether its result may have all variables of another host.
+    fn has_whole_peers(&self) -> bool {
+        match self {
+            Self::Attribute(owner, _) => owner.is_name("hostvars"),
+            Self::Item(parts) => {
+                parts[0].is_name("hostvars") && !parts[1].is_name("inventory_hostname")
+            }
+            Self::Call(call) if call.callee == Callee::Filter => match &call.positional[..] {
+                // As in `map('extract', hostvars)`. Any other `map` picks a part.
+                [.., last] if filters::short_name(&call.name) == "map" => last.is_name("hostvars"),
+                [subject, ..] => subject.has_whole_peers(),
+                [] => false,
+            },
+            _ => self.is_name("hostvars"),
+        }
+    }
+
+    fn is_name(&self, name: &str) -> bool {
+        matches!(self, Self::Name(own) if own == name)
+    }
 }
 
 fn is_name(node: &ast::Expr<'_>, name: &str) -> bool {
     matches!(node, ast::Expr::Var(variable) if variable.id == name)
+}
+
+fn string_of<'n>(node: &'n ast::Expr<'_>) -> Option<&'n str> {
+    if let ast::Expr::Const(constant) = node { constant.value.as_str() } else { None }
 }

@@ -2,6 +2,7 @@
 
 mod dialect;
 mod lower;
+mod skim;
 
 use std::sync::Arc;
 
@@ -104,7 +105,7 @@ pub(super) enum Callee {
 pub(super) fn template(text: &str, escapes: Escapes) -> Template {
     parsed(text, escapes).unwrap_or_else(|body| {
         let mut mentions = Mentions::default();
-        mention_words(text, &mut mentions);
+        skim::skim(text, &mut mentions);
         Template { body, mentions: Arc::new(mentions), missing_plugin: None }
     })
 }
@@ -121,26 +122,6 @@ fn parsed(text: &str, escapes: Escapes) -> Result<Template, Body> {
         Err(_) if may_be_valid => Err(Body::Unsupported(lower::RARE_SYNTAX)),
         Err(error) => {
             Err(Body::Invalid(format!("invalid Jinja: {}", error.detail().unwrap_or("bad escape"))))
-        }
-    }
-}
-
-/// Assumes that a text without a syntax tree reads everything that it names.
-fn mention_words(text: &str, mentions: &mut Mentions) {
-    for word in text.split(|c: char| !c.is_alphanumeric() && c != '_') {
-        if !word.is_empty() {
-            mentions.reads_by_name |= matches!(
-                word,
-                "vars" | "lookup" | "query" | "q" | "include" | "import" | "extends"
-            );
-            mentions.variables.insert(word.to_owned());
-            mentions.words.insert(word.to_owned());
-        }
-    }
-    // These may be the names of files.
-    for quoted in text.split(['\'', '"']).skip(1) {
-        if !quoted.is_empty() && !quoted.contains('\n') {
-            mentions.words.insert(quoted.to_owned());
         }
     }
 }

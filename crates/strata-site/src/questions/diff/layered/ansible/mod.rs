@@ -161,23 +161,27 @@ impl<'f> Side<'f> {
     }
 }
 
-/// Finds what differs for any host of each inventory, also for one that the diff leaves out.
+/// Finds what differs, or may, for any host of each inventory, also for one that the diff leaves out.
 fn shared_changes<'f>(sides: &OldAndNew<Side<'f>>) -> BTreeMap<&'f str, SharedChanges> {
     let (old, new) = (&sides.old.form.project, &sides.new.form.project);
     let of_hosts = parallel::map(&hosts_of(new), |host| {
         let before = sides.old.values_at(position_of(old, host)?)?;
         let after = sides.new.values_at(position_of(new, host)?)?;
-        Some(
-            old.changed_keys(before, (new, after))
-                .iter()
-                .map(|change| change.key)
-                .collect::<Vec<_>>(),
-        )
+        let mut keys = BTreeSet::new();
+        for change in old.changed_keys(before, (new, after)) {
+            keys.insert(change.key.to_string());
+        }
+        if !keys.is_empty() {
+            for (key, ..) in new.keys_in_doubt(after, keys.clone(), &SharedChanges::default()) {
+                keys.insert(key.to_string());
+            }
+        }
+        Some(keys)
     });
     let mut keys_by_inventory: BTreeMap<_, BTreeSet<String>> = BTreeMap::new();
     for (host, keys) in new.hosts().iter().zip(of_hosts) {
         let of_inventory = keys_by_inventory.entry(host.inventory.as_str()).or_default();
-        of_inventory.extend(keys.iter().flatten().map(Key::to_string));
+        of_inventory.extend(keys.into_iter().flatten());
     }
     let mut by_inventory = BTreeMap::new();
     for (inventory, keys) in keys_by_inventory {
