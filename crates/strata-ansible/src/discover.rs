@@ -13,6 +13,9 @@ const SKIPPED: &str = "ansible_collections collections defaults doc docs example
     group_vars handlers host_vars library meta molecule node_modules roles templates tests \
     vars vendor venv";
 
+/// These have the files of roles, or of other people.
+const NOT_LOOSE: [&str; 5] = ["ansible_collections", "node_modules", "roles", "vendor", "venv"];
+
 /// The usual names of a directory that has one inventory for each entry.
 pub const OF_INVENTORIES: &[&str] = &["inventories", "inventory", "environments", "envs", "hosts"];
 
@@ -128,6 +131,19 @@ pub(crate) fn files_below(store: &Store, top: &str, enters: &dyn Fn(&str) -> boo
         }
     }
     files
+}
+
+/// Lists the files of a project that belong to no role.
+pub(crate) fn loose_files(store: &Store, directory: &str) -> Vec<String> {
+    let enters = |child: &str| {
+        let name = file_name(child);
+        !name.starts_with('.') && !NOT_LOOSE.contains(&name)
+    };
+    files_below(store, directory, &enters)
+}
+
+pub(crate) fn is_jinja(file: &str) -> bool {
+    matches!(crate::store::extension(file), ".j2" | ".jinja" | ".jinja2")
 }
 
 /// Names an inventory after its file, or else after the nearest directory whose name says something.

@@ -59,6 +59,12 @@ pub(crate) fn may_name(text: &str, path: &str) -> bool {
     // In `{{ playbook_dir }}/../files/a`, only the end is certain.
     if let Some((_, end)) = text.rsplit_once("../") {
         text = end;
+    } else if let ["", second, ..] = pieces(text)[..]
+        && second.starts_with('/')
+        && let Some((_, end)) = text.split_once("}}/")
+    {
+        // The hole of `{{ playbook_dir }}/a` may be the top itself.
+        text = end;
     }
     text = text.trim_start_matches("./");
     if text.is_empty() || text.starts_with('/') {

@@ -162,6 +162,9 @@ impl PlayReader<'_, '_> {
                     let has_usual_delimiters =
                         options.iter().all(|option| member(&arguments, option).is_none());
                     let sources = names_of(member(&arguments, "src"), task);
+                    if sources.iter().filter_map(Value::as_str).any(is_template) {
+                        self.add_sources(paths_beside_action(task), false, &position);
+                    }
                     self.add_sources(
                         sources,
                         action == "template" && has_usual_delimiters,
@@ -296,7 +299,13 @@ impl PlayReader<'_, '_> {
                 );
             }
         }
-        for lookup in ["with_file", "with_fileglob", "with_filetree", "with_template"] {
+        for lookup in [
+            "with_file",
+            "with_fileglob",
+            "with_filetree",
+            "with_community.general.filetree",
+            "with_template",
+        ] {
             names.extend(members(member(task, lookup)));
         }
         self.add_sources(names, false, position);
@@ -316,6 +325,19 @@ fn names_of(argument: Option<&Value>, task: &Value) -> Vec<Value> {
         }
         _ => Vec::from_iter(argument.cloned()),
     }
+}
+
+/// Lists the paths in the loop and the variables of a task, which a computed `src` such as `item.src` may be.
+fn paths_beside_action(task: &Value) -> Vec<Value> {
+    let mut paths = Vec::new();
+    for keyword in ["loop", "with_dict", "with_items", "with_list", "vars"] {
+        for (_, leaf) in member(task, keyword).into_iter().flat_map(Value::leaves) {
+            if leaf.as_str().is_some_and(|text| text.contains(['.', '/']) && !is_template(text)) {
+                paths.push(leaf.clone());
+            }
+        }
+    }
+    paths
 }
 
 /// Returns the arguments of a module as a map, also if they are a string such as `src=a dest={{ b }}`.

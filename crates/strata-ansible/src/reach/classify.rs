@@ -1,8 +1,9 @@
 //! Says what a changed file is to Ansible, whichever hosts it reaches.
 
 use super::Reach;
-use crate::discover::{file_name, is_inside, is_yaml};
+use crate::discover::{file_name, is_inside, is_jinja, is_yaml};
 use crate::layers::owner_of;
+use crate::plays::Target;
 
 /// What a file is to Ansible.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -67,10 +68,10 @@ impl<'p> Reach<'p> {
         } else if let Some(role) = self.role_of_variables(file) {
             role
         } else if self.role_around(file).is_some() {
-            FileRole::Optional
-        } else if file
-            .split('/')
-            .any(|part| ["files", "templates", "tasks", "vars"].contains(&part))
+            // Strata does not follow a role with a computed name to the roles that it needs.
+            if self.has_computed_role() { FileRole::Unfollowed } else { FileRole::Optional }
+        } else if is_jinja(file)
+            || file.split('/').any(|part| ["files", "templates", "tasks", "vars"].contains(&part))
         {
             FileRole::Unfollowed
         } else {
@@ -116,6 +117,11 @@ impl<'p> Reach<'p> {
             }
         }
         Some(role)
+    }
+
+    fn has_computed_role(&self) -> bool {
+        let mut uses = self.project.plays.all.iter().flat_map(|play| &play.effects.uses);
+        uses.any(|used| matches!(used.target, Target::Role(_)))
     }
 
     fn is_used(&self, role: &str) -> bool {

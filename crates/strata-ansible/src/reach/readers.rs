@@ -1,17 +1,18 @@
 //! Finds the templates and the tasks that may read a variable or a group.
 
 use std::collections::BTreeSet;
+use std::sync::{Arc, OnceLock};
 
 use hashbrown::HashMap;
 use strata_files::path;
 use strata_value::Value;
 
 use super::{FileReach, Reach};
-use crate::discover::{files_below, is_inside, is_yaml, text_of};
+use crate::discover::{files_below, is_inside, is_jinja, loose_files, text_of};
 use crate::jinja::{Mentions, Templates, is_template};
 use crate::names::has_word;
 use crate::plays::{Play, ScopeId, Target, Use};
-use crate::shared::{HOSTS_OF_PLAY, SharedChanges};
+use crate::shared::{HOSTS_OF_PLAY, SharedChanges, may_be_named};
 use crate::store::Content;
 
 /// A text without any of these reads nothing of other hosts, and needs no parsing.
@@ -26,7 +27,8 @@ pub(super) struct SourceText {
     pub file: String,
     pub text: String,
     /// `None` for a template.
-    data: Option<Value>,
+    pub data: Option<Value>,
+    mentions: OnceLock<Arc<Mentions>>,
 }
 
 impl<'p> Reach<'p> {
@@ -36,17 +38,21 @@ impl<'p> Reach<'p> {
         if shared.groups.is_empty() && shared.keys.is_empty() && shared.plays.is_empty() {
             return readers;
         }
-        for SourceText { file, text, data } in self.texts() {
-            if !SIGNS_OF_PEERS.iter().any(|sign| text.contains(sign)) {
-                continue;
+        for source in self.texts() {
+            if SIGNS_OF_PEERS.iter().any(|sign| source.text.contains(sign))
+                && let Some(input) = shared.input_of(self.mentions_of(source))
+            {
+                readers.push((source.file.clone(), input));
             }
-            let input = match data {
-                Some(data) => shared.input_of(&self.mentions_in(data)),
-                None => shared.input_of(&self.project.layers.templates.mentions(text)),
-            };
-            readers.extend(input.map(|input| (file.clone(), input)));
         }
         readers
+    }
+
+    fn mentions_of<'s>(&self, source: &'s SourceText) -> &'s Mentions {
+        source.mentions.get_or_init(|| match &source.data {
+            Some(data) => Arc::new(self.mentions_in(data)),
+            None => self.project.layers.templates.mentions(&source.text),
+        })
     }
 
     fn mentions_in(&self, data: &Value) -> Mentions {
@@ -92,19 +98,23 @@ impl<'p> Reach<'p> {
         let play = &self.project.plays.all[id.play];
         let role =
             play.scopes[id.scope].directories.first().map(|directory| self.identity(directory));
-        let is_own = |file: &str| match &role {
-            Some(role) => is_inside(file, role),
-            None => {
-                self.role_around(file).is_none() && (!is_yaml(file) || self.is_of_play(file, play))
-            }
-        };
         // The playbook has the conditions and the keywords of its roles.
         let playbooks = [self.identity(&play.file), self.identity(&play.playbook)];
+        let is_own = |SourceText { file, data, .. }: &SourceText| match &role {
+            _ if playbooks.contains(file) => true,
+            Some(role) if is_inside(file, role) => true,
+            // Any task may use a template outside of the roles.
+            _ if data.is_none() => self.role_around(file).is_none(),
+            Some(_) => false,
+            None => self.role_around(file).is_none() && self.is_of_play(file, play),
+        };
+        let names_key = |source: &SourceText| {
+            has_word(&source.text, key)
+                || source.text.contains("vars") && may_be_named(key, self.mentions_of(source))
+        };
         key.starts_with("ansible_")
             || id.scope == 0 && play.effects.unseen_source.is_some()
-            || self.texts().iter().any(|SourceText { file, text, .. }| {
-                has_word(text, key) && (is_own(file) || playbooks.contains(file))
-            })
+            || self.texts().iter().any(|source| names_key(source) && is_own(source))
     }
 
     fn is_of_play(&self, file: &str, play: &'p Play) -> bool {
@@ -131,6 +141,9 @@ impl<'p> Reach<'p> {
             }
             let mut files = data_files.clone();
             files.extend(project.named_templates());
+            files.extend(
+                loose_files(store, &project.directory).into_iter().filter(|file| is_jinja(file)),
+            );
             for top in tops {
                 files.extend(files_below(store, &path::join(top, "templates"), &|_| true));
             }
@@ -145,7 +158,12 @@ impl<'p> Reach<'p> {
                 {
                     data = Some(value.clone());
                 }
-                texts.push(SourceText { file: store.files.identity(file), text, data });
+                texts.push(SourceText {
+                    file: store.files.identity(file),
+                    text,
+                    data,
+                    mentions: OnceLock::new(),
+                });
             }
             texts
         })

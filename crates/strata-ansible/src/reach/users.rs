@@ -81,12 +81,12 @@ impl<'p> Reach<'p> {
                     reach.hosts.entry(host).or_default();
                 }
                 // A template may include another.
-                for SourceText { file: other, text, .. } in self.texts() {
-                    let may_include = !is_yaml(other)
+                for SourceText { file: other, text, data, .. } in self.texts() {
+                    let may_include = data.is_none()
                         && ["include", "import", "extends", "lookup"]
                             .iter()
                             .any(|word| text.contains(word));
-                    if may_include && text.contains(file_name(&file)) && !files.contains(other) {
+                    if may_include && has_word(text, file_name(&file)) && !files.contains(other) {
                         files.push(other.clone());
                     }
                 }

@@ -212,3 +212,51 @@ fn the_code_of_modules_is_not_compared() {
         site.says(1, &format!("echo 'b = 1' >>{file}; strata diff"), "not compared");
     }
 }
+
+#[test]
+fn a_file_outside_of_a_role_reaches_the_hosts_of_its_task() {
+    let tasks = [
+        "copy: {src: \"{{ playbook_dir }}/conf/a.ini\"}",
+        "copy: {src: \"{{ playbook_dir }}/conf/{{ name }}\"}",
+        "{copy: {src: \"{{ item.src }}\"}, loop: [{src: conf/a.ini}]}",
+        "{copy: {src: \"{{ file }}\"}, vars: {file: conf/a.ini}}",
+        "{debug: {var: item}, with_community.general.filetree: conf/}",
+    ];
+    for task in tasks {
+        let Some(site) = project(&format!(
+            "put conf/a.ini one; put roles/a/tasks/main.yml '- {task}'
+            put site.yml '- hosts: db' '  roles: [a]'"
+        )) else {
+            return;
+        };
+        site.says(4, "echo two >conf/a.ini; strata diff", "1 host  db1");
+    }
+}
+
+#[test]
+fn a_file_that_a_run_may_find_is_no_all_clear() {
+    let files = r#"put manifests/a.j2 one; put roles/base/tasks/main.yml '- ping: {}'
+        put roles/app_one/meta/main.yml 'dependencies: [base]'
+        put site.yml '- hosts: db' '  tasks: [include_role: {name: "app_{{ name }}"}]'"#;
+    let Some(site) = project(files) else { return };
+    for file in ["manifests/a.j2", "roles/base/tasks/main.yml"] {
+        let script = format!("git checkout -q .; echo '- debug: {{}}' >>{file}; strata diff");
+        site.says(1, &script, "not compared");
+    }
+}
+
+#[test]
+fn a_variable_needs_the_playbooks_that_read_it_indirectly() {
+    let tasks =
+        ["debug: {msg: \"{{ vars[\\\"port_\\\" + name] }}\"}", "template: {src: \"{{ file }}\"}"];
+    for (task, template) in tasks.into_iter().zip(["", "{{ port_db }}"]) {
+        let Some(site) = project(&format!(
+            "put group_vars/db.yml 'port_db: 1' 'file: conf/a.j2'; put conf/a.j2 '{template}'
+            put roles/a/tasks/main.yml '- {task}'; put site.yml '- hosts: db' '  roles: [a]'
+            put other.yml '- hosts: db' '  tasks: [debug: {{var: port_db}}]'"
+        )) else {
+            return;
+        };
+        site.says(0, "sed -i s/1/2/ group_vars/db.yml; strata diff --to-plan", "site.yml");
+    }
+}
