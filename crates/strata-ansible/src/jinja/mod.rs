@@ -93,8 +93,10 @@ pub(crate) struct Mentions {
     /// The groups that it names after `groups`. With any other use, `groups` is among the variables.
     /// Going through `hostvars` counts as naming `all`.
     pub groups: BTreeSet<String>,
-    /// Its attributes and its string constants. They may be names in `hostvars` or `vars`, the starts of those, or files.
+    /// Its attributes and its string constants. They may be names in `hostvars` or `vars`, or the starts of those.
     pub words: BTreeSet<String>,
+    /// The parts of its string constants that a lookup may take for a file or a directory.
+    pub paths: BTreeSet<String>,
     /// Whether it has `vars`, or a lookup of variables or of a template, and so may read other variables.
     pub reads_by_name: bool,
     /// What it takes from the `hostvars` of other hosts.
@@ -116,8 +118,19 @@ impl Mentions {
         self.variables.extend(other.variables.iter().cloned());
         self.groups.extend(other.groups.iter().cloned());
         self.words.extend(other.words.iter().cloned());
+        self.paths.extend(other.paths.iter().cloned());
         self.reads_by_name |= other.reads_by_name;
         self.of_peers = self.of_peers.max(other.of_peers);
+    }
+
+    fn add_string(&mut self, text: &str) {
+        self.words.insert(text.to_owned());
+        // A path may be part of a command, or of an argument such as `file=a.csv`.
+        for part in text.split([' ', '=']).chain([text]) {
+            if part.contains(['.', '/']) {
+                self.paths.insert(part.to_owned());
+            }
+        }
     }
 
     /// Adds a variable that is used as a whole.

@@ -146,11 +146,7 @@ impl PlayReader<'_, '_> {
                     }
                 }
                 "group_by" => self.add_groups(argument("key")),
-                "add_host" => self.add_groups(
-                    ["groups", "group", "groupname"]
-                        .iter()
-                        .find_map(|option| member(&arguments, option)),
-                ),
+                "add_host" => self.add_host(&arguments),
                 "script" => self.add_sources(named("cmd"), false, &position),
                 // The `src` of these is on the host.
                 "fetch" | "file" | "slurp" | "mount" | "ansible.posix.mount" => {}
@@ -271,6 +267,19 @@ impl PlayReader<'_, '_> {
         self.effects.facts.push((name, task.clone()));
     }
 
+    /// Any argument other than the host and its groups becomes a variable of that host.
+    fn add_host(&mut self, arguments: &Value) {
+        for entry in arguments.as_map().into_iter().flatten() {
+            match entry.key.as_str() {
+                Some("groups" | "group" | "groupname") => self.add_groups(Some(&entry.value)),
+                Some("name" | "host" | "hostname" | FREE_FORM) => {}
+                _ => {
+                    self.effects.set_names.insert(entry.key);
+                }
+            }
+        }
+    }
+
     fn add_groups(&mut self, names: Option<&Value>) {
         for name in members(names) {
             let Some(text) = name.as_str() else { continue };
@@ -288,15 +297,13 @@ impl PlayReader<'_, '_> {
         }
     }
 
-    /// Takes each string in a call of a lookup, and each item of `with_file` and its kin, for the name of a file.
+    /// Takes each path beside a lookup, and each item of `with_file` and its kin, for the name of a file.
     fn add_lookups(&mut self, task: &Value, position: &Position) {
         let mut names = Vec::new();
         for (_, leaf) in task.leaves() {
             if let Some(text) = leaf.as_str().filter(|text| is_template(text) && has_lookup(text)) {
-                let words = &self.loader.layers.templates.mentions(text).words;
-                names.extend(
-                    words.iter().filter(|word| word.contains(['.', '/'])).map(Value::string),
-                );
+                let mentions = self.loader.layers.templates.mentions(text);
+                names.extend(mentions.paths.iter().map(Value::string));
             }
         }
         for lookup in [

@@ -48,7 +48,7 @@ impl<'p> Reach<'p> {
         readers
     }
 
-    fn mentions_of<'s>(&self, source: &'s SourceText) -> &'s Mentions {
+    pub(super) fn mentions_of<'s>(&self, source: &'s SourceText) -> &'s Mentions {
         source.mentions.get_or_init(|| match &source.data {
             Some(data) => Arc::new(self.mentions_in(data)),
             None => self.project.layers.templates.mentions(&source.text),
@@ -180,7 +180,7 @@ fn add_mentions(value: &Value, is_expression: bool, templates: &Templates, all: 
             add_mentions(&entry.value, EXPRESSIONS.contains(&name), templates, all);
         }
     } else if let Some(members) = value.as_seq() {
-        for member in members.iter() {
+        for member in members {
             add_mentions(member, is_expression, templates, all);
         }
     } else if let Some(text) = value.as_str() {

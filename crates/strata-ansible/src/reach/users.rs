@@ -80,14 +80,9 @@ impl<'p> Reach<'p> {
                 for host in self.hosts_that_name(&file, false).hosts.into_keys() {
                     reach.hosts.entry(host).or_default();
                 }
-                // A template may include another.
-                for SourceText { file: other, text, data, .. } in self.texts() {
-                    let may_include = data.is_none()
-                        && ["include", "import", "extends", "lookup"]
-                            .iter()
-                            .any(|word| text.contains(word));
-                    if may_include && has_word(text, file_name(&file)) && !files.contains(other) {
-                        files.push(other.clone());
+                for source in self.texts() {
+                    if self.may_include(source, &file) && !files.contains(&source.file) {
+                        files.push(source.file.clone());
                     }
                 }
             }
@@ -101,6 +96,21 @@ impl<'p> Reach<'p> {
             reach.add_doubtful(self.hosts_that_name(file, true), "a value names its directory");
         }
         reach
+    }
+
+    /// Whether a template may include a file, or read it with a lookup.
+    fn may_include(&self, source: &SourceText, file: &str) -> bool {
+        let SourceText { text, data: None, .. } = source else { return false };
+        let has_statement = ["include", "import", "extends"].iter().any(|word| text.contains(word));
+        if !has_statement && !has_lookup(text) {
+            return false;
+        }
+        // The path may be only a directory, as in `lookup('file', 'keys/' + user)`.
+        let is_above = |path: &String| may_name(path, self.path_from_home(file));
+        has_word(text, file_name(file))
+            || has_lookup(text)
+                && self.mentions_of(source).paths.iter().any(is_above)
+                && self.role_around(file).is_none()
     }
 
     /// Finds the `vars_files` that no host loads in Strata's view, because their name or their hosts need a run.
@@ -317,13 +327,10 @@ impl<'p> Reach<'p> {
                 let is_vague = is_any_name(text) || has_only_extension(text);
                 let last_part = text.rsplit('/').next().unwrap_or(text).replace('*', "{{ }}");
                 let names_it = !is_any_name(&last_part) && fits(&last_part, file_name(file));
-                text.contains(['.', '/'])
-                    && !is_vague
-                    && may_name(text, inside)
-                    && (or_directory || names_it)
+                !is_vague && may_name(text, inside) && (or_directory || names_it)
             };
             if is_template(text) && has_lookup(text) {
-                return templates.mentions(text).words.iter().any(|word| is_name(word));
+                return templates.mentions(text).paths.iter().any(|path| is_name(path));
             }
             // Many roles have a file such as `nginx.conf`.
             role.is_none_or(|role| has_word(text, file_name(role)))
@@ -340,14 +347,16 @@ impl<'p> Reach<'p> {
 
     /// Lists the strings in all values that may name a file, each with its hosts.
     ///
-    /// A plain word may be anything, so a string must have a dot or a slash.
+    /// A plain word may be anything, so a string must have a dot, a slash or a lookup.
     fn strings_like_paths(&self) -> &HashMap<String, Vec<usize>> {
         self.strings_like_paths.get_or_init(|| {
             let mut strings: HashMap<String, Vec<usize>> = HashMap::new();
             for values in &self.hosts {
                 for variant in values.keys.iter().flat_map(|key| values.variants(*key)) {
                     let texts = variant.answer.value.leaves().filter_map(|(_, leaf)| leaf.as_str());
-                    for text in texts.filter(|text| text.contains(['.', '/'])) {
+                    for text in texts.filter(|text| {
+                        text.contains(['.', '/']) || is_template(text) && has_lookup(text)
+                    }) {
                         strings.entry_ref(text).or_default().push(values.host);
                     }
                 }

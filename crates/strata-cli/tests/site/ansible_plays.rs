@@ -260,3 +260,30 @@ fn a_variable_needs_the_playbooks_that_read_it_indirectly() {
         site.says(0, "sed -i s/1/2/ group_vars/db.yml; strata diff --to-plan", "site.yml");
     }
 }
+
+#[test]
+fn a_file_reaches_the_hosts_whose_lookups_may_read_it() {
+    let readers = [
+        ("group_vars/db.yml", r#"a: x{{ ansible_fqdn }}{{ lookup("file", "alice") }}"#),
+        ("group_vars/db.yml", r#"a: x{{ lookup("pipe", "files/alice --all") }}"#),
+        ("roles/a/templates/keys", r#"{{ lookup("file", "files/" + user) }}"#),
+    ];
+    for (file, text) in readers {
+        let Some(site) = project(&format!(
+            "put files/alice one; put roles/a/tasks/main.yml '- template: src=keys dest=/etc/keys'
+            put site.yml '- hosts: db' '  roles: [a]'; put {file} '{text}'"
+        )) else {
+            return;
+        };
+        site.says(4, "echo two >files/alice; strata diff", "1 host  db1");
+    }
+}
+
+#[test]
+fn an_argument_of_add_host_makes_a_variable_unknown() {
+    let files = "put group_vars/db.yml 'port: 80'
+        put site.yml '- hosts: localhost' '  tasks: [add_host: {name: db1, port: 81}]' \
+            '- hosts: db' '  tasks: [ping: {}]'";
+    let Some(site) = project(files) else { return };
+    site.says(1, "strata lookup port --node db1", "unknown");
+}

@@ -225,7 +225,7 @@ impl<'s> Lowering<'s> {
 
     fn constant(&mut self, constant: &minijinja::Value) -> Lowered<Expr> {
         let value = if let Some(text) = constant.as_str() {
-            self.mentions.words.insert(text.to_owned());
+            self.mentions.add_string(text);
             Value::string(text)
         } else if constant.is_none() {
             Value::NULL
@@ -404,6 +404,9 @@ impl<'s> Lowering<'s> {
             if is_template(term) {
                 skim::skim(term, &mut self.mentions);
             }
+        }
+        if let (Some("file" | "template"), [_, terms @ ..]) = (plugin, arguments) {
+            self.mentions.paths.extend(terms.iter().filter_map(Expr::as_str).map(str::to_owned));
         }
     }
 }

@@ -67,7 +67,7 @@ fn add_string(text: &str, mentions: &mut Mentions) {
     if is_template(text) {
         add_all_words(text, mentions);
     }
-    mentions.words.insert(text.to_owned());
+    mentions.add_string(text);
 }
 
 /// Assumes that a text reads everything that it names.
@@ -79,7 +79,7 @@ fn add_all_words(text: &str, mentions: &mut Mentions) {
     // These may be the names of files.
     for quoted in text.split(['\'', '"']).skip(1) {
         if !quoted.is_empty() && !quoted.contains('\n') {
-            mentions.words.insert(quoted.to_owned());
+            mentions.add_string(quoted);
         }
     }
 }
