@@ -94,6 +94,9 @@ impl<'p> Reach<'p> {
         // Most values that name a directory are only the start of a task's path.
         if reach.hosts.is_empty() && !is_layer && !self.is_of_plays(file) {
             reach.add_doubtful(self.hosts_that_name(file, true), "a value names its directory");
+            if self.role_around(file).is_none() {
+                reach.add_doubtful(self.hosts_that_search(file), "a template names its directory");
+            }
         }
         reach
     }
@@ -101,16 +104,28 @@ impl<'p> Reach<'p> {
     /// Whether a template may include a file, or read it with a lookup.
     fn may_include(&self, source: &SourceText, file: &str) -> bool {
         let SourceText { text, data: None, .. } = source else { return false };
-        let has_statement = ["include", "import", "extends"].iter().any(|word| text.contains(word));
-        if !has_statement && !has_lookup(text) {
+        let name = file_name(file);
+        if !has_word(text, name) {
             return false;
         }
-        // The path may be only a directory, as in `lookup('file', 'keys/' + user)`.
-        let is_above = |path: &String| may_name(path, self.path_from_home(file));
-        has_word(text, file_name(file))
-            || has_lookup(text)
-                && self.mentions_of(source).paths.iter().any(is_above)
-                && self.role_around(file).is_none()
+        let mentions = self.mentions_of(source);
+        let mut strings = mentions.words.iter().chain(&mentions.paths);
+        (has_lookup(text) || mentions.reads_by_name) && strings.any(|own| file_name(own) == name)
+    }
+
+    /// Finds the hosts of the templates with a lookup in a directory above a file, as in `lookup('file', 'keys/' + user)`.
+    fn hosts_that_search(&self, file: &str) -> FileReach {
+        let mut reach = FileReach::default();
+        let inside = self.path_from_home(file);
+        for source in self.texts() {
+            if source.data.is_none()
+                && has_lookup(&source.text)
+                && self.mentions_of(source).paths.iter().any(|path| may_name(path, inside))
+            {
+                self.add_users(&source.file, false, &mut reach);
+            }
+        }
+        reach
     }
 
     /// Finds the `vars_files` that no host loads in Strata's view, because their name or their hosts need a run.

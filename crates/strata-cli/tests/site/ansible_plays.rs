@@ -275,7 +275,8 @@ fn a_file_reaches_the_hosts_whose_lookups_may_read_it() {
         )) else {
             return;
         };
-        site.says(4, "echo two >files/alice; strata diff", "1 host  db1");
+        let text = site.expect(4, "echo two >files/alice; strata diff");
+        assert!(text.contains("db1") && !text.contains("web1"), "{text}");
     }
 }
 
