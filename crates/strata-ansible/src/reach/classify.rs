@@ -67,9 +67,10 @@ impl<'p> Reach<'p> {
             FileRole::Requirements
         } else if let Some(role) = self.role_of_variables(file) {
             role
-        } else if self.role_around(file).is_some() {
+        } else if let Some(role) = self.role_around(file) {
             // Strata does not follow a role with a computed name to the roles that it needs.
-            if self.has_computed_role() { FileRole::Unfollowed } else { FileRole::Optional }
+            let may_be_needed = !self.is_used(role) && self.has_computed_role();
+            if may_be_needed { FileRole::Unfollowed } else { FileRole::Optional }
         } else if is_jinja(file)
             || file.split('/').any(|part| ["files", "templates", "tasks", "vars"].contains(&part))
         {

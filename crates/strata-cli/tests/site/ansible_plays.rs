@@ -288,3 +288,20 @@ fn an_argument_of_add_host_makes_a_variable_unknown() {
     let Some(site) = project(files) else { return };
     site.says(1, "strata lookup port --node db1", "unknown");
 }
+
+#[test]
+fn a_computed_role_puts_no_test_of_another_role_in_doubt() {
+    let files = r#"put roles/a/tasks/main.yml '- ping: {}'; put roles/a/molecule/one/verify.yml '[]'
+        put site.yml '- hosts: db' '  roles: [a]' '  tasks: [include_role: {name: "app_{{ name }}"}]'"#;
+    let Some(site) = project(files) else { return };
+    site.expect(0, "echo '[1]' >roles/a/molecule/one/verify.yml; strata diff");
+}
+
+#[test]
+fn a_secret_does_not_hide_that_a_task_may_set_its_map() {
+    let files = r#"echo web2 >>hosts
+        put group_vars/web.yml 'login:' '  password: !vault |' '    $ANSIBLE_VAULT;1.1;AES256' '    6162'
+        put site.yml '- hosts: web' '  tasks: [set_fact: {login: "{{ ansible_fqdn }}"}]'"#;
+    let Some(site) = project(files) else { return };
+    site.says(4, "strata diff --between web1 web2", "? login");
+}

@@ -168,10 +168,15 @@ impl HostComparison<'_> {
     }
 }
 
-/// Finds a flaw other than a value of Vault, whose text tells whether it is the same.
+/// Finds an unknown part of a value. A value of Vault is left out, because Strata compares its encrypted text.
 fn unknown_part(answer: &Answer) -> Option<&Flaw> {
-    let is_secret = |flaw: &Flaw| flaw.path.get(&answer.value).is_some_and(Value::contains_marks);
-    answer.flaws.iter().find(|flaw| !is_secret(flaw))
+    for flaw in &answer.flaws {
+        let part = flaw.path.get(&answer.value);
+        if part.is_none_or(|part| part.marks() == Marks::NONE) {
+            return Some(flaw);
+        }
+    }
+    None
 }
 
 fn uses_of<'p>(project: &'p Project, values: &Values) -> Uses<'p> {
