@@ -145,10 +145,14 @@ pub(crate) fn are_alike(old: Option<&Answer>, new: Option<&Answer>) -> bool {
 /// Whether two equal values have the keys of their maps in the same order. Loops and templates keep that order.
 fn has_same_order(old: &Value, new: &Value) -> bool {
     match (old.kind(), new.kind()) {
-        (Kind::Map(old), Kind::Map(new)) => old
-            .iter()
-            .zip(new)
-            .all(|(old, new)| old.key == new.key && has_same_order(&old.value, &new.value)),
+        (Kind::Map(old), Kind::Map(new)) => {
+            for (old, new) in old.iter().zip(new) {
+                if old.key != new.key || !has_same_order(&old.value, &new.value) {
+                    return false;
+                }
+            }
+            true
+        }
         (Kind::List(old), Kind::List(new)) => {
             old.iter().zip(new.iter()).all(|(old, new)| has_same_order(old, new))
         }

@@ -133,13 +133,15 @@ pub(crate) fn files_below(store: &Store, top: &str, enters: &dyn Fn(&str) -> boo
     files
 }
 
-/// Lists the files of a project that belong to no role.
-pub(crate) fn loose_files(store: &Store, directory: &str) -> Vec<String> {
+/// Lists the templates of a project that belong to no role.
+pub(crate) fn loose_templates(store: &Store, directory: &str) -> Vec<String> {
     let enters = |child: &str| {
         let name = file_name(child);
         !name.starts_with('.') && !NOT_LOOSE.contains(&name)
     };
-    files_below(store, directory, &enters)
+    let mut files = files_below(store, directory, &enters);
+    files.retain(|file| is_jinja(file));
+    files
 }
 
 pub(crate) fn is_jinja(file: &str) -> bool {

@@ -90,7 +90,8 @@ impl Project {
         for (name, _) in old_facts.symmetric_difference(&new_facts) {
             keys.insert(name.to_string());
         }
-        // One fact may be made of another.
+        // One fact may be made of another: a new `port` changes `address`, and so `url`.
+        // Each word leaves the index when it is followed, so a cycle ends.
         let mut facts_by_word: HashMap<&str, Vec<Key>> = HashMap::new();
         for (name, task) in new_facts {
             for (_, leaf) in task.leaves() {

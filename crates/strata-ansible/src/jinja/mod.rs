@@ -103,6 +103,7 @@ pub(crate) struct Mentions {
     pub of_peers: PeerUse,
 }
 
+/// How much a template reads of the *peers*, the other hosts of its inventory.
 #[derive(Clone, Copy, Default, PartialEq, Eq, PartialOrd, Ord)]
 pub(crate) enum PeerUse {
     #[default]
@@ -143,6 +144,7 @@ impl Mentions {
         }
     }
 
+    /// Adds `hostvars`, from which the template takes one host at a time.
     fn add_peer_use(&mut self, used: PeerUse) {
         self.variables.insert("hostvars".to_owned());
         self.of_peers = self.of_peers.max(used);

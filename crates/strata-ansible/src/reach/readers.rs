@@ -8,7 +8,7 @@ use strata_files::path;
 use strata_value::Value;
 
 use super::{FileReach, Reach};
-use crate::discover::{files_below, is_inside, is_jinja, loose_files, text_of};
+use crate::discover::{files_below, is_inside, loose_templates, text_of};
 use crate::jinja::{Mentions, Templates, is_template};
 use crate::names::has_word;
 use crate::plays::{Play, ScopeId, Target, Use};
@@ -96,25 +96,37 @@ impl<'p> Reach<'p> {
     /// Whether the tasks or the templates of a scope may read a variable.
     pub fn may_read(&self, id: ScopeId, key: &str) -> bool {
         let play = &self.project.plays.all[id.play];
-        let role =
-            play.scopes[id.scope].directories.first().map(|directory| self.identity(directory));
+        if key.starts_with("ansible_") || id.scope == 0 && play.effects.unseen_source.is_some() {
+            return true;
+        }
+        for source in self.texts() {
+            // `vars`, `hostvars` and the lookup `vars` take a computed name.
+            let names_key = has_word(&source.text, key)
+                || source.text.contains("vars") && may_be_named(key, self.mentions_of(source));
+            if names_key && self.may_use(id, source) {
+                return true;
+            }
+        }
+        false
+    }
+
+    /// Whether a scope may run a file of tasks, or render a template.
+    fn may_use(&self, id: ScopeId, source: &SourceText) -> bool {
+        let play = &self.project.plays.all[id.play];
+        let role = play.scopes[id.scope].directories.first();
+        let file = &source.file;
         // The playbook has the conditions and the keywords of its roles.
-        let playbooks = [self.identity(&play.file), self.identity(&play.playbook)];
-        let is_own = |SourceText { file, data, .. }: &SourceText| match &role {
-            _ if playbooks.contains(file) => true,
-            Some(role) if is_inside(file, role) => true,
-            // Any task may use a template outside of the roles.
-            _ if data.is_none() => self.role_around(file).is_none(),
-            Some(_) => false,
-            None => self.role_around(file).is_none() && self.is_of_play(file, play),
-        };
-        let names_key = |source: &SourceText| {
-            has_word(&source.text, key)
-                || source.text.contains("vars") && may_be_named(key, self.mentions_of(source))
-        };
-        key.starts_with("ansible_")
-            || id.scope == 0 && play.effects.unseen_source.is_some()
-            || self.texts().iter().any(|source| names_key(source) && is_own(source))
+        if *file == self.identity(&play.file) || *file == self.identity(&play.playbook) {
+            return true;
+        }
+        if role.is_some_and(|role| is_inside(file, &self.identity(role))) {
+            return true;
+        }
+        if self.role_around(file).is_some() {
+            return false;
+        }
+        // Any task may use a template outside of the roles.
+        source.data.is_none() || role.is_none() && self.is_of_play(file, play)
     }
 
     fn is_of_play(&self, file: &str, play: &'p Play) -> bool {
@@ -141,9 +153,7 @@ impl<'p> Reach<'p> {
             }
             let mut files = data_files.clone();
             files.extend(project.named_templates());
-            files.extend(
-                loose_files(store, &project.directory).into_iter().filter(|file| is_jinja(file)),
-            );
+            files.extend(loose_templates(store, &project.directory));
             for top in tops {
                 files.extend(files_below(store, &path::join(top, "templates"), &|_| true));
             }
@@ -175,8 +185,9 @@ fn add_mentions(value: &Value, is_expression: bool, templates: &Templates, all: 
     if let Some(map) = value.as_map() {
         for entry in map {
             let name = entry.key.as_str().unwrap_or_default();
-            // Such a loop is a lookup, which a template would name in a string.
-            all.words.extend(name.strip_prefix("with_").map(str::to_owned));
+            if name.starts_with("with_") && name.ends_with("inventory_hostnames") {
+                all.variables.insert("groups".to_owned());
+            }
             add_mentions(&entry.value, EXPRESSIONS.contains(&name), templates, all);
         }
     } else if let Some(members) = value.as_seq() {

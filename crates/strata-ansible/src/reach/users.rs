@@ -368,11 +368,11 @@ impl<'p> Reach<'p> {
             let mut strings: HashMap<String, Vec<usize>> = HashMap::new();
             for values in &self.hosts {
                 for variant in values.keys.iter().flat_map(|key| values.variants(*key)) {
-                    let texts = variant.answer.value.leaves().filter_map(|(_, leaf)| leaf.as_str());
-                    for text in texts.filter(|text| {
-                        text.contains(['.', '/']) || is_template(text) && has_lookup(text)
-                    }) {
-                        strings.entry_ref(text).or_default().push(values.host);
+                    for (_, leaf) in variant.answer.value.leaves() {
+                        let Some(text) = leaf.as_str() else { continue };
+                        if text.contains(['.', '/']) || is_template(text) && has_lookup(text) {
+                            strings.entry_ref(text).or_default().push(values.host);
+                        }
                     }
                 }
             }

@@ -258,11 +258,14 @@ impl<'s> Lowering<'s> {
     }
 
     fn item(&mut self, get: &ast::GetItem<'s>) -> Lowered<Expr> {
-        let peer_use = self.mentions.of_peers;
-        let owner = self.owner(&get.expr, string_of(&get.subscript_expr))?;
-        if is_name(&get.expr, "hostvars") && is_name(&get.subscript_expr, "inventory_hostname") {
-            self.mentions.of_peers = peer_use;
-        }
+        let is_own_host =
+            is_name(&get.expr, "hostvars") && is_name(&get.subscript_expr, "inventory_hostname");
+        let owner = if is_own_host {
+            self.mentions.add_peer_use(PeerUse::Nothing);
+            Expr::Name("hostvars".to_owned())
+        } else {
+            self.owner(&get.expr, string_of(&get.subscript_expr))?
+        };
         Ok(Expr::Item(Box::new([owner, self.expr(&get.subscript_expr)?])))
     }
 

@@ -26,7 +26,7 @@ pub(super) fn skim(text: &str, mentions: &mut Mentions) {
         match (previous, &tokens[position..]) {
             (_, [Token::Str(text), ..]) => add_string(text, mentions),
             (_, [Token::String(text), ..]) => add_string(text, mentions),
-            (Token::Dot, [Token::Ident(attribute), ..]) => add_string(attribute, mentions),
+            (Token::Dot, [Token::Ident(attribute), ..]) => mentions.add_string(attribute),
             (_, [Token::Ident("groups"), rest @ ..]) if key_at(rest).is_some() => {
                 mentions.groups.extend(key_at(rest).map(str::to_owned));
             }

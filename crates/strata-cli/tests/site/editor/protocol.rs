@@ -181,10 +181,10 @@ fn a_plain_editor_gets_a_flat_outline_and_fixes_as_commands() {
 fn a_slow_request_gives_way_to_a_completion_and_is_answered_afterwards() {
     needs!("git");
     let scratch = site("puppet");
-    // Each lookup of the hover runs through a long chain of tokens, for a host of its own.
     // The packaged program needs more hosts to be slow.
     let hosts = if std::env::var_os("STRATA_PROGRAM").is_some() { 6000 } else { 300 };
     scratch.run(&format!(r#"for n in $(seq {hosts}); do echo "id: $n" >facts/web$n.yaml; done"#));
+    // Each lookup of the hover runs through a long chain of tokens, for a host of its own.
     scratch.run(
         r#"for n in $(seq 40); do echo "key$n: \"%{lookup('key$((n + 1))')}%{facts.id}\""; done >>data/common.yaml
         echo 'key41: end' >>data/common.yaml"#,
