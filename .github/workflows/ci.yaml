@@ -25,7 +25,7 @@ jobs:
     steps:
       - uses: actions/checkout@v6
         with:
-          # The stages `libraries` and `mixed` compile released commits.
+          # The stage `mixed` compiles earlier commits.
           fetch-depth: 0
           persist-credentials: false
       - uses: actions/setup-go@v6
