@@ -6,7 +6,7 @@
 //! steps that remove the difference. Applying performs the steps and checks again. Planning only
 //! records their effects, so that later checks see the host as it will be.
 //!
-//! The engine needs Unix. On Windows, the crate only validates: see [`Warnings`].
+//! The engine needs Unix. On Windows, the crate only validates: see [`CatalogCheck`].
 //!
 //! ```
 //! use strata_apply::{Mode, Options, Outcome, Resources, Run};

@@ -42,7 +42,7 @@ pub(crate) struct Properties<'a> {
     /// The location of the resource.
     pub(crate) span: Span,
     /// Reports unknown properties only by location, without a name or a suggestion.
-    pub(crate) is_brief: bool,
+    is_brief: bool,
     entries: Vec<(&'a str, &'a Entry)>,
     known: Vec<&'static str>,
     replaced: Vec<(&'static str, &'static str)>,

@@ -14,10 +14,14 @@ use crate::{Cli, SharedOptions, VERSION, single_dash, terminal, typography};
 /// If the command line is wrong, each of these words is tried in its other form.
 ///
 /// `--json` is short for a format. `--show-diff web1.bundle` took the source for its optional value.
-const RESPELLINGS: [(&str, &str); 3] = [
-    ("--json", "--format=json"),
-    ("--show-diff", "--show-diff=public"),
-    ("--diff", "--diff=public"),
+/// `--strict` has a value in `puppet lookup`, and two of those ask for the default.
+const RESPELLINGS: [(&str, Option<&str>); 6] = [
+    ("--json", Some("--format=json")),
+    ("--show-diff", Some("--show-diff=public")),
+    ("--diff", Some("--diff=public")),
+    ("--strict=error", Some("--strict")),
+    ("--strict=warning", None),
+    ("--strict=off", None),
 ];
 
 /// Returns `None` after it has shown help on a terminal. For other help and for an error, it exits.
@@ -50,6 +54,7 @@ fn page(help: &Error, words: &[OsString]) -> bool {
     let global = Global {
         color: Color::Auto,
         message_format: MessageFormat::Full,
+        strict: false,
         quiet: false,
         verbose: false,
         no_pager: words.iter().any(|word| word == "--no-pager"),
@@ -79,9 +84,9 @@ fn respelled(command: &mut Command, words: &[OsString]) -> Option<ArgMatches> {
     let mut attempts = RESPELLINGS.chunks(1).chain([&RESPELLINGS[..]]);
     attempts.find_map(|respellings| {
         let respell = |word: &OsString| match respellings.iter().find(|(typed, _)| word == typed) {
-            Some((_, meant)) => meant.into(),
-            None => word.clone(),
+            Some((_, meant)) => meant.map(OsString::from),
+            None => Some(word.clone()),
         };
-        command.try_get_matches_from_mut(words.iter().map(respell)).ok()
+        command.try_get_matches_from_mut(words.iter().filter_map(respell)).ok()
     })
 }

@@ -9,6 +9,7 @@ use clap::{Args, ValueEnum};
 pub(crate) const HEADING: &str = "Global options";
 
 #[derive(Args, Clone, Copy, Debug)]
+#[expect(clippy::struct_excessive_bools, reason = "they are switches")]
 pub(crate) struct Global {
     /// When to use colors. `auto` honors `NO_COLOR`, `CLICOLOR` and `CLICOLOR_FORCE`
     #[arg(long, value_enum, default_value_t = Color::Auto, global = true, value_name = "WHEN")]
@@ -18,6 +19,9 @@ pub(crate) struct Global {
     #[arg(long, value_enum, default_value_t = MessageFormat::Full, global = true,
         alias = "log-format", value_name = "FORMAT", help_heading = HEADING)]
     pub(crate) message_format: MessageFormat,
+    /// Fail for any warning
+    #[arg(long, global = true, help_heading = HEADING)]
+    pub(crate) strict: bool,
     /// Show errors only
     #[arg(short, long, global = true, conflicts_with = "verbose", help_heading = HEADING)]
     pub(crate) quiet: bool,

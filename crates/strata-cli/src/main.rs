@@ -123,7 +123,7 @@ fn main() -> ExitCode {
     ));
     let Some(cli) = arguments::parse() else { return ExitCode::SUCCESS };
     let report = Report::new(cli.options.global);
-    run(cli, &report).unwrap_or_else(|failure| report.failure(failure)).into()
+    report.conclude(run(cli, &report)).into()
 }
 
 fn run(cli: Cli, report: &Report) -> Result<Status, Failure> {

@@ -17,6 +17,9 @@ pub(crate) struct Report {
     format: Format,
     color: bool,
     quiet: bool,
+    /// Whether each warning is shown as an error, and fails the command.
+    is_strict: bool,
+    has_denied_warning: Cell<bool>,
     progress: Progress,
     /// Whether the next message needs a blank line before it.
     begun: Cell<bool>,
@@ -28,6 +31,8 @@ pub(crate) enum Failure {
     Usage(Diagnostics),
     Input(io::Error),
     Output(io::Error),
+    /// `--strict` has made a warning an error. It has been shown.
+    DeniedWarning,
 }
 
 impl From<Diagnostics> for Failure {
@@ -53,21 +58,47 @@ impl Report {
             format,
             color: global.colors(&io::stderr()),
             quiet: global.quiet,
+            is_strict: global.strict,
+            has_denied_warning: Cell::new(false),
             progress: Progress::new(global),
             begun: Cell::new(false),
         }
     }
 
-    /// With `--quiet`, shows errors only.
+    pub(crate) const fn is_strict(&self) -> bool {
+        self.is_strict
+    }
+
+    /// Fails if `--strict` has met a warning. A command calls this before its first change.
+    pub(crate) fn may_go_on(&self) -> Result<(), Failure> {
+        if self.has_denied_warning.get() { Err(Failure::DeniedWarning) } else { Ok(()) }
+    }
+
+    /// Counts a warning that the command prints as a part of its result.
+    pub(crate) fn count_warning(&self) {
+        if self.is_strict {
+            self.has_denied_warning.set(true);
+        }
+    }
+
+    /// Returns the exit status of a command that has ended.
+    pub(crate) fn conclude(&self, result: Result<Status, Failure>) -> Status {
+        let status = result.unwrap_or_else(|failure| self.failure(failure));
+        if self.has_denied_warning.get() { Status::Invalid } else { status }
+    }
+
+    /// With `--strict`, shows warnings as errors. With `--quiet`, shows errors only.
     pub(crate) fn show(&self, diagnostics: &Diagnostics, sources: &SourceMap) {
-        let shown: Diagnostics = diagnostics
-            .iter()
-            .filter(|d| !self.quiet || d.severity == Severity::Error)
-            .cloned()
-            .fold(Diagnostics::new(), |mut all, d| {
-                all.push(d);
-                all
-            });
+        let mut shown = Diagnostics::new();
+        for mut diagnostic in diagnostics.iter().cloned() {
+            if self.is_strict && diagnostic.severity == Severity::Warning {
+                diagnostic.severity = Severity::Error;
+                self.count_warning();
+            }
+            if !self.quiet || diagnostic.severity == Severity::Error {
+                shown.push(diagnostic);
+            }
+        }
         if shown.is_empty() {
             return;
         }
@@ -197,6 +228,7 @@ impl Report {
                 self.show(&diagnostics, &SourceMap::default());
                 Status::Invalid
             }
+            Failure::DeniedWarning => Status::Invalid,
             Failure::Input(error) => {
                 let message = format!("cannot read standard input: {error}");
                 self.show(&Diagnostic::error("io", message).into(), &SourceMap::default());

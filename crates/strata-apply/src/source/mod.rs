@@ -9,7 +9,7 @@ mod resource;
 
 #[cfg(unix)]
 pub use bundle::is_same_host;
-pub use bundle::{CatalogCheck, Warnings, health_check_names, property_names};
+pub use bundle::{CatalogCheck, health_check_names, property_names};
 #[cfg(unix)]
 pub use manifest::{LoadedManifest, ManifestFiles, ManifestSource};
 #[cfg(unix)]

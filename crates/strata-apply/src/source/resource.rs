@@ -175,7 +175,7 @@ pub(super) fn not_admitted(list: &[Resource<'_>]) -> Vec<Diagnostic> {
 }
 
 pub(crate) fn unknown_type(ty: &str, known: &[&str]) -> Diagnostic {
-    let skip = || "`plan` and `apply` refuse it, unless they get `--skip-unknown`".to_owned();
+    let skip = || "if another program applies it, pass `--skip-unknown`".to_owned();
     Diagnostic::error("resource-type", format!("unknown resource type `{ty}`"))
         .note(format!("expected {}", one_of(known.iter().copied())))
         .hint(suggestion(ty, known.iter().copied()).unwrap_or_else(skip))

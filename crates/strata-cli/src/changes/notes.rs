@@ -49,7 +49,8 @@ impl ClosingNotes {
         layout: &Layout,
         global: Global,
     ) -> Self {
-        if global.verbose || global.quiet || global.message_format != MessageFormat::Full {
+        let is_other_form = global.quiet || global.message_format != MessageFormat::Full;
+        if global.verbose || global.strict || is_other_form {
             return Self::whole(notes, changes.warnings);
         }
         let no_sources = SourceMap::default();

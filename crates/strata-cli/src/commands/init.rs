@@ -39,6 +39,7 @@ const MAX_SHOWN: usize = 20;
 
 pub(crate) fn run(args: &Args, global: Global, report: &Report) -> Result<Status, Failure> {
     let write = |path: &Path, text: &str| -> Result<Status, Failure> {
+        report.may_go_on()?;
         if let Err(error) = create(path, text) {
             report.show(&cannot_write(&error).into(), &SourceMap::default());
             return Ok(Status::Operational);

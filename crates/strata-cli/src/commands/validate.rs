@@ -11,7 +11,7 @@ use strata_workspace::Settings;
 use strata_workspace::compile::ProjectCompiler;
 use strata_workspace::hosts::is_fleet;
 
-use crate::compiling::{HostArgs, HostBatch, ProjectArgs, show, show_warnings};
+use crate::compiling::{HostArgs, HostBatch, ProjectArgs, show};
 use crate::global::Global;
 use crate::interrupt;
 use crate::output::brief::painted;
@@ -22,16 +22,19 @@ use crate::terminal;
 /// Check a configuration and its layers for one or more hosts
 ///
 /// Checks each layer that the facts select against the variable types. Then merges and evaluates as
-/// `compile` does, but writes nothing. Warns about resources that `apply` would refuse; with
-/// `--strict`, it fails on them.
+/// `compile` does, but writes nothing. It fails for resources that `apply` would refuse.
 ///
 /// `--explain` shows where each value comes from, without showing the value.
 #[derive(clap::Args, Debug)]
+#[expect(clippy::struct_excessive_bools, reason = "they are switches")]
 pub(crate) struct Args {
     #[command(flatten)]
     pub(crate) project: ProjectArgs,
     #[command(flatten)]
     host: HostArgs,
+    /// Do not check the resources, because another program applies them
+    #[arg(long)]
+    skip_unknown: bool,
     /// Show which source supplies each input; also those that it shadows
     #[arg(long, group = "explanation", conflicts_with = "hosts", help_heading = "Explanation")]
     explain: bool,
@@ -64,6 +67,7 @@ pub(crate) fn run(args: &Args, global: Global, report: &Report) -> Result<Status
 
 impl Args {
     pub(crate) fn in_site(mut self, site: &Settings) -> Result<Self, Diagnostics> {
+        self.project.skips_resource_checks = self.skip_unknown;
         let one = self.explains().then_some("--explain");
         let is_selected = self.host.is_selected();
         let site = &self.project.find_in(site, &self.host);
@@ -95,7 +99,7 @@ impl Args {
         match &self.host.from.hosts {
             None => {
                 let done = self.validate(&project, sources, global)?;
-                show_warnings(&project, report, sources);
+                report.show(&project.warnings(), sources);
                 Ok(done.map_or_else(|failure| show(failure, report, sources), |()| Status::Success))
             }
             Some(directory) => {

@@ -30,9 +30,9 @@ pub(crate) struct ProjectArgs {
     /// A YAML or JSON file of variables, which replace those from the layers
     #[arg(long = "var-file", alias = "vars-file", value_name = "FILE", help_heading = "Data")]
     vars_file: Option<PathBuf>,
-    /// Treat warnings as errors, such as those about resources that `apply` would refuse
-    #[arg(long)]
-    pub(crate) strict: bool,
+    /// Set by `--skip-unknown`, which only `validate` and `compile` have.
+    #[arg(skip)]
+    pub(crate) skips_resource_checks: bool,
     #[arg(skip)]
     found: FoundProject,
     #[arg(skip)]
@@ -80,7 +80,7 @@ impl ProjectArgs {
         let facts = given_facts.as_deref().or(self.site_facts.as_deref());
         let mut messages = hosts.notes.clone();
         messages.extend(facts.and_then(skipped_files));
-        if self.strict {
+        if report.is_strict() {
             self.require_own_layers()?;
             messages.deny_warnings();
         }
@@ -94,7 +94,8 @@ impl ProjectArgs {
         options.directory.clone_from(&self.found.root_module);
         options.manifest.clone_from(&self.found.manifest);
         options.vars_file.clone_from(&self.vars_file);
-        options.is_strict = self.strict;
+        options.is_strict = report.is_strict();
+        options.skips_resource_checks = self.skips_resource_checks;
         options.servers = servers;
         options.asset_cache = directories::cache().map(|cache| cache.join("assets"));
         options.module_cache = directories::cache().map(strata_fetch::Cache::new);

@@ -28,16 +28,6 @@ pub(crate) struct BatchOutcome<'h> {
     project: &'h ProjectCompiler<'h>,
 }
 
-/// Shows the warnings of the hosts so far, and says if `apply` would refuse one of those.
-pub(crate) fn show_warnings(project: &ProjectCompiler<'_>, report: &Report, sources: &SourceMap) {
-    report.show(&project.warnings(), sources);
-    if project.has_refusals() {
-        let warning = Diagnostic::warning("manifest-refused", "`apply` would refuse the result")
-            .hint("fix the warnings above; to fail on them, pass `--strict`");
-        report.show(&warning.into(), sources);
-    }
-}
-
 impl<'a> HostBatch<'a> {
     /// Runs `work` for each host on all cores. A host that fails does not stop the others. Ctrl-C
     /// lets the hosts in progress finish.
@@ -105,7 +95,7 @@ impl BatchOutcome<'_> {
         report: &Report,
         sources: &SourceMap,
     ) -> Status {
-        show_warnings(self.project, report, sources);
+        report.show(&self.project.warnings(), sources);
         self.failures.show(report, sources);
         let Self { done, all, failures, .. } = &self;
         let failed = failures.hosts();

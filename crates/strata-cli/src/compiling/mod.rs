@@ -5,7 +5,7 @@ mod batch;
 mod failures;
 
 pub(crate) use args::{HostArgs, ProjectArgs};
-pub(crate) use batch::{HostBatch, show_warnings};
+pub(crate) use batch::HostBatch;
 #[cfg(unix)]
 pub(crate) use failures::Failures;
 pub(crate) use failures::show;

@@ -294,7 +294,7 @@ pub(super) const PAGES: &[Page] = &[
         ],
         common: &["facts", "node", "data-hierarchy", "explain"],
         statuses: &[
-            (0, "All hosts compile; with `--strict`, `apply` would also accept them"),
+            (0, "All hosts compile, and `apply` would accept them"),
             (1, "A file or a secret cannot be read"),
             (2, "A host is invalid, or the command line is wrong"),
         ],

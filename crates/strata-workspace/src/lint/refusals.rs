@@ -37,7 +37,7 @@ impl RunCheck for Refusals<'_> {
         let mut attributes = catalog.resources.iter().flat_map(|resource| &resource.attributes);
         if attributes.any(|entry| entry.value.contains_unknown()) {
             let message = "did not check the properties that depend on an encrypted value";
-            let hint = "run `strata validate --strict` with the key";
+            let hint = "run `strata validate` with the key";
             found.push(Diagnostic::info("config-opaque", message).hint(hint));
         }
         if inspection.has_remote_assets() {

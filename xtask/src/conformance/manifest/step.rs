@@ -143,7 +143,11 @@ impl Step {
         });
         let before = before.collect();
         let limit = self.seconds("max_seconds")?.unwrap_or(Duration::from_secs(60));
-        let arguments: Vec<String> = self.arguments.iter().map(|a| tree.expand(a)).collect();
+        let mut arguments: Vec<String> = self.arguments.iter().map(|a| tree.expand(a)).collect();
+        if arguments.first().is_some_and(|command| command == "compile" || command == "validate") {
+            // The reference knows no resource types, so the vectors have made-up ones.
+            arguments.insert(1, "--skip-unknown".to_owned());
+        }
         let finished = match self.call(program, tree, &arguments, limit)? {
             Ok(finished) => finished,
             Err(message) => return Ok(vec![message]),

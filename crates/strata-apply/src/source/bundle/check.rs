@@ -18,27 +18,20 @@ const PAYLOAD: [&str; 7] =
 /// The errors that a run would find in a catalog before it looks at its host, with their locations.
 ///
 /// An unknown value causes no error. No message quotes a source line, because that may hold a secret.
-#[non_exhaustive]
-pub struct CatalogCheck<'c> {
-    loader: Loader<'c>,
-    configuration: &'c Configuration,
-    /// The index of each invalid resource, with errors that only tell one from another.
-    ///
-    /// Suggestions cost more than compiling the host, so only the errors that are shown get them.
-    pub(super) invalid: Vec<(usize, Diagnostics)>,
-    pub(super) conflicts: Vec<Diagnostic>,
-    pub(super) overlaps: Vec<Diagnostic>,
+pub struct CatalogCheck {
+    refusals: Vec<Diagnostic>,
+    overlaps: Vec<Diagnostic>,
 }
 
-impl<'c> CatalogCheck<'c> {
+impl CatalogCheck {
     /// Checks a catalog that `configuration` gave.
-    pub fn new(catalog: &'c Catalog, configuration: &'c Configuration) -> Self {
+    pub fn new(catalog: &Catalog, configuration: &Configuration) -> Self {
         let locate = |resource: &Resource| configuration.locate(resource).unwrap_or(Span::NONE);
         let loader = Loader::new(catalog);
         let mut valid = Vec::new();
-        let mut invalid = Vec::new();
+        let mut refusals = Vec::new();
         for (at, declared) in catalog.resources.iter().enumerate() {
-            match loader.read(at, locate(declared), true) {
+            match loader.read(at, locate(declared)) {
                 Some(Ok(_)) if has_unknown_claims(declared) => {}
                 Some(Ok(mut resource)) => {
                     // Their indices would be wrong without the invalid ones, and order does not matter here.
@@ -46,44 +39,32 @@ impl<'c> CatalogCheck<'c> {
                     resource.subscribes.clear();
                     valid.push(resource);
                 }
-                Some(Err(brief)) => invalid.push((at, brief)),
+                Some(Err(errors)) => refusals.extend(errors),
                 None => {
-                    let brief = Diagnostic::error("resource-type", declared.ty.to_string());
-                    invalid.push((at, brief.at(locate(declared), "").into()));
+                    let known = TYPES.map(|(name, _)| name);
+                    let error = unknown_type(&declared.ty.to_string(), &known);
+                    refusals.push(error.at(locate(declared), "").path(&*declared.id));
                 }
             }
         }
         let (list, _) = in_pieces(valid);
-        let mut conflicts = Vec::new();
         for contradiction in Relations::of(&list).contradictions() {
-            conflicts.push(contradiction.diagnostic(&list));
+            refusals.push(contradiction.diagnostic(&list));
         }
         #[cfg(unix)]
-        conflicts.extend(crate::source::resource::not_admitted(&list));
+        refusals.extend(crate::source::resource::not_admitted(&list));
         let overlaps = overlaps(catalog, locate).collect();
-        Self { loader, configuration, invalid, conflicts, overlaps }
+        Self { refusals, overlaps }
     }
 
     /// Lists the errors for which every host refuses the catalog.
     pub fn refusals(&self) -> Diagnostics {
-        let of_resources = self.invalid.iter().flat_map(|(at, _)| self.errors_of(*at));
-        once_per_block(of_resources.chain(self.conflicts.iter().cloned()))
+        once_per_block(self.refusals.iter().cloned())
     }
 
     /// Lists the warnings about resources that manage the same thing. A run accepts those.
     pub fn overlaps(&self) -> Diagnostics {
         once_per_block(self.overlaps.iter().cloned())
-    }
-
-    /// Returns the full errors of an invalid resource.
-    pub(super) fn errors_of(&self, at: usize) -> Diagnostics {
-        let declared = &self.loader.catalog.resources[at];
-        let span = self.configuration.locate(declared).unwrap_or(Span::NONE);
-        if let Some(read) = self.loader.read(at, span, false) {
-            return read.err().unwrap_or_default();
-        }
-        let error = unknown_type(&declared.ty.to_string(), &TYPES.map(|(name, _)| name));
-        error.at(span, "").path(&*declared.id).into()
     }
 }
 

@@ -4,7 +4,6 @@ mod check;
 #[cfg(unix)]
 mod host;
 mod order;
-mod warnings;
 
 use std::cell::OnceCell;
 use std::collections::HashMap;
@@ -23,7 +22,6 @@ use crate::schema::{self, TYPES};
 pub use check::CatalogCheck;
 #[cfg(unix)]
 pub use host::is_same_host;
-pub use warnings::Warnings;
 
 /// Lists the properties that a type has in a layered project.
 pub fn property_names(ty: &str) -> Vec<&'static str> {
@@ -119,7 +117,7 @@ impl<'c> Loader<'c> {
         let (id, ty) = (&*declared.id, declared.ty.as_str().unwrap_or_default());
         let is_free_form =
             |read: &Loaded<'_>| read.is_err() && skip_unknown && NEWER_TYPES.contains(&ty);
-        let mut resource = match self.read(at, Span::NONE, false).filter(|it| !is_free_form(it)) {
+        let mut resource = match self.read(at, Span::NONE).filter(|it| !is_free_form(it)) {
             Some(read) => read?,
             None if skip_unknown => {
                 let path = declared
@@ -142,13 +140,12 @@ impl<'c> Loader<'c> {
     }
 
     /// Reads the properties. Returns `None` for an unknown type.
-    fn read<'a>(&self, at: usize, span: Span, is_brief: bool) -> Option<Loaded<'a>> {
+    fn read<'a>(&self, at: usize, span: Span) -> Option<Loaded<'a>> {
         let declared = &self.catalog.resources[at];
         let (ty, label) = (declared.ty.as_str()?, declared.name.as_str().unwrap_or_default());
         let read = schema::reader(ty)?;
         let dialect = Dialect::Bundle { catalog: self.catalog };
         let mut p = Properties::new(ty, label, &declared.attributes, span, dialect);
-        p.is_brief = is_brief;
         p.instead_of("require", "write `depends_on`");
         // The compiler moves the resources in `notify` to their `subscribe`, but leaves a literal `[]`.
         let notify = declared.attributes.get(Key::new("notify"));

@@ -75,9 +75,6 @@ struct SourceArgs {
     /// Accept a bundle that was compiled for another host
     #[arg(long)]
     any_host: bool,
-    /// Treat warnings as errors, such as a missing value that would be written as `<nil>`
-    #[arg(long)]
-    strict: bool,
     #[command(flatten, next_help_heading = "Manifests")]
     context: ContextArgs,
 }

@@ -69,6 +69,7 @@ fn execute(
     sources: &SourceMap,
     report: &Report,
 ) -> Result<Status, Failure> {
+    report.may_go_on()?;
     interrupt::catch()?;
     let mut run = match Run::start(resources, options) {
         Ok(run) => run,

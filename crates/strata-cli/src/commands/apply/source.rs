@@ -58,13 +58,10 @@ impl SourceArgs {
         self.context.find_in(site)?;
         self.context.facts.require_node(&options)?;
         let context = self.context.load(Purpose::Run, &sources, &outside, &mut warnings);
-        if self.strict {
-            warnings.deny_warnings();
-        }
         let loaded = context.as_ref().map_err(Clone::clone).and_then(|context| {
             let mut source = ManifestSource::new(context.inputs(&sources), &outside);
             source.skip_unknown = self.skip_unknown;
-            source.is_strict = self.strict;
+            source.is_strict = global.strict;
             source
                 .load(&file, &options, &mut warnings)
                 .map_err(|errors| self.wrong_kind(&file).unwrap_or(errors))
@@ -78,6 +75,7 @@ impl SourceArgs {
             Err(_) if outside.has_server_failed() => return Ok(Status::Operational),
             Err(status) => return Ok(status),
         };
+        report.may_go_on()?;
         show_message(&manifest.pre_message, global, report);
         let digest = Record::digest_of(file.text().as_bytes());
         let status = run(&manifest.resources, digest, &options, &sources)?;

@@ -14,7 +14,7 @@ use strata_value::Value;
 use strata_workspace::Settings;
 use strata_workspace::compile::{ProjectCompiler, ProjectHost};
 
-use crate::compiling::{HostArgs, HostBatch, ProjectArgs, show, show_warnings};
+use crate::compiling::{HostArgs, HostBatch, ProjectArgs, show};
 use crate::global::Global;
 use crate::report::{Failure, Report, Status};
 use crate::{interrupt, remote};
@@ -36,6 +36,9 @@ pub(crate) struct Args {
     pub(crate) project: ProjectArgs,
     #[command(flatten)]
     host: HostArgs,
+    /// Do not check the resources, because another program applies them
+    #[arg(long)]
+    skip_unknown: bool,
     /// Write one host's bundle to this new file; `-` is standard output, unless that is a terminal
     #[arg(
         long,
@@ -84,6 +87,7 @@ pub(crate) fn run(args: &Args, global: Global, report: &Report) -> Result<Status
 
 impl Args {
     pub(crate) fn in_site(mut self, site: &Settings) -> Result<Self, Diagnostics> {
+        self.project.skips_resource_checks = self.skip_unknown;
         let site = &self.project.find_in(site, &self.host);
         if self.out.is_some() && self.host.has_only_given_facts(site)? {
             return Ok(self);
@@ -104,7 +108,7 @@ impl Args {
         let project = self.project.open(&self.host, self.servers.options(), sources, report)?;
         let host = self.host.one(sources)?;
         let bundle = compile(&project, &host, &host.facts(sources)?)?;
-        show_warnings(&project, report, sources);
+        report.show(&project.warnings(), sources);
         store::write_one(out, &bundle, self.replace).map(|()| Status::Success)
     }
 

@@ -74,6 +74,7 @@ pub(crate) fn run(args: &Args, global: Global, report: &Report) -> Result<Status
         messages.push(not_found(&request, &outcomes));
     }
     report.show(&messages, &sources);
+    report.may_go_on()?;
     let status = if is_found { Status::Success } else { Status::NotFound };
     let is_filter = paths == [Path::new("-")];
     if request.change.is_some() && !args.diff && !is_filter {

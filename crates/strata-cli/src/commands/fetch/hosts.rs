@@ -80,11 +80,13 @@ pub(super) fn fetch(context: &Context<'_>) -> Result<Ending, Failure> {
     let facts = if request.wants_all_facts { "all facts" } else { "the facts that the site reads" };
     let summary =
         format!("fetched {} from {}, with {facts}", count(found.count(), "host"), found.url());
-    let written = if let Some(directory) = context.out() {
-        found.write_to(directory)
-    } else {
+    if context.out().is_none() {
         warn_of_surprises(context, &workspace, request.classifier.is_some())?;
-        found.store(&context.cache, &workspace.home()?)
+    }
+    context.report.may_go_on()?;
+    let written = match context.out() {
+        Some(directory) => found.write_to(directory),
+        None => found.store(&context.cache, &workspace.home()?),
     };
     if let Err(error) = written {
         return Ok(failed(error));

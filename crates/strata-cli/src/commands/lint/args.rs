@@ -10,6 +10,7 @@ use strata_workspace::rule_named;
 use super::output::Format;
 use crate::commands::completions::candidates;
 use crate::fleet::FleetOptions;
+use crate::global::Global;
 
 /// Check the data against the code and the hosts
 ///
@@ -50,11 +51,8 @@ pub(crate) struct Args {
     /// Write nothing; show what `--fix` would change, without the values
     #[arg(long, conflicts_with_all = ["format", "fact", "like"])]
     pub(super) diff: bool,
-    /// Exit with status 4 for notes too
-    #[arg(long)]
-    strict: bool,
-    /// The findings that give status 4
-    #[arg(long, value_enum, value_name = "KIND", default_value_t = FailOn::Warnings, conflicts_with = "strict")]
+    /// The findings that give status 4; with `--strict`, all do
+    #[arg(long, value_enum, value_name = "KIND", default_value_t = FailOn::Warnings)]
     fail_on: FailOn,
     /// The format of the findings
     #[arg(long, value_enum, default_value_t = Format::Text)]
@@ -85,9 +83,10 @@ impl Args {
         options
     }
 
-    pub(super) fn fails_on(&self, finding: &Diagnostic) -> bool {
+    pub(super) fn fails_on(&self, finding: &Diagnostic, global: Global) -> bool {
         match self.fail_on {
-            FailOn::Warnings => self.strict || finding.severity != Severity::Note,
+            _ if global.strict => true,
+            FailOn::Warnings => finding.severity != Severity::Note,
             FailOn::Errors => finding.severity == Severity::Error,
         }
     }

@@ -53,7 +53,7 @@ pub(crate) fn run(
         output::render(args, &results, &secret_names, global)
     };
     let mut findings = results.iter().flat_map(|it| &it.report.findings);
-    if args.diff && !text.is_empty() || findings.any(|finding| args.fails_on(finding)) {
+    if args.diff && !text.is_empty() || findings.any(|finding| args.fails_on(finding, global)) {
         status = status.joined(Status::Found);
     }
     let lines = Lines::wrapped_if(args.format == output::Format::Text && !args.diff);
@@ -77,7 +77,7 @@ fn lint(
     }
     if args.diff {
         report.show(&fix::summary("would fix", &linted).into(), sources);
-    } else if args.fix {
+    } else if args.fix && report.may_go_on().is_ok() {
         fix::write(&linted.fixes)?;
         report.show(&fix::summary("fixed", &linted).into(), sources);
     }

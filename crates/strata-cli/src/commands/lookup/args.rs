@@ -96,16 +96,11 @@ pub(crate) struct Args {
     /// Show the value in the browser, and start `strata serve` in the background if none runs
     #[arg(long, help_heading = "Explanation", conflicts_with_all = ["explain_options", "fact", "like", "scope", "classified",
         "knockout_prefix", "sort_merged_arrays", "merge_hash_arrays", "default", "value_type", "format",
-        "render_as", "reveal", "strict"])]
+        "render_as", "reveal"])]
     pub(crate) open: bool,
     /// List the `lookup_options`, and mark those that apply to the key
     #[arg(long, alias = "explain_options", help_heading = "Explanation")]
     pub(crate) explain_options: bool,
-
-    /// Treat warnings as errors, such as undefined variables and data files that are not maps
-    #[arg(long, num_args = 0..=1, require_equals = true, default_missing_value = "error",
-        value_name = "error", help_heading = "Rules", value_parser = strictness)]
-    strict: Option<bool>,
 
     /// Ignored, because Strata has no cache
     #[arg(long, value_name = "DIR", hide = true)]
@@ -143,15 +138,6 @@ enum RenderAs {
     Yaml,
 }
 
-/// `--strict`, `--strict=error`, and Puppet's `--strict=warning|off`.
-fn strictness(word: &str) -> Result<bool, String> {
-    match word {
-        "error" => Ok(true),
-        "warning" | "off" => Ok(false),
-        _ => Err("write `error`, `warning` or `off`".to_owned()),
-    }
-}
-
 impl Args {
     pub(crate) fn plain(&self) -> Result<Options, Diagnostics> {
         let mut options = Options::default();
@@ -183,11 +169,8 @@ impl Args {
     fn check(&self) -> Result<(), Diagnostics> {
         let is_for_table = matches!(self.format, Some(LookupFormat::Markdown | LookupFormat::Csv));
         let (message, hint) = if self.wants_table() {
-            if self.explain.is_some() || self.strict() {
-                (
-                    "the table takes neither `--explain` nor `--strict`",
-                    "look up one path without `--all`",
-                )
+            if self.explain.is_some() {
+                ("the table does not take `--explain`", "look up one path without `--all`")
             } else if self.reveal && self.format == Some(LookupFormat::Markdown) {
                 ("Markdown never shows secrets", "remove `--reveal`")
             } else {
@@ -223,7 +206,7 @@ impl Args {
             options.sops = Some(Arc::new(compile::sops(interrupt::flag())));
         }
         options.sums_up_warnings =
-            !self.strict() && !global.verbose && global.message_format == MessageFormat::Full;
+            !global.strict && !global.verbose && global.message_format == MessageFormat::Full;
         options.vault = super::vault::open(self.vault)?;
         Ok(options)
     }
@@ -241,7 +224,6 @@ impl Args {
             ("--explain-options", self.explain_options),
             ("--type", self.value_type.is_some()),
             ("--vault", self.vault),
-            ("--strict", self.strict()),
             ("KEY KEY…", self.keys.len() > 1),
         ];
         options.into_iter().find_map(|(name, is_given)| is_given.then_some(name))
@@ -258,10 +240,6 @@ impl Args {
             ("--vault", self.vault),
         ];
         options.into_iter().find_map(|(name, is_given)| is_given.then_some(name))
-    }
-
-    pub(crate) fn strict(&self) -> bool {
-        self.strict.unwrap_or(false)
     }
 
     pub(crate) fn format(&self) -> Format {

@@ -60,17 +60,15 @@ pub(crate) fn run(
         Ok(status_of(&errors))
     };
     let host = || workspace.one_host(args.single_host_option().unwrap_or("--node"));
-    let (facts, mut warnings) = match report.while_asking(workspace, "finding the host", host) {
+    let (facts, warnings) = match report.while_asking(workspace, "finding the host", host) {
         Ok(host) => host,
         Err(errors) => return failed(errors),
     };
-    if args.strict() {
-        warnings.deny_warnings();
-    }
     report.show(&warnings, workspace.sources());
     if warnings.has_errors() {
         return Ok(Status::Invalid);
     }
+    report.may_go_on()?;
     let ask = |host: &dyn HostLookup| {
         Command { args, global, report, workspace, facts: &facts, host }.run()
     };
@@ -107,7 +105,7 @@ impl Command<'_> {
         } else {
             self.value(&query)
         }?;
-        let warnings = self.warnings();
+        let warnings = self.host.take_warnings();
         self.show(&warnings);
         let found = match (&self.args.keys[..], outcome) {
             ([key], Status::Success) => Some(key.as_str()),
@@ -129,14 +127,6 @@ impl Command<'_> {
         self.report.show(messages, self.host.sources());
     }
 
-    fn warnings(&self) -> Diagnostics {
-        let mut warnings = self.host.take_warnings();
-        if self.args.strict() {
-            warnings.deny_warnings();
-        }
-        warnings
-    }
-
     fn value(&self, query: &Query<'_>) -> Result<Status, Failure> {
         let keys: Vec<&str> = self.args.keys.iter().map(String::as_str).collect();
         let answer = match self.host.query(&keys, query) {
@@ -145,7 +135,7 @@ impl Command<'_> {
         };
         let Some(answer) = answer else {
             // A warning may explain why the key is missing.
-            self.show(&self.warnings());
+            self.show(&self.host.take_warnings());
             let doubts = self.host.doubts(&self.host.typed_key(keys[0])?);
             if !doubts.is_empty() {
                 self.show(&doubts);
@@ -154,12 +144,10 @@ impl Command<'_> {
             self.show(&self.not_found(&keys, query.merge).into());
             return Ok(Status::NotFound);
         };
-        if self.args.strict() {
-            // In strict mode a warning suppresses the value.
-            let warnings = self.warnings();
-            if warnings.has_errors() {
-                return Ok(self.failed(warnings));
-            }
+        if self.global.strict {
+            // A script must not get a value that a warning puts in doubt.
+            self.show(&self.host.take_warnings());
+            self.report.may_go_on()?;
         }
         let key = self.host.typed_key(&answer.key)?;
         let doubts = self.host.doubts(&key);

@@ -111,7 +111,7 @@ impl AgentArgs {
         global: Global,
         report: &Report,
     ) -> Result<Config, Diagnostics> {
-        let invocation = self.invocation();
+        let invocation = self.invocation(global);
         // A file that cannot be seen must give an error, not the next file.
         let found = invocation.files.iter().find(|path| !matches!(path.try_exists(), Ok(false)));
         let mut config = Config::default();
@@ -136,7 +136,7 @@ impl AgentArgs {
         Ok(config.with(invocation))
     }
 
-    fn invocation(&self) -> Invocation {
+    fn invocation(&self, global: Global) -> Invocation {
         let defaults =
             Config::FILES.iter().map(|path| Config::default_path(path, self.root.as_deref()));
         let mut invocation = Invocation::default();
@@ -147,7 +147,7 @@ impl AgentArgs {
         invocation.signers.clone_from(&self.signers);
         invocation.node.clone_from(&self.node);
         invocation.identity.clone_from(&self.identity);
-        invocation.strict = self.strict;
+        invocation.strict = global.strict;
         // systemd sets this for the processes of a unit.
         if self.root.is_none() && variable("INVOCATION_ID").is_some() {
             invocation.environment_file = Some("/etc/strata/agent.env".into());

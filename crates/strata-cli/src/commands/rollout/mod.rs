@@ -168,9 +168,6 @@ pub(crate) struct AgentArgs {
     /// Work on an image or chroot, which then also has the default files
     #[arg(long, value_name = "DIR")]
     root: Option<PathBuf>,
-    /// Treat warnings about the settings and about manifests as errors, as `apply --strict` does
-    #[arg(long)]
-    strict: bool,
     /// Run once and exit; the status is 1 if a resource has failed or a source is not fresh
     #[arg(long, group = "action")]
     once: bool,

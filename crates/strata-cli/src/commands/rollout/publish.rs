@@ -92,6 +92,9 @@ impl PublishArgs {
                 status => return Ok(Err(status)),
             }
         }
+        if report.may_go_on().is_err() {
+            return Ok(Err(Status::Invalid));
+        }
         release.finish().map(Ok)
     }
 
@@ -114,7 +117,7 @@ impl PublishArgs {
         let store_error = OnceLock::<Diagnostics>::new();
         let batch = HostBatch { project: &project, hosts: &hosts, sources };
         let outcome = batch.run(global, |host, facts| {
-            let catalog = project.compile_to_apply(&host.name, facts)?;
+            let catalog = project.compile(&host.name, facts)?;
             if let Some(errors) = store_error.get() {
                 return Err(manifest::Failure::of_operation(errors.clone()));
             }

@@ -17,12 +17,13 @@ mod inventory;
 mod save;
 #[cfg(unix)]
 mod targets;
+mod warnings;
 
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 use std::sync::atomic::AtomicBool;
 
-use strata_apply::{CatalogCheck, Warnings};
+use strata_apply::CatalogCheck;
 use strata_diagnostics::{Diagnostics, SourceMap};
 use strata_manifest::{Catalog, Configuration, Draft, Explanation, Failure, Inputs};
 use strata_secrets::sops::Sops;
@@ -38,6 +39,7 @@ pub use found::FoundProject;
 pub use hosts::{HostFinder, ProjectHost};
 #[cfg(unix)]
 pub use targets::SelectedNames;
+use warnings::HostWarnings;
 
 /// The settings of a [`ProjectCompiler`].
 #[derive(Clone, Debug, Default)]
@@ -51,6 +53,8 @@ pub struct CompileOptions {
     pub vars_file: Option<PathBuf>,
     /// Whether warnings about resources are errors.
     pub is_strict: bool,
+    /// Whether resources that `apply` would refuse pass, because another program applies them.
+    pub skips_resource_checks: bool,
     /// How to fetch assets.
     pub servers: strata_sources::Options,
     /// The directory that keeps fetched assets.
@@ -77,8 +81,9 @@ pub struct ProjectCompiler<'s> {
     configuration: Configuration,
     inputs: Inputs<'s>,
     interrupt: &'static AtomicBool,
-    warnings: Warnings,
+    warnings: HostWarnings,
     is_strict: bool,
+    skips_resource_checks: bool,
     assets: Assets,
 }
 
@@ -102,8 +107,9 @@ impl<'s> ProjectCompiler<'s> {
             configuration,
             inputs: inputs.with_sops(Arc::new(sops(interrupt))),
             interrupt,
-            warnings: Warnings::default(),
+            warnings: HostWarnings::default(),
             is_strict: options.is_strict,
+            skips_resource_checks: options.skips_resource_checks,
             assets: Assets::new(options.servers, options.asset_cache, options.is_strict),
         })
     }
@@ -126,22 +132,14 @@ impl<'s> ProjectCompiler<'s> {
 
     /// Validates a host, and only then fetches its assets.
     pub fn compile(&self, host: &str, facts: &Value) -> Result<Catalog, Failure> {
-        self.validate(host, facts)?.finish(|asset| self.assets.get(asset))
-    }
-
-    /// Like [`Self::compile`], but a catalog that its host would refuse is an error.
-    pub fn compile_to_apply(&self, host: &str, facts: &Value) -> Result<Catalog, Failure> {
-        let resolved = self.inputs.resolve(facts)?;
-        let draft = self.configuration.draft(facts, &resolved.values, self.interrupt)?;
-        self.require_accepted(draft.catalog())?;
         let mut has_fetched = false;
-        let catalog = self.checked(host, draft)?.finish(|asset| {
+        let catalog = self.validate(host, facts)?.finish(|asset| {
             has_fetched = true;
             self.assets.get(asset)
         })?;
-        if has_fetched {
+        if has_fetched && !self.skips_resource_checks {
             // Some checks need the content of an asset.
-            self.require_accepted(&catalog)?;
+            require_none(CatalogCheck::new(&catalog, &self.configuration).refusals())?;
         }
         Ok(catalog)
     }
@@ -167,28 +165,27 @@ impl<'s> ProjectCompiler<'s> {
         all
     }
 
-    /// Whether `apply` would refuse one of the hosts compiled so far.
-    pub fn has_refusals(&self) -> bool {
-        self.warnings.has_refusals()
-    }
-
-    fn require_accepted(&self, catalog: &Catalog) -> Result<(), Failure> {
-        let refusals = CatalogCheck::new(catalog, &self.configuration).refusals();
-        if refusals.is_empty() { Ok(()) } else { Err(Failure::of_configuration(refusals)) }
-    }
-
     fn evaluate(&self, host: &str, facts: &Value, values: &Map) -> Result<Draft, Failure> {
-        self.checked(host, self.configuration.draft(facts, values, self.interrupt)?)
-    }
-
-    fn checked(&self, host: &str, draft: Draft) -> Result<Draft, Failure> {
-        if !self.is_strict {
-            self.warnings.check(host, draft.catalog(), &self.configuration);
+        let draft = self.configuration.draft(facts, values, self.interrupt)?;
+        if self.skips_resource_checks {
             return Ok(draft);
         }
-        let errors = Warnings::as_errors(draft.catalog(), &self.configuration);
-        if errors.is_empty() { Ok(draft) } else { Err(Failure::of_configuration(errors)) }
+        let check = CatalogCheck::new(draft.catalog(), &self.configuration);
+        let mut errors = check.refusals();
+        let mut overlaps = check.overlaps();
+        if self.is_strict {
+            overlaps.deny_warnings();
+            errors.extend(overlaps);
+        } else {
+            self.warnings.add(host, &overlaps);
+        }
+        require_none(errors)?;
+        Ok(draft)
     }
+}
+
+fn require_none(errors: Diagnostics) -> Result<(), Failure> {
+    if errors.is_empty() { Ok(()) } else { Err(Failure::of_configuration(errors)) }
 }
 
 /// Decrypts layers with `sops`, and stops it on an interrupt.

@@ -63,12 +63,12 @@ pub(super) fn render(
         Format::Sarif => sarif::render(&sites),
         Format::Github => sites.iter().map(Findings::annotations).collect(),
         Format::Gitlab => gitlab::render(&sites),
-        Format::Junit => test_report(&sites),
+        Format::Junit => test_report(&sites, global),
     }
 }
 
-fn test_report(sites: &[Findings<'_>]) -> String {
-    let mut cases: Vec<_> = sites.iter().flat_map(Findings::test_cases).collect();
+fn test_report(sites: &[Findings<'_>], global: Global) -> String {
+    let mut cases: Vec<_> = sites.iter().flat_map(|site| site.test_cases(global)).collect();
     if cases.is_empty() {
         // Jenkins rejects a report without tests.
         cases.push(junit::Case {
@@ -252,11 +252,11 @@ impl Findings<'_> {
     }
 
     /// Each finding is a test case. Those that do not fail the run are skipped.
-    fn test_cases(&self) -> Vec<junit::Case> {
+    fn test_cases(&self, global: Global) -> Vec<junit::Case> {
         let case = |(finding, name): (&Diagnostic, String)| {
             let (place, message) = (self.place(finding.primary.as_ref()), finding.message.clone());
             let is_notice = self.notices.iter().any(|notice| std::ptr::eq(notice, finding));
-            let is_failure = !is_notice && self.args.fails_on(finding);
+            let is_failure = !is_notice && self.args.fails_on(finding, global);
             let kind = finding.severity.name();
             let problem =
                 junit::Problem { is_failure, kind, message, details: self.description(finding) };

@@ -38,7 +38,7 @@ impl<'a> Compiler<'a> {
                     .unwrap_or_else(PoisonError::into_inner)
                     .insert(&host.name, fresh);
             }
-            self.project.compile_to_apply(name, &refreshed.facts(self.sources)?)
+            self.project.compile(name, &refreshed.facts(self.sources)?)
         });
         catalog.map_err(|failure| self.add_failure(host, failure)).ok()
     }

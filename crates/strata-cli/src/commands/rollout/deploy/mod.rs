@@ -34,6 +34,7 @@ pub(crate) fn run(
     let site = &args.project.find_in(site, &args.host);
     let root_module = args.project.root_module();
     let mut options = args.options()?;
+    options.is_strict = global.strict;
     if !args.host.is_selected() && !root_module.exists() {
         let message = format!("cannot find the directory `{}`", root_module.display());
         let error = Diagnostic::error("usage", message)
@@ -77,7 +78,7 @@ pub(crate) fn run(
         saved_in: facts.as_deref().filter(|_| args.save_facts),
         unsaved: Mutex::default(),
         notes: Mutex::default(),
-        is_strict: args.project.strict,
+        is_strict: global.strict,
         sources: &sources,
         failures: Mutex::default(),
     };
@@ -108,6 +109,7 @@ pub(crate) fn run(
     if !args.yes {
         print::results(targets.iter(), Mode::Plan, global)?;
     }
+    report.may_go_on()?;
     if !args.plan {
         roll_out(&deployment, &mut targets, !args.yes, global, report)?;
     }
@@ -196,7 +198,6 @@ impl DeployArgs {
             })?;
         options.max_failures = self.max_failures;
         options.counts_unreachable = self.stop_if_unreachable;
-        options.is_strict = self.project.strict;
         options.programs.clone_from(&self.program);
         options.only.clone_from(&self.only);
         options.jobs = self.jobs.into();
