@@ -35,6 +35,7 @@ mod read;
 mod reference;
 mod resolve;
 mod rules;
+mod ungathered;
 
 use strata_diagnostics::{Code, Diagnostic};
 use strata_value::Origin;

@@ -10,6 +10,7 @@ use crate::environment::{Environment, World};
 #[derive(Clone, Copy)]
 pub struct Inputs<'a> {
     pub(super) facts: &'a Map,
+    pub(super) ungathered: &'a [String],
     pub(super) sources: &'a SourceMap,
     pub(super) world: &'a dyn World,
     pub(super) environ: Option<&'a Map>,
@@ -28,6 +29,7 @@ impl<'a> Inputs<'a> {
     pub fn new(facts: &'a Map, sources: &'a SourceMap, world: &'a dyn World) -> Self {
         Self {
             facts,
+            ungathered: &[],
             sources,
             world,
             environ: None,
@@ -37,6 +39,13 @@ impl<'a> Inputs<'a> {
             now: None,
             checks_schema: true,
         }
+    }
+
+    /// Names the built-in facts that were not gathered. [A level that needs one](Document::ungathered_levels) is an error.
+    #[must_use]
+    pub const fn ungathered(mut self, facts: &'a [String]) -> Self {
+        self.ungathered = facts;
+        self
     }
 
     /// Sets the environment variables. The values must be strings.

@@ -178,11 +178,12 @@ pub(super) fn no_resources(list: &Value) -> Diagnostics {
 }
 
 fn resolve(document: &Document, inputs: &Inputs<'_>) -> Result<Value, Diagnostics> {
-    let environment = Environment::of_facts(inputs.facts.clone());
-    match inputs.now {
-        Some(now) => document.resolve(&environment.at_time(now)),
-        None => document.resolve(&environment),
+    let mut environment = Environment::of_facts(inputs.facts.clone());
+    if let Some(now) = inputs.now {
+        environment = environment.at_time(now);
     }
+    let errors = document.ungathered_levels(&environment, inputs.ungathered);
+    if errors.is_empty() { document.resolve(&environment) } else { Err(errors) }
 }
 
 /// Renders a resource's early fields and validates it.
