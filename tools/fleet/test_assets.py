@@ -65,10 +65,9 @@ def test_the_cache_knows_the_address_of_an_asset(lab: Lab) -> None:
     configure(lab, f"{WEB}/gone")
     lab.strata(*compile_all).exits(1).says("config-asset-fetch")
     configure(lab, f"{WEB}/old")
-    lab.strata(*compile_all, "--offline").exits(0).says("warning[config-asset-fetch]")
-    lab.strata(*compile_all, "--offline", "--strict").exits(1)
+    lab.strata(*compile_all, "--offline").exits(1).says("config-asset-fetch")
     lab.strata(*compile_all).exits(0)
-    lab.strata(*compile_all, "--offline", "--strict").exits(0)
+    lab.strata(*compile_all, "--offline").exits(0)
 
 
 def test_s3_credentials_come_from_a_profile(lab: Lab) -> None:

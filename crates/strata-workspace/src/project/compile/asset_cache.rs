@@ -6,7 +6,7 @@
 //! ```
 //!
 //! The checksum alone would give the old file to someone who changes the address and forgets the checksum.
-//! Releases up to 224b265e wrote only the content. Such an entry gets its first address with the next fetch.
+//! So content without an address, as older caches have it, is fetched again.
 
 use std::fs;
 use std::path::PathBuf;
@@ -18,32 +18,18 @@ pub(super) struct AssetCache {
     directory: PathBuf,
 }
 
-/// Content that has the SHA-256 of an asset.
-pub(super) enum Cached {
-    /// The asset's address has served it.
-    Confirmed(Vec<u8>),
-    /// An earlier release has fetched it, from any address.
-    WithoutAddress(Vec<u8>),
-}
-
 impl AssetCache {
     pub(super) const fn new(directory: PathBuf) -> Self {
         Self { directory }
     }
 
-    pub(super) fn get(&self, asset: &RemoteAsset) -> Option<Cached> {
-        if self.address_path(asset).exists() {
-            self.content(asset).map(Cached::Confirmed)
-        } else if self.addresses_path(asset).exists() {
-            None
-        } else {
-            self.content(asset).map(Cached::WithoutAddress)
-        }
+    /// Returns the content if the asset's address has served it.
+    pub(super) fn get(&self, asset: &RemoteAsset) -> Option<Vec<u8>> {
+        if self.address_path(asset).exists() { self.content(asset) } else { None }
     }
 
     /// Ignores errors. Without a copy, the next run fetches the file again, or says under `--offline` that it has none.
     pub(super) fn put(&self, asset: &RemoteAsset, content: &[u8]) {
-        // The address comes first, so that a killed run leaves nothing that looks like an earlier release's entry.
         let noted = fs::create_dir_all(self.addresses_path(asset))
             .and_then(|()| fs::write(self.address_path(asset), ""));
         if noted.is_ok() && self.content(asset).is_none() {

@@ -110,7 +110,7 @@ impl<'s> ProjectCompiler<'s> {
             warnings: HostWarnings::default(),
             is_strict: options.is_strict,
             skips_resource_checks: options.skips_resource_checks,
-            assets: Assets::new(options.servers, options.asset_cache, options.is_strict),
+            assets: Assets::new(options.servers, options.asset_cache),
         })
     }
 
@@ -160,9 +160,7 @@ impl<'s> ProjectCompiler<'s> {
 
     /// Returns the warnings of the hosts compiled so far.
     pub fn warnings(&self) -> Diagnostics {
-        let mut all = self.warnings.list();
-        all.extend(self.assets.warnings());
-        all
+        self.warnings.list()
     }
 
     fn evaluate(&self, host: &str, facts: &Value, values: &Map) -> Result<Draft, Failure> {
