@@ -3,7 +3,7 @@
 use strata_diagnostics::Span;
 use strata_value::{Key, Marks, Value};
 
-use crate::types::{Extent, Form, Mismatch, Type};
+use crate::types::{Extent, Form, Mismatch, NullMember, Type};
 
 /// A module's input variable.
 #[derive(Clone, Debug)]
@@ -39,9 +39,26 @@ impl Variable {
         if mismatches.is_empty() { Ok(self.completed(value)) } else { Err(mismatches) }
     }
 
+    /// Like [`Self::complete`], for the argument of a module. A null member takes its default.
+    pub(crate) fn complete_argument(
+        &self,
+        value: &Value,
+        form: Form<'_>,
+    ) -> Result<Value, Vec<Mismatch>> {
+        let mismatches = self.check(value, Extent::Whole, form);
+        if !mismatches.is_empty() {
+            return Err(mismatches);
+        }
+        Ok(self.marked(self.ty.completed(value, NullMember::TakesDefault)))
+    }
+
     /// Completes a value that was already checked.
     pub(crate) fn completed(&self, value: &Value) -> Value {
-        let value = self.ty.completed(value);
+        self.marked(self.ty.completed(value, NullMember::Stays))
+    }
+
+    /// Marks a value as a secret if the variable is sensitive.
+    pub(crate) fn marked(&self, value: Value) -> Value {
         if self.sensitive { value.marked(Marks::SENSITIVE) } else { value }
     }
 }

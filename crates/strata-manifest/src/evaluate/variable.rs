@@ -1,7 +1,7 @@
 //! Evaluates variables, validations, local values and outputs.
 
 use strata_diagnostics::{Diagnostic, Span};
-use strata_value::{Map, Marks, Value};
+use strata_value::{Map, Marks};
 
 use super::dependencies::{Dependencies, ReferencedHandles};
 use super::instance::Slot;
@@ -40,7 +40,7 @@ impl<'r> Run<'r> {
         let variable = &self.module(instance).variables[at].declared;
         let Some((parent, argument)) = self.given(instance, variable) else {
             let default = variable.default.as_ref().ok_or(Blocked)?.complete.clone();
-            return Ok(Slot::Known(marked(self.altered(default), variable), Dependencies::NONE));
+            return Ok(Slot::Known(variable.marked(self.altered(default)), Dependencies::NONE));
         };
         let each = self.instances[instance].each.clone();
         let (each, from) = each.map_or((None, Dependencies::NONE), |(e, c)| (Some(e), c));
@@ -51,7 +51,7 @@ impl<'r> Run<'r> {
         let span = argument.expression.span;
         let dependencies = self.dependencies(parent, &argument.uses, &from)?;
         let handles = ReferencedHandles { run: self, dependencies: &dependencies };
-        let value = variable.complete(&value, Form::Hcl(&handles)).map_err(|found| {
+        let value = variable.complete_argument(&value, Form::Hcl(&handles)).map_err(|found| {
             let (name, code) = (variable.name.to_string(), "config-module-argument");
             self.report_mismatches(&found, code, &name, span, variable.sensitive)
         })?;
@@ -167,8 +167,4 @@ impl<'r> Run<'r> {
         };
         declared.filter_map(output).collect()
     }
-}
-
-fn marked(value: Value, variable: &Variable) -> Value {
-    if variable.sensitive { value.marked(Marks::SENSITIVE) } else { value }
 }

@@ -50,18 +50,11 @@ impl FileCache {
     }
 
     /// Reads the files that `fileset(path, "**")` lists.
-    ///
-    /// Unlike there, a missing directory is an error: an empty tree could purge a host's copy.
     pub(super) fn tree(&self, directory: &str, arguments: &[Value]) -> Result<Tree, FunctionError> {
         let path = text(arguments, 0);
-        let list = |path: &str| Ok(self.files.list(path, Entries::Files).ok().flatten());
-        let (found, top) = Candidates::of_directory(directory, path)?.find(list)?;
-        if found.is_none() {
-            return Err(FunctionError::argument(0, "there is no such directory")
-                .code("config-file-missing")
-                .detail(format!("the path is `{}`", self.files.display(&top))));
-        }
         let names = self.set(directory, &[Value::text(path), Value::text("**")])?;
+        let list = |path: &str| Ok(self.files.list(path, Entries::Files).ok().flatten());
+        let (_, top) = Candidates::of_directory(directory, path)?.find(list)?;
         let mut tree = Vec::new();
         for (_, name) in names.elements().into_iter().flatten() {
             let name = name.as_str().unwrap_or_default();
@@ -95,6 +88,8 @@ impl FileCache {
     }
 
     /// The result of `fileset`, computed once for all hosts.
+    ///
+    /// Unlike in Terraform, a missing directory is an error: an empty set could purge a host's copy.
     pub(super) fn set(&self, directory: &str, arguments: &[Value]) -> Result<Value, FunctionError> {
         let (path, pattern) = (text(arguments, 0), text(arguments, 1));
         let key = [directory, path, pattern].map(str::to_owned);
@@ -102,8 +97,13 @@ impl FileCache {
             return Ok(set.clone());
         }
         let candidates = Candidates::of_directory(directory, path)?;
-        let (paths, _) = candidates.find(|path| self.paths(path, depth(pattern)))?;
-        let set = matching(pattern, paths.unwrap_or_default())?;
+        let (paths, top) = candidates.find(|path| self.paths(path, depth(pattern)))?;
+        let Some(paths) = paths else {
+            return Err(FunctionError::argument(0, "there is no such directory")
+                .code("config-file-missing")
+                .detail(format!("the path is `{}`", self.files.display(&top))));
+        };
+        let set = matching(pattern, paths)?;
         Ok(self.sets().entry(key).or_insert(set).clone())
     }
 

@@ -9,7 +9,7 @@ use strata_value::{Type, Value};
 use super::cache::FileCache;
 use super::{directory_parameter, path_parameter, pattern_parameter};
 
-/// `fileset(path, pattern)`: the files of a directory that match a pattern, as in Terraform.
+/// `fileset(path, pattern)`: the files of a directory that match a pattern.
 pub(super) fn set(cache: &Arc<FileCache>, directory: &str) -> Custom {
     let (cache, directory) = (Arc::clone(cache), directory.to_owned());
     Custom {

@@ -5,13 +5,13 @@ use std::sync::Arc;
 use dashu_int::ops::BitTest;
 use strata_value::{BigNumber, Entry, Kind, Map, Marks, NUMBER_PRECISION, Seq, Value, json};
 
-use super::{Type, TypeKind};
+use super::{NullMember, Type, TypeKind};
 
 /// `value` must match `ty`. Recursion follows the type, whose depth is limited.
-pub(super) fn complete(ty: &Type, value: &Value) -> Value {
+pub(super) fn complete(ty: &Type, value: &Value, nulls: NullMember) -> Value {
     let marks = value.marks();
     if !marks.is_empty() {
-        return complete(ty, &value.reveal(marks)).marked(marks);
+        return complete(ty, &value.reveal(marks), nulls).marked(marks);
     }
     match (&ty.kind, value.kind()) {
         (_, Kind::Null) => Value::null_of((*ty.shape.value).clone()).at(value.origin()),
@@ -22,36 +22,36 @@ pub(super) fn complete(ty: &Type, value: &Value) -> Value {
             exact.unwrap_or_else(|_| value.clone()).at(value.origin())
         }
         (TypeKind::List(element), Kind::List(seq) | Kind::Tuple(seq)) => {
-            Value::list(elements(element, seq)).at(value.origin())
+            Value::list(elements(element, seq, nulls)).at(value.origin())
         }
         (TypeKind::Set(element), Kind::List(seq) | Kind::Tuple(seq) | Kind::Set(seq)) => {
-            set(element, seq).at(value.origin())
+            set(element, seq, nulls).at(value.origin())
         }
         (TypeKind::Tuple(types), Kind::List(seq) | Kind::Tuple(seq)) => {
-            let elements = types.iter().zip(seq).map(|(ty, element)| complete(ty, element));
+            let elements = types.iter().zip(seq).map(|(ty, element)| complete(ty, element, nulls));
             Value::tuple(elements.collect::<Vec<_>>()).at(value.origin())
         }
         (TypeKind::Map(element), Kind::Map(map) | Kind::Object(map)) => {
-            Value::map(members(element, map)).at(value.origin())
+            Value::map(members(element, map, nulls)).at(value.origin())
         }
         (TypeKind::Object(_), Kind::Map(map) | Kind::Object(map)) => {
-            Value::object(object(ty, map)).at(value.origin())
+            Value::object(object(ty, map, nulls)).at(value.origin())
         }
         _ => value.clone(),
     }
 }
 
-fn elements(ty: &Type, seq: &Seq) -> Seq {
-    let elements = seq.iter().map(|element| complete(ty, element)).collect();
+fn elements(ty: &Type, seq: &Seq, nulls: NullMember) -> Seq {
+    let elements = seq.iter().map(|element| complete(ty, element, nulls)).collect();
     Seq::of_type(elements, Some(Arc::clone(&ty.shape.value)))
 }
 
 /// Sorts and deduplicates by canonical JSON, as `conformance/manifest` requires. This is not HCL's
 /// set order; operations that build new sets use HCL's order again.
-fn set(ty: &Type, seq: &Seq) -> Value {
+fn set(ty: &Type, seq: &Seq, nulls: NullMember) -> Value {
     let mut marks = Marks::NONE;
     let element = |element: &Value| {
-        let (bare, own) = complete(ty, element).unmark_deep();
+        let (bare, own) = complete(ty, element, nulls).unmark_deep();
         marks |= own;
         bare
     };
@@ -73,20 +73,23 @@ fn set(ty: &Type, seq: &Seq) -> Value {
     Value::set_in_order(elements).marked(marks)
 }
 
-fn members(ty: &Type, map: &Map) -> Map {
+fn members(ty: &Type, map: &Map, nulls: NullMember) -> Map {
     let element = Some(Arc::clone(&ty.shape.value));
     if map.entries().is_sorted_by(|a, b| a.key.cmp_text(b.key).is_le()) {
-        return map.with_values(element, |at| complete(ty, &map.entries()[at].value));
+        return map.with_values(element, |at| complete(ty, &map.entries()[at].value, nulls));
     }
-    let entry = |entry: &Entry| Entry { value: complete(ty, &entry.value), ..*entry };
+    let entry = |entry: &Entry| Entry { value: complete(ty, &entry.value, nulls), ..*entry };
     Map::of_type(map.sorted().into_iter().map(entry).collect(), element)
 }
 
 /// Fills in the defaults of omitted members.
-fn object(ty: &Type, map: &Map) -> Map {
+fn object(ty: &Type, map: &Map, nulls: NullMember) -> Map {
     let TypeKind::Object(members) = &ty.kind else { return map.clone() };
     ty.shape.members.map_values(|at, omitted| match map.get(omitted.key) {
-        Some(value) => complete(&members[at].ty, value),
+        Some(value) if nulls == NullMember::TakesDefault && value.unmark().0.is_null() => {
+            omitted.value.clone().marked(value.marks())
+        }
+        Some(value) => complete(&members[at].ty, value, nulls),
         None => omitted.value.clone(),
     })
 }

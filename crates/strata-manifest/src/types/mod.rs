@@ -98,6 +98,15 @@ pub enum Extent {
     Whole,
 }
 
+/// What completing a value does with an optional member that is null.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(crate) enum NullMember {
+    /// A layer writes null to switch something off.
+    Stays,
+    /// As in OpenTofu. A caller passes on the nulls that its own type has put in for omitted members.
+    TakesDefault,
+}
+
 /// The source of a value, which affects how it is checked.
 #[derive(Clone, Copy)]
 pub enum Form<'h> {
@@ -147,11 +156,15 @@ impl Type {
     /// kinds. Marks and origins are preserved, and a set inherits its elements' marks.
     pub fn complete(&self, value: &Value, form: Form<'_>) -> Result<Value, Vec<Mismatch>> {
         let mismatches = self.check(value, Extent::Whole, form);
-        if mismatches.is_empty() { Ok(self.completed(value)) } else { Err(mismatches) }
+        if mismatches.is_empty() {
+            Ok(self.completed(value, NullMember::Stays))
+        } else {
+            Err(mismatches)
+        }
     }
 
     /// Completes a value that was already checked.
-    pub(crate) fn completed(&self, value: &Value) -> Value {
-        complete::complete(self, value)
+    pub(crate) fn completed(&self, value: &Value, nulls: NullMember) -> Value {
+        complete::complete(self, value, nulls)
     }
 }

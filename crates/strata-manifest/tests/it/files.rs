@@ -80,10 +80,16 @@ fn fileset_matches_patterns() {
         (r#""u", "*/*""#, r#"["x/c.conf"]"#),
         (r#"path.module, "u/[^b].conf""#, r#"["u/a.conf"]"#),
         (r#""${path.module}/u/x", "?.conf""#, r#"["c.conf"]"#),
-        (r#""none", "*""#, "[]"),
+        (r#""u", "*.none""#, "[]"),
     ] {
         assert_eq!(set(arguments), format!("set = {expected}"), "{arguments}");
     }
+}
+
+#[test]
+fn fileset_refuses_a_missing_directory() {
+    let files = "output \"x\" {\n  value = fileset(\"none\", \"*\")\n}\n";
+    check_fails(files, "{}", &["config-file-missing", "main.hcl:2:"]);
 }
 
 #[test]
