@@ -6,7 +6,7 @@ use std::sync::Arc;
 
 use hashbrown::HashMap;
 use strata_codec::yaml::Flavor;
-use strata_diagnostics::{Diagnostics, SourceFile, Span};
+use strata_diagnostics::{Diagnostic, Diagnostics, SourceFile, Span};
 use strata_files::Files as _;
 use strata_hiera::Facts;
 use strata_manifest::layers::{Inspector, LayerRule};
@@ -15,7 +15,9 @@ use strata_value::{Key, Map, Origin, Value};
 
 use super::directory::Directory;
 use super::values::located;
-use super::{Choice, Form, Layer, LayerId, Level, OpenProject, Reading, RootKey, Table};
+use super::{
+    Choice, Form, Layer, LayerId, LayeredFleet, Level, OpenProject, Reading, RootKey, Table,
+};
 use crate::model::{About, parallel};
 
 const DATA_FILES: &str = "*.{yaml,yml,json}";
@@ -58,6 +60,42 @@ pub(crate) struct ManifestForm {
 impl Form for ManifestForm {
     fn as_data(&self, value: &Value) -> Value {
         super::of_hcl(value)
+    }
+}
+
+impl LayeredFleet {
+    /// Returns an error if a stray is a layer of some host in all but its extension, as `web1.yml` is for `web1.yaml`.
+    pub(crate) fn misnamed_layer(&self, stray: &str) -> Option<Diagnostic> {
+        let (stem, _) = stray.rsplit_once('.')?;
+        let has_stem = |name: &str| name.rsplit_once('.').is_some_and(|(own, _)| own == stem);
+        let other_spelling = with_other_yaml_extension(stray);
+        for choice in self.table.choices.iter().flatten() {
+            let (wanted, hint) = match choice {
+                Choice::Missing(name) if has_stem(name) => (name, "rename it"),
+                // A file of another format beside a layer may be made from it.
+                Choice::Read(id)
+                    if Some(&self.table.layers[*id].file) == other_spelling.as_ref() =>
+                {
+                    (&self.table.layers[*id].file, "move its values there")
+                }
+                _ => continue,
+            };
+            let message = format!("no host reads this file, because the layer is `{wanted}`");
+            let start = self.sources.add_private(stray, "".into()).span(0..0);
+            return Some(
+                Diagnostic::error("lint-unreachable-file", message).at(start, "").hint(hint),
+            );
+        }
+        None
+    }
+}
+
+/// Turns `.yml` into `.yaml`, and the reverse.
+fn with_other_yaml_extension(path: &str) -> Option<String> {
+    match path.rsplit_once('.')? {
+        (stem, "yml") => Some(format!("{stem}.yaml")),
+        (stem, "yaml") => Some(format!("{stem}.yml")),
+        _ => None,
     }
 }
 
@@ -221,13 +259,19 @@ impl Layers<'_> {
 
     /// Adds the files that a level names for other facts, and returns the data files that none can name.
     ///
-    /// Beside the configuration, a data file may be for anything. So there, only the directories of the levels count.
+    /// Beside the configuration, a data file may be for anything. So there, only the directories of the levels count,
+    /// and the files that have the name of a layer.
     fn add_unread(&mut self, manifest: &str, has_own_directory: bool) -> Vec<String> {
         // A directory that cannot be listed fails the hosts that read it.
         let glob = |pattern: &str| self.directory.glob(pattern).unwrap_or_default();
         let mut others = BTreeSet::new();
         if has_own_directory {
             others.extend(glob(&format!("**/{DATA_FILES}")));
+        } else {
+            let is_wanted = |path: String| self.ids.contains_key(&path);
+            let is_misnamed =
+                |path: &String| with_other_yaml_extension(path).is_some_and(is_wanted);
+            others.extend(glob(DATA_FILES).into_iter().filter(is_misnamed));
         }
         // `a.sops.yaml` also fits `${facts.name}.yaml`, so the longer pattern goes first.
         let mut rules: Vec<_> = self.rules.iter().enumerate().collect();

@@ -7,6 +7,7 @@ mod ansible;
 mod catalog_pair;
 mod comparison;
 mod files;
+mod misnamed;
 mod resources;
 mod respelled;
 mod subscriptions;
@@ -65,7 +66,9 @@ impl LayeredFleet {
     ) -> Diff {
         let compares_catalogs = is_wanted.is_none();
         let files = files::account(OldAndNew { old: self, new }, compares_catalogs, &mut ledger);
-        self.diff_files(new, files, ledger, is_wanted)
+        let mut diff = self.diff_files(new, files, ledger, is_wanted);
+        diff.remainders.extend(misnamed::new_errors(OldAndNew { old: self, new }));
+        diff
     }
 
     /// Like [`Self::diff_in`], for plain settings. The caller has accounted for all files.

@@ -123,6 +123,9 @@ impl LayeredFleet {
         let Some(ManifestForm { strays, .. }) = self.form() else { return Vec::new() };
         let missing = self.missing_names();
         let finding = |path: &String| {
+            if let Some(error) = self.misnamed_layer(path) {
+                return error;
+            }
             let hint = match did_you_mean(path, missing.iter().copied()) {
                 Some(close) => format!("rename it to `{close}`, which a host looks for"),
                 None => "move or remove it, or add a layer for it".to_owned(),
