@@ -100,7 +100,11 @@ fn a_key_stays_if_an_encrypted_value_looks_it_up() {
     );
     site.says(0, "strata lint --fix --select unused-key", "`data/secrets.eyaml` mentions it");
     assert_eq!(site.run("grep -E 'needed|dead' data/common.yaml"), "needed: 1\n");
-    site.says(4, "rm keys/*private*; strata lint --diff --select unused-key", "were not searched");
+
+    site.run("rm keys/*private*; cp data/common.yaml before; cp data/roles/web.yaml role");
+    site.says(0, "strata lint --fix --select unused-key", "cannot decrypt that value");
+    site.says(4, "strata lint --fix --select unknown-parameter", "cannot decrypt that value");
+    site.run("cmp before data/common.yaml; cmp role data/roles/web.yaml");
 }
 
 #[test]

@@ -113,11 +113,6 @@ impl LintedSite {
     pub fn has_ordinary_values(&self, finding: &Diagnostic, names: &Names) -> bool {
         self.hiera.as_ref().is_some_and(|site| site.has_ordinary_values(finding, names))
     }
-
-    /// See [`Site::has_unsearched_secrets`].
-    pub fn has_unsearched_secrets(&self) -> bool {
-        self.hiera.as_ref().is_some_and(Site::has_unsearched_secrets)
-    }
 }
 
 struct Linter<'a> {
@@ -191,6 +186,7 @@ impl<'a> Linter<'a> {
         let sparse = repository.sparse_notice(&directories).filter(|_| !options.staged);
         let mut settings = filter.settings(workspace, options);
         settings.is_sparse = sparse.is_some();
+        settings.is_fixing = options.fix || options.diff;
 
         let mut others = layout::environments(trees)?;
         others.retain(|name| Some(name.as_str()) != tree.environment());

@@ -28,18 +28,8 @@ pub(super) fn diff(fixes: &Fixes, color: bool) -> String {
     fixes.files.iter().map(of_file).collect()
 }
 
-pub(super) fn summary(
-    verb: &str,
-    Linted { fixes, report, site, .. }: &Linted<LintedSite>,
-) -> Diagnostic {
+pub(super) fn summary(verb: &str, Linted { fixes, report, .. }: &Linted<LintedSite>) -> Diagnostic {
     let (findings, files) = (count(fixes.findings, "finding"), count(fixes.files.len(), "file"));
     let left = report.findings.len();
-    let summary =
-        Diagnostic::info("site-fixed", format!("{verb} {findings} in {files}, leaving {left}"));
-    if fixes.findings > 0 && site.has_unsearched_secrets() {
-        return summary.note(
-            "without the private key, encrypted values were not searched for `%{lookup(…)}`",
-        );
-    }
-    summary
+    Diagnostic::info("site-fixed", format!("{verb} {findings} in {files}, leaving {left}"))
 }

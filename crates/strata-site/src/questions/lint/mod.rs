@@ -54,6 +54,7 @@ pub use rule::Rule;
 /// Selects the findings to report.
 #[derive(Clone, Debug, Default)]
 #[non_exhaustive]
+#[expect(clippy::struct_excessive_bools, reason = "the settings are independent")]
 pub struct Settings {
     /// The rules that are switched off.
     pub ignore: Vec<Rule>,
@@ -70,6 +71,8 @@ pub struct Settings {
     pub has_all_environments: bool,
     /// Whether a sparse checkout leaves out files of the site. If so, only duplicate keys get fixes.
     pub is_sparse: bool,
+    /// Whether the caller applies all fixes, and has let the tree decrypt values to search them for tokens.
+    pub is_fixing: bool,
     /// No finding quotes a value that has one of these names.
     pub secret_names: crate::secrets::Names,
 }

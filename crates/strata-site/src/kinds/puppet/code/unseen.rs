@@ -34,8 +34,8 @@ static ABSOLUTE_TEMPLATE: LazyLock<Regex> =
 pub(crate) struct Unseen {
     /// Why some code cannot be searched at all.
     reason: Option<String>,
-    /// Whether some values could not be decrypted, so that their tokens are unknown.
-    has_ciphertext: bool,
+    /// A file with values that could not be decrypted, so that their tokens are unknown.
+    undecrypted: Option<String>,
     /// The other files that mention a lookup, each with its words.
     files: Vec<(String, BTreeSet<String>)>,
 }
@@ -62,7 +62,10 @@ impl Unseen {
             unseen.add(file.text.name().to_owned(), &tags.collect::<Vec<_>>().join("\n"));
         }
         for (file, level) in hierarchy.files.iter().zip(hierarchy.named_by.iter()) {
-            if file.is_read && file.reader == Some(Reader::Eyaml) {
+            let is_out_of_reach = file.is_sops() || file.document().is_none();
+            if is_out_of_reach && file.text.text().contains(ENCRYPTED) {
+                unseen.undecrypted.get_or_insert_with(|| file.text.name().to_owned());
+            } else if file.reader == Some(Reader::Eyaml) {
                 unseen.add_decrypted(tree, file, &hierarchy.levels[*level]);
             }
         }
@@ -76,7 +79,7 @@ impl Unseen {
                 continue;
             };
             let Some(plaintext) = tree.plaintext(level, text) else {
-                self.has_ciphertext = true;
+                self.undecrypted.get_or_insert_with(|| file.text.name().to_owned());
                 continue;
             };
             let plaintext = lossy(&plaintext);
@@ -171,9 +174,9 @@ fn unread_manifests(tree: &Tree, code: &Code, root: &str) -> Option<String> {
 }
 
 impl Site {
-    /// Whether the search for readers of a key met values that it could not decrypt.
-    pub fn has_unsearched_secrets(&self) -> bool {
-        self.unseen_in_data().has_ciphertext
+    /// Returns a file whose encrypted values could not be searched for tokens.
+    pub(crate) fn undecrypted_file(&self) -> Option<&str> {
+        self.unseen_in_data().undecrypted.as_deref()
     }
 
     /// Returns a file that was not read as code, but may look up a key.

@@ -84,9 +84,18 @@ impl Doubts<'_> {
         let key = finding.path.as_deref().unwrap_or_default();
         match rule {
             Rule::Redundant => of_redundant(site, file, key),
-            Rule::UnusedKey => self.of_unused(key),
-            _ => of_rename(site, key),
+            Rule::UnusedKey => self.of_unused(key).or_else(|| self.encrypted_token()),
+            _ => of_rename(site, key).or_else(|| self.encrypted_token()),
         }
+    }
+
+    /// Hiera interpolates a value after it has decrypted it, so a ciphertext can read any key.
+    fn encrypted_token(&self) -> Option<String> {
+        if !self.settings.is_fixing {
+            return None;
+        }
+        let file = self.site.undecrypted_file()?;
+        Some(format!("a value in `{file}` may look it up, and Strata cannot decrypt that value"))
     }
 
     /// Finds a reason against changing any key of a file.
