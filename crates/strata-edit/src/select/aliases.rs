@@ -38,6 +38,12 @@ impl Outline {
         self.merged_maps(map).into_iter().any(|id| self.has_key(id, name))
     }
 
+    /// Finds the entry that a map gets through `<<`.
+    pub(super) fn inherited(&self, map: usize, name: &str) -> Option<usize> {
+        let mut maps = self.merged_maps(map).into_iter();
+        maps.find_map(|id| self.children_named(id, name).last().copied())
+    }
+
     /// Finds the entry, at or around a node, that a later `<<` replaces in Ruby's reader.
     pub(super) fn overridden_around(&self, mut id: usize) -> Option<usize> {
         while id != 0 {

@@ -6,12 +6,11 @@ use std::ops::Range;
 use strata_diagnostics::{Diagnostic, Diagnostics, did_you_mean};
 
 use super::Found;
-use super::apply::{Entry, Operation};
-use super::lines::Comments;
-use super::outline::{Form, Language, Outline};
+use super::apply::Operation;
+use super::outline::{Form, Outline};
 use super::search::Match;
 use super::selector::{Segment, Selector};
-use super::{hcl, json};
+use super::set::Additions;
 
 /// What to do with the parts that a path selects.
 #[derive(Clone, Debug)]
@@ -34,6 +33,8 @@ pub enum Change {
 pub struct NewValue {
     pub(super) text: String,
     pub(super) kind: Kind,
+    /// See [`Self::typed`].
+    pub(super) keeps_strings: bool,
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -46,17 +47,24 @@ pub(super) enum Kind {
 impl NewValue {
     /// An expression, or a value of YAML or JSON, in the file's own syntax.
     pub fn source(text: impl Into<String>) -> Self {
-        Self { text: text.into(), kind: Kind::Source }
+        Self { text: text.into(), kind: Kind::Source, keeps_strings: false }
+    }
+
+    /// Like [`Self::source`], for text whose quotes a shell may have removed.
+    ///
+    /// In place of a string, a plain scalar is a string too. A reference, a list or a map is an error there.
+    pub fn typed(text: impl Into<String>) -> Self {
+        Self { keeps_strings: true, ..Self::source(text) }
     }
 
     /// A string, which gets the quotes it needs.
     pub fn string(text: impl Into<String>) -> Self {
-        Self { text: text.into(), kind: Kind::String }
+        Self { kind: Kind::String, ..Self::source(text) }
     }
 
     /// The body of an HCL block in its braces. The missing steps of the path are its type and labels.
     pub fn block(text: impl Into<String>) -> Self {
-        Self { text: text.into(), kind: Kind::Block }
+        Self { kind: Kind::Block, ..Self::source(text) }
     }
 
     pub(super) fn is_block(&self) -> bool {
@@ -78,14 +86,15 @@ pub struct Changed {
     pub text: String,
     /// The number of places that the path selected.
     pub count: usize,
-    /// The places that were left out, and values that look unintended.
+    /// The changes whose effect looks unintended.
     pub warnings: Diagnostics,
 }
 
 impl Outline {
     /// Applies a change to everything that a path selects, or fails without a result.
     ///
-    /// A path without a wildcard must select only one place, even among repeated blocks.
+    /// A path without a wildcard must select only one place, even among repeated blocks. A place that cannot
+    /// take a new value is an error.
     pub fn change(&self, selector: &Selector, change: &Change) -> Result<Changed, Diagnostics> {
         self.change_where(selector, change, &mut |_| true)
     }
@@ -97,6 +106,7 @@ impl Outline {
         change: &Change,
         is_chosen: &mut dyn FnMut(Found<'_>) -> bool,
     ) -> Result<Changed, Diagnostics> {
+        let selector = &self.respelled(selector);
         let mut all = self.search(&selector.0);
         // A match that ends before the last wildcard has no part that could be chosen.
         all.retain(|it| {
@@ -113,37 +123,24 @@ impl Outline {
         }
         missing.retain(|it| least[&choices(it)] == it.missing.len());
         self.check_whole(&found)?;
-        let (mut warnings, mut operations) = (Diagnostics::new(), Vec::new());
+        self.check_distinct(&found, selector)?;
+        let mut warnings = Diagnostics::new();
+        let mut operations = Vec::new();
         let mut matches = found.clone();
         match change {
             Change::Set(value) | Change::SetInside(value) | Change::Replace(value) => {
-                operations
-                    .extend(found.iter().map(|it| (it.node, Operation::Replace(value.clone()))));
-                self.check_merges_survive(&found, value)?;
-                let may_add = |it: &Match<'_>| match change {
-                    Change::SetInside(_) => it.missing.len() < selector.0.len(),
-                    _ => matches!(change, Change::Set(_)),
-                };
-                for it in missing.into_iter().filter(may_add) {
-                    self.check_not_merged(&it)?;
-                    match self.entry(&it, value) {
-                        Ok(entry) => {
-                            operations.push((it.node, Operation::Add(entry)));
-                            matches.push(it);
-                        }
-                        Err(warning) => warnings.extend(warning.map(|it| *it)),
-                    }
-                }
-                let surprise = found.iter().find_map(|it| self.surprise(it.node, value));
-                let lost_zero = || matches.iter().find_map(|it| self.lost_zero(it.node, value));
-                warnings.extend(surprise.or_else(lost_zero));
+                let additions = Additions::of(change, selector);
+                let plan = self.plan_set(&found, missing, value, additions)?;
+                operations = plan.operations;
+                matches.extend(plan.added);
+                self.check_distinct(&matches, selector)?;
+                warnings.extend(self.lost_zero(&operations));
             }
             Change::Remove => {
                 operations.extend(found.iter().map(|it| (it.node, Operation::Remove(false))));
             }
             Change::Move(_) => {}
         }
-        self.check_distinct(&matches, selector)?;
         let replaced = operations.iter().filter_map(|(id, it)| self.replaced_by(*id, it)).collect();
         let new = match change {
             Change::Move(to) => self.moved(&found, [selector, to])?,
@@ -203,50 +200,6 @@ impl Outline {
         }
     }
 
-    fn check_merges_survive(
-        &self,
-        found: &[Match<'_>],
-        value: &NewValue,
-    ) -> Result<(), Diagnostics> {
-        // An invalid value is reported when it is written.
-        let Some(new) = Self::yaml_value(value).ok().filter(|_| self.is_yaml()) else {
-            return Ok(());
-        };
-        let Some(merged) = found.iter().find(|it| self.would_break_merge(it.node, &new)) else {
-            return Ok(());
-        };
-        let message = "other maps merge this one, and the new value would take away keys of theirs";
-        Err(self
-            .error("edit-refused", merged.node, message)
-            .hint("make this change by hand")
-            .into())
-    }
-
-    /// Refuses a new key that would hide values that were not named, through `<<`.
-    fn check_not_merged(&self, at: &Match<'_>) -> Result<(), Diagnostics> {
-        match at.missing {
-            [Segment::Name(name) | Segment::Digit(name), _, ..]
-                if self.is_merged_into(at.node, name) =>
-            {
-                let message =
-                    format!("`{name}` comes from `<<`, and a new `{name}` would hide all of it");
-                let hint = format!("change it at its anchor, or set `{name}` here as a whole");
-                Err(self.error("edit-refused", at.node, message).hint(hint).into())
-            }
-            [Segment::Name(name) | Segment::Digit(name), ..]
-                if self.would_hide_elsewhere(at.node, name) =>
-            {
-                let message =
-                    format!("a new `{name}` here would replace that of a map that merges this one");
-                Err(self
-                    .error("edit-refused", at.node, message)
-                    .hint("make this change by hand")
-                    .into())
-            }
-            _ => Ok(()),
-        }
-    }
-
     fn check_whole(&self, found: &[Match<'_>]) -> Result<(), Diagnostics> {
         let Some(partial) = found.iter().find(|it| it.is_partial) else { return Ok(()) };
         let error =
@@ -265,80 +218,18 @@ impl Outline {
         else {
             return Ok(());
         };
+        let path = self.path(second);
+        let hint = if path.contains('[') {
+            format!("add an index as in `{path}`, or `[*]` for all")
+        } else {
+            "the file has this key twice; remove one".to_owned()
+        };
         Err(self
             .error("edit-ambiguous", second, format!("`{selector}` leads to several places"))
             .label(self.file.span(self.nodes[first].key.clone()), "this is another")
-            .hint(format!("add an index as in `{}`, or `[*]` for all", self.path(second)))
+            .hint(hint)
             .into())
     }
-
-    /// Returns a list that has only this value. An invalid value stays, and is reported when it is written.
-    fn list_of(&self, value: &NewValue, is_bracketed: bool) -> NewValue {
-        let list = match self.language {
-            Language::Hcl => hcl::list_of(value),
-            Language::Yaml => Self::yaml_list_of(value, is_bracketed),
-            Language::Json => json::written(value).map(|element| format!("[{element}]")),
-        };
-        list.map_or_else(|_| value.clone(), NewValue::source)
-    }
-
-    /// Describes the entry that is missing at a match. Without one, a warning may say why.
-    pub(super) fn entry(
-        &self,
-        at: &Match<'_>,
-        value: &NewValue,
-    ) -> Result<Entry, Option<Box<Diagnostic>>> {
-        let node = &self.nodes[at.node];
-        let name = |step: &Segment| step.name().map(str::to_owned);
-        // For `ports[+]` without any `ports`, the entry is `ports` with a list of one.
-        let (missing, value) = match at.missing {
-            [names @ .., Segment::Append] if !names.is_empty() && !value.is_block() => {
-                (names, &self.list_of(value, node.is_bracketed()))
-            }
-            missing => (missing, value),
-        };
-        let names: Option<Vec<String>> = missing.iter().map(name).collect();
-        let entry = |names| {
-            Ok(Entry { names, value: value.clone(), comments: Comments::default(), origin: None })
-        };
-        let skipped = |message: String, hint: &str| {
-            let found = self.error("edit-skipped", at.node, message).hint(hint.to_owned());
-            Err(Some(Box::new(Diagnostic {
-                severity: strata_diagnostics::Severity::Warning,
-                ..found
-            })))
-        };
-        let (path, is_block) = (self.path(at.node), value.is_block());
-        match (&node.form, names) {
-            (Form::Body, Some(names)) if names.len() == 1 || is_block => entry(names),
-            // Most files lack the block that a path starts with.
-            (Form::Body, _) if at.node == 0 => Err(None),
-            (Form::Body, Some(names)) => skipped(
-                format!("`{path}` has no `{}`", names[0]),
-                "add it first, with the value `{}`, and with `--block` if it is a block",
-            ),
-            _ if is_block => Err(None),
-            (Form::List(_), None) if at.missing == [Segment::Append] => entry(Vec::new()),
-            (_, None) if at.missing == [Segment::Append] && node.is_null() => entry(Vec::new()),
-            // A lower layer may have the list, and a map with the key `0` would replace it.
-            (_, Some(_)) if starts_map_with_digit(missing, node.is_null()) => skipped(
-                format!("this file lacks the list in `{}`", Selector(at.missing.to_vec())),
-                "set the list as a whole, or put the digit in quotes if it is a key",
-            ),
-            (Form::Map(_), Some(names)) => entry(names),
-            (_, Some(names)) if node.is_null() => entry(names),
-            (Form::Opaque | Form::Scalar(_), _) => {
-                skipped(format!("`{path}` is not written as a map or a list"), "set it as a whole")
-            }
-            _ => Err(None),
-        }
-    }
-}
-
-/// Whether adding these nested keys would make a new map for a single digit, which rather is a position in a list.
-fn starts_map_with_digit(steps: &[Segment], is_first_map_new: bool) -> bool {
-    let mut of_new_maps = steps.iter().skip(usize::from(!is_first_map_new));
-    of_new_maps.any(|step| matches!(step, Segment::Digit(_)))
 }
 
 fn choices(it: &Match<'_>) -> String {

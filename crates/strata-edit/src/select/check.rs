@@ -204,7 +204,7 @@ impl<'c> Check<'c> {
         }
         let origin = entry.origin.as_ref().filter(|_| self.old.tree.is_none());
         let keeps_key = origin.is_some_and(|origin| origin.key.is_some());
-        match origin.and_then(|origin| self.old.find(&origin.path).first().map(|it| it.id)) {
+        match origin.and_then(|origin| self.old.node_at(&origin.path)) {
             Some(moved) => {
                 (!keeps_key || self.has_same_key(moved, new)) && self.is_kept(moved, new)
             }
@@ -249,7 +249,7 @@ fn is_alike((old, old_id): (&Outline, usize), (new, new_id): (&Outline, usize)) 
     let is_plain = |text: &str| !text.starts_with(['"', '\'', '|', '>']);
     is_same_form(before, after)
         && match &before.form {
-            Form::Opaque => old_text == new_text,
+            Form::Opaque if before.children.is_empty() => old_text == new_text,
             // `010` and `10` are the same number only in YAML 1.2.
             Form::Scalar(value) if value.as_str().is_none() && !value.is_null() => {
                 old_text == new_text

@@ -32,6 +32,7 @@ impl Outline {
         selector: &Selector,
         is_chosen: &mut dyn FnMut(Found<'_>) -> bool,
     ) -> Vec<Found<'_>> {
+        let selector = self.respelled(selector);
         let mut matches = self.search(&selector.0);
         matches.retain(|it| {
             it.missing.is_empty() && is_chosen(Found { outline: self, id: it.chosen })

@@ -55,6 +55,36 @@ impl Outline {
         }
     }
 
+    /// Returns the expression of an attribute, a key or an element.
+    pub(super) fn expression_at(&self, id: usize) -> Option<Expression<'_>> {
+        self.tree.as_ref()?.node(self.nodes[id].syntax).and_then(Expression::cast)
+    }
+
+    /// Writes a string as a heredoc like that of a node. Returns `None` if the node has none, or it cannot hold the text.
+    pub(super) fn heredoc_like(&self, id: usize, text: &str) -> Option<NewValue> {
+        let Expression::Template(old) = self.expression_at(id)? else { return None };
+        let marker = old.marker()?;
+        let is_unfit = |line: &str| {
+            line.trim() == marker || line.contains(|c: char| c.is_control() && c != '\t')
+        };
+        // `<<-` would remove the indentation that all lines share.
+        let has_flush_line =
+            text.lines().any(|line| line.starts_with(|c: char| !c.is_whitespace()));
+        if !has_flush_line || text.split('\n').any(is_unfit) {
+            return None;
+        }
+        let mut source = format!("<<{}{marker}\n", if old.is_flush() { "-" } else { "" });
+        let node = &self.nodes[id];
+        let inner = self.deeper(self.indentation(node.range.start));
+        let indent = if old.is_flush() { inner.as_str() } else { "" };
+        for line in text.replace("${", "$${").replace("%{", "%%{").lines() {
+            // `<<-` leaves blank lines as they are.
+            source.extend([if line.trim().is_empty() { "" } else { indent }, line, "\n"]);
+        }
+        source.extend([self.indentation(node.value.end), marker]);
+        Some(NewValue::source(source))
+    }
+
     /// Replaces only the names that change, so that the others keep their form.
     fn renaming(&self, node: &Node, names: &[String]) -> Result<Vec<TextEdit>, Refusal> {
         let header = header(names)?;

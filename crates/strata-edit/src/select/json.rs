@@ -70,7 +70,7 @@ impl Outline {
         };
         let mut outline = Self::empty(file, Language::Json);
         outline.add_json(0, None, value);
-        Ok(outline)
+        Ok(outline.counted())
     }
 
     pub(super) fn json_edits(

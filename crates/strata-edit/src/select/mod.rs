@@ -22,6 +22,7 @@ mod anchors;
 mod apply;
 mod change;
 mod check;
+mod encrypted;
 mod found;
 mod hcl;
 mod json;
@@ -30,6 +31,9 @@ mod moves;
 mod outline;
 mod search;
 mod selector;
+mod set;
+mod spelling;
+mod strings;
 mod surprise;
 mod yaml;
 

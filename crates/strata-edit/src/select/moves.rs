@@ -65,7 +65,7 @@ impl Outline {
         let outline = current.as_ref().unwrap_or(self);
         let mut operations = Vec::new();
         for (item, operation) in last_steps {
-            let id = outline.find(&item.from).first().map(|it| it.id);
+            let id = outline.node_at(&item.from);
             let id = id.ok_or_else(|| self.cannot_move(item, "another move has changed it"))?;
             operations.push((id, operation));
         }
@@ -101,9 +101,9 @@ impl Outline {
     }
 
     fn plan(&self, Move { from, to, .. }: &Move) -> Result<Plan, &'static str> {
-        let id = self.find(from).first().ok_or("another move has changed it")?.id;
+        let id = self.node_at(from).ok_or("another move has changed it")?;
         let node = &self.nodes[id];
-        let mut matches = self.search(&to.0);
+        let mut matches = self.search_from(0, &to.0, None);
         if matches.iter().any(|it| it.missing.is_empty()) {
             return Err("that exists already");
         }

@@ -75,7 +75,7 @@ pub(super) enum Form {
     List(bool),
     /// A scalar of YAML or JSON.
     Scalar(Value),
-    /// Any other expression, or a YAML alias.
+    /// Any other expression, or a YAML alias. Only the `inputs` of Terragrunt can have children.
     Opaque,
 }
 
@@ -94,7 +94,7 @@ impl Outline {
     }
 
     /// Reads a YAML file as it is written: aliases and `<<` are not followed.
-    #[expect(clippy::needless_pass_by_value, reason = "the signature is released")]
+    #[expect(clippy::needless_pass_by_value, reason = "the other formats take the file too")]
     pub fn yaml(file: Arc<SourceFile>) -> Result<Self, Diagnostics> {
         let Some(outline) = Self::valid_yaml(&file) else {
             let read = yaml::read(&file, Flavor::Core, &Limits::default());
@@ -270,9 +270,11 @@ impl Outline {
         let (names, key) = key.map_or((Vec::new(), value.range()), |(name, key)| (vec![name], key));
         let sign = whole.significant().nth(1).filter(|_| !names.is_empty());
         let head_end = sign.map_or(whole.range().start, |sign| sign.range().end);
+        let is_inputs = parent == 0 && names == ["inputs"];
         let node = Node::new(parent, names, whole.range(), value.range(), form);
         let id = self.add(Node { key, head_end, syntax: value.node().index(), ..node });
-        match value {
+        let content = if is_inputs { last_merged_object(value).unwrap_or(value) } else { value };
+        match content {
             Expression::Tuple(tuple) => {
                 tuple.elements().for_each(|it| self.expression(id, it.node(), None, it));
             }
@@ -291,6 +293,13 @@ impl Outline {
             _ => {}
         }
     }
+}
+
+/// Returns the object in `merge(local.common, { size = 1 })`. It comes last, so its values win.
+fn last_merged_object(value: Expression<'_>) -> Option<Expression<'_>> {
+    let Expression::Call(call) = value else { return None };
+    let last = call.arguments().last()?;
+    (call.name() == "merge" && matches!(last, Expression::Object(_))).then_some(last)
 }
 
 impl Node {

@@ -4,7 +4,8 @@ use strata_value::written_path::{has_label, name_of};
 
 use super::Found;
 use super::outline::{Form, Outline};
-use super::selector::Segment;
+use super::selector::{Segment, Selector};
+use super::spelling::Spelling;
 
 /// Where a selector led.
 #[derive(Clone, Debug)]
@@ -21,18 +22,56 @@ pub(super) struct Match<'s> {
 }
 
 impl Outline {
-    /// Returns the matches in the order of the file.
+    /// Returns the matches in the order of the file, also those whose keys have [another spelling](Spelling).
     pub(super) fn search<'s>(&self, segments: &'s [Segment]) -> Vec<Match<'s>> {
-        let mut search =
-            Search { outline: self, choices: Vec::new(), chosen: None, matches: Vec::new() };
-        search.visit(0, segments);
+        self.search_from(0, segments, Some(Spelling::of_file(self.file.name())))
+    }
+
+    /// Returns the node of a path that [`Found::path`] has written.
+    pub(super) fn node_at(&self, path: &Selector) -> Option<usize> {
+        let matches = self.search_from(0, &path.0, None);
+        matches.iter().find(|found| found.missing.is_empty()).map(|found| found.node)
+    }
+
+    /// Searches below a node. Without a spelling, each step is one key as it is written.
+    pub(super) fn search_from<'s>(
+        &self,
+        start: usize,
+        segments: &'s [Segment],
+        spelling: Option<Spelling>,
+    ) -> Vec<Match<'s>> {
+        let mut search = Search {
+            outline: self,
+            spelling,
+            choices: Vec::new(),
+            chosen: None,
+            matches: Vec::new(),
+        };
+        search.visit(start, segments);
         let mut matches = search.matches;
-        if segments.contains(&Segment::Deep) {
-            matches.retain(|it| it.missing.is_empty() && it.node != 0);
+        if let Some(deep) = segments.iter().position(|step| *step == Segment::Deep) {
+            // `**` tries every node. An incomplete match counts only where a name has led to a hidden value.
+            let steps_after = segments.len() - deep - 1;
+            let is_blocked = |found: &Match<'_>| {
+                found.missing.len() < steps_after && self.nodes[found.node].form == Form::Opaque
+            };
+            matches
+                .retain(|found| found.node != 0 && (found.missing.is_empty() || is_blocked(found)));
         }
-        matches.sort_by_key(|it| it.node);
-        matches.dedup_by_key(|it| (it.node, it.missing.len()));
+        matches.sort_by_key(|found| found.node);
+        matches.dedup_by_key(|found| (found.node, found.missing.len()));
         matches
+    }
+
+    /// Splits the flat names of a path, if the file's framework allows that and only then the file has the path.
+    pub(super) fn respelled(&self, selector: &Selector) -> Selector {
+        let split = Spelling::of_file(self.file.name()).split(&selector.0);
+        let is_found = |steps| self.search(steps).iter().any(|found| found.missing.is_empty());
+        if split != selector.0 && !is_found(&selector.0) && is_found(&split) {
+            Selector(split)
+        } else {
+            selector.clone()
+        }
     }
 
     /// Whether an element has this name, or has it as a label while no other element has it as a name.
@@ -68,6 +107,7 @@ const MATCH: usize = usize::MAX;
 
 struct Search<'o, 's> {
     outline: &'o Outline,
+    spelling: Option<Spelling>,
     choices: Vec<Segment>,
     /// The node of the last choice, which is [`MATCH`] for `**`.
     chosen: Option<usize>,
@@ -113,15 +153,50 @@ impl<'s> Search<'_, 's> {
                     }
                     _ => &node.children,
                 };
+                let known = self.matches.len();
                 let mut is_entered = false;
                 for child in children {
                     is_entered |= self.enter(*child, segments);
                 }
+                let is_found = self.matches[known..].iter().any(|found| found.missing.is_empty());
+                is_entered |= self.enter_other_spellings(id, segments, is_found);
                 if !is_entered {
                     self.add(id, segments, false);
                 }
             }
         }
+    }
+
+    /// Visits the keys of a map that spell the next steps in another way, and returns whether there are any.
+    ///
+    /// A path that `is_found` as it is written means that place, unless a framework merges the flat key into it.
+    fn enter_other_spellings(
+        &mut self,
+        id: usize,
+        segments: &'s [Segment],
+        is_found: bool,
+    ) -> bool {
+        let outline = self.outline;
+        let Some(spelling) = self.spelling else { return false };
+        if outline.nodes[id].form == Form::Body || is_found && spelling == Spelling::Plain {
+            return false;
+        }
+        let mut is_entered = false;
+        for &child in &outline.nodes[id].children {
+            let node = &outline.nodes[child];
+            let [key] = &node.names[..] else { continue };
+            let Some(steps) = spelling.steps_of(key, segments) else { continue };
+            if steps == 1 && (is_found || segments[0].matches(key)) {
+                continue;
+            }
+            // `level.org: INFO` can have `level.org.acme` beside it.
+            let is_dead_end = matches!(node.form, Form::Scalar(_)) && steps < segments.len();
+            if !is_dead_end {
+                self.visit(child, &segments[steps..]);
+                is_entered = true;
+            }
+        }
+        is_entered
     }
 
     fn add(&mut self, node: usize, missing: &'s [Segment], is_partial: bool) {

@@ -41,6 +41,11 @@ impl Selector {
         let steps = self.0.get(..count)?.iter();
         steps.map(Segment::name).collect()
     }
+
+    /// Lists the steps that are names without wildcards.
+    pub fn names(&self) -> impl Iterator<Item = &str> {
+        self.0.iter().filter_map(Segment::name)
+    }
 }
 
 /// The reason a string is not a [`Selector`].

@@ -50,6 +50,11 @@ const SINGLE_BLOCKS: [&str; 8] = [
 /// The blocks with a label.
 const NAMED_BLOCKS: [&str; 4] = ["dependency", "feature", "generate", "include"];
 
+/// Whether Terragrunt has an attribute or a block of this name at the top level of a file.
+pub fn is_terragrunt_setting(name: &str) -> bool {
+    ATTRIBUTES.contains(&name) || SINGLE_BLOCKS.contains(&name) || NAMED_BLOCKS.contains(&name)
+}
+
 /// A compiled file of Terragrunt.
 #[derive(Debug)]
 pub(crate) struct TerragruntFile {

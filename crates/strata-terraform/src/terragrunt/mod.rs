@@ -46,6 +46,7 @@ pub(crate) use copies::Copies;
 use dependency::DependencyBlock;
 use evaluate::Config;
 pub(crate) use extra_arguments::Argument;
+pub use file::is_terragrunt_setting;
 use file::{TerragruntFile, error};
 pub use generated::Generation;
 pub(crate) use handover::Handover;

@@ -21,8 +21,8 @@ use crate::input;
 /// A PATH has names between dots, for example `module.web.version`, `ports[0]` or
 /// `containers[web].image`; see `strata query --help`. `set` adds what is missing, and `ports[+]` appends to a list.
 ///
-/// A VALUE is written as in the file, so a string in HCL needs its quotes or `--string`. `-` reads it
-/// from standard input, which keeps a secret out of the arguments.
+/// A VALUE that replaces a string stays a string. Any other is written as in the file, so a new string in HCL
+/// needs its quotes or `--string`. `-` reads it from standard input, which keeps a secret out of the arguments.
 #[derive(clap::Args, Debug)]
 #[command(verbatim_doc_comment, allow_negative_numbers = true)]
 #[command(override_usage = "strata edit [OPTIONS] <FILE>... <get|set|rm|mv> <PATH> [VALUE]")]
@@ -37,6 +37,9 @@ pub(crate) struct Args {
     /// Take VALUE as a string, and add the quotes it needs
     #[arg(long)]
     string: bool,
+    /// Write VALUE as it is, even if a reference, a number, a list or a map then replaces a string
+    #[arg(long, conflicts_with_all = ["string", "block"])]
+    raw: bool,
     /// Take VALUE as the body of a block, such as `{ port = 80 }`, and the end of PATH as its type and labels
     #[arg(long, conflicts_with = "string")]
     block: bool,
@@ -78,7 +81,7 @@ impl Args {
                     "main.tf set locals.zones '[\"a\", \"b\"]'",
                 ));
             }
-            _ if self.string || self.block || self.existing => {
+            _ if self.string || self.raw || self.block || self.existing => {
                 return Err(usage(
                     "this option needs `set`",
                     "main.tf set locals.name web --string",
@@ -126,10 +129,14 @@ impl Args {
             let error = Diagnostic::error("edit-value", "the input starts with `&` or `!`");
             return Err(error.hint("add `--string`, or pass an expression as an argument").into());
         }
-        let value = match (self.string, self.block) {
-            (true, _) => NewValue::string(text),
-            (_, true) => NewValue::block(text),
-            _ => NewValue::source(text),
+        let value = if self.string {
+            NewValue::string(text)
+        } else if self.block {
+            NewValue::block(text)
+        } else if self.raw {
+            NewValue::source(text)
+        } else {
+            NewValue::typed(text)
         };
         Ok(if self.existing { Change::Replace(value) } else { Change::Set(value) })
     }

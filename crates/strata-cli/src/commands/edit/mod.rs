@@ -2,6 +2,8 @@
 
 mod args;
 mod modules;
+mod templates;
+mod terragrunt;
 
 use std::collections::HashSet;
 use std::io;
@@ -45,9 +47,9 @@ pub(crate) fn run(args: &Args, global: Global, report: &Report) -> Result<Status
     paths.retain(|path| seen.insert(std::fs::canonicalize(path).unwrap_or_else(|_| path.clone())));
     let (mut outcomes, mut messages) = (Vec::new(), Diagnostics::new());
     messages.extend(failures);
-    let without_the_local = modules::without_the_local(&paths, &request.path);
+    let not_the_home = modules::not_the_home(&paths, &request.path);
     let outcome_of = |path: &PathBuf| {
-        let may_add = !without_the_local.contains(path.as_path());
+        let may_add = !not_the_home.contains(path.as_path());
         outcome(path, &request, may_add, &sources)
     };
     let mut templates = Vec::new();
@@ -126,8 +128,20 @@ fn outcome(
     let old: Arc<str> = strata_codec::as_text(&name, &bytes)?.into();
     let text = old.strip_prefix('\u{feff}').unwrap_or(&old);
     let file = sources.add(name.as_str(), text.into());
-    let Some(outline) = files::outline(path, &request.files, &file)? else { return Ok(None) };
-    let selector = modules::selector_in(&name, &outline, &request.path);
+    let Some(outline) = files::outline(path, &request.files, &file)? else {
+        if request.change.is_some() {
+            templates::check_lacks_path(&file, &request.path)?;
+        }
+        return Ok(None);
+    };
+    let is_named = request.files.iter().any(|named| named == path);
+    let input = terragrunt::input(path, &outline, &request.path);
+    // A new key or input must not spread to every file of a directory.
+    let may_add = may_add && (is_named || input.as_ref().is_none_or(|input| input.exists));
+    let selector = match input {
+        Some(input) => input.path,
+        None => modules::selector_in(&name, &outline, &request.path),
+    };
     let mut trial = Trial::default();
     let is_chosen = &mut |part: Found<'_>| match &request.condition {
         Some(condition) => condition.keeps(&files::describe(part, &file), &mut trial),
@@ -142,23 +156,17 @@ fn outcome(
         Some(change) => {
             let inside = match change {
                 Change::Set(value) if !may_add => Some(Change::Replace(value.clone())),
-                // A new key must not spread to every file of a directory.
-                Change::Set(value) if !request.files.iter().any(|named| named == path) => {
-                    Some(Change::SetInside(value.clone()))
-                }
+                Change::Set(value) if !is_named => Some(Change::SetInside(value.clone())),
                 _ => None,
             };
             let changed =
-                outline.change_where(&selector, inside.as_ref().unwrap_or(change), is_chosen)?;
-            if changed.text != text && is_sops(&outline) {
-                return Err(Diagnostic::error(
-                    "edit-refused",
-                    format!("`{name}` is encrypted with sops"),
-                )
-                .note("any change would invalidate its checksum")
-                .hint("use `sops set` or `sops edit`")
-                .into());
+                outline.change_where(&selector, inside.as_ref().unwrap_or(change), is_chosen);
+            // No other value would do, so this comes before the errors of the change.
+            let is_unchanged = changed.as_ref().is_ok_and(|changed| changed.text == text);
+            if !is_unchanged && has(&outline, "sops.mac") {
+                return Err(encrypted_with_sops(&name).into());
             }
+            let changed = changed?;
             (
                 changed.count,
                 vec![old[..old.len() - text.len()].to_owned() + &changed.text],
@@ -170,8 +178,14 @@ fn outcome(
     Ok(Some(Outcome { name, old, texts, count, warnings, similar, trial }))
 }
 
-fn is_sops(outline: &Outline) -> bool {
-    "sops.mac".parse().is_ok_and(|path| !outline.find(&path).is_empty())
+fn has(outline: &Outline, path: &str) -> bool {
+    path.parse().is_ok_and(|path| !outline.find(&path).is_empty())
+}
+
+fn encrypted_with_sops(name: &str) -> Diagnostic {
+    Diagnostic::error("edit-refused", format!("`{name}` is encrypted with sops"))
+        .note("any change would invalidate its checksum")
+        .hint("use `sops set` or `sops edit`")
 }
 
 fn not_found(request: &Request, outcomes: &[Outcome]) -> Diagnostic {

@@ -3,47 +3,45 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::{Path, PathBuf};
 
-use strata_diagnostics::{Diagnostic, Diagnostics};
+use strata_diagnostics::{Diagnostic, Diagnostics, SourceFile};
 use strata_edit::convert::Dialect;
 use strata_edit::select::{Outline, Selector};
 use strata_files::path::{PathExt as _, join};
 use strata_files::{Disk, Entries, Files, Memory};
 use strata_terraform::declaring_files;
 
+use super::has;
 use crate::report::one_line;
 
 /// Translates the address of a variable or a local, as other commands print it, to its path in a file.
 ///
-/// `var.size` is `size` in a variable file, and `inputs.size` in a file of Terragrunt.
+/// `var.size` is `size` in a variable file.
 pub(super) fn selector_in(file_name: &str, outline: &Outline, selector: &Selector) -> Selector {
-    let has = |name: &str| name.parse().is_ok_and(|path| !outline.find(&path).is_empty());
     let text = selector.to_string();
     let translated = match text.split_once('.') {
-        Some((start, _)) if has(start) => None,
+        Some((start, _)) if has(outline, start) => None,
         Some(("var", rest)) if Dialect::of_file(file_name) == Some(Dialect::Variables) => {
             Some(rest.to_owned())
         }
-        Some(("var", rest)) if has("inputs") => Some(format!("inputs.{rest}")),
-        Some(("local", rest)) if has("locals") => Some(format!("locals.{rest}")),
+        Some(("local", rest)) if has(outline, "locals") => Some(format!("locals.{rest}")),
         _ => None,
     };
     translated.and_then(|text| text.parse().ok()).unwrap_or_else(|| selector.clone())
 }
 
-/// Lists the files in which a path must not add a local, because another one of `paths` declares it.
-pub(super) fn without_the_local<'p>(
-    paths: &'p [PathBuf],
-    selector: &Selector,
-) -> BTreeSet<&'p Path> {
+/// Lists the files in which a path must add nothing, because another one of `paths` has its local or its setting.
+pub(super) fn not_the_home<'p>(paths: &'p [PathBuf], selector: &Selector) -> BTreeSet<&'p Path> {
     let mut others = BTreeSet::new();
-    let Some(local) =
-        selector.leading_names(2).filter(|names| matches!(names[0], "locals" | "local"))
-    else {
-        return others;
-    };
+    let Some(&[block, name]) = selector.leading_names(2).as_deref() else { return others };
     for (directory, members) in modules(paths.iter().map(PathBuf::as_path)) {
-        let declared = declaring_files(&Disk::unconfined(), &directory);
-        let Some(homes) = declared.get(&format!("locals.{}", local[1])) else { continue };
+        let homes = match block {
+            "locals" | "local" => {
+                let mut declared = declaring_files(&Disk::unconfined(), &directory);
+                declared.remove(&format!("locals.{name}")).unwrap_or_default()
+            }
+            "terraform" => files_with(&members, &format!("terraform.{name}")),
+            _ => break,
+        };
         let is_home =
             |path: &Path| homes.iter().any(|home| Path::new(home).file_name() == path.file_name());
         if members.iter().any(|path| is_home(path)) {
@@ -51,6 +49,21 @@ pub(super) fn without_the_local<'p>(
         }
     }
     others
+}
+
+/// Lists the files of HCL that have a path. One that cannot be read is reported when it is edited.
+fn files_with(files: &[&Path], path: &str) -> Vec<String> {
+    let mut names = Vec::new();
+    for file in files {
+        let name = file.slashed().into_owned();
+        if let Ok(text) = std::fs::read_to_string(file)
+            && let Ok(outline) = Outline::hcl(SourceFile::new(&*name, &*text))
+            && has(&outline, path)
+        {
+            names.push(name);
+        }
+    }
+    names
 }
 
 /// Fails if the new texts of some files would declare a name twice in their module.

@@ -13,7 +13,10 @@
 //! A comment can come between the two.
 
 mod replace;
+mod style;
 mod write;
+
+pub(super) use write::is_plain_string;
 
 use super::apply::{Entry, Operation, Refusal};
 use super::change::NewValue;
@@ -33,7 +36,7 @@ impl Outline {
             return Err(Refusal::layout("this form of YAML cannot be changed"));
         }
         match operation {
-            Operation::Replace(value) => self.replacement_in_same_quotes(id, value),
+            Operation::Replace(value) => self.replacement(id, value),
             Operation::Add(entry) if node.is_null() => self.addition_to_null(id, entry),
             Operation::Add(entry) if self.outgrows_brackets(id, entry) => {
                 self.replacement(id, &NewValue::source(self.lines_of(node, entry)?))

@@ -9,26 +9,13 @@
 //!                                       - 443
 //! ```
 
-use super::write::{Written, double_quoted};
+use super::write::Written;
 use crate::edit::TextEdit;
 use crate::select::apply::Refusal;
-use crate::select::change::{Kind, NewValue};
+use crate::select::change::NewValue;
 use crate::select::outline::{Form, Node, Outline};
 
 impl Outline {
-    /// Like [`Self::replacement`], but a new string keeps the double quotes of the old one.
-    pub(super) fn replacement_in_same_quotes(
-        &self,
-        id: usize,
-        value: &NewValue,
-    ) -> Result<Vec<TextEdit>, Refusal> {
-        let is_quoted = self.text()[self.nodes[id].value.clone()].starts_with('"');
-        if is_quoted && matches!(value.kind, Kind::String) {
-            return self.replacement(id, &NewValue::source(double_quoted(&value.text)));
-        }
-        self.replacement(id, value)
-    }
-
     pub(super) fn replacement(
         &self,
         id: usize,

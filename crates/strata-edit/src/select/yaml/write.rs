@@ -179,21 +179,23 @@ fn indented<'l>(lines: impl Iterator<Item = &'l str>, indent: &str) -> String {
 /// YAML 1.1 and 1.2 read it as this string without them.
 fn scalar(text: &str) -> String {
     let is_safe = |c: char| c.is_alphanumeric() || " _-./:@+=".contains(c);
+    if text.chars().all(is_safe) && is_plain_string(text) {
+        return text.to_owned();
+    }
+    double_quoted(text)
+}
+
+/// Whether both YAML 1.1 and 1.2 read a text without quotes as this string, outside of brackets.
+pub(in crate::select) fn is_plain_string(text: &str) -> bool {
     let reads_back = |flavor| {
         let read = read(&SourceFile::new("string", text), flavor, &Limits::default());
-        read.is_ok_and(|it| it.value.as_str() == Some(text))
+        read.is_ok_and(|document| document.value.as_str() == Some(text))
     };
     // Other readers of YAML 1.1, such as PyYAML and go-yaml, know more types than Psych.
     let is_number =
         text.contains('_') && text.chars().all(|c| c.is_ascii_digit() || "_+-.:".contains(c));
-    let is_special = is_number || matches!(text, "=" | "y" | "Y" | "n" | "N");
-    if !is_special
-        && text.chars().all(is_safe)
-        && [Flavor::Core, Flavor::Psych].into_iter().all(reads_back)
-    {
-        return text.to_owned();
-    }
-    double_quoted(text)
+    let is_special = is_number || matches!(text, "=" | "<<" | "y" | "Y" | "n" | "N");
+    !is_special && [Flavor::Core, Flavor::Psych].into_iter().all(reads_back)
 }
 
 /// See YAML 1.2.2, "Escaped Characters".

@@ -1,0 +1,166 @@
+//! Keeps a string a string, in the form that it has.
+//!
+//! A shell removes quotes, so `1.10` in place of `"1.9"` means the string, and not the number 1.1.
+
+use strata_diagnostics::Diagnostics;
+use strata_syntax::ast::Expression;
+use strata_syntax::{parse_expression, parse_traversal_abs};
+
+use super::change::{Kind, NewValue};
+use super::encrypted::has_eyaml;
+use super::outline::{Form, Language, Node, Outline};
+use super::yaml::is_plain_string;
+
+/// The names that references start with, and their usual misspellings. A resource's type has a `_` instead.
+const ROOTS: [&str; 24] = [
+    "var",
+    "vars",
+    "local",
+    "locals",
+    "data",
+    "module",
+    "each",
+    "count",
+    "self",
+    "path",
+    "terraform",
+    "ephemeral",
+    "resource",
+    "facts",
+    "dependency",
+    "include",
+    "feature",
+    "values",
+    "source",
+    "build",
+    "meta",
+    "attr",
+    "node",
+    "env",
+];
+
+/// What some text is in the place of a string.
+enum Reading {
+    /// It is the content of a string.
+    Plain(String),
+    /// It is a string in the file's syntax already, or it is invalid and is reported when it is written.
+    AsWritten,
+    /// It is something else, such as "a list".
+    Other(&'static str),
+}
+
+impl Outline {
+    /// Returns the value that replaces a node. Unless the node is a string, that is the given one.
+    pub(super) fn in_place_of_string(
+        &self,
+        id: usize,
+        value: &NewValue,
+    ) -> Result<NewValue, Diagnostics> {
+        let old = self.resolved(id);
+        if !self.is_string(old) {
+            return Ok(value.clone());
+        }
+        let reading = match self.language {
+            _ if value.kind == Kind::String => Reading::Plain(value.text.clone()),
+            _ if !value.keeps_strings || value.text.trim().is_empty() => Reading::AsWritten,
+            Language::Hcl => read_as_hcl(value.text.trim()),
+            Language::Json => read_as_json(value.text.trim()),
+            Language::Yaml => read_as_yaml(value),
+        };
+        match reading {
+            Reading::Plain(text) => Ok(match self.language {
+                Language::Yaml if old == id => self.yaml_string_like(&self.nodes[id], &text),
+                Language::Hcl => {
+                    self.heredoc_like(id, &text).unwrap_or_else(|| NewValue::string(text))
+                }
+                _ => NewValue::string(text),
+            }),
+            Reading::AsWritten => Ok(value.clone()),
+            Reading::Other(kind) => {
+                let error = self.error("edit-type", id, format!("{kind} would replace a string"));
+                Err(error
+                    .hint("add `--raw` to write it as it is, or `--string` to quote it")
+                    .into())
+            }
+        }
+    }
+
+    fn is_string(&self, id: usize) -> bool {
+        let node = &self.nodes[id];
+        match self.language {
+            Language::Hcl => matches!(self.expression_at(id), Some(Expression::Template(_))),
+            Language::Json => matches!(&node.form, Form::Scalar(value) if value.as_str().is_some()),
+            Language::Yaml => self.is_yaml_string(node),
+        }
+    }
+
+    fn is_yaml_string(&self, node: &Node) -> bool {
+        let Form::Scalar(value) = &node.form else { return false };
+        let source = &self.text()[node.value.clone()];
+        match node.tag.as_deref() {
+            Some(tag) => matches!(tag, "!!str" | "tag:yaml.org,2002:str" | "!unsafe"),
+            // `yes` and `0644` are strings only in YAML 1.2.
+            None => {
+                source.starts_with(['"', '\'', '|', '>'])
+                    || value.as_str().is_some_and(is_plain_string)
+            }
+        }
+    }
+}
+
+fn read_as_yaml(value: &NewValue) -> Reading {
+    let Ok(new) = Outline::yaml_value(value) else { return Reading::AsWritten };
+    let root = &new.nodes[0];
+    let text = value.text.trim();
+    match &root.form {
+        Form::Map(_) => Reading::Other("a map"),
+        Form::List(_) => Reading::Other("a list"),
+        Form::Scalar(_) if text.starts_with(['"', '\'', '|', '>']) => Reading::AsWritten,
+        Form::Scalar(_) if text.starts_with(['&', '!']) => {
+            let is_string = new.is_yaml_string(root) || new.is_encrypted(0);
+            if is_string {
+                Reading::AsWritten
+            } else {
+                Reading::Other("a value with a tag or an anchor")
+            }
+        }
+        // Puppet decrypts a block of eyaml only if its lines are folded into one.
+        Form::Scalar(folded) if has_eyaml(text) => {
+            Reading::Plain(folded.as_str().unwrap_or(text).to_owned())
+        }
+        Form::Scalar(_) => Reading::Plain(text.to_owned()),
+        _ => Reading::Other("an alias"),
+    }
+}
+
+fn read_as_json(text: &str) -> Reading {
+    match text.as_bytes() {
+        [b'"', ..] => Reading::AsWritten,
+        [b'[', ..] => Reading::Other("a list"),
+        [b'{', ..] => Reading::Other("a map"),
+        _ => Reading::Plain(text.to_owned()),
+    }
+}
+
+/// HCL has no plain strings. So `t3.large` and `10.0.0.0/16` count as such, although they are valid expressions.
+fn read_as_hcl(text: &str) -> Reading {
+    let tree = parse_expression(format!("{text}\n"));
+    let expression = tree.root().children().find_map(Expression::cast);
+    let has_syntax = text.contains(['"', '(', '[', '{']) || text.starts_with("<<");
+    let is_name = |c: char| c.is_alphanumeric() || "_-.".contains(c);
+    let has_reference = text.split(|c| !is_name(c)).any(is_reference);
+    match expression.filter(|_| tree.errors().is_empty()) {
+        Some(Expression::Template(_)) => Reading::AsWritten,
+        Some(Expression::Tuple(_)) => Reading::Other("a list"),
+        Some(Expression::Object(_)) => Reading::Other("a map"),
+        Some(Expression::Traversal(_)) if has_reference => Reading::Other("a reference"),
+        Some(_) if has_syntax || has_reference => Reading::Other("an expression"),
+        None if has_syntax => Reading::AsWritten,
+        _ => Reading::Plain(text.to_owned()),
+    }
+}
+
+fn is_reference(word: &str) -> bool {
+    let Some((root, _)) = word.split_once('.') else { return false };
+    (ROOTS.contains(&root) || root.contains('_')) && parse_traversal_abs(word).errors().is_empty()
+}

@@ -1,0 +1,72 @@
+//! Writes a string in the style of the one that it replaces: plain, in quotes, or as a block scalar.
+
+use super::write::{double_quoted, is_plain_string};
+use crate::select::change::NewValue;
+use crate::select::outline::{Form, Node, Outline};
+
+impl Outline {
+    /// Falls back to double quotes, which can hold any text.
+    pub(in crate::select) fn yaml_string_like(&self, old: &Node, text: &str) -> NewValue {
+        let is_one_line = !text.contains(needs_escape) && !text.contains(['\n', '\t']);
+        let styled = match self.text()[old.value.clone()].chars().next() {
+            Some('|' | '>') => self.block_scalar_like(old, text),
+            Some('\'') if is_one_line => Some(format!("'{}'", text.replace('\'', "''"))),
+            Some('"' | '\'') => None,
+            // More characters are special inside brackets.
+            _ if self.nodes[old.parent].is_bracketed() => return NewValue::string(text),
+            _ => (is_one_line && is_plain_string(text)).then(|| text.to_owned()),
+        };
+        NewValue::source(styled.unwrap_or_else(|| double_quoted(text)))
+    }
+
+    /// The string ends in a line break if the old one does, because a shell drops that from the text.
+    fn block_scalar_like(&self, old: &Node, text: &str) -> Option<String> {
+        let Form::Scalar(old_value) = &old.form else { return None };
+        let old_header = self.block_header(old)?;
+        let content = text.strip_suffix('\n').unwrap_or(text);
+        if content.is_empty() || content.contains(needs_escape) || content.trim() != content {
+            return None;
+        }
+        let lacks_line_break =
+            old_value.as_str().is_some_and(|old| !old.is_empty() && !old.ends_with('\n'));
+        let chomping = match old_header.contains('-') || lacks_line_break {
+            true if content == text => "-",
+            _ if old_header.contains('+') => "+",
+            _ => "",
+        };
+        let mut source = format!("{}{chomping}", &old_header[..1]);
+        let indent = " ".repeat(self.content_indentation(old));
+        // `>` reads one line break between two lines as a space, unless one of them is indented.
+        let mut folds_next = false;
+        for line in content.split('\n') {
+            source.push('\n');
+            if line.is_empty() {
+                continue;
+            }
+            let is_folded = old_header.starts_with('>') && !line.starts_with([' ', '\t']);
+            if is_folded && folds_next {
+                source.push('\n');
+            }
+            folds_next = is_folded;
+            source.extend([&indent, line]);
+        }
+        Some(source)
+    }
+
+    /// Counts the columns by which the lines of a block scalar are deeper than its entry.
+    fn content_indentation(&self, node: &Node) -> usize {
+        let lines = self.text()[node.value.clone()].lines().skip(1);
+        let columns = lines
+            .filter(|line| !line.trim().is_empty())
+            .map(|line| line.len() - line.trim_start_matches(' ').len());
+        columns
+            .min()
+            .map_or(2, |column| column.saturating_sub(self.column(node.range.start)).max(1))
+    }
+}
+
+/// Whether only double quotes can hold a character.
+fn needs_escape(c: char) -> bool {
+    c.is_control() && !matches!(c, '\n' | '\t')
+        || matches!(c, '\u{2028}' | '\u{2029}' | '\u{feff}' | '\u{fffe}' | '\u{ffff}')
+}
