@@ -11,7 +11,7 @@ variable "unused" {
 }
 resource "file" "motd" {
   path    = "/etc/motd"
-  content = "${templatefile("${path.module}/motd.tmpl", {})}${join(",", fileset("parts", "*"))}"
+  content = "${templatefile("${path.module}/motd.tmpl", {})}${join(",", try(fileset("parts", "*"), []))}"
 }
 END
     echo '${file("text")}' >shared/motd/motd.tmpl; echo one >shared/motd/text; echo unrelated >shared/notes.txt
