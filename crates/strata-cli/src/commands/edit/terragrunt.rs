@@ -20,7 +20,9 @@ pub(super) fn input(file: &Path, outline: &Outline, selector: &Selector) -> Opti
     let has_inputs = has(outline, "inputs");
     let is_terragrunt = file.ends_with("terragrunt.hcl")
         || has_inputs && file.extension().is_some_and(|extension| extension == "hcl");
-    let is_own = is_terragrunt_setting(first) || first == "local";
+    // An input can have the name of a setting, as `engine` does for a database.
+    let is_own = (is_terragrunt_setting(first) || first == "local")
+        && !has(outline, &format!("inputs.{first}"));
     let text = selector.to_string();
     let inside = match text.strip_prefix("var.") {
         _ if has(outline, first) => return None,

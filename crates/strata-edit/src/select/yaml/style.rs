@@ -9,7 +9,7 @@ impl Outline {
     pub(in crate::select) fn yaml_string_like(&self, old: &Node, text: &str) -> NewValue {
         let is_one_line = !text.contains(needs_escape) && !text.contains(['\n', '\t']);
         let styled = match self.text()[old.value.clone()].chars().next() {
-            Some('|' | '>') => self.block_scalar_like(old, text),
+            Some('|' | '>') => Some(self.in_place_of_block_scalar(old, text)),
             Some('\'') if is_one_line => Some(format!("'{}'", text.replace('\'', "''"))),
             Some('"' | '\'') => None,
             // More characters are special inside brackets.
@@ -20,19 +20,24 @@ impl Outline {
     }
 
     /// The string ends in a line break if the old one does, because a shell drops that from the text.
-    fn block_scalar_like(&self, old: &Node, text: &str) -> Option<String> {
-        let Form::Scalar(old_value) = &old.form else { return None };
-        let old_header = self.block_header(old)?;
-        let content = text.strip_suffix('\n').unwrap_or(text);
-        if content.is_empty() || content.contains(needs_escape) || content.trim() != content {
-            return None;
-        }
-        let lacks_line_break =
-            old_value.as_str().is_some_and(|old| !old.is_empty() && !old.ends_with('\n'));
-        let chomping = match old_header.contains('-') || lacks_line_break {
-            true if content == text => "-",
-            _ if old_header.contains('+') => "+",
+    fn in_place_of_block_scalar(&self, old: &Node, text: &str) -> String {
+        let old_text = match &old.form {
+            Form::Scalar(value) => value.as_str().unwrap_or_default(),
             _ => "",
+        };
+        let content = text.strip_suffix('\n').unwrap_or(text);
+        let has_line_break = content != text || !text.is_empty() && old_text.ends_with('\n');
+        // Spaces at either end would need further indicators.
+        if content.is_empty() || content.contains(needs_escape) || content.trim() != content {
+            return double_quoted(&format!("{content}{}", if has_line_break { "\n" } else { "" }));
+        }
+        let old_header = self.block_header(old).unwrap_or("|");
+        // `+` would add the blank lines that follow the old value to the new one.
+        let keeps = old_header.contains('+') && !old_text.ends_with("\n\n");
+        let chomping = match (has_line_break, keeps) {
+            (false, _) => "-",
+            (true, true) => "+",
+            (true, false) => "",
         };
         let mut source = format!("{}{chomping}", &old_header[..1]);
         let indent = " ".repeat(self.content_indentation(old));
@@ -50,7 +55,7 @@ impl Outline {
             folds_next = is_folded;
             source.extend([&indent, line]);
         }
-        Some(source)
+        source
     }
 
     /// Counts the columns by which the lines of a block scalar are deeper than its entry.

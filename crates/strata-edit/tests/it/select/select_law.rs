@@ -36,7 +36,11 @@ pub(crate) fn changes_are_exact_or_refused(text: &str, choice: usize) -> usize {
         (path.clone(), Change::Move(selector(elsewhere))),
     ];
     let is_refused = |(at, change): &(String, Change)| {
-        let Ok(changed) = outline.change(&selector(at), change) else { return true };
+        let changed = match outline.change(&selector(at), change) {
+            Ok(changed) => changed,
+            // The trials also add to scalars, which have no such place.
+            Err(errors) => return errors.iter().any(|error| error.code != "edit-skipped"),
+        };
         let after =
             language.read(&changed.text).unwrap_or_else(|| panic!("invalid: {}", changed.text));
         let is_removal = !matches!(change, Change::Set(_));
