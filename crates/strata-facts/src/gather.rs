@@ -53,6 +53,7 @@ pub(crate) fn gather(
     let deadline = Instant::now() + timeout;
     let context = Context {
         files: HostFiles::of_this_host(),
+        image: options.image.clone(),
         jobs: jobs.clone(),
         swap: !options.no_swap_facts,
         // Leave families time to return partial results before the overall deadline.
@@ -96,7 +97,7 @@ fn unavailable(options: &Options) -> Option<Diagnostic> {
 
 fn start_family(family: Family, context: &Context) -> Part {
     let context = context.clone();
-    let name = format!("{} facts", family.name());
+    let name = family.source_name();
     let job = context.jobs.clone().start(&name, move || family.gather(&context));
     Part { name, job, empty: family.empty(), late_code: code::LATE }
 }

@@ -4,6 +4,8 @@ use std::fs::{self, File};
 use std::io::Read as _;
 use std::path::{Path, PathBuf};
 
+use crate::Image;
+
 /// The read limit per file. The largest, `/proc/cpuinfo`, reaches about 2 MB on a big machine. A
 /// larger file counts as unreadable.
 const MAX_BYTES: u64 = 16 << 20;
@@ -29,6 +31,8 @@ pub(crate) struct HostFiles {
     root: PathBuf,
     /// Relocated paths, most specific first.
     mounts: Vec<(&'static str, PathBuf)>,
+    /// If it is set, it has all files.
+    image: Option<Image>,
 }
 
 impl HostFiles {
@@ -50,16 +54,24 @@ impl HostFiles {
         Self {
             root: variable("HOST_ROOT").unwrap_or_else(|| default("")),
             mounts: mount_info.map(|file| (MOUNT_INFO.0, file)).into_iter().chain(mounts).collect(),
+            image: None,
         }
+    }
+
+    pub(crate) fn of_image(image: &Image) -> Self {
+        Self { root: PathBuf::new(), mounts: Vec::new(), image: Some(image.clone()) }
     }
 
     #[cfg(test)]
     pub(crate) fn below(root: impl Into<PathBuf>) -> Self {
-        Self { root: root.into(), mounts: Vec::new() }
+        Self { root: root.into(), mounts: Vec::new(), image: None }
     }
 
     fn locate(&self, path: &str) -> PathBuf {
         let path = Path::new(path);
+        if let Some(image) = &self.image {
+            return image.locate(path);
+        }
         let mount = self.mounts.iter().find_map(|(of, to)| Some((path.strip_prefix(of).ok()?, to)));
         match mount {
             // Joining an empty path would add a trailing slash, which is invalid for a file.

@@ -13,6 +13,7 @@
 
 #![cfg_attr(windows, allow(dead_code, reason = "most families need `/proc`"))]
 
+mod built_in;
 mod classification;
 mod facter;
 mod families;
@@ -20,17 +21,20 @@ mod files;
 mod gather;
 mod host_files;
 mod hosts;
+mod image;
 mod jobs;
 mod manager;
 mod options;
 mod ssh;
 
+pub use built_in::built_in_facts;
 pub use classification::Classification;
 pub use facter::with_facter_names;
 pub use files::{fact_files, read_facts};
 pub use gather::{Gathered, Provider, merged};
 pub use hosts::{Host, Hosts, choose, may_be_wrapper_key, read_document};
-pub use manager::{Manager, NotAMap};
+pub use image::Image;
+pub use manager::{Manager, NotAMap, host_name};
 pub use options::Options;
 pub use ssh::SshKeys;
 pub use strata_diagnostics::messages::FACTS as PAGES;

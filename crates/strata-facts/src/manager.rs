@@ -6,11 +6,13 @@ use std::path::PathBuf;
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::time::Duration;
 
-use strata_value::Value;
+use strata_value::{Key, Value};
 
+use crate::families::Family;
 use crate::gather::{Gathered, LastGood, Provider, ReadFiles, gather, merged};
 use crate::jobs::Jobs;
 use crate::options::Options;
+use crate::{Image, SshKeys};
 
 /// Gathers and caches facts.
 ///
@@ -50,6 +52,12 @@ impl Manager {
         }
     }
 
+    /// Creates a manager that also has the keys of the host's SSH server.
+    pub fn of_host(options: Options) -> Self {
+        let keys = SshKeys::of(options.image.as_ref());
+        Self::new(options).with_provider(keys)
+    }
+
     /// Adds a provider. Later providers win.
     #[must_use]
     pub fn with_provider(mut self, provider: impl Provider + 'static) -> Self {
@@ -78,6 +86,19 @@ impl Manager {
     /// Returns the facts files read by the latest run, lowest priority first.
     pub fn files(&self) -> Vec<PathBuf> {
         lock(&self.read_files).clone()
+    }
+
+    /// Names the families that no run so far could gather. Their members are empty.
+    pub fn failed_families(&self) -> Vec<&'static str> {
+        let last_good = lock(&self.last_good);
+        let mut names = Vec::new();
+        for family in Family::ALL {
+            let is_wanted = family.is_selected(&self.options) && family.is_available();
+            if is_wanted && !last_good.contains_key(&family.source_name()) {
+                names.push(family.name());
+            }
+        }
+        names
     }
 
     /// Replaces the cached facts.
@@ -110,6 +131,19 @@ impl fmt::Debug for Manager {
             .field("providers", &providers)
             .finish_non_exhaustive()
     }
+}
+
+/// Returns the name of an image, or else of the running system. An image may have none.
+pub fn host_name(image: Option<Image>) -> Option<String> {
+    if let Some(image) = image {
+        return image.name;
+    }
+    let facts = Manager::new(Options { no_host_facts: false, ..Options::none() }).fresh().facts;
+    let mut value = &facts;
+    for step in ["host", "info", "hostname"] {
+        value = value.as_map()?.get(Key::new(step))?;
+    }
+    value.as_str().map(str::to_owned)
 }
 
 fn require_map(facts: Value) -> Result<Value, NotAMap> {

@@ -1,7 +1,9 @@
 //! Options for gathering facts.
 
-use std::path::PathBuf;
+use std::path::{Path, PathBuf};
 use std::time::Duration;
+
+use crate::Image;
 
 /// Selects the facts to gather. The default enables all families and the standard directories.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -26,6 +28,8 @@ pub struct Options {
     pub user_config_directory: PathBuf,
     /// The time limit for gathering.
     pub deadline: Duration,
+    /// The image that stands in for the running system. Set it with [`Options::in_image`].
+    pub image: Option<Image>,
 }
 
 impl Options {
@@ -48,7 +52,18 @@ impl Options {
             user_config_directory: config_home
                 .map_or_else(PathBuf::new, |home| home.join("choria/ccm")),
             deadline: Self::DEADLINE,
+            image: None,
         }
+    }
+
+    /// With an image, reads its facts files instead of those of the system and the user.
+    #[must_use]
+    pub fn in_image(mut self, image: Option<Image>) -> Self {
+        if let Some(image) = &image {
+            self.system_config_directory = image.locate(Path::new(Self::SYSTEM_CONFIG_DIRECTORY));
+            self.user_config_directory = PathBuf::new();
+        }
+        Self { image, ..self }
     }
 
     /// Disables all families and directories, as a base for enabling a few.
@@ -63,6 +78,7 @@ impl Options {
             system_config_directory: PathBuf::new(),
             user_config_directory: PathBuf::new(),
             deadline: Self::DEADLINE,
+            image: None,
         }
     }
 }

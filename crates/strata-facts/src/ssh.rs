@@ -5,8 +5,8 @@ use std::{fs, io};
 
 use strata_value::{Key, Map, Value};
 
-use crate::Provider;
 use crate::families::record;
+use crate::{Image, Provider};
 
 /// Provides `ssh.ed25519.key`, `ssh.rsa.key` and `ssh.ecdsa.key`, each with its `type`, as Facter does.
 ///
@@ -19,9 +19,10 @@ impl SshKeys {
     /// The names below `ssh`.
     pub const KINDS: [&str; 3] = ["ecdsa", "ed25519", "rsa"];
 
-    /// Reads `etc/ssh` below a root, which is usually `/`.
-    pub fn below(root: &Path) -> Self {
-        Self { directory: root.join("etc/ssh") }
+    /// Reads `/etc/ssh` of an image, or else of the running system.
+    pub(crate) fn of(image: Option<&Image>) -> Self {
+        let directory = Path::new("/etc/ssh");
+        Self { directory: image.map_or_else(|| directory.into(), |image| image.locate(directory)) }
     }
 
     /// Returns the key that Strata, Facter or Ansible reports in a host's facts, as a line of `authorized_keys`.

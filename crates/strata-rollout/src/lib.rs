@@ -30,6 +30,7 @@ use strata_sources::workers;
 #[doc(hidden)]
 #[expect(deprecated, reason = "the former name")]
 pub use compat::Store;
+pub use facts::image_of;
 pub use record::{Counts, Record, RecordedResource, Recorder, Release, Trigger};
 pub use state::{HostState, Pause};
 pub use store::ReleaseStore;

@@ -5,13 +5,32 @@ use std::ffi::OsStr;
 use strata_value::Value;
 
 use super::{platform, record, virtualization};
+use crate::Image;
 use crate::host_files::HostFiles;
 
-pub(super) fn gather(files: &HostFiles) -> Result<Value, String> {
+pub(super) fn gather(files: &HostFiles, image: Option<&Image>) -> Result<Value, String> {
     let kernel =
         nix::sys::utsname::uname().map_err(|reason| format!("`uname` failed: {reason}"))?;
     let names = [kernel.nodename(), kernel.release(), kernel.machine()].map(OsStr::to_string_lossy);
-    Ok(record([("info", info(files, std::env::consts::OS, names.each_ref().map(|name| &**name)))]))
+    let mut info = info(files, std::env::consts::OS, names.each_ref().map(|name| &**name));
+    if let Some(image) = image {
+        info = crate::merged(&info, &of_image(image)).map_err(|reason| reason.to_string())?;
+    }
+    Ok(record([("info", info)]))
+}
+
+/// A fact that the image lacks is empty, so that it never gets that of the machine that builds it.
+fn of_image(image: &Image) -> Value {
+    let files = HostFiles::of_image(image);
+    let platform = platform::of(&files);
+    let facts = [
+        ("hostname", image.name.clone().unwrap_or_default()),
+        ("platform", platform.name),
+        ("platformFamily", platform.family.to_owned()),
+        ("platformVersion", platform.version),
+        ("hostId", machine_id(&files).unwrap_or_default()),
+    ];
+    record(facts.map(|(name, text)| (name, Value::string(text))))
 }
 
 /// `os` is Rust's name for the system. Facts that only Linux provides are left out elsewhere.
@@ -63,9 +82,13 @@ fn processes(files: &HostFiles) -> i64 {
 fn host_id(files: &HostFiles) -> String {
     let board = files.line("sys/class/dmi/id/product_uuid").map(|id| id.to_lowercase());
     board
-        .or_else(|| files.line("etc/machine-id").and_then(|id| grouped(&id)))
+        .or_else(|| machine_id(files))
         .or_else(|| files.line("proc/sys/kernel/random/boot_id").map(|id| id.to_lowercase()))
         .unwrap_or_default()
+}
+
+fn machine_id(files: &HostFiles) -> Option<String> {
+    grouped(&files.line("etc/machine-id")?)
 }
 
 /// Formats 32 hex digits as a UUID.

@@ -22,6 +22,7 @@ use strata_diagnostics::Diagnostics;
 use strata_value::{BigNumber, Key, Map, Value};
 
 use crate::host_files::HostFiles;
+use crate::image::Image;
 use crate::jobs::Jobs;
 use crate::options::Options;
 
@@ -40,6 +41,7 @@ pub(crate) enum Family {
 #[derive(Clone, Debug)]
 pub(crate) struct Context {
     pub(crate) files: HostFiles,
+    pub(crate) image: Option<Image>,
     pub(crate) jobs: Jobs,
     pub(crate) swap: bool,
     /// When to stop and return partial results.
@@ -61,6 +63,11 @@ impl Family {
             Self::Cpu => "cpu",
             Self::Memory => "memory",
         }
+    }
+
+    /// The family's name in warnings, and among the other sources.
+    pub(crate) fn source_name(self) -> String {
+        format!("{} facts", self.name())
     }
 
     pub(crate) const fn is_selected(self, options: &Options) -> bool {
@@ -100,7 +107,7 @@ impl Family {
             #[cfg(windows)]
             Self::Host => whole(windows::host()?),
             #[cfg(unix)]
-            Self::Host => whole(host::gather(files)?),
+            Self::Host => whole(host::gather(files, context.image.as_ref())?),
             Self::Network => whole(network::gather(files)?),
             Self::Partition => partition::gather(context),
             Self::Cpu => whole(cpu::gather(files)?),
