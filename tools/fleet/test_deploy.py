@@ -278,9 +278,12 @@ def test_the_users_timeout_wins_and_an_earlier_build_is_passed_over(lab: Lab) ->
 def test_fresh_facts_replace_those_of_the_site(lab: Lab) -> None:
     old, new = lab.host("old.example.com").with_sshd(), lab.host("new").with_sshd()
     facts = lab.site / "facts/old.example.com.json"
-    facts.write_text('{"role": "db", "v": 1.10, "kernel": "Minix", "network": {"zone": "dmz"}}')
+    written = '"role": "db", "v": 1.10, "kernel": "Minix", "network": {"zone": "dmz"}'
+    facts.write_text(f"{{{written}}}")
     content = '"${try(facts.role, "none")} ${facts.kernel}"'
     (lab.site / "main.hcl").write_text(f'resource "file" "a" {{\npath = "/srv/a"\ncontent = {content}\n}}\n')
+    lab.strata("deploy", "--plan", "--node", "old").exits(2).says("reports another `kernel`")
+    facts.write_text(f'{{"facterversion": "4.3.0", {written}}}')
     lab.strata("deploy", "--plan", "--node", "old").exits(4).says("old.example.com")
     lab.strata("deploy", "--yes", "--node", "old.example.com.test").exits(2).says("old.example.com")
     lab.strata("deploy", "--yes", "--node", "old*", "--node", "new", "--save-facts").exits(0)
@@ -293,22 +296,43 @@ def test_fresh_facts_replace_those_of_the_site(lab: Lab) -> None:
     yaml, by_hand = lab.site / "facts/new.yaml", "# Ask Ann first.\nrole: web # for now\nssh: {port: 22}\n"
     yaml.write_text(by_hand)
     new.write("/etc/choria/ccm/facts.yaml", "role: none\nrack: 1\n")
-    lab.strata("deploy", "--save-facts").exits(0).says("2 as desired", "keeps its `role`")
+    lab.strata("deploy", "--save-facts").exits(2).says("reports another `role`")
+    assert yaml.read_text() == by_hand
+    new.write("/etc/choria/ccm/facts.yaml", "role: web\nrack: 1\n")
+    lab.strata("deploy", "--yes", "--save-facts").exits(0)
+    assert new.read("/srv/a") == "web Linux"
     assert yaml.read_text().startswith(by_hand.removesuffix("}\n")) and "ed25519" in yaml.read_text()
     before = yaml.read_text(), facts.stat().st_mtime_ns
-    new.write("/etc/choria/ccm/facts.yaml", "role: none\nrack: 2\n")
+    new.write("/etc/choria/ccm/facts.yaml", "role: web\nrack: 2\n")
     lab.strata("deploy", "--save-facts").exits(0)
     assert (yaml.read_text(), facts.stat().st_mtime_ns) == (before[0].replace("rack: 1", "rack: 2"), before[1])
 
     by_hand = "network:\n  interfaces:\n    # The uplink.\n    - {name: eth0, vlan: 30}\n"
     yaml.write_text(by_hand)
-    lab.strata("deploy", "--save-facts", "--node", "new").exits(0).says("keeps its `network.interfaces`")
+    lab.strata("deploy", "--save-facts", "--node", "new").exits(0)
     assert yaml.read_text().startswith(by_hand)
     yaml.write_text("network:\n  interfaces:\n    # The uplink.\n    - {name: eth0}\n    - {name: lo}\n")
     lab.strata("deploy", "--save-facts", "--node", "new").exits(1).says("a comment would be lost")
 
     yaml.write_text("name: new\nvalues: {role: web}\n")
     lab.strata("deploy", "--plan", "--save-facts").exits(1).says("would be lost")
+
+
+def test_a_reported_fact_that_the_host_has_lost_is_forgotten(lab: Lab) -> None:
+    host = lab.host("web1").with_sshd()
+    facts = lab.site / "facts/web1.yaml"
+    facts.write_text("app: {tier: web}\nnetwork: {zone: lan}\n")
+    content = '"${try(facts.canary, "-")} ${try(facts.app.rack, "-")} ${facts.app.tier}"'
+    (lab.site / "main.hcl").write_text(f'resource "file" "a" {{\npath = "/srv/a"\ncontent = {content}\n}}\n')
+    for reported, expected in [("canary: a\napp: {rack: 1}", "a 1 web"), ("app: {rack: 2}", "- 2 web"), ("{}", "- - web")]:
+        host.write("/etc/choria/ccm/facts.yaml", reported)
+        lab.strata("deploy", "--yes").exits(0)
+        assert host.read("/srv/a") == expected
+        lab.strata("deploy", "--plan", "--save-facts").exits(0)
+    assert not any(name in facts.read_text() for name in ["canary", "rack", "reported_facts"])
+
+    host.write("/etc/choria/ccm/facts.yaml", "network: {zone: dmz}")
+    lab.strata("deploy", "--yes").exits(2).says("reports another `network.zone`")
 
 
 def test_an_unreachable_paused_or_broken_host_fails_alone(lab: Lab) -> None:

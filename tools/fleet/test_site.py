@@ -93,13 +93,12 @@ def test_no_host_gets_defaults_in_place_of_its_layers(lab: Lab) -> None:
     assert host.read("/srv/port") == "port 81\n"
 
 
-def test_a_host_that_contradicts_its_facts_file_gets_a_warning(lab: Lab) -> None:
+def test_a_host_that_contradicts_its_facts_file_fails(lab: Lab) -> None:
     host = shop(lab)
     host.write("/etc/choria/ccm/facts.yaml", "stage: test\n")
     plan = ["deploy", str(lab.store / "shop"), "--plan"]
-    lab.strata(*plan).exits(4).says("keeps its `stage`", "+port 8443")
-    lab.strata(*plan, "--strict").exits(2).says("error[facts-overridden]")
-    lab.strata(*plan, "--strict", "--fact", "stage=live").exits(4).says("+port 443")
+    lab.strata(*plan).exits(2).says("error[facts-overridden]", "`stage`")
+    lab.strata(*plan, "--fact", "stage=live").exits(4).says("+port 443")
 
     host.sh("cd /etc/choria/ccm; mv facts.yaml real; ln -s real facts.yaml")
     lab.strata(*plan).exits(1).says("cannot use `/etc/choria/ccm/facts.yaml`")

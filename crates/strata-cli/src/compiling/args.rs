@@ -11,7 +11,7 @@ use strata_workspace::compile::SelectedNames;
 use strata_workspace::compile::{
     CompileOptions, FoundProject, HostFinder, ProjectCompiler, ProjectHost,
 };
-use strata_workspace::hosts::{is_fleet, is_one_host, skipped_files};
+use strata_workspace::hosts::{is_fleet, is_one_host, new_host_note, skipped_files};
 use strata_workspace::{Select, Settings};
 
 use crate::hosts::{FactOptions, SelectOptions};
@@ -46,8 +46,8 @@ impl ProjectArgs {
         let with_layers = site.clone().with_layers_of(&self.found);
         // If they are missing, the command says so when it needs them.
         self.site_facts = with_layers.find_facts().ok().flatten();
-        // Only a site file lets a command without a selection take all hosts.
-        if hosts.is_selected() { with_layers } else { site.clone() }
+        // Only a site file lets a command without a selection or facts take all hosts.
+        if hosts.is_selected() || hosts.from.facts.is_some() { with_layers } else { site.clone() }
     }
 
     #[cfg(unix)]
@@ -114,6 +114,9 @@ pub(crate) struct HostArgs {
     /// Whether a lone `--node` is a name even if it looks like a glob.
     #[arg(skip)]
     is_literal: bool,
+    /// Whether the facts lack the host of `--node`, which `--fact` describes instead.
+    #[arg(skip)]
+    is_new: bool,
     #[command(flatten)]
     given: FactOptions,
     #[arg(skip)]
@@ -121,6 +124,8 @@ pub(crate) struct HostArgs {
     /// What there is to say about the selection.
     #[arg(skip)]
     notes: Diagnostics,
+    #[arg(skip)]
+    site_facts: Option<PathBuf>,
 }
 
 #[derive(clap::Args, Debug)]
@@ -146,6 +151,7 @@ impl HostArgs {
         one: Option<&'static str>,
         wants_all: impl Fn(&Path) -> bool,
     ) -> Result<Self, Diagnostics> {
+        self.note_facts_of(site);
         if self.from.facts.is_none() && self.from.hosts.is_none() {
             let facts = site.find_facts()?.ok_or_else(|| {
                 Diagnostic::error("usage", "no facts given")
@@ -172,21 +178,28 @@ impl HostArgs {
         Ok(self)
     }
 
+    /// Lets a file in the site's directory of facts name its host, also if `--facts` has that file alone.
+    pub(crate) fn note_facts_of(&mut self, site: &Settings) {
+        self.site_facts = site.find_facts().ok().flatten();
+    }
+
     /// Whether `--fact` is all that there is to know about the only host.
     pub(crate) fn has_only_given_facts(&mut self, site: &Settings) -> Result<bool, Diagnostics> {
         let select = self.select();
-        let has_path = self.from.facts.is_some() || self.from.hosts.is_some();
-        if has_path || !self.given.is_given() || select.is_broad() {
+        if self.from.hosts.is_some() || !self.given.is_given() || select.is_broad() {
             return Ok(false);
         }
-        if site.find_facts()?.is_none() {
-            return Ok(true);
-        }
-        let Some(name) = select.name() else { return Ok(false) };
-        let note = site.new_host_note(name)?;
-        let is_new = note.is_some();
-        self.notes.extend(note);
-        Ok(is_new)
+        let facts = match &self.from.facts {
+            Some(given) => Some(given.clone()),
+            None => site.find_facts()?,
+        };
+        let Some(facts) = facts else { return Ok(true) };
+        let Some(note) = select.name().and_then(|name| new_host_note(&facts, name)) else {
+            return Ok(false);
+        };
+        self.notes.push(note);
+        self.is_new = true;
+        Ok(true)
     }
 
     fn select(&self) -> Select {
@@ -202,12 +215,15 @@ impl HostArgs {
     pub(crate) fn finder(&self) -> Result<HostFinder, Failure> {
         let mut finder = HostFinder::default();
         finder.select = self.select();
+        finder.site_facts.clone_from(&self.site_facts);
         finder.overrides = self.given.over(Map::default()).map_err(Failure::of_configuration)?;
         Ok(finder)
     }
 
     pub(crate) fn one(&self, sources: &SourceMap) -> Result<ProjectHost, Failure> {
-        let Some(facts) = &self.from.facts else { return Ok(self.finder()?.without_facts()) };
+        let Some(facts) = self.from.facts.as_ref().filter(|_| !self.is_new) else {
+            return Ok(self.finder()?.without_facts());
+        };
         self.finder()?.one(facts, self.single_host_option.unwrap_or("--facts"), sources)
     }
 

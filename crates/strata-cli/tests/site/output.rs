@@ -96,14 +96,14 @@ fn broken_facts_files_after_the_tenth_are_counted() {
 }
 
 #[test]
-fn a_node_without_facts_to_choose_from_gets_a_warning_and_stops_a_run() {
+fn a_node_without_facts_to_choose_from_is_an_error() {
     let site = Scratch::new();
     site.run(
         "mkdir -p ~/alone/image
         echo 'ccm: {resources: [file: {name: /a, ensure: absent}]}' >~/alone/doc.yaml",
     );
-    for (command, status) in [("resolve", 0), ("render", 0), ("plan --root image", 2)] {
+    for command in ["resolve", "render", "plan --root image"] {
         let script = format!("cd ~/alone; strata {command} doc.yaml --node web1");
-        site.says(status, &script, "`--node web1` has no effect without a facts file");
+        site.says(2, &script, "there are no facts for the host `web1`");
     }
 }

@@ -7,6 +7,7 @@ use strata_diagnostics::{Diagnostic, Diagnostics, count, is_short_for};
 use strata_files::path::PathExt as _;
 
 use super::place::{Listed, Place};
+use crate::real;
 
 /// The facts file of one host.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -68,6 +69,12 @@ pub(super) fn file(
         (None, [one, other, ..]) => Err(two_files(one, other, "pass one of them with `--facts`")),
         (None, _) => Ok(files[0].clone()),
     }
+}
+
+/// Returns the entry of a directory that `path` leads to. Several hosts may be links to one file, so its name counts too.
+pub(crate) fn file_at(directory: &Path, path: &Path) -> Option<HostFile> {
+    let mut files = listed(directory).ok()?.into_iter();
+    files.find(|file| file.path.file_name() == path.file_name() && real(&file.path) == real(path))
 }
 
 /// Returns the host's name if `path` is a directory with exactly one.

@@ -32,13 +32,15 @@ use std::sync::Arc;
 
 use strata_codec::Document;
 use strata_codec::yaml::Flavor;
-use strata_diagnostics::{Code, Diagnostic, Diagnostics, SourceFile, SourceMap};
+use strata_diagnostics::{
+    Code, Diagnostic, Diagnostics, SourceFile, SourceMap, did_you_mean, is_short_for, one_line,
+};
 use strata_facts::{Host, Hosts, with_facter_names};
 use strata_hiera::Facts;
 use strata_value::{Key, Map, Value};
 
 pub use directory::{HostFile, files};
-pub(crate) use directory::{files_in, has_host, only_host};
+pub(crate) use directory::{file_at, files_in, has_host, only_host};
 pub use fetched::age_in_words;
 pub(crate) use fleet::FactsFiles;
 use input::FactsInput;
@@ -336,7 +338,7 @@ pub fn is_fleet(facts: &Path) -> bool {
 }
 
 /// Lists the hosts of a fleet. Returns `None` for other facts, and for unreadable ones, which fail when a command reads them.
-pub(crate) fn host_names(facts: &Path) -> Option<Vec<String>> {
+pub fn host_names(facts: &Path) -> Option<Vec<String>> {
     if facts.is_dir() {
         return Some(directory::listed(facts).ok()?.into_iter().map(|file| file.name).collect());
     }
@@ -346,6 +348,20 @@ pub(crate) fn host_names(facts: &Path) -> Option<Vec<String>> {
     let sources = SourceMap::default();
     let hosts = Reader::new(Flavor::PsychObjects, &sources).without_locations().all(facts).ok()?;
     Some(hosts.all().iter().filter_map(|host| host.name.clone()).collect())
+}
+
+/// Returns a note if `facts` is a fleet that lacks this name. With `--fact`, that is a new host.
+pub fn new_host_note(facts: &Path, name: &str) -> Option<Diagnostic> {
+    let names = host_names(facts)?;
+    if names.iter().any(|known| known == name || is_short_for(name, known)) {
+        return None;
+    }
+    let message = format!("the site has no facts for `{}`, so it is a new host", one_line(name));
+    let note = Diagnostic::info("site-no-facts", message);
+    Some(match did_you_mean(name, names.iter().map(String::as_str)) {
+        Some(close) => note.hint(format!("did you mean `{}`?", one_line(close))),
+        None => note,
+    })
 }
 
 /// Warns of the files in a directory of facts that seem to be hosts, but are not read as such.

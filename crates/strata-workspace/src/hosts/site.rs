@@ -6,7 +6,7 @@ use std::sync::Arc;
 
 use strata_codec::yaml::Flavor;
 use strata_diagnostics::{
-    Code, Diagnostic, Diagnostics, Severity, Span, ambiguous_name, count, full_name, one_line,
+    Code, Diagnostic, Diagnostics, Span, ambiguous_name, count, full_name, one_line,
 };
 use strata_facts::Classification;
 use strata_files::path::PathExt as _;
@@ -14,11 +14,11 @@ use strata_hiera::{Facts, Kind, code};
 use strata_site::catalog::{Source, Variable};
 use strata_site::samples::{self, HOST_LIST, Sample};
 use strata_site::{About, DEFAULT_ENVIRONMENT, Fleet, Selection, host_name};
-use strata_value::{Key, Map};
+use strata_value::{Key, Map, Value};
 
 use super::classifier::{self, classify};
 use super::fleet::belongs;
-use super::new_host::overridden;
+use super::new_host::{merged, overridden};
 use super::{Reader, has_host, is_fleet, natural_order};
 use crate::{NewHost, Select, Workspace, layout};
 
@@ -26,6 +26,7 @@ use crate::{NewHost, Select, Workspace, layout};
 const NOT_HOSTS: [&str; 2] = ["manifest-hosts", "facts-host"];
 
 const NO_FACTS: Code = "site-no-facts";
+pub(super) const SELECTION: Code = "site-selection";
 
 /// The hosts that have a tree here.
 #[derive(Clone)]
@@ -143,11 +144,8 @@ impl Workspace {
                 let names: Vec<_> = names.iter().map(String::as_str).collect();
                 return Err(self.selection()?.unmatched(name, &names).into());
             } else {
-                match self.taken_literally(name) {
-                    Some(warning) => warnings.push(warning),
-                    // It is not about a file, so `--strict` leaves it a warning.
-                    None => self
-                        .warn(self.unmatched_node(name).map(Diagnostics::from).unwrap_or_default()),
+                if let Some(error) = self.unclear_name(name).or_else(|| self.unmatched_node(name)) {
+                    return Err(error.into());
                 }
                 match unlisted {
                     Some(sample) => return self.host_of_sample(sample, warnings),
@@ -175,18 +173,16 @@ impl Workspace {
         self.options.like.is_some() || may_be_new
     }
 
-    /// Without facts any name is a host, even one that was meant as a glob or a short name.
-    fn taken_literally(&self, name: &str) -> Option<Diagnostic> {
+    /// Returns an error for a glob that matches no sample, or a short name that fits several.
+    fn unclear_name(&self, name: &str) -> Option<Diagnostic> {
+        if Selection::is_glob(name) {
+            let error =
+                Diagnostic::error(SELECTION, format!("no host matches `{}`", one_line(name)));
+            return Some(error.hint("`strata hosts` lists the names"));
+        }
         let samples = self.samples().unwrap_or_default();
         let labels: Vec<_> = samples.iter().map(Sample::label).collect();
-        let doubt = if Selection::is_glob(name) {
-            Diagnostic::error(NO_FACTS, format!("no host matches `{}`", one_line(name)))
-                .hint("`strata hosts` lists the names")
-        } else {
-            ambiguous_name(NO_FACTS, name, &labels)?
-        };
-        let warning = Diagnostic { severity: Severity::Warning, ..doubt };
-        Some(warning.note("the result is that of a host with exactly this name"))
+        ambiguous_name(SELECTION, name, &labels).filter(|_| !self.options.has_overrides())
     }
 
     fn sample_named(&self, name: &str) -> Result<Option<Sample>, Diagnostics> {
@@ -541,7 +537,19 @@ impl Workspace {
                 variables = Map::default();
             }
         }
+        let variables = self.below_overrides(&variables)?;
         Ok(hosts.into_iter().map(|host| host.with_variables(&variables)).collect())
+    }
+
+    /// Lets `--fact` win over the `facts` of `--scope`.
+    fn below_overrides(&self, variables: &Map) -> Result<Map, Diagnostics> {
+        let key = Key::new("facts");
+        let Some(facts) = variables.get(key).and_then(Value::as_map) else {
+            return Ok(variables.clone());
+        };
+        let shared = self.options.overrides.iter().filter(|fact| facts.get(fact.key).is_some());
+        let overrides = Value::map(Map::new(shared.cloned().collect()));
+        merged(variables, &Map::from_iter([(key, overrides)]))
     }
 
     /// Reads the file of `--scope`.

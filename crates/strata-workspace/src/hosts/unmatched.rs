@@ -1,4 +1,4 @@
-//! Warns of an `--environment` or a `--node` that nothing in a Hiera tree has.
+//! Reports an `--environment` or a `--node` that nothing in a Hiera tree has.
 //!
 //! Hiera answers for any name. So without this, a misspelled one silently gets the defaults.
 
@@ -9,7 +9,8 @@ use strata_hiera::Facts;
 use strata_site::samples::{self, Sample};
 use strata_site::{AnyFleet, DEFAULT_ENVIRONMENT};
 
-use super::{environment_of, samples_of};
+use super::site::SELECTION;
+use super::{environment_of, has_host, host_names, samples_of};
 use crate::{Sites, TreeOptions, Workspace};
 
 impl Workspace {
@@ -44,17 +45,26 @@ impl Workspace {
             return None;
         }
         let message = format!("no data file and no host has the environment `{}`", one_line(name));
-        Some(with_nearest(message, name, &Vec::from_iter(known)))
+        let hint = nearest(name, &Vec::from_iter(known));
+        Some(Diagnostic::warning(SELECTION, message).hint(hint))
     }
 
-    /// `name` is that of `--node`, and has neither facts nor a sample.
+    /// Returns an error if nothing describes the host of `--node`, which has neither facts nor a sample.
     pub(super) fn unmatched_node(&self, name: &str) -> Option<Diagnostic> {
         // With `--fact`, the user describes a new host.
-        if self.options.has_overrides() || self.options.classified.is_some() {
+        let classified = self.options.classified.as_deref();
+        if !self.options.overrides.is_empty()
+            || classified.is_some_and(|files| has_host(files, name))
+        {
             return None;
         }
         let (hosts, _) = self.read_hosts_quietly(None).ok()?;
+        // In a site without facts, `--scope` takes the place of a facts file.
+        if hosts.is_empty() && self.options.scope.is_some() {
+            return None;
+        }
         let mut known: Vec<_> = hosts.into_iter().filter_map(|host| host.name).collect();
+        known.extend(classified.and_then(host_names).unwrap_or_default());
         let samples = self.samples().ok()?;
         known.extend(
             samples
@@ -63,15 +73,28 @@ impl Workspace {
                 .filter(|it| !it.contains(['=', ' ', ':']))
                 .map(String::from),
         );
-        if known.is_empty() || self.about().has_samples && self.is_told_apart_by(name) {
+        // A tree that names no host at all gives the same answer for any name.
+        if self.about().has_samples && (known.is_empty() || self.is_told_apart_by(name)) {
             return None;
         }
         let message =
             format!("no facts, data file or node definition has the host `{}`", one_line(name));
-        Some(with_nearest(message, name, &known))
+        let hint = if known.is_empty() {
+            "pass its facts with `--facts PATH` or `--fact NAME=VALUE`".to_owned()
+        } else {
+            nearest(name, &known)
+        };
+        let error = Diagnostic::error(SELECTION, message);
+        Some(
+            error
+                .note("to describe a new host, add `--fact NAME=VALUE` or `--like HOST`")
+                .hint(hint),
+        )
     }
 
-    /// Whether a host gets a node definition or a data file by its name, or by a part of that.
+    /// Whether a host gets a node definition or a data file by its name.
+    ///
+    /// The file of a domain does not count, because a misspelled host has that too.
     fn is_told_apart_by(&self, name: &str) -> bool {
         let Ok(tree) = self.version.tree(&self.options.tree, None) else { return true };
         let files = |host: Facts| {
@@ -79,12 +102,15 @@ impl Workspace {
             let levels = (&fleet as &dyn AnyFleet).levels(0).into_iter();
             levels.flat_map(|it| it.places).filter_map(|it| it.file).collect::<Vec<_>>()
         };
+        let domain = name.find('.').map_or("", |at| &name[at..]);
+        let stranger = Facts::default().with_name(format!("no-such-host{domain}"));
         samples::has_node_definition(&tree, name)
-            || files(Facts::default().with_name(name)) != files(Facts::default())
+            || files(Facts::default().with_name(name)) != files(stranger)
     }
 }
 
-fn with_nearest(message: String, name: &str, known: &[String]) -> Diagnostic {
+/// Returns the help for a name that is not among the known ones.
+fn nearest(name: &str, known: &[String]) -> String {
     const MAX_LISTED: usize = 5;
     let names = || known.iter().map(String::as_str);
     // `wbe1` is near `web1.example.com` too.
@@ -98,12 +124,11 @@ fn with_nearest(message: String, name: &str, known: &[String]) -> Diagnostic {
         .or_else(|| did_you_mean(name, names()))
         .or_else(by_start)
         .or_else(|| names().find(|it| it.starts_with(name)));
-    let hint = match nearest {
+    match nearest {
         Some(nearest) => format!("did you mean `{}`?", one_line(nearest)),
         None if known.len() <= MAX_LISTED => {
             one_line(&format!("the site has `{}`", known.join("`, `")))
         }
         None => "`strata hosts` lists the names".to_owned(),
-    };
-    Diagnostic::warning("site-selection", message).hint(hint)
+    }
 }

@@ -11,10 +11,9 @@ pub(crate) mod search;
 
 use std::path::PathBuf;
 
-use strata_diagnostics::{Diagnostic, Diagnostics, did_you_mean, is_short_for, one_line};
+use strata_diagnostics::{Diagnostic, Diagnostics};
 
 use crate::Settings;
-use crate::hosts::host_names;
 pub(crate) use kind::KIND;
 pub use lock::{LockUpdate, ModuleLocker};
 pub(crate) use outside::Outside;
@@ -30,23 +29,6 @@ impl Settings {
         }
         let path = self.home().join("facts");
         Ok(path.is_dir().then_some(path))
-    }
-
-    /// Returns a note if the site has facts for its hosts, but none for this name. With `--fact`, that is a new host.
-    pub fn new_host_note(&self, name: &str) -> Result<Option<Diagnostic>, Diagnostics> {
-        let Some(names) = self.find_facts()?.as_deref().and_then(host_names) else {
-            return Ok(None);
-        };
-        if names.iter().any(|known| known == name || is_short_for(name, known)) {
-            return Ok(None);
-        }
-        let message =
-            format!("the site has no facts for `{}`, so it is a new host", one_line(name));
-        let note = Diagnostic::info("site-no-facts", message);
-        Ok(Some(match did_you_mean(name, names.iter().map(String::as_str)) {
-            Some(close) => note.hint(format!("did you mean `{}`?", one_line(close))),
-            None => note,
-        }))
     }
 }
 

@@ -55,8 +55,8 @@ impl SourceArgs {
             Ok(Source::Manifest(file)) => file,
             Err(errors) => return Ok(refuse(&errors)),
         };
+        self.context.facts.use_image_of(&options);
         self.context.find_in(site)?;
-        self.context.facts.require_node(&options)?;
         let context = self.context.load(Purpose::Run, &sources, &outside, &mut warnings);
         let loaded = context.as_ref().map_err(Clone::clone).and_then(|context| {
             let mut source = ManifestSource::new(context.inputs(&sources), &outside);

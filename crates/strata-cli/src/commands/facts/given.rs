@@ -1,14 +1,16 @@
 //! Combines the host's facts with those from the command line.
+//!
+//! In every command, later sources win: the machine, the environment, the file, and single facts.
 
 use std::path::PathBuf;
 
-use strata_diagnostics::{Diagnostic, Diagnostics, SourceMap, one_line};
-use strata_facts::Gathered;
+use strata_diagnostics::{Diagnostic, Diagnostics, SourceMap};
+use strata_facts::built_in_facts;
 use strata_merge::{Lists, NoLog, Strategy};
 use strata_value::{Key, Map, Value};
 use strata_workspace::Settings;
 
-use super::host::HostArgs;
+use super::host::{FactsFile, HostArgs, Subject};
 use crate::commands::render::Purpose;
 use crate::hosts::nested;
 
@@ -22,17 +24,16 @@ pub(in crate::commands) struct FactArgs {
     env_facts: bool,
     #[command(flatten)]
     host: HostArgs,
-    /// Gather this host's facts (always on)
-    #[arg(short = 'S', long, hide = true)]
+    /// Gather this machine's facts, even if `--node` names another host
+    #[arg(short = 'S', long, help_heading = "Facts")]
     system_facts: bool,
 }
 
-struct Given {
-    host: Gathered,
-    environment: Map,
-    file: Map,
-    /// The warnings about all three.
-    warnings: Diagnostics,
+#[derive(Default)]
+pub(in crate::commands) struct HostFacts {
+    pub values: Map,
+    /// The built-in facts that the host has, but that were not gathered, such as `host.info`.
+    pub ungathered: Vec<String>,
 }
 
 impl FactArgs {
@@ -42,27 +43,18 @@ impl FactArgs {
         site: &Settings,
         has_own_facts: bool,
     ) -> Result<(), Diagnostics> {
-        if self.facts.is_some() {
-            return Ok(());
-        }
-        self.host.find_in(site, has_own_facts)
+        self.host.find_in(site, self.facts.as_deref(), has_own_facts)
+    }
+
+    /// Takes the facts of the image that a run works on, if it has one. Call it before [`Self::find_in`].
+    #[cfg(unix)]
+    pub(in crate::commands) fn use_image_of(&mut self, run: &strata_apply::Options) {
+        self.host.image = strata_rollout::image_of(run);
     }
 
     /// Whether only the site can have the facts of `--node`.
     pub(in crate::commands) fn needs_site(&self) -> bool {
         self.host.node().is_some() && self.facts.is_none() && !self.host.is_given()
-    }
-
-    /// See [`HostArgs::require_node`].
-    #[cfg(unix)]
-    pub(in crate::commands) fn require_node(
-        &self,
-        options: &strata_apply::Options,
-    ) -> Result<(), Diagnostics> {
-        if self.facts.is_some() {
-            return Ok(());
-        }
-        self.host.require_node(options)
     }
 
     /// Returns each option, and whether it is given.
@@ -75,67 +67,134 @@ impl FactArgs {
         own.into_iter().chain(self.host.options())
     }
 
-    /// Returns the facts and any warnings.
-    ///
-    /// Later sources replace facts of the same name: the host, the environment, the file, then
-    /// `words`. Unlike CCM, this does not truncate variables at `=` or let a YAML file replace all
-    /// facts.
-    pub(in crate::commands) fn load(
-        &self,
-        words: &[String],
-        sources: &SourceMap,
-    ) -> Result<(Map, Diagnostics), Diagnostics> {
-        let words = words.iter().map(|word| fact(word)).collect::<Result<Map, _>>()?;
-        let given = self.given(sources)?;
-        let host = given.host.facts.as_map().cloned().unwrap_or_default();
-        let layers = [&host, &given.environment, &given.file, &words];
-        let facts = layers.into_iter().flatten().map(|e| (e.key, e.value.clone())).collect();
-        Ok((facts, given.warnings))
+    pub(super) const fn sources(&self) -> FactSources<'_> {
+        FactSources {
+            host: &self.host,
+            gathering: if self.system_facts { Gathering::Always } else { Gathering::ByDefault },
+            has_environment: self.env_facts,
+        }
     }
 
-    /// Like [`FactArgs::load`], but follows `ccm apply`: it merges deeply, and `--facts` wins over `--fact`.
-    ///
-    /// `ccm` has no sites, so their facts follow the other commands: they replace lists, and `--fact` wins.
+    /// Follows `ccm apply`, which merges deeply. `single` has the words of `--fact`.
+    pub(in crate::commands) fn merged(
+        &self,
+        single: &[String],
+        purpose: Purpose,
+        sources: &SourceMap,
+        warnings: &mut Diagnostics,
+    ) -> Result<HostFacts, Diagnostics> {
+        let mut facts = self.sources().machine(purpose, sources, warnings)?;
+        if self.env_facts {
+            facts.values = over(facts.values, environment(), Lists::Append)?;
+        }
+        let file = self.host.file_facts(sources, warnings)?;
+        let lists = if self.facts.is_some() { Lists::Append } else { Lists::Replace };
+        facts.values = nested(single, over(facts.values, file, lists)?)?;
+        Ok(facts)
+    }
+
+    /// Like [`Self::merged`], for a caller that does not ask what was gathered.
     pub(in crate::commands) fn load_merged(
         &self,
         single: &[String],
         purpose: Purpose,
         sources: &SourceMap,
     ) -> Result<(Map, Diagnostics), Diagnostics> {
-        let single = nested(single, Map::default())?;
-        let mut given = self.given(sources)?;
-        if purpose == Purpose::Run {
-            given.host.require_whole_files()?;
-        }
-        let mut facts = over(&given.host.facts, given.environment, Lists::Append)?;
-        if self.facts.is_some() {
-            facts = over(&facts, single.clone(), Lists::Append)?;
-            facts = over(&facts, given.file, Lists::Append)?;
-        } else {
-            facts = over(&facts, given.file, Lists::Replace)?;
-            facts = over(&facts, single.clone(), Lists::Append)?;
-        }
-        for (path, wanted) in Value::map(single).leaves() {
-            if wanted.as_str().is_some() && path.get(&facts) != Some(wanted) {
-                given.warnings.push(overridden(&path.to_string()));
-            }
-        }
-        Ok((facts.as_map().cloned().unwrap_or_default(), given.warnings))
-    }
-
-    fn given(&self, sources: &SourceMap) -> Result<Given, Diagnostics> {
-        let host = self.host.load(sources)?;
-        let mut warnings = host.warnings.clone();
-        let file = self.host.given_file(self.facts.as_deref(), sources, &mut warnings)?;
-        let environment = if self.env_facts { environment() } else { Map::default() };
-        Ok(Given { host, environment, file, warnings })
+        let mut warnings = Diagnostics::new();
+        Ok((self.merged(single, purpose, sources, &mut warnings)?.values, warnings))
     }
 }
 
-fn over(lower: &Value, higher: Map, lists: Lists) -> Result<Value, Diagnostics> {
-    let layers = [Value::map(higher), lower.clone()];
+/// When a command gathers this machine's facts.
+#[derive(Clone, Copy)]
+pub(in crate::commands) enum Gathering {
+    Always,
+    /// Unless `--node` names another host.
+    ByDefault,
+    /// Only if `--node` names this machine, or `--host-facts` replaces it.
+    OnRequest,
+}
+
+/// Where the facts of a command come from.
+pub(in crate::commands) struct FactSources<'a> {
+    pub host: &'a HostArgs,
+    pub gathering: Gathering,
+    /// Whether the variables of the environment are facts.
+    pub has_environment: bool,
+}
+
+impl FactSources<'_> {
+    /// Follows `ccm facts`: `--facts` and `words` replace whole facts of the same name.
+    ///
+    /// Unlike CCM, this does not truncate variables at `=` or let a YAML file replace all facts.
+    /// CCM has no sites, so their facts merge as they do in a run.
+    pub(in crate::commands) fn replaced(
+        &self,
+        words: &[String],
+        sources: &SourceMap,
+        warnings: &mut Diagnostics,
+    ) -> Result<HostFacts, Diagnostics> {
+        let words = words.iter().map(|word| fact(word)).collect::<Result<Map, _>>()?;
+        let mut facts = self.machine(Purpose::Render, sources, warnings)?;
+        if self.has_environment {
+            facts.values = replace(&facts.values, &environment());
+        }
+        let file = self.host.file_facts(sources, warnings)?;
+        facts.values = match self.host.file {
+            FactsFile::OfSite(_) => over(facts.values, file, Lists::Replace)?,
+            _ => replace(&facts.values, &file),
+        };
+        facts.values = replace(&facts.values, &words);
+        Ok(facts)
+    }
+
+    fn gathers(&self) -> bool {
+        match self.gathering {
+            Gathering::Always => true,
+            Gathering::ByDefault => self.host.subject != Subject::AnotherHost,
+            Gathering::OnRequest => {
+                self.host.subject == Subject::ThisMachine || self.host.is_given()
+            }
+        }
+    }
+
+    fn machine(
+        &self,
+        purpose: Purpose,
+        sources: &SourceMap,
+        warnings: &mut Diagnostics,
+    ) -> Result<HostFacts, Diagnostics> {
+        let mut facts = HostFacts::default();
+        if !self.gathers() {
+            if self.host.subject == Subject::AnotherHost {
+                facts.ungathered = built_in_facts();
+            }
+            return Ok(facts);
+        }
+        let machine = self.host.machine_facts(sources)?;
+        facts.values = machine.gathered.facts.as_map().cloned().unwrap_or_default();
+        if purpose == Purpose::Run {
+            machine.gathered.require_whole_files()?;
+            // The empty members of a failed family would pass for real ones.
+            for family in machine.failed_families {
+                let others = facts.values.iter().filter(|entry| entry.key != Key::new(family));
+                facts.values = Map::new(others.cloned().collect());
+                facts.ungathered.push(family.to_owned());
+            }
+        }
+        warnings.extend(machine.gathered.warnings);
+        Ok(facts)
+    }
+}
+
+fn replace(lower: &Map, higher: &Map) -> Map {
+    lower.iter().chain(higher).map(|entry| (entry.key, entry.value.clone())).collect()
+}
+
+fn over(lower: Map, higher: Map, lists: Lists) -> Result<Map, Diagnostics> {
+    let layers = [higher, lower].map(Value::map);
     match strata_merge::merge(&Strategy::Overlay(lists), &layers, &mut NoLog) {
-        Ok(merged) => Ok(merged.unwrap_or(Value::NULL)),
+        Ok(merged) => Ok(merged.as_ref().and_then(Value::as_map).cloned().unwrap_or_default()),
         Err(why) => {
             let error = Diagnostic::error("usage", format!("cannot merge the facts: {why}"));
             Err(error.hint("reduce the nesting of the facts").into())
@@ -143,17 +202,8 @@ fn over(lower: &Value, higher: Map, lists: Lists) -> Result<Value, Diagnostics> 
     }
 }
 
-/// Names the fact but not its values, which may be private.
-fn overridden(name: &str) -> Diagnostic {
-    let message =
-        format!("`--fact {}=…` has no effect, because `--facts` sets it too", one_line(name));
-    Diagnostic::warning("facts-overridden", message)
-        .note("the file wins, as in `ccm apply`")
-        .hint("change the file, or pass it with `--host-facts`")
-}
-
 /// Skips variables that are not valid UTF-8.
-pub(crate) fn environment() -> Map {
+fn environment() -> Map {
     let text = |(name, value): (std::ffi::OsString, std::ffi::OsString)| {
         Some((Key::new(name.to_str()?), Value::string(value.to_str()?)))
     };
@@ -167,7 +217,7 @@ pub(super) fn is_fact(word: &str) -> bool {
 }
 
 /// Parses `NAME=value` or `NAME:value`.
-pub(crate) fn fact(word: &str) -> Result<(Key, Value), Diagnostics> {
+fn fact(word: &str) -> Result<(Key, Value), Diagnostics> {
     match word.split_once(['=', ':']) {
         Some((name, value)) => Ok((Key::new(name), Value::string(value))),
         None => Err(Diagnostic::error("usage", format!("`{word}` is not a fact"))

@@ -1,14 +1,18 @@
-//! Gathers this host's facts, or reads saved ones.
+//! Decides which host a command is about, and gathers or reads its facts.
+//!
+//! This machine's facts are not those of another host. So with `--node`, they count only on that host.
 
 use std::path::{Path, PathBuf};
 
+#[cfg(unix)]
+use strata_apply::is_same_host;
 use strata_codec::yaml::Flavor;
-use strata_diagnostics::{Diagnostic, Diagnostics, Severity, SourceMap, one_line};
-use strata_facts::{Gathered, Manager, Options, SshKeys};
+use strata_diagnostics::{Diagnostic, Diagnostics, Severity, SourceMap, full_name, one_line};
+use strata_facts::{Gathered, Image, Manager, Options};
 use strata_files::path::PathExt as _;
 use strata_value::{Map, Value};
 use strata_workspace::Settings;
-use strata_workspace::hosts::{Reader, is_fleet};
+use strata_workspace::hosts::{Reader, host_names, is_fleet, new_host_note};
 
 use crate::commands::completions::candidates;
 
@@ -20,107 +24,142 @@ pub(in crate::commands) struct HostArgs {
     /// `STRATA_HOST_FACTS`]
     #[arg(long, value_name = "FILE", help_heading = "Facts")]
     host_facts: Option<PathBuf>,
-    /// Use the facts of this host, from `--facts` or from the site
+    /// Use the facts of this host, from `--facts` or from the site; gather facts only on that host
     #[arg(short, long, alias = "host", value_name = "NAME", help_heading = "Facts", add = candidates::hosts())]
     node: Option<String>,
-    /// The site's facts, which replace a missing `--facts`.
+    /// The image of `--root`, which stands in for this machine.
     #[arg(skip)]
-    site_facts: Option<PathBuf>,
-    /// Whether the command line sets single facts, and so can describe a new host.
+    pub(super) image: Option<Image>,
     #[arg(skip)]
-    has_own_facts: bool,
-    /// Is set if `--node` names a new host of the site.
+    pub(super) subject: Subject,
     #[arg(skip)]
-    new_host: Option<Diagnostic>,
+    pub(super) file: FactsFile,
+}
+
+/// The host that a command is about.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub(super) enum Subject {
+    /// There is no `--node`.
+    #[default]
+    Unnamed,
+    /// `--node` names this machine, or the one whose saved facts replace it.
+    ThisMachine,
+    AnotherHost,
+}
+
+/// The file whose facts override the gathered ones.
+#[derive(Clone, Debug, Default)]
+pub(super) enum FactsFile {
+    #[default]
+    None,
+    /// From `--facts`.
+    Given(PathBuf),
+    OfSite(PathBuf),
+    /// The fleet lacks the host, and single facts describe it. The note says so.
+    NewHost(Box<Diagnostic>),
+}
+
+/// The facts of the machine, or the saved ones that replace them.
+pub(super) struct MachineFacts {
+    pub gathered: Gathered,
+    /// The families that could not be gathered.
+    pub failed_families: Vec<&'static str>,
 }
 
 impl HostArgs {
-    /// Takes the site's facts if they describe one host, or `--node` chooses one. Call it only without `--facts`.
+    /// Finds the host's file, and fails if nothing describes the host of `--node`.
+    ///
+    /// `given` is the path of `--facts`. `has_own_facts` says whether the command line sets single facts.
     pub(in crate::commands) fn find_in(
         &mut self,
         site: &Settings,
+        given: Option<&Path>,
         has_own_facts: bool,
     ) -> Result<(), Diagnostics> {
-        if self.is_given() {
-            return Ok(());
-        }
-        let Some(node) = &self.node else {
-            self.site_facts = site.existing_facts()?.filter(|facts| !is_fleet(facts));
-            return Ok(());
+        self.file = match given {
+            Some(path) => FactsFile::Given(path.to_owned()),
+            None => self.site_facts(site)?.map_or(FactsFile::None, FactsFile::OfSite),
         };
-        if has_own_facts {
-            self.new_host = site.new_host_note(node)?;
+        let Some(node) = self.node.as_deref() else { return Ok(()) };
+        let has_file = self.file.path().is_some();
+        let is_saved = self.is_given() || !has_file && self.saved_facts().is_some();
+        let is_own = is_saved || self.is_this_machine(node);
+        if !has_file && !is_own && !has_own_facts {
+            return Err(unknown_host(node).into());
         }
-        if self.new_host.is_none() {
-            self.site_facts = site.find_facts()?;
+        self.subject = if is_own { Subject::ThisMachine } else { Subject::AnotherHost };
+        if has_own_facts
+            && let Some(note) = self.file.path().and_then(|path| new_host_note(path, node))
+        {
+            self.file = FactsFile::NewHost(Box::new(note));
         }
-        self.has_own_facts = has_own_facts;
         Ok(())
+    }
+
+    /// Returns the site's facts if they describe one host, or if `--node` chooses one.
+    fn site_facts(&self, site: &Settings) -> Result<Option<PathBuf>, Diagnostics> {
+        if self.is_given() {
+            Ok(None)
+        } else if self.node.is_some() {
+            site.find_facts()
+        } else {
+            Ok(site.existing_facts()?.filter(|facts| !is_fleet(facts)))
+        }
+    }
+
+    fn is_this_machine(&self, node: &str) -> bool {
+        let Some(own) = strata_facts::host_name(self.image.clone()) else { return false };
+        if !is_same_host(&own, node) {
+            return false;
+        }
+        // On `web1.example.org`, `--node web1` may stand for the site's `web1.example.com`.
+        let names = self.file.path().and_then(host_names).unwrap_or_default();
+        full_name(node, names.iter().map(String::as_str))
+            .is_none_or(|full| is_same_host(&own, full))
     }
 
     pub(super) fn node(&self) -> Option<&str> {
         self.node.as_deref()
     }
 
-    /// Fails if `--node` has no facts, unless it names a new host or the one that the command works on.
-    #[cfg(unix)]
-    pub(super) fn require_node(&self, options: &strata_apply::Options) -> Result<(), Diagnostics> {
-        let Some(node) = self.node_without_facts() else { return Ok(()) };
-        let is_own = options.host_name().is_some_and(|own| strata_apply::is_same_host(&own, node));
-        if self.has_own_facts || is_own {
-            return Ok(());
-        }
-        let mut errors = Diagnostics::from(no_facts(node));
-        errors.deny_warnings();
-        Err(errors)
-    }
-
-    /// Returns the name of `--node` if no file has facts for it. Call it only without `--facts`.
-    fn node_without_facts(&self) -> Option<&str> {
-        if self.site_facts.is_some() || self.saved_facts().is_some() {
-            return None;
-        }
-        self.node()
-    }
-
     pub(super) const fn options(&self) -> [(&'static str, bool); 2] {
         [("--host-facts", self.is_given()), ("--node", self.node.is_some())]
     }
 
-    pub(in crate::commands) const fn is_given(&self) -> bool {
+    pub(super) const fn is_given(&self) -> bool {
         self.host_facts.is_some()
     }
 
-    pub(in crate::commands) fn load(&self, sources: &SourceMap) -> Result<Gathered, Diagnostics> {
+    pub(super) fn machine_facts(&self, sources: &SourceMap) -> Result<MachineFacts, Diagnostics> {
         if let Some(path) = self.saved_facts() {
             let mut warnings = Diagnostics::new();
-            let facts = Value::map(self.file(&path, sources, &mut warnings)?);
-            return Ok(Gathered { facts, warnings });
+            let facts = Value::map(self.read(&path, sources, &mut warnings)?);
+            let gathered = Gathered { facts, warnings };
+            return Ok(MachineFacts { gathered, failed_families: Vec::new() });
         }
-        let manager =
-            Manager::new(Options::default()).with_provider(SshKeys::below(Path::new("/")));
+        let manager = Manager::of_host(Options::default().in_image(self.image.clone()));
         let gathered = manager.cached();
         for path in manager.files() {
             // Lets `--verbose` list the file.
             sources.add_private(path.slashed().into_owned(), "".into());
         }
-        Ok(gathered)
+        Ok(MachineFacts { gathered, failed_families: manager.failed_families() })
     }
 
-    /// Reads the file of `--facts`, or else the host's facts in the site. Warns if `--node` has none.
-    pub(in crate::commands) fn given_file(
+    pub(super) fn file_facts(
         &self,
-        path: Option<&Path>,
         sources: &SourceMap,
         warnings: &mut Diagnostics,
     ) -> Result<Map, Diagnostics> {
-        if let Some(path) = path.or(self.site_facts.as_deref()) {
-            return self.file(path, sources, warnings);
-        }
-        match self.new_host.clone() {
+        match &self.file {
+            FactsFile::Given(path) | FactsFile::OfSite(path) => {
+                return self.read(path, sources, warnings);
+            }
             // The name changes nothing here, so it is more likely to be misspelled than new.
-            Some(note) => warnings.push(Diagnostic { severity: Severity::Warning, ..note }),
-            None => warnings.extend(self.node_without_facts().map(no_facts)),
+            FactsFile::NewHost(note) => {
+                warnings.push(Diagnostic { severity: Severity::Warning, ..*note.clone() });
+            }
+            FactsFile::None => {}
         }
         Ok(Map::default())
     }
@@ -130,18 +169,32 @@ impl HostArgs {
         self.host_facts.clone().or_else(|| named().map(PathBuf::from))
     }
 
-    fn file(
+    fn read(
         &self,
         path: &Path,
         sources: &SourceMap,
         warnings: &mut Diagnostics,
     ) -> Result<Map, Diagnostics> {
-        Ok(Reader::new(Flavor::Goccy, sources).one(path, self.node.as_deref(), warnings)?.facts)
+        Ok(Reader::new(Flavor::Goccy, sources).one(path, self.node(), warnings)?.facts)
     }
 }
 
-fn no_facts(node: &str) -> Diagnostic {
-    let message = format!("`--node {}` has no effect without a facts file", one_line(node));
-    Diagnostic::warning("facts-host", message)
-        .hint("pass `--facts PATH`, or set `facts` in strata.toml")
+impl FactsFile {
+    fn path(&self) -> Option<&Path> {
+        match self {
+            Self::Given(path) | Self::OfSite(path) => Some(path),
+            Self::None | Self::NewHost(_) => None,
+        }
+    }
+}
+
+/// Windows reports its name without a domain.
+#[cfg(windows)]
+fn is_same_host(own: &str, other: &str) -> bool {
+    other.split('.').next().is_some_and(|first| first.eq_ignore_ascii_case(own))
+}
+
+fn unknown_host(node: &str) -> Diagnostic {
+    Diagnostic::error("facts-host", format!("there are no facts for the host `{}`", one_line(node)))
+        .hint("pass `--facts PATH` or `--fact NAME=VALUE`, or set `facts` in strata.toml")
 }

@@ -1,6 +1,6 @@
 //! `strata facts`: prints or queries this host's facts.
 
-pub(crate) mod given;
+mod given;
 mod host;
 mod query;
 
@@ -14,7 +14,7 @@ use crate::hosts::FactOptions;
 use crate::output::{self, Format};
 use crate::report::{Failure, Report, Status};
 
-pub(super) use given::FactArgs;
+pub(super) use given::{FactArgs, FactSources, Gathering, HostFacts};
 pub(super) use host::HostArgs;
 use query::{found, sorted};
 
@@ -47,10 +47,10 @@ pub(crate) struct Args {
 pub(crate) fn run(args: &Args, global: Global, report: &Report) -> Result<Status, Failure> {
     let (query, words) = args.split();
     let sources = SourceMap::default();
-    let loaded = args.given.load(words, &sources);
-    let loaded = loaded.and_then(|(facts, warnings)| Ok((args.single.over(facts)?, warnings)));
-    let (facts, warnings) = match loaded {
-        Ok((facts, warnings)) => (Value::map(facts), warnings),
+    let mut warnings = Diagnostics::new();
+    let loaded = args.given.sources().replaced(words, &sources, &mut warnings);
+    let facts = match loaded.and_then(|facts| args.single.over(facts.values)) {
+        Ok(facts) => Value::map(facts),
         Err(errors) => {
             report.show(&errors, &sources);
             return Ok(Status::of_errors(&errors, &["io"]));

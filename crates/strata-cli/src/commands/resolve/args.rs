@@ -28,7 +28,7 @@ pub(crate) struct Args {
     /// A JSON or YAML facts file; replaces facts of the same name
     #[arg(short, long, value_name = "PATH", help_heading = "Facts")]
     pub(crate) facts: Option<PathBuf>,
-    /// Gather this host's facts; all other facts override them
+    /// Gather this machine's facts; all other facts override them
     #[arg(short = 'S', long, help_heading = "Facts")]
     pub(crate) system_facts: bool,
     #[command(flatten)]
@@ -82,10 +82,8 @@ pub(crate) enum Form {
 
 impl Args {
     pub(crate) fn in_site(mut self, site: &Settings) -> Result<Self, Diagnostics> {
-        if self.facts.is_none() {
-            let has_own_facts = self.fact.is_given() || !self.set.is_empty();
-            self.host.find_in(site, has_own_facts)?;
-        }
+        let has_own_facts = self.fact.is_given() || !self.set.is_empty();
+        self.host.find_in(site, self.facts.as_deref(), has_own_facts)?;
         Ok(self)
     }
 

@@ -1,11 +1,12 @@
 //! Data and facts from the command line.
 
-use strata_ccm::document::read_data_with_warnings;
-use strata_diagnostics::{Diagnostic, Diagnostics, SourceMap};
-use strata_value::{Entry, Key, Map, Value};
+use strata_ccm::document::{Document, read_data_with_warnings};
+use strata_ccm::environment::Environment;
+use strata_diagnostics::{Diagnostic, Diagnostics, Severity, SourceMap};
+use strata_value::{Key, Map, Value};
 
 use super::args::Args;
-use crate::commands::facts::given::{environment, fact};
+use crate::commands::facts::{FactSources, Gathering, HostFacts};
 use crate::input;
 
 /// `--data` replaces keys of `--data-file`.
@@ -36,23 +37,39 @@ fn entry(pair: &str) -> Result<(Key, Value), Diagnostics> {
     }
 }
 
-/// Later sources replace facts of the same name: the host, the environment, the file, then the
-/// arguments.
 pub(super) fn facts(
     args: &Args,
     sources: &SourceMap,
     warnings: &mut Diagnostics,
 ) -> Result<Map, Diagnostics> {
-    let words = args.set.iter().map(|word| fact(word)).collect::<Result<Map, _>>()?;
-    let file = args.host.given_file(args.facts.as_deref(), sources, warnings)?;
-    let mut host = Map::default();
-    if args.system_facts || args.host.is_given() {
-        let gathered = args.host.load(sources)?;
-        host = gathered.facts.as_map().cloned().unwrap_or_default();
-        warnings.extend(gathered.warnings);
+    Ok(host_facts(args, sources, warnings)?.values)
+}
+
+/// Returns the facts for a document, and warns of each place in it that needs one which was not gathered.
+pub(super) fn facts_for(
+    document: &Document,
+    args: &Args,
+    sources: &SourceMap,
+    warnings: &mut Diagnostics,
+) -> Result<Map, Diagnostics> {
+    let HostFacts { values, ungathered } = host_facts(args, sources, warnings)?;
+    for error in document.ungathered_levels(&Environment::of_facts(values.clone()), &ungathered) {
+        let message = format!("{}, so Strata has skipped it", error.message);
+        warnings.push(Diagnostic { severity: Severity::Warning, message, ..error });
     }
-    let environment = if args.env_facts { environment() } else { Map::default() };
-    let layers = [&host, &environment, &file, &words];
-    let pair = |entry: &Entry| (entry.key, Value::clone(&entry.value));
-    args.fact.over(layers.into_iter().flatten().map(pair).collect())
+    Ok(values)
+}
+
+fn host_facts(
+    args: &Args,
+    sources: &SourceMap,
+    warnings: &mut Diagnostics,
+) -> Result<HostFacts, Diagnostics> {
+    let from = FactSources {
+        host: &args.host,
+        gathering: if args.system_facts { Gathering::Always } else { Gathering::OnRequest },
+        has_environment: args.env_facts,
+    };
+    let facts = from.replaced(&args.set, sources, warnings)?;
+    Ok(HostFacts { values: args.fact.over(facts.values)?, ..facts })
 }

@@ -1,29 +1,38 @@
-//! Decides which facts in a host's file a new report replaces.
+//! Combines the facts in a host's file with a new report.
 //!
 //! A report adds the facts that the file lacks. It replaces only those that came from the host: the
-//! families that Strata gathers, Facter's names in a file from Facter, and the names in `reported_facts`.
-//! Any other fact counts as written by hand. Gauges, such as the uptime, keep their first value.
+//! built-in ones, Facter's names in a file from Facter, and the paths in `reported_facts`. If the host
+//! has lost such a path or an SSH key, the file loses it too. Any other fact counts as written by hand, and stays.
 //!
 //! ```text
-//! file                  report                result
-//! role: db              role: web             role: db             kept, with a warning
-//! host.info.uptime: 5   host.info.uptime: 9   host.info.uptime: 5
-//!                       rack: 7               rack: 7
-//!                                             reported_facts: [rack]
+//! file                        report                result
+//! role: db                    role: web             role: db             contradicted
+//! host.info.uptime: 5         host.info.uptime: 9   host.info.uptime: 5  a gauge
+//! canary: true                rack: 7               rack: 7
+//! reported_facts: [canary]                          reported_facts: [rack]
 //! ```
 //!
-//! The facts of `--fact` are not saved. A list whose members have keys written by hand stays as it
-//! is. An SSH key that the host has lost leaves the file.
+//! A site may use a built-in name in its own way, as in `network: dmz`. That contradicts nothing.
 
-use strata_facts::{SshKeys, with_facter_names};
+use strata_facts::{SshKeys, built_in_facts, with_facter_names};
 use strata_value::{Key, Map, Value};
-
-const FAMILIES: [&str; 6] = ["cpu", "host", "memory", "network", "partition", "ssh"];
 
 /// Lists the other facts that a report has added, which come from the host's own facts files.
 const REPORTED: &str = "reported_facts";
 
-type FactPath = Vec<&'static str>;
+/// Facter's names for the host itself. `deploy` compares those when it checks the machine.
+const NAMES: [&str; 3] = ["hostname", "domain", "fqdn"];
+
+pub(super) type FactPath = Vec<&'static str>;
+
+/// What to do with the facts that change while the host stays the same, such as the uptime.
+#[derive(Clone, Copy, Default, PartialEq, Eq)]
+pub(super) enum Gauges {
+    /// The file of an unchanged host then stays as it is.
+    #[default]
+    Keep,
+    Refresh,
+}
 
 #[derive(Default)]
 pub(super) struct FactUpdate {
@@ -31,41 +40,40 @@ pub(super) struct FactUpdate {
     /// The steps from the old facts to the new ones. `None` removes a fact.
     pub edits: Vec<(FactPath, Option<Value>)>,
     /// The facts that were written by hand, and that the host reports otherwise.
-    pub kept: Vec<String>,
-    /// The top-level names that came from the host.
-    replaceable: Vec<Key>,
+    pub contradicted: Vec<FactPath>,
+    gauges: Gauges,
+    /// The dotted paths of the facts that Strata gathers or derives.
+    built_in: Vec<String>,
+    /// The list of [`REPORTED`] in the file.
+    reported_before: Vec<String>,
+    /// That list after this update.
+    reported_now: Vec<String>,
 }
 
 impl FactUpdate {
-    pub(super) fn new(old: &Map, fresh: &Map) -> Self {
+    pub(super) fn new(old: &Map, fresh: &Map, gauges: Gauges) -> Self {
         let list = Key::new(REPORTED);
-        let listed = old.get(list).and_then(Value::as_seq);
-        let mut reported: Vec<Key> = listed.into_iter().flatten().map(Key::of).collect();
-        let mut replaceable = FAMILIES.map(Key::new).to_vec();
+        let mut update = Self { gauges, built_in: built_in_facts(), ..Self::default() };
+        update.built_in.push("memory.system".to_owned());
+        for name in old.get(list).and_then(Value::as_seq).into_iter().flatten() {
+            update.reported_before.extend(name.as_str().map(str::to_owned));
+        }
         let is_from_facter = old.get(Key::new("facterversion")).is_some();
         let mut report = Vec::new();
         for entry in with_facter_names(fresh).iter().filter(|entry| entry.key != list) {
-            let key = entry.key;
-            let is_new = old.get(key).is_none();
-            if fresh.get(key).is_none() {
-                // Every reader derives Facter's names, so only stale ones need saving.
-                if is_new || !is_from_facter {
+            // Every reader derives Facter's names, so only stale ones need saving.
+            if fresh.get(entry.key).is_none() {
+                let Some(written) = old.get(entry.key) else { continue };
+                if !is_from_facter {
+                    update.compare_derived(below(&[], entry.key), written, &entry.value);
                     continue;
                 }
-                replaceable.push(key);
-            } else if is_new && !replaceable.contains(&key) && !reported.contains(&key) {
-                reported.push(key);
+                update.built_in.push(entry.key.to_string());
             }
-            report.push((key, entry.value.clone()));
+            report.push((entry.key, entry.value.clone()));
         }
-        if !reported.is_empty() {
-            let names: Vec<_> = reported.iter().map(|key| key.to_value()).collect();
-            report.push((list, Value::list(names)));
-        }
-        replaceable.extend(reported);
-        replaceable.push(list);
-        let mut update = Self { replaceable, ..Self::default() };
         update.facts = update.map(&[], old, &Map::from_iter(report));
+        update.store_reported();
         update
     }
 
@@ -73,18 +81,17 @@ impl FactUpdate {
         let mut entries = Vec::new();
         for entry in old {
             let path = below(path, entry.key);
-            match new.get(entry.key) {
-                Some(value) => entries.push((entry.key, self.value(path, &entry.value, value))),
-                // `publish` would go on encrypting to a key that the host has lost.
-                None if matches!(path[..], ["ssh", kind] if SshKeys::KINDS.contains(&kind)) => {
-                    self.edits.push((path, None));
-                }
-                None => entries.push((entry.key, entry.value.clone())),
-            }
+            let value = match new.get(entry.key) {
+                Some(value) => Some(self.value(path, &entry.value, value)),
+                None => self.unreported(path, &entry.value),
+            };
+            entries.extend(value.map(|value| (entry.key, value)));
         }
         for entry in new.iter().filter(|entry| old.get(entry.key).is_none()) {
+            let path = below(path, entry.key);
+            self.list_as_reported(&path, &entry.value);
             // Additions come first, so that a removal never leaves a map empty.
-            self.edits.insert(0, (below(path, entry.key), Some(entry.value.clone())));
+            self.edits.insert(0, (path, Some(entry.value.clone())));
             entries.push((entry.key, entry.value.clone()));
         }
         Map::from_iter(entries)
@@ -94,21 +101,122 @@ impl FactUpdate {
         if let (Some(old), Some(new)) = (old.as_map(), new.as_map()) {
             return Value::map(self.map(&path, old, new));
         }
-        if is_same(&path, old, new) {
+        let is_built_in = is_among(&path, &self.built_in);
+        if is_built_in && has_other_members(old, new) || self.is_family(&path) {
             return old.clone();
         }
-        // A gathered family is a map, so `network: dmz` is the user's.
-        let hides_family = matches!(path[..], [name] if FAMILIES.contains(&name));
-        if hides_family
-            || has_other_members(old, new)
-            || !self.replaceable.contains(&Key::new(path[0]))
-        {
-            self.kept.push(path.join("."));
+        if !is_built_in && !self.was_reported(&path, old) {
+            if !is_same(&path, old, new) && !is_same_scalar(old, new) {
+                self.contradicted.push(path);
+            }
+            return old.clone();
+        }
+        self.list_as_reported(&path, new);
+        if self.gauges == Gauges::Keep && is_same(&path, old, new) {
             return old.clone();
         }
         self.edits.push((path, Some(new.clone())));
         new.clone()
     }
+
+    /// Returns what is left of a fact that the report lacks.
+    fn unreported(&mut self, path: FactPath, old: &Value) -> Option<Value> {
+        if self.was_reported(&path, old) {
+            self.edits.push((path, None));
+            return None;
+        }
+        match old.as_map() {
+            Some(members) => Some(Value::map(self.map(&path, members, &Map::default()))),
+            None => Some(old.clone()),
+        }
+    }
+
+    /// Whether all of a fact came from the host's facts files or from its SSH keys.
+    fn was_reported(&self, path: &[&'static str], old: &Value) -> bool {
+        let is_key = matches!(path, ["ssh", kind] if SshKeys::KINDS.contains(kind));
+        if is_key || is_among(path, &self.reported_before) {
+            return true;
+        }
+        let Some(members) = old.as_map().filter(|members| !members.is_empty()) else {
+            return false;
+        };
+        members.iter().all(|member| self.was_reported(&below(path, member.key), &member.value))
+    }
+
+    /// Whether the path is that of a whole built-in family, such as `network`.
+    fn is_family(&self, path: &[&str]) -> bool {
+        let is_member = |fact: &String| fact.split_once('.').is_some_and(|(of, _)| path == [of]);
+        self.built_in.iter().any(is_member)
+    }
+
+    /// Lists the members of a map one by one, so that the user can write others beside them.
+    fn list_as_reported(&mut self, path: &[&'static str], new: &Value) {
+        if is_among(path, &self.built_in) {
+            return;
+        }
+        match new.as_map().filter(|members| !members.is_empty()) {
+            Some(members) => {
+                for member in members {
+                    self.list_as_reported(&below(path, member.key), &member.value);
+                }
+            }
+            None => self.reported_now.push(path.join(".")),
+        }
+    }
+
+    fn store_reported(&mut self) {
+        self.reported_before.sort();
+        self.reported_now.sort();
+        if self.reported_before == self.reported_now {
+            return;
+        }
+        let key = Key::new(REPORTED);
+        let names: Vec<_> = self.reported_now.iter().map(|name| Value::string(&**name)).collect();
+        let list = (!names.is_empty()).then(|| Value::list(names));
+        self.edits.insert(0, (vec![REPORTED], list.clone()));
+        let mut entries = Vec::new();
+        for entry in self.facts.iter().filter(|entry| entry.key != key) {
+            entries.push((entry.key, entry.value.clone()));
+        }
+        entries.extend(list.map(|list| (key, list)));
+        self.facts = Map::from_iter(entries);
+    }
+
+    /// Compares a written fact such as `os.family` with the one that follows from the report.
+    ///
+    /// The site may spell it in its own way, such as `debian` for `Debian`.
+    fn compare_derived(&mut self, path: FactPath, written: &Value, derived: &Value) {
+        if let (Some(written), Some(derived)) = (written.as_map(), derived.as_map()) {
+            for member in written {
+                if let Some(derived) = derived.get(member.key) {
+                    self.compare_derived(below(&path, member.key), &member.value, derived);
+                }
+            }
+        } else if let (Some(written), Some(derived)) = (scalar_text(written), scalar_text(derived))
+            && !written.eq_ignore_ascii_case(&derived)
+            && !path.last().is_some_and(|name| NAMES.contains(name))
+        {
+            self.contradicted.push(path);
+        }
+    }
+}
+
+/// Whether the list of dotted paths has this one, or one above it.
+fn is_among(path: &[&str], list: &[String]) -> bool {
+    (1..=path.len()).any(|length| list.contains(&path[..length].join(".")))
+}
+
+/// Whether two scalars differ at most in their quotes, as `7` and `"7"` do.
+fn is_same_scalar(one: &Value, other: &Value) -> bool {
+    scalar_text(one).is_some_and(|text| scalar_text(other) == Some(text))
+}
+
+fn scalar_text(value: &Value) -> Option<String> {
+    if let Some(text) = value.as_str() {
+        return Some(text.to_owned());
+    }
+    let truth = value.as_bool().map(|truth| truth.to_string());
+    truth.or_else(|| value.number_text())
 }
 
 /// Whether a list has a map whose keys no reported one has, as an interface that is described by hand.

@@ -1,7 +1,7 @@
 //! Selects the hosts to compile, and reads the facts of each in its turn.
 
 use std::borrow::Cow;
-use std::path::Path;
+use std::path::{Path, PathBuf};
 
 use strata_codec::yaml::Flavor;
 use strata_diagnostics::{Diagnostic, Diagnostics, SourceMap};
@@ -25,6 +25,8 @@ pub struct HostFinder {
     pub select: Select,
     /// Facts that replace those of each host.
     pub overrides: Map,
+    /// The site's facts. A file in that directory is for the host that it is named after.
+    pub site_facts: Option<PathBuf>,
 }
 
 /// A host to compile.
@@ -50,6 +52,12 @@ impl HostFinder {
         option: &str,
         sources: &SourceMap,
     ) -> Result<ProjectHost, Failure> {
+        if self.select.name().is_none()
+            && let Some(host) = self.host_of_site(facts)
+        {
+            let hosts = selected(&self.select, vec![host], sources)?;
+            return Select::the_one(hosts, option).map_err(failure);
+        }
         let only = || {
             let host = reader(sources).one(facts, self.select.name(), &mut Diagnostics::new());
             Ok(self.host(host.map_err(failure)?, facts))
@@ -78,7 +86,10 @@ impl HostFinder {
         from: &Path,
         sources: &SourceMap,
     ) -> Result<Vec<ProjectHost>, Failure> {
-        self.listed_in(from, Place::Disk, sources)
+        match self.host_of_site(from) {
+            Some(host) => Ok(vec![host]),
+            None => self.listed_in(from, Place::Disk, sources),
+        }
     }
 
     pub(super) fn listed_in(
@@ -88,16 +99,8 @@ impl HostFinder {
         sources: &SourceMap,
     ) -> Result<Vec<ProjectHost>, Failure> {
         if place.is_directory(from) {
-            let host = |file: HostFile| ProjectHost {
-                name: file.name.clone(),
-                facts: HostFacts::In(file),
-                overrides: self.overrides.clone(),
-            };
-            return Ok(hosts::files_in(from, place)
-                .map_err(failure)?
-                .into_iter()
-                .map(host)
-                .collect());
+            let files = hosts::files_in(from, place).map_err(failure)?;
+            return Ok(files.into_iter().map(|file| self.host_in(file)).collect());
         }
         let all =
             reader(sources).in_place(place).at_most(input::MAX_BYTES).all(from).map_err(failure)?;
@@ -106,6 +109,20 @@ impl HostFinder {
             _ => Err(failure(nameless(&input::name(from)).into())),
         };
         all.all().iter().map(host).collect()
+    }
+
+    /// Returns the host whose file in the site's directory of facts this is.
+    fn host_of_site(&self, path: &Path) -> Option<ProjectHost> {
+        let file = hosts::file_at(self.site_facts.as_deref()?, path)?;
+        hosts::is_one_host(path).then(|| self.host_in(file))
+    }
+
+    fn host_in(&self, file: HostFile) -> ProjectHost {
+        ProjectHost {
+            name: file.name.clone(),
+            facts: HostFacts::In(file),
+            overrides: self.overrides.clone(),
+        }
     }
 
     fn host(&self, host: strata_facts::Host, from: &Path) -> ProjectHost {
@@ -119,7 +136,7 @@ impl HostFinder {
 }
 
 impl ProjectHost {
-    /// The name for the host's bundle. The name of a single facts file says nothing about the host.
+    /// The name for the host's bundle. The name of a facts file outside the site says nothing about the host.
     pub fn recorded_name<'a>(&'a self, facts: &'a Value) -> Option<&'a str> {
         recorded_name(&self.name, facts)
     }

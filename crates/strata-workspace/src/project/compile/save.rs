@@ -12,33 +12,12 @@ use strata_manifest::Failure;
 use strata_sources::publish;
 use strata_value::{Map, Value, json};
 
-use super::fact_update::{FactUpdate, is_same};
+use super::fact_update::{FactUpdate, Gauges, is_same};
 use super::hosts::{HostFacts, ProjectHost, failure, reader};
 
 impl ProjectHost {
-    /// Names the facts that were written by hand, and for which the host reports other values.
-    pub fn contradicted_facts(
-        &self,
-        fresh: &Map,
-        sources: &SourceMap,
-    ) -> Result<Vec<String>, Failure> {
-        let (_, host) = self.as_written(reader(sources).without_locations()).map_err(failure)?;
-        let mut names = FactUpdate::new(&host.facts, fresh).kept;
-        // `--fact` wins over both.
-        let overrides = Value::map(self.overrides.clone());
-        names.retain(|name| overrides.leaves().all(|(path, _)| path.to_string() != *name));
-        Ok(names)
-    }
-
     /// Updates the host's file, or makes one in `directory`. The file of an unchanged host stays as it is.
-    ///
-    /// Returns the names of the facts that it has kept although the host reports other values.
-    pub fn save(
-        &self,
-        fresh: &Map,
-        directory: &Path,
-        sources: &SourceMap,
-    ) -> Result<Vec<String>, Failure> {
+    pub fn save(&self, fresh: &Map, directory: &Path, sources: &SourceMap) -> Result<(), Failure> {
         let path = match &self.facts {
             HostFacts::In(file) => file.path.clone(),
             HostFacts::Read { .. } => directory.join(format!("{}.json", self.name)),
@@ -48,9 +27,9 @@ impl ProjectHost {
             Failure::of_operation(Diagnostic::error("io", message).hint(hint))
         };
         let (_, host) = self.as_written(reader(sources).without_locations()).map_err(failure)?;
-        let update = FactUpdate::new(&host.facts, fresh);
+        let update = FactUpdate::new(&host.facts, fresh, Gauges::Keep);
         if update.edits.is_empty() {
-            return Ok(update.kept);
+            return Ok(());
         }
         let old = fs::read(&path).ok();
         let new = match &old {
@@ -65,9 +44,7 @@ impl ProjectHost {
             Some(old) => publish::replace(&path, old, new.as_bytes()),
             None => publish::create(&path, new.as_bytes()),
         };
-        written
-            .map_err(|it| cannot(&it.to_string(), "check the permissions and the free space"))?;
-        Ok(update.kept)
+        written.map_err(|why| cannot(&why.to_string(), "check the permissions and the free space"))
     }
 }
 

@@ -5,14 +5,13 @@ use std::fs;
 use std::path::Path;
 
 use strata_apply::is_same_host;
-use strata_diagnostics::{Diagnostic, Diagnostics, SourceMap};
-use strata_facts::with_facter_names;
+use strata_diagnostics::{Diagnostic, Diagnostics, SourceMap, one_line};
 use strata_manifest::Failure;
-use strata_merge::{Lists, NoLog, Strategy};
 use strata_rollout::deploy::MachineIdentity;
 use strata_site::{Selection, parallel};
-use strata_value::{Map, Value};
+use strata_value::{Key, Map};
 
+use super::fact_update::{FactUpdate, Gauges};
 use super::hosts::{HostFacts, HostFinder, ProjectHost, failure, is_file_name, reader, selected};
 use crate::hosts::is_one_host;
 
@@ -128,32 +127,39 @@ impl HostFinder {
 }
 
 impl ProjectHost {
-    /// Returns the host with the facts that it has just reported.
+    /// Returns the host with the facts that it has just reported, as its file would have them after a save.
     ///
-    /// They are merged over those of the site, also in Facter's form if the site has that. So a role stays.
+    /// Fails if the host contradicts a fact that was written by hand, because all other commands go by that.
     pub fn refreshed(&self, fresh: &Map, sources: &SourceMap) -> Result<Self, Failure> {
         let (source, mut host) = self.as_written(reader(sources)).map_err(failure)?;
-        let mut reported = Vec::new();
-        for entry in &with_facter_names(fresh) {
-            if fresh.get(entry.key).is_some() || host.facts.get(entry.key).is_some() {
-                reported.push(entry.clone());
-            }
+        let update = FactUpdate::new(&host.facts, fresh, Gauges::Refresh);
+        let mut errors = Diagnostics::new();
+        for fact in update.contradicted.iter().filter(|fact| !self.overrides_fact(fact)) {
+            let fact = one_line(&fact.join("."));
+            let message = format!("the host reports another `{fact}` than its facts file has");
+            let hint = "correct one of them, or remove the fact from the file";
+            errors.push(Diagnostic::error("facts-overridden", message).hint(hint));
         }
-        let layers = [Map::new(reported), host.facts].map(Value::map);
-        let merged = strata_merge::merge(&Strategy::Overlay(Lists::Replace), &layers, &mut NoLog)
-            .map_err(|error| {
-            let error = Diagnostic::error(
-                "manifest-facts",
-                format!("cannot add the host's facts: {error}"),
-            );
-            Failure::of_configuration(error.hint("nest the facts less deeply"))
-        })?;
-        host.facts = merged.as_ref().and_then(Value::as_map).cloned().unwrap_or_default();
+        if !errors.is_empty() {
+            return Err(Failure::of_configuration(errors));
+        }
+        host.facts = update.facts;
         Ok(Self {
             name: self.name.clone(),
             facts: HostFacts::Read { source, host },
             overrides: self.overrides.clone(),
         })
+    }
+
+    /// Whether `--fact` replaces this fact, and so wins over both the file and the host.
+    fn overrides_fact(&self, path: &[&str]) -> bool {
+        let mut members = &self.overrides;
+        for step in path {
+            let Some(value) = members.get(Key::new(step)) else { return false };
+            let Some(inner) = value.as_map() else { return true };
+            members = inner;
+        }
+        false
     }
 }
 

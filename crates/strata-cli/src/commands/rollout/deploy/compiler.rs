@@ -20,9 +20,6 @@ pub(super) struct Compiler<'a> {
     pub saved_in: Option<&'a Path>,
     /// Facts wait here until it is certain that no two names have led to one machine.
     pub unsaved: Mutex<HashMap<&'a str, Map>>,
-    /// The warnings about the facts of each host, until its target gets them.
-    pub notes: Mutex<HashMap<&'a str, Vec<String>>>,
-    pub is_strict: bool,
     pub sources: &'a SourceMap,
     pub failures: Mutex<Failures<'a>>,
 }
@@ -31,7 +28,6 @@ impl<'a> Compiler<'a> {
     pub(super) fn compile(&self, name: &str, fresh: Map) -> Option<Catalog> {
         let host = self.hosts[name];
         let catalog = host.refreshed(&fresh, self.sources).and_then(|refreshed| {
-            self.check_report(host, &fresh)?;
             if self.saved_in.is_some() {
                 self.unsaved
                     .lock()
@@ -43,33 +39,8 @@ impl<'a> Compiler<'a> {
         catalog.map_err(|failure| self.add_failure(host, failure)).ok()
     }
 
-    /// Warns if the host contradicts its facts file, because `lookup` and `compile` then show other data.
-    fn check_report(
-        &self,
-        host: &'a ProjectHost,
-        fresh: &Map,
-    ) -> Result<(), strata_manifest::Failure> {
-        let mut notes = Vec::new();
-        for fact in host.contradicted_facts(fresh, self.sources)? {
-            if self.is_strict {
-                let message = format!("the host reports another `{fact}` than its facts file has");
-                let error = Diagnostic::error("facts-overridden", message)
-                    .hint("correct one of them, or remove the fact from the file");
-                return Err(strata_manifest::Failure::of_configuration(error));
-            }
-            notes.push(format!(
-                "the facts file keeps its `{fact}`, but `deploy` uses the host's value; \
-                 correct one of them, or remove the fact from the file"
-            ));
-        }
-        self.notes.lock().unwrap_or_else(PoisonError::into_inner).insert(&host.name, notes);
-        Ok(())
-    }
-
-    /// Gives a target the warnings about its facts, and saves those if the user wants it.
+    /// Saves the facts of a target if the user wants it, and warns if other hosts cannot see it yet.
     pub(super) fn settle_facts(&self, target: &mut Target) {
-        let notes = self.notes.lock().unwrap_or_else(PoisonError::into_inner).remove(&*target.name);
-        target.notes.extend(notes.unwrap_or_default());
         if self.project.lists_hosts_without(&target.name) {
             let remedy =
                 if self.saved_in.is_some() { "run `deploy` again" } else { "save its facts" };

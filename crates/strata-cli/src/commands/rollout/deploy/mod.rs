@@ -32,6 +32,7 @@ pub(crate) fn run(
     report: &Report,
 ) -> Result<Status, Failure> {
     let site = &args.project.find_in(site, &args.host);
+    args.host.note_facts_of(site);
     let root_module = args.project.root_module();
     let mut options = args.options()?;
     options.is_strict = global.strict;
@@ -77,8 +78,6 @@ pub(crate) fn run(
         hosts: hosts.iter().map(|host| (&*host.name, host)).collect(),
         saved_in: facts.as_deref().filter(|_| args.save_facts),
         unsaved: Mutex::default(),
-        notes: Mutex::default(),
-        is_strict: global.strict,
         sources: &sources,
         failures: Mutex::default(),
     };
