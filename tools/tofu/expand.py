@@ -162,13 +162,17 @@ def compare(args: argparse.Namespace, seeds: range, work: Path) -> tuple[int, li
     environment = {name: value for name, value in os.environ.items() if not name.startswith("TF_")}
     environment |= {"TF_CLI_CONFIG_FILE": str(work / "tofurc"), "CHECKPOINT_DISABLE": "1"}
 
-    def run(*command: str) -> str:
-        return subprocess.run(command, cwd=work, env=environment, stdout=subprocess.PIPE, text=True, check=True).stdout
+    def run(*command: str, may_fail: bool = False) -> str:
+        done = subprocess.run(command, cwd=work, env=environment, stdout=subprocess.PIPE, text=True, check=False)
+        if not (may_fail and done.returncode == 1):
+            done.check_returncode()
+        return done.stdout
 
     run(args.tofu, "get")
     run(args.tofu, "plan", "-out=plan")
     theirs = planned(json.loads(run(args.tofu, "show", "-json", "plan")))
-    expanded = without_causes(json.loads(run(args.strata, "eval", "--expand", "--quiet")))
+    # Unknown values give status 1, and stay in the result as placeholders.
+    expanded = without_causes(json.loads(run(args.strata, "eval", "--expand", "--quiet", may_fail=True)))
     ours = {address: arguments_of(address, values) for address, values in expanded.items()}
     differences = [
         f"{address}\n    Strata {ours.get(address, 'has no such instance')}\n    tofu   {theirs.get(address, 'has none')}"

@@ -36,6 +36,10 @@ impl Warnings {
         self.kept.remove(code);
     }
 
+    pub(crate) fn forget_missing(&mut self, code: Code, name: &str) {
+        self.missing.remove(&(code, name.to_owned()));
+    }
+
     pub(crate) fn take(&mut self) -> Diagnostics {
         let taken = std::mem::take(self);
         let mut all = Diagnostics::new();

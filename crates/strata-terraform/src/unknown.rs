@@ -5,6 +5,7 @@ use strata_value::{Kind, Seq, Step, Value};
 use crate::{Cause, Source};
 
 const START: &str = "(known after apply";
+const START_OF_UNSET: &str = "(no value: set ";
 
 /// Replaces each unknown value with the result of `replace` for its path.
 pub fn replace_unknown(value: &Value, replace: &mut dyn FnMut(&[Step], &Value) -> Value) -> Value {
@@ -48,7 +49,16 @@ fn walk(
 pub fn unset_placeholder(causes: &[Cause]) -> Option<String> {
     let is_unset = !causes.is_empty() && causes.iter().all(|it| it.source == Source::Variable);
     let names: Vec<_> = causes.iter().map(|it| it.address.as_str()).collect();
-    is_unset.then(|| format!("(no value: set {})", names.join(", ")))
+    is_unset.then(|| format!("{START_OF_UNSET}{})", names.join(", ")))
+}
+
+impl Cause {
+    /// Whether a value has a string that only names the causes of an unknown value.
+    pub fn has_placeholder_in(value: &Value) -> bool {
+        let value = value.unmark_deep().0;
+        let mut texts = value.leaves().filter_map(|(_, leaf)| leaf.as_str());
+        texts.any(|text| text.starts_with(START) || text.starts_with(START_OF_UNSET))
+    }
 }
 
 /// Returns the placeholder that fits the causes.

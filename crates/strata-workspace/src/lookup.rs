@@ -2,12 +2,13 @@
 
 use std::sync::Arc;
 
-use strata_diagnostics::{Diagnostics, SourceMap};
+use strata_diagnostics::{Diagnostic, Diagnostics, SourceMap};
 use strata_fetch::vault::Vault;
 use strata_files::DecryptSops;
 use strata_hiera::{Answer, Dialect, Explanation, Facts, FoundIn, LookupKey, Query, UnknownLevel};
-use strata_site::AnyFleet;
 use strata_site::layered::LayeredFleet;
+use strata_site::{AnyFleet, HostId};
+use strata_terraform::Cause;
 use strata_value::Value;
 
 use crate::{Workspace, only_for_hiera};
@@ -48,6 +49,17 @@ impl Workspace {
         let mut answer = None;
         self.kind().look_up(self, host, options, &mut |host| answer = Some(ask(host)))?;
         Ok(answer.expect("each kind asks once"))
+    }
+
+    /// Like [`HostLookup::unread_levels`], for some hosts of a fleet. Without a `key`, it is about all keys.
+    pub fn unread_levels(
+        &self,
+        fleet: &dyn AnyFleet,
+        hosts: &[HostId],
+        key: Option<&LookupKey>,
+        query: &Query<'_>,
+    ) -> Diagnostics {
+        self.kind().unread_levels(fleet, hosts, key, query)
     }
 }
 
@@ -99,6 +111,21 @@ pub trait HostLookup {
 
     /// Says why the real value of a key may not be the one that was returned.
     fn doubts(&self, _key: &LookupKey) -> Diagnostics {
+        Diagnostics::new()
+    }
+
+    /// Whether the value of a key is only a stand-in, or is in doubt.
+    fn is_unknown(&self, _key: &LookupKey, _value: &Value) -> bool {
+        false
+    }
+
+    /// Returns an error if [`Self::keys`] misses the keys of an encrypted file.
+    fn unlisted_keys(&self) -> Option<Diagnostic> {
+        None
+    }
+
+    /// Returns an error for the data that the lookups so far had to go past, such as an absent `datadir`.
+    fn unread_levels(&self) -> Diagnostics {
         Diagnostics::new()
     }
 
@@ -164,6 +191,16 @@ impl HostLookup for LayeredFleet {
 
     fn doubts(&self, key: &LookupKey) -> Diagnostics {
         self.errors_of_doubts(0, key)
+    }
+
+    fn is_unknown(&self, key: &LookupKey, value: &Value) -> bool {
+        let is_of_terraform = (self as &dyn AnyFleet).about().has_plans;
+        !self.errors_of_doubts(0, key).is_empty()
+            || is_of_terraform && Cause::has_placeholder_in(value)
+    }
+
+    fn unlisted_keys(&self) -> Option<Diagnostic> {
+        self.error_of_unlisted_keys(0)
     }
 
     fn explain(&self, key: &LookupKey, query: &Query<'_>) -> Explanation {

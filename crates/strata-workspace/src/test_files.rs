@@ -82,7 +82,7 @@ impl<'s> Suite<'s> {
             for path in &paths {
                 match suite.add(path, sites, *owner) {
                     Ok(()) => {}
-                    Err(_) if !is_certain => {
+                    Err(_) if !is_certain && !is_meant_as_tests(path) => {
                         suite.notes.push(not_checked("the file", &path.slashed()));
                     }
                     Err(more) => errors.extend(more),
@@ -153,7 +153,7 @@ impl Workspace {
 #[derive(Default)]
 pub(crate) struct TestFiles {
     pub tests: Vec<PathBuf>,
-    /// The YAML files in subdirectories that are maps, as fixtures are.
+    /// The YAML files in subdirectories that are maps, as fixtures are, and have nothing of a test.
     pub others: Vec<PathBuf>,
 }
 
@@ -173,7 +173,7 @@ pub(crate) fn files_in(directory: &Path) -> Result<TestFiles, Diagnostics> {
             }
         };
         for file in files {
-            if next != directory && is_map(&file) {
+            if next != directory && is_map(&file) && !is_meant_as_tests(&file) {
                 found.others.push(file);
             } else {
                 found.tests.push(file);
@@ -210,6 +210,10 @@ fn is_map(path: &Path) -> bool {
     let file = input::source(path, &SourceMap::default());
     let document = file.and_then(|file| yaml::read(&file, Flavor::Psych, &Limits::default()));
     document.is_ok_and(|document| document.value.as_map().is_some())
+}
+
+fn is_meant_as_tests(path: &Path) -> bool {
+    input::source(path, &SourceMap::default()).is_ok_and(|file| test::is_meant_as_tests(&file))
 }
 
 fn left_out(files: &[PathBuf]) -> Option<Diagnostic> {

@@ -79,7 +79,10 @@ fn run<'s, F>(
         if tests.is_empty() && (at > 0 || !owners.is_empty()) {
             continue;
         }
-        let is_spare = at > 0 && tests.iter().all(|test| runs.iter().any(|run| run.has(test)));
+        // The tests beside a site file may be for any site that it names.
+        let is_named = site.label.is_none() && site.settings.names(site.about());
+        let is_spare =
+            at > 0 && !is_named && tests.iter().all(|test| runs.iter().any(|run| run.has(test)));
         match Run::open(site, at < selected, tests, open) {
             Ok(run) => runs.push(run),
             Err(_) if is_spare => {

@@ -65,6 +65,8 @@ pub(crate) fn run(args: &Args, global: Global, report: &Report) -> Result<Status
         report.show(&draft.warnings, &SourceMap::default());
         (draft.description + &listing(&draft.environments), draft.text)
     };
+    let unread = Settings::unread_data(here, &text, &options);
+    let text = Settings::suggest_ignoring(&text, &unread);
     let mut status = write(Path::new(Settings::FILE_NAME), &text)?;
     // A pattern such as `{app}/{stage}.yaml` would take the test for an environment.
     if status == Status::Success
@@ -79,13 +81,12 @@ pub(crate) fn run(args: &Args, global: Global, report: &Report) -> Result<Status
             .and_then(|it| Sites::find(&it, &options))
             .ok();
         let survey = sites.as_ref().and_then(|it| it.selected[0].survey().ok());
-        let unread = sites.map(|it| it.unread_directories(here)).unwrap_or_default();
         let mut out = io::stdout().lock();
         writeln!(out, "\nfound {found}")?;
         if !unread.is_empty() {
             writeln!(
                 out,
-                "no site reads the data in {}; `strata diff` only names its changes",
+                "no site reads the data in {}; `strata diff` fails for its changes until `strata.toml` lists or ignores it",
                 first_of(&unread)
             )?;
         }

@@ -92,20 +92,18 @@ impl Args {
         merged: &Value,
         warnings: &mut Diagnostics,
     ) -> Result<Value, Diagnostics> {
-        if self.reveal {
-            return Ok(output::redacted(merged, Marks::SENSITIVE));
-        }
+        let revealed = if self.reveal { Marks::SENSITIVE } else { Marks::NONE };
         // People paste an explanation, so that hides private keys and the passwords in URLs too.
-        let marked = if self.blame { content::mark(merged) } else { merged.clone() };
-        if !marked.contains_marks() {
-            return Ok(marked);
-        }
-        let shown = match self.format {
-            Format::Env => return output::printable_settings(&marked, Marks::NONE, warnings),
-            _ if self.blame => redacted_as(&marked, Marks::NONE, SENSITIVE),
-            format => output::printable(&marked, Marks::NONE, format, warnings)?,
+        let marked =
+            if self.blame && !self.reveal { content::mark(merged) } else { merged.clone() };
+        let shown = if self.blame {
+            redacted_as(&marked, revealed, SENSITIVE)
+        } else {
+            output::as_data(&marked, revealed, self.format)?
         };
-        warnings.push(layers::hidden_secrets(&marked));
+        if marked.contains_marks() && !self.reveal {
+            warnings.push(layers::hidden_secrets(&marked));
+        }
         Ok(shown)
     }
 }

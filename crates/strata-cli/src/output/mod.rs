@@ -23,7 +23,7 @@ use strata_edit::convert::{map_to_body, value_to_expression};
 use strata_value::Value;
 
 pub(crate) use notation::{notation, verbatim};
-pub(crate) use secrets::{printable, printable_settings, redacted};
+pub(crate) use secrets::{as_answer, as_data, is_for_script, redacted};
 pub(crate) use strata_terraform::exact_numbers;
 
 use crate::global::Global;
@@ -45,6 +45,23 @@ pub(crate) enum Format {
     Raw,
     /// Keys and values in columns.
     Table,
+}
+
+impl Format {
+    /// Whether a shell takes the output as it is. `eval "$(…)"` ignores the status, so such output is whole or empty.
+    pub(crate) const fn is_bare(self) -> bool {
+        matches!(self, Self::Raw | Self::Env)
+    }
+}
+
+/// For `render`, until it calls [`as_data`].
+pub(crate) fn printable(
+    value: &Value,
+    revealed: strata_value::Marks,
+    format: Format,
+    _: &mut Diagnostics,
+) -> Result<Value, Diagnostics> {
+    as_data(value, revealed, format)
 }
 
 #[derive(Clone, Copy, Debug)]

@@ -1,111 +1,101 @@
-//! Takes the secrets out of a value that is about to be printed.
+//! Decides what becomes of the secrets in a value that is about to be printed.
 //!
-//! Most formats get a placeholder. But a script takes `raw` and `env` as they are, and would use that as its password.
+//! A person gets a placeholder. A script would use that as its password, so it gets the value or an error.
 
-use strata_diagnostics::{Diagnostic, Diagnostics, one_line};
+use std::io::{self, IsTerminal as _};
+
+use strata_diagnostics::{Diagnostic, Diagnostics, first_of};
 use strata_site::records::redacted_as;
-use strata_value::{Entry, Map, Marks, Value};
+use strata_value::{Marks, Value};
 
 use super::Format;
-use super::brief::first_of;
 
-const CODE: &str = "output-secret";
-const HINT: &str = "add `--reveal` to print secrets";
 const REDACTED: &str = "Sensitive [value redacted]";
+
+/// The starts of the blocks of hiera-eyaml and of `sops`.
+const ENCRYPTED_BLOCKS: [&str; 3] = ["ENC[PKCS7,", "ENC[GPG,", "ENC[AES256_GCM,"];
+const ANSIBLE_VAULT: &str = "$ANSIBLE_VAULT;";
+
+/// Whether a script takes the output for data.
+pub(crate) fn is_for_script(format: Format) -> bool {
+    match format {
+        Format::Table => false,
+        _ => format.is_bare() || !io::stdout().is_terminal(),
+    }
+}
+
+/// Returns the value to print. For a script, it fails instead of passing on a placeholder or a ciphertext.
+pub(crate) fn as_data(
+    value: &Value,
+    revealed: Marks,
+    format: Format,
+) -> Result<Value, Diagnostics> {
+    if !is_for_script(format) {
+        return Ok(redacted(value, revealed));
+    }
+    refuse_secrets(value, revealed)?;
+    let shown = redacted(value, revealed);
+    refuse_ciphertext(&shown)?;
+    Ok(shown)
+}
+
+/// Returns the value to print for one key. As in `puppet lookup`, only a [bare](Format::is_bare) format has no placeholder.
+pub(crate) fn as_answer(
+    value: &Value,
+    revealed: Marks,
+    format: Format,
+) -> Result<Value, Diagnostics> {
+    if format.is_bare() {
+        refuse_secrets(value, revealed)?;
+    }
+    Ok(redacted(value, revealed))
+}
 
 /// Removes the `revealed` marks, and replaces values that have other marks with a placeholder.
 pub(crate) fn redacted(value: &Value, revealed: Marks) -> Value {
     redacted_as(value, revealed, REDACTED)
 }
 
-/// Like [`redacted`], but `raw` fails on a secret, and `env` leaves out each root key that has one.
-pub(crate) fn printable(
-    value: &Value,
-    revealed: Marks,
-    format: Format,
-    warnings: &mut Diagnostics,
-) -> Result<Value, Diagnostics> {
-    match format {
-        Format::Raw if has_secret(value, revealed) => Err(refusal()),
-        Format::Env => Variables::new(revealed, Nesting::RootKeys).of(value, CODE, warnings),
-        _ => Ok(redacted(value, revealed)),
+/// Fails if a string is still encrypted. Marked parts are not searched.
+pub(crate) fn refuse_ciphertext(value: &Value) -> Result<(), Diagnostics> {
+    // Listing the paths of a large value is slow.
+    if !has_ciphertext(value) {
+        return Ok(());
     }
+    let error = Diagnostic::error("output-ciphertext", "the value is encrypted, or a part of it");
+    let error = with_paths(error, value, has_ciphertext);
+    Err(error.hint("decrypt the file first, or add `--format table` to see the rest").into())
 }
 
-/// Like [`printable`] for `env`, where each value of a nested map has its own variable.
-pub(crate) fn printable_settings(
-    value: &Value,
-    revealed: Marks,
-    warnings: &mut Diagnostics,
-) -> Result<Value, Diagnostics> {
-    Variables::new(revealed, Nesting::AllMaps).of(value, crate::layers::SECRET, warnings)
-}
-
-fn has_secret(value: &Value, revealed: Marks) -> bool {
-    !value.all_marks().without(revealed).is_empty()
-}
-
-fn refusal() -> Diagnostics {
-    Diagnostic::error(CODE, "the value is a secret, or contains one").hint(HINT).into()
-}
-
-/// Which keys get a variable.
-#[derive(Clone, Copy, PartialEq, Eq)]
-enum Nesting {
-    RootKeys,
-    AllMaps,
-}
-
-/// Removes the keys whose variables would have a secret.
-struct Variables {
-    revealed: Marks,
-    nesting: Nesting,
-    /// The paths of the removed keys.
-    left_out: Vec<String>,
-}
-
-impl Variables {
-    const fn new(revealed: Marks, nesting: Nesting) -> Self {
-        Self { revealed, nesting, left_out: Vec::new() }
+fn refuse_secrets(value: &Value, revealed: Marks) -> Result<(), Diagnostics> {
+    let has_secret = |part: &Value| !part.all_marks().without(revealed).is_empty();
+    if !has_secret(value) {
+        return Ok(());
     }
+    let error = Diagnostic::error("output-secret", "the value is a secret, or contains one");
+    Err(with_paths(error, value, has_secret).hint("add `--reveal` to print secrets").into())
+}
 
-    fn of(
-        mut self,
-        value: &Value,
-        code: &'static str,
-        warnings: &mut Diagnostics,
-    ) -> Result<Value, Diagnostics> {
-        if !has_secret(value, self.revealed) {
-            return Ok(redacted(value, self.revealed));
+/// The limit on the depth of values bounds the recursion.
+fn has_ciphertext(value: &Value) -> bool {
+    if let Some(map) = value.as_map() {
+        return map.iter().any(|entry| has_ciphertext(&entry.value));
+    }
+    if let Some(list) = value.as_seq() {
+        return list.iter().any(has_ciphertext);
+    }
+    let Some(text) = value.as_str() else { return false };
+    text.starts_with(ANSIBLE_VAULT)
+        || text.contains('[') && ENCRYPTED_BLOCKS.iter().any(|start| text.contains(start))
+}
+
+/// Adds a note with the paths of the leaves that an error is about.
+fn with_paths(error: Diagnostic, value: &Value, is_meant: impl Fn(&Value) -> bool) -> Diagnostic {
+    let mut paths = Vec::new();
+    for (path, leaf) in value.leaves() {
+        if !path.is_empty() && is_meant(leaf) {
+            paths.push(path.to_string());
         }
-        let value = value.reveal(self.revealed);
-        let kept = self.without_secrets(value.as_map().ok_or_else(refusal)?, "");
-        let message = format!("secrets are left out: {}", one_line(&first_of(&self.left_out)));
-        warnings.push(Diagnostic::warning(code, message).hint(HINT));
-        Ok(Value::map(kept))
     }
-
-    /// The limit on the depth of values bounds the recursion.
-    fn without_secrets(&mut self, map: &Map, above: &str) -> Map {
-        let mut kept = Vec::new();
-        for entry in map {
-            if !has_secret(&entry.value, self.revealed) {
-                kept.push(Entry { value: redacted(&entry.value, self.revealed), ..entry.clone() });
-                continue;
-            }
-            let path = format!("{above}{}", entry.key);
-            let value = entry.value.reveal(self.revealed);
-            match value.as_map() {
-                Some(inner) if self.nesting == Nesting::AllMaps => {
-                    let inner = self.without_secrets(inner, &format!("{path}."));
-                    // An empty map would get a variable of its own.
-                    if !inner.is_empty() {
-                        kept.push(Entry { value: Value::map(inner), ..entry.clone() });
-                    }
-                }
-                _ => self.left_out.push(path),
-            }
-        }
-        Map::new(kept)
-    }
+    if paths.is_empty() { error } else { error.note(format!("at {}", first_of(&paths))) }
 }

@@ -9,7 +9,7 @@ mod hiera_vault;
 use std::sync::{Arc, Mutex, PoisonError};
 
 pub use client::Server;
-use strata_diagnostics::{Diagnostic, Diagnostics, count, one_line};
+use strata_diagnostics::{Diagnostic, count, one_line};
 use strata_hiera::{Call, DECRYPTED, DataHash, FunctionError, Functions};
 use strata_value::{Key, Map, Value};
 
@@ -50,15 +50,14 @@ impl Vault {
         self.log.lock().unwrap_or_else(PoisonError::into_inner).asked.clone()
     }
 
-    /// Warns if Vault has denied a path. That counts as not found, but the Puppet server has another token.
-    pub fn take_warnings(&self) -> Diagnostics {
-        let denied =
-            std::mem::take(&mut self.log.lock().unwrap_or_else(PoisonError::into_inner).denied);
-        let Some(first) = denied.first() else { return Diagnostics::new() };
-        let paths = count(denied.len(), "path");
-        let message = format!("Vault denies {paths}, such as `{}`", one_line(first));
-        let warning = Diagnostic::warning("vault-denied", message);
-        warning.hint("the Puppet server may find a secret there; check your token").into()
+    /// Returns an error if Vault has denied a path. A lookup goes on after that, but the Puppet server has another token.
+    pub fn denial(&self) -> Option<Diagnostic> {
+        let log = self.log.lock().unwrap_or_else(PoisonError::into_inner);
+        let first = one_line(log.denied.first()?);
+        let paths = count(log.denied.len(), "path");
+        let error =
+            Diagnostic::error("vault-denied", format!("Vault denies {paths}, such as `{first}`"));
+        Some(error.hint("the Puppet server may find a secret there; check your token"))
     }
 
     /// Returns the member `data` of the answer.

@@ -26,7 +26,7 @@ const LEVELS: [&str; 2] = [
 enum Winner {
     Vault,
     LowerLevel,
-    LowerLevelWithWarning,
+    LowerLevelAfterDenial,
 }
 
 fn look_up(vault: &Vault, level: &str) -> Result<Winner, String> {
@@ -37,8 +37,8 @@ fn look_up(vault: &Vault, level: &str) -> Result<Winner, String> {
     let tree = tree.with_functions(vault.functions());
     let value = tree.host(Facts::default()).lookup("password").map_err(|it| it.to_string())?;
     Ok(match value.expect("a value").as_str() {
-        Some("lower") if vault.take_warnings().is_empty() => Winner::LowerLevel,
-        Some("lower") => Winner::LowerLevelWithWarning,
+        Some("lower") if vault.denial().is_none() => Winner::LowerLevel,
+        Some("lower") => Winner::LowerLevelAfterDenial,
         // A secret has a mark, so it is not a plain string.
         None => Winner::Vault,
         Some(other) => panic!("`{other}` has no mark"),
@@ -71,7 +71,7 @@ fn only_vault_can_say_that_a_secret_is_missing_or_denied() {
         (404, r#"{"lease_id":"","data":{"data":null,"metadata":{}}}"#, Ok(Winner::LowerLevel)),
         (404, r#"{"lease_id":"","data":null}"#, Ok(Winner::LowerLevel)),
         (404, no_mount, Ok(Winner::LowerLevel)),
-        (403, DENIED, Ok(Winner::LowerLevelWithWarning)),
+        (403, DENIED, Ok(Winner::LowerLevelAfterDenial)),
         (403, INVALID_TOKEN, Err("rejects the token")),
         (503, r#"{"errors":["Vault is sealed"]}"#, Err("sealed")),
         // From here on, the bodies are made up.
@@ -101,7 +101,7 @@ fn a_denial_without_a_cause_counts_only_if_the_token_is_valid() {
     let vault = Stub::new(403, DENIED_WITHOUT_CAUSE);
     check(&vault.url, &Err("rejects the token"));
     vault.answer("/v1/auth/token/lookup-self", 200, r#"{"data":{}}"#);
-    check(&vault.url, &Ok(Winner::LowerLevelWithWarning));
+    check(&vault.url, &Ok(Winner::LowerLevelAfterDenial));
 }
 
 #[test]

@@ -1,18 +1,27 @@
-//! `datadir`: overriding it, and warning when it does not exist.
+//! `datadir`: overriding it, and reporting that it is absent.
 
+use std::collections::BTreeMap;
 use std::sync::{PoisonError, RwLock};
 
 use arcstr::ArcStr;
-use strata_diagnostics::Diagnostic;
+use strata_diagnostics::{Code, Diagnostic, Diagnostics};
+use strata_files::Entries;
 use strata_files::path::{is_absolute, join, parent};
 use strata_value::Origin;
 
+use crate::backends::unknown::flag;
 use crate::config::{Config, Entry, Locations, Template};
 use crate::error::span;
 use crate::hierarchy::Layer;
 use crate::host::Host;
+use crate::lookup::invocation::Invocation;
 use crate::tree::Tree;
 use crate::warnings::used_at;
+
+const CODE: Code = "hiera-datadir";
+
+/// The layers whose `datadir` is the user's to supply. A module need not have data.
+const OWN_LAYERS: [Layer; 2] = [Layer::Global, Layer::Environment];
 
 impl Tree {
     /// Overrides the environment's main `datadir`, or the global layer's if there is no
@@ -54,7 +63,7 @@ impl Tree {
                 .map(|rest| join(root, rest));
             if let Some(local) = local.filter(|local| self.has_directory(local)) {
                 let message = format!("reading `{local}` instead of the server's `datadir`");
-                config.relocation_note = Some(Diagnostic::info("hiera-datadir", message));
+                config.relocation_note = Some(Diagnostic::info(CODE, message));
                 entry.datadir.text = local.into();
             }
         }
@@ -71,6 +80,39 @@ impl Tree {
     }
 
     /// A cached check for existence.
+    /// Names the levels whose `datadir` may be absent.
+    pub fn levels_without_datadir(&self) -> Vec<String> {
+        let mut names = Vec::new();
+        for config in OWN_LAYERS.iter().filter_map(|layer| self.config(layer).ok().flatten()) {
+            for entry in &config.hierarchy {
+                if self.lacks_datadir(entry, &entry.datadir.text) {
+                    names.push(entry.name.text.to_string());
+                }
+            }
+        }
+        names
+    }
+
+    /// Whether the `datadir` of a level is absent for all hosts. `path` is that of one host.
+    ///
+    /// In `data/%{role}`, a role without a directory is as normal as one without a file. So only `data` counts.
+    pub(crate) fn lacks_datadir(&self, entry: &Entry, path: &str) -> bool {
+        if !entry.names_datadir() {
+            return false;
+        }
+        let written = &*entry.datadir.text;
+        let Some((start, _)) = written.split_once("%{") else { return self.has_no_data(path) };
+        let is_of_server = is_absolute(written) && written.contains("environment}");
+        let fixed = start.rsplit_once('/').map_or(".", |(directory, _)| directory);
+        self.has_no_data(if is_of_server { path } else { fixed })
+    }
+
+    /// Git leaves an empty directory for a submodule that is not checked out.
+    fn has_no_data(&self, directory: &str) -> bool {
+        let Ok(names) = self.files.list(directory, Entries::All) else { return false };
+        names.iter().flatten().all(|name| name.starts_with('.'))
+    }
+
     fn has_directory(&self, path: &str) -> bool {
         let known = self.directories.read().unwrap_or_else(PoisonError::into_inner);
         if let Some(exists) = known.get(path) {
@@ -109,32 +151,82 @@ impl Config {
     }
 }
 
-impl Host<'_> {
-    /// Warns if an explicit `datadir` does not exist. A missing file is normal, but a missing
-    /// directory leaves the level empty for every host.
-    pub(crate) fn check_datadir(&self, layer: &Layer, config: &Config, entry: &Entry, path: &str) {
+impl Entry {
+    /// Whether the level has paths below a `datadir` that `hiera.yaml` sets.
+    fn names_datadir(&self) -> bool {
         let is_below = |path: &Template| !is_absolute(&path.text);
-        let is_used = match &entry.locations {
+        let is_used = match &self.locations {
             Locations::Paths(paths) | Locations::Globs(paths) => paths.iter().any(is_below),
             Locations::Mapped { template, .. } => is_below(template),
             Locations::None | Locations::Uris(_) => false,
         };
-        let is_default = entry.datadir.origin == Origin::NONE;
-        if layer.is_module() || is_default || !is_used || self.tree.has_directory(path) {
+        is_used && self.datadir.origin != Origin::NONE
+    }
+}
+
+impl Host<'_> {
+    /// Returns an error for each absent `datadir` that the lookups so far have gone past.
+    ///
+    /// As in Puppet, its levels were empty. But the server has the data, and so may give another result.
+    /// The errors replace the warnings about these directories.
+    pub fn absent_datadirs(&self) -> Diagnostics {
+        let mut errors = Diagnostics::new();
+        for layer in &OWN_LAYERS {
+            let Ok(Some(provider)) = self.provider(layer, &mut Invocation::default()) else {
+                continue;
+            };
+            let mut by_directory: BTreeMap<&str, Vec<&Entry>> = BTreeMap::new();
+            for level in provider.levels.iter().filter(|level| level.is_searched.get()) {
+                let entry = provider.entry(level);
+                if !self.is_assumed_missing(entry) && self.tree.lacks_datadir(entry, &level.datadir)
+                {
+                    by_directory.entry(&level.datadir).or_default().push(entry);
+                }
+            }
+            for (path, entries) in by_directory {
+                self.warnings.borrow_mut().forget_missing(CODE, path);
+                let message = format!("the result depends on `{path}`, which has no data here");
+                let error =
+                    Diagnostic::error(CODE, message).at(span(entries[0].datadir.origin), "");
+                errors.push(error.hint(self.hint_for_datadir(&provider.config, &entries, path)));
+            }
+        }
+        errors
+    }
+
+    /// Warns if an explicit `datadir` does not exist. A missing file is normal, but a missing
+    /// directory leaves the level empty for every host.
+    pub(crate) fn check_datadir(&self, layer: &Layer, config: &Config, entry: &Entry, path: &str) {
+        if layer.is_module()
+            || !entry.names_datadir()
+            || self.tree.has_directory(path)
+            || self.is_assumed_missing(entry)
+        {
             return;
         }
-        self.warn_missing("hiera-datadir", path, used_at(entry.datadir.origin, 0), || {
+        self.warn_missing(CODE, path, used_at(entry.datadir.origin, 0), || {
             let message = format!("the data directory `{path}` does not exist");
-            let diagnostic =
-                Diagnostic::warning("hiera-datadir", message).at(span(entry.datadir.origin), "");
-            if config.main_datadir().as_ref() != Some(&entry.datadir.text) {
-                return diagnostic.hint("check `datadir`: the levels that use it are empty");
-            }
-            let names = path.rsplit('/').filter(|name| !name.is_empty());
-            let mut beside = names.map(|name| join(&config.root, name));
-            let found = beside.find(|directory| self.tree.has_directory(directory));
-            let example = found.as_deref().unwrap_or("DIR");
-            diagnostic.hint(format!("point to the data with `--datadir {example}`"))
+            let warning = Diagnostic::warning(CODE, message).at(span(entry.datadir.origin), "");
+            warning.hint(self.hint_for_datadir(config, &[entry], path))
         });
+    }
+
+    fn is_assumed_missing(&self, entry: &Entry) -> bool {
+        self.tree.assumed_missing.contains(&*entry.name.text)
+    }
+
+    /// `entries` are the levels that use the directory. There is at least one.
+    fn hint_for_datadir(&self, config: &Config, entries: &[&Entry], path: &str) -> String {
+        if !self.tree.lacks_datadir(entries[0], path) {
+            return "check `datadir`: the levels that use it are empty".to_owned();
+        }
+        if config.main_datadir().as_ref() != Some(&entries[0].datadir.text) {
+            let flags: Vec<_> = entries.iter().map(|entry| flag(&entry.name.text)).collect();
+            return format!("check it out, or treat it as empty with `{}`", flags.join(" "));
+        }
+        let names = path.rsplit('/').filter(|name| !name.is_empty());
+        let mut beside = names.map(|name| join(&config.root, name));
+        let found = beside.find(|directory| !self.tree.has_no_data(directory));
+        format!("point to the data with `--datadir {}`", found.as_deref().unwrap_or("DIR"))
     }
 }

@@ -3,7 +3,7 @@
 mod datadir;
 pub(crate) mod locations;
 
-use std::cell::{OnceCell, RefCell};
+use std::cell::{Cell, OnceCell, RefCell};
 use std::collections::BTreeMap;
 use std::fmt;
 use std::rc::Rc;
@@ -70,6 +70,10 @@ pub(crate) struct Level {
     pub locations: Vec<Location>,
     /// The `mapped_paths` variable, if it is undefined.
     pub undefined_source: Option<String>,
+    /// The interpolated `datadir`.
+    pub datadir: String,
+    /// Whether a lookup has got as far as this level.
+    pub is_searched: Cell<bool>,
 }
 
 impl Provider {
@@ -264,6 +268,8 @@ impl Host<'_> {
                 options: options.unwrap_or_else(|| entry.options.clone()),
                 locations: resolved.locations,
                 undefined_source: resolved.undefined_source,
+                datadir: resolved.datadir,
+                is_searched: Cell::new(false),
             });
         }
         Ok(levels)

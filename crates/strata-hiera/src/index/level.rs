@@ -23,6 +23,8 @@ pub struct Level {
     pub(super) at: usize,
     backend: Backend,
     tokens: Tokens,
+    /// Whether its `datadir` is absent, and the user has said that it is empty.
+    has_empty_datadir: bool,
 }
 
 /// A list of levels in `hiera.yaml`.
@@ -81,6 +83,8 @@ impl Tree {
                     at,
                     backend: self.backend(&entry.function, &entry.name.text),
                     tokens: tokens(&host, entry),
+                    has_empty_datadir: self.assumed_missing.contains(&*entry.name.text)
+                        && self.lacks_datadir(entry, &entry.datadir.text),
                 }));
             }
         }
@@ -210,7 +214,8 @@ impl Level {
 
     /// Whether the level is treated as empty; see [`Tree::with_assumed_missing`].
     pub fn is_assumed_missing(&self) -> bool {
-        matches!(&self.backend, Backend::Unknown(unknown) if unknown.is_assumed_missing)
+        self.has_empty_datadir
+            || matches!(&self.backend, Backend::Unknown(unknown) if unknown.is_assumed_missing)
     }
 
     /// Returns the shell-quoted option that treats this level as empty.

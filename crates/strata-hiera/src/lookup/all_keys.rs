@@ -48,6 +48,7 @@ impl Host<'_> {
         names: &mut BTreeSet<&'static str>,
         run: &mut Invocation<'_>,
     ) -> Outcome<()> {
+        level.is_searched.set(true);
         for location in &level.locations {
             let Some(map) = self.data_at(Source { provider, level, location }, run)? else {
                 continue;

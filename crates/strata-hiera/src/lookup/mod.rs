@@ -190,7 +190,12 @@ impl Host<'_> {
         strategy: &Strategy,
         run: &mut Invocation<'_>,
     ) -> Outcome<Option<Value>> {
+        // Each lookup searches all levels for its options.
+        let is_for_value = key.root_text() != LOOKUP_OPTIONS;
         fold(strategy, levels, run, |level, run| {
+            if is_for_value {
+                level.is_searched.set(true);
+            }
             if let [location] = level.locations.as_slice()
                 && !matches!(strategy, Strategy::Unique)
             {

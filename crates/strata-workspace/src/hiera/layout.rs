@@ -249,8 +249,12 @@ pub(crate) fn check_assumed<'t>(
         return Ok(());
     }
     let mut unknown: Vec<String> = Vec::new();
-    for name in trees.into_iter().flat_map(Tree::unknown_levels) {
-        unknown.extend((!unknown.contains(&name)).then_some(name));
+    for tree in trees {
+        for name in [tree.unknown_levels(), tree.levels_without_datadir()].concat() {
+            if !unknown.contains(&name) {
+                unknown.push(name);
+            }
+        }
     }
     let Some(wrong) = options.assume_missing.iter().find(|name| !unknown.contains(name)) else {
         return Ok(());

@@ -13,9 +13,9 @@ use std::sync::Arc;
 
 use strata_diagnostics::{Diagnostic, Diagnostics};
 use strata_files::path::PathExt as _;
-use strata_hiera::Facts;
+use strata_hiera::{Facts, LookupKey, Query};
 use strata_site::test::Test;
-use strata_site::{About, AnyFleet, Fleet};
+use strata_site::{About, AnyFleet, Fleet, HostId};
 
 use crate::compare::Wanted;
 use crate::kinds::{Draft, Kind, SiteKind};
@@ -102,6 +102,34 @@ impl SiteKind for Hiera {
     ) -> Result<(), Diagnostics> {
         ask(&lookup::HieraSite::open(site, host, options)?.host(host.clone()));
         Ok(())
+    }
+
+    fn unread_levels(
+        &self,
+        fleet: &dyn AnyFleet,
+        hosts: &[HostId],
+        key: Option<&LookupKey>,
+        query: &Query<'_>,
+    ) -> Diagnostics {
+        let mut errors = Diagnostics::new();
+        let Some(fleet) = fleet.hiera() else { return errors };
+        for &id in hosts {
+            let Some(facts) = fleet.hosts().get(id as usize) else { continue };
+            let tree = fleet.tree(id);
+            if tree.levels_without_datadir().is_empty() {
+                continue;
+            }
+            // The fleet has the results and their errors. This only finds the levels that they pass.
+            let host = tree.host(facts.clone());
+            match key {
+                Some(key) => drop(host.query_key(key, query)),
+                None => drop(host.keys()),
+            }
+            for error in lookup::absent_datadirs(tree, &host) {
+                errors.push_once(error);
+            }
+        }
+        errors
     }
 
     fn unseen_by_tests(&self, fleet: &dyn AnyFleet, tests: &[Test]) -> Vec<Diagnostic> {

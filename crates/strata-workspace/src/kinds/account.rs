@@ -7,58 +7,101 @@ use strata_files::path::PathExt as _;
 use strata_site::diff::{Diff, FileClass};
 
 use super::{Listing, Sites};
-use crate::{Repository, Settings, Workspace, real};
+use crate::{DiffRequest, Options, Repository, Select, Settings, Workspace, real};
 
 impl Sites {
-    /// Leaves in the first diff the changed files that none has read, and clears them in the others.
+    /// Leaves in the first diff the changed files that no site reads, and clears them in the others.
     ///
-    /// A guess earns no all-clear while data is among them. A site file is the user's word on what the inputs are.
-    pub fn join_accounts<'d>(&self, mut diffs: impl Iterator<Item = &'d mut Diff>) {
+    /// Data among them rules out an all-clear, until a site file ignores it. `request` has the revisions of the diffs.
+    pub fn join_accounts<'d>(
+        &self,
+        mut diffs: impl Iterator<Item = &'d mut Diff>,
+        request: &DiffRequest<'_>,
+    ) {
         let Some(first) = diffs.next() else { return };
-        let root = self.selected[0].repository().map(|it| it.root).unwrap_or_default();
-        let (named, guessed): (Vec<_>, Vec<_>) =
-            self.selected.iter().partition(|site| site.settings.file().is_some());
-        let named: Vec<_> = named.iter().map(|site| real(site.settings.home())).collect();
-        let is_doubted = |name: &str| {
-            let path = root.join(name);
-            let is_in_scope = self.scope.as_ref().is_some_and(|scope| path.starts_with(scope));
-            let is_guessed =
-                !guessed.is_empty() && !named.iter().any(|home| path.starts_with(home));
-            let is_data = FileClass::of(name) == FileClass::Data;
-            // A site that was deleted is not in the list, so nothing has compared it.
-            let is_of_lost_site = is_data && crate::terraform::is_deleted_code(&path)
-                || path.ends_with(Settings::FILE_NAME)
-                    && !path.exists()
-                    && !FileClass::is_among_samples(name);
-            is_in_scope && (is_data && is_guessed || is_of_lost_site)
-        };
-        first.join_accounts(diffs.collect(), is_doubted);
+        let mut not_read = std::mem::take(&mut first.not_read);
+        for other in diffs {
+            not_read = &not_read & &std::mem::take(&mut other.not_read);
+        }
+        let root = self.selected[0].repository().map(|found| found.root).unwrap_or_default();
+        self.settings.remove_ignored(&mut not_read, &root);
+        for site in &self.selected {
+            site.settings.remove_ignored(&mut not_read, &root);
+        }
+
+        // Comparing the hosts that the user has left out takes time, so do it only for the status.
+        let has_data =
+            |names: &BTreeSet<String>| names.iter().any(|name| self.is_data(name, &root));
+        if has_data(&not_read) {
+            for site in self.without_selection() {
+                site.settings.remove_ignored(&mut not_read, &root);
+                if has_data(&not_read) {
+                    site.remove_own_files(&mut not_read, &root, request);
+                }
+            }
+        }
+        first.unread_data =
+            not_read.iter().filter(|name| self.is_data(name, &root)).cloned().collect();
+        first.not_read = not_read;
     }
 
-    /// Lists the highest directories below `top` that have data, and in which no site reads a file.
-    pub fn unread_directories(&self, top: &Path) -> BTreeSet<String> {
-        let real_top = real(top);
-        let mut data = Vec::new();
-        for (directory, names) in Listing::default().walk(&real_top).directories {
-            let is_data = |path: &PathBuf| {
-                FileClass::of(&path.strip_prefix(&real_top).unwrap_or(path).slashed())
-                    == FileClass::Data
-            };
-            data.extend(names.files.iter().map(|name| directory.join(name)).filter(is_data));
+    /// Whether a changed file that no site reads may reach a host all the same. `name` starts at `root`.
+    fn is_data(&self, name: &str, root: &Path) -> bool {
+        let path = root.join(name);
+        // A site that was deleted is not in the list, so nothing has compared it.
+        let is_lost_site_file = path.ends_with(Settings::FILE_NAME)
+            && !path.exists()
+            && !FileClass::is_among_samples(name);
+        path.starts_with(&self.scope)
+            && (FileClass::of(name) == FileClass::Data || is_lost_site_file)
+    }
+
+    /// Opens all sites with all their hosts, if the options have left out any.
+    fn without_selection(&self) -> Vec<Workspace> {
+        let Some(given) = &self.narrowing else { return Vec::new() };
+        let mut whole = Options { select: Select::default(), like: None, ..given.clone() };
+        whole.tree.kind = None;
+        whole.tree.stacks = false;
+        whole.tree.environment = None;
+        let mut searches = Vec::new();
+        if whole.names_one_site() {
+            // A search with such an option ends at that site.
+            let mut for_others = Options::default();
+            for_others.tree.cache.clone_from(&given.tree.cache);
+            searches.push(for_others);
         }
-        let mut in_use = BTreeSet::from([real_top.clone()]);
+        searches.push(whole);
+        let found = searches.iter().filter_map(|options| Self::find(&self.settings, options).ok());
+        found.flat_map(|sites| sites.selected).collect()
+    }
+
+    /// Lists the data below `top` that no site reads, by its paths from there.
+    ///
+    /// A directory in which no site reads any file stands for all of them, as `k8s/`.
+    pub(crate) fn unread_data(&self, top: &Path) -> BTreeSet<String> {
+        let top = real(top);
+        let from_top = |path: &Path| path.strip_prefix(&top).unwrap_or(path).slashed().into_owned();
+        let mut data = Vec::new();
+        for (directory, names) in Listing::default().walk(&top).directories {
+            let paths = names.files.iter().map(|name| directory.join(name));
+            data.extend(paths.filter(|path| FileClass::of(&from_top(path)) == FileClass::Data));
+        }
+        let mut in_use = BTreeSet::from([top.clone()]);
         for site in &self.selected {
             for file in site.kind().reads(site, &data).into_iter().chain(site.files_of_hosts(&data))
             {
                 in_use.extend(file.ancestors().map(Path::to_owned));
             }
         }
-        let highest = |file: &PathBuf| {
-            let directory =
-                file.ancestors().skip(1).take_while(|it| !in_use.contains(*it)).last()?;
-            Some(top.join(directory.strip_prefix(&real_top).ok()?).slashed().into_owned())
-        };
-        data.iter().filter_map(highest).collect()
+        let mut unread = BTreeSet::new();
+        for file in &data {
+            match file.ancestors().take_while(|path| !in_use.contains(*path)).last() {
+                Some(highest) if highest == file => unread.insert(from_top(file)),
+                Some(highest) => unread.insert(from_top(highest) + "/"),
+                None => continue,
+            };
+        }
+        unread
     }
 }
 
@@ -72,6 +115,30 @@ impl Workspace {
         };
         let home = real(label);
         !diff.not_read.iter().any(|name| repository.root.join(name).starts_with(&home))
+    }
+
+    /// Removes the changed files that this site reads in either revision. Their `names` start at `root`.
+    fn remove_own_files(
+        &self,
+        names: &mut BTreeSet<String>,
+        root: &Path,
+        request: &DiffRequest<'_>,
+    ) {
+        let mut for_files = DiffRequest::new(request.audience);
+        for_files.revisions = request.revisions;
+        for_files.is_staged = request.is_staged;
+        for_files.keys = Some(&|_| false);
+        if let Ok(result) = self.review(&for_files) {
+            return names.retain(|name| result.diff.not_read.contains(name));
+        }
+        // The errors concern hosts that the user has not asked about.
+        let paths: Vec<_> = names.iter().map(|name| root.join(name)).collect();
+        let own = self.kind().reads(self, &paths);
+        let home = self.label.as_ref().map(real);
+        names.retain(|name| {
+            let path = root.join(name);
+            !own.contains(&path) && !home.as_ref().is_some_and(|home| path.starts_with(home))
+        });
     }
 
     fn files_of_hosts(&self, paths: &[PathBuf]) -> Vec<PathBuf> {

@@ -25,8 +25,12 @@ pub struct Sites {
     pub selected: Vec<Workspace>,
     /// Those that a name, a condition or an environment leaves out.
     pub(crate) left_out: Vec<Workspace>,
-    /// The [real] directory in which all sites were searched for. `None` if an option selects among them.
-    pub(crate) scope: Option<PathBuf>,
+    /// The [real] directory in which all sites were searched for.
+    pub(crate) scope: PathBuf,
+    /// The site file around the user.
+    pub(crate) settings: Settings,
+    /// The options, if they leave out sites or hosts.
+    pub(crate) narrowing: Option<Options>,
 }
 
 /// What a kind needs to find its site.
@@ -69,7 +73,7 @@ impl Sites {
         let listing = Listing::default();
         let mut finder = Finder { given, listing: &listing, are_options_taken: false };
         let mut sites = finder.around(settings, &is_enough);
-        let scope = Some(real(scope_of(settings, &sites))).filter(|_| !given.selects());
+        let scope = real(scope_of(settings, &sites));
         if let Some(name) = given.tree.chosen_kind() {
             sites.retain(|site| site.about().name == name);
             if sites.is_empty() {
@@ -95,7 +99,9 @@ impl Sites {
             // After a change of the site file, it must find itself again.
             site.given.tree.kind = Some(site.about().name);
         }
-        Ok(Self { selected: sites, left_out: Vec::new(), scope })
+        let narrowing = given.selects().then(|| given.clone());
+        let settings = settings.clone();
+        Ok(Self { selected: sites, left_out: Vec::new(), scope, settings, narrowing })
     }
 
     /// Finds the sites at and below a directory, as if it had a site file.
@@ -106,7 +112,13 @@ impl Sites {
 
 impl From<Workspace> for Sites {
     fn from(site: Workspace) -> Self {
-        Self { selected: vec![site], left_out: Vec::new(), scope: None }
+        Self {
+            left_out: Vec::new(),
+            scope: real(site.settings.home()),
+            settings: site.settings.clone(),
+            narrowing: Some(site.given.clone()),
+            selected: vec![site],
+        }
     }
 }
 
@@ -194,6 +206,8 @@ impl Finder<'_> {
         // The facts of a site file are for the site that it names.
         let has_own_facts =
             earlier.iter().any(|site| site.about().has_facts) && !given.tree.names_tree();
+        let found =
+            found.and_then(|tree| require_named_files(&tree, &given, settings).map(|()| tree));
         let options = found.map(|tree| Options { tree, ..given.clone() });
         let options =
             options.and_then(|it| if has_own_facts { Ok(it) } else { it.with_facts_of(settings) });
@@ -259,6 +273,33 @@ impl Workspace {
         given.tree.chosen_kind().is_none_or(|name| name == self.about().name)
             && self.given.given().eq(given.given())
     }
+}
+
+/// Fails if the site file names a site that is not there. Without hosts or data, any check would pass.
+fn require_named_files(
+    tree: &TreeOptions,
+    given: &Options,
+    settings: &Settings,
+) -> Result<(), Diagnostics> {
+    let Some(file) = settings.file().filter(|_| !given.names_one_site()) else { return Ok(()) };
+    let mut paths = Vec::from_iter(tree.site().home(tree));
+    paths.extend(tree.site().inputs().into_iter().take(1));
+    let message = if let Some(path) = paths.iter().find(|path| !real(path).exists()) {
+        format!("`{}` does not exist", path.slashed())
+    } else if let Some(path) = &tree.environmentpath
+        && !has_subdirectory(path)
+    {
+        format!("there is no environment in `{}`", path.slashed())
+    } else {
+        return Ok(());
+    };
+    let hint = format!("correct the path in `{}`", file.slashed());
+    Err(Diagnostic::error("site-setting", message).hint(hint).into())
+}
+
+fn has_subdirectory(directory: &Path) -> bool {
+    let mut entries = std::fs::read_dir(directory).into_iter().flatten().flatten();
+    entries.any(|entry| entry.path().is_dir())
 }
 
 /// Returns the directory of the site file, or else the highest home of a site above the user.

@@ -18,11 +18,11 @@ use std::sync::Arc;
 
 use strata_diagnostics::{Diagnostic, Diagnostics};
 use strata_files::Entries;
-use strata_hiera::Facts;
+use strata_hiera::{Facts, LookupKey, Query};
 use strata_manifest::outline::is_module_file;
 use strata_site::layered::{LayeredFleet, Project, Reading};
 use strata_site::test::Test;
-use strata_site::{About, AnyFleet};
+use strata_site::{About, AnyFleet, HostId};
 
 use crate::compare::Wanted;
 use crate::lint::{LintOptions, Linted, LintedSite};
@@ -134,6 +134,17 @@ pub(crate) trait SiteKind: Any + Debug + RefUnwindSafe + Send + Sync {
     ) -> Result<(), Diagnostics> {
         ask(&site.project_of_one(host.clone(), options.sops)?);
         Ok(())
+    }
+
+    /// See [`Workspace::unread_levels`].
+    fn unread_levels(
+        &self,
+        _fleet: &dyn AnyFleet,
+        _hosts: &[HostId],
+        _key: Option<&LookupKey>,
+        _query: &Query<'_>,
+    ) -> Diagnostics {
+        Diagnostics::new()
     }
 
     /// Says what some tests could not see.

@@ -79,7 +79,7 @@ impl SiteKind for PlainSite {
             let hosts = in_environment(all, site.environment())?;
             Ok(site.selected(&hosts.into())?.to_vec())
         };
-        let (all, notes) = self.hosts(site.files())?;
+        let (all, notes) = self.current_hosts(site.files())?;
         let choice = match request.hosts {
             Some(chosen) => EnvironmentChoice::Exactly { chosen, all: &all },
             None => EnvironmentChoice::By(&select),
@@ -95,7 +95,7 @@ impl SiteKind for PlainSite {
     }
 
     fn own_hosts(&self, site: &Workspace) -> Result<(Vec<Facts>, Diagnostics), Diagnostics> {
-        let (mut hosts, notes) = self.hosts(site.files())?;
+        let (mut hosts, notes) = self.current_hosts(site.files())?;
         hosts.extend(self.bases_named(site.environment(), site.files())?);
         let mut hosts = in_environment(hosts, site.environment())?;
         // A whole name gives one environment, so that a lookup prints one value. A diff keeps all.

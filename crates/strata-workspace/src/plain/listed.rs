@@ -237,7 +237,9 @@ fn owners_of(paths_by_pattern: &[Vec<MatchedPath>]) -> BTreeMap<&str, &Binding> 
     owners
 }
 
-/// Lists the environments of all tables, with the warnings about their patterns. Fails if two have the same name.
+/// Lists the environments of all tables, with the messages about them. Fails if two have the same name.
+///
+/// A table without any file has an error among the messages. That is for the working tree, and not for an old revision.
 pub(super) fn environments(
     tables: &[EnvironmentTable],
     files: &dyn Files,
@@ -246,9 +248,10 @@ pub(super) fn environments(
     let mut environments = Vec::new();
     let mut partial = Vec::new();
     let mut warnings = Diagnostics::new();
-    for table in tables {
+    for (number, table) in (1..).zip(tables) {
         if let Some(convention) = &table.convention {
             let (found, more_warnings) = convention.environments(&table.name, files, top);
+            warnings.extend(require_a_file(&found, number, files, top));
             environments.extend(found);
             warnings.extend(more_warnings);
             continue;
@@ -257,7 +260,9 @@ pub(super) fn environments(
         for (pattern, by_binding) in table.files.iter().zip(&matches) {
             warnings.extend(services::warning(pattern, by_binding, files, top));
         }
-        for environment in table.environments_of(&matches)? {
+        let found = table.environments_of(&matches)?;
+        warnings.extend(require_a_file(&found, number, files, top));
+        for environment in found {
             if environment.variables.len() == table.variables.len() {
                 environments.push(environment);
             } else {
@@ -279,6 +284,23 @@ pub(super) fn environments(
         }
     }
     Ok((environments, warnings))
+}
+
+/// Returns an error if the environments of a table have no file. Any check would pass for them.
+fn require_a_file(
+    environments: &[Environment],
+    table_number: usize,
+    files: &dyn Files,
+    top: &str,
+) -> Option<Diagnostic> {
+    let mut paths = environments.iter().flat_map(|environment| &environment.files);
+    if paths.any(|file| files.exists(&path::join(top, file))) {
+        return None;
+    }
+    let site_file = path::join(top, crate::Settings::FILE_NAME);
+    let message =
+        format!("table {table_number} of `[[settings]]` in `{site_file}` finds no environment");
+    Some(Diagnostic::error("site-setting", message).hint("correct its paths, or remove it"))
 }
 
 #[cfg(test)]

@@ -138,6 +138,12 @@ impl PlainSite {
         Ok((hosts.collect(), notes))
     }
 
+    /// Like [`Self::hosts`], but fails if a table of the site file matches nothing.
+    fn current_hosts(&self, files: &dyn Files) -> Result<(Vec<Facts>, Diagnostics), Diagnostics> {
+        let (hosts, messages) = self.hosts(files)?;
+        if messages.has_errors() { Err(messages) } else { Ok((hosts, messages)) }
+    }
+
     /// Guesses the bases of this site.
     fn bases(&self, files: &dyn Files) -> Result<Vec<Base>, Diagnostics> {
         let mut bases = guess::bases(files, self.directory())?;

@@ -3,17 +3,19 @@
 mod ansible;
 mod draft;
 mod groups;
+mod ignored;
 mod of_path;
 mod read;
 
 use std::path::{Path, PathBuf};
 
+use globset::GlobMatcher;
 use strata_diagnostics::{Diagnostic, Diagnostics, SourceFile, SourceMap};
 use strata_files::Files;
 use strata_files::path::PathExt as _;
 use strata_hiera::Dialect;
-use strata_site::layered::Project;
-use strata_site::{lint, secrets};
+use strata_site::layered::{ABOUT_SETTINGS, ABOUT_STACKS, Project};
+use strata_site::{About, lint, secrets};
 use strata_terraform::stacks::StackDefinition;
 
 use crate::input;
@@ -63,6 +65,8 @@ pub struct Settings {
     pub(crate) host_filter: Option<String>,
     /// `facts` under `[puppetdb]`.
     pub(crate) more_facts: Vec<String>,
+    /// `ignore` under `[diff]`. The globs start at the site file.
+    ignored: Vec<GlobMatcher>,
     pub(crate) lint: lint::Settings,
     /// Unknown rules and invalid globs, which stop only `strata lint`.
     pub(crate) lint_errors: Diagnostics,
@@ -86,14 +90,23 @@ impl Settings {
         let bytes = input::at_most(&path, MAX_BYTES)
             .map_err(|error| error.diagnostic(&name, "io", input::CHECK_PATH))?;
         let file = sources.add(name.as_str(), strata_codec::decode(&name, bytes)?);
-        let mut settings = read::read(&file, &home)?;
+        Self::of_file(&file, &home, directory)
+    }
+
+    /// Reads the site file of `home`, for a user in `directory`.
+    fn of_file(file: &SourceFile, home: &Path, directory: &Path) -> Result<Self, Diagnostics> {
+        let mut settings = read::read(file, home)?;
         if settings.config.is_none()
             && settings.environmentpath.is_none()
             && settings.project.is_none()
         {
             settings.config = Some(home.join("hiera.yaml")).filter(|config| config.is_file());
         }
-        Ok(Self { file: Some(path), directory: directory.to_owned(), ..settings })
+        Ok(Self {
+            file: Some(home.join(Self::FILE_NAME)),
+            directory: directory.to_owned(),
+            ..settings
+        })
     }
 
     pub(crate) fn without_file(directory: &Path) -> Self {
@@ -103,6 +116,13 @@ impl Settings {
     /// The directory of the site file, or else that of the user.
     pub(crate) fn home(&self) -> &Path {
         self.file().and_then(Path::parent).unwrap_or(&self.directory)
+    }
+
+    /// Whether it has tables that list the sites of a kind.
+    pub(crate) fn names(&self, kind: &About) -> bool {
+        kind.name == ABOUT_STACKS.name && !self.stacks.is_empty()
+            || kind.name == ABOUT_SETTINGS.name && !self.environments.is_empty()
+            || kind.name == strata_site::ansible::ABOUT.name && self.ansible.is_some()
     }
 
     /// Fails if the settings of `lint` are invalid. Other commands can do without them.

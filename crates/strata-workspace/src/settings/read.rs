@@ -96,10 +96,12 @@ impl Reader<'_> {
         let mut groups = Vec::new();
         let mut environments = Vec::new();
         let mut ansible = None;
+        let mut ignored = Vec::new();
         for (key, value) in self.entries(root) {
             match &*key.name {
                 "site" => site = self.site(value),
                 "lint" => self.lint(value),
+                "diff" => ignored = self.ignored_files(value),
                 "secrets" => secret_names = self.secrets(value),
                 "puppetdb" => puppetdb = self.puppetdb(value),
                 "ansible" => ansible = Some(self.ansible(value)),
@@ -113,7 +115,7 @@ impl Reader<'_> {
                     key,
                     &[
                         "site", "lint", "secrets", "puppetdb", "group", "stack", "settings",
-                        "ansible",
+                        "ansible", "diff",
                     ],
                 ),
             }
@@ -126,6 +128,7 @@ impl Reader<'_> {
             groups,
             host_filter,
             more_facts,
+            ignored,
             secret_names,
             ..site
         }

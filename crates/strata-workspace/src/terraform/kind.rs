@@ -104,6 +104,11 @@ impl SiteKind for StackSite {
     fn own_hosts(&self, site: &Workspace) -> Result<(Vec<Facts>, Diagnostics), Diagnostics> {
         let FoundStacks { stacks, note, .. } =
             self.find(&site.version.files, &site.version.modules, site.sources())?;
+        // Beside working stacks, such a stack just fails.
+        let errors = self.stacks_without_code(&[site.files()]);
+        if !errors.is_empty() && errors.len() == stacks.len() {
+            return Err(errors);
+        }
         let hosts = stacks.iter().map(|stack| host_of_stack(stack, &self.repository)).collect();
         Ok((hosts, note.map(Diagnostics::from).unwrap_or_default()))
     }

@@ -80,7 +80,6 @@ use pairing::StackChoice;
 use plan::LoadRecipe;
 pub use revisions::StacksComparison;
 use side::EvaluatedSide;
-pub(crate) use site::is_deleted_code;
 pub use tools::PlanTool;
 
 /// The code of a note that says what a result rests on.

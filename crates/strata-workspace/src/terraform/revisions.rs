@@ -13,7 +13,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
 use strata_diagnostics::{Diagnostic, Diagnostics, SourceMap, first_of};
-use strata_files::{DiffSide, OldAndNew, path};
+use strata_files::{DiffSide, Disk, OldAndNew, path};
 use strata_site::diff::{Diff, Gap, Ledger, Verdict};
 use strata_site::parallel;
 use strata_terraform::stacks::{Listing, Repository, StackDefinition, Survey};
@@ -82,6 +82,13 @@ impl StackSite {
         sources: &Arc<SourceMap>,
     ) -> Result<StacksComparison, Diagnostics> {
         let files = OldAndNew::from(revisions.files());
+        // A submodule that is not checked out may have the code. An old revision may predate a stack.
+        if revisions.changes.absent.is_empty() {
+            let errors = self.stacks_without_code(&[&*files.new, &*files.old, &Disk::unconfined()]);
+            if !errors.is_empty() {
+                return Err(errors);
+            }
+        }
         let changed = ChangedPaths::of(revisions);
         let listings =
             both_ok(files.as_ref().map(|files| Listing::read(&**files, &self.repository)))?;

@@ -6,10 +6,10 @@
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
-use strata_diagnostics::{Diagnostic, Diagnostics, SourceMap, count};
+use strata_diagnostics::{Diagnostic, Diagnostics, SourceMap, count, one_line};
 use strata_fetch::Cache;
-use strata_files::Files;
 use strata_files::path::{self, PathExt as _};
+use strata_files::{Entries, Files};
 use strata_site::layered::Project;
 use strata_site::parallel;
 use strata_terraform::ParsedModules;
@@ -138,6 +138,38 @@ impl StackSite {
         (!stacks.is_empty()).then_some(stacks)
     }
 
+    /// Returns an error for each stack of the site file that has code in none of some versions of the files.
+    pub(super) fn stacks_without_code(&self, versions: &[&dyn Files]) -> Diagnostics {
+        let mut errors = Diagnostics::new();
+        for stack in self.listed(&self.settings).unwrap_or_default() {
+            if !versions.iter().any(|files| self.may_have_code(*files, &stack.directory)) {
+                let directory = one_line(&self.repository.locate(&stack.directory));
+                let message = format!("a `[[stack]]` names `{directory}`, which has no code");
+                let hint = "correct its `directory` in `strata.toml`, or remove it";
+                errors.push(Diagnostic::error("site-setting", message).hint(hint));
+            }
+        }
+        errors
+    }
+
+    fn may_have_code(&self, files: &dyn Files, mut directory: &str) -> bool {
+        let Ok(names) = files.list(&self.repository.locate(directory), Entries::Files) else {
+            return true;
+        };
+        if names.iter().flatten().any(|name| Listing::is_code(name)) {
+            return true;
+        }
+        // Terragrunt generates the units below such a file.
+        while directory != path::parent(directory) {
+            directory = path::parent(directory);
+            let generator = path::join(directory, "terragrunt.stack.hcl");
+            if files.exists(&self.repository.locate(&generator)) {
+                return true;
+            }
+        }
+        false
+    }
+
     /// Guesses the stacks in the scope, and writes a note that says from what.
     pub(super) fn guessed(&self, survey: &Survey<'_>) -> Result<FoundStacks, Diagnostics> {
         let (mut stacks, has_atlantis) = survey.stacks_below(&self.repository.scope)?;
@@ -229,11 +261,6 @@ impl Workspace {
             Err(_) => site.has_only_own_module(&self.version.files),
         }
     }
-}
-
-/// Whether a path names a file of code that the working tree lacks. If no stack is left, nothing compares that file.
-pub(crate) fn is_deleted_code(path: &Path) -> bool {
-    is_code(path) && !path.exists()
 }
 
 /// Whether a file has code, by its name.

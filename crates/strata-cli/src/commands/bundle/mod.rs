@@ -127,13 +127,11 @@ pub(crate) fn run(args: &Args, global: Global, report: &Report) -> Result<Status
             output::print(&catalog, form, global)?;
         }
         Command::Output { ref name, format, reveal, .. } => {
-            let mut warnings = Diagnostics::new();
             let all = &bundle.catalog().outputs;
-            match outputs::select(all, name.as_deref(), reveal, format, &mut warnings) {
+            match outputs::select(all, name.as_deref(), reveal, format) {
                 Ok(value) => output::print(&value, format, global)?,
                 Err(failure) => return fail(failure),
             }
-            report.show(&warnings, &sources);
         }
         #[cfg(windows)]
         Command::Extract { .. } => return Err(super::apply::needs_unix("bundle extract")),

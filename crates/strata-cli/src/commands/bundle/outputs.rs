@@ -4,7 +4,7 @@ use strata_diagnostics::{Diagnostic, Diagnostics, did_you_mean};
 use strata_manifest::Output;
 use strata_value::{Map, Marks, Value};
 
-use crate::output::{Format, printable};
+use crate::output::{Format, as_answer};
 use crate::report::Status;
 
 /// Returns one output, or a map of all.
@@ -13,15 +13,14 @@ pub(super) fn select(
     name: Option<&str>,
     reveal: bool,
     format: Format,
-    warnings: &mut Diagnostics,
 ) -> Result<Value, (Diagnostics, Status)> {
     let shown = |output: &Output| {
         (reveal || !output.value.contains_marks()).then(|| output.value.unmark_deep().0)
     };
     let Some(name) = name else {
-        if !reveal && matches!(format, Format::Raw | Format::Env) {
+        if !reveal && format.is_bare() {
             let all: Map = outputs.iter().map(|it| (it.name, it.value.clone())).collect();
-            return printable(&Value::object(all), Marks::NONE, format, warnings)
+            return as_answer(&Value::object(all), Marks::NONE, format)
                 .map_err(|errors| (errors, Status::Invalid));
         }
         let hidden = || Value::text("(sensitive)");

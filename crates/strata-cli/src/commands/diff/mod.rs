@@ -119,7 +119,8 @@ pub(crate) fn run(
             Err(errors) => failures.push((site, errors)),
         }
     }
-    sites.join_accounts(results.iter_mut().chain(&mut lacking_keys).map(|it| &mut it.diff));
+    let diffs = results.iter_mut().chain(&mut lacking_keys).map(|result| &mut result.diff);
+    sites.join_accounts(diffs, &args.request());
 
     let mut status = Status::Success;
     for (site, errors) in failures {

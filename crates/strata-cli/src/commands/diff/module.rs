@@ -33,12 +33,7 @@ pub(super) fn sites(args: &Args, settings: &Settings) -> Result<Sites, Diagnosti
     }
     let Ok(mut sites) = found else { return open(args, settings).map(Sites::from) };
     let site = &mut sites.selected[0];
-    let is_guess =
-        site.about().has_plans && settings.file().is_none() && !site.options().tree.stacks;
-    if !site.has_site()
-        || is_guess && has_terraform_variables()
-        || site.is_in_one_module(&args.revisions, args.staged)
-    {
+    if !site.has_site() || site.is_in_one_module(&args.revisions, args.staged) {
         *site = open(args, settings)?;
     }
     Ok(sites)
@@ -62,11 +57,4 @@ fn open(args: &Args, settings: &Settings) -> Result<Workspace, Diagnostics> {
         .module_options
         .stack(args.module.as_deref().unwrap_or(Path::new(".")), &Arc::default())?;
     Ok(stack.with_cache(options.tree.cache).into_site(settings.clone()))
-}
-
-fn has_terraform_variables() -> bool {
-    let is_of_terraform = |name: &str| {
-        name == "TF_WORKSPACE" || name.starts_with("TF_VAR_") || name.starts_with("TF_CLI_ARGS")
-    };
-    std::env::vars_os().any(|(name, _)| name.to_str().is_some_and(is_of_terraform))
 }

@@ -5,7 +5,7 @@ use std::fmt::Write as _;
 
 use strata_diagnostics::{Diagnostic, Diagnostics, SourceMap, first_of};
 use strata_site::ansible::ABOUT;
-use strata_site::diff::{PlaybookRun, Verdict};
+use strata_site::diff::PlaybookRun;
 use strata_site::records::{list as list_of, record};
 use strata_terraform::stacks::from_directory;
 use strata_value::Value;
@@ -46,7 +46,7 @@ pub(super) fn list(
             Err(errors) => return Ok(report.errors(&errors, site.sources())),
         }
     }
-    sites.join_accounts(results.iter_mut().map(|result| &mut result.diff));
+    sites.join_accounts(results.iter_mut().map(|result| &mut result.diff), &request);
     let runs: Vec<_> = results.iter().flat_map(|result| &result.runs).collect();
 
     // CI takes an empty list for "no changes".
@@ -55,9 +55,8 @@ pub(super) fn list(
         unplanned.extend(result.diff.gaps.values().flatten().cloned());
         if result.diff.has_new_errors() {
             unplanned.insert("a broken file".to_owned());
-        } else if result.diff.verdict() == Verdict::Incomplete {
-            unplanned.extend(result.diff.not_read.iter().cloned());
         }
+        unplanned.extend(result.diff.unread_data.iter().cloned());
     }
     if !unplanned.is_empty() {
         let message = format!("cannot name the hosts that {} may change", first_of(&unplanned));

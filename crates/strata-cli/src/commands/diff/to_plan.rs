@@ -39,7 +39,7 @@ pub(super) fn list(
         };
         comparisons.push(comparison);
     }
-    sites.join_accounts(comparisons.iter_mut().map(|it| &mut it.diff));
+    sites.join_accounts(comparisons.iter_mut().map(|result| &mut result.diff), &args.request());
     let mut plans = Vec::new();
     for StacksComparison { stacks, to_plan, tools, repository, .. } in &comparisons {
         for (&position, tool) in to_plan.iter().zip(tools) {
@@ -90,6 +90,7 @@ fn check_is_complete(comparisons: &[StacksComparison], is_empty: bool) -> Option
                     names.extend(items);
                 }
             }
+            names.extend(&comparison.diff.unread_data);
         }
     }
     if names.is_empty() {

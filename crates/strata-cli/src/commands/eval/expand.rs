@@ -20,7 +20,7 @@ pub(super) fn instances(
     let directory = Path::new(args.input.as_deref().unwrap_or("."));
     let stack = args.module.stack(directory, sources)?;
     let (items, mut messages) = stack.items(args.variables.load(sources)?)?;
-    let mut unknown = Unknown::default();
+    let mut unknown = Unknown::new(args);
     let mut entries = Vec::new();
     for item in items.iter().filter(|it| it.kind == ItemKind::Block) {
         match &item.value {
@@ -32,6 +32,6 @@ pub(super) fn instances(
             Err(errors) => errors.iter().for_each(|error| messages.push_once(error.clone())),
         }
     }
-    messages.extend(unknown.warnings());
+    messages.extend(unknown.messages());
     Ok((Value::object(Map::from_iter(entries)), messages))
 }

@@ -11,14 +11,14 @@ use std::io;
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
-use strata_diagnostics::{Diagnostic, Diagnostics, SourceMap};
+use strata_diagnostics::{Diagnostic, Diagnostics, Severity, SourceMap};
 use strata_eval::type_expression::type_string;
 use strata_value::{Marks, Value};
 
 use crate::evaluation::{Context, ModuleOptions, Place, Variables};
 use crate::global::Global;
 use crate::output::derivation::{self, Step};
-use crate::output::{self, Format, exact_numbers, printable};
+use crate::output::{self, Format, exact_numbers};
 use crate::report::{Failure, Report, Status};
 use crate::terminal;
 
@@ -31,7 +31,7 @@ use unknown::Unknown;
 /// from `--scope` and `--var`. To list the functions, type `:functions` in `strata console`.
 ///
 /// In a directory with a Terraform module, expressions also see its variables, locals, outputs, local
-/// modules and files. A value that needs a provider is printed as a placeholder, with a warning.
+/// modules and files. A terminal shows a placeholder for a value that needs a provider; for a script, that is an error.
 #[derive(clap::Args, Debug)]
 #[expect(clippy::struct_excessive_bools, reason = "each is an option")]
 pub(crate) struct Args {
@@ -109,9 +109,10 @@ pub(crate) fn run(args: &Args, global: Global, report: &Report) -> Result<Status
     report.list_files(global.verbose, &sources);
     let text = match shown {
         Ok(Shown::Value(value)) => {
-            output::print(&value, args.format.unwrap_or(Format::Json), global)?;
-            let status = Status::of_errors(&messages, &["io"]);
-            return Ok(if messages.has_errors() { status } else { Status::Success });
+            if !(messages.has_errors() && args.format().is_bare()) {
+                output::print(&value, args.format(), global)?;
+            }
+            return Ok(status_of(&messages));
         }
         Ok(Shown::Type(text)) => text + "\n",
         Ok(Shown::Steps(steps)) => {
@@ -119,11 +120,21 @@ pub(crate) fn run(args: &Args, global: Global, report: &Report) -> Result<Status
         }
         Err(errors) => {
             report.show(&errors, &sources);
-            return Ok(Status::of_errors(&errors, &["io"]));
+            return Ok(status_of(&errors));
         }
     };
     terminal::show_text(&text, global)?;
     Ok(Status::Success)
+}
+
+fn status_of(messages: &Diagnostics) -> Status {
+    let mut errors = Diagnostics::new();
+    errors.extend(messages.iter().filter(|message| message.severity == Severity::Error).cloned());
+    if errors.is_empty() {
+        Status::Success
+    } else {
+        Status::of_errors(&errors, &["io", unknown::PLACEHOLDER])
+    }
 }
 
 enum Shown {
@@ -133,6 +144,15 @@ enum Shown {
 }
 
 impl Args {
+    fn format(&self) -> Format {
+        self.format.unwrap_or(Format::Json)
+    }
+
+    /// Whether a script takes the result for data.
+    fn is_for_script(&self) -> bool {
+        !self.explain && !self.show_type && output::is_for_script(self.format())
+    }
+
     /// `messages` get the warnings, and the errors that leave a part of the result.
     fn result(
         &self,
@@ -142,29 +162,28 @@ impl Args {
         if self.expand {
             let (instances, more) = expand::instances(self, sources)?;
             messages.extend(more);
-            return self.shown(&instances, messages);
+            return self.shown(&instances);
         }
         let input = Input::of(self, sources)?;
         let place = self.directory.as_deref().map_or_else(|| input.place(), Place::Module);
         let mut context = Context::new(place, &self.variables, &self.module, sources)?;
-        let mut unknown = Unknown::default();
-        unknown.stays = self.show_type;
+        let mut unknown = Unknown::new(self);
         let shown = if self.explain {
             input.explanation(self.reveal, &mut context).map(|steps| match self.format {
                 Some(_) => Shown::Value(derivation::records(&steps)),
                 None => Shown::Steps(steps),
             })
         } else {
-            input.value(&mut context, &mut unknown).and_then(|value| self.shown(&value, messages))
+            input.value(&mut context, &mut unknown).and_then(|value| self.shown(&value))
         };
         messages.extend(context.warnings);
         if shown.is_ok() {
-            messages.extend(unknown.warnings());
+            messages.extend(unknown.messages());
         }
         shown
     }
 
-    fn shown(&self, value: &Value, warnings: &mut Diagnostics) -> Result<Shown, Diagnostics> {
+    fn shown(&self, value: &Value) -> Result<Shown, Diagnostics> {
         if self.show_type {
             return Ok(Shown::Type(type_string(&value.ty())));
         }
@@ -173,8 +192,7 @@ impl Args {
         }
         let revealed =
             if self.reveal { Marks::SENSITIVE | strata_terraform::EPHEMERAL } else { Marks::NONE };
-        let format = self.format.unwrap_or(Format::Json);
-        Ok(Shown::Value(exact_numbers(&printable(value, revealed, format, warnings)?)))
+        Ok(Shown::Value(exact_numbers(&output::as_data(value, revealed, self.format())?)))
     }
 }
 

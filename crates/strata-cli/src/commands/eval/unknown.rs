@@ -2,13 +2,16 @@
 
 use std::collections::BTreeSet;
 
-use strata_diagnostics::{Diagnostic, Diagnostics};
+use strata_diagnostics::{Code, Diagnostic, Diagnostics};
 use strata_terraform::{Cause, Expression};
 use strata_value::Value;
 
+use super::Args;
 use super::instances::Instances;
 use crate::evaluation::{Context, placeholder, replace_unknown, unset_placeholder};
 use crate::output::brief::count;
+
+pub(super) const PLACEHOLDER: Code = "eval-placeholder";
 
 /// The errors that Terraform also reports for a block without instances.
 const STATIC_ERRORS: [&str; 4] =
@@ -19,6 +22,8 @@ const STATIC_ERRORS: [&str; 4] =
 pub(super) struct Unknown {
     /// Whether only the type is printed, so that they can stay.
     pub(super) stays: bool,
+    /// Whether a placeholder is an error, because a script would take it for the value.
+    is_for_script: bool,
     replaced: usize,
     /// The attributes that fail in blocks that Terraform may leave out.
     skipped: usize,
@@ -28,7 +33,11 @@ pub(super) struct Unknown {
 }
 
 impl Unknown {
-    /// Evaluates the user's expression. A variable without a value is an error if nothing else is in the way.
+    pub(super) fn new(args: &Args) -> Self {
+        Self { stays: args.show_type, is_for_script: args.is_for_script(), ..Self::default() }
+    }
+
+    /// Evaluates the user's expression. Unlike a file, it gives no result if a placeholder is an error.
     pub(super) fn inspect(
         &mut self,
         context: &mut Context,
@@ -36,7 +45,11 @@ impl Unknown {
     ) -> Result<Value, Diagnostics> {
         let value = context.inspect(expression)?;
         let value = self.replaced(context, expression, &value);
-        if self.unset.is_empty() { Ok(value) } else { Err(std::mem::take(&mut self.unset)) }
+        if !self.unset.is_empty() {
+            return Err(std::mem::take(&mut self.unset));
+        }
+        let messages = self.messages();
+        if messages.has_errors() { Err(messages) } else { Ok(value) }
     }
 
     fn replaced(&mut self, context: &Context, expression: &Expression, value: &Value) -> Value {
@@ -83,24 +96,28 @@ impl Unknown {
         Ok(if self.stays { Value::dynamic() } else { Value::string(placeholder) })
     }
 
-    pub(super) fn warnings(&self) -> Diagnostics {
-        let mut warnings = Diagnostics::new();
+    pub(super) fn messages(&self) -> Diagnostics {
+        let mut messages = Diagnostics::new();
         // The rest of the result is printed, but the command fails.
-        warnings.extend(self.unset.iter().cloned());
-        for (number, what, why) in [
-            (self.replaced, "unknown value", "Strata runs no provider and reads no state"),
-            (
-                self.skipped,
-                "failing attribute",
-                "Terraform does not evaluate a block without instances",
-            ),
-        ] {
-            if number > 0 {
-                let message = format!("the result has placeholders for {}", count(number, what));
-                warnings.push(Diagnostic::warning("eval-placeholder", message).note(why));
-            }
+        messages.extend(self.unset.iter().cloned());
+        if self.replaced > 0 {
+            let why = "Strata runs no provider and reads no state";
+            messages.push(self.about(&count(self.replaced, "unknown value")).note(why));
         }
-        warnings
+        if self.skipped > 0 {
+            let why = "Terraform does not evaluate a block without instances";
+            messages.push(self.about(&count(self.skipped, "failing attribute")).note(why));
+        }
+        messages
+    }
+
+    fn about(&self, parts: &str) -> Diagnostic {
+        if self.is_for_script {
+            Diagnostic::error(PLACEHOLDER, format!("the result has {parts}"))
+                .hint("`--format table` shows a placeholder for each")
+        } else {
+            Diagnostic::warning(PLACEHOLDER, format!("the result has placeholders for {parts}"))
+        }
     }
 }
 

@@ -5,6 +5,7 @@ use strata_hiera::{LookupKey, Query, UnknownLevel};
 use strata_value::{Map, Value};
 
 use super::{Command, status_of};
+use crate::output;
 use crate::report::{Failure, Status};
 
 impl Command<'_> {
@@ -42,23 +43,31 @@ impl Command<'_> {
             }
         }
         errors.extend(keys_unknown(&unknown, left_out));
+        if self.args.explain.is_none()
+            && !self.args.blame
+            && output::is_for_script(self.args.format())
+        {
+            errors.extend(self.host.unlisted_keys());
+        }
         errors.sort();
         self.show(&self.host.safe_to_show(errors.clone()));
         let mut in_doubt = Vec::new();
-        for (key, _) in found.iter().filter(|(key, _)| !self.host.doubts(key).is_empty()) {
+        for (key, _) in found.iter().filter(|(key, value)| self.host.is_unknown(key, value)) {
             in_doubt.push(key.as_str().to_owned());
         }
+        let is_whole =
+            errors.is_empty() && in_doubt.is_empty() && self.host.unread_levels().is_empty();
         if self.args.explain.is_some() {
             self.print_explanations(&text, values)?;
         } else if self.args.blame {
             self.blame(&found)?;
+        } else if self.args.format().is_bare() && !is_whole {
+            // A shell would go on with the variables that it gets.
         } else if !found.is_empty() || errors.is_empty() {
-            let entries = found.into_iter().map(|(key, value)| (key.root(), value));
-            self.print(&Value::map(entries.collect::<Map>()))?;
+            self.print_all(found)?;
         }
         if !in_doubt.is_empty() {
-            let message =
-                format!("unknown, or not the same in all plays and roles: {}", first_of(&in_doubt));
+            let message = format!("unknown, or not always the same: {}", first_of(&in_doubt));
             let hint = "`strata lookup KEY` says why, and `--explain` shows each level";
             self.show(&Diagnostic::error("value-unknown", message).hint(hint).into());
         }
@@ -69,6 +78,17 @@ impl Command<'_> {
         } else {
             Status::Operational
         })
+    }
+
+    fn print_all(&self, mut found: Vec<(LookupKey, Value)>) -> Result<(), Failure> {
+        let format = self.args.format();
+        if output::is_for_script(format) {
+            // The text of such a key only stands for its value.
+            found.retain(|(key, value)| !self.host.is_unknown(key, value));
+        }
+        let entries = found.into_iter().map(|(key, value)| (key.root(), value));
+        let all = Value::map(entries.collect::<Map>());
+        self.print(&all, &output::as_data(&all, self.revealed(), format)?)
     }
 }
 

@@ -12,7 +12,7 @@ use strata_value::{Marks, Value};
 use strata_workspace::Workspace;
 
 use super::explain::Explainer;
-use super::{Args, not_found, variables};
+use super::{Args, not_found, variables, with_unread_levels};
 use crate::global::Global;
 use crate::output::brief::{Brief, aligned, count, first_of, painted};
 use crate::report::{Failure, Report, Status, one_line};
@@ -45,7 +45,13 @@ pub(super) fn run(
         Ok(found) => found,
         Err(errors) => return Ok(report.errors(&errors, sources)),
     };
-    let (status, mut messages) = found.verdict();
+    let (mut status, mut messages) = found.verdict();
+    let unread = found.unread_levels();
+    if status == Status::NotFound && !unread.is_empty() {
+        messages = Diagnostics::new();
+    }
+    status = with_unread_levels(status, &unread);
+    messages.extend(unread);
     messages.extend(Workspace::notes_on_rows(
         &*found.fleet,
         &found.key,
@@ -105,6 +111,12 @@ impl<'a> KeyRows<'a> {
         } else {
             (Status::Success, Diagnostics::new())
         }
+    }
+
+    fn unread_levels(&self) -> Diagnostics {
+        let hosts: Vec<_> = self.rows.iter().map(|row| row.hosts[0]).collect();
+        let query = Query { merge: self.merge.as_ref(), ..Query::default() };
+        self.workspace.unread_levels(&*self.fleet, &hosts, Some(&self.key), &query)
     }
 
     fn not_found(&self) -> Diagnostic {

@@ -28,6 +28,7 @@ pub(crate) use args::Args;
 use explain::Explainer;
 
 use crate::global::Global;
+use crate::output::Format;
 use crate::report::{Failure, Report, Status};
 use crate::terminal::{Lines, Screen};
 use crate::{fleet, layers, output, terminal};
@@ -105,8 +106,11 @@ impl Command<'_> {
         } else {
             self.value(&query)
         }?;
+        let unread = self.host.unread_levels();
+        self.show(&unread);
         let warnings = self.host.take_warnings();
         self.show(&warnings);
+        let outcome = with_unread_levels(outcome, &unread);
         let found = match (&self.args.keys[..], outcome) {
             ([key], Status::Success) => Some(key.as_str()),
             _ => None,
@@ -133,7 +137,11 @@ impl Command<'_> {
             Ok(answer) => answer,
             Err(errors) => return Ok(self.failed(errors)),
         };
+        let is_past_unread_level = !self.host.unread_levels().is_empty();
         let Some(answer) = answer else {
+            if is_past_unread_level {
+                return Ok(Status::Operational);
+            }
             // A warning may explain why the key is missing.
             self.show(&self.host.take_warnings());
             let doubts = self.host.doubts(&self.host.typed_key(keys[0])?);
@@ -154,7 +162,8 @@ impl Command<'_> {
         if self.args.blame {
             self.blame(&[(key, answer.value)])?;
         } else {
-            self.print(&answer.value)?;
+            let shown = output::as_answer(&answer.value, self.revealed(), self.args.format())?;
+            self.print(&answer.value, &shown)?;
         }
         self.show(&doubts);
         Ok(if doubts.is_empty() { Status::Success } else { Status::Operational })
@@ -194,27 +203,27 @@ impl Command<'_> {
         Ok(screen.finish()?)
     }
 
-    fn print(&self, value: &Value) -> Result<(), Failure> {
-        let revealed = if self.args.reveal { DECRYPTED | Marks::SENSITIVE } else { DECRYPTED };
-        let format = self.args.format();
+    fn revealed(&self) -> Marks {
+        if self.args.reveal { DECRYPTED | Marks::SENSITIVE } else { DECRYPTED }
+    }
+
+    /// Prints `shown`, which is `marked` without its secrets.
+    fn print(&self, marked: &Value, shown: &Value) -> Result<(), Failure> {
         // Plain settings read as they do in `merge`.
-        let is_settings = self.workspace.about().is_plain();
+        let about = self.workspace.about();
         let mut warnings = Diagnostics::new();
-        if is_settings && format == output::Format::Env {
-            let shown = output::printable_settings(value, revealed, &mut warnings)?;
-            let text = output::shell::assignments(&shown, "", &mut warnings)?;
-            std::io::stdout().write_all(text.as_bytes())?;
-        } else {
-            let shown = output::printable(value, revealed, format, &mut warnings)?;
-            let can_reveal = is_settings && self.workspace.about().decrypts;
-            if can_reveal && value.contains_marks() && !self.args.reveal {
-                warnings.push(layers::hidden_secrets(value));
+        if about.is_plain() && about.decrypts && marked.contains_marks() && !self.args.reveal {
+            warnings.push(layers::hidden_secrets(marked));
+        }
+        match self.args.format() {
+            Format::Env if about.is_plain() => {
+                let text = output::shell::assignments(shown, "", &mut warnings)?;
+                std::io::stdout().write_all(text.as_bytes())?;
             }
-            if is_settings && format == output::Format::Yaml {
-                output::settings::print_yaml(&shown, self.host.sources(), self.global)?;
-            } else {
-                output::print(&shown, format, self.global)?;
+            Format::Yaml if about.is_plain() => {
+                output::settings::print_yaml(shown, self.host.sources(), self.global)?;
             }
+            format => output::print(shown, format, self.global)?,
         }
         self.show(&warnings);
         Ok(())
@@ -299,7 +308,8 @@ impl Command<'_> {
             return terminal::show_text(text, self.global);
         }
         let one = if values.len() == 1 { values.pop() } else { None };
-        self.print(&one.unwrap_or_else(|| Value::list(values)))
+        let value = one.unwrap_or_else(|| Value::list(values));
+        self.print(&value, &output::as_answer(&value, self.revealed(), self.args.format())?)
     }
 
     fn failed(&self, errors: Diagnostics) -> Status {
@@ -315,8 +325,20 @@ impl Command<'_> {
 fn status_of(errors: &Diagnostics) -> Status {
     Status::of_errors(
         errors,
-        &["io", code(Kind::Io), code(Kind::Decrypt), "sops-decrypt", UnknownLevel::CODE],
+        &[
+            "io",
+            code(Kind::Io),
+            code(Kind::Decrypt),
+            "sops-decrypt",
+            "value-unknown",
+            UnknownLevel::CODE,
+        ],
     )
+}
+
+/// Past a level that Strata cannot read, neither a value nor its absence is certain.
+fn with_unread_levels(status: Status, unread: &Diagnostics) -> Status {
+    if unread.is_empty() { status } else { status.joined(Status::Operational) }
 }
 
 fn status_of_explanation(explanation: &Explanation) -> Status {

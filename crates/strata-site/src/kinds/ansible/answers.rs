@@ -20,6 +20,12 @@ pub(super) struct Part {
 }
 
 impl Evaluated for AnsibleForm {
+    fn encrypted_files(&self, host: HostId) -> Vec<&String> {
+        let levels = self.values_of(host).into_iter().flat_map(|values| &values.levels);
+        let encrypted = levels.filter(|level| level.layer.is_encrypted);
+        encrypted.map(|level| &level.layer.file).collect()
+    }
+
     fn find(&self, host: HostId, key: &LookupKey) -> Result<Found, Diagnostics> {
         let Some(values) = self.values_of(host) else { return Ok(Found::default()) };
         let mut parts = parts_at(values, key);

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeSet;
 
-use strata_diagnostics::{Code, Diagnostic, Diagnostics};
+use strata_diagnostics::{Code, Diagnostic, Diagnostics, first_of};
 use strata_hiera::{LevelReport, LookupKey, Reference};
 use strata_value::Value;
 
@@ -19,6 +19,9 @@ pub(crate) trait Evaluated {
 
     /// Lists the other keys that the value is computed from.
     fn references(&self, host: HostId, key: &LookupKey) -> Vec<Reference>;
+
+    /// Names the host's files that hide even their keys.
+    fn encrypted_files(&self, host: HostId) -> Vec<&String>;
 }
 
 #[derive(Default)]
@@ -47,6 +50,17 @@ impl LayeredFleet {
             errors.push_once(doubt.error);
         }
         errors
+    }
+
+    /// Returns an error if a host has keys that cannot be listed.
+    pub fn error_of_unlisted_keys(&self, host: HostId) -> Option<Diagnostic> {
+        let files = self.table.form.evaluated()?.encrypted_files(host);
+        if files.is_empty() {
+            return None;
+        }
+        let message = format!("the result lacks the variables of {}", first_of(files));
+        let error = Diagnostic::error(Doubt::UNKNOWN, message);
+        Some(error.hint("Strata cannot decrypt them; look up single keys"))
     }
 
     /// Names what may give a host another value than [`Self::value`] returns.

@@ -95,8 +95,8 @@ pub struct Diff {
     ///
     /// It leaves out the [incidental](FileClass::Incidental) ones.
     pub not_read: BTreeSet<String>,
-    /// Whether a file in `not_read` may reach a host.
-    pub(crate) doubts_not_read: bool,
+    /// The files in `not_read` that may reach a host all the same. They rule out an all-clear.
+    pub unread_data: BTreeSet<String>,
     /// The parts of the change that no host shows.
     pub remainders: Vec<Remainder>,
     /// The kind of site.
@@ -148,7 +148,7 @@ impl Diff {
     pub fn verdict(&self) -> Verdict {
         if !self.is_empty() {
             Verdict::Differs
-        } else if self.is_complete() && !self.doubts_not_read {
+        } else if self.is_complete() && self.unread_data.is_empty() {
             Verdict::Clear
         } else {
             Verdict::Incomplete
@@ -220,9 +220,9 @@ impl Diff {
             };
             notes.push(Diagnostic::info("diff-unread", message).hint(hint));
         }
-        if self.doubts_not_read {
+        if !self.unread_data.is_empty() {
             let message = "the data that was not read may change something";
-            let hint = "review it; if it is a layer, list it in `strata.toml`; if the guess is complete, run `strata init`";
+            let hint = "if it is a layer, list it in `strata.toml`; if no host gets it, add it to `diff.ignore` there";
             notes.push(Diagnostic::info("diff-not-compared", message).hint(hint));
         }
         notes

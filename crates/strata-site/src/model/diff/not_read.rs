@@ -89,16 +89,6 @@ fn has(row: &str, word: &str) -> bool {
 }
 
 impl Diff {
-    /// Makes this the account of a whole repository. It keeps the files that no other site has read either.
-    ///
-    /// `is_doubted` says whether such a file may reach a host all the same, which rules out an all-clear.
-    pub fn join_accounts(&mut self, others: Vec<&mut Self>, is_doubted: impl Fn(&str) -> bool) {
-        for other in others {
-            self.not_read = &self.not_read & &std::mem::take(&mut other.not_read);
-        }
-        self.doubts_not_read = self.not_read.iter().any(|path| is_doubted(path));
-    }
-
     /// Names the files that were [not read](Self::not_read) in one line. Data leads it.
     pub fn not_read_in_words(&self, is_whole: bool) -> Option<String> {
         let all: BTreeSet<_> = self.not_read.iter().map(|it| (FileClass::of(it), it)).collect();

@@ -15,7 +15,7 @@ use crate::kinds::puppet::data_file::{located, span};
 use crate::model::{About, Location};
 
 const CODE: Code = "test-file";
-const SETTINGS: [&str; 8] =
+pub(super) const SETTINGS: [&str; 8] =
     ["name", "where", "expect", "absent", "assert", "classes", "resources", "compiles"];
 
 /// Reads the tests in a file, or returns all its errors. Values have the types that they have in data.

@@ -13,6 +13,7 @@ mod catalog;
 mod expression;
 mod file;
 mod first;
+mod intent;
 mod published;
 mod run;
 
@@ -28,6 +29,7 @@ use crate::model::{HostId, Location, State};
 use expression::Expression;
 pub use file::{read, read_for_kind, read_for_project};
 pub use first::{first, first_of_any};
+pub use intent::is_meant_as_tests;
 
 /// One test: the hosts it is for, and what must hold for each.
 pub struct Test {

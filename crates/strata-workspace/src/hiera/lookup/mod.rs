@@ -115,6 +115,12 @@ impl HostLookup for HieraHost<'_> {
         self.host.query_key(key, query).map_err(Report::into_diagnostics)
     }
 
+    fn unread_levels(&self) -> Diagnostics {
+        let mut errors = absent_datadirs(&self.site.tree, &self.host);
+        errors.extend(self.site.vault.as_ref().and_then(Vault::denial));
+        errors
+    }
+
     fn explain(&self, key: &LookupKey, query: &Query<'_>) -> Explanation {
         let explanation = self.host.explain(key, query);
         match &self.site.judge {
@@ -158,16 +164,14 @@ impl HostLookup for HieraHost<'_> {
     }
 
     fn take_warnings(&self) -> Diagnostics {
-        let HieraSite { judge, vault, summary, .. } = self.site;
+        let HieraSite { judge, summary, .. } = self.site;
         let warnings = match summary {
             Some(summary) => {
                 summary.warnings(&self.host, judge.as_deref(), &self.site.missing_modules())
             }
             None => self.host.take_warnings().into_diagnostics(),
         };
-        let mut warnings = self.safe_to_show(warnings);
-        warnings.extend(vault.iter().flat_map(Vault::take_warnings));
-        warnings
+        self.safe_to_show(warnings)
     }
 
     fn notes(&self, found: Option<&str>) -> Vec<Diagnostics> {
@@ -181,6 +185,14 @@ impl HostLookup for HieraHost<'_> {
         }
         notes.into_iter().map(Diagnostics::from).collect()
     }
+}
+
+pub(super) fn absent_datadirs(tree: &Tree, host: &Host<'_>) -> Diagnostics {
+    // The template of a module has a `hiera.yaml`, whether or not it will have data.
+    if tree.levels_without_datadir().is_empty() || strata_site::is_own_module(tree) {
+        return Diagnostics::new();
+    }
+    host.absent_datadirs()
 }
 
 /// Lists the paths that Puppet reads for some keys if Vault has none of them. `tree` is not in use yet.

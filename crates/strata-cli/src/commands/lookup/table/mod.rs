@@ -9,7 +9,7 @@ use std::collections::BTreeSet;
 use std::io::Write;
 
 use strata_diagnostics::{Diagnostic, Diagnostics};
-use strata_hiera::LookupKey;
+use strata_hiera::{LookupKey, Query};
 use strata_site::table::{HostFamilies, TableOptions, ValueTable};
 use strata_site::{AnyFleet, Error, HostId, State};
 use strata_workspace::Workspace;
@@ -62,7 +62,9 @@ pub(super) fn run(
     for of_site in all {
         let messages = of_site.messages(args, global);
         report.show(&messages, of_site.site.sources());
-        status = status.joined(of_site.status());
+        let unread = of_site.site.unread_levels(of_site.fleet, &[0], None, &Query::default());
+        report.show(&unread, of_site.site.sources());
+        status = status.joined(super::with_unread_levels(of_site.status(), &unread));
         if global.verbose {
             report.list_sorted([&**of_site.site.sources()]);
         }

@@ -58,7 +58,7 @@ impl Ledger<'_> {
             gaps: found.gaps,
             unread: BTreeSet::new(),
             not_read: BTreeSet::new(),
-            doubts_not_read: false,
+            unread_data: BTreeSet::new(),
             is_filtered: false,
             changed_files: self.paths.values().map(|entry| entry.name.clone()).collect(),
             moved_keys: found.moved_keys,

@@ -190,6 +190,10 @@ impl<'f> ProjectFiles<'f> {
         if let Some(layer) = self.layers.get(path) {
             ledger.rename(path, layer.name);
             ledger.close(path, if layer.is_read { Evidence::Compared } else { Evidence::Unread });
+            // No facts would make a host read a file that no level can name.
+            if !layer.is_read && !self.fleet.table.layers.iter().any(|own| own.file == layer.name) {
+                ledger.mark_foreign(path);
+            }
         } else if self.is_incidental(path, changes) {
             ledger.close(path, Evidence::NoInput);
         } else if self.fleet.has_ccm_resources() {

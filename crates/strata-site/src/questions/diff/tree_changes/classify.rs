@@ -221,8 +221,8 @@ impl<'t> TreeChanges<'t> {
             return true;
         }
         self.close_unread(path, Evidence::Unread, ledger);
-        if !is_in_own_tree {
-            // The other tree may have hosts that Strata does not know.
+        // Another environment has levels of its own, which may name the file.
+        if !side.is_in_other_environment(path) {
             ledger.mark_foreign(path);
         }
         true
