@@ -20,7 +20,7 @@ CHECKED = """
     resource "file" "app" {
       path    = "/srv/app"
       content = facts.app
-      health_check { command = "sh -c 'grep -q good /srv/app && test ! -e /srv/down || exit 2'" }
+      health_check { command = "sh -c 'grep -q good /srv/app && test ! -e /srv/down'" }
     }
 """
 

@@ -17,6 +17,7 @@ MORE = """
     resource "file" "large" {
       path   = "/srv/large"
       source = asset("large")
+      health_check { command = "/bin/ls /srv/large" }
     }
 """
 

@@ -94,7 +94,7 @@ def test_a_paused_or_failing_host_does_not_count_as_serving(lab: Lab) -> None:
         resource "file" "a" {
           path    = "/srv/a"
           content = ""
-          health_check { command = "sh -c '! test -e /srv/sick || exit 2'" }
+          health_check { command = "test ! -e /srv/sick" }
         }
     """
     lab.configure(1, checked)

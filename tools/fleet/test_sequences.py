@@ -25,7 +25,7 @@ CONFIGURATION = """
     resource "file" "app" {
       path    = "/srv/app"
       content = "app=VERSION"
-      health_check { command = "/bin/sh -c 'grep -q good /srv/app || exit 2'" }
+      health_check { command = "grep -q good /srv/app" }
     }
     resource "file" "secret" {
       path    = "/srv/secret"

@@ -28,7 +28,7 @@ resource "file" "release" {{
   content = "{release}"
   control {{ if = facts.role == "web" }}
   health_check {{
-    command = "sh -c '! grep -q bad {shared}/database {shared}/release-${{facts.networking.hostname}} || exit 2'"
+    command = "sh -c '! grep -q bad {shared}/database {shared}/release-${{facts.networking.hostname}}'"
   }}
 }}
 """

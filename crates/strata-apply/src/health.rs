@@ -1,16 +1,16 @@
-//! Health checks. Exit statuses follow the Monitoring Plugins guidelines, "Plugin Return Codes".
+//! Health checks. The statuses of Nagios are in the Monitoring Plugins guidelines, "Plugin Return Codes".
 
 use std::thread;
 use std::time::Instant;
 
 use crate::host::Host;
 use crate::problem::{Problem, Result};
-use crate::schema::command::HealthCheck;
+use crate::schema::command::{CheckFormat, HealthCheck};
 use crate::{Health, HealthResult};
 
 impl HealthCheck {
     pub(crate) fn prepare(&self, host: &Host) -> Result<()> {
-        if self.is_goss && !host.has_program("goss") {
+        if self.format == CheckFormat::Goss && !host.has_program("goss") {
             return Err(Problem::new("`goss_rules` needs the program `goss`")
                 .help("install goss, or write the check as a `command`"));
         }
@@ -30,8 +30,9 @@ impl HealthCheck {
         }
         let health = match result.as_ref().map(|output| output.status) {
             Ok(0) => Health::Ok,
+            Ok(_) if self.format == CheckFormat::Plain => Health::Critical,
+            Ok(1) if self.format == CheckFormat::Nagios => Health::Warning,
             // goss exits with 1 when a rule fails.
-            Ok(1) if !self.is_goss => Health::Warning,
             Ok(1 | 2) => Health::Critical,
             _ => Health::Unknown,
         };
@@ -43,10 +44,10 @@ impl HealthCheck {
         let name = self.name.as_ref().map(|name| format!(" `{name}`")).unwrap_or_default();
         let mut problem = result.map_or_else(|problem| problem, |output| output.failure());
         if health == Health::Warning {
-            host.note(format!("warning: health check{name}: {}", problem.message));
+            host.warn(format!("health check{name}: {}", problem.message));
             host.note_output(problem.output);
-            host.note("help: status 1 only warns; a check that exits with 2 fails the resource");
-            return Ok(());
+            host.note("help: by the rule of Nagios, status 1 only warns, and 2 fails the resource");
+            return host.deny_warning();
         }
         problem.message = format!("health check{name} failed: {}", problem.message);
         Err(problem)

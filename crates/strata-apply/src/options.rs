@@ -18,6 +18,8 @@ pub struct Options {
     pub diffs: Diffs,
     /// Whether a plan runs `onlyif` and `unless`. Applying always does.
     pub guards: bool,
+    /// Whether a warning fails its resource.
+    pub is_strict: bool,
     /// How long to wait for another run to release the lock.
     pub wait: Duration,
     /// Certificates, proxies and timeouts for downloads.
@@ -35,6 +37,7 @@ impl Options {
             only: Vec::new(),
             diffs: if mode == Mode::Plan { Diffs::Public } else { Diffs::None },
             guards: true,
+            is_strict: false,
             wait: Duration::ZERO,
             fetch: strata_sources::Options::default(),
             interrupt: None,

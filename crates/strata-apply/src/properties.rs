@@ -82,6 +82,11 @@ impl<'a> Properties<'a> {
         self.entry(name).is_some_and(|entry| !entry.value.unmark().0.is_null())
     }
 
+    /// Whether the property is written, and null.
+    pub(crate) fn is_null(&self, name: &str) -> bool {
+        self.entry(name).is_some() && !self.has(name)
+    }
+
     pub(crate) fn is_secret(&self, name: &str) -> bool {
         self.entry(name).is_some_and(|entry| entry.value.contains_marks())
     }

@@ -7,7 +7,7 @@ use sha2::{Digest as _, Sha256};
 use strata_diagnostics::{Diagnostic, Span};
 
 use crate::bundle::Hex;
-use crate::{Asset, Catalog, Failure};
+use crate::{Asset, Catalog, Failure, health_check};
 
 /// The result of [`Configuration::draft`](crate::Configuration::draft).
 #[derive(Debug)]
@@ -41,6 +41,7 @@ impl Draft {
             let content = fetch(asset).map_err(|failure| asset.locate(failure))?;
             self.catalog.assets.insert(asset.sha256, Asset { content });
         }
+        self.catalog.resources.iter_mut().for_each(health_check::record_rule);
         Ok(self.catalog)
     }
 }

@@ -52,6 +52,7 @@ mod failure;
 mod footprint;
 mod functions;
 mod graph;
+mod health_check;
 mod inventory;
 pub mod layers;
 pub mod limits;

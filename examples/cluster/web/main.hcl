@@ -55,7 +55,7 @@ resource "service" "app" {
 
   # The host returns to the pool only if its page works, and with that the database.
   health_check {
-    command   = "sh -c 'busybox wget -q -O /dev/null http://${facts.address}:${var.port}/ || exit 2'"
+    command   = "busybox wget -q -O /dev/null http://${facts.address}:${var.port}/"
     tries     = 10
     try_sleep = "500ms"
   }

@@ -14,9 +14,11 @@ mod process;
 
 use std::collections::{HashMap, HashSet};
 use std::ffi::OsString;
+use std::fmt::Display;
 use std::path::{Path, PathBuf};
 use std::rc::Rc;
 
+use crate::problem::{Problem, Result};
 use crate::secret::Secrets;
 use crate::{Mode, Options};
 
@@ -56,6 +58,8 @@ pub(crate) struct Host {
     pub(crate) writers: HashMap<PathBuf, (Rc<str>, u64)>,
     /// Messages about the current resource.
     pub(crate) notes: Vec<String>,
+    /// Whether one of those messages is a warning.
+    pub(crate) has_warning: bool,
 }
 
 /// One resource's interest in a path.
@@ -85,6 +89,7 @@ impl Host {
             writers: HashMap::new(),
             unlisted: None,
             notes: Vec::new(),
+            has_warning: false,
         }
     }
 
@@ -154,6 +159,25 @@ impl Host {
     /// Adds a message to the current resource's event.
     pub(crate) fn note(&mut self, message: impl Into<String>) {
         self.notes.push(message.into());
+    }
+
+    pub(crate) fn warn(&mut self, message: impl Display) {
+        self.note(format!("warning: {message}"));
+        self.has_warning = true;
+    }
+
+    /// Fails if the run is strict and the current resource has a warning.
+    pub(crate) fn deny_warning(&self) -> Result<()> {
+        if self.has_warning && self.options.is_strict {
+            return Err(Problem::certain("it has a warning, and the run is strict").harmless());
+        }
+        Ok(())
+    }
+
+    /// Returns the messages about the current resource, and starts those of the next.
+    pub(crate) fn take_notes(&mut self) -> Vec<String> {
+        self.has_warning = false;
+        std::mem::take(&mut self.notes)
     }
 
     /// Adds lines that a program printed.

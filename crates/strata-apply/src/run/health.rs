@@ -1,7 +1,5 @@
 //! The health checks outside of a resource's turn.
 
-use std::mem;
-
 use super::{Event, Outcome, Run};
 
 impl Run<'_> {
@@ -44,7 +42,7 @@ impl Run<'_> {
             host.note_output(problem.output);
             event.end(Outcome::Failed, problem.message);
         }
-        event.messages = mem::take(&mut host.notes);
+        event.messages = host.take_notes();
         event.hide(&resource.secrets);
         (event.outcome == Outcome::Failed || !event.messages.is_empty()).then_some(event)
     }

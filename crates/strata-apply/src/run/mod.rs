@@ -111,7 +111,9 @@ impl<'a> Run<'a> {
         let subscriptions = Subscriptions::new(resources);
         subscriptions.pass_on_debts(&mut owed);
         if resources.is_whole_host {
-            host.notes.extend(subscriptions.give_up_debts(&mut owed));
+            for warning in subscriptions.give_up_debts(&mut owed) {
+                host.warn(warning);
+            }
         }
         let pieces = (0..list.len()).filter(|at| selected[*at] && list[*at].is_piece);
         Ok(Self {
@@ -303,9 +305,7 @@ fn open_state(
             None => state::lock(host, &directory)?,
         };
         if let Some(pid) = &lock.orphan {
-            host.note(format!(
-                "warning: a program of a killed run (process {pid}) is still running"
-            ));
+            host.warn(format!("a program of a killed run (process {pid}) is still running"));
         }
         host.lock = Some(lock.into());
     }

@@ -25,7 +25,7 @@ impl Run<'_> {
         self.host.pending.current = resource.id.clone();
         self.host.secret_names = resource.secrets.clone();
         let result = desired.check(&mut self.host, None);
-        self.host.notes.clear();
+        self.host.take_notes();
         let mut messages = match result {
             Ok(change) if change.steps.is_empty() => return None,
             Ok(change) => change.actions.iter().map(|it| format!("still to do: {it}")).collect(),

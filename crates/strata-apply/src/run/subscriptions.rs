@@ -85,7 +85,7 @@ impl<'a> Subscriptions<'a> {
             if !debt.is_passed_on && !self.claimed.contains_key(name) {
                 owed.set(name, cause, Some(Debt { is_passed_on: true, ..debt }));
                 warnings.push(format!(
-                    "warning: {name} still owes a refresh for {cause}, but is not declared; refresh it by hand"
+                    "{name} still owes a refresh for {cause}, but is not declared; refresh it by hand"
                 ));
             }
         }

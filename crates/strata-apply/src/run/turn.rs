@@ -60,12 +60,12 @@ impl<'r> Turn<'r> {
         self.record.packages = dependencies.flat_map(|it| &it.packages).cloned().collect();
         self.host.pending.package = any_of(&self.record.packages);
         self.event.subject = resource.desired().and_then(Desired::subject);
-        let result = self.run();
+        let result = self.run().and_then(|()| self.host.deny_warning());
         if let Err(problem) = result.and(self.owed.save(self.host)) {
             self.report(problem);
         }
         let Self { host, mut event, mut record, .. } = self;
-        event.messages = mem::take(&mut host.notes);
+        event.messages = host.take_notes();
         event.hide(&resource.secrets);
         event.duration = start.elapsed();
         if host.pending.package.take().is_some_and(|id| id == resource.id) {
@@ -158,6 +158,7 @@ impl<'r> Turn<'r> {
             debts.retain(|(cause, _)| **cause != *broken.id);
         }
         let mut change = desired.check(self.host, refresh(&debts))?;
+        self.host.deny_warning()?;
         if change.steps.is_empty() {
             // There is nothing to do, unless a cause that the plan could not decide does change.
             if let Some(cause) = causes.iter().find(|cause| cause.outcome == Outcome::Unknown)
@@ -211,8 +212,10 @@ impl<'r> Turn<'r> {
         refresh: Option<Refresh>,
     ) -> Result<Option<Vec<String>>> {
         let notes = self.host.notes.len();
+        let had_warning = self.host.has_warning;
         let change = desired.check(self.host, refresh);
         self.host.notes.truncate(notes);
+        self.host.has_warning = had_warning;
         change.map(|change| (!change.steps.is_empty()).then_some(change.actions))
     }
 

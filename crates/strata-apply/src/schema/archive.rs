@@ -23,7 +23,7 @@ pub(crate) struct Archive {
     pub(crate) extract_access: Access,
     pub(crate) creates: Option<PathBuf>,
     pub(crate) cleanup: bool,
-    /// Whether it remembers what it extracted. In a manifest, `creates` decides, as in `ccm`.
+    /// Whether it remembers the entries that it extracted. In a manifest, an upgrade removes none, as in `ccm`.
     pub(crate) keeps_record: bool,
 }
 

@@ -52,10 +52,24 @@ pub(crate) struct Exec {
 pub(crate) struct HealthCheck {
     pub(crate) name: Option<String>,
     pub(crate) command: Command,
-    pub(crate) is_goss: bool,
+    pub(crate) format: CheckFormat,
     pub(crate) tries: u32,
     pub(crate) pause: Duration,
 }
+
+/// How to read the exit status of a health check.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(crate) enum CheckFormat {
+    /// Any status but 0 is a failure.
+    Plain,
+    /// Status 1 is only a warning.
+    Nagios,
+    Goss,
+}
+
+/// The words to which only a shell gives a meaning.
+const SHELL_OPERATORS: [&str; 9] =
+    [">", ">>", "<", "|", "&&", "||", "2>&1", ">/dev/null", "2>/dev/null"];
 
 impl Command {
     /// A program that Strata starts on its own account. Never pass it a secret as an argument.
@@ -79,9 +93,24 @@ impl Command {
 
     pub(crate) fn read(p: &mut Properties<'_>, name: &'static str, is_shell: bool) -> Option<Self> {
         let invalid = |reason| format!("`{name}` is not a valid command: {reason}");
-        Self::parse(p.text(name)?, is_shell)
+        let command = Self::parse(p.text(name)?, is_shell)
             .map_err(|reason| p.invalid(name, invalid(reason), "quote its words as in a shell"))
-            .ok()
+            .ok()?;
+        if let Some(operator) = command.shell_operator() {
+            let message = format!("`{name}` has `{operator}`, but runs without a shell");
+            let help = "use `sh -c '…'`, or `provider = \"shell\"` in an `exec`; to pass it as an argument, quote it";
+            p.invalid(name, message, help);
+        }
+        Some(command)
+    }
+
+    /// Finds an operator without quotes, which the program would get as an argument.
+    fn shell_operator(&self) -> Option<&'static str> {
+        let line = self.written.as_ref()?.reveal();
+        SHELL_OPERATORS.into_iter().find(|operator| {
+            let is_argument = self.words.iter().any(|word| word == operator);
+            is_argument && line.split_whitespace().any(|word| word == *operator)
+        })
     }
 
     pub(crate) fn args(mut self, arguments: impl IntoIterator<Item: Into<String>>) -> Self {
@@ -187,13 +216,20 @@ impl HealthCheck {
             goss.hides_output = p.is_secret("goss_rules");
             goss.stdin(rules)
         });
-        let is_goss = goss.is_some();
+        let format = if goss.is_some() {
+            CheckFormat::Goss
+        } else if p.is_null("format") && !p.is_manifest() {
+            // The compiler writes this null, so a check without `format` is from an older bundle.
+            CheckFormat::Plain
+        } else {
+            CheckFormat::Nagios
+        };
         let mut command = Command::read(p, "command", false).or(goss).unwrap_or_default();
         command.timeout = p.duration("timeout");
         Self {
             name: p.string("name"),
             command,
-            is_goss,
+            format,
             tries: p.number("tries").unwrap_or(1),
             pause: p.duration("try_sleep").unwrap_or(Duration::from_secs(1)),
         }

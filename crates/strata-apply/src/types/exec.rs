@@ -10,21 +10,10 @@ use crate::host::Host;
 use crate::problem::{Problem, Result};
 use crate::schema::command::{Command, Exec};
 
-const NO_SHELL: &str = "`>`, `|` and `&&` are plain arguments unless `provider` is `shell`";
-
 impl Desired for Exec {
     fn check(&self, host: &mut Host, refresh: Option<Refresh>) -> Result<Change> {
-        // A guard that is misread this way may be the reason why the command is not due.
-        for (name, guard) in [("onlyif", &self.onlyif), ("unless", &self.unless)] {
-            if guard.as_ref().is_some_and(has_operator) {
-                host.note(format!("warning: in `{name}`, {NO_SHELL}"));
-            }
-        }
         if refresh.is_none() && !self.is_due(host)? {
             return Ok(Change::none());
-        }
-        if has_operator(&self.command) {
-            host.note(format!("warning: {NO_SHELL}"));
         }
         let command = self.as_user(host, &self.command)?;
         host.locate(&command)?;
@@ -44,9 +33,7 @@ impl Desired for Exec {
             change = change.action("every time (no `creates`, `onlyif` or `unless`)");
         }
         if self.command.is_secret() {
-            host.note(
-                "warning: other users can see a program's arguments; pass secrets in `environment`",
-            );
+            host.warn("other users can see a program's arguments; pass secrets in `environment`");
         }
         Ok(change.step(Self { command, ..self.clone() }))
     }
@@ -117,11 +104,6 @@ impl Exec {
     }
 }
 
-fn has_operator(command: &Command) -> bool {
-    let operators = [">", ">>", "<", "|", "&&", "||", "2>&1", ">/dev/null", "2>/dev/null"];
-    command.words.iter().any(|word| operators.contains(&word.as_str()))
-}
-
 impl Step for Exec {
     fn perform(&self, host: &mut Host) -> Result<()> {
         let output = host.run(&self.command)?;
@@ -134,7 +116,7 @@ impl Step for Exec {
         if let Some(path) = &self.creates
             && !host.files.target(path)?.exists()
         {
-            host.note(format!("warning: the command did not create `{}`", path.display()));
+            host.warn(format!("the command did not create `{}`", path.display()));
         }
         Ok(())
     }

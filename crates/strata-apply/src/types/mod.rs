@@ -13,6 +13,7 @@ mod mount;
 pub(crate) mod package;
 pub(crate) mod path;
 mod reboot;
+mod record;
 pub(crate) mod service;
 mod ssh_key;
 mod sweep;

@@ -37,7 +37,9 @@ impl Desired for SshKeys {
             let user = host.require_account(Users, &self.user)?;
             let path = &file.target.path;
             if let Some(attributes) = file.target.attributes() {
-                host.notes.extend(warning(path, attributes, &user));
+                if let Some(warning) = warning(path, attributes, &user) {
+                    host.warn(warning);
+                }
             } else {
                 actions.push(format!("creates {}", path.display()));
                 options.directories = missing_directories(host, file.target.parent(), &user)?;
@@ -185,5 +187,5 @@ fn warning(path: &Path, file: Attributes, user: &Account) -> Option<String> {
     if is_usable && file.mode & 0o002 == 0 {
         return None;
     }
-    Some(format!("warning: sshd may ignore `{}` because of its owner or mode", path.display()))
+    Some(format!("sshd may ignore `{}` because of its owner or mode", path.display()))
 }

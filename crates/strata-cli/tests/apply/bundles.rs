@@ -164,15 +164,15 @@ resource "service" "map" { health_check = [sensitive({ hunter2 = 1 })] }
 "#;
 
 #[test]
-fn warnings_quote_no_secret() {
+fn refusals_quote_no_secret() {
     let host = Host::folder();
     host.write(
         "/m/a.hcl.json",
         r#"{"resource":{"user":{"a":{"x":1},"b":{"password":"hunter2"}}}}"#,
     );
     host.hcl(SECRETS);
-    let warned = strata(&host, "validate . --facts facts.json").exits(0).says("a.hcl.json:1:27");
-    for run in [warned, host.plan().exits(2)] {
+    let invalid = strata(&host, "validate . --facts facts.json").exits(2).says("a.hcl.json:1:27");
+    for run in [invalid, host.plan().exits(2)] {
         let run = run.says("`passwd`").says("unknown property");
         assert!(!run.stderr.contains("hunter2"), "{}", run.stderr);
     }

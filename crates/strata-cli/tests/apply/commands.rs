@@ -78,8 +78,18 @@ fn a_command_and_its_guards_run_as_the_user() {
 }
 
 #[test]
-fn a_pipe_in_a_guard_gets_a_warning() {
-    let Some(host) = Host::system() else { return };
-    declare(&host, r#"exec e: command = "true"; unless = "echo a | grep -q b""#);
-    host.strata(&["plan", "source"]).exits(0).says("warning: in `unless`, `>`, `|` and `&&`");
+fn an_operator_without_a_shell_is_refused() {
+    let host = Host::folder();
+    for (body, message) in [
+        (r#"command = "true"; unless = "echo a | grep -q b""#, "`unless` has `|`"),
+        (r#"command = "rm -r /srv/t/a && touch /srv/t/b""#, "`command` has `&&`"),
+        (r#"command = "true"; health_check { command = "curl web | grep ok" }"#, "has `|`"),
+    ] {
+        declare(&host, &format!("exec e: {body}"));
+        host.apply().exits(2).says(message);
+    }
+    for command in ["test a '<' b", "sh -c 'echo a | cat'", r"expr 1 \\> 0"] {
+        declare(&host, &format!("exec e: command = \"{command}\"; refreshonly = true"));
+        host.plan().exits(0);
+    }
 }

@@ -84,10 +84,21 @@ fn a_file_is_downloaded_verified_and_validated() {
     assert_eq!(converge(), (2, 1));
     assert_eq!(host.stat("/srv/t/tool"), "0755 1000:0");
     declare("2", "");
-    assert_eq!(converge(), (0, 0));
-    declare("2", &checksum(&host, "2"));
     assert_eq!(converge(), (2, 1));
     assert_eq!(host.read("/ran"), "2\n");
+    declare("mirror", &checksum(&host, "2"));
+    assert_eq!(converge(), (0, 0));
+    declare("1", &checksum(&host, "1"));
+    assert_eq!(converge(), (2, 1));
+
+    // A host without a record adopts the present address.
+    assert!(!host.sh("cat var/lib/strata/download-*").contains("planted"));
+    host.sh("rm var/lib/strata/download-*");
+    declare("missing", "");
+    assert_eq!(converge(), (0, 0));
+    declare("2", "");
+    assert_eq!(converge(), (2, 1));
+    declare("2", &checksum(&host, "2"));
     host.sh("chmod 700 srv/t/tool");
     assert_eq!(converge(), (2, 0));
     host.sh("rm srv/t/tool; ln -s /m/2 srv/t/tool");

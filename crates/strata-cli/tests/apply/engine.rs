@@ -97,7 +97,7 @@ fn a_later_change_can_fail_a_health_check() {
     host.hcl(
         r#"resource "file" "app" {
           path = "/srv/t/app"
-          health_check { command = "/bin/sh -c 'test ! -e /srv/t/bad || exit 2'" }
+          health_check { command = "test ! -e /srv/t/bad" }
         }
         resource "file" "bad" {
           path       = "/srv/t/bad"
@@ -106,6 +106,45 @@ fn a_later_change_can_fail_a_health_check() {
     );
     host.apply().exits(1).says("health check failed");
     assert!(host.exists("/srv/t/bad"));
+}
+
+#[test]
+fn status_1_fails_a_health_check_unless_it_follows_nagios() {
+    let Some(host) = Host::bare_system() else { return };
+    let declare = |check: &str| {
+        host.hcl(&format!("resource \"file\" \"a\" {{\npath = \"/srv/t/a\"\n{check}\n}}"))
+    };
+    for check in [
+        r#"health_check { command = "false" }"#,
+        r#"health_check = [{ command = "false", format = null }]"#,
+        r#"health_check = sensitive([{ command = "false" }])"#,
+        r#"health_check = [sensitive({ command = "false" })]"#,
+    ] {
+        declare(check);
+        host.apply().exits(1).says("health check failed");
+    }
+
+    declare(r#"health_check = [{ command = "false", format = "nagios" }]"#);
+    host.apply().exits(0).says("warning: health check");
+    host.strata(&["apply", "source", "--strict"]).exits(1);
+    host.manifest("ccm: {resources: [{exec: {name: 'true', health_checks: [{command: 'false', format: null}]}}]}");
+    host.apply().exits(0).says("warning: health check");
+    // An earlier release compiled the first of the checks above to this bundle.
+    host.write("/m/source", include_bytes!("nagios.bundle"));
+    host.apply().exits(0).says("warning: health check");
+}
+
+#[test]
+fn a_strict_run_leaves_a_resource_with_a_warning_alone() {
+    let host = Host::folder();
+    let (server, requests) = crate::downloads::serve_files(&host);
+    host.write("/m/a", "");
+    host.hcl(&format!(
+        "resource \"file\" \"a\" {{\npath = \"/srv/t/a\"\nurl = \"http://{server}/a\"\n}}"
+    ));
+    host.strata(&["apply", "source", "--strict"]).exits(1).says("nothing verifies this download");
+    assert!(!host.exists("/srv/t/a") && requests.try_iter().count() == 0);
+    host.apply().exits(0);
 }
 
 #[test]

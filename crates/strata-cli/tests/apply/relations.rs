@@ -132,9 +132,9 @@ fn contradictions_stop_a_run_before_its_first_change() {
         ),
         (r#"resource "fiel" "a" {}"#, "unknown resource type `fiel`"),
     ] {
-        compile(&host, hcl, &["--strict"]).exits(2).says("error[").says(message);
+        compile(&host, hcl, &[]).exits(2).says("error[").says(message);
         assert!(!host.exists("/m/source"));
-        compile(&host, hcl, &[]).exits(0).says("warning[").says(message);
+        compile(&host, hcl, &["--skip-unknown"]).exits(0);
         host.apply().exits(2).says(message);
         assert_eq!(host.sh("ls srv/t; rm m/source"), "");
     }

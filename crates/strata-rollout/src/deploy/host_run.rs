@@ -34,6 +34,7 @@ pub(super) fn run(
 ) -> Result<Answer> {
     options.wait = LOCK_WAIT;
     options.only.clone_from(&request.only);
+    options.is_strict = request.is_strict;
     let bundle = &Bundle::read(bytes).map_err(|damage| damage.diagnostic("<stdin>"))?;
     options.check_host(bundle)?;
     let resources = &Resources::of_catalog(bundle.catalog(), false)?;

@@ -54,6 +54,9 @@ pub(super) struct RunRequest {
     /// Those patterns of `--only` that name a resource of this host.
     #[serde(default)]
     pub only: Vec<String>,
+    /// Whether a warning fails its resource.
+    #[serde(default)]
+    pub is_strict: bool,
 }
 
 #[derive(Serialize, Deserialize)]

@@ -200,6 +200,7 @@ impl Deployment<'_> {
             approved: if is_bound { target.plan.clone() } else { None },
             always_checks_health: self.options.max_failures.is_some(),
             only,
+            is_strict: self.options.is_strict,
         };
         session.send(&Request::Run(request), &encrypted).map_err(Failure::Unreachable)?;
         drop(encrypted);

@@ -13,33 +13,45 @@ use rawzip::{CompressionMethod, CreatorSystem, ZipArchive, ZipFileHeaderRecord};
 use tar::EntryType;
 
 use super::compression;
-use super::stage::{MAX_PATH_BYTES, Member, Stage};
+use super::stage::{MAX_PATH_BYTES, Member};
 use crate::schema::archive::Format;
 
 /// Limits the headers of one tar entry, which are read into memory, and the padding at the end.
 /// More fail the resource.
 const MAX_HEADER_BYTES: u64 = 16 << 20;
 
+/// Takes the entries of an archive, in their order.
+pub(super) trait Receiver {
+    /// Adds an entry. As in `tar`, it replaces an earlier one with the same name.
+    fn add(
+        &mut self,
+        name: &[u8],
+        member: Member<'_>,
+        mode: u32,
+        modified: Option<i64>,
+    ) -> io::Result<()>;
+}
+
 impl Format {
-    pub(super) fn unpack(self, mut file: &File, stage: &mut Stage) -> io::Result<()> {
+    pub(super) fn unpack(self, mut file: &File, receiver: &mut dyn Receiver) -> io::Result<()> {
         if self == Self::Zip {
-            return unzip(file.try_clone()?, stage);
+            return unzip(file.try_clone()?, receiver);
         }
         file.rewind()?;
-        untar(&mut compression::decoder(BufReader::new(file))?, stage)
+        untar(&mut compression::decoder(BufReader::new(file))?, receiver)
     }
 }
 
-fn untar(input: &mut dyn Read, stage: &mut Stage) -> io::Result<()> {
+fn untar(input: &mut dyn Read, receiver: &mut dyn Receiver) -> io::Result<()> {
     let budget = Cell::new(MAX_HEADER_BYTES);
     let mut archive = tar::Archive::new(Metered { input, budget: &budget, has_ended: false });
     for entry in archive.entries()? {
         let mut entry = entry.map_err(bad_header)?;
         // `git archive` writes a global header, and `tar --label` a volume header.
         if !matches!(entry.header().entry_type().as_byte(), b'g' | b'V' | b'x') {
-            // The stage limits the content.
+            // The receiver limits the content.
             budget.set(u64::MAX);
-            add_tar_entry(&mut entry, stage)?;
+            add_tar_entry(&mut entry, receiver)?;
             budget.set(MAX_HEADER_BYTES);
         }
     }
@@ -52,7 +64,10 @@ fn untar(input: &mut dyn Read, stage: &mut Stage) -> io::Result<()> {
     io::copy(&mut rest, &mut io::sink()).map(drop)
 }
 
-fn add_tar_entry(entry: &mut tar::Entry<'_, impl Read>, stage: &mut Stage) -> io::Result<()> {
+fn add_tar_entry(
+    entry: &mut tar::Entry<'_, impl Read>,
+    receiver: &mut dyn Receiver,
+) -> io::Result<()> {
     let mode = entry.header().mode().map_err(bad_header)?;
     let mut modified = entry.header().mtime().ok().map(u64::cast_signed);
     let mut is_sparse = false;
@@ -75,7 +90,7 @@ fn add_tar_entry(entry: &mut tar::Entry<'_, impl Read>, stage: &mut Stage) -> io
         }
         _ => Member::Refused("is not a file, directory or link"),
     };
-    stage.add(&name, member, mode, modified)
+    receiver.add(&name, member, mode, modified)
 }
 
 /// The parser's own errors quote the file, which may be an error page that repeats a secret.
@@ -86,7 +101,7 @@ fn bad_header(error: io::Error) -> io::Error {
     }
 }
 
-fn unzip(file: File, stage: &mut Stage) -> io::Result<()> {
+fn unzip(file: File, receiver: &mut dyn Receiver) -> io::Result<()> {
     let damaged =
         |error| io::Error::other(format!("it is not a zip file, or it is damaged ({error})"));
     let mut buffer = vec![0; rawzip::RECOMMENDED_BUFFER_SIZE];
@@ -98,7 +113,7 @@ fn unzip(file: File, stage: &mut Stage) -> io::Result<()> {
             CompressionMethod::DEFLATE => &mut DeflateDecoder::new(entry.reader()),
             _ => &mut entry.reader(),
         };
-        add_zip_entry(&record, &mut entry.verifying_reader(content), stage)?;
+        add_zip_entry(&record, &mut entry.verifying_reader(content), receiver)?;
         count += 1;
     }
     if count < archive.entries_hint() { Err(io::Error::other("it is truncated")) } else { Ok(()) }
@@ -107,7 +122,7 @@ fn unzip(file: File, stage: &mut Stage) -> io::Result<()> {
 fn add_zip_entry(
     record: &ZipFileHeaderRecord<'_>,
     content: &mut dyn Read,
-    stage: &mut Stage,
+    receiver: &mut dyn Receiver,
 ) -> io::Result<()> {
     // The meaning of the attributes depends on the system (APPNOTE, sections 4.4.2 and 4.4.15).
     let system = record.version_made_by().creator_system();
@@ -147,7 +162,7 @@ fn add_zip_entry(
         t.second(),
         0,
     );
-    stage.add(&name, member, mode, time.map(|time| time.to_unix()))
+    receiver.add(&name, member, mode, time.map(|time| time.to_unix()))
 }
 
 /// Limits how much the tar parser reads, and notices when it reaches the end of the input.

@@ -6,7 +6,8 @@ use std::path::{Path, PathBuf};
 use rustix::fs::OFlags;
 
 use super::merge::Merge;
-use super::record::{Record, Version};
+use super::obsolete;
+use super::record::Record;
 use super::stage::{self, Owner, Stage};
 use super::{Archive, marker};
 use crate::change::Step;
@@ -15,6 +16,7 @@ use crate::host::{Attributes, Entry, FileKind, Host, Metadata};
 use crate::problem::{Context as _, Problem, Result};
 use crate::schema::path::Content;
 use crate::types::Desired as _;
+use crate::types::download::Receipt;
 use crate::types::path::{self, PathStep};
 
 pub(super) struct Install {
@@ -69,48 +71,18 @@ impl Destination {
         Ok(Self { path, stage, creation: creation.collect(), owner, previous })
     }
 
-    pub(super) fn has_previous(&self) -> bool {
-        self.previous.is_some()
+    pub(super) const fn previous(&self) -> Option<&Record> {
+        self.previous.as_ref()
     }
 }
 
 impl Step for Install {
     fn perform(&self, host: &mut Host) -> Result<()> {
-        let Prepared { new, sha256, merge } = self.prepare(host).map_err(Problem::harmless)?;
-        let Some((merge, destination)) = merge.zip(self.destination.as_ref()) else {
-            return self.settle(host, new);
-        };
-        let marker = marker(&self.entry.path);
-        let written = Temporary::file(&host.files, &marker).and_then(|(new, _)| new.commit());
-        written.or_cannot("create", &marker).map_err(Problem::harmless)?;
-
-        // After a kill, any of the new and the obsolete entries may be on the host. The next run
-        // has to know them all, because it may bring yet another version.
-        let mut record = Record {
-            parent: destination.path.clone(),
-            version: None,
-            owner: merge.previous_owner,
-            entries: &merge.entries | &merge.obsolete,
-        };
-        self.save(host, &record).map_err(Problem::harmless)?;
-        for (path, _) in &merge.entries {
-            host.manage(path.clone(), false);
-        }
-        destination.creation.iter().try_for_each(|step| step.perform(host))?;
-        record.entries = merge.perform(&host.files)?;
-        self.settle(host, new)?;
-        record.owner = destination.owner;
-        record.version = Some(Version::new(&self.archive.source, sha256));
-        self.save(host, &record)?;
-
-        disk::remove(&host.files, &marker, false).or_cannot("remove", &marker)?;
-        match &self.archive.creates {
-            Some(creates) if !host.files.target(creates)?.exists() => {
-                Err(Problem::new(format!("the archive did not create `{}`", creates.display()))
-                    .help("set `creates` to `extract_parent` followed by a name in the archive"))
-            }
-            _ => Ok(()),
-        }
+        let prepared = self.prepare(host).map_err(Problem::harmless)?;
+        let archive = &self.archive;
+        let version = archive.source.version().with_content(prepared.sha256.clone());
+        let put_in_place = |host: &mut Host| self.put_in_place(host, prepared);
+        Receipt::around(host, archive.evidence(), &archive.paths(), version, put_in_place)
     }
 
     fn assume(&self, host: &mut Host) {
@@ -158,6 +130,46 @@ impl Install {
         Ok(Prepared { new: Some(new), sha256, merge })
     }
 
+    fn put_in_place(&self, host: &mut Host, prepared: Prepared) -> Result<()> {
+        let Prepared { new, sha256, merge } = prepared;
+        let Some((merge, destination)) = merge.zip(self.destination.as_ref()) else {
+            return self.settle(host, new);
+        };
+        let marker = marker(&self.entry.path);
+        let written = Temporary::file(&host.files, &marker).and_then(|(new, _)| new.commit());
+        written.or_cannot("create", &marker).map_err(Problem::harmless)?;
+
+        // After a kill, any of the new and the obsolete entries may be on the host. The next run
+        // has to know them all, because it may bring yet another version.
+        let mut record = Record {
+            parent: destination.path.clone(),
+            version: None,
+            owner: merge.previous_owner,
+            entries: &merge.entries | &merge.obsolete,
+        };
+        self.save(host, &record).map_err(Problem::harmless)?;
+        for (path, _) in &merge.entries {
+            host.manage(path.clone(), false);
+        }
+        destination.creation.iter().try_for_each(|step| step.perform(host))?;
+        let removals = obsolete::describe(&merge.obsolete);
+        record.entries = merge.perform(&host.files)?;
+        host.notes.extend(removals);
+        self.settle(host, new)?;
+        record.owner = destination.owner;
+        record.version = Some(self.archive.source.version().with_content(sha256));
+        self.save(host, &record)?;
+
+        disk::remove(&host.files, &marker, false).or_cannot("remove", &marker)?;
+        match &self.archive.creates {
+            Some(creates) if !host.files.target(creates)?.exists() => {
+                Err(Problem::new(format!("the archive did not create `{}`", creates.display()))
+                    .help("set `creates` to `extract_parent` followed by a name in the archive"))
+            }
+            _ => Ok(()),
+        }
+    }
+
     fn unpack(&self, host: &Host, file: &File) -> Result<Option<Merge>> {
         let Some(Destination { path, stage, owner, previous, .. }) = &self.destination else {
             return Ok(None);
@@ -176,14 +188,7 @@ impl Install {
     }
 
     fn save(&self, host: &Host, record: &Record) -> Result<()> {
-        if !self.archive.keeps_record {
-            return Ok(());
-        }
-        // Only this note leads the next run to a temporary file of the record.
-        if let Some(lock) = &host.lock {
-            lock.note_paths(&[self.archive.paths(), vec![Record::path(host)]].concat());
-        }
-        record.save(host)
+        if self.archive.keeps_record { record.save(host, &self.archive.paths()) } else { Ok(()) }
     }
 
     /// Gives the new archive its name, or cleans up an old one.

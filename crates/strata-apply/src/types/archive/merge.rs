@@ -46,7 +46,10 @@ impl Merge {
         // The obsolete entries go first, so a directory may take the place of a file or the reverse.
         let mut files = host.files.clone();
         let obsolete = match previous {
-            Some(previous) => obsolete::find(host, &mut files, previous, &stage)?,
+            Some(previous) => {
+                let new = stage.tree.iter().map(|(name, node)| (&**name, node.is_directory));
+                obsolete::find(host, &mut files, previous, new)?
+            }
             None => Entries::new(),
         };
         // Links on the host can give two names the same place.

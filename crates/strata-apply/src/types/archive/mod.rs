@@ -3,6 +3,7 @@
 mod compression;
 mod formats;
 mod install;
+mod listing;
 mod merge;
 mod obsolete;
 mod record;
@@ -11,7 +12,7 @@ mod stage;
 
 use std::path::{Path, PathBuf};
 
-use super::download::has_checksum;
+use super::download::{Receipt, has_checksum};
 use super::path::{self, PathStep};
 use super::{Desired, Refresh};
 use crate::Outcome;
@@ -32,8 +33,7 @@ use stage::Owner;
 #[derive(Clone, Copy, PartialEq, Eq)]
 enum Outdated {
     Unfinished,
-    Checksum,
-    Url,
+    Version,
     Parent,
     Owner,
 }
@@ -54,21 +54,19 @@ impl Desired for Archive {
         let (entry, old) = (host.files.entry(&self.path)?, host.files.target(&self.path)?);
         let matches = self.matches_checksum(host, &old)?;
         let record = self.record(host)?;
-        let outdated = self.outdated(host, record.as_ref())?;
+        let receipt = Receipt::load(host, self.evidence())?;
+        let outdated = self.outdated(host, record.as_ref(), receipt.as_ref(), matches)?;
         if matches == Some(false) || outdated.is_some() || !self.is_installed(host, &old)? {
-            // If only the URL is new, the checksum may have been forgotten. A download finds out.
-            let is_verified = matches == Some(true) && outdated != Some(Outdated::Url);
+            let is_verified = matches == Some(true);
             return self.install(host, Found { entry, old, is_verified, record, outdated });
         }
-        if matches.is_none() && self.lacks_record(host)? {
-            host.note(
-                "warning: there is no record of its extraction, so this may be another version; \
-                 to extract it again, delete the path in `creates`",
-            );
+        let mut change = Change::none();
+        if let Some(attributes) = old.attributes() {
+            let attributes = self.access.over(attributes, host)?;
+            change = path::check_attributes(host, &entry, &old, attributes)?;
         }
-        let Some(attributes) = old.attributes() else { return Ok(Change::none()) };
-        let attributes = self.access.over(attributes, host)?;
-        path::check_attributes(host, &entry, &old, attributes)
+        let recorded = receipt.and_then(|receipt| receipt.version);
+        Ok(Receipt::adopt(change, self.evidence(), recorded.as_ref(), self.source.version()))
     }
 
     fn prepare(&self, host: &mut Host) -> Result<()> {
@@ -101,8 +99,7 @@ impl Desired for Archive {
 
     fn claims_on(&self, host: &mut Host) -> Option<Claims> {
         // The resource's own check reports a record or a path that cannot be read.
-        let is_extracted =
-            host.files.target(self.creates.as_ref().unwrap_or(&self.path)).ok()?.exists();
+        let is_extracted = host.files.target(self.evidence()).ok()?.exists();
         (is_extracted && self.lacks_record(host).ok()?)
             .then(|| Claims { unlisted: self.tree(), ..self.claims() })
     }
@@ -118,7 +115,7 @@ impl Desired for NoArchive {
         let mut change = Absent { path: self.path.clone(), force: false }.check(host, None)?;
         let marker = host.files.entry(&marker(&self.path))?;
         if marker.exists() {
-            host.note("warning: an earlier run did not finish extracting it");
+            host.warn("an earlier run did not finish extracting it");
             change.outcome = Outcome::Removed;
             change = change.step(PathStep::Remove { path: marker.path, with_contents: false });
         }
@@ -131,6 +128,11 @@ impl Desired for NoArchive {
 }
 
 impl Archive {
+    /// Returns the path that shows that the work is done.
+    fn evidence(&self) -> &Path {
+        self.creates.as_ref().unwrap_or(&self.path)
+    }
+
     /// Returns `None` if there is no file or no checksum.
     fn matches_checksum(&self, host: &Host, old: &Entry) -> Result<Option<bool>> {
         match old.kind() {
@@ -167,22 +169,34 @@ impl Archive {
         })
     }
 
-    /// Compares the last extraction with the declared one.
-    fn outdated(&self, host: &mut Host, record: Option<&Record>) -> Result<Option<Outdated>> {
-        let Some(parent) = &self.extract_parent else { return Ok(None) };
+    /// Compares the last extraction with the declared one. `matches` is the result of [`Self::matches_checksum`].
+    fn outdated(
+        &self,
+        host: &mut Host,
+        record: Option<&Record>,
+        receipt: Option<&Receipt>,
+        matches: Option<bool>,
+    ) -> Result<Option<Outdated>> {
+        let declared = self.source.version();
+        let has_other_receipt = receipt.is_some_and(|receipt| !receipt.satisfies(&declared));
+        let Some(parent) = &self.extract_parent else {
+            // The file is all that there is, so its checksum decides.
+            return Ok((has_other_receipt && matches.is_none()).then_some(Outdated::Version));
+        };
         if host.files.entry(&marker(&self.path))?.exists() {
             return Ok(Some(Outdated::Unfinished));
         }
         let owner = self.owner(host)?;
-        // Without a record, `creates` has to be trusted. But whatever made it set no owner.
         let Some(record) = record else {
+            if has_other_receipt {
+                return Ok(Some(Outdated::Version));
+            }
+            // `creates` has to be trusted. But whatever made it set no owner.
             return Ok((owner != Owner::default()).then_some(Outdated::Owner));
         };
         let Some(version) = &record.version else { return Ok(Some(Outdated::Unfinished)) };
-        Ok(if version.has_other_checksum(&self.source) {
-            Some(Outdated::Checksum)
-        } else if version.has_other_url(&self.source) {
-            Some(Outdated::Url)
+        Ok(if !version.satisfies(&declared) {
+            Some(Outdated::Version)
         } else if record.parent != host.files.target(parent)?.path {
             Some(Outdated::Parent)
         } else if !owner.accepts(record.owner) {
@@ -217,7 +231,9 @@ impl Archive {
             None => path::inherited(parent.attributes(), 0o600, false),
         };
         let attributes = self.access.over(base, host)?;
-        let is_new = !entry.exists() && (record.is_none() || outdated.is_none());
+        let is_upgrade = outdated.is_some()
+            && (record.is_some() || host.files.target(self.evidence())?.exists());
+        let is_new = !entry.exists() && !is_upgrade;
         let mut change = Change::new(if is_new { Outcome::Created } else { Outcome::Changed });
         if !self.cleanup {
             change.actions = path::attribute_actions(host, old.attributes(), attributes)?;
@@ -243,10 +259,11 @@ impl Archive {
                     change = change.action(format!("extracted files get {name} {account}"));
                 }
             }
-            if checked.has_previous()
-                && matches!(outdated, Some(Outdated::Checksum | Outdated::Url))
+            if let Some(previous) = checked.previous()
+                && outdated == Some(Outdated::Version)
+                && host.is_plan()
             {
-                change = change.action("may remove files of the previous version");
+                self.foresee_removals(host, previous, is_verified.then_some(&old), &mut change);
             }
             destination = Some(checked);
         }
@@ -258,6 +275,27 @@ impl Archive {
             _ => None,
         };
         Ok(change.step(Install { archive: self.clone(), entry, reused, attributes, destination }))
+    }
+
+    /// Names the files that an upgrade removes. `verified` is the new archive, if the host has it already.
+    fn foresee_removals(
+        &self,
+        host: &mut Host,
+        previous: &Record,
+        verified: Option<&Entry>,
+        change: &mut Change,
+    ) {
+        let removals = self.list(host, verified).and_then(|listing| {
+            obsolete::find(host, &mut host.files.clone(), previous, listing.entries())
+        });
+        match removals {
+            Ok(removals) => host.notes.extend(obsolete::describe(&removals)),
+            // An earlier resource may start the server.
+            Err(problem) => {
+                change.actions.push("may remove files of the previous version".to_owned());
+                host.note(format!("cannot tell which: {}", problem.message));
+            }
+        }
     }
 }
 

@@ -9,21 +9,27 @@ use std::ffi::OsStr;
 use std::path::Path;
 
 use super::record::{Entries, Kind, Record};
-use super::stage::Stage;
 use crate::host::{Files, Host, disk};
 use crate::problem::Result;
 use crate::schema::path::Content;
 
 /// Returns the entries to remove, and plans their removal in `files`.
-pub(super) fn find(host: &Host, files: &mut Files, old: &Record, new: &Stage) -> Result<Entries> {
+///
+/// `new` has the relative path of each entry of the new version, and whether it is a directory.
+pub(super) fn find<'n>(
+    host: &Host,
+    files: &mut Files,
+    old: &Record,
+    new: impl Iterator<Item = (&'n Path, bool)>,
+) -> Result<Entries> {
     // By resolved path, whether the entry is a directory.
     let mut wanted = HashMap::new();
     let mut top_directories = HashSet::new();
-    for (name, node) in &new.tree {
+    for (name, is_directory) in new {
         let path = files.entry(&old.parent.join(name))?.path;
-        let top = top_directory(&old.parent, &path, node.is_directory);
+        let top = top_directory(&old.parent, &path, is_directory);
         top_directories.extend(top.map(OsStr::to_owned));
-        wanted.insert(path, node.is_directory);
+        wanted.insert(path, is_directory);
     }
     let is_side_by_side = !old.entries.iter().any(|(path, kind)| {
         let top = top_directory(&old.parent, path, *kind != Kind::File);
@@ -44,6 +50,12 @@ pub(super) fn find(host: &Host, files: &mut Files, old: &Record, new: &Stage) ->
         }
     }
     Ok(obsolete)
+}
+
+/// Returns a line for each file or link among the entries to remove.
+pub(super) fn describe(obsolete: &Entries) -> Vec<String> {
+    let files = obsolete.iter().filter(|(_, kind)| *kind == Kind::File);
+    files.map(|(path, _)| format!("removes {}", path.display())).collect()
 }
 
 /// Names the directory directly in `parent` that is the entry, or holds it.

@@ -5,20 +5,16 @@
 
 use std::collections::BTreeSet;
 use std::ffi::OsString;
-use std::io::Write as _;
 use std::os::unix::ffi::{OsStrExt as _, OsStringExt as _};
 use std::path::{Component, Path, PathBuf};
 
 use serde_json::{Value as Json, json};
-use sha2::{Digest as _, Sha256};
 
 use super::stage::Owner;
-use crate::diff;
 use crate::host::Host;
-use crate::host::disk::Temporary;
-use crate::problem::{Context as _, Problem, Result};
-use crate::schema::archive::Source;
-use crate::schema::download::Remote;
+use crate::problem::Result;
+use crate::types::download::{Version, digest};
+use crate::types::record;
 
 const FORMAT: &str = "strata-archive/1";
 
@@ -51,39 +47,10 @@ pub(super) enum Kind {
     SharedDirectory,
 }
 
-/// Identifies an archive by SHA-256 digests.
-pub(super) struct Version {
-    content: String,
-    /// Of the URL without its query. An asset has neither.
-    url: Option<String>,
-    query: Option<String>,
-}
-
-impl Version {
-    pub(super) fn new(source: &Source, content: String) -> Self {
-        let parts = source.remote().map(Remote::split_url);
-        let url = parts.map(|(url, _)| digest(url));
-        let query = parts.map(|(_, query)| digest(query));
-        Self { content, url, query }
-    }
-
-    pub(super) fn has_other_checksum(&self, source: &Source) -> bool {
-        source.checksum().is_some_and(|checksum| checksum.reveal() != self.content)
-    }
-
-    pub(super) fn has_other_url(&self, source: &Source) -> bool {
-        let Some(remote) = source.remote() else { return false };
-        let (url, query) = remote.split_url();
-        // A signed URL has a new query each time. With a checksum, that cannot mean a new version.
-        let has_other_query = remote.checksum.is_none() && self.query != Some(digest(query));
-        self.url != Some(digest(url)) || has_other_query
-    }
-}
-
 impl Record {
     /// Returns the path of the current resource's record.
     pub(super) fn path(host: &Host) -> PathBuf {
-        host.state.join(format!("archive-{}.json", digest(&host.pending.current)))
+        host.state.join(format!("archive-{}.json", digest(&*host.pending.current)))
     }
 
     pub(super) fn load(host: &Host) -> Result<Option<Self>> {
@@ -92,18 +59,14 @@ impl Record {
             return Ok(None);
         }
         let Some(record) = Self::parse(&host.files.read(&path)?) else {
-            let path = host.files.on_disk(&path);
-            let message = format!("`{}` is not in the format `{FORMAT}`", path.display());
-            return Err(Problem::certain(message)
+            return Err(record::damaged(host, &path, FORMAT)
                 .help("delete it, and also the path in `creates` to extract the archive again"));
         };
         Ok(Some(record))
     }
 
-    pub(super) fn save(&self, host: &Host) -> Result<()> {
-        let version = self.version.as_ref().map(|version| {
-            json!({"sha256": version.content, "url": version.url, "query": version.query})
-        });
+    pub(super) fn save(&self, host: &Host, own_paths: &[PathBuf]) -> Result<()> {
+        let version = self.version.as_ref().map(Version::to_json);
         let mut record = json!({
             "format": FORMAT,
             "resource": &*host.pending.current,
@@ -117,13 +80,7 @@ impl Record {
             let relative = paths.filter_map(|(path, _)| path.strip_prefix(&self.parent).ok());
             record[name] = relative.map(path_to_json).collect();
         }
-        let path = Self::path(host);
-        let written = Temporary::file(&host.files, &path).and_then(|(new, mut file)| {
-            file.write_all(format!("{record:#}\n").as_bytes())?;
-            file.sync_all()?;
-            new.commit()
-        });
-        written.or_cannot("write", &path)
+        record::write(host, &Self::path(host), &record, own_paths)
     }
 
     fn parse(bytes: &[u8]) -> Option<Self> {
@@ -140,19 +97,10 @@ impl Record {
                 entries.insert((parent.join(relative), kind));
             }
         }
-        let text = |name: &str| record["version"][name].as_str().map(str::to_owned);
-        let version = text("sha256").map(|content| Version {
-            content,
-            url: text("url"),
-            query: text("query"),
-        });
+        let version = Version::from_json(&record["version"]);
         let id = |name: &str| u32::try_from(record[name].as_u64()?).ok();
         Some(Self { parent, version, owner: Owner { uid: id("uid"), gid: id("gid") }, entries })
     }
-}
-
-fn digest(text: &str) -> String {
-    diff::hex(&Sha256::digest(text))
 }
 
 /// A path that is not UTF-8 becomes a list of bytes.

@@ -10,6 +10,7 @@ use crate::schema::archive::Source;
 use crate::schema::download::Remote;
 use crate::schema::path::Content;
 use crate::secret::Text;
+use crate::types::download::Version;
 
 impl Source {
     pub(super) fn remote(&self) -> Option<&Remote> {
@@ -21,6 +22,10 @@ impl Source {
             Self::Remote(remote) => remote.checksum.as_ref(),
             Self::Asset { checksum, .. } => Some(checksum),
         }
+    }
+
+    pub(super) fn version(&self) -> Version {
+        Version::declared(self.remote(), self.checksum())
     }
 
     /// Returns the bytes, if a plan can know them.

@@ -13,6 +13,7 @@ use std::path::{Component, Path, PathBuf};
 
 use rustix::fs::{self, AtFlags, Gid, Mode, OFlags, Timespec, Timestamps, Uid};
 
+use super::formats::Receiver;
 use crate::host::disk::Temporary;
 use crate::host::{Attributes, Files};
 use crate::problem::Result;
@@ -42,6 +43,12 @@ pub(super) struct Stage {
     /// By relative path. Every ancestor of a path is in it too, as a directory.
     pub(super) tree: BTreeMap<PathBuf, Node>,
     pub(super) owner: Owner,
+    totals: Totals,
+}
+
+/// The size of an archive so far.
+#[derive(Default)]
+pub(super) struct Totals {
     entries: usize,
     bytes: u64,
     path_bytes: usize,
@@ -75,27 +82,8 @@ pub(super) enum Member<'a> {
 impl Stage {
     pub(super) fn beside(files: &Files, path: &Path, owner: Owner) -> io::Result<Self> {
         let (temporary, directory) = Temporary::directory(files, path)?;
-        let (tree, entries, bytes, path_bytes) = Default::default();
-        Ok(Self { _temporary: temporary, directory, tree, owner, entries, bytes, path_bytes })
-    }
-
-    /// Adds an entry. As in `tar`, it replaces an earlier one with the same name.
-    pub(super) fn add(
-        &mut self,
-        name: &[u8],
-        member: Member<'_>,
-        mode: u32,
-        modified: Option<i64>,
-    ) -> io::Result<()> {
-        let path = relative(name)?;
-        for parent in path.ancestors().skip(1) {
-            if self.tree.get(parent).is_some_and(|node| node.is_directory) {
-                break;
-            }
-            self.insert(parent, Member::Directory, 0o755, None)?;
-        }
-        // The entry's owner is not kept, so setuid and setgid would grant the wrong rights.
-        self.insert(&path, member, mode & 0o1777, modified)
+        let (tree, totals) = Default::default();
+        Ok(Self { _temporary: temporary, directory, tree, owner, totals })
     }
 
     /// Syncs the whole file system (`syncfs(2)`), which is much faster than syncing each entry.
@@ -114,8 +102,9 @@ impl Stage {
         mode: u32,
         modified: Option<i64>,
     ) -> io::Result<()> {
-        self.count(path, &member)?;
-        let (name, is_directory) = (self.entries.to_string(), matches!(member, Member::Directory));
+        self.totals.count(path, &member)?;
+        let (name, is_directory) =
+            (self.totals.entries.to_string(), matches!(member, Member::Directory));
         if self.tree.get(path).is_some_and(|old| old.is_directory != is_directory) {
             return Err(refuse(path, "is both a directory and a file or link"));
         }
@@ -145,24 +134,6 @@ impl Stage {
         Ok(())
     }
 
-    fn count(&mut self, path: &Path, member: &Member<'_>) -> io::Result<()> {
-        self.entries += 1;
-        self.path_bytes += path.as_os_str().len();
-        if let Member::File(_, size) = member {
-            self.bytes = self.bytes.saturating_add(*size);
-        }
-        let limit = if self.entries > MAX_ENTRIES {
-            format!("{MAX_ENTRIES} entries")
-        } else if self.bytes > MAX_UNPACKED_BYTES {
-            format!("{} GiB unpacked", MAX_UNPACKED_BYTES >> 30)
-        } else if self.path_bytes > MAX_TOTAL_PATH_BYTES {
-            format!("{} MiB of names", MAX_TOTAL_PATH_BYTES >> 20)
-        } else {
-            return Ok(());
-        };
-        Err(io::Error::other(format!("it exceeds the limit of {limit}")))
-    }
-
     fn create_directory(&self, name: &str, mode: u32) -> io::Result<()> {
         fs::mkdirat(&self.directory, name, Mode::RWXU)?;
         let new = self.open(name, OFlags::DIRECTORY)?;
@@ -184,6 +155,47 @@ impl Stage {
     fn open(&self, name: &str, flags: OFlags) -> io::Result<File> {
         let flags = flags | OFlags::NOFOLLOW | OFlags::CLOEXEC;
         Ok(fs::openat(&self.directory, name, flags, Mode::RUSR | Mode::WUSR)?.into())
+    }
+}
+
+impl Receiver for Stage {
+    fn add(
+        &mut self,
+        name: &[u8],
+        member: Member<'_>,
+        mode: u32,
+        modified: Option<i64>,
+    ) -> io::Result<()> {
+        let path = relative(name)?;
+        for parent in path.ancestors().skip(1) {
+            if self.tree.get(parent).is_some_and(|node| node.is_directory) {
+                break;
+            }
+            self.insert(parent, Member::Directory, 0o755, None)?;
+        }
+        // The entry's owner is not kept, so setuid and setgid would grant the wrong rights.
+        self.insert(&path, member, mode & 0o1777, modified)
+    }
+}
+
+impl Totals {
+    /// Counts an entry, and fails at a limit.
+    pub(super) fn count(&mut self, path: &Path, member: &Member<'_>) -> io::Result<()> {
+        self.entries += 1;
+        self.path_bytes += path.as_os_str().len();
+        if let Member::File(_, size) = member {
+            self.bytes = self.bytes.saturating_add(*size);
+        }
+        let limit = if self.entries > MAX_ENTRIES {
+            format!("{MAX_ENTRIES} entries")
+        } else if self.bytes > MAX_UNPACKED_BYTES {
+            format!("{} GiB unpacked", MAX_UNPACKED_BYTES >> 30)
+        } else if self.path_bytes > MAX_TOTAL_PATH_BYTES {
+            format!("{} MiB of names", MAX_TOTAL_PATH_BYTES >> 20)
+        } else {
+            return Ok(());
+        };
+        Err(io::Error::other(format!("it exceeds the limit of {limit}")))
     }
 }
 
@@ -215,7 +227,7 @@ impl Node {
 }
 
 /// Normalizes a name. The top directory, `./` or in some zips `/`, becomes the empty path.
-fn relative(name: &[u8]) -> io::Result<PathBuf> {
+pub(super) fn relative(name: &[u8]) -> io::Result<PathBuf> {
     let path = Path::new(OsStr::from_bytes(name));
     if name.len() >= MAX_PATH_BYTES || path.iter().any(|part| part.len() > MAX_NAME_BYTES) {
         return Err(io::Error::other("a name in it is too long"));
@@ -234,7 +246,9 @@ fn refuse(path: &Path, reason: &str) -> io::Error {
 
 #[cfg(test)]
 mod tests {
-    use super::{Files, MAX_ENTRIES, MAX_TOTAL_PATH_BYTES, Member, Owner, Stage};
+    use super::{
+        Files, MAX_ENTRIES, MAX_TOTAL_PATH_BYTES, Member, Owner, Receiver as _, Stage, Totals,
+    };
 
     /// Real archives of this size take too long, so the stage starts almost full.
     #[test]
@@ -246,7 +260,7 @@ mod tests {
             (0, MAX_TOTAL_PATH_BYTES - 4, "256 MiB of names"),
         ] {
             let empty = Stage::beside(&files, "/opt".as_ref(), Owner::default()).unwrap();
-            let mut stage = Stage { entries, path_bytes, ..empty };
+            let mut stage = Stage { totals: Totals { entries, path_bytes, bytes: 0 }, ..empty };
             stage.add(b"a/b", Member::Directory, 0o755, None).unwrap();
             let error = stage.add(b"c", Member::Directory, 0o755, None).unwrap_err();
             assert_eq!(error.to_string(), format!("it exceeds the limit of {limit}"));

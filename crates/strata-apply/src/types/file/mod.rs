@@ -29,7 +29,9 @@ impl Desired for File {
             host.secret_files.insert(old.path.clone());
             host.secret_files.insert(entry.path.clone());
             if is_public(host, &entry, attributes) {
-                host.note("warning: every user can read this sensitive content; set `mode` in a `file` resource");
+                host.warn(
+                    "every user can read this sensitive content; set `mode` in a `file` resource",
+                );
             }
         }
         let content = content.filter(|_| self.replaces || !old.exists());
@@ -51,7 +53,7 @@ impl Desired for File {
             let earlier =
                 host.writers.insert(entry.path.clone(), (host.pending.current.clone(), digest));
             if let Some((id, _)) = earlier.filter(|(_, other)| *other != digest) {
-                host.note(format!("warning: {id} gives this file other content in every run"));
+                host.warn(format!("{id} gives this file other content in every run"));
             }
         }
         if !differs && !replaces_link {

@@ -2,7 +2,7 @@
 
 use std::fs;
 use std::io::{self, Write as _};
-use std::path::Path;
+use std::path::{Path, PathBuf};
 
 use rustix::fs::OFlags;
 
@@ -13,6 +13,7 @@ use crate::problem::{Context as _, Problem, Result};
 use crate::schema::command::Command;
 use crate::schema::download::Remote;
 use crate::schema::path::{Content, File};
+use crate::types::download::Receipt;
 use crate::types::path;
 use crate::{Diffs, Outcome, diff};
 
@@ -28,6 +29,8 @@ pub(super) struct Write {
 struct Download {
     write: Write,
     remote: Remote,
+    /// The path as the resource has it.
+    declared_path: PathBuf,
 }
 
 impl Write {
@@ -217,16 +220,26 @@ impl File {
         if write.validate.is_some() && host.is_plan() {
             change = change.action("if `validate` accepts it");
         }
-        Ok(change.step(Download { write, remote: remote.clone() }))
+        Ok(change.step(Download {
+            write,
+            remote: remote.clone(),
+            declared_path: self.path.clone(),
+        }))
     }
 }
 
 impl Step for Download {
     fn perform(&self, host: &mut Host) -> Result<()> {
         let path = &self.write.entry.path;
-        let fill = |file: &fs::File| self.remote.fetch(host, file, path).map(drop);
+        let mut sha256 = String::new();
+        let fill = |file: &fs::File| {
+            sha256 = self.remote.fetch(host, file, path)?;
+            Ok(())
+        };
         let new = self.write.prepare(host, fill).map_err(Problem::harmless)?;
-        new.commit().or_cannot("replace", path)
+        let version = self.remote.version().with_content(sha256);
+        let commit = |_: &mut Host| new.commit().or_cannot("replace", path);
+        Receipt::around(host, &self.declared_path, std::slice::from_ref(path), version, commit)
     }
 
     fn assume(&self, host: &mut Host) {

@@ -141,7 +141,7 @@ impl Checkout {
             }
             Some(local) if moves => return Err(Problem::new(format!("it has {local}")).help(FORCE)),
             Some(local) => {
-                host.note(format!("warning: it has {local}, which stop the next update"));
+                host.warn(format!("it has {local}, which stop the next update"));
             }
             None => {}
         }

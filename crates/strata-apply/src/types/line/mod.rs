@@ -53,7 +53,9 @@ impl Desired for Editor {
             return Err(Problem::unknown(format!("{package} may change the file")));
         }
         let remarks = self.edit(host, &mut file)?;
-        host.notes.extend(remarks.warnings.iter().map(|warning| format!("warning: {warning}")));
+        for warning in &remarks.warnings {
+            host.warn(warning);
+        }
         let options = SaveOptions {
             is_secret: self.is_secret,
             validate: self.validate.clone(),

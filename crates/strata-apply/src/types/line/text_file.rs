@@ -151,7 +151,7 @@ fn check_after(host: &mut Host, steps: &[Box<dyn Step>], file: &File) -> Result<
     let change = file.check(host, None);
     host.writers.remove(&file.path);
     if let Some(writer) = writer {
-        host.note(format!("warning: {} undoes this edit in every run", writer.0));
+        host.warn(format!("{} undoes this edit in every run", writer.0));
         host.writers.insert(file.path.clone(), writer);
     }
     if let Some(files) = files {

@@ -78,7 +78,7 @@ impl Step for Update {
             // Another repository may be broken, and a later resource may be about to repair it.
             Err(problem) => {
                 manager.update(host, Some(&self.repository)).map_err(hide_credentials)?;
-                host.note("warning: cannot update the index of another repository");
+                host.warn("cannot update the index of another repository");
                 host.note_output(problem.output);
             }
         }

@@ -60,8 +60,8 @@ pub(super) fn warn_of_repeats(host: &mut Host, name: &str, definition: &Definiti
         if words.iter().any(|word| location(word) == location(&definition.url))
             && definition.suites.iter().any(|suite| words.contains(&suite.as_str()))
         {
-            host.note(format!(
-                "warning: `{}` lists this repository too; apt needs the same key and options in both",
+            host.warn(format!(
+                "`{}` lists this repository too; apt needs the same key and options in both",
                 path.display()
             ));
         }

@@ -47,7 +47,7 @@ pub(super) fn perform(host: &mut Host, verb: Verb, unit: &Unit) -> Result<()> {
         && unit.activity == Activity::Starting
         && !wait_while(|| Ok(systemctl::report(host, name)?.has_job()))?
     {
-        host.note(format!("warning: it was still starting after {PATIENCE:?}"));
+        host.warn(format!("it was still starting after {PATIENCE:?}"));
     }
     // `NeedDaemonReload` does not cover the units that this one pulls in or triggers. So the first
     // job of a run always reloads, which also makes up for a killed run. Stopping does not: the old

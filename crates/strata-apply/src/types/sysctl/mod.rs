@@ -48,7 +48,7 @@ impl Desired for Sysctl {
             return Ok(Change { outcome: Outcome::Removed, actions, ..saved });
         };
         if let Some(other) = boot::overriding_file(host, &key, value.reveal()) {
-            host.note(format!("warning: `{}` sets another value at boot", other.display()));
+            host.warn(format!("`{}` sets another value at boot", other.display()));
         }
 
         // The kernel comes first, so that a value that it rejects is not saved.

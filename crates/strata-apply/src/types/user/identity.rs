@@ -54,7 +54,7 @@ impl Identity {
         self.require_free(host, id)?;
         let old = if account.is_id_guessed { "(new)".to_owned() } else { account.id.to_string() };
         (account.id, account.is_id_guessed) = (id, false);
-        host.note(format!("warning: existing files keep the old {kind}"));
+        host.warn(format!("existing files keep the old {kind}"));
         Ok(Some(format!("{kind} {old} -> {id}")))
     }
 

@@ -124,12 +124,12 @@ impl Group {
         let primary = host.local_accounts(Users)?.filter(|user| user.primary_group == gid);
         let unlisted: Vec<_> = primary.filter(is_unlisted).map(|user| user.name.clone()).collect();
         for name in unlisted {
-            host.note(format!("warning: `{name}` is in it too, because it is its primary group"));
+            host.warn(format!("`{name}` is in it too, because it is its primary group"));
         }
 
         for name in able_to_join(host, &group).iter().filter(|name| !listed.contains(name)) {
-            host.note(format!(
-                "warning: `/etc/gshadow` lets `{name}` join it again; edit that with `vigr -sg`"
+            host.warn(format!(
+                "`/etc/gshadow` lets `{name}` join it again; edit that with `vigr -sg`"
             ));
         }
 

@@ -144,7 +144,7 @@ impl User {
         require_local(Users, old)?;
         let has_home = host.files.target(Path::new(&new.home))?.exists();
         if !has_home && new.home != old.home && self.creates_home {
-            host.note("warning: the home of an existing user is neither moved nor created");
+            host.warn("the home of an existing user is neither moved nor created");
         }
         let mut current = old.clone();
         if has_home && (new.id, new.primary_group) != (old.id, old.primary_group) {

@@ -48,6 +48,7 @@ impl PlanArgs {
     ) -> Result<Status, Failure> {
         options.only.clone_from(&self.only);
         options.root.clone_from(&self.root);
+        options.is_strict = global.strict;
         options.guards = !self.no_guards;
         options.interrupt = Some(interrupt::flag());
         options.diffs = self.diff.map_or(options.diffs, Diffs::from);

@@ -100,6 +100,7 @@ impl AgentArgs {
     fn options(&self, config: &Config) -> Options {
         let mut options = Options::new(Mode::Apply);
         options.root.clone_from(&self.root);
+        options.is_strict = config.strict;
         options.fetch = self.servers.clone().or_context(config.nats_context.as_deref()).options();
         options.interrupt = Some(interrupt::flag());
         options

@@ -176,8 +176,8 @@ fn absent_cleans_up_after_a_killed_run() {
     host.hcl(&asset("a.tgz", &[]));
     host.apply().exits(0);
     host.sh("rm srv/t/a.tgz");
-    // The record of the run and the archive have their names by then.
-    assert!(is_killed_at(&host, "/^rename", 3));
+    // The record of the run, the receipt and the marker have their names by then.
+    assert!(is_killed_at(&host, "/^rename", 4));
     host.hcl(&asset("a.tgz", &["ensure = \"absent\""]));
     host.plan().exits(4).says("did not finish extracting");
     host.apply().exits(0);

@@ -47,12 +47,14 @@ fn a_new_url_or_checksum_replaces_the_previous_version() {
     assert_eq!(found(&host), "app/VERSION app/lib/a app/logs/local");
     converge(&host, &version("1.tgz", "1.tgz", &one));
     assert_eq!(host.read("/srv/t/opt/app/lib"), "1.tgz\n");
-    assert_eq!(requests.try_iter().count(), 2, "the rollback uses the file that is still there");
+    // The plan of the upgrade has downloaded it too.
+    assert_eq!(requests.try_iter().count(), 3, "the rollback uses the file that is still there");
 
     host.hcl(&version("1.tgz", "1.tgz?signature=new", &one));
     host.plan().exits(0);
-    host.hcl(&version("1.tgz", "2.tgz", &one));
-    host.apply().exits(1).says("the SHA-256 of");
+    host.hcl(&version("1.tgz", "mirror/1.tgz", &one));
+    host.plan().exits(0);
+    assert_eq!(requests.try_iter().count(), 0, "a matching checksum wins");
 
     converge(&host, &version("a.tgz", "2.tgz?planted", "cleanup = true"));
     assert_eq!(found(&host), "app/VERSION app/lib/a app/logs/local");
@@ -65,6 +67,55 @@ fn a_new_url_or_checksum_replaces_the_previous_version() {
     // As an earlier Strata left it.
     host.sh("rm var/lib/strata/archive-*");
     host.plan().exits(0);
+}
+
+#[test]
+fn the_plan_of_an_upgrade_names_the_files_that_go() {
+    let host = Host::folder();
+    let (server, _) = serve_files(&host);
+    pack(&host, "1.tgz", "app/VERSION app/old/gone app/kept");
+    pack(&host, "2.tgz", "app/VERSION app/kept");
+    let url = |name| resource("a.tgz", &[&format!("url = \"http://{server}/{name}\""), EXTRACT]);
+    for new in [url("2.tgz"), asset("2.tgz", &[])] {
+        converge(&host, &url("1.tgz"));
+        host.hcl(&new);
+        let before = host.snapshot("/srv");
+        let plan = host.plan().exits(4).says("removes /srv/t/opt/app/old/gone");
+        assert!(!plan.stdout.contains("kept"), "{plan}");
+        assert_eq!(host.snapshot("/srv"), before);
+        host.apply().exits(0).says("removes /srv/t/opt/app/old/gone");
+    }
+    host.hcl(&url("missing.tgz"));
+    host.plan().exits(4).says("may remove files").says("cannot tell which: cannot download");
+}
+
+#[test]
+fn a_new_url_in_a_manifest_downloads_again() {
+    if !is_root() {
+        return;
+    }
+    let host = Host::folder();
+    let (server, requests) = serve_files(&host);
+    pack(&host, "1.tgz", "app/VERSION app/old");
+    pack(&host, "2.tgz", "app/VERSION");
+    let apply = |name: &str| {
+        host.manifest(&format!(
+            "ccm: {{resources: [archive: {{name: /srv/t/{name}, url: 'http://{server}/{name}', ensure: present,
+              owner: root, group: root, extract_parent: /srv/t/opt, creates: /srv/t/opt/app, cleanup: true}}]}}"
+        ));
+        let changes = host.apply().exits(0).ids("changed").len();
+        assert_eq!(requests.try_iter().count(), changes);
+        host.plan().exits(0);
+        host.read("/srv/t/opt/app/VERSION")
+    };
+    assert_eq!(apply("1.tgz"), "1.tgz\n");
+    assert_eq!(apply("2.tgz"), "2.tgz\n");
+    assert_eq!(found(&host), "app/VERSION app/old", "as in `ccm`, nothing is removed");
+
+    // A host without a record adopts the present address.
+    host.sh("rm var/lib/strata/download-*");
+    assert_eq!(apply("missing.tgz"), "2.tgz\n");
+    assert_eq!(apply("1.tgz"), "1.tgz\n");
 }
 
 #[test]
@@ -117,7 +168,7 @@ fn purge_spares_what_was_extracted() {
     host.apply().exits(2).says("of which there is no record");
     host.hcl(&asset("a.tgz", &[CREATES, "cleanup = true"]).replace("\"app\"", "\"b\""));
     host.sh("find srv/t -maxdepth 1 -type f -delete");
-    host.plan().exits(0).says("there is no record of its extraction");
+    host.plan().exits(0);
 }
 
 #[test]

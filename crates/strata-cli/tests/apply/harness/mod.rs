@@ -143,7 +143,10 @@ impl Host {
         if !self.exists("/m/facts.json") {
             self.write("/m/facts.json", "{}");
         }
-        self.strata(&["compile", ".", "--facts", "facts.json", "--out", "compiled"]).exits(0);
+        // Many tests are about the bundles that a run refuses.
+        let compile =
+            ["compile", ".", "--facts", "facts.json", "--out", "compiled", "--skip-unknown"];
+        self.strata(&compile).exits(0);
         fs::rename(self.path("/m/compiled"), self.path("/m/source")).unwrap();
     }
 

@@ -2,6 +2,9 @@
 //!
 //! A plan does not connect. So it shows no diff, and a resource that reads the new content is `?`.
 
+mod receipt;
+mod version;
+
 use std::fs::File;
 use std::io::Seek as _;
 use std::path::{Path, PathBuf};
@@ -17,6 +20,9 @@ use crate::schema::download::{DownloadedFile, Remote};
 use crate::secret::{Secrets, Text};
 use crate::types::declared_edits::{self, Edit};
 
+pub(super) use receipt::Receipt;
+pub(super) use version::{Version, digest};
+
 /// Hiding a shorter header value, such as `1`, would garble the output of every program.
 const MIN_SECRET_BYTES: usize = 3;
 
@@ -28,10 +34,16 @@ impl Desired for DownloadedFile {
             return Err(path::in_the_way(&entry, "a file"));
         }
         host.pending.require_known(&old.path)?;
-        if self.keeps(host, &entry, &old)? {
+        if old.exists() && !self.file.replaces {
             return self.file.check(host, None);
         }
-        self.file.download(host, &self.remote, entry, &old)
+        let receipt = Receipt::load(host, &self.file.path)?;
+        if !self.keeps(host, &entry, &old, receipt.as_ref())? {
+            return self.file.download(host, &self.remote, entry, &old);
+        }
+        let change = self.file.check(host, None)?;
+        let recorded = receipt.and_then(|receipt| receipt.version);
+        Ok(Receipt::adopt(change, &self.file.path, recorded.as_ref(), self.remote.version()))
     }
 
     fn prepare(&self, host: &mut Host) -> Result<()> {
@@ -47,23 +59,30 @@ impl Desired for DownloadedFile {
 
 impl DownloadedFile {
     /// Whether at most the attributes have to change. `old` is where `entry` leads.
-    fn keeps(&self, host: &mut Host, entry: &Entry, old: &Entry) -> Result<bool> {
+    fn keeps(
+        &self,
+        host: &mut Host,
+        entry: &Entry,
+        old: &Entry,
+        receipt: Option<&Receipt>,
+    ) -> Result<bool> {
         let Some(attributes) = old.attributes() else { return Ok(false) };
-        if !self.file.replaces {
-            return Ok(true);
-        }
         // Attributes are never set through a link, so a file has to replace it.
         if entry.is_link() && self.file.access.over(attributes, host)? != attributes {
             return Ok(false);
         }
         match &self.remote.checksum {
             Some(checksum) => has_checksum(host, old, checksum),
-            None => Ok(true),
+            None => Ok(receipt.is_none_or(|receipt| receipt.satisfies(&self.remote.version()))),
         }
     }
 }
 
 impl Remote {
+    pub(super) fn version(&self) -> Version {
+        Version::declared(Some(self), self.checksum.as_ref())
+    }
+
     pub(super) fn add_secrets(&self, secrets: &mut Secrets) {
         for secret in self.request.secrets().filter(|secret| secret.len() >= MIN_SECRET_BYTES) {
             secrets.add(&secret);
@@ -74,7 +93,7 @@ impl Remote {
     pub(super) fn announce(&self, host: &mut Host) -> Result<String> {
         Download::require_possible(&host.options.fetch).map_err(|error| self.failed(&error))?;
         if self.checksum.is_none() && !self.request.address().request_url().starts_with("https:") {
-            host.note("warning: nothing verifies this download; set `checksum` or use `https`");
+            host.warn("nothing verifies this download; set `checksum` or use `https`");
         }
         Ok(format!("download {}", self.url))
     }
