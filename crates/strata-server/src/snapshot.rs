@@ -62,7 +62,7 @@ impl Snapshot {
         let host_names = host_names(&checkout);
         let hosts = 0..host_names.len() as HostId;
         let environments: BTreeSet<_> =
-            hosts.map(|host| fleet.environment_or_default(host)).collect();
+            hosts.map(|host| fleet.host_environment(host).unwrap_or(DEFAULT_ENVIRONMENT)).collect();
         // The page of revisions reports why git fails.
         let history =
             history.or_else(|| History::read(checkout.repository.as_ref()?, RECENT_COMMITS).ok());
@@ -268,7 +268,7 @@ impl Snapshot {
     }
 
     pub(crate) fn environment(&self, host: HostId) -> &str {
-        self.fleet.environment_or_default(host)
+        self.fleet.host_environment(host).unwrap_or(DEFAULT_ENVIRONMENT)
     }
 }
 

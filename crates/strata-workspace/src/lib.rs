@@ -57,7 +57,7 @@ use hiera::layout;
 pub use hosts::new_host::NewHost;
 pub use kinds::Sites;
 pub use options::{Options, Select, TreeOptions};
-pub use project::{LockUpdate, ModuleLocker, compile, only_for_hiera};
+pub use project::{EnvironmentFact, LockUpdate, ModuleLocker, compile, only_for_hiera};
 pub use repository::{Repository, real};
 pub use settings::{PatternDraft, Settings, rule_named};
 pub use sides::Sides;

@@ -158,7 +158,7 @@ impl<'s, F> Run<'s, F> {
             None => {
                 let hosts = if all.is_empty() { site.hosts_of_samples(&samples)? } else { all };
                 let selected = if is_selected {
-                    site.selection()?.of(&hosts, site.environment())?
+                    site.selection()?.of(&hosts, site.default_environment())?
                 } else {
                     Vec::new()
                 };

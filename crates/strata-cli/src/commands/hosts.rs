@@ -112,18 +112,16 @@ impl Table<'_> {
                 facts.push(fact);
             }
         }
-        let environment = format!("environment={}", one_line(self.environment(host)));
-        let is_implied =
-            self.environment(host) == DEFAULT_ENVIRONMENT || !self.fleet.about().has_facts;
-        if !is_implied && !facts.contains(&environment) {
-            facts.push(environment);
+        if let Some(environment) = self.fleet.host_environment(host) {
+            let about = self.fleet.about();
+            let is_default = about.has_samples && environment == DEFAULT_ENVIRONMENT;
+            let fact = format!("environment={}", one_line(environment));
+            if about.has_facts && !is_default && !facts.contains(&fact) {
+                facts.push(fact);
+            }
         }
         facts.extend(self.site.map(|label| format!("site={}", one_line(label))));
         facts
-    }
-
-    fn environment(&self, host: HostId) -> &str {
-        self.fleet.environment_or_default(host)
     }
 
     fn records(&self) -> Value {
@@ -134,7 +132,10 @@ impl Table<'_> {
             };
             record([
                 ("name", Value::string(label(name))),
-                ("environment", Value::string(self.environment(host))),
+                (
+                    "environment",
+                    self.fleet.host_environment(host).map_or(Value::NULL, Value::string),
+                ),
                 ("facts", Value::map(self.variables.iter().map(fact).collect::<Map>())),
             ])
         }))

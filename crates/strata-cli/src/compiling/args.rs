@@ -9,10 +9,10 @@ use strata_value::Map;
 #[cfg(unix)]
 use strata_workspace::compile::SelectedNames;
 use strata_workspace::compile::{
-    CompileOptions, FoundProject, HostFinder, ProjectCompiler, ProjectHost,
+    CompileOptions, FoundProject, HostFinder, ProjectCompiler, ProjectHost, UnusedLayers,
 };
 use strata_workspace::hosts::{is_fleet, is_one_host, new_host_note, skipped_files};
-use strata_workspace::{Select, Settings};
+use strata_workspace::{EnvironmentFact, Select, Settings};
 
 use crate::hosts::{FactOptions, SelectOptions};
 use crate::report::Report;
@@ -36,6 +36,8 @@ pub(crate) struct ProjectArgs {
     #[arg(skip)]
     found: FoundProject,
     #[arg(skip)]
+    unused_layers: Vec<UnusedLayers>,
+    #[arg(skip)]
     site_facts: Option<PathBuf>,
 }
 
@@ -55,17 +57,14 @@ impl ProjectArgs {
         &self.found.root_module
     }
 
-    /// Fails if the project has layers that nothing names, so that its hosts would get defaults instead.
-    ///
-    /// Layers of another root module are no reason to fail, and `--var-file` gives the values in another way.
-    pub(crate) fn require_own_layers(&self) -> Result<(), Failure> {
-        if !self.found.lacks_own_layers || self.vars_file.is_some() {
-            return Ok(());
+    /// Makes a host fail if layers that nothing names would change its values. That replaces the warning about them.
+    #[cfg(unix)]
+    pub(crate) fn require_all_layers(&mut self, site: &Settings, hosts: &HostArgs) {
+        if self.data_hierarchy.is_none() {
+            let facts = hosts.from.hosts.as_ref().or(hosts.from.facts.as_ref());
+            self.unused_layers = site.unused_layers(&self.found, facts.map(PathBuf::as_path));
+            self.found.left_out = None;
         }
-        let mut errors = Diagnostics::new();
-        errors.extend(self.found.left_out.clone());
-        errors.deny_warnings();
-        Err(Failure::of_configuration(errors))
     }
 
     /// First says what it leaves out, which may explain a later error.
@@ -80,19 +79,19 @@ impl ProjectArgs {
         let facts = given_facts.as_deref().or(self.site_facts.as_deref());
         let mut messages = hosts.notes.clone();
         messages.extend(facts.and_then(skipped_files));
+        messages.extend(self.found.left_out.clone());
         if report.is_strict() {
-            self.require_own_layers()?;
             messages.deny_warnings();
         }
         if messages.has_errors() {
             return Err(Failure::of_configuration(messages));
         }
-        messages.extend(self.found.left_out.clone());
         report.show(&messages, sources);
 
         let mut options = CompileOptions::default();
         options.directory.clone_from(&self.found.root_module);
         options.manifest.clone_from(&self.found.manifest);
+        options.unused_layers.clone_from(&self.unused_layers);
         options.vars_file.clone_from(&self.vars_file);
         options.is_strict = report.is_strict();
         options.skips_resource_checks = self.skips_resource_checks;
@@ -126,6 +125,8 @@ pub(crate) struct HostArgs {
     notes: Diagnostics,
     #[arg(skip)]
     site_facts: Option<PathBuf>,
+    #[arg(skip)]
+    environment_fact: EnvironmentFact,
 }
 
 #[derive(clap::Args, Debug)]
@@ -178,9 +179,10 @@ impl HostArgs {
         Ok(self)
     }
 
-    /// Lets a file in the site's directory of facts name its host, also if `--facts` has that file alone.
+    /// Takes what the site says about facts: their directory, whose files name their hosts, and the fact for `environment`.
     pub(crate) fn note_facts_of(&mut self, site: &Settings) {
         self.site_facts = site.find_facts().ok().flatten();
+        self.environment_fact = site.environment_fact().clone();
     }
 
     /// Whether `--fact` is all that there is to know about the only host.
@@ -216,6 +218,7 @@ impl HostArgs {
         let mut finder = HostFinder::default();
         finder.select = self.select();
         finder.site_facts.clone_from(&self.site_facts);
+        finder.environment_fact = self.environment_fact.clone();
         finder.overrides = self.given.over(Map::default()).map_err(Failure::of_configuration)?;
         Ok(finder)
     }

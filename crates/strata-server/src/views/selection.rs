@@ -96,7 +96,9 @@ pub(super) fn by_node_and_where(context: Context<'_>) -> Result<Vec<HostId>, Pro
         is_late.fetch_or(Instant::now() > deadline, Ordering::Relaxed);
         let mut host =
             (!is_late.load(Ordering::Relaxed)).then(|| site.fleet.hosts()[at].clone())?;
-        host.environment.get_or_insert_with(|| site.environment(at as HostId).to_owned());
+        if host.environment.is_none() {
+            host.environment = site.fleet.host_environment(at as HostId).map(str::to_owned);
+        }
         Some(host)
     };
     let selected = Selection::new(&nodes, context.get("where"), &sources)

@@ -303,10 +303,11 @@ impl dyn AnyFleet + '_ {
         self.hiera()?.tree(host).environment()
     }
 
-    /// The environment of a host's tree, or else the one that its facts name, or else the default.
-    pub fn environment_or_default(&self, host: HostId) -> &str {
+    /// The environment of a host's tree, or else its own. Only Puppet has a default.
+    pub fn host_environment(&self, host: HostId) -> Option<&str> {
         let own = self.hosts()[host as usize].environment.as_deref();
-        self.environment(host).or(own).unwrap_or(crate::model::DEFAULT_ENVIRONMENT)
+        let default = self.hiera().map(|_| crate::model::DEFAULT_ENVIRONMENT);
+        self.environment(host).or(own).or(default)
     }
 
     /// Resolves an origin in a host's result.

@@ -112,8 +112,8 @@ impl Workspace {
             return Ok((0..hosts.new.len()).collect());
         }
         let selection = self.selection()?;
-        let old = selection.of(&hosts.old, self.environment());
-        match (old, selection.of(&hosts.new, self.environment())) {
+        let old = selection.of(&hosts.old, self.default_environment());
+        match (old, selection.of(&hosts.new, self.default_environment())) {
             (Err(_), Err(errors)) => Err(errors),
             (old, new) => Ok(old.into_iter().chain(new).flatten().collect()),
         }

@@ -13,7 +13,7 @@ use strata_files::path::PathExt as _;
 use strata_hiera::{Facts, Kind, code};
 use strata_site::catalog::{Source, Variable};
 use strata_site::samples::{self, HOST_LIST, Sample};
-use strata_site::{About, DEFAULT_ENVIRONMENT, Fleet, Selection, host_name};
+use strata_site::{About, DEFAULT_ENVIRONMENT, Fleet, Selection, host_name, parallel};
 use strata_value::{Key, Map, Value};
 
 use super::classifier::{self, classify};
@@ -314,7 +314,7 @@ impl Workspace {
         if !self.options.select.is_given() {
             return Ok(Arc::clone(hosts));
         }
-        let selected = self.selection()?.of(hosts, self.environment())?;
+        let selected = self.selection()?.of(hosts, self.default_environment())?;
         Ok(selected.into_iter().map(|at| hosts[at].clone()).collect())
     }
 
@@ -372,6 +372,10 @@ impl Workspace {
         }
         hosts.sort_by_cached_key(|host| natural_order(host_name(host)));
         let mut hosts = self.completed(hosts, &mut messages)?;
+        if self.kind().project().is_some() && self.about().has_facts {
+            let fact = self.settings.environment_fact();
+            hosts = parallel::map(&hosts, |host| fact.applied_to(host.clone()));
+        }
         hosts.retain(|host| belongs(host.environment.as_deref(), environment));
         Ok((hosts, messages))
     }
@@ -429,6 +433,11 @@ impl Workspace {
 
     pub(crate) fn environment(&self) -> Option<&str> {
         self.options.tree.environment.as_deref()
+    }
+
+    /// The environment of the hosts that name none. Only Puppet has one.
+    pub(crate) fn default_environment(&self) -> Option<&str> {
+        self.about().has_samples.then(|| self.environment().unwrap_or(DEFAULT_ENVIRONMENT))
     }
 
     /// The environment whose hosts alone count. With one tree, all hosts do.

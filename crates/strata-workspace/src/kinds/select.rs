@@ -213,8 +213,12 @@ impl Workspace {
         }
         let Ok(selection) = self.selection() else { return true };
         let names: Vec<_> = hosts.iter().map(host_name).collect();
-        let met =
-            || selection.any_of_names(&names, self.environment(), |at| Some(hosts[at].clone()));
+        let facts = |at: usize| Some(hosts[at].clone());
+        let environment = self.default_environment();
+        if environment.is_none() && selection.require_environment(hosts.len(), facts).is_err() {
+            return false;
+        }
+        let met = || selection.any_of_names(&names, environment, facts);
         selection.is_about(hosts) && !met().is_ok_and(|it| it.is_empty())
     }
 }

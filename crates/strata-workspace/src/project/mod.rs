@@ -2,6 +2,7 @@
 
 pub mod compile;
 mod editing;
+mod environment;
 mod kind;
 mod lock;
 mod outside;
@@ -14,6 +15,7 @@ use std::path::PathBuf;
 use strata_diagnostics::{Diagnostic, Diagnostics};
 
 use crate::Settings;
+pub use environment::EnvironmentFact;
 pub(crate) use kind::KIND;
 pub use lock::{LockUpdate, ModuleLocker};
 pub(crate) use outside::Outside;

@@ -20,6 +20,7 @@ use strata_terraform::stacks::StackDefinition;
 
 use crate::input;
 use crate::plain::EnvironmentTable;
+use crate::project::EnvironmentFact;
 pub use draft::PatternDraft;
 pub(crate) use draft::{quoted, setting, site_table};
 pub(crate) use groups::GroupSettings;
@@ -52,6 +53,7 @@ pub struct Settings {
     pub(crate) global_config: Option<PathBuf>,
     pub(crate) environmentpath: Option<PathBuf>,
     pub(crate) environment: Option<String>,
+    pub(crate) environment_fact: EnvironmentFact,
     pub(crate) datadir: Option<PathBuf>,
     pub(crate) manifest: Option<PathBuf>,
     pub(crate) modulepath: Option<String>,

@@ -16,6 +16,7 @@ use toml_span::{ErrorKind, Span, Value};
 
 use super::Settings;
 use crate::plain::{EnvironmentTable, ValueLists, WrittenTable};
+use crate::project::EnvironmentFact;
 
 const PROJECT_SETTINGS: [&str; 4] = ["data-hierarchy", "configuration", "document", "data-key"];
 
@@ -24,6 +25,7 @@ const SITE_SETTINGS: &[&str] = &[
     "configuration",
     "document",
     "data-key",
+    "environment-fact",
     "config",
     "global-config",
     "environmentpath",
@@ -237,6 +239,15 @@ impl Reader<'_> {
             match &*key.name {
                 name if PROJECT_SETTINGS.contains(&name) => {}
                 "tool" => site.tool = self.tool(value),
+                "environment-fact" if site.project.is_none() => self.error(
+                    key.span,
+                    "`environment-fact` needs `data-hierarchy` or `document`",
+                    "set one of them, or remove it",
+                ),
+                "environment-fact" => {
+                    let path = self.string(value);
+                    site.environment_fact = path.map(EnvironmentFact::new).unwrap_or_default();
+                }
                 name if site.project.is_some()
                     && name != "facts"
                     && SITE_SETTINGS.contains(&name) =>

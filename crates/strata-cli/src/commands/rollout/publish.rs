@@ -50,7 +50,9 @@ pub(crate) fn run(
 impl PublishArgs {
     pub(crate) fn in_site(mut self, site: &Settings) -> Result<Self, Diagnostics> {
         let site = &self.project.find_in(site, &self.host);
+        self.host.note_facts_of(site);
         if self.rollback.is_none() {
+            self.project.require_all_layers(site, &self.host);
             self.host = self.host.in_site(site, None, |_| true)?;
         }
         Ok(self)
@@ -106,7 +108,6 @@ impl PublishArgs {
         global: Global,
         report: &Report,
     ) -> Result<Status, manifest::Failure> {
-        self.project.require_own_layers()?;
         let project = self.project.open(&self.host, self.servers.options(), sources, report)?;
         let hosts = match (&self.host.from.hosts, &self.host.from.facts) {
             (Some(all), _) => self.host.all(all, sources)?,

@@ -10,7 +10,7 @@ use strata_value::{Key, Kind, Map, Value};
 use super::host_name;
 use crate::model::hosts;
 
-/// The environment of a host that names none.
+/// The environment of a host of Puppet that names none.
 pub const DEFAULT_ENVIRONMENT: &str = "production";
 
 /// The help for a condition that fails because a host lacks a fact.
@@ -24,6 +24,8 @@ pub(crate) struct Condition {
     pub fact_paths: Vec<Vec<Key>>,
     /// The paths into the certificate that it can read. Each starts with `trusted`.
     trusted_paths: Vec<Vec<Key>>,
+    /// Whether it uses the variable `environment`.
+    pub reads_environment: bool,
     /// The length of the source, in bytes.
     source_length: usize,
 }
@@ -54,7 +56,14 @@ impl Condition {
         for path in &mut trusted_paths {
             path.insert(0, trusted);
         }
-        Ok(Self { program, fact_paths, trusted_paths, source_length: text.len() })
+        let reads_environment = !program.paths_into(Key::new("environment")).is_empty();
+        Ok(Self {
+            program,
+            fact_paths,
+            trusted_paths,
+            reads_environment,
+            source_length: text.len(),
+        })
     }
 
     /// Whether a host has all that the condition reads. Only a sample can lack something.
@@ -63,6 +72,21 @@ impl Condition {
             return true;
         }
         host.along(&self.fact_paths).is_ok() && host.along(&self.trusted_paths).is_ok()
+    }
+
+    /// Returns the error for a condition on `environment` where no host has one. `!=` would select them all.
+    pub(crate) fn no_environment(&self, noun: &str) -> ExprError {
+        let hint = if noun == "host" {
+            "give the hosts the fact `environment`, or set `environment-fact` in strata.toml"
+        } else {
+            "use `name`, or one of the `facts` that `strata hosts` lists"
+        };
+        ExprError {
+            stage: Stage::Runtime,
+            message: format!("the condition reads `environment`, but no {noun} has one"),
+            range: 0..self.source_length,
+            hint: Some(hint.to_owned()),
+        }
     }
 
     /// Evaluates the condition. `nil` is false, so that a boolean fact may be missing.
@@ -83,13 +107,13 @@ pub(crate) fn variables(
     environment: Option<&str>,
     fact_paths: &[Vec<Key>],
 ) -> Result<Map, UnknownFact> {
-    let environment = host.environment.as_deref().or(environment).unwrap_or(DEFAULT_ENVIRONMENT);
+    let environment = host.environment.as_deref().or(environment);
     let name = host_name(host);
     let variables = [
         ("facts", Value::map(host.along(fact_paths)?)),
         ("trusted", host.trusted_variable().unwrap_or_else(|| Value::map(Map::default()))),
         ("name", Value::string(hosts::label(name))),
-        ("environment", Value::string(environment)),
+        ("environment", environment.map_or(Value::NULL, Value::string)),
     ];
     Ok(variables.into_iter().map(|(name, value)| (Key::new(name), value)).collect())
 }

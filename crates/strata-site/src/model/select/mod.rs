@@ -98,6 +98,9 @@ impl Selection {
         environment: Option<&str>,
         facts: impl Fn(usize) -> Option<Facts> + Sync,
     ) -> Result<Vec<usize>, Diagnostics> {
+        if environment.is_none() {
+            self.require_environment(names.len(), &facts)?;
+        }
         let selected = self.any_of_names(names, environment, facts)?;
         if let Some(HostFilter { source, .. }) = &self.filter
             && selected.is_empty()
@@ -115,7 +118,27 @@ impl Selection {
         Ok(selected)
     }
 
-    /// Like [`Self::of_names`], but the condition need not match a host.
+    /// Fails if the condition reads `environment`, and none of so many hosts has one.
+    pub fn require_environment(
+        &self,
+        hosts: usize,
+        facts: impl Fn(usize) -> Option<Facts>,
+    ) -> Result<(), Diagnostics> {
+        let Some(HostFilter { condition, source }) = &self.filter else { return Ok(()) };
+        if !condition.reads_environment {
+            return Ok(());
+        }
+        let mut readable = (0..hosts).filter_map(facts).peekable();
+        if readable.peek().is_none() || readable.any(|host| host.environment.is_some()) {
+            return Ok(());
+        }
+        let ExprError { message, range, hint, .. } =
+            condition.no_environment(self.noun.unwrap_or("host"));
+        let error = Diagnostic::error(CODE, message).at(source.span(range), "");
+        Err(Diagnostic { hint, ..error }.into())
+    }
+
+    /// Like [`Self::of_names`], but the condition need not match a host, nor a host have an environment.
     pub fn any_of_names(
         &self,
         names: &[&str],

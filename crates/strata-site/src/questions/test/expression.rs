@@ -53,6 +53,8 @@ pub(super) struct Subjects<'f> {
     pub fleet: &'f dyn AnyFleet,
     /// They are empty for a host whose facts cannot be read.
     variables: Vec<Map>,
+    /// Whether any host has an environment.
+    has_environment: bool,
     columns: Columns,
 }
 
@@ -159,7 +161,7 @@ impl<'f> Subjects<'f> {
         }
         let hosts: Vec<_> = (0..).zip(fleet.hosts()).collect();
         let variables = parallel::map(&hosts, |(id, host)| {
-            let environment = fleet.environment(*id);
+            let environment = fleet.host_environment(*id);
             if !host.is_sample() {
                 return variables(host, environment, &paths).unwrap_or_default();
             }
@@ -167,7 +169,8 @@ impl<'f> Subjects<'f> {
             known.retain(|path| host.along(std::slice::from_ref(path)).is_ok());
             variables(host, environment, &known).unwrap_or_default()
         });
-        Self { fleet, variables, columns: Columns::default() }
+        let has_environment = hosts.iter().any(|(id, _)| fleet.host_environment(*id).is_some());
+        Self { fleet, variables, has_environment, columns: Columns::default() }
     }
 
     /// Numbers the hosts by their value of a variable. All conditions share the result.
@@ -200,7 +203,12 @@ impl Evaluation<'_> {
         {
             return Truth::Unknown;
         }
-        let result = self.expression.condition.holds(&self);
+        let condition = &self.expression.condition;
+        let result = if condition.reads_environment && !self.subjects.has_environment {
+            Err(condition.no_environment(self.subjects.fleet.about().noun))
+        } else {
+            condition.holds(&self)
+        };
         if result == Ok(true) {
             return Truth::Holds;
         }

@@ -12,7 +12,7 @@ use crate::Settings;
 use crate::project::search as projects;
 use crate::repository::shortened;
 
-const LEFT_OUT: &str = "site-layers";
+pub(super) const LEFT_OUT: &str = "site-layers";
 
 /// The result of [`Settings::find_project`].
 #[derive(Clone, Debug, Default)]
@@ -24,8 +24,6 @@ pub struct FoundProject {
     pub manifest: Option<PathBuf>,
     /// Without a manifest, a warning about the layers that `lookup` finds.
     pub left_out: Option<Diagnostic>,
-    /// Whether those layers are for this root module, so that its hosts would get defaults instead.
-    pub lacks_own_layers: bool,
 }
 
 impl Settings {
@@ -39,7 +37,6 @@ impl Settings {
         }
         if let Some(own) = projects::manifests_for(&shortened(&found.root_module)).first() {
             found.left_out = Some(unnamed_layers(own));
-            found.lacks_own_layers = true;
         } else if let Some(Project::Manifest { configuration, manifest }) = self.project() {
             found.left_out = Some(layers_of_another_module(manifest, configuration));
         }
@@ -78,19 +75,23 @@ fn has_code(directory: &Path) -> bool {
 }
 
 fn unnamed_layers(manifest: &Path) -> Diagnostic {
-    let manifest = manifest.slashed();
-    let manifest = one_line(&manifest);
-    Diagnostic::warning(LEFT_OUT, format!("the layers of `{manifest}` are left out")).hint(format!(
-        "pass `--data-hierarchy {manifest}`, or set `data-hierarchy` in `{}`",
-        Settings::FILE_NAME
-    ))
+    let manifest = one_line(&manifest.slashed());
+    Diagnostic::warning(LEFT_OUT, format!("the layers of `{manifest}` are left out"))
+        .hint(how_to_name(&manifest, true))
 }
 
 fn layers_of_another_module(manifest: &str, root_module: &str) -> Diagnostic {
     Diagnostic::warning(LEFT_OUT, format!("the layers of `{}` are left out", one_line(manifest)))
         .note(format!("the site file has them for the root module in `{}`", one_line(root_module)))
-        .hint(format!(
-            "pass `--data-hierarchy FILE`, or give this directory its own `{}`",
-            Settings::FILE_NAME
-        ))
+        .hint(how_to_name(manifest, false))
+}
+
+/// Returns the help for layers that are left out. `is_own` says whether they are for the root module.
+pub(super) fn how_to_name(manifest: &str, is_own: bool) -> String {
+    let site_file = Settings::FILE_NAME;
+    if is_own {
+        format!("pass `--data-hierarchy {manifest}`, or set `data-hierarchy` in `{site_file}`")
+    } else {
+        format!("pass `--data-hierarchy FILE`, or give this directory its own `{site_file}`")
+    }
 }

@@ -28,11 +28,13 @@ impl HostFinder {
         let known = Self { select: self.select.clone(), ..Self::default() }.known(from, sources)?;
         let names: BTreeSet<_> = selected.iter().map(|it| &it.name).collect();
         let others = known.iter().filter(|it| !names.contains(&it.name));
-        let mut left: Vec<_> = selected.iter().chain(others).collect();
+        let all: Vec<_> = selected.iter().chain(others).collect();
+        let mut left = all.clone();
         let mut members = Vec::new();
         for group in &site.groups {
-            let hosts =
-                matching(group, &left, sources).map_err(|errors| in_group(errors, group))?;
+            let hosts = self
+                .matching(group, &left, &all, sources)
+                .map_err(|errors| in_group(errors, group))?;
             left.retain(|it| !hosts.contains(&it.name));
             members.push(hosts);
         }
@@ -50,17 +52,23 @@ impl HostFinder {
         }
         Ok(groups)
     }
-}
 
-fn matching(
-    group: &GroupSettings,
-    hosts: &[&ProjectHost],
-    sources: &SourceMap,
-) -> Result<BTreeSet<String>, Diagnostics> {
-    let selection = Selection::new(&[], group.condition.as_deref(), sources)?;
-    let names: Vec<_> = hosts.iter().map(|it| it.name.as_str()).collect();
-    let found = selection.any_of_names(&names, None, |at| hosts[at].for_condition(sources))?;
-    Ok(found.into_iter().map(|at| names[at].to_owned()).collect())
+    /// Returns those of `left` that fit a group. `all` has the hosts of earlier groups too.
+    fn matching(
+        &self,
+        group: &GroupSettings,
+        left: &[&ProjectHost],
+        all: &[&ProjectHost],
+        sources: &SourceMap,
+    ) -> Result<BTreeSet<String>, Diagnostics> {
+        let selection = Selection::new(&[], group.condition.as_deref(), sources)?;
+        selection
+            .require_environment(all.len(), |at| self.facts_for_condition(all[at], sources))?;
+        let names: Vec<_> = left.iter().map(|host| host.name.as_str()).collect();
+        let facts = |at: usize| self.facts_for_condition(left[at], sources);
+        let found = selection.any_of_names(&names, None, facts)?;
+        Ok(found.into_iter().map(|at| names[at].to_owned()).collect())
+    }
 }
 
 /// `members` has the hosts of each of `all`.

@@ -12,7 +12,7 @@ use strata_value::{Key, Map, Value};
 
 use crate::hosts::new_host::merged;
 use crate::hosts::{self, HostFile, Place, Reader, hiera_facts};
-use crate::{Select, input};
+use crate::{EnvironmentFact, Select, input};
 
 /// Facter's names for a host, best first. `strata facts` is read with the same names.
 const NAME_FACTS: [&str; 4] = ["networking.fqdn", "fqdn", "networking.hostname", "hostname"];
@@ -27,6 +27,8 @@ pub struct HostFinder {
     pub overrides: Map,
     /// The site's facts. A file in that directory is for the host that it is named after.
     pub site_facts: Option<PathBuf>,
+    /// The fact that a condition sees as `environment`.
+    pub environment_fact: EnvironmentFact,
 }
 
 /// A host to compile.
@@ -55,7 +57,7 @@ impl HostFinder {
         if self.select.name().is_none()
             && let Some(host) = self.host_of_site(facts)
         {
-            let hosts = selected(&self.select, vec![host], sources)?;
+            let hosts = self.selected(&self.select, vec![host], sources)?;
             return Select::the_one(hosts, option).map_err(failure);
         }
         let only = || {
@@ -67,7 +69,7 @@ impl HostFinder {
         }
         let hosts =
             if self.select.is_literal { vec![only()?] } else { self.listed(facts, sources)? };
-        Select::the_one(selected(&self.select, hosts, sources)?, option).map_err(failure)
+        Select::the_one(self.selected(&self.select, hosts, sources)?, option).map_err(failure)
     }
 
     /// Returns a host that has no other facts than the overrides.
@@ -78,7 +80,7 @@ impl HostFinder {
 
     /// Returns the selected hosts of a directory or an inventory file.
     pub fn all(&self, from: &Path, sources: &SourceMap) -> Result<Vec<ProjectHost>, Failure> {
-        selected(&self.select, self.listed(from, sources)?, sources)
+        self.selected(&self.select, self.listed(from, sources)?, sources)
     }
 
     pub(super) fn listed(
@@ -109,6 +111,30 @@ impl HostFinder {
             _ => Err(failure(nameless(&input::name(from)).into())),
         };
         all.all().iter().map(host).collect()
+    }
+
+    pub(super) fn selected(
+        &self,
+        select: &Select,
+        hosts: Vec<ProjectHost>,
+        sources: &SourceMap,
+    ) -> Result<Vec<ProjectHost>, Failure> {
+        let selection = select.compile(sources).map_err(failure)?;
+        let names: Vec<_> = hosts.iter().map(|host| host.name.as_str()).collect();
+        let facts = |at: usize| self.facts_for_condition(&hosts[at], sources);
+        let selected = selection.of_names(&names, None, facts).map_err(failure)?;
+        let is_selected = |(at, _): &(usize, ProjectHost)| selected.binary_search(at).is_ok();
+        Ok(hosts.into_iter().enumerate().filter(is_selected).map(|(_, host)| host).collect())
+    }
+
+    /// Returns the facts as `--where` sees them, or `None` if they cannot be read.
+    pub(super) fn facts_for_condition(
+        &self,
+        host: &ProjectHost,
+        sources: &SourceMap,
+    ) -> Option<strata_hiera::Facts> {
+        let (_, facts) = host.read(reader(sources).without_locations()).ok()?;
+        Some(self.environment_fact.applied_to(hiera_facts(facts)))
     }
 
     /// Returns the host whose file in the site's directory of facts this is.
@@ -149,11 +175,6 @@ impl ProjectHost {
     /// Returns the facts without keeping their source text.
     pub fn facts_without_locations(&self, sources: &SourceMap) -> Result<Value, Failure> {
         self.facts_by(reader(sources).without_locations())
-    }
-
-    /// Returns the facts as `--where` sees them, or `None` if they cannot be read.
-    pub(super) fn for_condition(&self, sources: &SourceMap) -> Option<strata_hiera::Facts> {
-        Some(hiera_facts(self.read(reader(sources).without_locations()).ok()?.1))
     }
 
     /// The file of its facts, as messages name it.
@@ -202,19 +223,6 @@ pub(crate) fn recorded_name<'a>(name: &'a str, facts: &'a Value) -> Option<&'a s
     };
     let mut names = [name].into_iter().chain(NAME_FACTS.into_iter().filter_map(fact));
     names.find(|name| !name.is_empty())
-}
-
-pub(super) fn selected(
-    select: &Select,
-    hosts: Vec<ProjectHost>,
-    sources: &SourceMap,
-) -> Result<Vec<ProjectHost>, Failure> {
-    let selection = select.compile(sources).map_err(failure)?;
-    let names: Vec<_> = hosts.iter().map(|host| host.name.as_str()).collect();
-    let facts = |at: usize| hosts[at].for_condition(sources);
-    let selected = selection.of_names(&names, None, facts).map_err(failure)?;
-    let is_selected = |(at, _): &(usize, ProjectHost)| selected.binary_search(at).is_ok();
-    Ok(hosts.into_iter().enumerate().filter(is_selected).map(|(_, host)| host).collect())
 }
 
 /// The strict flavor turns every warning into an error.

@@ -13,6 +13,7 @@ mod found;
 mod groups;
 pub(crate) mod hosts;
 mod inventory;
+mod left_out;
 #[cfg(unix)]
 mod save;
 #[cfg(unix)]
@@ -37,6 +38,8 @@ use assets::Assets;
 pub(super) use disk::{OnDisk, cannot_open};
 pub use found::FoundProject;
 pub use hosts::{HostFinder, ProjectHost};
+use left_out::OpenUnusedLayers;
+pub use left_out::UnusedLayers;
 #[cfg(unix)]
 pub use targets::SelectedNames;
 use warnings::HostWarnings;
@@ -49,6 +52,8 @@ pub struct CompileOptions {
     pub directory: PathBuf,
     /// The file that lists the layers. Without it there are none; see [`Settings::manifest_of`].
     pub manifest: Option<PathBuf>,
+    /// A host fails if one of these would change its values; see [`Settings::unused_layers`].
+    pub unused_layers: Vec<UnusedLayers>,
     /// A file of variables, which replace those from the layers.
     pub vars_file: Option<PathBuf>,
     /// Whether warnings about resources are errors.
@@ -80,6 +85,7 @@ impl Settings {
 pub struct ProjectCompiler<'s> {
     configuration: Configuration,
     inputs: Inputs<'s>,
+    unused_layers: Vec<OpenUnusedLayers<'s>>,
     interrupt: &'static AtomicBool,
     warnings: HostWarnings,
     is_strict: bool,
@@ -95,17 +101,24 @@ impl<'s> ProjectCompiler<'s> {
         interrupt: &'static AtomicBool,
     ) -> Result<Self, Failure> {
         let outside = Outside::new(options.module_cache, options.given_facts, options.site_facts);
-        let OpenProject { configuration, inputs, .. } = OpenProject::read(
-            &OnDisk { sources, interrupt, outside: &outside },
-            &options.directory,
-            options.manifest.as_deref(),
-            options.vars_file.as_deref(),
-            sources,
-        )?;
+        let files = OnDisk { sources, interrupt, outside: &outside };
+        let read = |manifest: Option<&Path>| {
+            let vars_file = options.vars_file.as_deref();
+            let OpenProject { configuration, inputs, .. } =
+                OpenProject::read(&files, &options.directory, manifest, vars_file, sources)?;
+            Ok::<_, Failure>((configuration, inputs.with_sops(Arc::new(sops(interrupt)))))
+        };
+        let (configuration, inputs) = read(options.manifest.as_deref())?;
         configuration.check_inventory()?;
+        let mut unused_layers = Vec::new();
+        for layers in options.unused_layers {
+            let inputs = read(Some(&layers.manifest)).ok().map(|(_, inputs)| inputs);
+            unused_layers.push(OpenUnusedLayers { layers, inputs });
+        }
         Ok(Self {
             configuration,
-            inputs: inputs.with_sops(Arc::new(sops(interrupt))),
+            inputs,
+            unused_layers,
             interrupt,
             warnings: HostWarnings::default(),
             is_strict: options.is_strict,
@@ -127,7 +140,11 @@ impl<'s> ProjectCompiler<'s> {
 
     /// Evaluates a host and checks its resources. `host` tells the hosts apart in [`Self::warnings`].
     pub fn validate(&self, host: &str, facts: &Value) -> Result<Draft, Failure> {
-        self.evaluate(host, facts, &self.inputs.resolve(facts)?.values)
+        let resolved = self.inputs.resolve(facts);
+        for layers in &self.unused_layers {
+            layers.check(facts, resolved.as_deref().ok())?;
+        }
+        self.evaluate(host, facts, &resolved?.values)
     }
 
     /// Validates a host, and only then fetches its assets.

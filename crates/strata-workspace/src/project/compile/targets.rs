@@ -12,7 +12,7 @@ use strata_site::{Selection, parallel};
 use strata_value::{Key, Map};
 
 use super::fact_update::{FactUpdate, Gauges};
-use super::hosts::{HostFacts, HostFinder, ProjectHost, failure, is_file_name, reader, selected};
+use super::hosts::{HostFacts, HostFinder, ProjectHost, failure, is_file_name, reader};
 use crate::hosts::is_one_host;
 
 /// The result of [`HostFinder::among`].
@@ -49,7 +49,7 @@ impl HostFinder {
                 let hint = "name each host with `--node NAME`, or pass `--facts DIR`";
                 return Err(Failure::of_configuration(error.hint(hint)));
             }
-            hosts = selected(&select, known, sources)?;
+            hosts = self.selected(&select, known, sources)?;
         }
         for name in new {
             if name.contains('@') || !is_file_name(&name) {
@@ -115,7 +115,7 @@ impl HostFinder {
         }
         let facts = |at: usize| {
             let found = hosts.binary_search_by_key(&names[at], |host| &host.name).ok()?;
-            hosts[found].for_condition(sources)
+            self.facts_for_condition(&hosts[found], sources)
         };
         let positions = self.select.compile(sources)?.of_names(names, None, facts)?;
         let undecided = positions

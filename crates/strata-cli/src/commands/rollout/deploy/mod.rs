@@ -33,6 +33,7 @@ pub(crate) fn run(
 ) -> Result<Status, Failure> {
     let site = &args.project.find_in(site, &args.host);
     args.host.note_facts_of(site);
+    args.project.require_all_layers(site, &args.host);
     let root_module = args.project.root_module();
     let mut options = args.options()?;
     options.is_strict = global.strict;
@@ -43,9 +44,6 @@ pub(crate) fn run(
         return Err(Failure::Usage(error.into()));
     }
     let sources = Arc::new(SourceMap::default());
-    if let Err(failure) = args.project.require_own_layers() {
-        return Ok(show(failure, report, &sources));
-    }
     let opened = args.project.open(&args.host, args.servers.options(), &sources, report);
     let project = match opened {
         Ok(project) => project,
