@@ -420,11 +420,11 @@ pub(super) const PAGES: &[Page] = &[
         command: "strata edit",
         examples: &[
             "strata edit main.tf get module.web.version",
-            "strata edit main.tf set module.web.version 5.1.0 --string",
+            "strata edit main.tf set module.web.version 5.1.0",
             "strata edit data rm 'profile::legacy' --diff",
             "strata edit common.yaml set 'ntp::servers[+]' ntp3.example.com",
         ],
-        common: &["diff", "string", "existing", "exclude"],
+        common: &["diff", "string", "raw", "existing", "exclude"],
         statuses: &[
             SUCCESS,
             (1, "A file cannot be read or written"),

@@ -50,7 +50,7 @@ impl Settings {
         for directory in site_directories {
             // A site file that cannot be read names no layers.
             let site = Self::load(&directory, &SourceMap::default()).unwrap_or_default();
-            own.extend(site.manifest_of(root_module).map(|manifest| shortened(&manifest)));
+            own.extend(site.manifest_of(root_module).map(|manifest| from_here(&manifest)));
         }
         let used = project.manifest.as_ref().map(real);
         own.retain(|manifest| Some(real(manifest)) != used);
@@ -105,4 +105,10 @@ impl OpenUnusedLayers<'_> {
         let hint = how_to_name(&manifest, self.layers.is_own);
         Err(Failure::of_configuration(Diagnostic::error(LEFT_OUT, message).hint(hint)))
     }
+}
+
+/// Returns a path as the user would type it, if it is below the working directory.
+fn from_here(path: &Path) -> PathBuf {
+    let path = real(path);
+    path.strip_prefix(real("")).unwrap_or(&path).to_owned()
 }
