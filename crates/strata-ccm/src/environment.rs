@@ -13,13 +13,16 @@ use crate::functions::{self, Function};
 
 /// The facts, data and environment variables for one host.
 ///
-/// Construction takes constant time, because the maps are shared. Works with any [`Scope`].
+/// Construction is cheap, because the maps are shared. Works with any [`Scope`].
 pub struct Environment<'w> {
     /// The map that `lookup` searches: `facts`, `data` and `environ`, in that order. During
     /// resolution the last two are null here, but `Data` and `Environ` are empty maps.
     pub(crate) root: Map,
     pub(crate) world: &'w dyn World,
     pub(crate) missing_is_empty: bool,
+    tracks_missing: bool,
+    /// The environment variables that are set to `""`. As in CCM, `Environ` does not have them.
+    empty_variables: Vec<Key>,
     now: Option<i128>,
     /// The current depth of `template` and `jet` calls.
     pub(crate) nesting: Cell<u32>,
@@ -48,7 +51,13 @@ impl<'w> Environment<'w> {
     ///
     /// `lookup` fails on a missing path unless it has a default.
     pub fn new(facts: Map, data: Map, environ: Map, world: &'w dyn World) -> Self {
-        Self::of_values([facts, data, environ].map(Value::map), world)
+        let (empty, filled): (Vec<_>, Vec<_>) =
+            environ.iter().cloned().partition(|entry| entry.value.as_str() == Some(""));
+        let environ = if empty.is_empty() { environ } else { Map::new(filled) };
+        Self {
+            empty_variables: empty.iter().map(|entry| entry.key).collect(),
+            ..Self::of_values([facts, data, environ].map(Value::map), world)
+        }
     }
 
     fn of_values(values: [Value; 3], world: &'w dyn World) -> Self {
@@ -56,6 +65,8 @@ impl<'w> Environment<'w> {
             root: KEYS.into_iter().zip(values).collect(),
             world,
             missing_is_empty: false,
+            tracks_missing: false,
+            empty_variables: Vec::new(),
             now: None,
             nesting: Cell::new(0),
             renderings: Cell::new(0),
@@ -67,6 +78,27 @@ impl<'w> Environment<'w> {
     pub const fn missing_is_empty(mut self) -> Self {
         self.missing_is_empty = true;
         self
+    }
+
+    /// Makes it an error to print a [missing value](strata_expr::missing), where CCM prints `<nil>` or nothing.
+    #[must_use]
+    pub const fn tracking_missing(mut self) -> Self {
+        self.tracks_missing = true;
+        self
+    }
+
+    /// Returns the same values in another world, without tracking missing ones.
+    pub(crate) fn lenient_in<'o>(&self, world: &'o dyn World) -> Environment<'o> {
+        Environment {
+            root: self.root.clone(),
+            world,
+            missing_is_empty: self.missing_is_empty,
+            tracks_missing: false,
+            empty_variables: self.empty_variables.clone(),
+            now: self.now,
+            nesting: self.nesting.clone(),
+            renderings: self.renderings.clone(),
+        }
     }
 
     /// Sets the time for `now()`, in nanoseconds since the Unix epoch.
@@ -117,6 +149,15 @@ impl ExprEnvironment for Environment<'_> {
 
     fn now(&self) -> Option<i128> {
         self.now
+    }
+
+    fn tracks_missing(&self) -> bool {
+        self.tracks_missing
+    }
+
+    fn omits_empty(&self, map: &Map, key: Key) -> bool {
+        self.empty_variables.contains(&key)
+            && self.part(ENVIRON).as_map().is_some_and(|environ| environ.entries() == map.entries())
     }
 }
 

@@ -36,6 +36,17 @@ pub trait Environment {
     fn now(&self) -> Option<i128> {
         None
     }
+
+    /// Whether an absent key gives a [missing value](crate::missing), which cannot be printed.
+    fn tracks_missing(&self) -> bool {
+        false
+    }
+
+    /// Whether `map` lacks a key only because its value is `""`. Such a key is not missing.
+    fn omits_empty(&self, map: &Map, key: Key) -> bool {
+        let _ = (map, key);
+        false
+    }
 }
 
 /// An environment with variables but no functions.

@@ -6,6 +6,7 @@ use strata_value::{Key, Kind, Value};
 
 use crate::check::{check, fold};
 use crate::evaluate::evaluate;
+use crate::field_reads::{FieldReads, field_reads};
 use crate::parser::{ExprId, ExprKind, Tree, parse};
 use crate::{Environment, ExprError, Names, Type};
 
@@ -107,6 +108,11 @@ impl Program {
             }
         }
         found.into_iter().map(|(_, reference)| reference).collect()
+    }
+
+    /// Returns the paths that the expression reads from a variable, including those in branches that never run.
+    pub fn field_reads(&self, variable: Key) -> FieldReads {
+        field_reads(&self.tree, variable)
     }
 
     /// Returns the literal fields after each use of a variable: `[os, family]` for `facts.os.family`.

@@ -34,6 +34,13 @@ pub fn is_key_in_lines(value: &Value) -> bool {
     lines.iter().filter_map(Value::as_str).any(leaves_key_open)
 }
 
+/// Whether a text has a block that hiera-eyaml or `sops` has encrypted, or is a value of Ansible Vault.
+pub fn has_ciphertext(text: &str) -> bool {
+    const BLOCKS: [&str; 3] = ["ENC[PKCS7,", "ENC[GPG,", "ENC[AES256_GCM,"];
+    text.starts_with("$ANSIBLE_VAULT;")
+        || text.contains('[') && BLOCKS.iter().any(|start| text.contains(start))
+}
+
 /// Whether a text has a secret.
 pub fn is_secret(text: &str) -> bool {
     may_have_secret(text) && !secrets_in(text).is_empty()

@@ -67,6 +67,15 @@ impl Level {
         }
     }
 
+    /// Whether a section's name starts almost as the names that the level gives: `rol:web` for `role:{{ … }}`.
+    pub(super) fn resembles(&self, section: &str) -> bool {
+        let stem = first_word(&self.text);
+        let other = first_word(section);
+        self.template.is_some()
+            && !stem.is_empty()
+            && (stem == other || did_you_mean(other, [stem]).is_some())
+    }
+
     pub(super) fn outline(&self) -> OrderEntry {
         let mut facts = Vec::new();
         for reference in self.template.iter().flatten().flat_map(Template::references) {
@@ -94,8 +103,8 @@ impl Level {
 impl Hierarchy {
     /// Reads `hierarchy`, which defaults to `order: [default]`.
     ///
-    /// Hiera's `%{…}` is literal text here, and causes a warning.
-    pub(super) fn read(root: &Map, warnings: &mut Diagnostics) -> Result<Self, Diagnostics> {
+    /// Hiera's `%{…}` is literal text here, so it is a slip.
+    pub(super) fn read(root: &Map, findings: &mut Diagnostics) -> Result<Self, Diagnostics> {
         let Some(entry) = root.entry(Key::new("hierarchy")) else {
             return Ok(Self {
                 order: vec![Level::new("default", Origin::NONE)],
@@ -111,9 +120,13 @@ impl Hierarchy {
                 .into());
         };
         let (merge, merge_origin) = merge(section);
-        let order = order(section, entry.key_origin, warnings)?;
+        let order = order(section, entry.key_origin, findings)?;
         Ok(Self { order, merge, merge_origin })
     }
+}
+
+fn first_word(text: &str) -> &str {
+    text.split(|c: char| !c.is_alphanumeric()).next().unwrap_or_default()
 }
 
 /// Ignores a `merge` that is not a string.
@@ -130,7 +143,7 @@ fn merge(section: &Map) -> (Merge, Origin) {
 fn order(
     section: &Map,
     origin: Origin,
-    warnings: &mut Diagnostics,
+    findings: &mut Diagnostics,
 ) -> Result<Vec<Level>, Diagnostics> {
     let hint = "list sections of `overrides`, for example `order: [default]`";
     let order = section.get(Key::new("order"));
@@ -154,7 +167,7 @@ fn order(
             continue;
         };
         if text.contains("%{") {
-            warnings.push(placeholder(text, element.origin()));
+            findings.push(placeholder(text, element.origin()));
         }
         levels.push(Level::new(text, element.origin()));
     }
@@ -168,7 +181,7 @@ fn misspelled<'m>(map: &'m Map, name: &str) -> Option<&'m Entry> {
 
 /// People migrating from Hiera often keep entries such as `os/%{facts.os}.yaml`.
 fn placeholder(text: &str, origin: Origin) -> Diagnostic {
-    Diagnostic::warning(PLACEHOLDER, "`%{…}` is not interpolated in a document")
+    Diagnostic::error(PLACEHOLDER, "`%{…}` is not interpolated in a document")
         .at(span(origin), "matches only a section with this literal name")
         .hint(format!("write `{}`", as_expression(text)))
 }

@@ -1,6 +1,6 @@
-//! Warnings about documents that are valid but probably wrong.
+//! Finds the [slips](super::slips) in a document, and warns about what is only probably wrong.
 
-use strata_diagnostics::{Diagnostic, did_you_mean};
+use strata_diagnostics::{Diagnostic, Severity, did_you_mean};
 use strata_value::{Entry, Key, Kind, Map, Value};
 
 use super::hierarchy::Hierarchy;
@@ -19,7 +19,7 @@ pub(super) struct Linter<'d> {
 }
 
 impl Linter<'_> {
-    pub(super) fn warnings(&self) -> Vec<Diagnostic> {
+    pub(super) fn findings(&self) -> Vec<Diagnostic> {
         let mut found = self.keys();
         found.extend(self.sections());
         found.extend(self.values());
@@ -48,13 +48,10 @@ impl Linter<'_> {
             Some(_) => "for a layered manifest, use `strata validate --data-hierarchy`".to_owned(),
             None => format!("put the values under `{data_key}:`"),
         };
-        Diagnostic::warning(
-            KEY,
-            format!("the document has no `{data_key}`, so the result is empty"),
-        )
-        .at(span(first.key_origin), "")
-        .hint(hint)
-        .hide_source()
+        Diagnostic::error(KEY, format!("the document has no `{data_key}`, so the result is empty"))
+            .at(span(first.key_origin), "")
+            .hint(hint)
+            .hide_source()
     }
 
     /// Sections of `overrides` that no host can select. Names such as `x-common` are for anchors.
@@ -72,10 +69,10 @@ impl Linter<'_> {
             let note = Diagnostic::info(SECTION, message).at(first.unwrap_or_default(), "");
             return vec![note.hint(hint).hide_source()];
         }
+        let has_idle_level = sections.is_some_and(|sections| self.has_idle_level(sections));
         for entry in sections.into_iter().flatten() {
             let Some(name) = entry.key.as_str() else { continue };
-            let holds_anchors = ["x-", "_", "."].iter().any(|start| name.starts_with(start));
-            if holds_anchors || order.iter().any(|level| level.may_select(name)) {
+            if holds_anchors(name) || order.iter().any(|level| level.may_select(name)) {
                 continue;
             }
             let message = format!("no level selects the section `{name}`");
@@ -89,10 +86,23 @@ impl Linter<'_> {
                     "rename it to match an entry of `hierarchy.order`, or add an entry".to_owned()
                 }
             };
-            let warning = Diagnostic::warning(SECTION, message).at(span(entry.key_origin), "");
-            found.push(warning.hint(hint).hide_source());
+            let mut finding = Diagnostic::warning(SECTION, message).at(span(entry.key_origin), "");
+            // Either this name or an entry of the order is misspelled. Any other section may be parked.
+            if has_idle_level || order.iter().any(|level| level.resembles(name)) {
+                finding.severity = Severity::Error;
+            }
+            found.push(finding.hint(hint).hide_source());
         }
         found
+    }
+
+    /// Whether an entry of the order fits no section. `default` and the data's key often stand for the data.
+    fn has_idle_level(&self, sections: &Map) -> bool {
+        let names: Vec<&str> = sections.iter().filter_map(|entry| entry.key.as_str()).collect();
+        self.hierarchy.order.iter().any(|level| {
+            !["default", self.data_key].contains(&level.text.as_str())
+                && !names.iter().any(|name| level.may_select(name))
+        })
     }
 
     /// Expressions that are always empty, and octal numbers.
@@ -113,6 +123,10 @@ impl Linter<'_> {
     }
 }
 
+fn holds_anchors(name: &str) -> bool {
+    ["x-", "_", "."].iter().any(|start| name.starts_with(start))
+}
+
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(crate) enum Report {
     All,
@@ -120,20 +134,20 @@ pub(crate) enum Report {
     Typos,
 }
 
-/// Warns about keys that CCM silently ignores. `owner` names the map in the message.
+/// Returns a slip for each key that CCM silently ignores. `owner` names the map in the message.
 pub(crate) fn unknown_keys(
     map: &Map,
     known: &[&str],
     owner: &str,
     report: Report,
 ) -> Vec<Diagnostic> {
-    let warn = |entry: &Entry| {
+    let slip = |entry: &Entry| {
         let name = entry.key.as_str()?;
         if known.contains(&name) {
             return None;
         }
         let near = did_you_mean(name, known.iter().copied());
-        if near.is_none() && report == Report::Typos {
+        if report == Report::Typos && (near.is_none() || holds_anchors(name)) {
             return None;
         }
         let hint = match near {
@@ -141,9 +155,9 @@ pub(crate) fn unknown_keys(
             None => format!("remove it; {owner} accepts {}", known.join(", ")),
         };
         let message = format!("unknown key `{name}` in {owner}");
-        Some(Diagnostic::warning(KEY, message).at(span(entry.key_origin), "").hint(hint))
+        Some(Diagnostic::error(KEY, message).at(span(entry.key_origin), "").hint(hint))
     };
-    map.iter().filter_map(warn).collect()
+    map.iter().filter_map(slip).collect()
 }
 
 const NUMBER_NOTE: &str = "without quotes, YAML reads `0644` as 420 and `1.10` as 1.1";

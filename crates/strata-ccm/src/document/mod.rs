@@ -35,6 +35,7 @@ mod read;
 mod reference;
 mod resolve;
 mod rules;
+pub(crate) mod slips;
 mod ungathered;
 
 use strata_diagnostics::{Code, Diagnostic};
@@ -45,9 +46,10 @@ use crate::message::span;
 pub use env::{Quoting, env};
 pub use explain::{LevelReport, OrderEntry, Outcome, Trace};
 pub use output::{nothing_found, plain_data, query, whole_numbers};
-pub use read::{read_data, read_data_with_warnings};
+pub use read::{read_checked_data, read_data_with_warnings};
 pub use resolve::{Document, put_over};
 pub use rules::{Rule, Rules, UnknownDirective, Violation, ViolationKind};
+pub use slips::refuse_ciphertext;
 pub use strata_diagnostics::messages::DOCUMENTS as PAGES;
 
 #[doc(hidden)]
@@ -62,6 +64,7 @@ const HIERARCHY: Code = "document-hierarchy";
 const PLACEHOLDER: Code = "document-placeholder";
 const DIRECTIVE: Code = "document-directive";
 const KEY: Code = "document-key";
+const ENCRYPTED: Code = "document-encrypted";
 pub(crate) const REFERENCE: Code = "document-reference";
 pub(crate) const NUMBER: Code = "document-number";
 const SECTION: Code = "document-section";

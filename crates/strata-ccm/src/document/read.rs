@@ -4,8 +4,8 @@ use strata_codec::{Comments, Limits, json, yaml};
 use strata_diagnostics::{Diagnostic, Diagnostics, SourceFile};
 use strata_value::Value;
 
-use super::DOCUMENT;
 use super::fold::{Numbers, fold};
+use super::{DOCUMENT, slips};
 use crate::message::span;
 
 pub(super) struct Parsed {
@@ -13,7 +13,8 @@ pub(super) struct Parsed {
     pub(super) root: Value,
     /// Empty for JSON.
     pub(super) comments: Comments,
-    pub(super) warnings: Diagnostics,
+    /// Warnings and [`slips`].
+    pub(super) findings: Diagnostics,
 }
 
 /// CCM detects JSON by the first character, not by the file name.
@@ -29,7 +30,7 @@ pub(super) fn read(file: &SourceFile) -> Result<Parsed, Diagnostics> {
     }
     let numbers = if is_json(file.text()) { Numbers::Floats } else { Numbers::Exact };
     let root = fold(&document.value, numbers)?;
-    Ok(Parsed { root, comments: document.comments, warnings: document.warnings })
+    Ok(Parsed { root, comments: document.comments, findings: document.warnings })
 }
 
 pub(super) fn read_value(file: &SourceFile) -> Result<strata_codec::Document, Diagnostics> {
@@ -38,7 +39,7 @@ pub(super) fn read_value(file: &SourceFile) -> Result<strata_codec::Document, Di
         return json::read(file, json::Mode::Strict, &limits);
     }
     let mut document = yaml::read(file, yaml::Profile::Goccy, &limits)?.without_duplicates()?;
-    document.warn_of_later_documents(DOCUMENT, file);
+    document.warnings.extend(slips::later_documents(&document, DOCUMENT, file));
     Ok(document)
 }
 
@@ -57,16 +58,21 @@ fn not_a_map(document: &strata_codec::Document, file: &SourceFile) -> Diagnostic
 }
 
 /// Reads a JSON or YAML map, such as a `--data-file`. Whole floats become integers.
-pub fn read_data(file: &SourceFile) -> Result<Value, Diagnostics> {
-    Ok(read(file)?.root)
-}
-
-/// Like [`read_data`], but also collects warnings.
 pub fn read_data_with_warnings(
     file: &SourceFile,
     warnings: &mut Diagnostics,
 ) -> Result<Value, Diagnostics> {
-    let text = read(file)?;
-    warnings.extend(text.warnings);
-    Ok(text.root)
+    let parsed = read(file)?;
+    warnings.extend(slips::as_warnings(&parsed.findings));
+    Ok(parsed.root)
+}
+
+/// Like [`read_data_with_warnings`], but fails if a part of the file would be ignored.
+pub fn read_checked_data(
+    file: &SourceFile,
+    warnings: &mut Diagnostics,
+) -> Result<Value, Diagnostics> {
+    let parsed = read(file)?;
+    slips::refuse(&parsed.findings, warnings)?;
+    Ok(parsed.root)
 }

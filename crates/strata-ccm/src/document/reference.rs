@@ -6,7 +6,7 @@
 use std::collections::HashSet;
 use std::ops::Range;
 
-use strata_diagnostics::{Diagnostic, did_you_mean};
+use strata_diagnostics::{Diagnostic, Severity, did_you_mean};
 use strata_expr::Reference;
 use strata_value::Origin;
 
@@ -23,6 +23,12 @@ pub(super) struct Search<'p> {
     pub(super) found: Vec<Diagnostic>,
 }
 
+#[derive(Clone, Copy)]
+enum Position {
+    Order,
+    Data,
+}
+
 impl<'p> Search<'p> {
     pub(super) fn new(locator: &'p Locator) -> Self {
         Self { locator, known: HashSet::new(), found: Vec::new() }
@@ -31,7 +37,7 @@ impl<'p> Search<'p> {
     /// Checks an entry of `hierarchy.order`.
     pub(super) fn level(&mut self, level: &Level) {
         if let Some(Ok(template)) = &level.template {
-            self.template(template, &level.text, level.origin, false);
+            self.template(template, &level.text, level.origin, Position::Order);
         }
     }
 
@@ -40,12 +46,11 @@ impl<'p> Search<'p> {
         if may_be_empty(text)
             && let Some(Ok(template)) = Template::of(text, Scope::Resolution)
         {
-            // The rest of the string may be a secret.
-            self.template(&template, text, origin, true);
+            self.template(&template, text, origin, Position::Data);
         }
     }
 
-    fn template(&mut self, template: &Template, text: &str, origin: Origin, is_secret: bool) {
+    fn template(&mut self, template: &Template, text: &str, origin: Origin, position: Position) {
         for reference in template.references() {
             let Some((shown, range, hint)) = always_empty(&reference) else { continue };
             if self.known.insert(shown.clone()) {
@@ -54,7 +59,12 @@ impl<'p> Search<'p> {
                     .at(self.locator.within(origin, text, &range), "")
                     .note("expressions in a document see only the facts")
                     .hint(hint);
-                self.found.push(if is_secret { warning.hide_source() } else { warning });
+                self.found.push(match position {
+                    // The entry can never select the section that it is meant for.
+                    Position::Order => Diagnostic { severity: Severity::Error, ..warning },
+                    // The rest of the string may be a secret.
+                    Position::Data => warning.hide_source(),
+                });
             }
         }
     }

@@ -10,10 +10,10 @@ use strata_value::{Entry, Key, Map, Origin, Step, Value};
 
 use super::explain::{OrderEntry, Outcome, Trace};
 use super::hierarchy::{Hierarchy, Level, Merge};
-use super::hierarchy_error;
 use super::lint::Linter;
 use super::read::{self, Parsed};
 use super::rules::{self, Rules};
+use super::{hierarchy_error, slips};
 use crate::environment::{Environment, Scope};
 use crate::interpolate::{Expansion, ExpansionError};
 use crate::message::Locator;
@@ -28,6 +28,9 @@ pub struct Document {
     hierarchy: Hierarchy,
     overrides: HashMap<Key, Section>,
     rules: Rules,
+    /// Warnings and [`slips`].
+    findings: Diagnostics,
+    /// The same, with each slip as a warning.
     warnings: Diagnostics,
     locator: Locator,
 }
@@ -40,12 +43,12 @@ impl Document {
     ///
     /// Fails if the structure is invalid. Comments may declare [`Rules`].
     pub fn read(file: &SourceFile, data_key: &str) -> Result<Self, Diagnostics> {
-        let Parsed { root, comments, mut warnings } = read::read(file)?;
+        let Parsed { root, comments, mut findings } = read::read(file)?;
         let data_key = Key::new(data_key);
         let rules = rules::read(&root, data_key, &comments, file);
-        warnings.extend(rules.warnings.iter().cloned());
+        findings.extend(rules.findings.iter().cloned());
         let root = root.as_map().cloned().unwrap_or_default();
-        let hierarchy = Hierarchy::read(&root, &mut warnings)?;
+        let hierarchy = Hierarchy::read(&root, &mut findings)?;
         let overrides = overrides(&root)?;
         let data = root.get(data_key).filter(|data| data.as_map().is_some());
         let data = data.cloned().map(Section::new);
@@ -53,8 +56,9 @@ impl Document {
         let data_name = data_key.as_str().unwrap_or(Self::DATA_KEY);
         let linter =
             Linter { root: &root, data_key: data_name, hierarchy: &hierarchy, locator: &locator };
-        warnings.extend(linter.warnings());
-        Ok(Self { root, data_key, data, hierarchy, overrides, rules, warnings, locator })
+        findings.extend(linter.findings());
+        let warnings = slips::as_warnings(&findings);
+        Ok(Self { root, data_key, data, hierarchy, overrides, rules, findings, warnings, locator })
     }
 
     /// Returns all sections, unrendered.
@@ -82,8 +86,21 @@ impl Document {
         &self.warnings
     }
 
-    pub(crate) fn warn(&mut self, warnings: Vec<Diagnostic>) {
-        self.warnings.extend(warnings);
+    /// Fails if CCM would ignore a part of the document that somebody meant to apply. Adds the other warnings.
+    pub fn refuse_slips(&self, warnings: &mut Diagnostics) -> Result<(), Diagnostics> {
+        slips::refuse(&self.findings, warnings)
+    }
+
+    pub(crate) fn add_findings(&mut self, findings: Vec<Diagnostic>) {
+        self.findings.extend(findings);
+        self.warnings = slips::as_warnings(&self.findings);
+    }
+
+    /// Returns the data and each section of `overrides`, as written.
+    pub(crate) fn sections(&self) -> Vec<Value> {
+        let overrides = self.root.get(Key::new("overrides")).and_then(Value::as_map);
+        let overrides = overrides.into_iter().flatten().map(|entry| &entry.value);
+        self.data.iter().map(Section::written).chain(overrides).cloned().collect()
     }
 
     /// Returns the merged data for a host, as a map. Does not check the [`Rules`].
@@ -115,6 +132,8 @@ impl Document {
             Some(section) => self.expand(section, environment)?,
             None => Value::map(Map::default()),
         }];
+        // A level without its fact is skipped, so every command selects the same sections.
+        let for_levels = environment.lenient_in(environment.world);
         for level in &self.hierarchy.order {
             let mut record = |name: Option<&Value>, outcome: Outcome| {
                 if let Some(trace) = &mut trace {
@@ -125,7 +144,7 @@ impl Document {
                 record(None, Outcome::Behind);
                 continue;
             }
-            let name = level.name(environment);
+            let name = level.name(&for_levels);
             let Some(name) = name.map_err(|error| self.level_error(level, &error))? else {
                 record(None, Outcome::Empty);
                 continue;

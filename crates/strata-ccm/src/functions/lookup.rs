@@ -1,6 +1,8 @@
 //! `lookup(path)`, `lookup(path, default)`.
 
+use strata_expr::Environment as _;
 use strata_expr::gjson::Path;
+use strata_expr::missing::{Missing, StandIn};
 use strata_value::{Key, Kind, Map, Value};
 
 use super::Arguments;
@@ -25,18 +27,27 @@ pub(super) fn lookup(
     if path.as_str().split(['.', '|']).next() == Some("environ") {
         environment.world.note_environ();
     }
-    if let Some(found) = find(&environment.root, &path)? {
-        return Ok(found.marked(path.marks));
+    let is_default = |value: &&Value| !value.unmark().0.is_null() || Missing::of(value).is_some();
+    let default = arguments.get(1).filter(is_default);
+    let found = find(&environment.root, &path)?;
+    let value = match (found, default) {
+        (Some(found), Some(default)) if Missing::of(&found).is_some() => default.clone(),
+        (Some(found), _) => found,
+        (None, Some(default)) => default.clone(),
+        (None, None) if environment.missing_is_empty => empty(environment, &path),
+        (None, None) => return Err(missing(&environment.root, &path)),
+    };
+    Ok(value.marked(path.marks))
+}
+
+fn empty(environment: &Environment<'_>, path: &Unmarked) -> Value {
+    if !environment.tracks_missing() {
+        Value::string("")
+    } else if path.marks.is_empty() {
+        Missing::named(Key::new(path.as_str()), StandIn::Empty).value()
+    } else {
+        Missing::unnamed(StandIn::Empty).value()
     }
-    if let Some(default) = arguments.get(1)
-        && !default.unmark().0.is_null()
-    {
-        return Ok(default.clone().marked(path.marks));
-    }
-    if environment.missing_is_empty {
-        return Ok(Value::string("").marked(path.marks));
-    }
-    Err(missing(&environment.root, &path))
 }
 
 fn find(root: &Map, path: &Unmarked) -> Result<Option<Value>, String> {

@@ -122,6 +122,14 @@ impl ExprEnvironment for Functions<'_> {
     fn method(&self, of: &Value, name: &str, arguments: &[Value]) -> Option<Result<Value, String>> {
         self.environment.method(of, name, arguments)
     }
+
+    fn tracks_missing(&self) -> bool {
+        self.environment.tracks_missing()
+    }
+
+    fn omits_empty(&self, map: &Map, key: Key) -> bool {
+        self.environment.omits_empty(map, key)
+    }
 }
 
 fn inside(path: &Value) -> Result<String, String> {

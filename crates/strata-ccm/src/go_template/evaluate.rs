@@ -1,6 +1,7 @@
 //! Runs a parsed template.
 
 use strata_expr::Environment;
+use strata_expr::missing::{Missing, StandIn};
 use strata_expr::value::string_of_bytes;
 use strata_value::{Key, Kind, Map, Value};
 
@@ -10,6 +11,8 @@ use super::{Error, Result, State, printf};
 
 /// `None` is Go's "no value": a missing key, or a pipeline that returned nil. Its fields are
 /// missing too, while a field of a null in the data is an error.
+///
+/// If the environment tracks missing values, a missing key is a [`Missing`] value instead.
 type Found = Option<Value>;
 
 #[derive(PartialEq)]
@@ -108,8 +111,16 @@ impl<'t> Renderer<'t> {
         if !pipeline.variables.is_empty() {
             return Ok(());
         }
-        let Some(value) = found else { return self.write(b"<no value>") };
-        let (value, marks) = self.state.open_deep(&value)?;
+        let (value, marks) = self.state.open_deep(found.as_ref().unwrap_or(&Value::NULL))?;
+        if self.environment.tracks_missing()
+            && let Some(missing) = Missing::in_text_of(&value)
+        {
+            self.at = pipeline.at;
+            return Err(format!("{} (check the name, or add a `default`)", missing.message()));
+        }
+        if found.is_none() {
+            return self.write(b"<no value>");
+        }
         self.state.mark_output(marks);
         self.write(&printf::plain(&value)?)
     }
@@ -210,7 +221,7 @@ impl<'t> Renderer<'t> {
 
     /// "No value" cannot carry marks, so the output gets them.
     fn unless_nil(&self, value: Value) -> Found {
-        if value.unmark().0.is_null() {
+        if value.unmark().0.is_null() && Missing::of(&value).is_none() {
             self.state.mark_output(value.marks());
             return None;
         }
@@ -254,6 +265,9 @@ impl<'t> Renderer<'t> {
     }
 
     fn field(&self, of: &Value, name: &str) -> Result<Found> {
+        if Missing::of(of).is_some() {
+            return Ok(Some(of.clone()));
+        }
         let (opened, marks) = self.state.open(of);
         let Some(map) = opened.as_map() else {
             return match self.environment.method(of, name, &[]) {
@@ -269,6 +283,14 @@ impl<'t> Renderer<'t> {
                 return Ok(Some(of.clone()));
             }
             self.state.mark_output(marks);
+            if self.environment.tracks_missing() {
+                let key = Key::new(name);
+                return Ok(Some(if self.environment.omits_empty(map, key) {
+                    Value::text("")
+                } else {
+                    Missing::named(key, StandIn::Nil).value()
+                }));
+            }
         }
         Ok(found.map(|value| value.clone().marked(marks)))
     }

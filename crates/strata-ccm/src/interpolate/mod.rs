@@ -22,8 +22,8 @@ mod expansion;
 mod scan;
 mod template;
 
-use strata_expr::{Environment, ExprError, Program, Stage, Type, compile};
-use strata_value::Kind;
+use strata_expr::{Environment, ExprError, FieldReads, Program, Stage, Type, compile};
+use strata_value::{Key, Kind};
 
 use crate::environment::Scope;
 
@@ -46,6 +46,11 @@ impl Condition {
             Type::Bool | Type::Any => Ok(Self { program, len: text.len() }),
             other => Err(not_boolean(Stage::Type, text.len(), &other.to_string())),
         }
+    }
+
+    /// Returns the paths that the condition reads from `Data`.
+    pub(crate) fn data_reads(&self) -> FieldReads {
+        self.program.field_reads(Key::new("Data"))
     }
 
     /// Evaluates the condition. Null is false, and any other non-boolean is an error.

@@ -2,9 +2,10 @@
 
 use std::ops::Range;
 
+use strata_expr::missing::{Missing, or_stand_in};
 use strata_expr::value::{string_of_bytes, write_text};
-use strata_expr::{Environment, ExprError, Program, Reference, Stage, compile};
-use strata_value::{Marks, Value};
+use strata_expr::{Environment, ExprError, FieldReads, Program, Reference, Stage, compile};
+use strata_value::{Key, Marks, Value};
 
 use super::scan::{Piece, may_hold_expression, pieces};
 use crate::environment::Scope;
@@ -101,6 +102,22 @@ impl Template {
         all
     }
 
+    /// Returns the paths that the expressions read from `Data`, with byte ranges into the template.
+    pub(crate) fn data_reads(&self) -> FieldReads {
+        let mut all = FieldReads::default();
+        for part in &self.parts {
+            let Part::Expression(expression) = part else { continue };
+            let reads = expression.program.field_reads(Key::new("Data"));
+            let start = expression.range.start;
+            for mut read in reads.required {
+                read.range = start + read.range.start..start + read.range.end;
+                all.required.push(read);
+            }
+            all.tested.extend(reads.tested);
+        }
+        all
+    }
+
     /// Returns each expression as a template of its own.
     pub(crate) fn expressions(&self) -> impl Iterator<Item = Self> {
         let expressions = self.parts.iter().filter(|part| matches!(part, Part::Expression(_)));
@@ -113,32 +130,44 @@ impl Template {
 
     /// Renders to a value. A single expression, with only whitespace around it, keeps its type. Any
     /// other template renders to a string.
+    ///
+    /// A string with a [missing value](strata_expr::missing) is missing too, so that only its use is an error.
     pub fn value(&self, environment: &dyn Environment) -> Result<Value, ExprError> {
-        match self.lone_expression() {
-            Some(expression) => expression.evaluate(environment),
-            None => self.text(environment),
+        if let Some(expression) = self.lone_expression() {
+            return expression.evaluate(environment);
+        }
+        let printed = self.print(environment)?;
+        Ok(match printed.first_missing {
+            Some((missing, _)) => missing.pass_on(printed.text),
+            None => printed.text,
+        })
+    }
+
+    /// Like [`Template::value`], but fails for a missing value.
+    pub(crate) fn required_value(&self, environment: &dyn Environment) -> Result<Value, ExprError> {
+        let Some(expression) = self.lone_expression() else { return self.text(environment) };
+        let value = expression.evaluate(environment)?;
+        match Missing::within(&value) {
+            Some(missing) => Err(expression.refuse(missing)),
+            None => Ok(value),
         }
     }
 
-    /// Renders to a string that carries the marks of all expressions.
+    /// Renders to a string that carries the marks of all expressions. Fails for a missing value.
     ///
     /// The result is limited to [`MAX_TEXT`](strata_expr::value::MAX_TEXT) bytes.
     pub fn text(&self, environment: &dyn Environment) -> Result<Value, ExprError> {
-        self.render(environment, &mut |_| {})
+        let printed = self.print(environment)?;
+        match printed.first_missing {
+            Some((missing, expression)) => Err(expression.refuse(missing)),
+            None => Ok(printed.text),
+        }
     }
 
     /// Renders the template as an entry of `hierarchy.order`.
     pub fn entry(&self, environment: &dyn Environment) -> Result<Entry, ExprError> {
-        if self.is_text() {
-            let text = self.text(environment)?;
-            let matched = text.as_str() != Some("");
-            return Ok(Entry { text, matched });
-        }
-        let mut matched = false;
-        let text = self.render(environment, &mut |value| {
-            let (value, _) = value.unmark();
-            matched |= !value.is_null() && value.as_str() != Some("");
-        })?;
+        let Printed { text, has_value, .. } = self.print(environment)?;
+        let matched = if self.is_text() { text.as_str() != Some("") } else { has_value };
         Ok(Entry { text, matched })
     }
 
@@ -154,31 +183,47 @@ impl Template {
         lone
     }
 
-    fn render(
-        &self,
-        environment: &dyn Environment,
-        see: &mut dyn FnMut(&Value),
-    ) -> Result<Value, ExprError> {
+    fn print(&self, environment: &dyn Environment) -> Result<Printed<'_>, ExprError> {
         let mut out = Vec::new();
         let mut marks = Marks::NONE;
+        let mut has_value = false;
+        let mut first_missing = None;
         for part in &self.parts {
             match part {
                 Part::Text(text) => out.extend_from_slice(text.as_bytes()),
                 Part::Expression(expression) => {
                     let value = expression.evaluate(environment)?;
-                    see(&value);
-                    marks |= write_text(&value, &mut out)
+                    marks |= write_text(&or_stand_in(&value), &mut out)
                         .map_err(|limit| expression.failed(limit.to_string()))?;
+                    let (bare, _) = value.unmark();
+                    has_value |= !bare.is_null() && bare.as_str() != Some("");
+                    if environment.tracks_missing() && first_missing.is_none() {
+                        first_missing =
+                            Missing::in_text_of(&value).map(|missing| (missing, &**expression));
+                    }
                 }
             }
         }
-        Ok(string_of_bytes(out).marked(marks))
+        Ok(Printed { text: string_of_bytes(out).marked(marks), has_value, first_missing })
     }
+}
+
+/// A template's text, as CCM prints it.
+struct Printed<'t> {
+    text: Value,
+    /// Whether some expression returned a value other than null or `""`.
+    has_value: bool,
+    first_missing: Option<(Missing, &'t Expression)>,
 }
 
 impl Expression {
     fn evaluate(&self, environment: &dyn Environment) -> Result<Value, ExprError> {
         self.program.evaluate(environment).map_err(|error| moved(error, &self.range))
+    }
+
+    fn refuse(&self, missing: Missing) -> ExprError {
+        let hint = "check the name, or add a default with `?? \"\"`";
+        ExprError { hint: Some(hint.to_owned()), ..self.failed(missing.message()) }
     }
 
     fn failed(&self, message: String) -> ExprError {

@@ -1,5 +1,6 @@
 //! The results of Jet expressions.
 
+use strata_expr::missing::Missing;
 use strata_value::{Key, Value};
 
 use super::builtins::Function;
@@ -7,6 +8,8 @@ use super::builtins::Function;
 #[derive(Clone)]
 pub(super) enum Term {
     /// `nil`, or a missing map key. Distinct from the null value.
+    ///
+    /// If the environment tracks missing values, a key gives a [`Missing`] value instead.
     Missing,
     Value(Value),
     /// A reference to environment data, which assignments modify in place. Only variables hold one.
@@ -28,10 +31,20 @@ impl Term {
         if value.is_null() { Self::Missing } else { Self::Value(value) }
     }
 
+    /// Whether it is `nil` or a missing key, whether or not the environment tracks those.
+    pub(super) fn is_missing(&self) -> bool {
+        match self {
+            Self::Missing => true,
+            Self::Value(value) => Missing::of(value).is_some(),
+            _ => false,
+        }
+    }
+
     /// Describes the term's kind for a message.
     pub(super) fn phrase(&self) -> String {
         match self {
             Self::Missing => "nil".to_owned(),
+            Self::Value(_) if self.is_missing() => "nil".to_owned(),
             Self::Value(value) => value.kind_phrase(),
             Self::Root(_) => "data".to_owned(),
             Self::Environment => "the environment".to_owned(),

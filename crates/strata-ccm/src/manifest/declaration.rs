@@ -6,7 +6,7 @@ use strata_value::{Entry, Key, Map, Origin, Value};
 use super::declare::must_be_quoted;
 use super::field::{Field, Phase, Shape};
 use super::template::Renderer;
-use super::{ResourceKind, key_text, missing_value_warning, resource_error};
+use super::{ResourceKind, key_text, resource_error};
 use crate::environment::{Environment, Scope};
 use crate::interpolate::{Template, may_hold_expression};
 use crate::message::{Locator, Unmarked, span};
@@ -16,6 +16,8 @@ use crate::message::{Locator, Unmarked, span};
 pub struct Declaration {
     pub(super) kind: String,
     pub(super) properties: Map,
+    /// The property `data` before it is rendered.
+    pub(super) written_data: Option<Value>,
     pub(super) origin: Origin,
     pub(super) path: String,
     pub(super) locator: Locator,
@@ -62,7 +64,6 @@ impl Declaration {
         &self,
         property: &Entry,
         environment: &Environment<'_>,
-        warnings: &mut Diagnostics,
     ) -> Result<Value, Diagnostics> {
         let renderer = Renderer { environment, locator: &self.locator };
         let (name, written) = (key_text(property.key), &property.value);
@@ -72,7 +73,7 @@ impl Declaration {
                 return renderer.free(written, renders_keys, &path);
             }
             _ if must_be_quoted(&name) => {
-                renderer.render(written, &path, |template| template.value(environment))?
+                renderer.render(written, &path, |template| template.required_value(environment))?
             }
             // The compiler's error would quote a part of a password that only looks like a template.
             _ if matches!(&*name, "password" | "headers") && !compiles(written) => {
@@ -86,9 +87,6 @@ impl Declaration {
             }
             _ => strings(&renderer, written, &path)?,
         };
-        let missing = missing_value_warning(&name, written, &value, span(written.origin()));
-        warnings
-            .extend(missing.map(|it| it.hint("check the name, or add a default with `?? \"\"`")));
         Ok(match &*name {
             "content" => value,
             "health_checks" => {
@@ -113,7 +111,7 @@ impl Declaration {
             };
             all.extend(parts.into_iter().map(|part| {
                 move |environment: &Environment<'_>| {
-                    let value = part.clone().and_then(|part| part.value(environment));
+                    let value = part.clone().and_then(|part| part.text(environment));
                     let renderer = Renderer { environment, locator: &self.locator };
                     value.map_err(|error| {
                         renderer.error(
@@ -129,22 +127,30 @@ impl Declaration {
         all
     }
 
-    pub(super) fn render_early(
-        self,
-        renderer: &Renderer<'_>,
-        warnings: &mut Diagnostics,
-    ) -> Result<Self, Diagnostics> {
+    pub(super) fn render_early(self, renderer: &Renderer<'_>) -> Result<Self, Diagnostics> {
+        let environment = renderer.environment;
+        let properties = match self.early_properties(environment) {
+            // The condition guards the missing value, so it reaches no host.
+            Err(_) if renderer.may_overlook_missing(&self.properties) => {
+                self.early_properties(&environment.lenient_in(environment.world))?
+            }
+            properties => properties?,
+        };
+        Ok(Self { properties, ..self })
+    }
+
+    fn early_properties(&self, environment: &Environment<'_>) -> Result<Map, Diagnostics> {
         let mut errors = Diagnostics::new();
         let properties = self.properties.map_values(|_, entry| {
             if !self.is_early(entry) {
                 return null_if_empty(&entry.value);
             }
-            self.render(entry, renderer.environment, warnings).unwrap_or_else(|more| {
+            self.render(entry, environment).unwrap_or_else(|more| {
                 errors.extend(more);
                 Value::NULL
             })
         });
-        if errors.is_empty() { Ok(Self { properties, ..self }) } else { Err(errors) }
+        if errors.is_empty() { Ok(properties) } else { Err(errors) }
     }
 
     fn is_early(&self, entry: &Entry) -> bool {

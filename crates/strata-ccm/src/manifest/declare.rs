@@ -7,8 +7,8 @@ use super::field::{Field, Presence, Shape};
 use super::read::check_schema;
 use super::render::no_resources;
 use super::template::Renderer;
-use super::{Declaration, Inputs, Manifest, ResourceKind, decode, key_text, lint, list};
-use crate::document::NUMBER;
+use super::{DataKeys, Declaration, Inputs, Manifest, ResourceKind, decode, key_text, lint, list};
+use crate::document::{NUMBER, refuse_ciphertext};
 use crate::message::Locator;
 
 /// A manifest whose resources are not validated yet.
@@ -17,6 +17,8 @@ use crate::message::Locator;
 pub struct Declared {
     /// The merged data, as a map.
     pub data: Value,
+    /// The keys that the data has on some host.
+    pub keys: DataKeys,
     /// The resources in source order. Never empty.
     pub resources: Vec<Declaration>,
     /// Whether to stop at the first resource that fails.
@@ -37,7 +39,9 @@ impl Manifest {
         warnings: &mut Diagnostics,
     ) -> Result<Declared, Diagnostics> {
         let manifest = Self::read_sections(file)?;
-        warnings.extend(manifest.document.warnings().clone());
+        if inputs.is_checked {
+            manifest.document.refuse_slips(warnings)?;
+        }
         let errors = check_schema(manifest.document.root());
         if inputs.checks_schema && !errors.is_empty() {
             return Err(errors);
@@ -49,14 +53,18 @@ impl Manifest {
         warnings
             .extend(lint::of_resources(&list, locator).into_iter().filter(|w| w.code == NUMBER));
         let renderer = Renderer { environment, locator };
-        let resources =
-            list::read_with(&list, |entry, path| of_kind(entry, path, &renderer, warnings))?;
+        let resources = list::read_with(&list, |entry, path| of_kind(entry, path, &renderer))?;
         if resources.is_empty() {
             return Err(no_resources(&list));
+        }
+        let keys = inputs.data_keys(&manifest.document, &data);
+        if inputs.is_checked {
+            refuse_slips(&resources, &keys)?;
         }
         let (ccm, renderer) = (&manifest.ccm, Renderer { environment, locator: &manifest.locator });
         Ok(Declared {
             data,
+            keys,
             resources,
             fail_on_error: ccm.fail_on_error,
             pre_message: renderer.text(&ccm.pre_message, "ccm.pre_message")?,
@@ -65,12 +73,27 @@ impl Manifest {
     }
 }
 
+fn refuse_slips(resources: &[Declaration], keys: &DataKeys) -> Result<(), Diagnostics> {
+    let mut errors = Diagnostics::new();
+    for resource in resources {
+        if let Err(encrypted) = refuse_ciphertext(&Value::map(resource.properties.clone())) {
+            errors.extend(encrypted);
+        }
+        // Resources can share a condition through `defaults`.
+        for error in keys.check(resource) {
+            if errors.iter().all(|earlier| earlier.primary != error.primary) {
+                errors.push(error);
+            }
+        }
+    }
+    if errors.is_empty() { Ok(()) } else { Err(errors) }
+}
+
 /// Reads `KIND: {…}` or `KIND: [NAME: {…}, …]`.
 fn of_kind(
     block: &Entry,
     path: &str,
     renderer: &Renderer<'_>,
-    warnings: &mut Diagnostics,
 ) -> Result<Vec<Declaration>, Diagnostics> {
     let kind = key_text(block.key);
     let path = format!("{path}.{kind}");
@@ -80,9 +103,10 @@ fn of_kind(
         let map = list::fields_of(entry, &kind, path).map_err(|error| *error)?;
         merge(&fields, &map, defaults, path)
     };
-    let mut declare = |properties, origin, path| {
+    let declare = |properties: Map, origin, path| {
         let (kind, locator) = (kind.to_string(), renderer.locator.clone());
-        Declaration { kind, properties, origin, path, locator }.render_early(renderer, warnings)
+        let written_data = properties.get(Key::new("data")).cloned();
+        Declaration { kind, properties, written_data, origin, path, locator }.render_early(renderer)
     };
     let none = Map::default();
     let Some(named) = block.value.as_seq().filter(|list| !list.is_empty()) else {

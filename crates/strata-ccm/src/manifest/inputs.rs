@@ -1,9 +1,10 @@
 //! Inputs for rendering a manifest.
 
-use strata_diagnostics::SourceMap;
+use strata_diagnostics::{Diagnostics, SourceMap};
 use strata_value::{Map, Value};
 
-use crate::document::Document;
+use super::DataKeys;
+use crate::document::{Document, slips};
 use crate::environment::{Environment, World};
 
 /// The facts, extra data and options for [`Manifest::render`](super::Manifest::render).
@@ -17,6 +18,9 @@ pub struct Inputs<'a> {
     pub(super) overriding: Option<&'a Document>,
     pub(super) handed_in: Option<&'a Value>,
     pub(super) external: Option<&'a Value>,
+    external_document: Option<&'a Document>,
+    keys_of_parent: Option<&'a DataKeys>,
+    pub(super) is_checked: bool,
     pub(super) now: Option<i128>,
     pub(super) checks_schema: bool,
 }
@@ -36,6 +40,9 @@ impl<'a> Inputs<'a> {
             overriding: None,
             handed_in: None,
             external: None,
+            external_document: None,
+            keys_of_parent: None,
+            is_checked: false,
             now: None,
             checks_schema: true,
         }
@@ -77,6 +84,27 @@ impl<'a> Inputs<'a> {
         self
     }
 
+    /// Names the document that the [external](Inputs::external) data is from, so that `control` may name the keys of all its sections.
+    #[must_use]
+    pub const fn external_document(mut self, document: &'a Document) -> Self {
+        self.external_document = Some(document);
+        self
+    }
+
+    /// Refuses what CCM lets through to a host: a printed missing value, an ignored key, or a ciphertext.
+    #[must_use]
+    pub const fn checked(mut self) -> Self {
+        self.is_checked = true;
+        self
+    }
+
+    /// Undoes [`Inputs::checked`], for what never reaches the host.
+    #[must_use]
+    pub const fn lenient(mut self) -> Self {
+        self.is_checked = false;
+        self
+    }
+
     /// Sets the time for `now()`, in nanoseconds since the Unix epoch.
     #[must_use]
     pub const fn at_time(mut self, now: i128) -> Self {
@@ -100,6 +128,35 @@ impl<'a> Inputs<'a> {
         Self { overriding: None, handed_in: given.or(Some(parent)), external, ..self }
     }
 
+    /// Names the keys that a child may [get from its parent](DataKeys::for_child) on some host.
+    #[must_use]
+    pub const fn keys_of_parent(mut self, keys: &'a DataKeys) -> Self {
+        self.keys_of_parent = Some(keys);
+        self
+    }
+
+    /// Returns the keys that a manifest's `document` may have with these inputs. `data` is this host's.
+    pub(super) fn data_keys(&self, document: &Document, data: &Value) -> DataKeys {
+        let mut maps = self.keys_of_parent.cloned().unwrap_or_default().0;
+        let documents = [Some(document), self.overriding, self.external_document];
+        maps.extend(documents.into_iter().flatten().flat_map(Document::sections));
+        maps.push(data.clone());
+        DataKeys(maps)
+    }
+
+    /// Fails for the [`slips`] among the findings, unless the inputs are lenient.
+    pub(super) fn report(
+        &self,
+        findings: &Diagnostics,
+        warnings: &mut Diagnostics,
+    ) -> Result<(), Diagnostics> {
+        if self.is_checked {
+            return slips::refuse(findings, warnings);
+        }
+        warnings.extend(slips::as_warnings(findings));
+        Ok(())
+    }
+
     /// Returns the source map that locations refer to.
     pub const fn sources(&self) -> &'a SourceMap {
         self.sources
@@ -109,11 +166,14 @@ impl<'a> Inputs<'a> {
     pub fn environment(&self, data: &Value) -> Environment<'a> {
         let data = data.as_map().cloned().unwrap_or_default();
         let environ = self.environ.cloned().unwrap_or_default();
-        let environment = Environment::new(self.facts.clone(), data, environ, self.world);
-        match self.now {
-            Some(now) => environment.at_time(now),
-            None => environment,
+        self.configure(Environment::new(self.facts.clone(), data, environ, self.world))
+    }
+
+    pub(super) fn configure<'w>(&self, mut environment: Environment<'w>) -> Environment<'w> {
+        if let Some(now) = self.now {
+            environment = environment.at_time(now);
         }
+        if self.is_checked { environment.tracking_missing() } else { environment }
     }
 
     /// Skips schema validation, like CCM's `NO_SCHEMA_VALIDATION=1`.

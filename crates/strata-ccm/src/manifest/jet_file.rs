@@ -7,7 +7,8 @@ use strata_diagnostics::{Diagnostic, Diagnostics, SourceFile};
 use strata_value::Value;
 
 use super::inputs::Inputs;
-use super::{JET_FILE, missing_value_warning, resource_error};
+use super::{JET_FILE, resource_error};
+use crate::document::slips;
 use crate::environment::Environment;
 use crate::jet::{Delimiters, Template};
 use crate::message::span;
@@ -33,7 +34,6 @@ pub(super) fn resources(
     let rendered = Template::parse(&template, &Delimiters::default())
         .and_then(|template| template.render(environment))
         .map_err(|error| Diagnostics::from(*error))?;
-    warnings.extend(missing_value_warning(name, &text, &rendered, span(path.origin())));
     let Some(rendered) = rendered.as_str() else {
         let message =
             format!("cannot read resources from `{name}` because its output depends on a secret");
@@ -50,7 +50,7 @@ pub(super) fn resources(
     }
     let file = inputs.sources.add(format!("{name} (rendered)"), rendered.into());
     let mut document = yaml::read(&file, yaml::Profile::Goccy, &Limits::default())?;
-    document.warn_of_later_documents(JET_FILE, &file);
-    warnings.extend(document.warnings);
+    document.warnings.extend(slips::later_documents(&document, JET_FILE, &file));
+    inputs.report(&document.warnings, warnings)?;
     Ok((document.value, file))
 }

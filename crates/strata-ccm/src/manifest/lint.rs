@@ -1,4 +1,4 @@
-//! Warns where the decoder, like CCM's, ignores an unknown key or converts a number to a string.
+//! Reports where the decoder, like CCM's, ignores an unknown key or converts a number to a string.
 
 use strata_diagnostics::Diagnostic;
 use strata_value::{Key, Map, Value};

@@ -30,6 +30,7 @@
 //! ```
 
 mod check;
+mod data_keys;
 mod declaration;
 mod declare;
 mod decode;
@@ -39,7 +40,6 @@ mod jet_file;
 mod kind;
 mod lint;
 mod list;
-mod missing;
 mod read;
 mod render;
 mod resource;
@@ -53,11 +53,11 @@ use strata_value::{Key, KeyName, Origin};
 use crate::message::span;
 
 pub use crate::functions::scaffold::Scaffold;
+pub use data_keys::DataKeys;
 pub use declaration::Declaration;
 pub use declare::Declared;
 pub use inputs::Inputs;
 pub use kind::ResourceKind;
-pub use missing::missing_value_warning;
 pub use read::Manifest;
 pub use render::Rendered;
 pub use resource::Resource;

@@ -43,7 +43,7 @@ impl Manifest {
     pub fn read(file: &SourceFile) -> Result<Self, Diagnostics> {
         let mut manifest = Self::read_sections(file)?;
         if let Some(resources) = &manifest.ccm.resources {
-            manifest.document.warn(lint::of_resources(resources, &manifest.locator));
+            manifest.document.add_findings(lint::of_resources(resources, &manifest.locator));
         }
         Ok(manifest)
     }
@@ -52,7 +52,7 @@ impl Manifest {
         let mut document = Document::read(file, Document::DATA_KEY)?;
         let (ccm, locator) = (Ccm::read(document.root())?, Locator::of(file));
         if let Some(section) = document.root().get(Key::new("ccm")).and_then(Value::as_map) {
-            document.warn(lint::of_section(section));
+            document.add_findings(lint::of_section(section));
         }
         Ok(Self { document, locator, ccm })
     }

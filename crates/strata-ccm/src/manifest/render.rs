@@ -2,7 +2,8 @@
 
 use std::sync::Arc;
 
-use strata_diagnostics::{Diagnostics, SourceFile};
+use strata_diagnostics::{Diagnostic, Diagnostics, SourceFile};
+use strata_expr::missing::{Missing, StandIn};
 use strata_merge::NoLog;
 use strata_value::{Key, Map, Value};
 
@@ -13,9 +14,9 @@ use super::read::{Manifest, check_schema};
 use super::resource::Resource;
 use super::template::Renderer;
 use super::{check, jet_file, lint, structure_error};
-use crate::document::{Document, put_over};
+use crate::document::{Document, REFERENCE, put_over, refuse_ciphertext};
 use crate::environment::Environment;
-use crate::message::Locator;
+use crate::message::{Locator, span};
 
 /// A manifest rendered for one host.
 #[derive(Clone, Debug)]
@@ -68,6 +69,7 @@ impl Manifest {
         has_guessed: &dyn Fn() -> bool,
     ) -> Result<Rendered, Diagnostics> {
         let data = self.data(inputs)?;
+        refuse_missing_text(&data)?;
         let environment = self.environment(inputs, &data);
         let listed = self.list(inputs, &environment, warnings);
         if has_guessed() {
@@ -78,7 +80,9 @@ impl Manifest {
         let locator = file.as_deref().map_or_else(|| self.locator.clone(), Locator::of);
         let mut errors = Diagnostics::new();
         if file.is_some() {
-            warnings.extend(lint::of_resources(&list, &locator));
+            let mut findings = Diagnostics::new();
+            findings.extend(lint::of_resources(&list, &locator));
+            inputs.report(&findings, warnings)?;
         }
         let messages = Renderer { environment: &environment, locator: &self.locator };
         let mut message = |text: &Value, name: &str| {
@@ -164,11 +168,28 @@ impl Manifest {
         if !violations.is_empty() {
             return Err(violations);
         }
-        match inputs.external {
-            Some(over) => put_over(&data, over, &mut NoLog),
-            None => Ok(data),
+        if let Some(over) = inputs.external {
+            data = put_over(&data, over, &mut NoLog)?;
+        }
+        if inputs.is_checked {
+            refuse_ciphertext(&data)?;
+        }
+        Ok(data)
+    }
+}
+
+/// The result shows all the data. A missing value can be null there, but not a part of a string.
+fn refuse_missing_text(data: &Value) -> Result<(), Diagnostics> {
+    let mut errors = Diagnostics::new();
+    for (path, leaf) in data.leaves() {
+        if let Some(missing) = Missing::of(leaf)
+            && missing.stand_in() != StandIn::Nil
+        {
+            let error = Diagnostic::error(REFERENCE, missing.message()).at(span(leaf.origin()), "");
+            errors.push(error.path(path.to_string()).hint("set the fact, or add a default"));
         }
     }
+    if errors.is_empty() { Ok(()) } else { Err(errors) }
 }
 
 pub(super) fn no_resources(list: &Value) -> Diagnostics {
@@ -178,10 +199,7 @@ pub(super) fn no_resources(list: &Value) -> Diagnostics {
 }
 
 fn resolve(document: &Document, inputs: &Inputs<'_>) -> Result<Value, Diagnostics> {
-    let mut environment = Environment::of_facts(inputs.facts.clone());
-    if let Some(now) = inputs.now {
-        environment = environment.at_time(now);
-    }
+    let environment = inputs.configure(Environment::of_facts(inputs.facts.clone()));
     let errors = document.ungathered_levels(&environment, inputs.ungathered);
     if errors.is_empty() { document.resolve(&environment) } else { Err(errors) }
 }
@@ -195,8 +213,27 @@ fn render(
 ) -> Result<Resource, Diagnostics> {
     let Written { kind, fields, origin, path } = written;
     let renderer = Renderer { environment, locator };
-    let fields = renderer.fields(kind.fields(), &fields, Phase::Early, &path)?;
-    let resource = Resource { kind, fields, origin, path, locator: locator.clone() };
+    let early = |renderer: &Renderer<'_>| {
+        let fields = renderer.fields(kind.fields(), &fields, Phase::Early, &path)?;
+        Ok::<_, Diagnostics>(Resource {
+            kind,
+            fields,
+            origin,
+            path: path.clone(),
+            locator: locator.clone(),
+        })
+    };
+    let resource = match early(&renderer) {
+        // The condition guards the missing value. The resource is shown as written, and not with `<nil>`.
+        Err(_) if renderer.may_overlook_missing(&fields) => {
+            let environment = &environment.lenient_in(environment.world);
+            return Ok(Resource {
+                fields: fields.clone(),
+                ..early(&Renderer { environment, locator })?
+            });
+        }
+        resource => resource?,
+    };
     let found = check::check(&resource, checks_schema);
     if found.is_empty() { Ok(resource) } else { Err(found) }
 }

@@ -1,7 +1,7 @@
 //! Renders the templates in resource fields.
 
 use strata_diagnostics::{Diagnostic, Diagnostics};
-use strata_expr::ExprError;
+use strata_expr::{Environment as _, ExprError};
 use strata_value::{Entry, Key, Map, Origin, Seq, Value};
 
 use super::field::{Field, Phase, Shape};
@@ -81,6 +81,18 @@ impl Renderer<'_> {
                 let hint = "write the condition without `{{ }}` or `${ }`";
                 Box::new(if is_template { diagnostic.hint(hint) } else { diagnostic })
             })
+    }
+
+    /// Whether missing values are tracked, but `control` leaves the resource out whatever the host's files say.
+    pub(super) fn may_overlook_missing(&self, properties: &Map) -> bool {
+        let Some(gates) = properties.get(Key::new("control")).and_then(Value::as_map) else {
+            return false;
+        };
+        let environment = &self.environment.lenient_in(&()).tracking_missing();
+        let offline = Renderer { environment, locator: self.locator };
+        let result = |name| offline.gate(gates, name, "").ok().flatten();
+        self.environment.tracks_missing()
+            && (result("if") == Some(false) || result("unless") == Some(true))
     }
 
     pub(super) fn render(
@@ -180,7 +192,8 @@ impl Renderer<'_> {
     }
 
     fn port(&self, value: &Value, path: &str) -> Result<Value, Diagnostics> {
-        let port = self.render(value, path, |template| template.value(self.environment))?;
+        let port =
+            self.render(value, path, |template| template.required_value(self.environment))?;
         if port.reveal(port.marks()).as_int().is_none() {
             let message = format!("a port must be an integer, not {}", port.kind_phrase());
             return Err(resource_error(message, value.origin())

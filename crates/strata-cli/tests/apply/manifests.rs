@@ -59,7 +59,7 @@ fn warnings_and_messages_stay_out_of_the_json() {
     let host = Host::folder();
     let resources = [
         "cron: {name: job, at: '${ x() }'}",
-        "file: {name: /srv/t/a, OWN, content: '${ Data.x }', source: '', alias: '', in_place: true, \
+        "file: {name: /srv/t/a, OWN, content: '${ Data.x ?? 1 }', source: '', alias: '', in_place: true, \
          require: [cron#job], subscribe: [cron#job], register_when_stable: [{service: web}]}",
     ];
     host.manifest(
@@ -68,7 +68,7 @@ fn warnings_and_messages_stay_out_of_the_json() {
     let run = host.strata(&["apply", "source", "--format=json", "--skip-unknown"]).exits(0);
     assert_eq!(run.ids("changed"), ["file#/srv/t/a"]);
     assert_eq!(run.stdout.lines().count(), 3);
-    run.says("{before").says("after 2").says("`<nil>`").says("is ignored");
+    run.says("{before").says("after 2").says("is ignored");
 }
 
 #[test]
@@ -113,7 +113,7 @@ fn children_have_their_own_directory_mode_and_failures() {
     host.write("/m/sub/text", "beside");
     let child = [
         "file: {name: '/srv/t/${ Data.name }', OWN, source: none/../text}",
-        "file: {name: /srv/t/x, OWN, source: missing}",
+        "file: {name: /no/x, OWN}",
         "file: {name: /srv/t/y, OWN}",
     ];
     host.write("/m/sub/c", yaml(&host, &child) + "  fail_on_error: true");
@@ -124,12 +124,13 @@ fn children_have_their_own_directory_mode_and_failures() {
             "apply: {name: sub/c, noop: true, data: {name: a}}",
             "apply: {name: sub/c, health_check_only: true, data: {name: b}}",
             "apply: {name: sub/c, data: {name: c}}",
-            "apply: {name: nested, allow_apply: false}",
             "apply: {name: nested, require: [apply#sub/c]}",
         ],
     );
-    host.apply().exits(1).says("applies other manifests");
+    host.apply().exits(1);
     assert_eq!(host.sh("ls srv/t; cat srv/t/c"), "c\nbeside");
+    declare(&host, &["apply: {name: nested, allow_apply: false}"]);
+    host.apply().exits(2).says("applies other manifests");
 }
 
 #[test]
@@ -150,21 +151,18 @@ fn a_resource_that_is_left_out_is_met_and_keeps_its_files() {
     let host = Host::folder();
     host.sh("cd srv/t; touch a b stray");
     host.write("/m/t/own", "");
-    host.write(
-        "/m/c",
-        yaml(&host, &["file: {name: /srv/t/a, OWN}", "apply: [d: {}, c: {}, c: {}]"]),
-    );
+    host.write("/m/c", yaml(&host, &["file: {name: /srv/t/a, OWN}", "apply: [d: {}]"]));
     host.write("/m/d", yaml(&host, &["file: {name: /srv/t/b, OWN, content: '${ invalid }'}"]));
     declare(
         &host,
         &[
             "file: {name: /no/a, OWN}",
-            "apply: [defaults: {control: {if: false}, require: [file#/no/a]}, c: {}, none: {}]",
+            "apply: [defaults: {control: {if: false}, require: [file#/no/a]}, c: {}]",
             "scaffold: {name: /srv/t, ensure: present, source: t, purge: true, \
              require: [apply#c, file#/srv/t/b]}",
         ],
     );
-    assert_eq!(host.apply().exits(1).ids("skipped"), ["apply#c", "apply#none"]);
+    assert_eq!(host.apply().exits(1).ids("skipped"), ["apply#c"]);
     assert_eq!(host.sh("ls srv/t"), "a\nb\nown\n");
 }
 
@@ -286,22 +284,39 @@ fn the_content_decides_what_a_source_is() {
 }
 
 #[test]
-fn purge_removes_nothing_while_a_group_cannot_be_read() {
-    for group in [
-        "apply: {name: missing.yaml}",
-        "scaffold: {name: /srv/t, ensure: present, source: missing}",
-    ] {
+fn purge_removes_nothing_while_a_child_that_is_left_out_cannot_be_read() {
+    for child in ["missing", "broken", "nested", "cycle"] {
         let host = Host::folder();
         host.write("/srv/t/theirs", "");
+        host.write("/m/broken", "ccm: [");
+        host.write("/m/nested", yaml(&host, &["apply: {name: missing}"]));
+        host.write("/m/cycle", yaml(&host, &["apply: [cycle: {}, cycle: {}]"]));
+        let group = format!("apply: {{name: {child}, control: {{if: false}}}}");
         declare(
             &host,
-            &["file: [defaults: {OWN}, /srv/t: {ensure: directory, purge: true}]", group],
+            &["file: [defaults: {OWN}, /srv/t: {ensure: directory, purge: true}]", &group],
         );
         for only in ["*", "file#*"] {
             host.strata(&["apply", "source", "--only", only]).exits(1).says("cannot purge");
             assert!(host.exists("/srv/t/theirs"));
         }
     }
+}
+
+#[test]
+fn purge_spares_the_target_of_a_scaffold_that_is_left_out_and_missing() {
+    let host = Host::folder();
+    host.sh("mkdir srv/t/sub; touch srv/t/sub/theirs srv/t/stray");
+    host.write("/m/t/own", "");
+    declare(
+        &host,
+        &[
+            "scaffold: {name: /srv/t, ensure: present, source: t, purge: true}",
+            "scaffold: {name: /srv/t/sub, ensure: present, source: missing, control: {if: false}}",
+        ],
+    );
+    assert_eq!(host.apply().exits(0).ids("skipped"), ["scaffold#/srv/t/sub"]);
+    assert_eq!(host.sh("ls srv/t srv/t/sub"), "srv/t:\nown\nsub\n\nsrv/t/sub:\ntheirs\n");
 }
 
 #[test]

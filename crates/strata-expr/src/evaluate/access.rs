@@ -5,7 +5,8 @@ use std::borrow::Cow;
 use strata_diagnostics::did_you_mean;
 use strata_value::{Key, Kind, Map, Value};
 
-use super::{EvalResult, Evaluator, NULL, Num, Stop, describe};
+use super::{EvalResult, Evaluator, Num, Stop, describe};
+use crate::missing::{Missing, StandIn};
 use crate::parser::{ExprId, Keys};
 use crate::value::{as_bytes, bytes, string_bytes, string_of_bytes};
 
@@ -35,14 +36,10 @@ impl<'e> Evaluator<'e> {
         keys: Keys,
     ) -> EvalResult<Cow<'e, Value>> {
         Ok(match self.operand(of)? {
-            Cow::Borrowed(of) => match self.field_of(id, of, name, optional)? {
-                Some(value) => Cow::Borrowed(value),
-                None => missing(keys),
-            },
-            Cow::Owned(of) => match self.field_of(id, &of, name, optional)? {
-                Some(value) => Cow::Owned(value.clone()),
-                None => missing(keys),
-            },
+            Cow::Borrowed(of) => self.field_of(id, of, name, optional, keys)?,
+            Cow::Owned(of) => {
+                Cow::Owned(self.field_of(id, &of, name, optional, keys)?.into_owned())
+            }
         })
     }
 
@@ -52,12 +49,25 @@ impl<'e> Evaluator<'e> {
         of: &'v Value,
         name: Key,
         optional: bool,
-    ) -> EvalResult<Option<&'v Value>> {
+        keys: Keys,
+    ) -> EvalResult<Cow<'v, Value>> {
         match self.open(of) {
-            Kind::Map(map) | Kind::Object(map) => Ok(map.get(name)),
+            Kind::Map(map) | Kind::Object(map) => Ok(match map.get(name) {
+                Some(value) => Cow::Borrowed(value),
+                None if self.is_missing(map, Some(name)) => {
+                    Cow::Owned(Missing::named(name, stand_in(keys)).value())
+                }
+                None => Cow::Owned(zero_value(keys)),
+            }),
             Kind::Null if optional => Err(Stop::Missing),
             kind => Err(self.no_field(id, kind, name)),
         }
+    }
+
+    /// Whether a key that `map` lacks gives a missing value.
+    fn is_missing(&self, map: &Map, key: Option<Key>) -> bool {
+        self.environment.tracks_missing()
+            && !key.is_some_and(|key| self.environment.omits_empty(map, key))
     }
 
     #[cold]
@@ -95,7 +105,13 @@ impl<'e> Evaluator<'e> {
                     self.error(id, format!("the keys of this map are strings, not {}", by_what()))
                 );
             }
-            return Ok(entry(map, &by).cloned().unwrap_or_else(|| missing(keys).into_owned()));
+            return Ok(match entry(map, &by) {
+                Some(value) => value.clone(),
+                None if self.is_missing(map, by.as_str().and_then(Key::known)) => {
+                    Missing::unnamed(stand_in(keys)).value()
+                }
+                None => zero_value(keys),
+            });
         }
         let length = match self.open(&of) {
             Kind::List(seq) | Kind::Tuple(seq) | Kind::Set(seq) => Some(seq.len()),
@@ -179,11 +195,18 @@ impl<'e> Evaluator<'e> {
     }
 }
 
-/// Returns the value of a missing key.
-fn missing<'v>(keys: Keys) -> Cow<'v, Value> {
+/// Returns the value that Expr has for an absent key.
+fn zero_value(keys: Keys) -> Value {
     match keys {
-        Keys::TextToText => Cow::Owned(Value::string("")),
-        Keys::Text | Keys::Any => Cow::Borrowed(&NULL),
+        Keys::TextToText => Value::string(""),
+        Keys::Text | Keys::Any => Value::NULL,
+    }
+}
+
+const fn stand_in(keys: Keys) -> StandIn {
+    match keys {
+        Keys::TextToText => StandIn::Empty,
+        Keys::Text | Keys::Any => StandIn::Nil,
     }
 }
 

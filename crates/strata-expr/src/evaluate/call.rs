@@ -3,7 +3,8 @@
 use strata_value::{Key, Kind, Value};
 
 use super::{EvalResult, Evaluator, Stop, describe};
-use crate::builtins::{self, Access, Builtin, Context};
+use crate::builtins::{self, Access, Builtin, Context, Outcome};
+use crate::missing::{Missing, or_stand_in};
 use crate::parser::{ExprId, ExprKind};
 use crate::value::methods;
 
@@ -28,7 +29,11 @@ impl Evaluator<'_> {
             hidden: !arguments.iter().all(is_literal),
             now: self.environment.now(),
         };
-        let result = (function.call)(&mut context, &values);
+        let result = if self.environment.tracks_missing() {
+            call_tracking(function, &mut context, &values)
+        } else {
+            (function.call)(&mut context, &values)
+        };
         match result {
             Ok(value) => self.check_depth(id, value),
             Err(reason) => Err(self.error(id, reason)),
@@ -91,4 +96,23 @@ impl Evaluator<'_> {
             }
         }
     }
+}
+
+/// Calls a function so that a result that is computed from a missing value is missing too.
+fn call_tracking(function: &Builtin, context: &mut Context<'_>, arguments: &[Value]) -> Outcome {
+    // These only move values around.
+    if function.name == "uniq" || function.access == Access::Shallow && function.name != "len" {
+        return (function.call)(context, arguments);
+    }
+    let stand_ins: Vec<Value> = arguments.iter().map(or_stand_in).collect();
+    let result = (function.call)(context, &stand_ins)?;
+    let find = match function.name {
+        "len" => Missing::of,
+        "string" => Missing::in_text_of,
+        _ => Missing::within,
+    };
+    Ok(match arguments.iter().find_map(find) {
+        Some(missing) => missing.pass_on(result),
+        None => result,
+    })
 }

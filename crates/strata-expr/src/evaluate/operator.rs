@@ -5,6 +5,7 @@ use strata_value::{Kind, Marks, Value};
 use super::compare::{Relation, order};
 use super::power::power;
 use super::{EvalResult, Evaluator, Num, Pattern, Stop, describe, equal};
+use crate::missing::{Missing, comparable, or_stand_in};
 use crate::parser::{Binary, ExprId, ExprKind, Unary};
 use crate::value::{as_bytes, as_duration, as_time, duration, string_bytes, time};
 
@@ -53,11 +54,26 @@ impl Evaluator<'_> {
             _ => {}
         }
         let (left, right) = (self.operand(a)?, self.operand(b)?);
+        self.apply_to_operands(id, operator, &left, &right)
+    }
+
+    fn apply_to_operands(
+        &mut self,
+        id: ExprId,
+        operator: Binary,
+        left: &Value,
+        right: &Value,
+    ) -> EvalResult<Value> {
+        if let Some(missing) = Missing::of(left).or_else(|| Missing::of(right)) {
+            let bare_left = self.bare(id, &comparable(left, right))?;
+            let bare_right = self.bare(id, &comparable(right, left))?;
+            return Ok(missing.pass_on(self.apply(id, operator, &bare_left, &bare_right)?));
+        }
         if left.contains_marks() || right.contains_marks() {
-            let (left, right) = (self.bare(id, &left)?, self.bare(id, &right)?);
+            let (left, right) = (self.bare(id, left)?, self.bare(id, right)?);
             return self.apply(id, operator, &left, &right);
         }
-        self.apply(id, operator, &left, &right)
+        self.apply(id, operator, left, right)
     }
 
     /// Moves all of a value's marks, including nested ones, to the evaluation.
@@ -210,7 +226,7 @@ impl Evaluator<'_> {
         of: ExprId,
         pattern: &Pattern,
     ) -> EvalResult<Value> {
-        let value = self.value(of)?;
+        let value = or_stand_in(&self.value(of)?);
         let value = self.unmarked(value);
         if value.is_null() {
             return Ok(Value::bool(false));

@@ -5,7 +5,7 @@ use std::time::{Duration, Instant};
 use strata_apply::Options;
 use strata_ccm::Document;
 use strata_ccm::environment::Environment;
-use strata_diagnostics::{Severity, SourceMap, redact_url};
+use strata_diagnostics::{Diagnostics, SourceMap, redact_url};
 use strata_sources::Fetcher;
 use strata_value::{Map, Value};
 
@@ -18,6 +18,12 @@ const FACTS_LIFE: Duration = Duration::from_secs(120);
 
 /// The current version of something that a manifest needs, or why there is none.
 pub(super) type Fetched = Result<Vec<u8>, String>;
+
+/// An external document, with its data for this host.
+pub(super) struct ExternalData {
+    pub document: Document,
+    pub data: Value,
+}
 
 pub(super) struct Inputs {
     gatherer: Gatherer,
@@ -83,31 +89,30 @@ impl Inputs {
     }
 
     /// Returns the data that an external document has for a host with these facts.
-    pub(super) fn data_in(&self, text: &[u8], facts: &Map) -> Result<Value, String> {
+    pub(super) fn data_in(&self, text: &[u8], facts: &Map) -> Result<ExternalData, String> {
         let name = redact_url(self.data_url.as_deref().unwrap_or_default());
         let sources = SourceMap::default();
         let resolve = || {
             let file = sources.add_private(&*name, strata_codec::decode(&name, text.to_vec())?);
             let document = Document::read(&file, Document::DATA_KEY)?;
-            let has_warnings =
-                document.warnings().iter().any(|message| message.severity != Severity::Note);
-            if self.is_strict && has_warnings {
-                let mut errors = document.warnings().clone();
-                errors.deny_warnings();
-                return Err(errors);
+            let mut warnings = Diagnostics::new();
+            document.refuse_slips(&mut warnings)?;
+            warnings.deny_warnings();
+            if self.is_strict && warnings.has_errors() {
+                return Err(warnings);
             }
-            let environment = Environment::of_facts(facts.clone());
+            let environment = Environment::of_facts(facts.clone()).tracking_missing();
             let data =
                 document.resolve(&environment.at_time(jiff::Timestamp::now().as_nanosecond()))?;
             let broken = document.rules().check(&data);
-            if broken.is_empty() { Ok(data) } else { Err(broken) }
+            if broken.is_empty() { Ok(ExternalData { document, data }) } else { Err(broken) }
         };
-        let data = resolve().map_err(|errors| super::located(&errors, &sources))?;
+        let external = resolve().map_err(|errors| super::located(&errors, &sources))?;
         // As in `ccm`, this is taken for an accident. Every manifest would fall back on its defaults.
-        if data.as_map().is_none_or(Map::is_empty) {
+        if external.data.as_map().is_none_or(Map::is_empty) {
             return Err(format!("`{name}` has no data for this host"));
         }
-        Ok(data)
+        Ok(external)
     }
 
     fn gather(&mut self) -> Fetched {

@@ -175,15 +175,16 @@ impl Runner<'_> {
         let content = versions[0].1;
         record.digest = Some(Record::digest_of(content));
         let facts = &self.inputs.facts_in(versions[1].1)?;
-        let data = versions.get(2).map(|(_, text)| self.inputs.data_in(text, facts)).transpose()?;
+        let external =
+            versions.get(2).map(|(_, text)| self.inputs.data_in(text, facts)).transpose()?;
         let opened =
             manifest.open(content.to_vec(), sources, self.log.surroundings).map_err(obstacle)?;
         let environ = self.log.surroundings.environ();
         let mut inputs = strata_ccm::manifest::Inputs::new(facts, sources, &*opened.files)
             .environ(&environ)
             .at_time(jiff::Timestamp::now().as_nanosecond());
-        if let Some(data) = &data {
-            inputs = inputs.external(data);
+        if let Some(external) = &external {
+            inputs = inputs.external(&external.data).external_document(&external.document);
         }
         let mut source = ManifestSource::new(inputs, &*opened.files);
         source.is_strict = self.config.strict;

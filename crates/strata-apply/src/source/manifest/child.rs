@@ -43,19 +43,33 @@ pub(super) fn load<'a>(
         mode => mode,
     };
     members.depth += 1;
-    group.body = if is_managed || item.scope.is_left_out {
+    group.body = if is_managed {
         expand(loader, item, &item.scope, &members, allows_apply)?
+    } else if item.scope.is_left_out {
+        expand_left_out(loader, item, &members)
     } else {
         let mut left_out = Loader::default();
-        let scope = Scope { is_left_out: true, ..Scope::clone(&item.scope) };
-        // The manifest is meant for other hosts, so it need not exist or be valid here.
-        let _ = expand(&mut left_out, item, &scope, &members, allows_apply);
+        expand_left_out(&mut left_out, item, &members);
         loader.stand_for(left_out)
     };
     if members.mode == Mode::Plan {
         group.mode = Mode::Plan;
     }
     Ok(group)
+}
+
+/// Reads a manifest for its ids and paths. It is meant for other hosts, so it need not exist or be valid here.
+fn expand_left_out<'a>(
+    loader: &mut Loader<'a>,
+    item: &Item<'a>,
+    members: &Inherited<'a>,
+) -> Body<'a> {
+    let scope = Scope { is_left_out: true, ..item.scope.lenient() };
+    // Nothing in it is applied, so `allow_apply` has nothing to refuse.
+    expand(loader, item, &scope, members, true).unwrap_or_else(|_| {
+        loader.has_unknown_paths = true;
+        Body::LeftOut(String::new(), Vec::new())
+    })
 }
 
 /// Stands for a manifest that a check cannot read without the host.
@@ -81,7 +95,7 @@ fn expand<'a>(
             Diagnostic::error("manifest-structure", message).at(item.declaration.span(), "");
         return Err(error.hint("check for a manifest that applies itself, directly or not").into());
     }
-    let fail = |why, help| item.unavailable(Problem::certain(why).help(help));
+    let fail = |why, help| Err(item.error(Problem::certain(why).help(help)));
     let inputs = parent.source.inputs;
     let (content, marks) = match parent.now().read_file(item.name.reveal()) {
         _ if parent.has_guessed() => return Ok(skip(loader)),
@@ -103,7 +117,8 @@ fn expand<'a>(
     };
     let scope =
         Scope { directory: path.parent().unwrap_or(Path::new("")).into(), ..parent.clone() };
-    let inputs = inputs.for_child(&parent.data, item.get("data"));
+    let keys = parent.keys.for_child(item.get("data"));
+    let inputs = inputs.for_child(&parent.data, item.get("data")).keys_of_parent(&keys);
     let declared = Manifest::declare(&file, &inputs.in_world(&scope.now()), &mut loader.warnings);
     if scope.has_guessed() {
         return Ok(skip(loader));

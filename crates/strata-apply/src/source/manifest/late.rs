@@ -1,11 +1,11 @@
-//! Resources that are completed, or fail, when they are due.
+//! Resources whose properties or paths are not known when the manifest is loaded.
 
 use std::cell::RefCell;
 use std::path::PathBuf;
 
 use crate::change::{Change, Step};
 use crate::host::Host;
-use crate::problem::{Problem, Result};
+use crate::problem::Result;
 use crate::schema::claims::{Claims, Declared};
 use crate::secret::Secrets;
 use crate::source::{Body, Resource};
@@ -104,17 +104,36 @@ fn hiding<T>(
     result
 }
 
-/// A group whose members cannot be read. The run continues without it (vector `apply/child-missing`).
-pub(super) struct Unavailable(pub(super) Problem);
+/// A group that `control` leaves out, and whose members cannot be read. `purge` must spare whatever they may own.
+pub(super) enum Unlisted {
+    /// A child manifest.
+    Anywhere,
+    /// A scaffold, with its target.
+    Below(PathBuf),
+}
 
-impl Declared for Unavailable {}
+impl Declared for Unlisted {}
 
-impl Desired for Unavailable {
+impl Desired for Unlisted {
     fn check(&self, _: &mut Host, _: Option<Refresh>) -> Result<Change> {
-        Err(self.0.clone())
+        Ok(Change::none())
+    }
+
+    fn paths_on(&self, host: &mut Host) -> Result<Vec<PathBuf>> {
+        let Self::Below(target) = self else { return Ok(Vec::new()) };
+        let mut paths = Vec::new();
+        // The group is not meant for this host, so a target that cannot be read is no error.
+        let mut open = Vec::from_iter(host.files.entry(target).ok());
+        while let Some(entry) = open.pop() {
+            if entry.is_directory() {
+                open.extend(host.files.list(&entry.path).unwrap_or_default());
+            }
+            paths.push(entry.path);
+        }
+        Ok(paths)
     }
 
     fn knows_paths(&self) -> bool {
-        false
+        matches!(self, Self::Below(_))
     }
 }

@@ -7,7 +7,7 @@ use strata_ccm::manifest::{Declaration, Declared, ResourceKind};
 use strata_diagnostics::{Diagnostic, Diagnostics, Span};
 use strata_value::{Key, Map, Value};
 
-use super::late::Unavailable;
+use super::late::Unlisted;
 use super::scope::Scope;
 use super::{child, gate, scaffold, single};
 use crate::problem::Problem;
@@ -26,6 +26,8 @@ pub(super) struct Loader<'a> {
     pub(super) is_too_deep: bool,
     /// Set once a check has skipped a child manifest, which may declare any id.
     pub(super) has_unknown_ids: bool,
+    /// Set once a group cannot be read, so that it may own any file. Only a manifest that is left out goes on.
+    pub(super) has_unknown_paths: bool,
     /// Indices by `KIND#NAME` and `KIND#ALIAS`, across all manifests.
     earlier: BTreeMap<String, Vec<usize>>,
 }
@@ -54,12 +56,13 @@ impl<'a> Loader<'a> {
         scope: Scope<'a>,
         inherited: &Inherited<'a>,
     ) {
-        let scope = Rc::new(Scope { data: declared.data, ..scope });
+        let scope = Rc::new(Scope { data: declared.data, keys: declared.keys, ..scope });
         let mut own = Vec::new();
         for declaration in declared.resources {
             let item = Rc::new(Item::new(declaration, scope.clone()));
             let resource = self.resource(&item, inherited).unwrap_or_else(|errors| {
                 self.errors.extend(errors);
+                self.has_unknown_paths |= item.is_group();
                 // References to it are not errors too.
                 item.left_out("invalid")
             });
@@ -78,6 +81,9 @@ impl<'a> Loader<'a> {
         self.has_unknown_ids |= left_out.has_unknown_ids;
         for id in left_out.earlier.into_keys() {
             self.earlier.entry(id).or_default().push(self.resources.list.len());
+        }
+        if left_out.has_unknown_paths {
+            return Body::Single(Box::new(Unlisted::Anywhere));
         }
         let paths = left_out.resources.list.iter().flat_map(Resource::paths);
         Body::LeftOut(String::new(), paths.collect())
@@ -130,8 +136,7 @@ impl<'a> Loader<'a> {
         };
         if !is_managed {
             // It has no dependencies, so it counts as met even if they fail.
-            let body = Body::LeftOut("left out by `control`".into(), resource.paths());
-            return Ok(Resource::new(&item.id, body));
+            return Ok(item.left_out_by_control(resource));
         }
         let mode = if inherited.mode == Mode::Apply { resource.mode } else { inherited.mode };
         let registrations =
@@ -217,14 +222,6 @@ impl<'a> Item<'a> {
         Ok(Resource { health_checks, secrets, ..Resource::new(&self.id, Body::Group(0..0)) })
     }
 
-    /// Returns a group whose members cannot be read. A run fails it in its turn, unless it is strict.
-    pub(super) fn unavailable(&self, problem: Problem) -> Result<Body<'a>, Diagnostics> {
-        if self.scope.requires_files() {
-            return Err(self.error(problem));
-        }
-        Ok(Body::Single(Box::new(Unavailable(problem))))
-    }
-
     pub(super) fn error(&self, problem: Problem) -> Diagnostics {
         problem
             .diagnostic("manifest-resource")
@@ -235,6 +232,19 @@ impl<'a> Item<'a> {
 
     pub(super) fn span_of(&self, value: &Value) -> Span {
         value.origin().address().map_or(self.declaration.span(), Span::at)
+    }
+
+    fn is_group(&self) -> bool {
+        matches!(self.declaration.kind(), "apply" | "scaffold")
+    }
+
+    fn left_out_by_control(&self, resource: Resource<'a>) -> Resource<'a> {
+        if self.is_group() && resource.desired().is_some() {
+            // It is `Unlisted`, and must stay so to keep `purge` away from its files.
+            let never: Gate<'a> = Rc::new(|_| Ok(false));
+            return Resource { gates: vec![never], ..Resource::new(&self.id, resource.body) };
+        }
+        Resource::new(&self.id, Body::LeftOut("left out by `control`".into(), resource.paths()))
     }
 
     fn left_out(&self, reason: &str) -> Resource<'a> {

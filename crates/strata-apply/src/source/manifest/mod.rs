@@ -16,7 +16,7 @@ use std::path::{Path, PathBuf};
 
 use strata_ccm::Manifest;
 use strata_ccm::environment::World;
-use strata_ccm::manifest::Inputs;
+use strata_ccm::manifest::{DataKeys, Inputs};
 use strata_diagnostics::{Diagnostics, SourceFile, SourceMap};
 use strata_value::Value;
 
@@ -44,9 +44,7 @@ pub struct ManifestSource<'a> {
     pub skip_unknown: bool,
     /// Whether the caller publishes [registrations](crate::Event::registrations). Otherwise they get a warning.
     pub registers: bool,
-    /// Whether warnings are errors, and so are missing children, sources and scaffolds.
-    ///
-    /// A warning that only the run can find fails its resource.
+    /// Whether warnings are errors.
     pub is_strict: bool,
     inputs: Inputs<'a>,
     files: &'a dyn ManifestFiles,
@@ -66,7 +64,13 @@ pub struct LoadedManifest<'a> {
 impl<'a> ManifestSource<'a> {
     /// `files` takes the place of the world in `inputs`.
     pub fn new(inputs: Inputs<'a>, files: &'a dyn ManifestFiles) -> Self {
-        Self { skip_unknown: false, registers: false, is_strict: false, inputs, files }
+        Self {
+            skip_unknown: false,
+            registers: false,
+            is_strict: false,
+            inputs: inputs.checked(),
+            files,
+        }
     }
 
     /// Validates a manifest for a run with these options.
@@ -120,6 +124,7 @@ impl<'a> ManifestSource<'a> {
             machine,
             directory: PathBuf::new(),
             data: Value::NULL,
+            keys: DataKeys::default(),
             is_image: options.root.is_some(),
             is_left_out: false,
         };

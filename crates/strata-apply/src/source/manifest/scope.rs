@@ -7,6 +7,7 @@ use std::path::{Path, PathBuf};
 
 use strata_ccm::Environment;
 use strata_ccm::environment::World;
+use strata_ccm::manifest::DataKeys;
 use strata_diagnostics::Diagnostics;
 use strata_expr::value::string_of_bytes;
 use strata_value::{Marks, Value};
@@ -22,6 +23,7 @@ pub(super) struct Scope<'a> {
     /// Absolute, or relative to the main manifest's directory.
     pub(super) directory: PathBuf,
     pub(super) data: Value,
+    pub(super) keys: DataKeys,
     pub(super) is_image: bool,
     /// Whether the manifest is read only for its ids and paths.
     pub(super) is_left_out: bool,
@@ -41,9 +43,10 @@ impl Scope<'_> {
         matches!(self.machine, Machine::Absent { .. })
     }
 
-    /// Whether a missing file of the manifest is an error at once. In `ccm`, its resource fails when it is due.
-    pub(super) const fn requires_files(&self) -> bool {
-        self.only_checks() || self.source.is_strict
+    /// Returns a scope for text that never reaches the host, and so may print a missing value.
+    pub(super) fn lenient(&self) -> Self {
+        let source = ManifestSource { inputs: self.source.inputs.lenient(), ..self.source };
+        Self { source, ..self.clone() }
     }
 
     /// Whether a check has lacked an answer since the last call. The results since then mean nothing.
@@ -113,15 +116,6 @@ impl Scope<'_> {
             }
             (Ok(_), true) => Err(Problem::unknown("a template reads a file that may change")),
         }
-    }
-
-    /// Adds the warnings of a late rendering to the resource's messages. In a strict run they fail it.
-    pub(super) fn warn(&self, host: &mut Host, warnings: &Diagnostics) -> Result<()> {
-        if self.source.is_strict && !warnings.is_empty() {
-            return Err(self.problem(warnings));
-        }
-        host.notes.extend(warnings.iter().map(|warning| format!("warning: {}", warning.message)));
-        Ok(())
     }
 
     /// Converts errors that are found during the run.

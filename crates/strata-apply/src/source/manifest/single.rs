@@ -9,6 +9,7 @@ use strata_value::{Entry, Key, Map, Marks, Value};
 
 use super::late::Late;
 use super::load::{Item, Loader};
+use super::scope::Scope;
 use crate::host::Host;
 use crate::problem::{Problem, Result};
 use crate::schema;
@@ -25,12 +26,12 @@ pub(super) fn load<'a>(
     for credentials in ["password", "headers"].into_iter().filter_map(|name| item.get(name)) {
         loader.resources.secrets.add_marked(&credentials.clone().marked(Marks::SENSITIVE));
     }
-    let (map, late) = render_early(item, is_managed, &mut loader.warnings)?;
+    let (map, late) = render_early(item, is_managed)?;
     loader.warnings.extend(warnings(item, &map));
     if item.declaration.kind() == "file" && string(&map, "source").is_some() {
         // The file's reader only knows sources on the host.
         let draft = read(item, &with(&map, Key::new("source"), Value::text(PLACEHOLDER)))?;
-        if is_managed && item.scope.requires_files() {
+        if is_managed {
             let resolved = resolve_source(item, map.clone());
             if !item.scope.has_guessed() {
                 resolved.map_err(|problem| item.error(problem))?;
@@ -43,17 +44,13 @@ pub(super) fn load<'a>(
 }
 
 /// Returns all properties, and those among them that still have a placeholder.
-fn render_early(
-    item: &Item<'_>,
-    is_managed: bool,
-    warnings: &mut Diagnostics,
-) -> Result<(Map, Vec<Entry>), Diagnostics> {
-    let Item { declaration, scope, .. } = item;
+fn render_early(item: &Item<'_>, is_managed: bool) -> Result<(Map, Vec<Entry>), Diagnostics> {
+    let declaration = &item.declaration;
+    let scope = scope_of_deferred(item);
     let (mut map, mut late) = (declaration.properties().clone(), Vec::new());
     for property in declaration.deferred() {
         if is_managed {
-            let rendered =
-                scope.early(|environment| declaration.render(property, environment, warnings))?;
+            let rendered = scope.early(|environment| declaration.render(property, environment))?;
             if let Some(value) = rendered {
                 map = with(&map, property.key, value);
                 continue;
@@ -68,6 +65,12 @@ fn render_early(
         late.push(property.clone());
     }
     Ok((map, late))
+}
+
+/// Only a file that is present uses its `content` and `source`.
+fn scope_of_deferred<'a>(item: &Item<'a>) -> Scope<'a> {
+    let is_unused = item.declaration.kind() == "file" && !ensures(item, "present");
+    if is_unused { item.scope.lenient() } else { Scope::clone(&item.scope) }
 }
 
 fn warnings(item: &Item<'_>, map: &Map) -> Vec<Diagnostic> {
@@ -100,14 +103,13 @@ fn when_due<'a>(
     late: Vec<Entry>,
 ) -> Resource<'a> {
     Late::wrap(draft, move |host: &mut Host| {
-        let (mut map, mut warnings) = (map.clone(), Diagnostics::new());
+        let mut map = map.clone();
+        let scope = scope_of_deferred(&item);
         for property in &late {
-            let value = item.scope.when_due(host, |environment| {
-                item.declaration.render(property, environment, &mut warnings)
-            })?;
+            let value = scope
+                .when_due(host, |environment| item.declaration.render(property, environment))?;
             map = with(&map, property.key, value);
         }
-        item.scope.warn(host, &warnings)?;
         read(&item, &resolve_source(&item, map)?).map_err(|errors| item.scope.problem(&errors))
     })
 }

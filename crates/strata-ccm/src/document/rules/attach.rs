@@ -54,8 +54,8 @@ impl Reader<'_> {
         let Some(path) = self.path(owner) else { return };
         let key = key_text(&path);
         if path.iter().any(|key| key.as_str().is_some_and(|name| name.contains(['[', ']']))) {
-            self.found.warnings.push(
-                Diagnostic::warning(DIRECTIVE, "rules on a key that contains brackets are ignored")
+            self.found.findings.push(
+                Diagnostic::error(DIRECTIVE, "a rule cannot apply to a key that contains brackets")
                     .at(location, "")
                     .path(key)
                     .hint("rename the key"),
@@ -63,7 +63,7 @@ impl Reader<'_> {
             return;
         }
         if let Directive::Unknown(text) = directive {
-            self.found.warnings.push(unknown(text, location).path(key.clone()));
+            self.found.findings.push(unknown(text, location).path(key.clone()));
             self.found.unknown.push(UnknownDirective { key, text: (*text).to_owned() });
             return;
         }
@@ -191,9 +191,7 @@ fn unknown(text: &str, location: Span) -> Diagnostic {
             None => "rules are `@require` and `@validate EXPRESSION`".to_owned(),
         },
     };
-    Diagnostic::warning(DIRECTIVE, format!("ignoring unknown rule `{text}`"))
-        .at(location, "")
-        .hint(hint)
+    Diagnostic::error(DIRECTIVE, format!("unknown rule `{text}`")).at(location, "").hint(hint)
 }
 
 /// A comment that is a rule, or looks like one.

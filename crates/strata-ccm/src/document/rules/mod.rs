@@ -16,8 +16,8 @@ pub use check::{Violation, ViolationKind};
 #[derive(Debug, Default)]
 pub struct Rules {
     all: Vec<Rule>,
-    /// Warnings about ignored `@` comments.
-    pub(super) warnings: Diagnostics,
+    /// A slip for each ignored `@` comment.
+    pub(super) findings: Diagnostics,
     unknown: Vec<UnknownDirective>,
 }
 

@@ -2,6 +2,7 @@
 
 use std::cmp::Ordering;
 
+use strata_expr::missing::StandIn;
 use strata_expr::value::string_bytes;
 use strata_value::{Key, Kind, Type, Value};
 
@@ -111,12 +112,12 @@ fn index(call: &Call<'_>) -> Result<Value> {
         let outer = call.open(&found);
         let position = || usize::try_from(call.integer(at)?).map_err(|_| out_of_range());
         found = if let Some(map) = outer.as_map() {
-            match Key::known(&call.text(at)?).and_then(|key| map.get(key)) {
-                Some(value) => value.clone(),
-                // A missing key gives the zero value of the map's element type.
-                None if map.element_type() == Some(&Type::String) => Value::text(""),
-                None => Value::NULL,
-            }
+            let key = Key::known(&call.text(at)?);
+            // A missing key gives the zero value of the map's element type.
+            let has_strings = map.element_type() == Some(&Type::String);
+            let stand_in = if has_strings { StandIn::Empty } else { StandIn::Nil };
+            let value = key.and_then(|key| map.get(key)).cloned();
+            value.unwrap_or_else(|| call.absent(map, key, stand_in))
         } else if let Some(list) = outer.as_seq() {
             list.get(position()?).ok_or_else(out_of_range)?.clone()
         } else if let Some(bytes) = string_bytes(&outer) {
@@ -175,8 +176,10 @@ fn write(call: &Call<'_>) -> Result<Value> {
 
 fn env(call: &Call<'_>) -> Result<Value> {
     let environ = call.open(call.environment.variable(Key::new("Environ")).unwrap_or(&Value::NULL));
-    let found = Key::known(&call.text(0)?).and_then(|key| environ.as_map()?.get(key));
-    Ok(found.cloned().unwrap_or_else(|| Value::text("")))
+    let environ = environ.as_map().cloned().unwrap_or_default();
+    let key = Key::known(&call.text(0)?);
+    let value = key.and_then(|key| environ.get(key)).cloned();
+    Ok(value.unwrap_or_else(|| call.absent(&environ, key, StandIn::Empty)))
 }
 
 fn fail(call: &Call<'_>) -> Result<Value> {

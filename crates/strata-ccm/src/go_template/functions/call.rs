@@ -6,8 +6,9 @@
 use std::cell::Cell;
 
 use strata_expr::Environment;
+use strata_expr::missing::{Missing, StandIn};
 use strata_expr::value::string_bytes;
-use strata_value::{Kind, Map, Marks, Value};
+use strata_value::{Key, Kind, Map, Marks, Value};
 
 use super::is_true;
 use crate::go_template::{Result, State, printf};
@@ -119,6 +120,19 @@ impl<'c> Call<'c> {
         match self.get(at) {
             value if value.is_null() => Ok(Map::default()),
             value => value.as_map().cloned().ok_or_else(|| self.mismatch(at, "a map")),
+        }
+    }
+
+    /// Returns the result for a key that `map` lacks. `stand_in` is Go's.
+    pub(super) fn absent(&self, map: &Map, key: Option<Key>, stand_in: StandIn) -> Value {
+        if key.is_some_and(|key| self.environment.omits_empty(map, key)) {
+            Value::text("")
+        } else if self.environment.tracks_missing() {
+            Missing::unnamed(stand_in).value()
+        } else if stand_in == StandIn::Empty {
+            Value::text("")
+        } else {
+            Value::NULL
         }
     }
 

@@ -1,5 +1,6 @@
 //! Sprig's functions for maps. Keys and values come in the order of the keys, where Go's is random.
 
+use strata_expr::missing::StandIn;
 use strata_value::{Key, Map, Marks, Value};
 
 use super::{Call, Function, MANY, function, is_true};
@@ -8,7 +9,7 @@ use crate::go_template::Result;
 pub(super) static TABLE: &[Function] = &[
     function("dict", 0..=MANY, dict),
     function("deepCopy", 1..=1, |call| deep_copy(call, &call.arguments[0])),
-    function("get", 2..=2, |call| Ok(get(call, 0, 1)?.unwrap_or_else(|| Value::text("")))),
+    function("get", 2..=2, get_or_empty),
     function("hasKey", 2..=2, |call| Ok(Value::bool(get(call, 0, 1)?.is_some()))),
     function("dig", 3..=MANY, dig),
     function("pluck", 1..=MANY, pluck),
@@ -72,6 +73,13 @@ fn deep_copy(call: &Call<'_>, value: &Value) -> Result<Value> {
 fn get(call: &Call<'_>, map_at: usize, key_at: usize) -> Result<Option<Value>> {
     let map = call.map(map_at)?;
     Ok(Key::known(&call.text(key_at)?).and_then(|key| map.get(key)).cloned())
+}
+
+fn get_or_empty(call: &Call<'_>) -> Result<Value> {
+    match get(call, 0, 1)? {
+        Some(value) => Ok(value),
+        None => Ok(call.absent(&call.map(0)?, Key::known(&call.text(1)?), StandIn::Empty)),
+    }
 }
 
 /// `dig KEY… DEFAULT MAP`.

@@ -9,6 +9,7 @@ mod lists;
 mod numbers;
 mod patterns;
 mod strings;
+mod tracking;
 
 use std::ops::RangeInclusive;
 
@@ -88,7 +89,11 @@ impl Function {
         state: &State,
     ) -> Result<Value> {
         let call = Call::new(self.name, arguments, environment, state);
-        let result = (self.run)(&call)?;
+        let result = if environment.tracks_missing() {
+            tracking::run(self, &call)?
+        } else {
+            (self.run)(&call)?
+        };
         match result.kind() {
             Kind::String(text) => state.spend_bytes(text.len())?,
             _ => state.spend(1)?,

@@ -1,7 +1,8 @@
 //! Names, fields, indices and slices.
 
 use strata_diagnostics::did_you_mean;
-use strata_value::{Key, Kind, Marks, Value};
+use strata_expr::missing::{Missing, StandIn};
+use strata_value::{Key, Kind, Map, Marks, Value};
 
 use super::Renderer;
 use crate::jet::builtins::{self, Function};
@@ -46,14 +47,16 @@ impl Renderer<'_> {
         }
     }
 
-    /// Returns [`Term::Missing`] for a missing map key.
     pub(super) fn field(&self, of: &Term, name: Key, location: Location) -> Result<Term> {
         let refuse = |what: &str| Err(access(location, format!("{what} has no field `{name}`")));
         match of {
             Term::Value(value) => {
                 let (bare, marks) = value.unmark();
                 match bare.kind() {
-                    Kind::Map(map) | Kind::Object(map) => Ok(found(map.get(name), marks)),
+                    Kind::Map(map) | Kind::Object(map) => {
+                        let missing = Missing::named(name, StandIn::Nil);
+                        Ok(self.entry(map, Some(name), missing, marks))
+                    }
                     _ => {
                         match self.environment.method(value, name.as_str().unwrap_or_default(), &[])
                         {
@@ -61,7 +64,7 @@ impl Renderer<'_> {
                             Some(Err(message)) => {
                                 Err(Error::new(ErrorKind::Function, location, message))
                             }
-                            None => refuse(&value.kind_phrase()),
+                            None => refuse(&of.phrase()),
                         }
                     }
                 }
@@ -77,6 +80,15 @@ impl Renderer<'_> {
             }
             other => refuse(&other.phrase()),
         }
+    }
+
+    /// `key` is `None` for a name that no map has.
+    fn entry(&self, map: &Map, key: Option<Key>, missing: Missing, marks: Marks) -> Term {
+        let value = key.and_then(|key| map.get(key));
+        let is_tracked = value.is_none()
+            && self.environment.tracks_missing()
+            && !key.is_some_and(|key| self.environment.omits_empty(map, key));
+        if is_tracked { Term::Value(missing.value().marked(marks)) } else { found(value, marks) }
     }
 
     /// Indexes a list, a map, or the bytes of a string.
@@ -95,7 +107,7 @@ impl Renderer<'_> {
         let marks = marks | index_marks;
         match (of.kind(), index.kind()) {
             (Kind::Map(map) | Kind::Object(map), Kind::String(name)) => {
-                Ok(found(Key::known(name).and_then(|key| map.get(key)), marks))
+                Ok(self.entry(map, Key::known(name), Missing::unnamed(StandIn::Nil), marks))
             }
             (Kind::List(list) | Kind::Tuple(list) | Kind::Set(list), _) => {
                 let at = position(&index, list.len(), location)?;

@@ -14,7 +14,7 @@ impl<'t> Renderer<'t> {
         if let ([value, exists], [of]) = (set.targets.as_slice(), set.values.as_slice()) {
             // `value, exists := map[key]`
             let found = self.expression(of)?;
-            let there = Value::bool(!matches!(found, Term::Missing));
+            let there = Value::bool(!found.is_missing());
             self.set(set.declares, value, found)?;
             return self.set(set.declares, exists, Term::Value(there));
         }

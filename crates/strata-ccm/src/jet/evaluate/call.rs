@@ -1,5 +1,6 @@
 //! Calls pure and environment-supplied functions.
 
+use strata_expr::missing::{Missing, or_stand_in};
 use strata_value::{Marks, Value};
 
 use super::Renderer;
@@ -44,13 +45,15 @@ impl<'t> Renderer<'t> {
     fn call_pure(&mut self, pure: &Pure, call: &Call<'_, 't>) -> Result<Term> {
         call.count(pure.name, pure.parameters.len(), pure.parameters.len())?;
         let mut marks = Marks::NONE;
+        let mut given = Vec::new();
         let mut values = Vec::with_capacity(pure.parameters.len());
         for (at, parameter) in pure.parameters.iter().enumerate() {
             let term = self.argument(call, at)?;
             let Term::Value(value) = term else {
                 return Err(call.invalid(pure.name, at, *parameter, &term.phrase()));
             };
-            let (value, own) = value.unmark_deep();
+            given.push(value.clone());
+            let (value, own) = or_stand_in(&value).unmark_deep();
             marks |= own;
             values.push(match (parameter, Number::of(&value)) {
                 (Parameter::Any, _) => value,
@@ -61,7 +64,16 @@ impl<'t> Renderer<'t> {
         }
         self.budget.here = call.location;
         let result = (pure.run)(&values, &mut self.budget)?;
-        Ok(Term::of_result(result.marked(marks)))
+        let result = match given.iter().find_map(Missing::within) {
+            Some(missing) => missing.pass_on(result),
+            None => result,
+        };
+        Ok(self.result(result.marked(marks)))
+    }
+
+    /// `nil` prints nothing, so a null must stay a value where printing it is an error.
+    pub(super) fn result(&self, value: Value) -> Term {
+        if self.environment.tracks_missing() { Term::Value(value) } else { Term::of_result(value) }
     }
 
     /// Passes the arguments with their marks.
@@ -86,7 +98,7 @@ impl<'t> Renderer<'t> {
             });
         }
         match self.environment.call(supplied.name, &values) {
-            Some(Ok(value)) => Ok(Term::of_result(value)),
+            Some(Ok(value)) => Ok(self.result(value)),
             Some(Err(message)) => Err(Error::new(ErrorKind::Function, call.location, message)),
             None => {
                 let message = format!("`{}` is not available here", supplied.name);

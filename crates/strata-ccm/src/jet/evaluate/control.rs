@@ -48,7 +48,7 @@ impl<'t> Renderer<'t> {
                     .hint("use `template(\"name.jet\")` to render a file"));
             }
             Statement::Return(value) => {
-                *returned = !matches!(self.expression(value)?, Term::Missing);
+                *returned = !self.expression(value)?.is_missing();
             }
         }
         Ok(())

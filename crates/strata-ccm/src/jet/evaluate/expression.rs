@@ -1,5 +1,6 @@
 //! Expressions.
 
+use strata_expr::missing::{Missing, comparable, or_stand_in};
 use strata_value::{Kind as ValueKind, Marks, Value};
 
 use super::Renderer;
@@ -66,7 +67,7 @@ impl<'t> Renderer<'t> {
                 Step::Field { name, strict, location } => {
                     let found = self.field(&term, *name, *location)?;
                     let continues = matches!(steps.get(at + 1), Some(Step::Field { .. }));
-                    if matches!(found, Term::Missing) && (*strict || continues) {
+                    if found.is_missing() && (*strict || continues) {
                         let message = format!("missing field `{name}`");
                         return Err(Error::new(ErrorKind::Access, *location, message)
                             .hint("check with `isset` first"));
@@ -124,7 +125,7 @@ impl<'t> Renderer<'t> {
         location: Location,
     ) -> Result<Term> {
         if matches!(operator, Operator::Equal | Operator::NotEqual) {
-            let (same, marks) = self.same(left, right)?;
+            let (same, marks) = self.same(&compared(left, right), &compared(right, left))?;
             let result = Value::bool(same == (operator == Operator::Equal));
             return Ok(Term::Value(result.marked(marks)));
         }
@@ -132,7 +133,9 @@ impl<'t> Renderer<'t> {
             let invalid = if matches!(left, Term::Value(_)) { right } else { left };
             return Err(operand(operator, &invalid.phrase(), location));
         };
-        let ((left, left_marks), (right, right_marks)) = (left.unmark_deep(), right.unmark_deep());
+        let operands = [left, right];
+        let (left, left_marks) = or_stand_in(left).unmark_deep();
+        let (right, right_marks) = or_stand_in(right).unmark_deep();
         let marks = left_marks | right_marks;
         let error = |message: String| Error::new(ErrorKind::Operand, location, message);
         let result = match (Number::of(&left), left.kind(), operator) {
@@ -146,6 +149,10 @@ impl<'t> Renderer<'t> {
                 self.joined(text, &right, location)?
             }
             _ => return Err(operand(operator, &left.kind_phrase(), location)),
+        };
+        let result = match operands.into_iter().find_map(|operand| self.missing_in(operand)) {
+            Some(missing) => missing.pass_on(result),
+            None => result,
         };
         Ok(Term::Value(result.marked(marks)))
     }
@@ -199,6 +206,16 @@ pub(super) fn truth(term: &Term) -> (bool, Marks) {
         _ => true,
     };
     (is_true, marks)
+}
+
+/// Lets a missing value equal the string that CCM has in its place.
+fn compared(term: &Term, other: &Term) -> Term {
+    match (term, other) {
+        (Term::Value(value), Term::Value(other)) if Missing::of(value).is_some() => {
+            Term::Value(comparable(value, other))
+        }
+        _ => term.clone(),
+    }
 }
 
 fn marks_of(term: &Term) -> Marks {

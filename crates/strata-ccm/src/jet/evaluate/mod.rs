@@ -12,6 +12,7 @@ mod scope;
 mod special;
 
 use strata_expr::Environment;
+use strata_expr::missing::Missing;
 use strata_value::{Key, Marks, Value};
 
 use super::ast::List;
@@ -42,10 +43,13 @@ pub(super) fn render(
         marks: Marks::NONE,
         roots: [None, None, None],
         scopes: Scopes::new(),
-        context: context.cloned().map_or(Term::Environment, Term::of_result),
+        context: Term::Environment,
         contents: Vec::new(),
         content: None,
     };
+    if let Some(context) = context {
+        renderer.context = renderer.result(context.clone());
+    }
     for function in functions {
         renderer
             .scopes
@@ -107,7 +111,21 @@ impl<'t> Renderer<'t> {
             text::print(&value.reveal(value.marks()), &mut out, self.budget.limits.output);
         self.out = out;
         self.marks |= marks;
-        self.written(printed, location)
+        self.written(printed, location)?;
+        self.refuse_missing(value, location)
+    }
+
+    /// Finds the part of a value that has no text, if the environment tracks missing values.
+    fn missing_in(&self, value: &Value) -> Option<Missing> {
+        if self.environment.tracks_missing() { Missing::in_text_of(value) } else { None }
+    }
+
+    fn refuse_missing(&self, printed: &Value, location: Location) -> Result<()> {
+        match self.missing_in(printed) {
+            Some(missing) => Err(Error::new(ErrorKind::Output, location, missing.message())
+                .hint("check the name, or test it with `if` or `isset` first")),
+            None => Ok(()),
+        }
     }
 
     fn written(

@@ -75,6 +75,7 @@ impl<'t> Renderer<'t> {
             let bare = value.reveal(value.marks());
             let printed = text::print(&bare, &mut plain, self.budget.limits.output);
             self.written(printed, location)?;
+            self.refuse_missing(&value, location)?;
             self.budget.make_text(plain.len())?;
             let escaped = writer.escape(&plain);
             self.push(&escaped)?;

@@ -1,5 +1,6 @@
 //! Functions that evaluate their own arguments, such as `isset`, `map` and `dump`.
 
+use strata_expr::missing::{Missing, or_stand_in};
 use strata_value::{Key, Map, Marks, Value};
 
 use super::Renderer;
@@ -149,12 +150,16 @@ fn length(term: &Term, call: &Call<'_, '_>) -> Result<Term> {
         Err(Error::new(ErrorKind::Call, call.location, message))
     };
     let Term::Value(value) = term else { return refuse(&term.phrase()) };
-    let (bare, marks) = value.unmark();
+    let (bare, marks) = or_stand_in(value).unmark();
     let length = match (bare.as_str(), bare.as_seq(), bare.as_map()) {
         (Some(text), ..) => text.len(),
         (_, Some(list), _) => list.len(),
         (_, _, Some(map)) => map.len(),
         _ => return refuse(&value.kind_phrase()),
     };
-    Ok(Term::Value(Value::int(length.cast_signed() as i64).marked(marks)))
+    let length = Value::int(length.cast_signed() as i64).marked(marks);
+    Ok(Term::Value(match Missing::of(value) {
+        Some(missing) => missing.pass_on(length),
+        None => length,
+    }))
 }

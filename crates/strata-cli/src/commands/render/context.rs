@@ -2,7 +2,7 @@
 
 use std::path::{Path, PathBuf};
 
-use strata_ccm::document::{Document, read_data_with_warnings};
+use strata_ccm::document::{Document, read_checked_data};
 use strata_ccm::manifest::Inputs;
 use strata_diagnostics::{Diagnostic, Diagnostics, SourceMap, one_line};
 use strata_sources::Fetcher;
@@ -89,7 +89,7 @@ impl ContextArgs {
         outside: &'o Outside,
         warnings: &mut Diagnostics,
     ) -> Result<Context<'o>, Diagnostics> {
-        let document = self.document(purpose, outside, sources, warnings)?;
+        let document = self.document(outside, sources, warnings)?;
         let (facts, more) = self.facts.load_merged(&self.fact, purpose, sources)?;
         warnings.extend(more);
         let data = self.data(sources, warnings)?;
@@ -108,7 +108,7 @@ impl ContextArgs {
             [] => return Ok(None),
             // CCM takes one file, so that keeps CCM's rules for scalars.
             [file] if !file.text().contains("ENC[AES256_GCM,") => {
-                return read_data_with_warnings(file, warnings).map(Some);
+                return read_checked_data(file, warnings).map(Some);
             }
             _ => layers::merge(&files, self.reveal, warnings)?,
         };
@@ -121,7 +121,6 @@ impl ContextArgs {
 
     fn document(
         &self,
-        purpose: Purpose,
         outside: &Outside,
         sources: &SourceMap,
         warnings: &mut Diagnostics,
@@ -131,15 +130,13 @@ impl ContextArgs {
         let Some(source) = self.hiera.clone().or_else(of_environment) else { return Ok(None) };
         let file = remote::read(&source, || &outside.fetcher, sources, warnings)?;
         let document = Document::read(&file, Document::DATA_KEY)?;
-        if purpose == Purpose::Run {
-            require_data(&document, file.name())?;
-        }
-        warnings.extend(document.warnings().clone());
+        require_data(&document, file.name())?;
+        document.refuse_slips(warnings)?;
         Ok(Some(document))
     }
 }
 
-/// Fails if a run would go on without the values of a document, or with their ciphertext.
+/// Fails if a command would go on without the values of a document, or with their ciphertext.
 fn require_data(document: &Document, name: &str) -> Result<(), Diagnostics> {
     let section = |name| document.root().get(Key::new(name));
     let name = one_line(name);
@@ -178,7 +175,8 @@ fn for_templates(value: &Value) -> Value {
 
 impl Context<'_> {
     pub(in crate::commands) fn inputs<'a>(&'a self, sources: &'a SourceMap) -> Inputs<'a> {
-        let mut inputs = Inputs::new(&self.facts, sources, self.outside).environ(&self.environ);
+        let mut inputs =
+            Inputs::new(&self.facts, sources, self.outside).environ(&self.environ).checked();
         if let Some(now) = now() {
             inputs = inputs.at_time(now);
         }

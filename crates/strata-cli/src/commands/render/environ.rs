@@ -13,7 +13,7 @@ const FILE: &str = ".env";
 
 const LINE_ENDS: [char; 2] = ['\n', '\r'];
 
-/// Skips variables that are empty or not valid UTF-8.
+/// Skips variables that are not valid UTF-8.
 pub(in crate::commands) fn of_process() -> Map {
     let text = |(name, value): (OsString, OsString)| {
         Some((name.into_string().ok()?, value.into_string().ok()?))
@@ -36,13 +36,15 @@ pub(super) fn with_file(warnings: &mut Diagnostics) -> Result<Map, Diagnostics> 
     let text = strata_codec::decode(FILE, bytes)?;
     warnings.extend(text.split(LINE_ENDS).filter_map(kept_comment));
     let of_file = map(variables(&text).map(|(name, value)| (name.to_owned(), value.to_owned())));
-    let all = of_process().iter().chain(&of_file).cloned().collect::<Vec<_>>();
+    // As in CCM, an empty value in the file replaces nothing.
+    let (empty, filled): (Vec<_>, Vec<_>) =
+        of_file.iter().cloned().partition(|entry| entry.value.as_str() == Some(""));
+    let all = [empty, of_process().entries().to_vec(), filled].concat();
     Ok(Map::new(all))
 }
 
 fn map(variables: impl Iterator<Item = (String, String)>) -> Map {
-    let there = variables.filter(|(_, value)| !value.is_empty());
-    there.map(|(name, value)| (Key::new(&name), Value::string(value))).collect()
+    variables.map(|(name, value)| (Key::new(&name), Value::string(value))).collect()
 }
 
 /// Parses `NAME=value` lines, with optional `export` and quotes, and skips all others.

@@ -3,6 +3,8 @@
 mod context;
 pub(super) mod environ;
 mod registrations;
+#[cfg(unix)]
+mod rehearsal;
 mod template;
 mod world;
 
@@ -11,7 +13,7 @@ use std::io::{self, Write as _};
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
-use strata_ccm::document::{Document, put_over};
+use strata_ccm::document::{Document, put_over, refuse_ciphertext};
 use strata_ccm::environment::Environment;
 use strata_ccm::manifest::Manifest;
 use strata_diagnostics::{Diagnostics, SourceFile, SourceMap};
@@ -21,7 +23,7 @@ use strata_workspace::Settings;
 
 use super::now;
 use crate::global::Global;
-use crate::output::{self, Format, printable, redacted};
+use crate::output::{self, Format};
 use crate::remote;
 use crate::report::{Failure, Report, Status};
 
@@ -118,12 +120,21 @@ impl Args {
         let manifest = self.manifest(&file, &path)?;
         let mut context = self.context.load(Purpose::Render, sources, outside, warnings)?;
         if let Some(manifest) = manifest {
-            warnings.extend(manifest.document().warnings().clone());
+            manifest.document().refuse_slips(warnings)?;
             let rendered = manifest.render_with_warnings(&context.inputs(sources), warnings)?;
-            return Ok(Rendering::Manifest(redacted(&rendered.to_value(), Marks::NONE)));
+            #[cfg(unix)]
+            rehearsal::check(&file, context.inputs(sources), outside)?;
+            return Ok(Rendering::Manifest(as_data(
+                &rendered.to_value(),
+                Marks::NONE,
+                Format::Yaml,
+            )?));
         }
         if let Some(document) = context.document.take() {
             context.data = Some(context.data_over(&document)?);
+        }
+        if let Some(data) = &context.data {
+            refuse_ciphertext(data)?;
         }
         let engine = self.engine.unwrap_or_else(|| {
             let engine = Engine::of_path(&path);
@@ -131,7 +142,7 @@ impl Args {
             engine
         });
         let revealed = if self.reveal { Marks::SENSITIVE } else { Marks::NONE };
-        let value = printable(&engine.render(&file, &context)?, revealed, Format::Raw, warnings)?;
+        let value = as_data(&engine.render(&file, &context)?, revealed, Format::Raw)?;
         Ok(Rendering::Text(value.as_str().unwrap_or_default().to_owned()))
     }
 
@@ -157,8 +168,8 @@ impl Args {
 impl Context<'_> {
     /// Resolves the document, merges `--data-file` over it and checks its rules.
     fn data_over(&self, document: &Document) -> Result<Value, Diagnostics> {
-        let mut data =
-            document.resolve(&at_this_time(Environment::of_facts(self.facts.clone())))?;
+        let environment = at_this_time(Environment::of_facts(self.facts.clone()));
+        let mut data = document.resolve(&environment.tracking_missing())?;
         if let Some(over) = &self.data {
             data = put_over(&data, over, &mut NoLog)?;
         }
@@ -177,4 +188,9 @@ fn at_this_time(environment: Environment<'_>) -> Environment<'_> {
         Some(now) => environment.at_time(now),
         None => environment,
     }
+}
+
+// TEMP
+fn as_data(value: &Value, revealed: Marks, format: Format) -> Result<Value, Diagnostics> {
+    output::printable(value, revealed, format, &mut Diagnostics::new())
 }

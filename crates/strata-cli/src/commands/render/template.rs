@@ -9,6 +9,7 @@ use strata_ccm::environment::{Environment, Scope};
 use strata_ccm::interpolate::Template;
 use strata_ccm::jet;
 use strata_diagnostics::{Diagnostic, Diagnostics, SourceFile};
+use strata_expr::missing::Missing;
 use strata_value::{Key, Kind, Map, Marks, Value};
 
 use super::{Context, at_this_time};
@@ -56,7 +57,11 @@ impl Engine {
         let data = context.data.as_ref().and_then(Value::as_map).cloned().unwrap_or_default();
         let (facts, environ) = (context.facts.clone(), context.environ.clone());
         if self == Self::Hcl {
-            let variables = [("facts", facts), ("data", data), ("environ", environ)];
+            let variables = [
+                ("facts", facts),
+                ("data", without_missing(&data)),
+                ("environ", without_empty(&environ)),
+            ];
             let variables: Map = variables
                 .into_iter()
                 .map(|(name, map)| (Key::new(name), Value::object(map)))
@@ -66,7 +71,8 @@ impl Engine {
                 render(file, &scope(with_secret_strings(&variables))).err().unwrap_or(errors)
             });
         }
-        let environment = at_this_time(Environment::new(facts, data, environ, context.outside));
+        let environment = at_this_time(Environment::new(facts, data, environ, context.outside))
+            .tracking_missing();
         if self == Self::Jet {
             return jet::Template::parse(file, &jet::Delimiters::default())
                 .and_then(|template| template.render(&environment))
@@ -88,6 +94,24 @@ pub(super) fn refuse_puppet(path: &Path) -> Result<(), Diagnostics> {
         .note("it needs the variables of the class that uses it")
         .hint("`strata catalog --node HOST --file PATH` shows the file that it makes")
         .into())
+}
+
+/// HCL refuses to print any null, and would misread the type of a missing value.
+fn without_missing(data: &Map) -> Map {
+    fn plain(value: &Value) -> Value {
+        match value.kind() {
+            Kind::List(list) => Value::list(list.iter().map(plain).collect::<Vec<_>>()),
+            Kind::Map(map) => Value::map(without_missing(map)),
+            _ if Missing::of(value).is_some() => Value::NULL,
+            _ => value.clone(),
+        }
+    }
+    data.map_values(|_, entry| plain(&entry.value))
+}
+
+/// As in CCM's languages, an empty variable is not there.
+fn without_empty(environ: &Map) -> Map {
+    Map::new(environ.iter().filter(|entry| entry.value.as_str() != Some("")).cloned().collect())
 }
 
 fn with_secret_strings(map: &Map) -> Map {

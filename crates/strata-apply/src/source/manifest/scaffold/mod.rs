@@ -13,7 +13,7 @@ use strata_ccm::{Environment, manifest};
 use strata_diagnostics::{Diagnostic, Diagnostics, Span};
 use strata_value::Value;
 
-use super::late::Late;
+use super::late::{Late, Unlisted};
 use super::load::{Inherited, Item, Loader};
 use super::scope::Scope;
 use crate::problem::{Problem, Result};
@@ -57,10 +57,14 @@ pub(super) fn load<'a>(
     group.body = match (scaffold.tree(), members) {
         _ if item.scope.has_guessed() => Body::LeftOut(String::new(), Vec::new()),
         // The templates are meant for other hosts, so they need not exist.
-        (Err(_), None) => Body::LeftOut(String::new(), Vec::new()),
+        (Err(_), None) => {
+            // A child that is left out keeps only the paths that are known without the host.
+            loader.has_unknown_paths |= item.scope.is_left_out;
+            Body::Single(Box::new(Unlisted::Below(scaffold.target.clone())))
+        }
         (Err(problem), Some(_)) => {
             let help = "`source` names a directory of templates, relative to the manifest";
-            item.unavailable(Problem::certain(problem.message).help(help))?
+            return Err(item.error(Problem::certain(problem.message).help(help)));
         }
         (Ok(tree), None) => Body::LeftOut(
             String::new(),
@@ -69,7 +73,7 @@ pub(super) fn load<'a>(
         (Ok(tree), Some(members)) => {
             let list = &mut loader.resources.list;
             let start = list.len();
-            let parts = scaffold.parts(scaffold.render_tree(tree, &mut loader.warnings)?)?;
+            let parts = scaffold.parts(scaffold.render_tree(tree)?)?;
             let last_part = start + parts.len() - 1;
             for part in parts {
                 let Inherited { mut requires, gates, mode, .. } = members.clone();
@@ -97,16 +101,16 @@ impl<'a> Scaffold<'a> {
         p.value("data");
         let data = item.get("data").filter(|data| data.as_map().is_some_and(|map| !map.is_empty()));
         let source = p.string("source").unwrap_or_default();
+        let is_present = p.is_present();
+        // A scaffold that is absent needs only the names of its files.
+        let scope = if is_present { Scope::clone(&item.scope) } else { item.scope.lenient() };
         Self {
-            scope: Scope {
-                data: data.unwrap_or(&item.scope.data).clone(),
-                ..Scope::clone(&item.scope)
-            },
+            scope: Scope { data: data.unwrap_or(&item.scope.data).clone(), ..scope },
             span: p.span,
             source: source.clone().into(),
             templates: templates(p, source),
             target: p.managed_path(),
-            is_present: p.is_present(),
+            is_present,
             skips_empty: p.flag("skip_empty"),
             purges: p.flag("purge"),
             post: Post::read(p),
@@ -140,14 +144,12 @@ impl<'a> Scaffold<'a> {
     }
 
     /// Renders the templates that read no file of the host.
-    fn render_tree(&self, mut tree: Tree, warnings: &mut Diagnostics) -> Result<Tree, Diagnostics> {
+    fn render_tree(&self, mut tree: Tree) -> Result<Tree, Diagnostics> {
         for (name, mut content) in std::mem::take(&mut tree.files) {
             if content.is_none()
                 && let Some((output, written)) =
                     self.scope.early(|environment| self.render(&name, environment))?
             {
-                let files = written.iter().map(|(_, content)| content);
-                warnings.extend(self.missing_value(&name, files.chain([&output])));
                 for (name, content) in written {
                     tree.directories
                         .extend(Path::new(&name).ancestors().skip(1).map(Path::to_owned));
@@ -169,22 +171,6 @@ impl<'a> Scaffold<'a> {
     ) -> Result<(Value, Vec<(String, Value)>), Diagnostics> {
         let rendered = self.templates.render(&name.to_string_lossy(), environment);
         rendered.map_err(|why| Diagnostic::error("manifest-resource", why).at(self.span, "").into())
-    }
-
-    /// Warns if a template has printed a missing value into one of its files.
-    fn missing_value<'v>(
-        &self,
-        name: &Path,
-        contents: impl IntoIterator<Item = &'v Value>,
-    ) -> Option<Diagnostic> {
-        if !self.is_present {
-            return None;
-        }
-        let path = self.source.join(name);
-        let path = path.to_string_lossy();
-        let template = self.scope.now().read_file(&path).ok()?;
-        let contents = Value::list(contents.into_iter().cloned().collect::<Vec<_>>());
-        manifest::missing_value_warning(&path, &template, &contents, self.span)
     }
 
     /// The target directory is the first part to create, and `purge` is the last.
@@ -220,8 +206,6 @@ impl<'a> Scaffold<'a> {
                 );
                 return Err(Problem::certain(message).help("give each file its own template"));
             }
-            let missing = self.missing_value(&name, [&content]);
-            self.scope.warn(host, &missing.map(Diagnostics::from).unwrap_or_default())?;
             let path = self.path(&name);
             match (self.skips(&content), self.purges) {
                 (false, _) => self.post.file(path, content).map(part),
