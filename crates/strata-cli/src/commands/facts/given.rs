@@ -92,17 +92,6 @@ impl FactArgs {
         facts.values = nested(single, over(facts.values, file, lists)?)?;
         Ok(facts)
     }
-
-    /// Like [`Self::merged`], for a caller that does not ask what was gathered.
-    pub(in crate::commands) fn load_merged(
-        &self,
-        single: &[String],
-        purpose: Purpose,
-        sources: &SourceMap,
-    ) -> Result<(Map, Diagnostics), Diagnostics> {
-        let mut warnings = Diagnostics::new();
-        Ok((self.merged(single, purpose, sources, &mut warnings)?.values, warnings))
-    }
 }
 
 /// When a command gathers this machine's facts.

@@ -11,7 +11,7 @@ use strata_workspace::Settings;
 
 use super::world::STREAM;
 use super::{Outside, environ};
-use crate::commands::facts::FactArgs;
+use crate::commands::facts::{FactArgs, HostFacts};
 use crate::commands::now;
 use crate::{layers, remote};
 
@@ -26,7 +26,7 @@ pub(in crate::commands) struct ContextArgs {
     /// A document to resolve and merge over the manifest's data [env: `CCM_HIERA_DATA`]
     #[arg(long, value_name = "SOURCE")]
     pub(super) hiera: Option<String>,
-    /// A fact, for example `role=db`; overrides the facts of the host and of the site, but not `--facts`
+    /// A fact, for example `role=db`; overrides all other facts
     #[arg(long, value_name = "NAME=VALUE", help_heading = "Facts")]
     fact: Vec<String>,
     #[command(flatten)]
@@ -53,6 +53,8 @@ pub(in crate::commands) enum Purpose {
 
 pub(in crate::commands) struct Context<'o> {
     pub(super) facts: Map,
+    /// See [`HostFacts::ungathered`].
+    pub(super) ungathered: Vec<String>,
     pub(super) data: Option<Value>,
     pub(super) document: Option<Document>,
     pub(super) environ: Map,
@@ -90,12 +92,12 @@ impl ContextArgs {
         warnings: &mut Diagnostics,
     ) -> Result<Context<'o>, Diagnostics> {
         let document = self.document(outside, sources, warnings)?;
-        let (facts, more) = self.facts.load_merged(&self.fact, purpose, sources)?;
-        warnings.extend(more);
+        let HostFacts { values: facts, ungathered } =
+            self.facts.merged(&self.fact, purpose, sources, warnings)?;
         let data = self.data(sources, warnings)?;
         let environ =
             if self.read_env { environ::with_file(warnings)? } else { environ::of_process() };
-        Ok(Context { facts, data, document, environ, outside })
+        Ok(Context { facts, ungathered, data, document, environ, outside })
     }
 
     fn data(
@@ -175,8 +177,10 @@ fn for_templates(value: &Value) -> Value {
 
 impl Context<'_> {
     pub(in crate::commands) fn inputs<'a>(&'a self, sources: &'a SourceMap) -> Inputs<'a> {
-        let mut inputs =
-            Inputs::new(&self.facts, sources, self.outside).environ(&self.environ).checked();
+        let mut inputs = Inputs::new(&self.facts, sources, self.outside)
+            .environ(&self.environ)
+            .ungathered(&self.ungathered)
+            .checked();
         if let Some(now) = now() {
             inputs = inputs.at_time(now);
         }

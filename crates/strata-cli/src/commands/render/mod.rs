@@ -23,7 +23,7 @@ use strata_workspace::Settings;
 
 use super::now;
 use crate::global::Global;
-use crate::output::{self, Format};
+use crate::output::{self, Format, as_data};
 use crate::remote;
 use crate::report::{Failure, Report, Status};
 
@@ -169,6 +169,10 @@ impl Context<'_> {
     /// Resolves the document, merges `--data-file` over it and checks its rules.
     fn data_over(&self, document: &Document) -> Result<Value, Diagnostics> {
         let environment = at_this_time(Environment::of_facts(self.facts.clone()));
+        let errors = document.ungathered_levels(&environment, &self.ungathered);
+        if !errors.is_empty() {
+            return Err(errors);
+        }
         let mut data = document.resolve(&environment.tracking_missing())?;
         if let Some(over) = &self.data {
             data = put_over(&data, over, &mut NoLog)?;
@@ -188,9 +192,4 @@ fn at_this_time(environment: Environment<'_>) -> Environment<'_> {
         Some(now) => environment.at_time(now),
         None => environment,
     }
-}
-
-// TEMP
-fn as_data(value: &Value, revealed: Marks, format: Format) -> Result<Value, Diagnostics> {
-    output::printable(value, revealed, format, &mut Diagnostics::new())
 }

@@ -37,14 +37,6 @@ fn entry(pair: &str) -> Result<(Key, Value), Diagnostics> {
     }
 }
 
-pub(super) fn facts(
-    args: &Args,
-    sources: &SourceMap,
-    warnings: &mut Diagnostics,
-) -> Result<Map, Diagnostics> {
-    Ok(host_facts(args, sources, warnings)?.values)
-}
-
 /// Returns the facts for a document, and warns of each place in it that needs one which was not gathered.
 pub(super) fn facts_for(
     document: &Document,

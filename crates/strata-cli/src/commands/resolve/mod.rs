@@ -90,7 +90,7 @@ fn read(
     let document = Document::read(&file, &args.data_key)?;
     warnings.extend(document.warnings().clone());
     let overrides = inputs::overrides(args, sources, warnings)?;
-    let facts = inputs::facts(args, sources, warnings)?;
+    let facts = inputs::facts_for(&document, args, sources, warnings)?;
     // An explanation names them itself.
     if facts.is_empty() && !args.explain {
         warnings.extend(skipped_levels(&document));
@@ -116,10 +116,9 @@ fn skipped_levels(document: &Document) -> Option<Diagnostic> {
 }
 
 fn print(args: &Args, global: Global, report: &Report, data: &Value) -> Result<(), Failure> {
-    let data = output::redacted(data, Marks::NONE);
     let data = match &args.query {
         Some(path) => {
-            let data = plain_data(&data);
+            let data = plain_data(data);
             let found = query(&data, path)?;
             if found.is_null()
                 && let Some(warning) = nothing_found(&data, path)
@@ -128,8 +127,13 @@ fn print(args: &Args, global: Global, report: &Report, data: &Value) -> Result<(
             }
             found
         }
-        None => data,
+        None => data.clone(),
     };
+    let format = match args.form() {
+        Form::Env => Format::Env,
+        Form::Common(format) => format,
+    };
+    let data = output::as_data(&data, Marks::NONE, format)?;
     match args.form() {
         Form::Env => write(&env(&data, &args.env_prefix, Quoting::None)?),
         Form::Common(Format::Env) => write(&env(&data, &args.env_prefix, Quoting::Shell)?),
