@@ -103,12 +103,14 @@ pub(crate) fn run(
             error.hint("`strata catalog --node NAME` lists the ids").into(),
         ));
     }
-    if !args.yes {
+    count_warnings(&targets, report);
+    if !args.yes || report.may_go_on().is_err() {
         print::results(targets.iter(), Mode::Plan, global)?;
     }
     report.may_go_on()?;
     if !args.plan {
         roll_out(&deployment, &mut targets, !args.yes, global, report)?;
+        count_warnings(&targets, report);
     }
     Ok(match of_compiling {
         Status::Success
@@ -157,6 +159,13 @@ fn roll_out(
         print::results(targets.iter(), Mode::Apply, global)?;
     }
     Ok(())
+}
+
+/// The warnings about a host are a part of its result.
+fn count_warnings(targets: &[Target], report: &Report) {
+    if targets.iter().any(|target| !target.notes.is_empty()) {
+        report.count_warning();
+    }
 }
 
 fn due(targets: &[Target]) -> usize {
