@@ -126,8 +126,7 @@ def law(rng: random.Random, scratch: Path) -> list[str]:
             events.add("not read")
 
     named = tuple(site.directory for site in sites if site.has_site_file)
-    has_guess = len(named) < len(sites)
-    is_doubted = has_guess and any(foreign[it] in FOREIGN_DATA and not it.startswith(named) for it in not_read)
+    is_doubted = any(foreign[path] in FOREIGN_DATA for path in not_read)
     # An inner tree cannot rule out that the Puppet code around it is one of its modules.
     is_doubted |= any(path in not_compared for path in foreign.keys() & changes.keys())
     expected = 4 if changes.keys() - foreign.keys() else 1 if is_doubted else 0

@@ -163,7 +163,7 @@ fn notes_come_last_and_take_five_lines() {
         echo 'notify { a: }' >manifests/site.pp; echo a | tee modules/app/files/a modules/app/templates/a.erb"#,
     );
     let text = site.expect(4, "strata diff --data-only --color always");
-    let notes: Vec<_> = text.lines().skip_while(|it| !it.contains("app::slots")).skip(1).collect();
+    let notes: Vec<_> = text.lines().skip_while(|line| !line.starts_with("not read")).collect();
     assert!(text.starts_with("\x1b[1m3 of 3 hosts change"), "{text}");
     assert!(
         notes.len() == 5 && notes[4].contains("--verbose") && !notes.concat().contains('\x1b'),

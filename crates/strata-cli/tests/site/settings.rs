@@ -132,7 +132,7 @@ fn a_sops_file_has_declared_secrets() {
         strata diff --between staging live; true"
     ));
     assert!(!text.contains("orchid") && !text.contains("ENC[") && !text.contains("age1"), "{text}");
-    site.says(0, &format!("strata merge {files}"), "warning[settings-secret]");
+    site.says(2, &format!("strata merge {files}"), "error[output-secret]");
     site.says(0, "strata lookup db.motto --environment live", "warning[settings-secret]");
 
     site.says(1, &format!("strata merge {files} --reveal"), "cannot be decrypted");
