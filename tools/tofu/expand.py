@@ -119,17 +119,22 @@ def with_unknowns(value: Any, unknown: Any) -> Any:
     return value
 
 
-def without_causes(value: Any) -> Any:
+def known_part(value: Any) -> Any:
+    """Leaves out the unknown values, as Strata does for a script."""
     if isinstance(value, dict):
-        return {key: without_causes(it) for key, it in value.items()}
+        members = {key: known_part(it) for key, it in value.items()}
+        return {key: it for key, it in members.items() if it != UNKNOWN}
     if isinstance(value, list):
-        return [without_causes(it) for it in value]
-    return UNKNOWN if isinstance(value, str) and value.startswith("(known after apply") else value
+        elements = [known_part(it) for it in value]
+        return UNKNOWN if UNKNOWN in elements else elements
+    return value
 
 
 def arguments_of(address: str, values: dict[str, Any]) -> Any:
     """Leaves out what the provider adds."""
-    return [it["content"] for it in values["part"]] if "cloudinit_config" in address else values.get("input")
+    if "cloudinit_config" in address:
+        return [it.get("content") for it in values["part"]]
+    return values.get("input")
 
 
 def planned(plan: dict[str, Any]) -> dict[str, Any]:
@@ -141,7 +146,7 @@ def planned(plan: dict[str, Any]) -> dict[str, Any]:
         modules += module.get("child_modules", [])
         found |= {it["address"]: it["values"] for it in module.get("resources", [])}
     for it in plan["resource_changes"]:
-        found[it["address"]] = with_unknowns(it["change"]["after"], it["change"]["after_unknown"])
+        found[it["address"]] = known_part(with_unknowns(it["change"]["after"], it["change"]["after_unknown"]))
     return {address: arguments_of(address, values) for address, values in found.items()}
 
 
@@ -171,8 +176,8 @@ def compare(args: argparse.Namespace, seeds: range, work: Path) -> tuple[int, li
     run(args.tofu, "get")
     run(args.tofu, "plan", "-out=plan")
     theirs = planned(json.loads(run(args.tofu, "show", "-json", "plan")))
-    # Unknown values give status 1, and stay in the result as placeholders.
-    expanded = without_causes(json.loads(run(args.strata, "eval", "--expand", "--quiet", may_fail=True)))
+    # Unknown values give status 1.
+    expanded = json.loads(run(args.strata, "eval", "--expand", "--quiet", may_fail=True))
     ours = {address: arguments_of(address, values) for address, values in expanded.items()}
     differences = [
         f"{address}\n    Strata {ours.get(address, 'has no such instance')}\n    tofu   {theirs.get(address, 'has none')}"

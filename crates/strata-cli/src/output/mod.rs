@@ -54,16 +54,6 @@ impl Format {
     }
 }
 
-/// For `render`, until it calls [`as_data`].
-pub(crate) fn printable(
-    value: &Value,
-    revealed: strata_value::Marks,
-    format: Format,
-    _: &mut Diagnostics,
-) -> Result<Value, Diagnostics> {
-    as_data(value, revealed, format)
-}
-
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct Style {
     pub(crate) pretty: bool,

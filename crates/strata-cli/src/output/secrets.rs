@@ -6,15 +6,11 @@ use std::io::{self, IsTerminal as _};
 
 use strata_diagnostics::{Diagnostic, Diagnostics, first_of};
 use strata_site::records::redacted_as;
-use strata_value::{Marks, Value};
+use strata_value::{Marks, Value, secret_content};
 
 use super::Format;
 
 const REDACTED: &str = "Sensitive [value redacted]";
-
-/// The starts of the blocks of hiera-eyaml and of `sops`.
-const ENCRYPTED_BLOCKS: [&str; 3] = ["ENC[PKCS7,", "ENC[GPG,", "ENC[AES256_GCM,"];
-const ANSIBLE_VAULT: &str = "$ANSIBLE_VAULT;";
 
 /// Whether a script takes the output for data.
 pub(crate) fn is_for_script(format: Format) -> bool {
@@ -57,7 +53,7 @@ pub(crate) fn redacted(value: &Value, revealed: Marks) -> Value {
 }
 
 /// Fails if a string is still encrypted. Marked parts are not searched.
-pub(crate) fn refuse_ciphertext(value: &Value) -> Result<(), Diagnostics> {
+fn refuse_ciphertext(value: &Value) -> Result<(), Diagnostics> {
     // Listing the paths of a large value is slow.
     if !has_ciphertext(value) {
         return Ok(());
@@ -84,9 +80,7 @@ fn has_ciphertext(value: &Value) -> bool {
     if let Some(list) = value.as_seq() {
         return list.iter().any(has_ciphertext);
     }
-    let Some(text) = value.as_str() else { return false };
-    text.starts_with(ANSIBLE_VAULT)
-        || text.contains('[') && ENCRYPTED_BLOCKS.iter().any(|start| text.contains(start))
+    value.as_str().is_some_and(secret_content::has_ciphertext)
 }
 
 /// Adds a note with the paths of the leaves that an error is about.

@@ -112,7 +112,7 @@ fn a_later_change_can_fail_a_health_check() {
 fn status_1_fails_a_health_check_unless_it_follows_nagios() {
     let Some(host) = Host::bare_system() else { return };
     let declare = |check: &str| {
-        host.hcl(&format!("resource \"file\" \"a\" {{\npath = \"/srv/t/a\"\n{check}\n}}"))
+        host.hcl(&format!("resource \"file\" \"a\" {{\npath = \"/srv/t/a\"\n{check}\n}}"));
     };
     for check in [
         r#"health_check { command = "false" }"#,

@@ -368,7 +368,9 @@ fn lookup_sees_locals_and_arguments_but_not_their_secrets() {
     );
     assert_eq!(site.run("strata lookup module.app.size --node live --quiet"), "8\n");
     assert_eq!(site.run("strata lookup local.limits.cpu --node live --quiet"), "4\n");
-    let text = site.run("strata lookup --all --node live --format table; strata search code; strata search pin");
+    let text = site.run(
+        "strata lookup --all --node live --format table; strata search code; strata search pin",
+    );
     assert!(!text.contains("orchid"), "{text}");
 }
 

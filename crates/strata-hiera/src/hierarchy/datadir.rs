@@ -79,7 +79,6 @@ impl Tree {
         self.datadir.as_deref().filter(|_| is_main)
     }
 
-    /// A cached check for existence.
     /// Names the levels whose `datadir` may be absent.
     pub fn levels_without_datadir(&self) -> Vec<String> {
         let mut names = Vec::new();
@@ -113,6 +112,7 @@ impl Tree {
         names.iter().flatten().all(|name| name.starts_with('.'))
     }
 
+    /// A cached check for existence.
     fn has_directory(&self, path: &str) -> bool {
         let known = self.directories.read().unwrap_or_else(PoisonError::into_inner);
         if let Some(exists) = known.get(path) {

@@ -33,5 +33,5 @@ pub(super) fn instances(
         }
     }
     messages.extend(unknown.messages());
-    Ok((Value::object(Map::from_iter(entries)), messages))
+    Ok((unknown.rest_of(Value::object(Map::from_iter(entries))), messages))
 }

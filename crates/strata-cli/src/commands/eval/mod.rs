@@ -174,7 +174,8 @@ impl Args {
                 None => Shown::Steps(steps),
             })
         } else {
-            input.value(&mut context, &mut unknown).and_then(|value| self.shown(&value))
+            let value = input.value(&mut context, &mut unknown);
+            value.and_then(|value| self.shown(&unknown.rest_of(value)))
         };
         messages.extend(context.warnings);
         if shown.is_ok() {

@@ -4,7 +4,7 @@ use std::collections::BTreeSet;
 
 use strata_diagnostics::{Code, Diagnostic, Diagnostics};
 use strata_terraform::{Cause, Expression};
-use strata_value::Value;
+use strata_value::{Map, Value};
 
 use super::Args;
 use super::instances::Instances;
@@ -17,12 +17,11 @@ pub(super) const PLACEHOLDER: Code = "eval-placeholder";
 const STATIC_ERRORS: [&str; 4] =
     ["module-undeclared", "module-cycle", "hcl-unknown-variable", "hcl-unknown-function"];
 
-/// The output formats have no unknown value, so a string that names its causes replaces it.
+/// The output formats have no unknown value. A person gets a string that names its causes, and a script gets an error.
 #[derive(Default)]
 pub(super) struct Unknown {
     /// Whether only the type is printed, so that they can stay.
     pub(super) stays: bool,
-    /// Whether a placeholder is an error, because a script would take it for the value.
     is_for_script: bool,
     replaced: usize,
     /// The attributes that fail in blocks that Terraform may leave out.
@@ -37,7 +36,7 @@ impl Unknown {
         Self { stays: args.show_type, is_for_script: args.is_for_script(), ..Self::default() }
     }
 
-    /// Evaluates the user's expression. Unlike a file, it gives no result if a placeholder is an error.
+    /// Evaluates the user's expression. Unlike a file, it gives a script no part of an unknown result.
     pub(super) fn inspect(
         &mut self,
         context: &mut Context,
@@ -65,14 +64,27 @@ impl Unknown {
     pub(super) fn placeholder(&mut self, causes: &[Cause]) -> Value {
         let Some(text) = unset_placeholder(causes) else {
             self.replaced += 1;
-            return Value::string(placeholder(causes));
+            return self.stand_in(&placeholder(causes));
         };
         for cause in causes {
             if self.unset_names.insert(cause.address.clone()) {
                 self.unset.push(unset(cause));
             }
         }
-        Value::string(text)
+        self.stand_in(&text)
+    }
+
+    fn stand_in(&self, placeholder: &str) -> Value {
+        if self.stays || self.is_for_script { Value::dynamic() } else { Value::string(placeholder) }
+    }
+
+    /// Leaves out what the errors of [`Self::messages`] are about.
+    pub(super) fn rest_of(&self, value: Value) -> Value {
+        if self.is_for_script && self.messages().has_errors() {
+            known_part(&value).unwrap_or(value)
+        } else {
+            value
+        }
     }
 
     /// Evaluates an attribute of a block. If the block may have no instance, a placeholder replaces a failure.
@@ -93,7 +105,7 @@ impl Unknown {
             _ => return Err(errors),
         };
         self.skipped += 1;
-        Ok(if self.stays { Value::dynamic() } else { Value::string(placeholder) })
+        Ok(self.stand_in(placeholder))
     }
 
     pub(super) fn messages(&self) -> Diagnostics {
@@ -119,6 +131,21 @@ impl Unknown {
             Diagnostic::warning(PLACEHOLDER, format!("the result has placeholders for {parts}"))
         }
     }
+}
+
+/// Drops the unknown members of maps. A list with an unknown element goes whole, because the others would move.
+fn known_part(value: &Value) -> Option<Value> {
+    if !value.contains_unknown() {
+        return Some(value.clone());
+    }
+    let (inner, marks) = value.unmark();
+    let part = if let Some(map) = inner.as_map() {
+        let members = map.iter().filter_map(|entry| Some((entry.key, known_part(&entry.value)?)));
+        Value::object(members.collect::<Map>())
+    } else {
+        Value::tuple(inner.as_seq()?.iter().map(known_part).collect::<Option<Vec<_>>>()?)
+    };
+    Some(part.marked(marks))
 }
 
 fn unset(cause: &Cause) -> Diagnostic {

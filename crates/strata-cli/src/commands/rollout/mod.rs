@@ -148,7 +148,6 @@ pub(crate) struct PublishArgs {
 /// The agent runs at an interval, and whenever a source changes. While a source is unavailable, it uses
 /// the last good one. Options replace the settings of the same meaning.
 #[derive(clap::Args, Debug)]
-#[expect(clippy::struct_excessive_bools, reason = "they are options")]
 pub(crate) struct AgentArgs {
     /// The settings [default: /etc/strata/agent.yaml, or else config.yaml or agent.yaml in /etc/choria/ccm]
     #[arg(long, value_name = "FILE")]

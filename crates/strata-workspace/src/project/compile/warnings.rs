@@ -50,11 +50,12 @@ impl HostWarnings {
         for shared in tally.found.values() {
             let host = &shared.first_host;
             let mut warning = shared.warning.clone();
-            warning.message += &match shared.hosts - 1 {
+            let hosts = match shared.hosts - 1 {
                 _ if shared.hosts == tally.hosts => String::new(),
                 0 => format!(", for the host `{host}`"),
                 more => format!(", for the host `{host}` and {more} more"),
             };
+            warning.message += &hosts;
             list.push(warning);
         }
         list
