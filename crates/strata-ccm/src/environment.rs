@@ -51,13 +51,7 @@ impl<'w> Environment<'w> {
     ///
     /// `lookup` fails on a missing path unless it has a default.
     pub fn new(facts: Map, data: Map, environ: Map, world: &'w dyn World) -> Self {
-        let (empty, filled): (Vec<_>, Vec<_>) =
-            environ.iter().cloned().partition(|entry| entry.value.as_str() == Some(""));
-        let environ = if empty.is_empty() { environ } else { Map::new(filled) };
-        Self {
-            empty_variables: empty.iter().map(|entry| entry.key).collect(),
-            ..Self::of_values([facts, data, environ].map(Value::map), world)
-        }
+        Self::of_values([facts, data, environ].map(Value::map), world)
     }
 
     fn of_values(values: [Value; 3], world: &'w dyn World) -> Self {
@@ -82,8 +76,17 @@ impl<'w> Environment<'w> {
 
     /// Makes it an error to print a [missing value](strata_expr::missing), where CCM prints `<nil>` or nothing.
     #[must_use]
-    pub const fn tracking_missing(mut self) -> Self {
+    pub fn tracking_missing(mut self) -> Self {
         self.tracks_missing = true;
+        let variables = self.part(ENVIRON).as_map().into_iter().flatten().cloned();
+        let (empty, filled): (Vec<_>, Vec<_>) =
+            variables.partition(|entry| entry.value.as_str() == Some(""));
+        if !empty.is_empty() {
+            self.empty_variables = empty.iter().map(|entry| entry.key).collect();
+            let mut parts = self.root.entries().to_vec();
+            parts[ENVIRON].value = Value::map(Map::new(filled));
+            self.root = Map::new(parts);
+        }
         self
     }
 

@@ -27,7 +27,7 @@ impl Run<'_> {
         let result = desired.check(&mut self.host, None);
         self.host.take_notes();
         let mut messages = match result {
-            Ok(change) if change.steps.is_empty() => return None,
+            Ok(change) if change.steps.is_empty() || change.is_upkeep => return None,
             Ok(change) => change.actions.iter().map(|it| format!("still to do: {it}")).collect(),
             Err(problem) if problem.kind == ProblemKind::Unknown => return None,
             Err(problem) => vec![problem.message],

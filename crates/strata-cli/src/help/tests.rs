@@ -163,6 +163,7 @@ const SHARED: &str = "\
 --staged
 --stat
 --strict
+--system-facts -S
 --timeout SECONDS
 --to FORMAT | URL
 --var NAME=EXPR

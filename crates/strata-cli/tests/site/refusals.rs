@@ -97,16 +97,16 @@ const OF_MANIFEST: &[Row] = &[
     ("r 'cron: {name: a}'", "render plan", "unknown resource type"),
     ("r 'service: {name: a, ensure: started}'", "render plan", "`ensure` must be"),
     (r#"f '"${ Facts.role }"' 'content: a'"#, "render plan", "absolute"),
-    ("f /a 'contents: a'", "plan", "no property"),
+    ("f /a 'contents: a'", "render plan", "no property"),
     (r#"f /a 'require: ["package#b"]'"#, "plan", "not an earlier resource"),
-    (r#"f /a 'content: "${ nothing( }"'"#, "plan", "lint-failing-host"),
+    (r#"f /a 'content: "${ nothing( }"'"#, "render plan", "lint-failing-host"),
     ("r 'exec: {name: \"get https://me:orchid@example.com\", timeout: soon}'", "render plan", "not shown"),
     // The files that come with it.
     ("f /a 'source: strata.toml'", "", "no findings"),
-    ("f /a 'source: a'", "plan", "does not exist"),
-    ("r 'apply: {name: child.yaml}'", "plan", "does not exist"),
+    ("f /a 'source: a'", "render plan", "does not exist"),
+    ("r 'apply: {name: child.yaml}'", "render plan", "does not exist"),
     ("r 'cron: {name: a}'; cp manifest.yaml child.yaml; sed -i '$d' manifest.yaml; r 'apply: {name: child.yaml}'", "plan", "child.yaml"),
-    ("mkdir t; echo '[[ if' >t/a; r 'scaffold: {name: /a, ensure: present, engine: jet, source: t}'", "plan", "lint-failing-host"),
+    ("mkdir t; echo '[[ if' >t/a; r 'scaffold: {name: /a, ensure: present, engine: jet, source: t}'", "render plan", "lint-failing-host"),
     ("echo '- cron: {name: a}' >a.jet; echo '  resources_jet_file: a.jet' >>manifest.yaml", "render plan", "cron"),
     (r#"f /a 'source: a, control: {if: "false"}'"#, "", "no findings"),
     // The outside is not checked, and hides no error in another resource.
@@ -115,7 +115,7 @@ const OF_MANIFEST: &[Row] = &[
     (r#"echo '- file: {name: "[[ environ.PLACE ]]", ensure: absent}' >a.jet
         echo '  resources_jet_file: a.jet' >>manifest.yaml"#, "", "environment variables"),
     (r#"echo a >image/b; f /a "content: \"\${ readFile('/b') }\"""#, "", "a file of the host"),
-    (r#"f /a 'content: "${ Environ.PLACE }"'; f /b 'contents: a'"#, "plan", "no property"),
+    (r#"f /a 'content: "${ Environ.PLACE }"'; f /b 'contents: a'"#, "render plan", "no property"),
     (r#"f '"${ Environ.PLACE }"' 'content: a'; f b 'content: a'"#, "render plan", "absolute"),
 ];
 

@@ -372,8 +372,7 @@ impl Workspace {
         }
         hosts.sort_by_cached_key(|host| natural_order(host_name(host)));
         let mut hosts = self.completed(hosts, &mut messages)?;
-        if self.kind().project().is_some() && self.about().has_facts {
-            let fact = self.settings.environment_fact();
+        if let Some(fact) = self.kind().environment_fact(&self.settings) {
             hosts = parallel::map(&hosts, |host| fact.applied_to(host.clone()));
         }
         hosts.retain(|host| belongs(host.environment.as_deref(), environment));

@@ -11,6 +11,7 @@ use std::path::{Path, PathBuf};
 use strata_diagnostics::{Diagnostic, Diagnostics, Report, SourceMap};
 use strata_files::path::{PathExt as _, clean};
 use strata_site::About;
+use strata_site::layered::{ABOUT_SETTINGS, ABOUT_STACKS};
 
 use super::{KINDS, Kind, Listing, SiteKind};
 use crate::compare::Wanted;
@@ -272,6 +273,15 @@ impl Workspace {
     pub(super) fn is_meant_by(&self, given: &Options) -> bool {
         given.tree.chosen_kind().is_none_or(|name| name == self.about().name)
             && self.given.given().eq(given.given())
+    }
+}
+
+impl Settings {
+    /// Whether it has tables that list the sites of a kind.
+    pub(crate) fn names(&self, kind: &About) -> bool {
+        kind.name == ABOUT_STACKS.name && !self.stacks.is_empty()
+            || kind.name == ABOUT_SETTINGS.name && !self.environments.is_empty()
+            || kind.name == strata_site::ansible::ABOUT.name && self.ansible.is_some()
     }
 }
 

@@ -24,9 +24,11 @@ use strata_site::layered::{LayeredFleet, Project, Reading};
 use strata_site::test::Test;
 use strata_site::{About, AnyFleet, HostId};
 
+use crate::Settings;
 use crate::compare::Wanted;
 use crate::lint::{LintOptions, Linted, LintedSite};
 use crate::lookup::{HostLookup, LookupOptions};
+use crate::project::EnvironmentFact;
 use crate::{DiffRequest, SiteDiff, TreeOptions, Workspace, hiera, real};
 pub use find::Sites;
 pub(crate) use find::{Search, no_site};
@@ -134,6 +136,11 @@ pub(crate) trait SiteKind: Any + Debug + RefUnwindSafe + Send + Sync {
     ) -> Result<(), Diagnostics> {
         ask(&site.project_of_one(host.clone(), options.sops)?);
         Ok(())
+    }
+
+    /// Returns the fact that gives a host its environment, if this kind has one.
+    fn environment_fact<'s>(&self, _settings: &'s Settings) -> Option<&'s EnvironmentFact> {
+        None
     }
 
     /// See [`Workspace::unread_levels`].

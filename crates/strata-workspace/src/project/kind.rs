@@ -10,7 +10,8 @@ use strata_manifest::{Lock, outline};
 use strata_site::layered::{ABOUT_PROJECT, OpenProject, Project};
 use strata_site::{About, AnyFleet};
 
-use super::search;
+use super::{EnvironmentFact, search};
+use crate::Settings;
 use crate::compare::Wanted;
 use crate::kinds::{Draft, Kind, Search, SiteKind, literals};
 use crate::lint::{LintOptions, Linted, LintedSite, layers, listing_errors};
@@ -54,6 +55,10 @@ impl ProjectSite {
 }
 
 impl SiteKind for ProjectSite {
+    fn environment_fact<'s>(&self, settings: &'s Settings) -> Option<&'s EnvironmentFact> {
+        Some(settings.environment_fact())
+    }
+
     fn about(&self) -> &'static About {
         self.project.about()
     }

@@ -14,8 +14,8 @@ use strata_diagnostics::{Diagnostic, Diagnostics, SourceFile, SourceMap};
 use strata_files::Files;
 use strata_files::path::PathExt as _;
 use strata_hiera::Dialect;
-use strata_site::layered::{ABOUT_SETTINGS, ABOUT_STACKS, Project};
-use strata_site::{About, lint, secrets};
+use strata_site::layered::Project;
+use strata_site::{lint, secrets};
 use strata_terraform::stacks::StackDefinition;
 
 use crate::input;
@@ -118,13 +118,6 @@ impl Settings {
     /// The directory of the site file, or else that of the user.
     pub(crate) fn home(&self) -> &Path {
         self.file().and_then(Path::parent).unwrap_or(&self.directory)
-    }
-
-    /// Whether it has tables that list the sites of a kind.
-    pub(crate) fn names(&self, kind: &About) -> bool {
-        kind.name == ABOUT_STACKS.name && !self.stacks.is_empty()
-            || kind.name == ABOUT_SETTINGS.name && !self.environments.is_empty()
-            || kind.name == strata_site::ansible::ABOUT.name && self.ansible.is_some()
     }
 
     /// Fails if the settings of `lint` are invalid. Other commands can do without them.

@@ -56,6 +56,10 @@ impl Desired for Archive {
         let record = self.record(host)?;
         let receipt = Receipt::load(host, self.evidence())?;
         let outdated = self.outdated(host, record.as_ref(), receipt.as_ref(), matches)?;
+        if outdated.is_some() {
+            // A plan does not know the receipt of a download that it has only assumed.
+            host.pending.require_known(&old.path)?;
+        }
         if matches == Some(false) || outdated.is_some() || !self.is_installed(host, &old)? {
             let is_verified = matches == Some(true);
             return self.install(host, Found { entry, old, is_verified, record, outdated });

@@ -37,7 +37,7 @@ pub(crate) struct Args {
     /// Take VALUE as a string, and add the quotes it needs
     #[arg(long)]
     string: bool,
-    /// Write VALUE as it is, even if a reference, a number, a list or a map then replaces a string
+    /// Write VALUE as it is, even in place of a string
     #[arg(long, conflicts_with_all = ["string", "block"])]
     raw: bool,
     /// Take VALUE as the body of a block, such as `{ port = 80 }`, and the end of PATH as its type and labels

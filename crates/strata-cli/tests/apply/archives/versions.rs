@@ -219,3 +219,17 @@ fn the_owner_gets_what_the_archive_created_but_cannot_redirect_it() {
     host.sh("mv srv/t/opt srv/real; ln -s /srv/real srv/t/opt; chown -h 1000 srv/t/opt");
     host.plan().exits(1).says("another user controls the link `/srv/t/opt`");
 }
+
+#[test]
+fn a_plan_does_not_contradict_its_own_download() {
+    let host = Host::folder();
+    let (server, _) = serve_files(&host);
+    for name in ["1.tgz", "2.tgz"] {
+        pack(&host, name, "app/VERSION");
+        let archive = resource("app.tgz", &[&format!("url = \"http://{server}/{name}\"")]);
+        let later = format!(
+            "path = \"/srv/t/z\"\ncontent = \"{name}\"\ndepends_on = [resource.archive.app]"
+        );
+        converge(&host, &format!("{archive}\nresource \"file\" \"z\" {{\n{later}\n}}\n"));
+    }
+}

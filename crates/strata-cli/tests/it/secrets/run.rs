@@ -34,6 +34,8 @@ impl Run {
         }
         let inputs = ["--data-hierarchy", "data/hierarchy.yaml", "--vars-file", "vars.yaml"];
         arguments.extend(inputs.map(str::to_owned));
+        // The resources have made-up properties, so that secrets can take every shape.
+        arguments.push("--skip-unknown".to_owned());
         let rest = command[1..].iter().filter(|word| **word != "--fleet");
         arguments.extend(rest.chain(message_options).map(|word| (*word).to_owned()));
         // `compile` refuses to overwrite the bundle from an earlier command.

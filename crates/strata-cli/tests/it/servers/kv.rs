@@ -211,7 +211,7 @@ error[jet-function]: cannot fetch `nats stream NONE`: stream `NONE` not found; l
 1 | [[ range _, one := registrations("prod", "http", "web", "*") -]]
   |                    ^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^
 [exit 1]
-$ strata render site.yaml
+$ strata render site.yaml --fact motto=fast
 [stderr]
 error[expr-evaluation]: cannot fetch `kv://CFG/package`: no NATS server is configured; set `NATS_URL`, or run `nats context select`
  --> site.yaml:6:14

@@ -76,11 +76,7 @@ impl Condition {
 
     /// Returns the error for a condition on `environment` where no host has one. `!=` would select them all.
     pub(crate) fn no_environment(&self, noun: &str) -> ExprError {
-        let hint = if noun == "host" {
-            "give the hosts the fact `environment`, or set `environment-fact` in strata.toml"
-        } else {
-            "use `name`, or one of the `facts` that `strata hosts` lists"
-        };
+        let hint = "use one of the facts that `strata hosts` lists; in a project, `environment-fact` can name it";
         ExprError {
             stage: Stage::Runtime,
             message: format!("the condition reads `environment`, but no {noun} has one"),
