@@ -78,14 +78,7 @@ impl Outline {
                 continue;
             }
             self.check_not_merged(&place)?;
-            let value = match place.missing {
-                [Segment::Name(name)] => match self.inherited(place.node, name) {
-                    Some(inherited) => &self.fitted(inherited, value)?,
-                    None => value,
-                },
-                _ => value,
-            };
-            match self.entry(&place, value) {
+            match self.entry(&place, &self.fitted_as_new(&place, value)?) {
                 Ok(entry) => {
                     plan.operations.push((place.node, Operation::Add(entry)));
                     plan.added.push(place);
@@ -102,6 +95,20 @@ impl Outline {
         let fitted = self.in_place_of_string(id, value)?;
         self.check_stays_encrypted(id, &fitted)?;
         Ok(fitted)
+    }
+
+    /// Returns the value of a new entry. Through `<<`, that may take the place of another.
+    fn fitted_as_new(&self, place: &Match<'_>, value: &NewValue) -> Result<NewValue, Diagnostics> {
+        if let [Segment::Name(name)] = place.missing
+            && let Some(inherited) = self.inherited(place.node, name)
+        {
+            return self.fitted(inherited, value);
+        }
+        let mut path = self.path(place.node);
+        for step in place.missing {
+            step.write(&mut path);
+        }
+        Ok(self.with_word_quoted(&path, value))
     }
 
     /// Whether a match ends at an alias, and the path also selects the same place at its anchor.

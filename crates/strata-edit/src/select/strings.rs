@@ -39,6 +39,17 @@ const ROOTS: [&str; 24] = [
     "env",
 ];
 
+/// The arguments of Terraform that take a keyword or the name of a provider, without quotes. So does the `type` of a variable.
+const TAKE_KEYWORDS: [&str; 7] = [
+    "provider",
+    "providers",
+    "configuration_aliases",
+    "iterator",
+    "ignore_changes",
+    "when",
+    "on_failure",
+];
+
 /// What some text is in the place of a string.
 enum Reading {
     /// It is the content of a string.
@@ -50,7 +61,7 @@ enum Reading {
 }
 
 impl Outline {
-    /// Returns the value that replaces a node. Unless the node is a string, that is the given one.
+    /// Returns the value that replaces a node.
     pub(super) fn in_place_of_string(
         &self,
         id: usize,
@@ -58,7 +69,7 @@ impl Outline {
     ) -> Result<NewValue, Diagnostics> {
         let old = self.resolved(id);
         if !self.is_string(old) {
-            return Ok(value.clone());
+            return Ok(self.with_word_quoted(&self.path(id), value));
         }
         let reading = match self.language {
             _ if value.kind == Kind::String => Reading::Plain(value.text.clone()),
@@ -82,6 +93,24 @@ impl Outline {
                     .hint("add `--raw` to write it as it is, or `--string` to quote it")
                     .into())
             }
+        }
+    }
+
+    /// Quotes a word such as `eu-west-1` or `t3.large`, which Terraform and Terragrunt would refuse as a reference.
+    ///
+    /// Any other HCL may have variables of any name.
+    pub(super) fn with_word_quoted(&self, path: &str, value: &NewValue) -> NewValue {
+        let name = self.file.name();
+        let is_terraform =
+            [".tf", ".tofu", ".tfvars", "terragrunt.hcl"].iter().any(|end| name.ends_with(end));
+        let steps: Vec<_> = path.split(['.', '[']).collect();
+        let takes_keyword = matches!(steps[..], ["variable", _, "type"])
+            || steps.iter().skip(1).any(|step| TAKE_KEYWORDS.contains(step));
+        let text = value.text.trim();
+        if is_terraform && value.keeps_strings && !takes_keyword && is_word(text) {
+            NewValue::string(text)
+        } else {
+            value.clone()
         }
     }
 
@@ -109,9 +138,13 @@ impl Outline {
 }
 
 fn read_as_yaml(value: &NewValue) -> Reading {
-    let Ok(new) = Outline::yaml_value(value) else { return Reading::AsWritten };
-    let root = &new.nodes[0];
     let text = value.text.trim();
+    let Ok(new) = Outline::yaml_value(value) else {
+        // `{{ home }}/bin` can only be a string. A broken quote is reported when it is written.
+        let has_syntax = text.starts_with(['"', '\'', '|', '>']) || text.contains('\n');
+        return if has_syntax { Reading::AsWritten } else { Reading::Plain(text.to_owned()) };
+    };
+    let root = &new.nodes[0];
     match &root.form {
         Form::Map(_) => Reading::Other("a map"),
         Form::List(_) => Reading::Other("a list"),
@@ -129,6 +162,8 @@ fn read_as_yaml(value: &NewValue) -> Reading {
             Reading::Plain(folded.as_str().unwrap_or(text).to_owned())
         }
         Form::Scalar(_) => Reading::Plain(text.to_owned()),
+        // No anchor has a name such as that in `*.example.com`.
+        _ if text.contains(['.', '/']) => Reading::Plain(text.to_owned()),
         _ => Reading::Other("an alias"),
     }
 }
@@ -158,6 +193,16 @@ fn read_as_hcl(text: &str) -> Reading {
         None if has_syntax => Reading::AsWritten,
         _ => Reading::Plain(text.to_owned()),
     }
+}
+
+/// Whether some text is neither a literal nor a reference, also to the iterator of a `dynamic` block.
+fn is_word(text: &str) -> bool {
+    let is_of_iterator = matches!(text.split('.').nth(1), Some("key" | "value"));
+    text.starts_with(char::is_alphabetic)
+        && text.chars().all(|c| c.is_alphanumeric() || "_-.".contains(c))
+        && !matches!(text, "true" | "false" | "null")
+        && !is_reference(text)
+        && !is_of_iterator
 }
 
 fn is_reference(word: &str) -> bool {
