@@ -161,8 +161,13 @@ def lock(archive: Path, lab: Lab) -> None:
         host.strata("apply", "/bundle").exits(0)
         return [host.read(f"/srv/{name}") for name in ["tagged", "tracking", "asset"]]
 
-    # There is no repository and no web server, so all must come from the cache.
+    # The cache has the asset without its address, so it is fetched once more. The modules have no repository.
+    lab.strata("validate", ".", "--facts", "facts.json").exits(1).says("cannot fetch the asset")
+    (lab.work / "assets").mkdir()
+    (lab.work / "assets/asset").write_bytes(upgrade.ASSET)
+    server = web(lab, lab.work / "assets")
     assert applied() == ["1", "1", "an asset"]
+    server.kill()
 
     lab.sh(f"cp -r {lab.work}/shared ..")
     upgrade.release_shared_module(lab, 2)
