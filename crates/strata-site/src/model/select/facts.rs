@@ -2,7 +2,7 @@
 
 use std::collections::BTreeSet;
 
-use strata_diagnostics::Diagnostic;
+use strata_diagnostics::{Diagnostic, did_you_mean};
 use strata_hiera::{Facts, UnknownFact};
 use strata_value::{Key, Map};
 
@@ -38,15 +38,24 @@ pub fn facts_changed(host: &str) -> Diagnostic {
 
 /// Whether some host has a fact with this name, or may.
 pub(crate) fn have_fact(hosts: &[Facts], name: Key) -> bool {
-    hosts.iter().any(|host| may_have_fact(host, name))
+    hosts.iter().any(|host| may_have_fact(host, &[name]))
 }
 
-fn may_have_fact(host: &Facts, name: Key) -> bool {
-    match host.along(&[vec![name]]) {
-        Ok(facts) => facts.get(name).is_some(),
+pub(super) fn may_have_fact(host: &Facts, path: &[Key]) -> bool {
+    let Some((name, above)) = path.split_last() else { return true };
+    match host.along(&[path.to_vec()]) {
+        Ok(facts) => map_at(&facts, above).is_some_and(|map| map.get(*name).is_some()),
         // An unknown fact may be there.
         Err(_) => true,
     }
+}
+
+/// Finds the first step of a path that a host lacks. Returns its position, if the host has a similar name there.
+pub(super) fn similar_fact(host: &Facts, path: &[Key]) -> Option<(usize, &'static str)> {
+    let depth = (0..path.len()).find(|&depth| !may_have_fact(host, &path[..=depth]))?;
+    let above: Vec<_> = path[..depth].iter().filter_map(|step| step.as_str()).collect();
+    let names = fact_names(std::slice::from_ref(host), &above);
+    Some((depth, did_you_mean(path[depth].as_str()?, names)?))
 }
 
 /// Takes a few hosts from all over a list, because hosts with the same role have similar names.

@@ -17,6 +17,7 @@ pub use condition::DEFAULT_ENVIRONMENT;
 pub(crate) use condition::{Condition, OPTIONAL_FACTS, variables};
 pub(crate) use facts::{fact_names, have_fact};
 pub use facts::{facts_changed, host_name, unknown_fact};
+use facts::{may_have_fact, similar_fact};
 
 const CODE: Code = "site-selection";
 
@@ -101,6 +102,7 @@ impl Selection {
         if environment.is_none() {
             self.require_environment(names.len(), &facts)?;
         }
+        self.refuse_misspelled_facts(names.len(), &facts)?;
         let selected = self.any_of_names(names, environment, facts)?;
         if let Some(HostFilter { source, .. }) = &self.filter
             && selected.is_empty()
@@ -136,6 +138,29 @@ impl Selection {
             condition.no_environment(self.noun.unwrap_or("host"));
         let error = Diagnostic::error(CODE, message).at(source.span(range), "");
         Err(Diagnostic { hint, ..error }.into())
+    }
+
+    /// Fails if the condition reads a fact that no host has, and the first has a similar one. `!=` would select them all.
+    fn refuse_misspelled_facts(
+        &self,
+        hosts: usize,
+        facts: impl Fn(usize) -> Option<Facts>,
+    ) -> Result<(), Diagnostics> {
+        let Some(HostFilter { condition, source }) = &self.filter else { return Ok(()) };
+        let Some(first) = (0..hosts).find_map(&facts) else { return Ok(()) };
+        for path in &condition.fact_paths {
+            let Some((depth, similar)) = similar_fact(&first, path) else { continue };
+            let path = &path[..=depth];
+            if (0..hosts).filter_map(&facts).any(|host| may_have_fact(&host, path)) {
+                continue;
+            }
+            let noun = self.noun.unwrap_or("host");
+            let error =
+                Diagnostic::error(CODE, format!("no {noun} has the fact `{}`", path[depth]));
+            let error = error.at(source.span(0..source.text().len()), "");
+            return Err(error.hint(format!("did you mean `{similar}`?")).into());
+        }
+        Ok(())
     }
 
     /// Like [`Self::of_names`], but the condition need not match a host, nor a host have an environment.
