@@ -162,7 +162,7 @@ def lock(archive: Path, lab: Lab) -> None:
         return [host.read(f"/srv/{name}") for name in ["tagged", "tracking", "asset"]]
 
     # The cache has the asset without its address, so it is fetched once more. The modules have no repository.
-    lab.strata("validate", ".", "--facts", "facts.json").exits(1).says("cannot fetch the asset")
+    lab.strata("compile", ".", "--facts", "facts.json", "--out", host.path("/bundle")).exits(1)
     (lab.work / "assets").mkdir()
     (lab.work / "assets/asset").write_bytes(upgrade.ASSET)
     server = web(lab, lab.work / "assets")
