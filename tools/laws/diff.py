@@ -132,7 +132,7 @@ def law(rng: random.Random, scratch: Path) -> list[str]:
         else:
             hosts = {host for group in found["groups"] for host in group["hosts"]}
             require(hosts == expected, f"expected {expected} from {output}")
-            require(result.returncode == (4 if expected else 0), output)
+            require(result.returncode == (4 if expected else 1 if "not_read" in found else 0), output)
             events.append("changes" if expected else "no changes")
     return events
 
