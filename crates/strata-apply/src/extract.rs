@@ -25,6 +25,7 @@ const FAILED: Code = "bundle-extract";
 /// the caller can read sensitive content. Invalid properties fail before the first change. Later
 /// errors have the code `bundle-extract`, and do not stop the other resources.
 pub fn extract(catalog: &Catalog, root: &Path) -> Result<(), Diagnostics> {
+    let catalog = &catalog.with_secrets_marked();
     let (mut list, mut errors) = (Vec::new(), Diagnostics::new());
     for declared in &catalog.resources {
         let ty = declared.ty.as_str().filter(|ty| ["directory", "file", "symlink"].contains(ty));

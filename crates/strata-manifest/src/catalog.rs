@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
-use strata_value::{Key, Map, Value};
+use strata_value::{Key, Map, Marks, Value, secret_content};
 
 /// The desired state of a host, as stored in a bundle.
 #[derive(Clone, Debug, Default)]
@@ -20,6 +20,49 @@ impl Catalog {
     /// Finds an asset by the `sha256` that `asset(…)` returns.
     pub fn asset(&self, sha256: &str) -> Option<&Asset> {
         self.assets.get(&crate::bundle::from_hex(sha256)?)
+    }
+
+    /// Also marks the strings and the assets that are secrets by their [content](secret_content).
+    ///
+    /// A bundle lacks that mark for literals and assets, and an older one for all of them.
+    #[must_use]
+    pub fn with_secrets_marked(&self) -> Self {
+        let mut marked = self.clone();
+        for resource in &mut marked.resources {
+            resource.attributes = resource.attributes.map_values(|_, entry| {
+                match entry.key.as_str() {
+                    // A run shows the address without its credentials.
+                    Some("url") => entry.value.clone(),
+                    _ => secret_content::marked(
+                        &self.with_assets_marked(&entry.value),
+                        Marks::SENSITIVE,
+                    ),
+                }
+            });
+        }
+        for output in &mut marked.outputs {
+            output.value = secret_content::marked(&output.value, Marks::SENSITIVE);
+        }
+        marked
+    }
+
+    /// Whether any output, attribute or asset has a secret.
+    pub fn has_secrets(&self) -> bool {
+        let is_secret = |value: &Value| value.contains_marks() || secret_content::is_in(value);
+        self.outputs.iter().any(|output| is_secret(&output.value))
+            || self.resources.iter().any(|it| is_secret(&Value::map(it.attributes_to_show())))
+            || self.assets.values().any(Asset::is_secret)
+    }
+
+    /// Marks the result of `asset(…)`, or the members of that of `assets(…)`.
+    fn with_assets_marked(&self, value: &Value) -> Value {
+        let Some(members) = value.as_map() else { return value.clone() };
+        let digest = members.get(Key::new("sha256")).and_then(Value::as_str);
+        match digest.and_then(|digest| self.asset(digest)) {
+            Some(asset) if asset.is_secret() => value.clone().marked(Marks::SENSITIVE),
+            Some(_) => value.clone(),
+            None => Value::object(members.map_values(|_, it| self.with_assets_marked(&it.value))),
+        }
     }
 }
 
@@ -75,4 +118,10 @@ pub enum InstanceKey {
 pub struct Asset {
     /// The file's bytes, shared between hosts.
     pub content: Arc<[u8]>,
+}
+
+impl Asset {
+    fn is_secret(&self) -> bool {
+        secret_content::is_in_file(&self.content)
+    }
 }

@@ -59,6 +59,7 @@ pub mod limits;
 mod module;
 pub mod outline;
 mod reference;
+mod secret_uses;
 pub mod types;
 mod variable;
 
@@ -74,6 +75,14 @@ pub use footprint::Footprint;
 pub use inventory::{Inventory, SavedHost};
 pub use layers::{ExplainedPath, Explanation, Inputs, Resolved, check_facts, read_facts};
 pub use module::{GitSource, Lock, SharedModules};
+pub use secret_uses::SecretUse;
 pub use strata_diagnostics::messages::CONFIGURATIONS as PAGES;
 pub use strata_files::{Cause, Contents, DecryptSops, Entries, FileError, Files, Memory};
 pub use variable::{DefaultValue, Variable, Variables};
+
+/// The mark of a secret by its content, while a configuration is evaluated.
+const BY_CONTENT: strata_value::Marks = strata_value::Marks::custom(26).expect("a valid mark");
+
+/// The mark of a command line into which a configuration has put a secret. A bundle does not store it.
+pub const IN_ARGUMENTS: strata_value::Marks =
+    strata_value::Marks::custom(25).expect("a valid mark");

@@ -1,12 +1,46 @@
 //! Recognizes secrets by their content: a block of eyaml, a private key, or a URL with a password or a token.
 
-use crate::{Entry, Value};
+use crate::{Entry, Kind, Marks, Value};
 
 /// The start of a block that hiera-eyaml or `sops` has encrypted.
 pub const ENCRYPTED: &str = "ENC[";
 
 /// A longer user in a URL is a token whatever the scheme is. Logins on Linux end at this length.
 const MAX_USER_BYTES: usize = 32;
+
+/// A larger file is a program or an archive, not a key or a list of passwords.
+const MAX_SEARCHED_BYTES: usize = 1 << 20;
+
+/// Marks each string that has a secret.
+///
+/// A key cannot be marked, so a map that has such a key is marked as a whole. So is a list with the lines of a private key.
+pub fn marked(value: &Value, marks: Marks) -> Value {
+    if !is_in(value) {
+        return value.clone();
+    }
+    let members = |map: &crate::Map| map.map_values(|_, entry| marked(&entry.value, marks));
+    let elements = |list: &[Value]| list.iter().map(|it| marked(it, marks)).collect::<Vec<_>>();
+    let rebuilt = match value.kind() {
+        _ if is_secret_collection(value) => return value.clone().marked(marks),
+        Kind::Map(map) => Value::map(members(map)),
+        Kind::Object(map) => Value::object(members(map)),
+        Kind::List(list) => Value::list(elements(list)),
+        Kind::Tuple(list) => Value::tuple(elements(list)),
+        // The marks of a set's elements are those of the set.
+        _ => return value.clone().marked(marks),
+    };
+    rebuilt.at(value.origin())
+}
+
+/// Whether a value is a map with a secret as a key, or a list with the lines of a private key.
+pub fn is_secret_collection(value: &Value) -> bool {
+    value.as_map().is_some_and(|map| map.iter().any(is_secret_key)) || is_key_in_lines(value)
+}
+
+/// Whether the content of a file has a secret.
+pub fn is_in_file(bytes: &[u8]) -> bool {
+    bytes.len() <= MAX_SEARCHED_BYTES && is_secret(&String::from_utf8_lossy(bytes))
+}
 
 /// Whether any string or key in a value has a secret. Marked parts are not searched.
 pub fn is_in(value: &Value) -> bool {
@@ -88,12 +122,24 @@ fn private_keys(text: &str) -> Vec<usize> {
     for (at, begin) in text.match_indices("-----BEGIN ") {
         // RFC 7468, section 2. OpenSSH, OpenPGP and OpenVPN use the same form.
         let label = text[at + begin.len()..].split(['-', '\n']).next().unwrap_or_default();
-        if label.contains("PRIVATE KEY") || label.starts_with("OpenVPN") {
+        let is_private = label.contains("PRIVATE KEY") || label.starts_with("OpenVPN");
+        let rest = text[at + begin.len() + label.len()..].trim_start_matches('-');
+        if is_private && !is_only_named(rest) {
             starts.push(at);
         }
     }
-
     starts
+}
+
+/// Whether code only names the first line of a key, as a library for PEM does. `rest` follows that line.
+fn is_only_named(rest: &str) -> bool {
+    const NEAR_BYTES: usize = 160;
+    const MIN_BODY_BYTES: usize = 32;
+    let Some(near) = rest.as_bytes().get(..NEAR_BYTES) else { return false };
+    let mut runs = near.split(|byte| !byte.is_ascii_alphanumeric() && !b"+/".contains(byte));
+    let is_in_one_line = !near.contains(&b'\n');
+    let is_quoted = rest.starts_with(['"', '\'', '`', '/']);
+    is_quoted && is_in_one_line && runs.all(|run| run.len() < MIN_BODY_BYTES)
 }
 
 /// Returns the offsets of hiera-eyaml's marks for plaintext: `DEC::PKCS7[…]!` and `DEC(1)::GPG[…]!`.
@@ -131,13 +177,24 @@ fn url_at(text: &str, at: usize) -> (&str, &str) {
 }
 
 fn password_in(url: &str) -> Option<&str> {
-    password_of_user(url).or_else(|| password_in_parameters(url))
+    let password = password_of_user(url).or_else(|| password_in_parameters(url))?;
+    (!is_variable(password)).then_some(password)
+}
+
+/// Whether a part of a URL only stands for a credential, as in a script or a manual.
+fn is_variable(part: &str) -> bool {
+    let is_name = |name: &str| name.bytes().all(|byte| byte.is_ascii_uppercase() || byte == b'_');
+    ["${", "{{", "<", "'+", "%s"].iter().any(|start| part.starts_with(start))
+        || part.strip_prefix('$').is_some_and(is_name)
 }
 
 /// SSH and databases take a user and find the password elsewhere. For HTTP and NATS, a user alone is the credential.
 fn has_token_as_user(scheme: &str, url: &str) -> bool {
     const SCHEMES: [&str; 6] = ["http", "https", "ws", "wss", "nats", "tls"];
     let Some(user) = user_of(url) else { return false };
+    if user.split(':').any(is_variable) {
+        return false;
+    }
     let takes_tokens = SCHEMES.iter().any(|known| known.eq_ignore_ascii_case(scheme));
     takes_tokens && user != "git" || user.len() > MAX_USER_BYTES
 }

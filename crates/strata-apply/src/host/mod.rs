@@ -54,6 +54,8 @@ pub(crate) struct Host {
     pub(crate) secret_files: HashSet<PathBuf>,
     /// The resolved paths that any resource, even a later one, closes to some users.
     private: HashSet<PathBuf>,
+    /// The files for which a resource declares a mode that lets every user read them.
+    public: HashSet<PathBuf>,
     /// The latest resource that manages the content of each resolved path, and a hash of that content.
     pub(crate) writers: HashMap<PathBuf, (Rc<str>, u64)>,
     /// Messages about the current resource.
@@ -86,6 +88,7 @@ impl Host {
             secret_names: Secrets::default(),
             secret_files: HashSet::new(),
             private: HashSet::new(),
+            public: HashSet::new(),
             writers: HashMap::new(),
             unlisted: None,
             notes: Vec::new(),
@@ -146,6 +149,15 @@ impl Host {
 
     pub(crate) fn is_declared_private(&self, path: &Path) -> bool {
         path.ancestors().any(|path| self.private.contains(path))
+    }
+
+    pub(crate) fn declare_public(&mut self, path: &Path) {
+        self.public
+            .insert(self.files.target(path).map_or_else(|_| path.into(), |entry| entry.path));
+    }
+
+    pub(crate) fn is_declared_public(&self, path: &Path) -> bool {
+        self.public.contains(path)
     }
 
     /// Records that the current resource is likely to change a path, its target or its contents.

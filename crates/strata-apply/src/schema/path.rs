@@ -3,6 +3,8 @@
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
+use strata_value::secret_content;
+
 use super::claims::{Claims, Declared, Thing};
 use super::command::Command;
 use super::{Desired, download};
@@ -93,9 +95,13 @@ fn read_source(p: &mut Properties<'_>) -> Option<Source> {
             Some(bytes) => Some(bytes.into()),
             None => Some(scalar(value)?.into_bytes().into()),
         });
-    bytes
-        .map(|bytes| Source::Given(Content { bytes, is_secret: p.is_secret("content") }))
-        .or(source)
+    let given = |bytes: Arc<[u8]>| {
+        // A bundle has marked such content already.
+        let is_secret =
+            p.is_secret("content") || p.is_manifest() && secret_content::is_in_file(&bytes);
+        Source::Given(Content { bytes, is_secret })
+    };
+    bytes.map(given).or(source)
 }
 
 pub(super) fn read_symlink(p: &mut Properties<'_>) -> Box<dyn Desired> {

@@ -42,9 +42,39 @@ fn new_sensitive_content_is_private_unless_the_mode_says_otherwise() {
     host.hcl(
         &(resource("file", "a", &[content]) + &resource("file", "b", &[content, "mode = \"644\""])),
     );
-    let run = host.apply().exits(0);
+    host.apply().exits(0);
     assert!(host.stat("/srv/t/a").starts_with("0600"));
-    assert!(run.event("file.b")["messages"].to_string().contains("every user can read"));
+    assert!(host.stat("/srv/t/b").starts_with("0644"));
+}
+
+#[test]
+fn a_new_secret_goes_into_no_public_file_unasked() {
+    let host = Host::folder();
+    let sample = "# url = mysql://app:sample@db\nlogin = old\n";
+    let file = |attributes: &[&str]| resource("file", "a", attributes);
+    let line = |attributes: &str| {
+        format!("resource \"line\" \"b\" {{\npath = \"/srv/t/a\"\n{attributes}\n}}\n")
+    };
+    let secret_line = line("line = sensitive(\"pin = hunter2\")");
+    for (configuration, status, has_secret) in [
+        (file(&["content = sensitive(\"hunter2\")"]), 1, false),
+        (file(&["content = \"mysql://app:hunter2@db\""]), 1, false),
+        (secret_line.clone(), 1, false),
+        (file(&["mode = \"0644\""]) + &secret_line, 0, true),
+        (file(&[&format!("content = sensitive({sample:?})")]), 0, false),
+        (line("line = sensitive(\"login = old\")\nensure = \"absent\""), 0, false),
+        (line("line = \"port = 80\""), 0, false),
+    ] {
+        host.write("/srv/t/a", sample);
+        host.sh("chmod 644 srv/t/a");
+        host.hcl(&configuration);
+        if status == 1 {
+            host.plan().exits(1).says("every user can read");
+        }
+        host.apply().exits(status);
+        assert_eq!(host.read("/srv/t/a").contains("hunter2"), has_secret, "{configuration}");
+        assert!(host.stat("/srv/t/a").starts_with("0644"), "{configuration}");
+    }
 }
 
 #[test]

@@ -50,7 +50,7 @@ pub(super) fn digest(state: &str) -> Digest {
 pub(super) fn state(catalog: &Catalog, reveal: bool) -> Result<String, WriteError> {
     let options = json::Options {
         order: Order::Sorted,
-        reveal: if reveal { Marks::SENSITIVE } else { Marks::NONE },
+        reveal: if reveal { Marks::SENSITIVE | crate::IN_ARGUMENTS } else { Marks::NONE },
         redact: (!reveal).then(|| HIDDEN.to_owned()),
         whole_as_integer: true,
         ..json::Options::default()

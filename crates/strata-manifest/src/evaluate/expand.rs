@@ -8,10 +8,10 @@ use strata_value::{Key, Kind, Map, Value};
 use super::keys::KEYS;
 use super::run::{Blocked, Run};
 use super::scope::{entry, object};
-use crate::InstanceKey;
 use crate::declaration::{Expansion, ExpansionKind};
 use crate::expression::key;
 use crate::limits::MAX_INSTANCES;
+use crate::{BY_CONTENT, InstanceKey};
 
 type ExpansionError = Box<Diagnostic>;
 
@@ -28,6 +28,7 @@ impl Run<'_> {
     ) -> Result<Vec<Expanded>, Blocked> {
         let Some(expansion) = expansion else { return Ok(vec![(None, None)]) };
         let value = self.value(instance, &expansion.uses, None, &expansion.expression)?;
+        let value = value.reveal(BY_CONTENT);
         self.check_decided(&value, expansion.expression.span)?;
         let expanded = match expansion.kind {
             ExpansionKind::ForEach => for_each(&value),

@@ -49,10 +49,6 @@ impl Configuration {
         self.check_inventory()?;
         let interrupt = AtomicBool::new(false);
         let mut run = Run::new(self, facts, &interrupt, Some(Listed::default()));
-        let sensitive = run.concealed.function();
-        for functions in &mut run.functions {
-            functions.insert("sensitive", sensitive.clone());
-        }
         let values_of_run = run.with_unknown_ciphertext(values);
         let run = run.all_tasks(&values_of_run).map_err(failure)?;
 

@@ -14,6 +14,7 @@ mod notify;
 mod resource;
 mod run;
 mod scope;
+mod secrets;
 mod subscribe;
 mod variable;
 

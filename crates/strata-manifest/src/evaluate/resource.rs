@@ -16,7 +16,7 @@ use super::scope::{entry, object};
 use crate::declaration::{Control, Resource as Declaration};
 use crate::expression::Expression;
 use crate::reference::{Target, Uses};
-use crate::{InstanceKey, Resource};
+use crate::{BY_CONTENT, InstanceKey, Resource};
 
 /// An evaluated resource instance.
 pub(super) struct Evaluated {
@@ -105,6 +105,7 @@ impl Run<'_> {
     }
 
     fn condition(&mut self, value: &Value, expression: &Expression) -> Result<bool, Blocked> {
+        let value = &value.reveal(BY_CONTENT);
         if !value.marks().is_empty() {
             return Err(self.fail(
                 Diagnostic::error("config-sensitive", "the `control` condition is sensitive")
@@ -197,6 +198,9 @@ impl Run<'_> {
         self.by_id.insert(Arc::clone(&id), self.resources.len());
         let (module, depends_on) = (Arc::clone(&of.steps), Vec::new());
         let attributes = self.with_subscribed_ids(attributes, dependencies);
+        let has_marks = attributes.iter().any(|entry| entry.value.contains_marks());
+        let attributes =
+            if has_marks { self.with_secrets_settled(&attributes) } else { attributes };
         let resource = Resource { id, ty, name, key, module, attributes, depends_on };
         self.resources.push(Evaluated {
             resource,

@@ -8,12 +8,13 @@ use strata_diagnostics::{Diagnostic, Span};
 use strata_eval::Functions;
 use strata_value::{Key, Map, Value};
 
-use super::concealed::Concealed;
+use super::concealed::{Concealed, nonsensitive};
 use super::instance::Instance;
 use super::keys::KEYS;
 use super::listed::Listed;
 use super::notify::LateEdges;
 use super::resource::Evaluated;
+use super::secrets::with_content_marked;
 use crate::failure::noting_limit;
 use crate::functions::{self, Assets, Collected, hosts};
 use crate::graph::Task;
@@ -74,11 +75,16 @@ impl<'r> Run<'r> {
         listed: Option<Listed>,
     ) -> Self {
         let collected = Assets::default();
+        let concealed = Concealed::default();
+        let sensitive = concealed.function();
+        let nonsensitive = nonsensitive();
         let listings = listed.as_ref().map(Listed::listings);
         let hosts = configuration.inventory.as_ref().map(|it| hosts::function(it, listings));
         let per_host = |(module, shared): (&crate::declaration::Module, &Arc<Functions>)| {
             let mut all =
                 functions::per_host(&configuration.cache, &module.directory, shared, &collected);
+            all.insert("sensitive", sensitive.clone());
+            all.insert("nonsensitive", nonsensitive.clone());
             if let Some(function) = &hosts {
                 all.insert(hosts::NAME, function.clone());
             }
@@ -94,7 +100,7 @@ impl<'r> Run<'r> {
             has_opaque_values: false,
             has_undecided_validation: false,
             functions: functions.map(per_host).collect(),
-            concealed: Concealed::default(),
+            concealed,
             listed,
             collected,
             instances: Vec::new(),
@@ -119,7 +125,7 @@ impl<'r> Run<'r> {
 
     /// Runs the tasks that no error blocks.
     pub(super) fn possible_tasks(&mut self, values: &Map) {
-        self.root(values);
+        self.root(&with_content_marked(values));
         for (path, task) in &self.configuration.order {
             for at in 0..self.by_path[*path].len() {
                 let instance = self.by_path[*path][at];

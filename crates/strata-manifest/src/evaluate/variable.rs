@@ -6,6 +6,7 @@ use strata_value::{Map, Marks};
 use super::dependencies::{Dependencies, ReferencedHandles};
 use super::instance::Slot;
 use super::run::{Blocked, Run};
+use super::secrets::as_sensitive;
 use crate::declaration::Argument;
 use crate::types::Form;
 use crate::{Output, Variable};
@@ -162,7 +163,7 @@ impl<'r> Run<'r> {
     pub(super) fn outputs(&self) -> Vec<Output> {
         let declared = self.module(0).outputs.iter().zip(&self.instances[0].outputs);
         let output = |(output, slot): (&crate::declaration::Output, &Slot)| match slot {
-            Slot::Known(value, _) => Some(Output { name: output.name, value: value.clone() }),
+            Slot::Known(value, _) => Some(Output { name: output.name, value: as_sensitive(value) }),
             Slot::Failed => None,
         };
         declared.filter_map(output).collect()

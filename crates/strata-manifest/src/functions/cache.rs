@@ -5,14 +5,14 @@ use std::sync::{Arc, Mutex, MutexGuard, OnceLock, PoisonError};
 
 use sha2::{Digest, Sha256};
 use strata_eval::{FunctionError, Program};
-use strata_value::{Key, Value};
+use strata_value::{Key, Marks, Value, secret_content};
 
 use super::file_set::{depth, matching};
 use super::path::Candidates;
 use crate::failure::file_code;
 use crate::limits::MAX_FILES;
 use crate::module::{ModuleFiles, joined};
-use crate::{Entries, FileError, Files as _};
+use crate::{BY_CONTENT, Entries, FileError, Files as _};
 
 /// Shared between hosts, so that each file is read once.
 pub(crate) struct FileCache {
@@ -26,6 +26,7 @@ pub(crate) struct FileCache {
 pub(crate) struct Content {
     pub(super) bytes: Arc<[u8]>,
     digest: OnceLock<[u8; 32]>,
+    is_secret: OnceLock<bool>,
     text: OnceLock<Option<Value>>,
     /// The compiled template, or a summary of its syntax errors.
     pub(super) template: OnceLock<Result<Program, String>>,
@@ -82,8 +83,13 @@ impl FileCache {
             .read(path, u64::MAX)
             .map_err(|error| self.unreadable("file", path, error))?;
         let Some(bytes) = read else { return Ok(None) };
-        let (digest, text, template) = (OnceLock::new(), OnceLock::new(), OnceLock::new());
-        let content = Arc::new(Content { bytes: bytes.into_shared(), digest, text, template });
+        let content = Arc::new(Content {
+            bytes: bytes.into_shared(),
+            digest: OnceLock::new(),
+            is_secret: OnceLock::new(),
+            text: OnceLock::new(),
+            template: OnceLock::new(),
+        });
         Ok(Some(Arc::clone(self.known().entry(path.to_owned()).or_insert(content))))
     }
 
@@ -172,6 +178,12 @@ fn text(arguments: &[Value], at: usize) -> &str {
 impl Content {
     pub(super) fn digest(&self) -> [u8; 32] {
         *self.digest.get_or_init(|| Sha256::digest(&self.bytes).into())
+    }
+
+    /// Returns the marks of a value that has this content.
+    pub(super) fn marks(&self) -> Marks {
+        let is_secret = self.is_secret.get_or_init(|| secret_content::is_in_file(&self.bytes));
+        if *is_secret { BY_CONTENT } else { Marks::NONE }
     }
 
     pub(super) fn text(&self) -> Result<&Value, FunctionError> {

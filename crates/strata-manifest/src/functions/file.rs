@@ -26,7 +26,10 @@ pub(super) fn text(cache: &Arc<FileCache>, directory: &str) -> Custom {
         parameters: vec![path_parameter()],
         variadic: None,
         result: Box::new(|_| Ok(Type::String)),
-        body: Box::new(move |arguments| Ok(cache.file(&directory, arguments)?.text()?.clone())),
+        body: Box::new(move |arguments| {
+            let content = cache.file(&directory, arguments)?;
+            Ok(content.text()?.clone().marked(content.marks()))
+        }),
     }
 }
 
@@ -37,13 +40,16 @@ pub(super) fn computed(
     encode: Encoder,
 ) -> Custom {
     let (cache, directory) = (Arc::clone(cache), directory.to_owned());
+    let is_hash = name != "base64";
     Custom {
         description: format!("Applies `{name}` to a file's bytes."),
         parameters: vec![path_parameter()],
         variadic: None,
         result: Box::new(|_| Ok(Type::String)),
         body: Box::new(move |arguments| {
-            Ok(Value::string(encode(&cache.file(&directory, arguments)?.bytes)))
+            let content = cache.file(&directory, arguments)?;
+            let encoded = Value::string(encode(&content.bytes));
+            Ok(if is_hash { encoded } else { encoded.marked(content.marks()) })
         }),
     }
 }

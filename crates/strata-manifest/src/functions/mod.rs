@@ -72,6 +72,6 @@ fn pattern_parameter() -> OwnedParameter {
 
 fn variables_parameter() -> OwnedParameter {
     let description = "An object with the variables of the template.".to_owned();
-    let (ty, accepts) = (Type::Dynamic, Accepts::default());
+    let (ty, accepts) = (Type::Dynamic, Accepts { marked: true, ..Accepts::default() });
     OwnedParameter { name: "vars".to_owned(), description, ty, accepts }
 }

@@ -5,10 +5,11 @@ use std::sync::Arc;
 use strata_diagnostics::{Diagnostic, SourceMap};
 use strata_eval::{Custom, FunctionError, Functions, Program, Scope, functions};
 use strata_syntax::parse_template;
-use strata_value::{Kind, Map, Type, Value};
+use strata_value::{Kind, Map, Type, Value, secret_content};
 
 use super::cache::{Content, FileCache};
 use super::{path_parameter, variables_parameter};
+use crate::BY_CONTENT;
 use crate::limits::MAX_TEMPLATE_STEPS;
 
 /// A placeholder name. Templates are not in the configuration's source map.
@@ -32,11 +33,14 @@ pub(super) fn function(
         body: Box::new(move |arguments| {
             let content = cache.file(&directory, arguments)?;
             let program = content.template()?;
-            let variables = variables(&arguments[1])?;
+            // A declared secret marks the whole result. One by its content marks it only if the template prints it.
+            let (plain, marks) = arguments[1].unmark_deep();
+            let is_traced = marks == BY_CONTENT && arguments[1].marks().is_empty();
+            let variables = variables(if is_traced { &arguments[1] } else { &plain })?;
             let standard = Scope::new().with_functions(functions::terraform());
             let of_module = standard.child().with_functions(&shared);
             let scope = of_module.child().with_functions(&per_host).with_variables(variables);
-            program.evaluate_within(&scope, MAX_TEMPLATE_STEPS).map_err(|errors| {
+            let text = program.evaluate_within(&scope, MAX_TEMPLATE_STEPS).map_err(|errors| {
                 let error = FunctionError::argument(0, "the template cannot be evaluated");
                 // Keep the inner code: only that distinguishes a missing file from a broken
                 // template.
@@ -45,7 +49,9 @@ pub(super) fn function(
                     _ => "config-template",
                 });
                 error.code(code).detail(summarize(content.text_of_template(), &errors))
-            })
+            })?;
+            let text = secret_content::marked(&text, BY_CONTENT);
+            Ok(if is_traced { text } else { text.marked(marks) })
         }),
     }
 }

@@ -5,7 +5,7 @@ use strata_manifest::Catalog;
 use strata_manifest::bundle::{self, Encoded};
 use strata_value::{Map, Value};
 
-use super::seal::{HostKey, has_secrets};
+use super::seal::HostKey;
 use crate::{Result, code};
 
 /// The size of a published bundle. A larger one is an error, because a host reads no larger file
@@ -51,7 +51,7 @@ pub(super) fn require_name(host: &str) -> Result<()> {
 }
 
 pub(super) fn require_no_secrets(catalog: &Catalog) -> Result<()> {
-    if has_secrets(catalog) {
+    if catalog.has_secrets() {
         let message =
             "the bundle has secrets, but the host's facts have no SSH key to encrypt it to";
         let hint =

@@ -10,16 +10,11 @@ use std::path::PathBuf;
 use age::ssh::{Identity, Recipient};
 use ssh_key::PublicKey;
 use strata_facts::SshKeys;
-use strata_manifest::Catalog;
-use strata_value::secret_content;
-use strata_value::{Map, Value};
+use strata_value::Map;
 use zeroize::Zeroizing;
 
 use super::signature::{bad_key, fingerprint, normalized, read_key_file};
 use crate::Result;
-
-/// A larger asset is a program or an archive, not a key or a list of passwords.
-const MAX_SEARCHED_BYTES: usize = 1 << 20;
 
 /// The public key of one host.
 pub(super) struct HostKey {
@@ -78,14 +73,4 @@ pub(crate) fn fingerprint_of_identity(file: Vec<u8>) -> Option<String> {
     }
     let line = Recipient::try_from(identity).ok()?.to_string();
     Some(fingerprint(&PublicKey::from_openssh(&line).ok()?))
-}
-
-/// Whether a catalog has a marked value, or a string or an asset that is a secret by its content.
-pub(super) fn has_secrets(catalog: &Catalog) -> bool {
-    let is_secret = |value: &Value| value.contains_marks() || secret_content::is_in(value);
-    let assets = catalog.assets.values().filter(|asset| asset.content.len() <= MAX_SEARCHED_BYTES);
-    let mut texts = assets.map(|asset| String::from_utf8_lossy(&asset.content));
-    catalog.outputs.iter().any(|output| is_secret(&output.value))
-        || catalog.resources.iter().any(|it| is_secret(&Value::map(it.attributes_to_show())))
-        || texts.any(|text| secret_content::is_secret(&text))
 }

@@ -1,11 +1,11 @@
 //! Marks the values that are [secrets by their content](strata_value::secret_content), in any kind of file.
 
 use strata_hiera::DECRYPTED;
-use strata_value::secret_content::is_secret_key;
 pub(crate) use strata_value::secret_content::{
     ENCRYPTED, is_key_in_lines, is_secret, may_have_secret, plaintext_blocks, secrets_in,
     url_passwords,
 };
+use strata_value::secret_content::{is_secret_collection, is_secret_key};
 use strata_value::{Marks, Value};
 
 use crate::model::marks::replace_leaves;
@@ -38,10 +38,6 @@ pub(crate) fn has_secret_collection(value: &Value) -> bool {
 
 fn is_map_with_secret_key(value: &Value) -> bool {
     value.as_map().is_some_and(|map| map.iter().any(is_secret_key))
-}
-
-fn is_secret_collection(value: &Value) -> bool {
-    is_map_with_secret_key(value) || is_key_in_lines(value)
 }
 
 /// Whether a value is a wanted map or list, or has one at any depth.

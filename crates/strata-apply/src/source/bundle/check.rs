@@ -3,7 +3,7 @@
 use std::collections::{HashMap, HashSet};
 
 use strata_diagnostics::{Diagnostic, Diagnostics, Span};
-use strata_manifest::{Catalog, Configuration, InstanceKey, Resource};
+use strata_manifest::{Catalog, Configuration, IN_ARGUMENTS, InstanceKey, Resource};
 use strata_value::Key;
 
 use super::{Loader, in_pieces};
@@ -31,6 +31,7 @@ impl CatalogCheck {
         let mut valid = Vec::new();
         let mut refusals = Vec::new();
         for (at, declared) in catalog.resources.iter().enumerate() {
+            refusals.extend(secret_argument(declared).map(|error| error.at(locate(declared), "")));
             match loader.read(at, locate(declared)) {
                 Some(Ok(_)) if has_unknown_claims(declared) => {}
                 Some(Ok(mut resource)) => {
@@ -66,6 +67,16 @@ impl CatalogCheck {
     pub fn overlaps(&self) -> Diagnostics {
         once_per_block(self.overlaps.iter().cloned())
     }
+}
+
+/// Returns an error if a command of a resource has a secret in its arguments.
+fn secret_argument(resource: &Resource) -> Option<Diagnostic> {
+    let mut attributes = resource.attributes.iter();
+    let name = attributes.find(|entry| entry.value.all_marks().contains(IN_ARGUMENTS))?.key;
+    let message =
+        format!("`{name}` has a secret in its arguments, where every user of the host can read it");
+    let hint = "pass it in the `environment` of an `exec`, or wrap it in `nonsensitive(…)` if it is no secret";
+    Some(Diagnostic::error("resource-secret", message).path(&*resource.id).hint(hint))
 }
 
 fn has_unknown_claims(resource: &Resource) -> bool {

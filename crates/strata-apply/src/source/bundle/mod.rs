@@ -55,6 +55,7 @@ const NEWER_TYPES: [&str; 9] =
 impl Resources<'_> {
     /// Validates a catalog, and derives the order of its resources. With `skip_unknown`, resources of unknown types count as met.
     pub fn of_catalog(catalog: &Catalog, skip_unknown: bool) -> Result<Self, Diagnostics> {
+        let catalog = &catalog.with_secrets_marked();
         let mut resources = Self { is_whole_host: true, ..Self::default() };
         let (loader, mut errors) = (Loader::new(catalog), Diagnostics::new());
         let mut whole = Vec::new();

@@ -5,11 +5,13 @@ mod write;
 use std::hash::BuildHasher as _;
 use std::path::PathBuf;
 
+use strata_value::secret_content;
+
 use super::path;
 use super::{Desired, Refresh};
 use crate::change::Change;
 use crate::host::{Attributes, Entry, FileKind, Host};
-use crate::problem::Result;
+use crate::problem::{Problem, Result};
 use crate::schema::path::{Content, File, Source};
 use crate::types::declared_edits::{self, Edit};
 
@@ -28,11 +30,6 @@ impl Desired for File {
         if is_secret {
             host.secret_files.insert(old.path.clone());
             host.secret_files.insert(entry.path.clone());
-            if is_public(host, &entry, attributes) {
-                host.warn(
-                    "every user can read this sensitive content; set `mode` in a `file` resource",
-                );
-            }
         }
         let content = content.filter(|_| self.replaces || !old.exists());
         if !self.replaces && !old.exists() {
@@ -60,6 +57,9 @@ impl Desired for File {
             host.pending.require_known(&old.path)?;
             return path::check_attributes(host, &entry, &old, attributes);
         }
+        if is_secret && self.access.mode.is_none() {
+            require_private(host, &entry, attributes)?;
+        }
         // Any file that a command leaves here is likely to do.
         if content.is_none() && attributes == Attributes::own(0o644) {
             host.pending.require_known(&old.path)?;
@@ -71,8 +71,10 @@ impl Desired for File {
         let edit =
             if self.source.is_some() && self.replaces { Edit::Whole } else { Edit::Attributes };
         declared_edits::declare(host, &self.path, edit);
-        if self.access.mode.is_some_and(|mode| mode & 0o444 != 0o444) {
-            host.declare_private(&self.path);
+        match self.access.mode {
+            Some(mode) if mode & 0o444 == 0o444 => host.declare_public(&self.path),
+            Some(_) => host.declare_private(&self.path),
+            None => {}
         }
         Ok(())
     }
@@ -123,8 +125,10 @@ impl File {
             Some(Source::Copy(path)) => {
                 let path = host.files.target(path)?.path;
                 host.pending.require_known(&path)?;
-                let is_secret = host.secret_files.contains(&path);
-                Some(Content { bytes: host.files.read(&path)?.into(), is_secret })
+                let bytes = host.files.read(&path)?;
+                let is_secret =
+                    host.secret_files.contains(&path) || secret_content::is_in_file(&bytes);
+                Some(Content { bytes: bytes.into(), is_secret })
             }
         })
     }
@@ -159,6 +163,18 @@ impl File {
         }
         Ok(new)
     }
+}
+
+/// Fails if every user could read a secret in a file, and no resource asks for that.
+///
+/// Strata does not narrow the mode itself, because a service may need it.
+pub(super) fn require_private(host: &Host, entry: &Entry, attributes: Attributes) -> Result<()> {
+    if !is_public(host, entry, attributes) || host.is_declared_public(&entry.path) {
+        return Ok(());
+    }
+    Err(Problem::new("every user can read this file, and it would get a secret").help(
+        "set `mode` in a `file` resource: \"0600\" to hide it, or the present mode to accept that",
+    ))
 }
 
 fn is_public(host: &Host, entry: &Entry, new: Attributes) -> bool {

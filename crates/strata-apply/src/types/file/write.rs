@@ -5,6 +5,7 @@ use std::io::{self, Write as _};
 use std::path::{Path, PathBuf};
 
 use rustix::fs::OFlags;
+use strata_value::secret_content;
 
 use crate::change::{Change, Step};
 use crate::host::disk::{self, Temporary};
@@ -84,7 +85,13 @@ impl Write {
                 let before =
                     if old.exists() { host.files.open(old)? } else { Box::new(io::empty()) };
                 let diff = diff::describe(before, &self.content.bytes);
-                change.diff = Some(host.secrets.hide_in_diff(&diff.or_cannot("read", &old.path)?));
+                let diff = diff.or_cannot("read", &old.path)?;
+                // The old content has no marks.
+                if secret_content::is_secret(&diff) {
+                    change = change.action("content (sensitive)");
+                } else {
+                    change.diff = Some(host.secrets.hide_in_diff(&diff));
+                }
             }
         }
         if self.validate.is_some() && host.is_plan() {

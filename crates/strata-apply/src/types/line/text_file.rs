@@ -1,5 +1,6 @@
 //! Reads a file that several resources share, and turns an edit of it into a change.
 
+use std::collections::HashSet;
 use std::io::Read as _;
 use std::path::{Path, PathBuf};
 
@@ -12,6 +13,7 @@ use crate::problem::{Context as _, Problem, Result};
 use crate::schema::command::Command;
 use crate::schema::path::{Access, Content, File};
 use crate::types::Desired as _;
+use crate::types::file::require_private;
 use crate::types::path::PathStep;
 
 /// The size of a file that is edited. A larger one fails the resource.
@@ -72,6 +74,12 @@ impl TextFile {
         self.lines.to_bytes() != self.old
     }
 
+    fn has_new_line(&self) -> bool {
+        let old: HashSet<_> = self.old.split(|byte| *byte == b'\n').collect();
+        let new = self.lines.to_bytes();
+        new.split(|byte| *byte == b'\n').any(|line| !line.is_empty() && !old.contains(line))
+    }
+
     /// Returns the change that writes the lines, which has no steps if they are as before.
     pub(crate) fn save(self, host: &mut Host, options: SaveOptions) -> Result<Change> {
         let path = &self.target.path;
@@ -80,6 +88,12 @@ impl TextFile {
         }
         if !self.is_edited() {
             return Ok(Change::none());
+        }
+        if options.is_secret
+            && let Some(attributes) = self.target.attributes()
+            && self.has_new_line()
+        {
+            require_private(host, &self.target, attributes)?;
         }
         let access = match self.target.attributes() {
             // Spelled out, so that the content keeps its readers even if the file is swapped now.

@@ -5,7 +5,7 @@ use std::sync::{Arc, OnceLock};
 use strata_diagnostics::{Diagnostic, Span};
 use strata_hiera::LevelReport;
 use strata_manifest::{Configuration, Failure, Inspection, Inventory, Resource, Step, check_facts};
-use strata_value::{Entry, Key, Map, Origin, Value, secret_content};
+use strata_value::{Entry, Key, Map, Origin, Value};
 
 use super::values::of_hcl;
 use super::{LayeredFleet, ManifestForm, facts_along};
@@ -25,10 +25,6 @@ pub struct Compiled<'f> {
     pub(super) host: HostId,
     pub(crate) inspection: Inspection<'f>,
     pub(super) secret_inputs: OnceLock<SecretInputs>,
-    /// Whether a variable has a secret by its content, and no mark.
-    pub(super) has_secret_content: bool,
-    /// See [`Self::with_content_marked`].
-    pub(super) marked: OnceLock<Option<Box<Compiled<'f>>>>,
     /// In the order of their dependencies, and then the outputs.
     pub resources: Vec<CompiledResource>,
 }
@@ -104,15 +100,7 @@ impl LayeredFleet {
                 span,
             });
         }
-        Ok(Compiled {
-            fleet: self,
-            host,
-            inspection,
-            secret_inputs: OnceLock::new(),
-            has_secret_content: values.iter().any(|it| secret_content::is_in(&it.value)),
-            marked: OnceLock::new(),
-            resources,
-        })
+        Ok(Compiled { fleet: self, host, inspection, secret_inputs: OnceLock::new(), resources })
     }
 
     /// The evaluator quotes any value without a mark. So this takes the errors of a run with all declared secrets marked.
@@ -188,10 +176,7 @@ impl Compiled<'_> {
 
     /// Returns the attributes with their secrets marked. One that needs a key to compute is a marked null.
     pub fn attributes(&self, resource: &CompiledResource) -> Map {
-        if let Some((marked, resource)) = self.with_content_marked(resource) {
-            return marked.attributes(resource);
-        }
-        let has_secret_inputs = self.has_secret_content || !self.secret_inputs().is_empty();
+        let has_secret_inputs = !self.secret_inputs().is_empty();
         let is_hidden = |name: Key| {
             self.fleet.has_unmarked_secrets(self.host) && self.reads_secret(resource, name)
         };
@@ -206,9 +191,6 @@ impl Compiled<'_> {
 
     /// Follows an attribute back to the layers and the facts. Without a name, it explains why the resource is there.
     pub fn derivation(&self, resource: &CompiledResource, attribute: Option<Key>) -> Vec<Derived> {
-        if let Some((marked, resource)) = self.with_content_marked(resource) {
-            return marked.derivation(resource, attribute);
-        }
         let mut all: Vec<Derived> = Vec::new();
         // The depth of the secret that the next steps are parts of.
         let mut secret_depth = None;

@@ -1,9 +1,9 @@
 //! Finds the variables that a configuration makes secret, and hides them in its other attributes.
 
 use strata_manifest::Step;
-use strata_value::{Value, secret_content};
+use strata_value::Value;
 
-use super::{Compiled, CompiledResource};
+use super::Compiled;
 use crate::model::SecretInputs;
 use crate::model::marks::{has_leaf, hidden_if, replace_leaves};
 use crate::secrets::{Concealed, content};
@@ -13,43 +13,13 @@ impl Compiled<'_> {
         self.secret_inputs.get_or_init(|| self.find_secret_inputs())
     }
 
-    /// Returns the same catalog and resource, evaluated with the secrets by content marked.
-    ///
-    /// Returns `None` if there are none, or if the marks change the result, as they do in a `count`.
-    pub(super) fn with_content_marked(
-        &self,
-        resource: &CompiledResource,
-    ) -> Option<(&Self, &CompiledResource)> {
-        if !self.has_secret_content {
-            return None;
-        }
-        let marked = self.marked.get_or_init(|| {
-            let values = self.inspection.values().map_values(|_, it| as_sensitive(&it.value));
-            let marked = self.fleet.compile_with(self.host, &values).ok()?;
-            let plain = |it: &CompiledResource| Value::map(it.attributes.clone()).unmark_deep().0;
-            if !marked.resources.iter().map(plain).eq(self.resources.iter().map(plain)) {
-                return None;
-            }
-            let mut inputs = SecretInputs::default();
-            inputs.extend(self.secret_inputs());
-            Some(Box::new(Self {
-                has_secret_content: false,
-                secret_inputs: inputs.into(),
-                ..marked
-            }))
-        });
-        let marked = marked.as_deref()?;
-        Some((marked, marked.resources.iter().find(|it| it.id == resource.id)?))
-    }
-
     /// Marks the leaves of a value that have a secret input of its derivation.
     pub(super) fn with_inputs_marked(&self, value: &Value, derivation: &[Step]) -> Value {
         let inputs = self.secret_inputs();
         let variables = derivation.iter().filter(|step| step.input.is_some());
         let sources: Vec<_> = variables.filter_map(|step| step.value.as_ref()).collect();
         // A function may have changed the text, as `base64encode` does. Then only copies and literals are safe.
-        let reads_secret =
-            sources.iter().any(|it| inputs.has_leaf(it) || secret_content::is_in(it));
+        let reads_secret = sources.iter().any(|it| inputs.has_leaf(it));
         let is_computed = |text: &str| {
             let mut code =
                 derivation.iter().flat_map(|it| &it.spans).filter_map(|it| self.text(*it));
@@ -83,11 +53,4 @@ impl Compiled<'_> {
         let variables = self.inspection.values().iter().map(|it| (it.key.as_str(), &it.value));
         concealed.sources(variables, |origin| origin, is_shown)
     }
-}
-
-/// Gives each secret by content the mark that HCL knows. A ciphertext would get that of Hiera.
-fn as_sensitive(value: &Value) -> Value {
-    replace_leaves(&content::mark(value), |leaf| {
-        leaf.contains_marks().then(|| hidden_if(true, &leaf.unmark().0))
-    })
 }
