@@ -17,6 +17,7 @@ type TokenDigest = [u8; 32];
 /// The names that the server answers to, and the token that it asks for.
 pub struct Access {
     is_loopback: bool,
+    pub(crate) is_for_owner: bool,
     names: Vec<String>,
     token: Token,
     /// Empty, or a path without its last slash.
@@ -35,6 +36,7 @@ impl Access {
     pub const fn loopback() -> Self {
         Self {
             is_loopback: true,
+            is_for_owner: false,
             names: Vec::new(),
             token: Token::NotNeeded,
             base_path: String::new(),
@@ -45,10 +47,18 @@ impl Access {
     pub const fn network() -> Self {
         Self {
             is_loopback: false,
+            is_for_owner: false,
             names: Vec::new(),
             token: Token::NotNeeded,
             base_path: String::new(),
         }
+    }
+
+    /// Answers only the user who runs the server. Unless the system [can tell](crate::can_identify_clients), that is nobody.
+    #[must_use]
+    pub const fn for_owner(mut self) -> Self {
+        self.is_for_owner = true;
+        self
     }
 
     /// Also answers requests for these host names, on any port.

@@ -17,7 +17,7 @@ use tokio::time::{sleep, timeout};
 
 use crate::problem::Problem;
 use crate::socket::Socket;
-use crate::{Explorer, Response, limits};
+use crate::{Explorer, Response, limits, peer};
 
 /// The time to wait for a client to read a last response.
 const LINGER: Duration = Duration::from_secs(1);
@@ -66,13 +66,17 @@ async fn accept(listener: tokio::net::TcpListener, explorer: Arc<Explorer>) {
 
 async fn serve(mut stream: TcpStream, explorer: Arc<Explorer>) -> io::Result<()> {
     stream.set_nodelay(true)?;
-    let service = service_fn(move |request| answer(request, Arc::clone(&explorer)));
+    let (own, client) = (stream.local_addr()?, stream.peer_addr()?);
+    let is_admitted = !explorer.access.is_for_owner
+        || tokio::task::spawn_blocking(move || peer::is_same_user(own, client)).await?;
+    let service = service_fn(move |request| answer(request, Arc::clone(&explorer), is_admitted));
     // After an error, `hyper` has sent what there was to say.
     let _ = http1::Builder::new()
         .timer(TokioTimer::new())
         .header_read_timeout(limits::TRANSFER_TIME)
         .max_buf_size(SLACK * limits::REQUEST_BYTES)
         .max_headers(SLACK * limits::HEADERS)
+        .keep_alive(is_admitted)
         .half_close(true)
         .title_case_headers(true)
         .serve_connection(TokioIo::new(Socket::new(&mut stream)), service)
@@ -86,7 +90,14 @@ async fn serve(mut stream: TcpStream, explorer: Arc<Explorer>) -> io::Result<()>
 async fn answer(
     request: http::Request<Incoming>,
     explorer: Arc<Explorer>,
+    is_admitted: bool,
 ) -> Result<http::Response<String>, Infallible> {
+    if !is_admitted {
+        let message = "only the user who started this explorer can read it";
+        let hint = "to share it, start it with `--token-file FILE`";
+        let problem = Problem::new(http::StatusCode::FORBIDDEN, "serve-access", message, hint);
+        return Ok(Response::error(&problem).into_http());
+    }
     let (head, _body) = request.into_parts();
     let version = head.version;
     let response = tokio::task::spawn_blocking(move || explorer.answer(head)).await;

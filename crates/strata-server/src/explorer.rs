@@ -28,7 +28,7 @@ const RETRY_TIME: Duration = Duration::from_millis(10);
 
 /// Answers requests about a site. It can be shared between threads.
 pub struct Explorer {
-    access: Access,
+    pub(crate) access: Access,
     /// There is at least one.
     sites: Vec<Served>,
     last_request: Mutex<Instant>,

@@ -39,6 +39,7 @@ mod html;
 pub mod limits;
 mod live;
 mod new_host;
+mod peer;
 mod pool;
 mod problem;
 mod request;
@@ -55,6 +56,7 @@ pub use address::{Address, Route};
 pub use compat::Watcher;
 pub use connection::listen;
 pub use explorer::Explorer;
+pub use peer::can_identify_clients;
 pub use response::Response;
 pub use strata_workspace::Checkout;
 

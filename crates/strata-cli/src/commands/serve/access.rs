@@ -6,6 +6,7 @@ use std::path::{Path, PathBuf};
 use strata_diagnostics::{Diagnostic, Diagnostics};
 use strata_server::Access;
 
+use super::registry::random_word;
 use crate::input;
 
 pub(super) const DEFAULT_ADDRESS: SocketAddr =
@@ -25,7 +26,7 @@ pub(super) struct AccessOptions {
     /// Require the token in this file; clients send it as a password or as a bearer token
     #[arg(long, value_name = "FILE", help_heading = "Access")]
     token_file: Option<PathBuf>,
-    /// Listen without a token, because a proxy in front authenticates the users
+    /// Admit everybody, because a proxy in front authenticates the users
     #[arg(long, help_heading = "Access")]
     behind_proxy: bool,
     /// Also answer requests for this host name; repeatable
@@ -37,7 +38,8 @@ pub(super) struct AccessOptions {
 }
 
 impl AccessOptions {
-    pub(super) fn access(&self) -> Result<Access, Diagnostics> {
+    /// Also returns the token that must be in each path, if the system cannot tell its users apart.
+    pub(super) fn access(&self) -> Result<(Access, Option<String>), Diagnostics> {
         let is_loopback = self.listen.ip().to_canonical().is_loopback();
         if !is_loopback && self.token_file.is_none() && !self.behind_proxy {
             let message = format!("anyone who can reach {} could read the data", self.listen);
@@ -48,10 +50,20 @@ impl AccessOptions {
         let access = if is_loopback { Access::loopback() } else { Access::network() };
         let access = access.with_names(self.allow_host.iter().cloned());
         let access = access.below(self.base_path.as_deref().unwrap_or_default());
-        Ok(match &self.token_file {
-            Some(path) => access.with_token(&token(path)?),
-            None => access,
-        })
+        if let Some(path) = &self.token_file {
+            return Ok((access.with_token(&token(path)?), None));
+        }
+        if self.behind_proxy {
+            return Ok((access, None));
+        }
+        if strata_server::can_identify_clients() {
+            return Ok((access.for_owner(), None));
+        }
+        let token = random_word().map_err(|error| {
+            Diagnostic::error("serve-token", format!("cannot make a token: {error}"))
+                .hint("pass one with `--token-file FILE`")
+        })?;
+        Ok((access.with_path_token(&token), Some(token)))
     }
 }
 

@@ -24,8 +24,8 @@ use registry::Record;
 
 /// Show where every value comes from, in the browser and as an HTTP API
 ///
-/// The explorer is read-only, follows changes to the files, and hides declared secrets. It prints its
-/// address, and runs until it is interrupted. `/api/openapi.json` describes the API.
+/// The explorer is read-only, follows changes to the files, and hides declared secrets. Only you can read it,
+/// unless an option shares it. It prints its address, and runs until it is interrupted. `/api/openapi.json` describes the API.
 #[derive(clap::Args, Debug)]
 pub(crate) struct Args {
     /// Open the explorer in the browser
@@ -52,7 +52,7 @@ struct Server<'r> {
 }
 
 pub(crate) fn run(args: &Args, site: &Settings, report: &Report) -> Result<Status, Failure> {
-    let access = match args.access.access() {
+    let (access, path_token) = match args.access.access() {
         Ok(access) => access,
         Err(errors) => return Ok(report.errors(&errors, &SourceMap::default())),
     };
@@ -61,17 +61,19 @@ pub(crate) fn run(args: &Args, site: &Settings, report: &Report) -> Result<Statu
         &args.fleet.plain()?,
         &[args.access.listen],
         access,
-        None,
+        path_token,
         report,
     ) {
         Ok(server) => server,
         Err(status) => return Ok(status),
     };
     let base_path = args.access.base_path.as_deref().unwrap_or_default();
-    let url = format!("http://{}{base_path}/", server.record.address);
+    let token = server.record.token.as_ref().map(|token| format!("/{token}")).unwrap_or_default();
+    let url = format!("http://{}{base_path}{token}/", server.record.address);
     writeln!(io::stdout(), "{url}")?;
     if args.open {
-        browser::warn_of_failure(browser::open(&url), report);
+        let open = if token.is_empty() { browser::open } else { browser::open_privately };
+        browser::warn_of_failure(open(&url), report);
     }
     let hosts = count(server.explorer.hosts(), server.explorer.noun());
     let ready = Diagnostic::info("serve-ready", format!("serving {hosts}; press Ctrl-C to stop"));
