@@ -12,8 +12,8 @@ inputs:
     description: Whether to comment on a pull request
     default: "true"
   cache-modules:
-    description: Whether to cache the modules between jobs
-    default: "true"
+    description: Whether to cache the modules between jobs; a pull request from a fork can read that cache
+    default: "false"
   token:
     description: The token for comments, and for commits that the checkout lacks
     default: ${{ github.token }}

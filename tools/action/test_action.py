@@ -126,12 +126,19 @@ class GitHub(Scenario):
         self.base = self.pin(self.module("old"))
         self.pin(self.module("new"))
         self.commit(WRONG_TYPE)
-        self.assertIn("adds errors", self.github(1))
+        self.assertIn("adds errors", self.github(1, inputs={"cache-modules": "true"}))
         shutil.rmtree(self.lab / "ntp")
         self.commit(CHANGE)
-        self.github(0)
+        self.github(0, inputs={"cache-modules": "true"})
         self.assertIn("Notify[new]", self.comment())
         self.assertEqual(self.builds(), 1)
+
+    def test_modules_are_not_cached_by_default(self) -> None:
+        self.base = self.pin(self.module("old"))
+        self.pin(self.module("new"))
+        self.github(0)
+        self.assertIn("Notify[new]", self.comment())
+        self.assertEqual(list(self.lab.glob("cache/strata-modules-*")), [])
 
     def test_names_are_not_code(self) -> None:
         name = "a'\"$(false);`false`"
