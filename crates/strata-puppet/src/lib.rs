@@ -68,7 +68,7 @@ pub use environment::{Body, Declared, Environment, GlobalVariable, Layout, Passa
 #[doc(hidden)]
 pub use environment::{NameOperand, NameTest};
 pub use eval::hazards::Hazard;
-pub use flows::Inputs;
+pub use flows::{Inputs, Lead, Tie, Tracer};
 pub use functions::clues;
 pub use functions::mentions::variables_set_by_ruby;
 pub use functions::replacement as replacement_of_function;

@@ -8,7 +8,7 @@ use std::time::SystemTime;
 use sha2::{Digest as _, Sha256};
 use strata_diagnostics::{Diagnostics, Report, SourceMap};
 use strata_files::Files;
-use strata_hiera::{Facts, LookupKey, Tree};
+use strata_hiera::{Facts, Tree};
 use strata_site::diff::{Diff, DiffPaths};
 use strata_site::layered::LayeredFleet;
 use strata_site::samples::Sample;
@@ -187,13 +187,13 @@ impl Checkout {
         let request = DiffRequest {
             revisions: &names,
             hosts: Some(&self.hosts),
-            ..DiffRequest::new(Audience::Private)
+            ..DiffRequest::new(Audience::Published)
         };
         let mut diff = match &self.site {
             Some(site) => site.review(&request).map_err(unlocated)?.diff,
             None => self.compare_own_trees(root, &names)?,
         };
-        diff.hide(|key| fleet.is_secret(&LookupKey::root_only(key)));
+        fleet.hide_secrets_in(&mut diff);
         Ok(diff)
     }
 

@@ -99,7 +99,7 @@ impl SiteDiff {
         site: &Workspace,
         request: &DiffRequest<'_>,
     ) -> Self {
-        if request.audience == Audience::Published {
+        if request.audience == Audience::Published || site.settings.shows_guesses {
             comparison.prepare_for_publishing(&site.settings);
         }
         let names = match &comparison.pair {
@@ -158,13 +158,27 @@ impl Comparison<dyn AnyFleet> {
     }
 }
 
+impl Settings {
+    /// Returns a filter that knows no hidden value yet.
+    pub(crate) fn publishing_filter(&self) -> PublishingFilter<'_> {
+        if self.shows_guesses {
+            PublishingFilter::without_guesses()
+        } else {
+            PublishingFilter::new(self.secret_names())
+        }
+    }
+}
+
 pub(crate) fn publish(diff: &mut Diff, fleets: [&dyn AnyFleet; 2], settings: &Settings) {
     if diff.is_empty() && diff.remainders.is_empty() {
         return;
     }
-    let mut filter = PublishingFilter::new(settings.secret_names());
+    let mut filter = settings.publishing_filter();
     for fleet in fleets {
         filter.add_side(fleet, diff);
+    }
+    if settings.shows_guesses {
+        filter.forget_common_texts();
     }
     filter.hide(diff);
 }
@@ -181,6 +195,11 @@ impl Workspace {
         }?;
         result.warnings.extend(self.take_warnings());
         Ok(result)
+    }
+
+    /// Lets a private diff show the values that only look like secrets. It still hides the copies of all others.
+    pub fn stop_guessing_secrets(&mut self) {
+        self.settings.shows_guesses = true;
     }
 
     /// Opens the two revisions of a request.

@@ -42,6 +42,9 @@ pub(crate) struct FormatOptions {
     /// With `--format markdown`: the most characters to print [default: 60000]
     #[arg(long, value_name = "CHARACTERS")]
     limit: Option<usize>,
+    /// Show the values that only look like secrets; declared ones stay hidden
+    #[arg(long)]
+    pub(crate) reveal: bool,
     /// Whether JSON has the changes of resources under `groups` and `keys` too, for the scripts of an earlier release.
     #[arg(skip)]
     pub(crate) repeats_resources: bool,
@@ -77,11 +80,8 @@ pub(crate) struct PrintableDiff<'a> {
 impl FormatOptions {
     /// Says who may read the output, which decides how much of it is hidden.
     pub(crate) const fn audience(self) -> Audience {
-        match self.format {
-            // Even `--stat` has the titles of resources.
-            Format::Markdown => Audience::Published,
-            Format::Text | Format::Json => Audience::Private,
-        }
+        // The log of a CI job is as public as its comment.
+        if self.reveal { Audience::Private } else { Audience::Published }
     }
 
     /// Takes a diff that was made for the [audience](Self::audience). It stops the program rather than print any other.
@@ -108,6 +108,10 @@ impl FormatOptions {
             return Err(error
                 .hint("add `--format markdown`, or shorten the output with `--stat`")
                 .into());
+        }
+        if self.reveal && self.format == Format::Markdown {
+            let error = Diagnostic::error("usage", "Markdown never shows secrets");
+            return Err(error.hint("remove `--reveal`").into());
         }
         Ok(())
     }

@@ -70,7 +70,7 @@ fn the_options_and_types_of_the_old_revision_keep_its_secrets() {
 }
 
 #[test]
-fn resources_show_no_secret_and_a_comment_no_password() {
+fn resources_show_no_secret_and_a_password_only_on_request() {
     let Some(site) = Scratch::with(&["git"]) else { return };
     site.run(
         r#"cat >manifests/site.pp <<'END'
@@ -83,14 +83,14 @@ END
         printf '%s\n' 'word: orchid-one' 'db_password: tulip-one' >>data/common.yaml; commit
         sed -i 's/-one/-two/' data/common.yaml"#,
     );
-    for format in ["text", "markdown", "json"] {
+    for format in ["text", "markdown", "json", "text --reveal", "json --reveal"] {
         let text = site.expect(4, &format!("strata diff --verbose --format {format}"));
         assert!(
             ["File[/etc/a]", "File[/etc/b]", "Exec[check]"].iter().all(|it| text.contains(it)),
             "{text}"
         );
         assert!(!text.contains("orchid"), "{text}");
-        assert_eq!(text.contains("tulip"), format != "markdown", "{text}");
+        assert_eq!(text.contains("tulip"), format.ends_with("--reveal"), "{text}");
     }
     site.run(r#"echo 'exec { "/bin/a ${lookup("db_password")}": }' >>manifests/site.pp"#);
     let text = site.expect(4, "strata diff --stat --format markdown");

@@ -229,7 +229,7 @@ fn neither_a_new_resource_nor_the_name_of_a_member_shows_a_secret() {
         } }
         include app",
         r"printf 'app::word: orchid-one\napp::db_password: tulip-two\napp::jobs: [{name: tulip-two, n: 4}, {name: orchid-one, n: 4}]\n' >>data/common.yaml; sed -i 's/}, /},\n  /' data/common.yaml");
-    let text = site.expect(4, "strata diff --verbose");
+    let text = site.expect(4, "strata diff --verbose --reveal");
     assert!(
         text.contains("/bin/b tulip") && text.contains("[tulip-two]") && !text.contains("orchid"),
         "{text}"

@@ -213,15 +213,15 @@ fn an_unreached_line_shows_no_secret() {
 }
 
 #[test]
-fn only_a_comment_hides_a_guessed_secret_in_an_unreached_line() {
+fn a_guessed_secret_in_an_unreached_line_is_shown_only_on_request() {
     needs!("git");
     for body in [
         "$password = 'old-orchid'",
         "$passwords = {\n a => 1,\n c => 2,\n d => 3,\n b => 'old-orchid',\n}",
     ] {
         let site = queue(&format!("if $slots > 8 {{\n{body}\n}}"), &[]);
-        site.says(1, EDIT, "new-orchid");
-        let comment = site.expect(1, "strata diff --format markdown");
+        site.says(1, &format!("{EDIT} --reveal"), "new-orchid");
+        let comment = site.expect(1, "strata diff");
         assert!(comment.contains("(sensitive)") && !comment.contains("orchid"), "{comment}");
     }
 }

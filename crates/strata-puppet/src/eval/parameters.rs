@@ -16,7 +16,7 @@ use super::resource_types::METAPARAMETERS;
 use super::resources::{NAMES, Resource, ResourceId};
 use super::stop::{Outcome, Stop};
 use crate::ast::{Definition, DefinitionKind, Expr, Form, Parameter};
-use crate::{Question, opaque, value};
+use crate::{Question, SECRET, opaque, value};
 
 static MODULE_NAMES: LazyLock<[Key; 2]> =
     LazyLock::new(|| ["module_name", "caller_module_name"].map(Key::new));
@@ -90,6 +90,11 @@ impl Evaluator<'_> {
             },
         };
         self.bridge.changes.separate(&mut value);
+        // No lookup has marked this value.
+        if is_literal && is_secret_default(parameter, &value) {
+            self.log.concealed.push(value.clone());
+            value = value.marked(SECRET);
+        }
         if !value::is_undef(&value) {
             let store = if is_new { Resource::add_value } else { Resource::set_value };
             store(&mut self.resources[id], parameter.name, value.clone());
@@ -242,4 +247,12 @@ impl Evaluator<'_> {
     fn about(&self, id: ResourceId, stop: Stop) -> Stop {
         stop.with(|error| error.note(format!("while declaring {}", self.resources[id].shown())))
     }
+}
+
+/// Whether a parameter may be `Sensitive`, and its default is more than a word such as `UNSET`.
+fn is_secret_default(parameter: &Parameter, default: &Value) -> bool {
+    const MIN_BYTES: usize = 6;
+    let Some(Expr { kind: Form::Type(written), .. }) = &parameter.ty else { return false };
+    default.as_str().is_some_and(|text| text.len() >= MIN_BYTES)
+        && written.text.contains("Sensitive")
 }

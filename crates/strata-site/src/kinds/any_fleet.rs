@@ -13,8 +13,8 @@ use super::listing::{Contents, line_in};
 use super::project::LayeredFleet;
 use super::puppet::{Call, Fate, Fleet, Parameter};
 use crate::model::diff::Diff;
-use crate::model::{About, Error, HostId, Location, State, host_name};
-use crate::secrets::PublishingFilter;
+use crate::model::{About, Error, HostId, Location, SecretInputs, State, host_name};
+use crate::secrets::{PublishingFilter, place_of};
 pub(crate) use sealed::{Asked, FleetKind, Merging};
 
 /// The hosts of any kind of site, and what they get.
@@ -343,6 +343,26 @@ impl dyn AnyFleet + '_ {
             |fleet| fleet.depends_on(host, key, merge),
             |fleet| fleet.causes_of_doubts(host, key),
         )
+    }
+
+    /// Hides today's secrets in a diff of earlier revisions, which may have them in plain text.
+    pub fn hide_secrets_in(&self, diff: &mut Diff) {
+        diff.hide(|key| self.is_secret(&LookupKey::root_only(key)));
+        let changes = diff.groups.iter().chain(&diff.no_effect).flat_map(|group| &group.changes);
+        let keys: BTreeSet<_> = changes.map(|change| change.edit.key.clone()).collect();
+        let mut encrypted = SecretInputs::default();
+        for key in &keys {
+            let asked = self.ask_as_code_does(&LookupKey::root_only(key));
+            for hosts in asked.groups() {
+                let state = asked.state(hosts[0]);
+                for (path, leaf) in state.value().into_iter().flat_map(Value::leaves) {
+                    if leaf.contains_marks() {
+                        encrypted.places.insert(place_of(key, &path));
+                    }
+                }
+            }
+        }
+        encrypted.hide_in(diff);
     }
 
     /// Asks with the merge that a host's code would use.

@@ -304,7 +304,7 @@ impl SecretInputs {
 
     /// Hides the inputs, their copies, and what other hosts or the other side have in their places.
     pub(crate) fn hide_in(&self, diff: &mut Diff) {
-        if !self.is_empty() {
+        if !self.is_empty() || !self.places.is_empty() {
             let texts = distinctive_among(self.texts().map(str::to_owned));
             Filter { inputs: Some(self), ..Filter::default() }.hide(diff, &texts);
         }

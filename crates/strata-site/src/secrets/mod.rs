@@ -26,6 +26,7 @@ mod marker;
 mod mask;
 pub(crate) mod messages;
 mod names;
+mod parts;
 pub(crate) mod places;
 mod published;
 mod sops;
@@ -46,6 +47,8 @@ pub use mask::masked;
 pub(crate) use messages::hide_in_message;
 pub use messages::without_texts;
 pub use names::Names;
+pub(crate) use parts::{add_used, dig};
+pub use parts::{is_harmless_part, may_be_secret};
 pub use places::{is_secret_of_provider, secrets_with_sources};
 pub use published::PublishingFilter;
 #[doc(hidden)]

@@ -16,14 +16,14 @@
 use std::cell::LazyCell;
 
 use hashbrown::HashSet;
-use strata_value::{Map, Value};
+use strata_value::{Map, Marks, Value};
 
 use super::filter::Filter;
 use super::lines::with_inner_lines;
 use super::marker::OF_SECRET_INPUT;
 use super::texts::{TextSearch, is_distinctive, may_be_password, text_of};
 use super::words::{is_computed, is_exempt, is_placeholder};
-use super::{InputMarker, Names};
+use super::{InputMarker, Names, is_harmless_part};
 use crate::model::HostId;
 use crate::model::diff::{Change, Diff, Edit, Excerpt, Kind};
 use crate::model::records::SENSITIVE;
@@ -44,7 +44,7 @@ impl<'n> PublishingFilter<'n> {
     }
 
     /// Starts a filter that hides only the copies of declared and used secrets.
-    pub(crate) fn without_guesses() -> Self {
+    pub fn without_guesses() -> Self {
         Self { filter: Filter::default(), hidden_texts: HashSet::new() }
     }
 
@@ -60,6 +60,17 @@ impl<'n> PublishingFilter<'n> {
             );
         }
         self.hidden_texts.extend(texts);
+    }
+
+    /// Forgets the texts that other values may have by chance, such as `8080` and `postgres`.
+    pub fn forget_common_texts(&mut self) {
+        self.hidden_texts.retain(|text| is_distinctive(text));
+    }
+
+    /// Lists the texts that it has collected, and that no other value has by chance.
+    pub fn secrets(&self) -> Vec<Value> {
+        let texts = self.hidden_texts.iter().filter(|text| may_be_password(text));
+        texts.map(|text| Value::string(text.as_str()).marked(Marks::SENSITIVE)).collect()
     }
 
     /// Returns a marker for the secrets that it has collected.
@@ -192,7 +203,8 @@ impl<'n> PublishingFilter<'n> {
             }
         }
         inputs.retain(|input| {
-            self.hidden_texts.iter().any(|text| text.contains(input))
+            !is_harmless_part(&Value::string(input.as_str()))
+                && self.hidden_texts.iter().any(|text| text.contains(input))
                 && !shown.iter().any(|text| text.contains(input))
         });
         inputs

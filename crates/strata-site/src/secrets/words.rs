@@ -163,7 +163,30 @@ pub(super) fn is_reference(text: &str) -> bool {
     has_extension || has_directory && !may_be_base64
 }
 
-/// Whether a text has the hash of a password, or a token with a well-known start.
+/// Whether an address gives access to whoever has it, as a webhook and a signed URL do.
+fn is_capability(url: &str) -> bool {
+    const WEBHOOKS: [&str; 5] = [
+        "://hooks.slack.com/services/",
+        "://hooks.slack.com/workflows/",
+        "://hooks.slack.com/triggers/",
+        "discord.com/api/webhooks/",
+        "discordapp.com/api/webhooks/",
+    ];
+    // Those of S3, Google Cloud Storage, CloudFront and Azure.
+    const SIGNATURES: [&str; 4] = ["x-amz-signature=", "x-goog-signature=", "signature=", "sig="];
+    if !url.contains("://") {
+        return false;
+    }
+    let has_token =
+        |start: &&str| url.split_once(start).is_some_and(|(_, rest)| rest.contains('/'));
+    let is_signature = |parameter: &str| {
+        let parameter = parameter.to_ascii_lowercase();
+        SIGNATURES.iter().any(|name| parameter.strip_prefix(name).is_some_and(|it| !it.is_empty()))
+    };
+    WEBHOOKS.iter().any(has_token) || url.split(['?', '&']).skip(1).any(is_signature)
+}
+
+/// Whether a text has the hash of a password, a token with a well-known start, or an address that is a credential.
 pub(super) fn has_hash_or_token(text: &str) -> bool {
     // A name such as `npm_config_registry_address` has neither capitals nor digits.
     let is_random = |rest: &str| {
@@ -173,6 +196,9 @@ pub(super) fn has_hash_or_token(text: &str) -> bool {
     for word in text.split_whitespace() {
         if word.len() <= MIN_TOKEN_BYTES {
             continue;
+        }
+        if is_capability(word) {
+            return true;
         }
         for prefix in PREFIXES.split(' ') {
             if let Some((before, rest)) = word.split_once(prefix)
@@ -184,6 +210,12 @@ pub(super) fn has_hash_or_token(text: &str) -> bool {
         }
     }
     false
+}
+
+/// Whether the last word of a name says that its value is an ordinary setting, such as a user or a region.
+pub(super) fn describes_setting(name: &str) -> bool {
+    const OTHERS: &str = "cipher database db domain environment level package protocol realm region server service zone";
+    words(name).last().is_some_and(|last| is_listed(DESCRIPTIONS, last) || is_listed(OTHERS, last))
 }
 
 /// Whether the words of a name say that its value is a secret.

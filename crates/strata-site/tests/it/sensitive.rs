@@ -18,7 +18,7 @@ fn secrets(files: &Files<'_>) -> Vec<&'static str> {
 fn only_what_flows_into_the_type_is_secret() {
     let rows: [(&str, &[&str]); 15] = [
         ("Sensitive($a[$b])", &["m::a"]),
-        ("Sensitive(\"${a}:${b}\")", &["m::a", "m::b"]),
+        ("Sensitive(\"pin = ${a}\")", &["m::a"]),
         ("Sensitive(base64('encode', $b))", &["m::b"]),
         ("Sensitive(if $a { $b } else { lookup('k') })", &["m::b", "k"]),
         ("if $a { $c = $b } else { $c = lookup('k') } Sensitive($c)", &["m::b", "k"]),
@@ -95,4 +95,42 @@ fn a_wrapped_member_hides_no_other() {
         let shown = strata_site::records::json(state.value().unwrap());
         assert_eq!("123".replace(|digit| shown.contains(digit), ""), hidden, "{body}");
     }
+}
+
+#[test]
+fn a_value_is_followed_into_other_definitions() {
+    let others = [
+        ("modules/m/manifests/d.pp", "define m::d ($pin, $room) { Sensitive($pin) }"),
+        ("modules/m/manifests/may.pp", "define m::may (Variant[String, Sensitive] $text) { }"),
+        ("modules/m/functions/wrap.pp", "function m::wrap($room, $pin) { Sensitive($pin) }"),
+        ("modules/m/functions/get.pp", "function m::get($name) { lookup('k') }"),
+        ("modules/m/templates/t.epp", "<%= Sensitive($pin) %> <%= $room %>"),
+    ];
+    let rows: [(&str, &[&str]); 8] = [
+        ("m::d { x: pin => $a, room => $b }", &["m::a"]),
+        ("$all = {pin => $a, room => $b} m::d { x: * => $all }", &["m::a"]),
+        ("ensure_resource('m::d', 'x', {pin => $a, room => $b})", &["m::a"]),
+        ("m::d { x: pin => \"${a} ${b}\" }", &[]),
+        ("m::may { x: text => $a }", &[]),
+        ("m::wrap($a, $b)", &["m::b"]),
+        ("Sensitive(m::get('x')) m::get($b)", &["k"]),
+        ("epp(\"${module_name}/t.epp\", {pin => $a, room => $b})", &["m::a"]),
+    ];
+    for (body, expected) in rows {
+        let class = format!("class m ($a, $b) {{ {body} }}");
+        assert_eq!(secrets(&[&others[..], &[(INIT, &class)]].concat()), expected, "{body}");
+    }
+}
+
+#[test]
+fn a_wrapped_string_hides_only_what_may_be_a_password() {
+    let files = [
+        (INIT, "class m ($a) { Sensitive(\"${a['pin']}@${a['host']}:${a['port']}\") }"),
+        ("data/common.yaml", "m::a: {pin: orchid, host: db.example.com, port: 5432}"),
+    ];
+    let fleet = Fleet::new(tree(&files), &[Facts::default().with_name("a")].into());
+    let (state, _) = fleet.lookup(0, &LookupKey::root_only("m::a"), None).unwrap();
+    let shown = strata_site::records::json(state.value().unwrap());
+    assert!(!shown.contains("orchid"), "{shown}");
+    assert!(shown.contains("db.example.com") && shown.contains("5432"), "{shown}");
 }

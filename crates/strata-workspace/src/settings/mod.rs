@@ -73,6 +73,8 @@ pub struct Settings {
     /// Unknown rules and invalid globs, which stop only `strata lint`.
     pub(crate) lint_errors: Diagnostics,
     secret_names: secrets::Names,
+    /// From `--reveal` of a diff.
+    pub(crate) shows_guesses: bool,
     pub(crate) file: Option<PathBuf>,
 }
 

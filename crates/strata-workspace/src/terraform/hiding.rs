@@ -1,10 +1,11 @@
 //! Hides the secrets in a diff of Terraform, and the inputs that go unchanged into them.
 //!
-//! Only a provider knows which arguments are secrets. So here, names such as `password` count in any format.
+//! Only a provider knows which arguments are secrets. So here, names such as `password` count for any audience.
 //!
 //! 1. Show a filter all values of both sides, so that it learns which are secrets.
 //! 2. Let the filter hide these wherever they appear in the diff.
 //! 3. Hide the secret numbers, for which the filter does not search.
+//! 4. If the stacks still show something that may be a secret, hide the secrets of each stack in all others.
 
 use std::collections::{BTreeSet, HashSet};
 use std::convert::Infallible;
@@ -12,9 +13,10 @@ use std::sync::OnceLock;
 
 use strata_files::{DiffSide, OldAndNew};
 use strata_site::State;
-use strata_site::diff::{Diff, Edit};
+use strata_site::diff::{Change, Diff, Edit, StackChanges};
 use strata_site::secrets::{
-    EncryptedKeys, PublishingFilter, has_kubernetes_data, secrets_with_sources,
+    EncryptedKeys, PublishingFilter, has_kubernetes_data, is_harmless_part, may_be_secret,
+    secrets_with_sources,
 };
 use strata_terraform::Item;
 use strata_terraform::stacks::{Checkout, StackDefinition};
@@ -69,17 +71,13 @@ impl<'s> SecretInputs<'s> {
     }
 }
 
-/// Hides the secrets of both sides in their diff.
-pub(super) fn hide(
-    diff: &mut Diff,
+/// Collects the secrets of both sides of a stack. Also returns the plain values of those that `sops` sets elsewhere.
+fn filter_for<'s>(
     sides: &OldAndNew<EvaluatedSide>,
-    settings: &Settings,
+    settings: &'s Settings,
     secret_inputs: &SecretInputs<'_>,
-) {
-    if diff.is_empty() {
-        return;
-    }
-    let mut filter = PublishingFilter::new(settings.secret_names());
+) -> (PublishingFilter<'s>, OldAndNew<Vec<Value>>) {
+    let mut filter = settings.publishing_filter();
     let mut secret_variables = &sides.old.secret_variables | &sides.new.secret_variables;
     if has_unread_code(sides) {
         secret_variables.extend(secret_inputs.sensitive_variables().iter().cloned());
@@ -93,7 +91,53 @@ pub(super) fn hide(
     for side in sides {
         filter.add_computed(&side.marked_values(&marker));
     }
+    (filter, of_sops)
+}
 
+/// Lists the secrets of a stack, which the others must hide too.
+pub(super) fn secrets_of(
+    sides: &OldAndNew<EvaluatedSide>,
+    settings: &Settings,
+    secret_inputs: &SecretInputs<'_>,
+) -> Vec<Value> {
+    filter_for(sides, settings, secret_inputs).0.secrets()
+}
+
+/// Whether some changes show a value that another stack may use as a secret.
+pub(super) fn may_show_secret(changes: &StackChanges) -> bool {
+    changes.inputs.iter().chain(&changes.planned).any(|Change { edit, .. }| {
+        let values = edit.old.value().into_iter().chain(edit.new.value());
+        let mut leaves = values.flat_map(Value::leaves);
+        edit.is_excerpt
+            || leaves.any(|(path, leaf)| may_be_secret(&format!("{}.{path}", edit.path), leaf))
+    })
+}
+
+/// Hides the secrets of other stacks in the changes of one.
+pub(super) fn hide_of_others(changes: &mut StackChanges, secrets: &Value, settings: &Settings) {
+    for list in [&mut changes.inputs, &mut changes.planned] {
+        if list.is_empty() {
+            continue;
+        }
+        let mut filter = settings.publishing_filter();
+        add_value(&mut filter, "sensitive", secrets);
+        let mut diff = Diff::of_changes(std::mem::take(list));
+        filter.hide(&mut diff);
+        list.extend(diff.groups.into_iter().flat_map(|group| group.changes));
+    }
+}
+
+/// Hides the secrets of both sides in their diff.
+pub(super) fn hide(
+    diff: &mut Diff,
+    sides: &OldAndNew<EvaluatedSide>,
+    settings: &Settings,
+    secret_inputs: &SecretInputs<'_>,
+) {
+    if diff.is_empty() {
+        return;
+    }
+    let (filter, of_sops) = filter_for(sides, settings, secret_inputs);
     let numbers_before: Vec<_> = edits(diff).map(|edit| numbers_in(edit)).collect();
     filter.hide(diff);
 
@@ -131,7 +175,7 @@ fn add_secrets(
                 add_value(filter, address, written);
             }
             if let Ok(value) = value {
-                add_value(filter, address, value);
+                add_value(filter, address, &without_harmless_parts(value));
                 secrets.push(secrets_in(address, value));
                 secrets.push(secret_arguments(address, value, secret_variables));
             }
@@ -143,7 +187,7 @@ fn add_secrets(
                 add_value(filter, &format!("var.{name}"), value);
             }
         }
-        secrets.extend(plan.review.secrets.iter().cloned());
+        secrets.extend(plan.review.secrets.iter().map(without_harmless_parts));
     }
     // A sketch shows the known parts of a string that is unknown as a whole.
     for side in sides {
@@ -162,6 +206,24 @@ fn add_secrets(
         }
     }
     add_value(filter, "sensitive", &Value::tuple(secrets));
+}
+
+/// Drops the versions, ports and addresses from each map or list that is sensitive as a whole.
+///
+/// They stay hidden there. But a version does not become a secret elsewhere by going into such an output.
+fn without_harmless_parts(value: &Value) -> Value {
+    let Ok(rest) = value.replace_leaves::<Infallible>(&mut |_: &Path, part| {
+        let (whole, marks) = part.unmark();
+        if marks.is_empty() || whole.depth() == 0 {
+            return Ok(None);
+        }
+        let secrets = whole
+            .leaves()
+            .map(|(_, leaf)| leaf)
+            .filter(|leaf| leaf.contains_marks() || !is_harmless_part(leaf));
+        Ok(Some(Value::tuple(secrets.cloned().collect::<Vec<_>>()).marked(marks)))
+    });
+    rest
 }
 
 /// Lists the values that each side has in plain text, although `sops` sets them on the other side or for another stack.
@@ -271,7 +333,8 @@ fn edits(diff: &mut Diff) -> impl Iterator<Item = &mut Edit> {
 
 /// Lists the numbers in the values that the code of a side declares sensitive.
 fn sensitive_numbers(side: &EvaluatedSide) -> BTreeSet<String> {
-    numbers(side.plans().flat_map(|plan| &plan.review.secrets))
+    let secrets = side.plans().flat_map(|plan| &plan.review.secrets);
+    numbers(secrets.map(without_harmless_parts).collect::<Vec<_>>().iter())
 }
 
 fn numbers_in(edit: &Edit) -> BTreeSet<String> {

@@ -138,6 +138,22 @@ impl StackPair<'_> {
         sides.old.is_ok_and(|old| has_error(&old))
     }
 
+    /// Lists the values that the stack uses as secrets. One that does not load on both sides has those of the other.
+    pub(super) fn secrets(&self) -> Vec<Value> {
+        let context = self.context;
+        let of = |stacks| {
+            let recipes = StackPair { context, stacks }.recipes();
+            let sides = EvaluatedSide::evaluate_both(recipes, Some(context.revisions));
+            let sides = OldAndNew { old: sides.old.ok()?, new: sides.new.ok()? };
+            Some(hiding::secrets_of(&sides, &context.site.settings, context.secret_inputs))
+        };
+        let OldAndNew { old, new } = self.stacks;
+        of(self.stacks)
+            .or_else(|| of(OldAndNew { old, new: None }))
+            .or_else(|| of(OldAndNew { old: None, new }))
+            .unwrap_or_default()
+    }
+
     /// Passes each address of each side that loads to `is_wanted`, and compares nothing.
     ///
     /// This lets a caller check that the keys which it asks for exist.

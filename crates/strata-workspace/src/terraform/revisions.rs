@@ -9,7 +9,7 @@
 //!
 //! A *unit* is a stack that Terragrunt defines. Its *footprint* lists what Terragrunt has read for it.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::{BTreeMap, BTreeSet, HashSet};
 use std::sync::Arc;
 
 use strata_diagnostics::{Diagnostic, Diagnostics, SourceMap, first_of};
@@ -18,6 +18,7 @@ use strata_site::diff::{Diff, Gap, Ledger, Verdict};
 use strata_site::parallel;
 use strata_terraform::stacks::{Listing, Repository, StackDefinition, Survey};
 use strata_terraform::{Footprint, ParsedModules};
+use strata_value::Value;
 
 use super::account::StackPaths;
 use super::between::BetweenStacks;
@@ -25,7 +26,7 @@ use super::boundaries::Boundaries;
 use super::changed::ChangedPaths;
 use super::coverage::{CombinedReach, StackCoverage};
 use super::fetched::ModuleNotes;
-use super::hiding::SecretInputs;
+use super::hiding::{self, SecretInputs};
 use super::module::no_effect_note;
 use super::moved::follow_moves;
 use super::outcome::StackOutcome;
@@ -214,6 +215,7 @@ impl SurveyedRevisions<'_> {
             loaded: OldAndNew::default(),
         };
         between.add_errors(&affected, &footprints, &mut outcomes);
+        self.hide_secrets_of_others(&affected, &mut outcomes);
         self.offer_addresses(&selected, request);
         revisions.check()?;
 
@@ -277,6 +279,35 @@ impl SurveyedRevisions<'_> {
                 StackOutcome::default()
             }
         })
+    }
+
+    /// Hides in each stack what any other uses as a secret, whether or not that one is selected.
+    ///
+    /// A changed value reaches all stacks that have it. A new stack also shows values that have not changed.
+    fn hide_secrets_of_others(&self, affected: &BTreeSet<&str>, outcomes: &mut [StackOutcome]) {
+        let mut showing = Vec::new();
+        for (paired, outcome) in self.all.iter().zip(outcomes) {
+            if hiding::may_show_secret(&outcome.changes) {
+                showing.push((paired, outcome));
+            }
+        }
+        let has_new_stack = showing.iter().any(|(paired, _)| paired.stacks.old.is_none());
+        let secrets = parallel::map_deep(self.all, |paired| {
+            let has_reader = showing.iter().any(|(other, _)| other.name != paired.name);
+            if has_reader && (has_new_stack || affected.contains(paired.name)) {
+                StackPair { context: self.context, stacks: paired.stacks }.secrets()
+            } else {
+                Vec::new()
+            }
+        });
+        let secrets: HashSet<_> = secrets.into_iter().flatten().collect();
+        if secrets.is_empty() {
+            return;
+        }
+        let secrets = Value::tuple(Vec::from_iter(secrets));
+        for (_, outcome) in showing {
+            hiding::hide_of_others(&mut outcome.changes, &secrets, &self.context.site.settings);
+        }
     }
 
     /// Shows the caller the addresses of one stack after another, while it waits for a key that it has not seen.

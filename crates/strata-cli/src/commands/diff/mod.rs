@@ -63,7 +63,7 @@ pub(crate) struct Args {
     #[arg(long, value_name = "DIR", help_heading = "Terraform")]
     pub(crate) module: Option<PathBuf>,
     /// Print only the commands that plan the changed stacks, or that check the changed hosts of Ansible
-    #[arg(long, conflicts_with_all = ["between", "module", "var_file", "set", "key", "path", "stat", "limit", "fail_on"], help_heading = "Terraform")]
+    #[arg(long, conflicts_with_all = ["between", "module", "var_file", "set", "key", "path", "stat", "limit", "reveal", "fail_on"], help_heading = "Terraform")]
     to_plan: bool,
     #[command(flatten)]
     module_options: ModuleOptions,
@@ -88,7 +88,10 @@ pub(crate) fn run(
         return to_plan::list(args, site, global, report);
     }
     // Freeing a large site takes time, and the program is about to end.
-    let sites = &*Box::leak(Box::new(module::sites(args, site)?));
+    let sites = Box::leak(Box::new(module::sites(args, site)?));
+    if args.format.reveal {
+        sites.selected.iter_mut().for_each(Workspace::stop_guessing_secrets);
+    }
     let mut results = ManuallyDrop::new(Vec::new());
     let mut failures = Vec::new();
     let mut format = args.format;

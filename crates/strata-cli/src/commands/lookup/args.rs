@@ -78,7 +78,7 @@ pub(crate) struct Args {
     /// Output format, as `puppet lookup` names it
     #[arg(long, value_enum, conflicts_with = "format", alias = "render_as", hide = true)]
     render_as: Option<RenderAs>,
-    /// Show sensitive values, and decrypt sops layers
+    /// Show sensitive values, and decrypt for `--all` and in sops layers
     #[arg(long, help_heading = "Result")]
     pub(crate) reveal: bool,
     /// Read the levels of `hiera_vault` and `vault_hiera_hash`, with `VAULT_ADDR` and your token
@@ -200,8 +200,8 @@ impl Args {
         options.follows_code = self.follows_code();
         options.is_explained = self.explain.is_some();
         options.is_blamed = self.blame;
-        // `--blame` and `--explain` hide secrets, so they need no key.
-        options.keeps_ciphertext = self.blame && !self.reveal;
+        // These hide secrets, so they need no key.
+        options.keeps_ciphertext = (self.blame || self.all) && !self.reveal;
         if self.reveal && self.explain.is_none() {
             options.sops = Some(Arc::new(compile::sops(interrupt::flag())));
         }

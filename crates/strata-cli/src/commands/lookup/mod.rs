@@ -204,7 +204,13 @@ impl Command<'_> {
     }
 
     fn revealed(&self) -> Marks {
-        if self.args.reveal { DECRYPTED | Marks::SENSITIVE } else { DECRYPTED }
+        if self.args.reveal {
+            DECRYPTED | Marks::SENSITIVE
+        } else if self.args.all {
+            Marks::NONE
+        } else {
+            DECRYPTED
+        }
     }
 
     /// Prints `shown`, which is `marked` without its secrets.

@@ -1,5 +1,6 @@
 //! What each output hides. `tests/it/secrets` plants declared secrets in generated sites.
 
+mod declared;
 mod sops;
 mod table;
 mod undeclared;

@@ -33,7 +33,7 @@ const OUTPUTS: [(&str, &str); 13] = [
     ("`catalog`", "strata catalog --node $host --explain --format json"),
     ("`diff`", "strata diff --verbose"),
     ("`diff`", "strata diff --format json"),
-    ("Markdown", "strata diff --format markdown --verbose"),
+    ("`diff`", "strata diff --format markdown --verbose"),
     ("reports of `test`", "strata test ../tests.yaml --format github --verbose"),
     ("reports of `test`", "strata test ../tests.yaml --format junit --verbose"),
 ];
@@ -44,7 +44,7 @@ const FAILURES: [(&str, &str); 3] = [
         "`lint`",
         "for it in text json sarif github gitlab junit; do strata lint --catalogs --format $it; done",
     ),
-    ("Markdown", "strata diff --format markdown --verbose"),
+    ("`diff`", "strata diff --format markdown --verbose"),
     ("`diff`", "strata diff --verbose"),
 ];
 
@@ -111,7 +111,6 @@ impl Site {
         let hovered = if *name == "document" { &BTreeSet::new() } else { &tags };
         wrong.extend(self.judge("the editor", &hovers, hovered, &KINDS));
 
-        // An evaluation that fails cannot tell which values it would use as secrets.
         for file in scratch.run("find . -name '*.failing'").lines() {
             let code = file.trim_end_matches(".failing");
             scratch.run(&format!("cp {file} {code}"));
@@ -123,12 +122,7 @@ impl Site {
                     may_pass || answer.contains(code.trim_start_matches("./")),
                     "nothing fails:\n{answer}"
                 );
-                wrong.extend(self.judge(
-                    output,
-                    &answer,
-                    &BTreeSet::new(),
-                    &["declared", "guessed"],
-                ));
+                wrong.extend(self.judge(output, &answer, &BTreeSet::new(), &KINDS));
             }
             scratch.run(&format!("rm {code}"));
         }
@@ -162,11 +156,17 @@ impl Site {
         let Some(column) = KINDS.iter().position(|it| *it == kind) else { return false };
         let mut rows =
             MANUAL.lines().skip_while(|it| *it != "| output | declared | used | guessed |");
-        let row = rows.find(|it| it.contains(output)).expect("the table names each output");
+        // Another row has the reports of `test`.
+        let has_output = |row: &&str| row.replace("of `test`", "").contains(output);
+        let row = match output {
+            "reports of `test`" => rows.find(|row| row.contains(output)),
+            _ => rows.find(has_output),
+        };
+        let row = row.expect("the table names each output");
         match row.split('|').nth(column + 2).unwrap().trim() {
             "hidden" => true,
-            "hidden in Terraform" => self.name == "stacks",
-            "shown" | "shown†" => false,
+            "shown†" => output == "`catalog`",
+            "shown" => output == "`catalog`" && self.name == "stacks",
             other => panic!("the table says `{other}`"),
         }
     }

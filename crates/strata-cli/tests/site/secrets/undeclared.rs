@@ -33,6 +33,95 @@ fn passes(script: &str) {
 }
 
 #[test]
+fn a_secret_of_one_stack_is_hidden_in_all_and_a_version_in_none() {
+    passes(
+        r#"
+put shared.yaml '{phrase: orchid-one, version: v1.2.3}'
+read='locals { all = yamldecode(file("../shared.yaml")) }'
+put store/main.tf "$read
+resource \"aws_ssm_parameter\" \"a\" {
+  type  = \"SecureString\"
+  value = local.all.phrase
+}
+output \"a\" {
+  value     = { version = local.all.version }
+  sensitive = true
+}"
+put net/main.tf "$read
+resource \"terraform_data\" \"a\" { input = local.all }"
+commit
+sed -i 's/one/two/; s/2.3/2.4/' shared.yaml
+check_diff v1.2.4 diff
+check_diff v1.2.4 diff --node net
+check v1.2.4 diff --reveal
+"#,
+    );
+}
+
+#[test]
+fn a_webhook_and_a_signed_url_are_guessed() {
+    passes(
+        r"
+hiera_site
+put data/common.yaml '{}'
+commit
+put data/common.yaml 'a: https://hooks.slack.com/services/T1/B1/orchid
+b: https://discord.com/api/webhooks/1/orchid
+c: https://bucket.s3.amazonaws.com/a?X-Amz-Expires=60&X-Amz-Signature=orchid
+d: https://store.blob.core.windows.net/a?sv=2024&sig=orchid
+e: https://example.com/webhooks/tulip?page=1'
+check_diff tulip diff
+",
+    );
+}
+
+#[test]
+fn no_failure_and_no_option_decides_what_a_diff_hides() {
+    passes(
+        r#"
+every_diff() {
+    for options in '' '--data-only' '--node web2' '--format markdown' '--reveal'; do check "$1" diff $options; done
+}
+hiera_site
+put modules/a/templates/t.erb '<%= @x %> <%= @host %>'
+put modules/a/templates/t.epp '<%= $x %> <%= $host %>'
+while read -r form; do
+    put data/common.yaml '{a::x: orchid-one, a::host: one.example.com, a::other: tulip-one}'
+    put manifests/site.pp "class a (\$x, \$host, \$other) { include absent $form } include a"
+    commit
+    sed -i s/one/two/g data/common.yaml
+    every_diff two.example.com
+    check tulip-two diff --key 'a::*'
+done <<'END'
+user { ann: password => $x }
+file { '/a': content => "${host} ${x}", show_diff => false }
+file { '/a': content => Sensitive(epp('a/t.epp', {x => $x, host => $host})) }
+file { '/a': content => Sensitive(template('a/t.erb')) }
+$all = {x => $x, host => $host} file { '/a': content => Sensitive(to_yaml($all)) }
+END
+
+rm -r data hiera.yaml manifests modules
+put strata.toml '[site]
+data-hierarchy = "layers/hierarchy.yaml"'
+put layers/hierarchy.yaml 'layers: [{path: all.yaml}]'
+while read -r form; do
+    put layers/all.yaml 'app: {x: orchid-one, host: one.example.com}'
+    put main.hcl "variable \"app\" { type = object({x = string, host = string}) }
+        output \"fails\" { value = facts.absent }
+        $form"
+    commit
+    sed -i s/one/two/g layers/all.yaml
+    every_diff two.example.com
+done <<'END'
+locals { a = sensitive(var.app.x) }
+locals { a = sensitive("${var.app.host} ${var.app.x}") }
+resource "user" "a" { password = var.app.x }
+END
+"#,
+    );
+}
+
+#[test]
 fn puppet_code_hides_its_secret_inputs_and_no_others() {
     passes(
         r#"
@@ -82,7 +171,7 @@ put manifests/site.pp '$l = [lookup(a), lookup(b), lookup(c)]
 put data/common.yaml '{a: 8080, b: true, c: postgres, port: 80, tls: false, owner: root}'
 commit
 put data/common.yaml '{a: 8080, b: true, c: postgres, port: 8080, tls: true, owner: postgres}'
-for wanted in '8080 true postgres' '80 → 8080' 'false → true' '"root" → "postgres"'; do check "$wanted" diff; done
+for wanted in '8080 true postgres' '80 → 8080' 'false → true' '"root" → "postgres"'; do check "$wanted" diff --reveal; done
 "#,
     );
 }

@@ -32,6 +32,25 @@ pub(super) fn paths(section: &Value) -> Vec<Vec<Key>> {
     paths
 }
 
+/// Like [`paths`], for the text of `resources_jet_file`. That is no YAML yet, so each line is judged alone.
+pub(super) fn paths_in_jet(text: &str) -> Vec<Vec<Key>> {
+    let mut paths = Vec::new();
+    for line in text.lines() {
+        for (start, name) in line.match_indices("data.").chain(line.match_indices("Data.")) {
+            let rest = &line[start + name.len()..];
+            let path = rest.split(|c: char| !c.is_alphanumeric() && c != '_' && c != '.').next();
+            let before = line[..start].rsplit(',').next().unwrap_or_default();
+            let is_property = OF_REQUEST.iter().any(|name| before.contains(&format!("{name}:")));
+            let is_in_login =
+                before.contains("://") && rest.split('/').next().is_some_and(|it| it.contains('@'));
+            if is_property || is_in_login {
+                paths.push(path.unwrap_or_default().split('.').map(Key::new).collect());
+            }
+        }
+    }
+    paths
+}
+
 /// Marks what a value has at a path. If the path meets a list, all of that is marked.
 pub(super) fn mark(value: &Value, path: &[Key]) -> Value {
     let marked = match (path, value.as_map()) {

@@ -8,6 +8,7 @@ use strata_ccm::document::{Document, LevelReport, Outcome, plain_data, whole_num
 use strata_ccm::environment::Environment;
 use strata_codec::yaml::Flavor;
 use strata_diagnostics::{Diagnostics, SourceFile};
+use strata_files::path::{join, parent};
 use strata_hiera::{Facts, Terms};
 use strata_value::{Entry, Key, Map, Origin, Value};
 
@@ -101,7 +102,7 @@ pub(super) fn read(
 
     Ok(Table {
         levels: lowest_first(base, levels, takes_first),
-        keys: keys(&document, &layers),
+        keys: keys(&document, &layers, &credentials(&document, path, reading)),
         layers,
         form: Box::new(DocumentForm {
             warnings: document.warnings().clone(),
@@ -157,10 +158,22 @@ fn choice(report: &LevelReport, sections: &HashMap<Origin, LayerId>) -> Choice {
     }
 }
 
-fn keys(document: &Document, layers: &[Layer]) -> Vec<RootKey> {
+/// Lists the paths of the data that the resources use as credentials. `path` is that of the document.
+fn credentials(document: &Document, path: &str, reading: &Reading) -> Vec<Vec<Key>> {
+    let Some(section) = document.root().get("ccm".into()) else { return Vec::new() };
+    let mut paths = super::credentials::paths(section);
+    let jet_file = section.as_map().and_then(|it| it.get("resources_jet_file".into())?.as_str());
+    // If the file cannot be read, no host gets its resources.
+    if let Some(name) = jet_file
+        && let Ok(text) = super::main_text(&join(parent(path), name), reading)
+    {
+        paths.extend(super::credentials::paths_in_jet(&text));
+    }
+    paths
+}
+
+fn keys(document: &Document, layers: &[Layer], credentials: &[Vec<Key>]) -> Vec<RootKey> {
     let names: BTreeSet<_> = layers.iter().flat_map(|layer| &layer.values).map(name_of).collect();
-    let section = document.root().get("ccm".into());
-    let credentials = section.map(super::credentials::paths).unwrap_or_default();
     let mut keys = Vec::new();
     for name in names {
         let is_in_key = |path: &str| path.trim_start_matches('\'').starts_with(name);

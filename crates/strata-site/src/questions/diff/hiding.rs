@@ -1,6 +1,7 @@
 //! Finds what a diff must hide beyond the secrets that are marked on its sides.
 //!
-//! That is the secret inputs of all catalogs, and the plain values that a change moves while it makes them secret:
+//! That is the values that code uses as secrets. Catalogs show those most exactly. But a host may not compile, or be
+//! left out, so the code is also searched without a host. And it is the plain values that a change moves while it makes them secret:
 //!
 //! ```diff
 //! -licence: orchid-one
@@ -20,13 +21,17 @@ use std::sync::{Mutex, PoisonError};
 
 use hashbrown::HashSet;
 use strata_files::{DiffSide, OldAndNew};
+use strata_hiera::Segment;
+use strata_manifest::{Configuration, SecretUse};
+use strata_puppet::Tie;
 use strata_value::{Key, Map, Origin, Value};
 
 use crate::kinds::project::LayeredFleet;
 use crate::kinds::puppet::Fleet;
 use crate::model::SecretInputs;
+use crate::model::diff::Differences;
 use crate::secrets::content::ENCRYPTED;
-use crate::secrets::{place_of, scalar_text};
+use crate::secrets::{add_used, place_of, scalar_text};
 
 /// Collects the secret inputs of the catalogs from all threads.
 #[derive(Default)]
@@ -68,6 +73,55 @@ pub(super) fn moved_in_trees(fleets: [&Fleet; 2]) -> SecretInputs {
         fleets[side].parts.iter().any(|part| part.site.secrets().of_key_or_member(key))
     };
     moved(&files, Value::clone, is_secret)
+}
+
+/// Finds the used secrets of the keys that differ, whether or not their hosts compile.
+pub(super) fn used_in_trees(fleets: [&Fleet; 2], found: &Differences) -> SecretInputs {
+    let mut used = SecretInputs::default();
+    for key in keys_with_texts(found) {
+        let name = key.to_string();
+        for site in fleets.iter().flat_map(|fleet| &fleet.parts).map(|part| &part.site) {
+            for part in site.code.used_as_secret(&name) {
+                for written in site.definitions(&site.key(key)) {
+                    add_used(&name, &written.entry.value, part, &mut used);
+                }
+            }
+        }
+    }
+    used
+}
+
+/// Like [`used_in_trees`], for a layered project.
+pub(super) fn used_in_layers(fleets: [&LayeredFleet; 2]) -> SecretInputs {
+    let mut used = SecretInputs::default();
+    let configurations = fleets.iter().filter_map(|fleet| fleet.configuration());
+    for SecretUse { variable, members, is_whole } in
+        configurations.flat_map(Configuration::secret_uses)
+    {
+        let name = variable.to_string();
+        let segments: Vec<_> = members.into_iter().map(Segment::Name).collect();
+        let tie = if is_whole { Tie::Whole } else { Tie::Part };
+        for fleet in fleets {
+            let layers = fleet.table.layers.iter().filter_map(|layer| layer.values.get(variable));
+            let default = fleet.keys.get(name.as_str()).and_then(|key| key.default.as_ref());
+            for value in layers.chain(default) {
+                add_used(&name, &fleet.as_data(value), (&segments, tie), &mut used);
+            }
+        }
+    }
+    used
+}
+
+/// Lists the changed keys that show anything but switches. Searching the code takes time.
+fn keys_with_texts(found: &Differences) -> HashSet<Key> {
+    let mut keys = HashSet::new();
+    for change in found.groups.iter().flat_map(|group| &group.changes) {
+        let mut leaves = change.edit.values().flat_map(Value::leaves);
+        if change.edit.is_excerpt || leaves.any(|(_, leaf)| scalar_text(leaf).is_some()) {
+            keys.insert(Key::new(&change.edit.key));
+        }
+    }
+    keys
 }
 
 /// Like [`moved_in_trees`], for any other kind of site.

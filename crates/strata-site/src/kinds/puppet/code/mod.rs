@@ -38,6 +38,7 @@ pub use layout::{has_code, is_own_module, module_directories};
 pub(crate) use lazy::LazyCode;
 pub(crate) use modules::{CLASSES, class_names, is_module_name};
 use modules::{Declared, Modules};
+pub(crate) use sensitive::SecretMember;
 pub(crate) use unseen::Unseen;
 pub(crate) use uses::Uses;
 

@@ -10,13 +10,15 @@
 //! Each find can lead to more, so the search repeats until it finds nothing new.
 
 use hashbrown::{HashMap, HashSet};
+use strata_hiera::LookupKey;
 use strata_hiera::index::Reader;
-use strata_hiera::{LookupKey, Segment};
+use strata_puppet::Tie;
 use strata_value::{Key, Origin, Step, Value};
 
 use super::{Secrets, is_declared_by};
+use crate::kinds::puppet::code::SecretMember;
 use crate::kinds::puppet::data_file::DataFile;
-use crate::secrets::content;
+use crate::secrets::{content, dig, is_harmless_part};
 
 /// A shorter secret would be found inside strings by chance.
 const MIN_CONTAINED_BYTES: usize = 4;
@@ -125,15 +127,17 @@ impl Search<'_> {
     }
 
     /// Adds the leaves of a member that code wraps. The names in a map cannot be marked, so that hides its whole key.
-    fn add_member(&mut self, member: &LookupKey) {
+    fn add_member(&mut self, member: &SecretMember) {
+        let SecretMember { key, tie } = member;
         for file in &self.secrets.site.hierarchy.files {
-            let Some(root) = file.map.get(member.root()) else { continue };
-            let Some(value) = dig(root, member.segments()) else { continue };
-            for (path, leaf) in value.leaves() {
-                if leaf.origin() == Origin::NONE
-                    || path.steps().iter().any(|it| matches!(it, Step::Key(_)))
-                {
-                    self.copies.keys.insert(member.root());
+            let Some(root) = file.map.get(key.root()) else { continue };
+            for (path, leaf) in dig(root, key.segments()).into_iter().flat_map(Value::leaves) {
+                if *tie != Tie::Whole && is_harmless_part(leaf) {
+                    continue;
+                }
+                let has_names = path.steps().iter().any(|it| matches!(it, Step::Key(_)));
+                if leaf.origin() == Origin::NONE || has_names && *tie == Tie::Whole {
+                    self.copies.keys.insert(key.root());
                 } else {
                     self.copies.leaves.insert(leaf.origin());
                 }
@@ -149,8 +153,9 @@ impl Search<'_> {
         }
         let site = self.secrets.site;
         for written in site.definitions(&site.key(source.root())) {
-            let Some(value) = dig(&written.entry.value, source.segments()) else { continue };
-            self.copies.leaves.extend(value.leaves().map(|(_, leaf)| leaf.origin()));
+            let parts = dig(&written.entry.value, source.segments());
+            let leaves = parts.into_iter().flat_map(Value::leaves);
+            self.copies.leaves.extend(leaves.map(|(_, leaf)| leaf.origin()));
         }
         self.copies.leaves.remove(&Origin::NONE);
     }
@@ -199,18 +204,6 @@ fn is_one_token(text: &str) -> bool {
     text.trim()
         .strip_prefix("%{")
         .is_some_and(|rest| rest.find('}').is_some_and(|at| at + 1 == rest.len()))
-}
-
-/// Follows a path as far as the value is written out. A string on the way may be a token for the rest.
-fn dig<'v>(mut value: &'v Value, segments: &[Segment]) -> Option<&'v Value> {
-    for segment in segments {
-        value = match (segment, value.as_map(), value.as_seq()) {
-            (Segment::Name(name), Some(map), _) => map.get(*name)?,
-            (Segment::Number(index), _, Some(list)) => list.get(usize::try_from(*index).ok()?)?,
-            _ => break,
-        };
-    }
-    Some(value)
 }
 
 fn text_of(leaf: &Value) -> Option<String> {

@@ -32,7 +32,9 @@ use super::{Edit, Kind};
 pub struct Excerpt {
     /// The hunks, in the order of the text.
     pub hunks: Vec<Hunk>,
-    /// Whether the inputs of each line are unknown. A publication then judges the changed lines together, and shows no others.
+    /// Whether the text has a word for a secret, and the inputs of its lines are unknown.
+    ///
+    /// A publication then judges the changed lines together, and shows no others.
     pub(crate) has_untraced_lines: bool,
 }
 

@@ -24,9 +24,9 @@ pub struct Differences {
     pub(crate) gaps: Gaps,
     /// The values that the code of either side makes secret. The changes may still show them.
     pub(crate) secret_inputs: SecretInputs,
-    /// The plain values that the change moves to another key while it makes them secret.
+    /// The secrets that the data and the code show without a host, such as a value that moves while it is encrypted.
     /// The changes may still show them too.
-    pub(crate) moved_secrets: SecretInputs,
+    pub(crate) written_secrets: SecretInputs,
 }
 
 impl Differences {

@@ -69,7 +69,7 @@ impl Ledger<'_> {
             assumptions: BTreeSet::new(),
         };
         self.listed.add_changes(&mut diff.groups, &diff.resources);
-        found.moved_secrets.hide_in(&mut diff);
+        found.written_secrets.hide_in(&mut diff);
         found.secret_inputs.hide_in(&mut diff);
         diff.secret_inputs = found.secret_inputs;
         self.count_hosts(&mut diff);

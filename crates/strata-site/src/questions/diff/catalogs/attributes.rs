@@ -12,6 +12,7 @@ use crate::model::diff::subject::is_metaparameter;
 use crate::model::diff::{Edit, Excerpt, Kind};
 use crate::model::marks::{hidden_if, redacted};
 use crate::secrets::content;
+use crate::secrets::suggests_secret;
 
 /// Returns the edits between two values that differ, or may. An attribute that is not set is `None`.
 pub(in crate::questions::diff) fn edits(
@@ -49,7 +50,7 @@ pub(in crate::questions::diff) fn edits(
         && (has_several_lines(old) || has_several_lines(new))
     {
         let mut edit = Edit { path, ..of_lines(resource, OldAndNew { old, new }) };
-        edit.excerpt.has_untraced_lines = true;
+        edit.excerpt.has_untraced_lines = suggests_secret(old) || suggests_secret(new);
         return vec![edit];
     }
     // With each value in a map of its own, the paths of the edits start with the attribute.

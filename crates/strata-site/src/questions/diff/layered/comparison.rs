@@ -89,7 +89,8 @@ impl<'f> ProjectComparison<'f> {
             files::add_untracked(self.fleets.new, changes, &mut ledger);
         }
         found.secret_inputs = self.secret_inputs.take();
-        found.moved_secrets = hiding::moved_in_layers(self.fleets.into_array());
+        found.written_secrets = hiding::moved_in_layers(self.fleets.into_array());
+        found.written_secrets.extend(&hiding::used_in_layers(self.fleets.into_array()));
         Diff { about: self.fleets.new.about, ..ledger.settle(found) }
     }
 

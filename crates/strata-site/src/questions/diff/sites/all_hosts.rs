@@ -80,7 +80,9 @@ impl Fleet {
         if lacks_private_data && catalogs::has_other_options([self, new]) {
             found.gaps.entry(Gap::PrivateData).or_default().insert("lookup_options".to_owned());
         }
-        found.moved_secrets = hiding::moved_in_trees([self, new]);
+        found.written_secrets = hiding::moved_in_trees([self, new]);
+        let used = hiding::used_in_trees([self, new], &found);
+        found.written_secrets.extend(&used);
         found.has_samples = new.has_samples();
         found.is_of_module = new.is_of_module();
         found

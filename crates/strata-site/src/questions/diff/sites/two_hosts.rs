@@ -12,6 +12,7 @@ use crate::kinds::puppet::fleet::Part;
 use crate::model::diff::tally::Tally;
 use crate::model::diff::{Diff, DiffPaths, Differences, Gap, GroupCollector, Ledger};
 use crate::model::{HostId, host_name};
+use crate::questions::diff::hiding;
 use crate::questions::diff::inputs::HostInputs;
 
 /// The diff of two hosts lists its changes under a single host, which has this id.
@@ -78,6 +79,7 @@ impl Fleet {
         for (key, omissions) in all_omissions {
             omissions.add_to(&mut found, key);
         }
+        found.written_secrets = hiding::used_in_trees([self, self], &found);
         found.has_samples = self.has_samples();
         found.is_of_module = self.is_of_module();
         found

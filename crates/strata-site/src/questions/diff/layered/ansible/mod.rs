@@ -110,7 +110,7 @@ impl LayeredFleet {
         groups.add(fold::fold(tally_of(of_hosts), 2, |host| name_variables(&sides.new, host)));
         let mut found = groups.finish();
         found.remainders = remainders;
-        found.moved_secrets = hiding::moved_in_layers(fleets.into_array());
+        found.written_secrets = hiding::moved_in_layers(fleets.into_array());
         for host in ledger.host_ids() {
             ledger.close_host(host);
         }

@@ -1,24 +1,25 @@
 //! Builds the [graph of flows](crate::flows) in one walk of the tree.
 //!
-//! The walk carries the vertex that takes the value of the current expression. Conditions, keys in
-//! brackets and the arguments of templates have none.
+//! The walk carries the vertex that takes the value of the current expression. Conditions and keys in
+//! brackets have none.
 //!
-//! All that is written inside a conversion flows into it. A variable only takes the variables that it
-//! copies, selects from or passes to a function. Otherwise one wrapped configuration file would make
-//! each of its settings a secret:
+//! One wrapped configuration file must not make each of its settings a secret. So a vertex that joins several
+//! values has a looser [`Tie`] to them:
 //!
 //! ```puppet
-//! $copy = pick($login['pin'], $fallback)     # takes `$login` and `$fallback`
-//! $line = "${host}:${lookup('pin')}"         # takes only the lookup
-//! Sensitive("${user}:${copy}")               # takes `$user` and `$copy`
+//! $copy = pick($login['pin'], $fallback)     # whole: `$login['pin']` and `$fallback`
+//! $line = "${host}:${lookup('pin')}"         # in a string: the lookup; a part: `$host`
+//! Sensitive("${user}:${copy}")               # in a string: `$user` and `$copy`
 //! ```
+
+mod ports;
 
 use std::ops::Range;
 
 use hashbrown::HashMap;
 use strata_value::Key;
 
-use crate::flows::{Binding, Flows, Shape, Vertex, VertexId};
+use crate::flows::{Binding, Flows, Shape, Tie, Vertex, VertexId};
 use crate::functions::Effect;
 use crate::lower::is_data_type;
 use crate::tree::{Expr, Kind, nodes};
@@ -65,8 +66,9 @@ struct Target {
 #[derive(Clone, Copy, PartialEq)]
 enum Takes {
     All,
-    /// Lookups, and the variables that are not just one part of a string, a list or a hash.
+    /// A variable that is just one part of a string, a list or a hash has a loose tie.
     Copies,
+    /// The expression is inside such a string, list or hash.
     Lookups,
 }
 
@@ -90,15 +92,22 @@ impl<'a> Walk<'a> {
                 self.visit_all(&expr.children, target);
             }
             Kind::Interpolated if has_one_value(expr) => self.visit_all(&expr.children, target),
-            Kind::Interpolated | Kind::List | Kind::Hash => {
+            Kind::Interpolated => {
+                let target = self.loosened(target, Tie::InString);
+                self.visit_all(&expr.children, target.map(Target::of_part));
+            }
+            Kind::List => {
                 let target = self.reshaped(target, Shape::Other);
                 self.visit_all(&expr.children, target.map(Target::of_part));
             }
+            Kind::Hash => self.hash(expr, target),
+            Kind::Resource => self.resource(nodes::Resource(expr)),
             Kind::Access => {
-                // One wrapped member of each user must not hide who the users are. An evaluation finds that member.
                 let whole = nodes::Access(expr).target();
-                let target = if self.is_parameter_of_lambda(whole) { None } else { target };
-                let target = self.reshaped(target, shape_of_access(nodes::Access(expr).keys()));
+                let shape = shape_of_access(nodes::Access(expr).keys());
+                // An unknown member of each user would hide who the users are.
+                let is_vague = matches!(shape, Shape::Other) && self.is_parameter_of_lambda(whole);
+                let target = if is_vague { None } else { self.reshaped(target, shape) };
                 self.visit(whole, target);
                 self.visit_all(nodes::Access(expr).keys(), None);
             }
@@ -125,6 +134,23 @@ impl<'a> Walk<'a> {
         }
     }
 
+    fn hash(&mut self, hash: &'a Expr<'a>, target: Option<Target>) {
+        for child in &hash.children {
+            let name = nodes::Pair(child).key().string().filter(|_| child.kind == Kind::Pair);
+            let Some((name, whole)) = name.zip(target) else {
+                let target = self.reshaped(target, Shape::Other);
+                self.visit(child, target.map(Target::of_part));
+                continue;
+            };
+            let vertex = self.vertex(target);
+            self.flows.vertices[vertex].shape = Shape::Entry(Key::new(name));
+            if whole.takes != Takes::All {
+                self.flows.vertices[vertex].tie = Tie::Part;
+            }
+            self.visit(child, Some(Target { vertex, ..whole }));
+        }
+    }
+
     fn call(&mut self, expr: &'a Expr<'a>, target: Option<Target>) {
         let call = nodes::Call(expr);
         if let Some(lookups) = self.calls.get(&expr.range) {
@@ -134,27 +160,33 @@ impl<'a> Walk<'a> {
         let effect = Effect::of(function);
         let keeps_members =
             matches!(function, "pick" | "merge" | "deep_merge") && call.lambda().is_none();
+        if matches!(effect, Some(Effect::ReadsFile(_) | Effect::RendersText(_))) {
+            return self.template(function, arguments, target);
+        }
         let target = if keeps_members { target } else { self.reshaped(target, Shape::Other) };
+        if self.pass_arguments(call, target) {
+            return;
+        }
         let target = match (function, arguments) {
-            ("new" | "assert_type", [ty, ..]) | ("convert_to", [_, ty, ..]) => {
-                self.conversion(ty, target)
-            }
+            ("new", [ty, ..]) | ("convert_to", [_, ty, ..]) => self.conversion(ty, target),
+            ("assert_type", [ty, ..]) => self.assertion(ty, target),
             (_, [path, ..]) if effect == Some(Effect::ReadsVariable) => {
                 if let Some(name) = path.string().and_then(|path| path.split('.').next()) {
                     self.read(name, target);
                 }
                 target
             }
-            // Most of what goes into a template is not a secret.
-            _ if matches!(effect, Some(Effect::ReadsFile(_) | Effect::RendersText(_))) => None,
             _ => target,
         };
         let Some(lambda) = call.lambda() else { return self.visit_all(call.arguments(), target) };
         // The parameters of a lambda get the arguments, or their elements.
         let vertex = self.vertex(target);
-        self.flows.vertices[vertex].shape = Shape::Other;
         self.visit_all(call.arguments(), Some(Target { vertex, takes: Takes::All }));
-        self.definition(lambda, Some(vertex), target);
+        let element = self.vertex(None);
+        self.flows.vertices[element].inputs.push(vertex);
+        self.flows.vertices[element].shape =
+            if matches!(function, "then" | "with") { Shape::Same } else { Shape::Element };
+        self.definition(lambda, Some(element), target);
     }
 
     fn lookup(&mut self, call: nodes::Call<'a, 'a>, lookups: Range<usize>, target: Option<Target>) {
@@ -181,8 +213,19 @@ impl<'a> Walk<'a> {
         }
     }
 
-    /// Returns the target for a value that gets a type on its way to `target`.
+    /// Returns the target for a value that is converted to a type on its way to `target`.
     fn conversion(&mut self, ty: &Expr<'_>, target: Option<Target>) -> Option<Target> {
+        let names = self.type_names(ty);
+        if names.is_empty() {
+            return target;
+        }
+        let vertex = self.vertex(target);
+        self.flows.converted.extend(names.into_iter().map(|name| (name, vertex)));
+        Some(Target { vertex, takes: Takes::All })
+    }
+
+    /// Like [`Self::conversion`], for a value that must have the type already.
+    fn assertion(&mut self, ty: &Expr<'_>, target: Option<Target>) -> Option<Target> {
         if self.type_names(ty).is_empty() {
             return target;
         }
@@ -230,15 +273,20 @@ impl<'a> Walk<'a> {
             self.visit_all(&owner.children, None);
         } else {
             let definition = nodes::Definition(owner);
-            for parameter in definition.parameters() {
+            for (position, parameter) in definition.parameters().iter().enumerate() {
                 let vertex = self.bind(&parameter.text, Binding::Parameter);
+                self.flows.vertices[vertex].port = ports::of_parameter(owner, position, parameter);
                 self.flows.vertices[vertex].inputs.extend(arguments);
                 let parameter = nodes::Parameter(parameter);
                 self.require(parameter.ty(), vertex);
                 self.visit(parameter.default(), Some(Target { vertex, takes: Takes::Copies }));
             }
+            if owner.kind == Kind::Function {
+                let vertex = self.port(&format!("{}#result", owner.name()));
+                target = Some(Target { vertex, takes: Takes::Copies });
+            }
             if let Some(ty) = definition.return_type() {
-                target = self.conversion(ty, target);
+                target = self.assertion(ty, target);
             }
             self.visit(definition.body(), target);
         }
@@ -267,7 +315,9 @@ impl<'a> Walk<'a> {
     }
 
     fn read(&mut self, written: &str, target: Option<Target>) {
-        let Some(target) = target.filter(|it| it.takes != Takes::Lookups) else { return };
+        let is_part = target.is_some_and(|it| it.takes == Takes::Lookups);
+        let target = if is_part { self.loosened(target, Tie::Part) } else { target };
+        let Some(target) = target else { return };
         if let Some(variable) = self.local(written) {
             return self.flows.vertices[target.vertex].inputs.push(variable);
         }
@@ -336,6 +386,13 @@ impl<'a> Walk<'a> {
         let vertex = self.vertex(target);
         self.flows.vertices[vertex].shape = shape;
         Some(Target { vertex, takes })
+    }
+
+    /// Returns the target for a value that is one of several on their way to `target`.
+    fn loosened(&mut self, target: Option<Target>, tie: Tie) -> Option<Target> {
+        let target = self.reshaped(target, Shape::Other)?;
+        self.flows.vertices[target.vertex].tie = tie;
+        Some(target)
     }
 
     /// Adds a vertex that flows into `target`.

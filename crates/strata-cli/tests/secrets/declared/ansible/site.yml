@@ -1,0 +1,3 @@
+- hosts: web
+  tasks:
+    - copy: {dest: /srv/a, content: "{{ phrase }} {{ line }} {{ room }}"}

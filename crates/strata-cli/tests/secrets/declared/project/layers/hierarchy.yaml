@@ -1,0 +1,3 @@
+layers:
+  - path: common.yaml
+  - {path: sops.yaml, decrypt: sops}

@@ -1,0 +1,1 @@
+encrypted: Secret1sops

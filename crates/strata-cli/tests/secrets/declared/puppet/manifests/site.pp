@@ -1,0 +1,2 @@
+node web { include app }
+node idle { }

@@ -1,0 +1,3 @@
+function app::conceal($text) {
+  Sensitive($text)
+}

@@ -1,0 +1,3 @@
+function app::fetch() {
+  lookup('app::of_function')
+}

@@ -1,0 +1,3 @@
+class app::inner ($phrase) {
+  file { '/inner': content => Sensitive($phrase) }
+}

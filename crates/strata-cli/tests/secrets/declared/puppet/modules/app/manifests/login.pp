@@ -1,0 +1,3 @@
+define app::login ($phrase, $room) {
+  file { "/login/${title}": content => Sensitive($phrase), owner => $room }
+}

@@ -1,0 +1,2 @@
+url: postgres://app:Secret1url@db/app
+room: Plain1room

@@ -1,0 +1,1 @@
+db: {phrase: Secret1beside}

@@ -1,0 +1,5 @@
+flagged = "a"
+passing = "b"
+url     = "c"
+pem     = "d"
+room    = "e"

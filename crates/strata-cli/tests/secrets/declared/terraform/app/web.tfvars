@@ -1,0 +1,5 @@
+flagged = "Secret1flagged"
+passing = "Secret1passing"
+url     = "postgres://app:Secret1url@db/app"
+pem     = "-----BEGIN PRIVATE KEY-----\nSecret1pem\n-----END PRIVATE KEY-----"
+room    = "Plain1room"

@@ -1,0 +1,86 @@
+//! Tells which inputs of a secret text may be the secret. A wrapped file has a password, but also a port and a host.
+
+use strata_hiera::Segment;
+use strata_puppet::Tie;
+use strata_value::{Kind, Value};
+
+use super::texts::{is_distinctive, may_be_password};
+use super::words::{describes_setting, is_exempt};
+use super::{place_of, scalar_text};
+use crate::model::SecretInputs;
+
+/// Whether a value is clearly not the secret in its text: a switch, a small number, a path or an address.
+pub fn is_harmless_part(leaf: &Value) -> bool {
+    match leaf.kind() {
+        Kind::Int(number) => u16::try_from(number).is_ok(),
+        Kind::String(text) => is_exempt(text) || is_address(text),
+        _ => true,
+    }
+}
+
+/// Whether a value that one stack shows may be a secret of another. `place` has the names down to it.
+pub fn may_be_secret(place: &str, leaf: &Value) -> bool {
+    leaf.as_str().is_some_and(may_be_password)
+        && !is_harmless_part(leaf)
+        && !describes_setting(place)
+}
+
+/// Whether a value may be the secret among the many inputs of a template. `place` has the names down to it.
+fn looks_like_password(place: &str, leaf: &Value) -> bool {
+    let Some(text) = leaf.as_str().map(str::trim) else { return false };
+    let is_one_word = !text.contains(char::is_whitespace) && !text.contains("%{");
+    is_one_word && is_distinctive(text) && may_be_secret(place, leaf)
+}
+
+/// Recognizes the name of a host, a mail address, a URL, an IP address and a version.
+fn is_address(text: &str) -> bool {
+    let is_plain = |c: char| c.is_ascii_lowercase() || c.is_ascii_digit() || "._-@:/+".contains(c);
+    let Some((first, rest)) = text.split_once('.') else { return text == "localhost" };
+    let is_number = |text: &str| !text.is_empty() && text.bytes().all(|byte| byte.is_ascii_digit());
+    let is_numeric =
+        is_number(first.trim_start_matches('v')) && rest.starts_with(|c: char| c.is_ascii_digit());
+    let last_label = rest.split([':', '/']).next().and_then(|name| name.rsplit('.').next());
+    let is_name =
+        last_label.is_some_and(|label| label.bytes().all(|byte| byte.is_ascii_lowercase()));
+    text.chars().all(is_plain) && (is_numeric || is_name)
+}
+
+/// Adds the leaves of a key's value that go into a secret. `segments` lead to the part that does.
+pub(crate) fn add_used(
+    key: &str,
+    value: &Value,
+    (segments, tie): (&[Segment], Tie),
+    found: &mut SecretInputs,
+) {
+    let used: Vec<_> = dig(value, segments).into_iter().flat_map(Value::leaves).collect();
+    for (path, leaf) in value.leaves() {
+        let Some(text) = scalar_text(leaf) else { continue };
+        let place = place_of(key, &path);
+        let is_secret = match tie {
+            Tie::Whole => true,
+            Tie::InString => !is_harmless_part(leaf),
+            Tie::Part => looks_like_password(&place, leaf),
+        };
+        if is_secret && used.iter().any(|(_, other)| std::ptr::eq(*other, leaf)) {
+            found.add(Some(place), &text, leaf.origin());
+        }
+    }
+}
+
+/// Follows a path as far as the value is written out. A string on the way may be a token for the rest.
+///
+/// The name `*` leads to each element.
+pub(crate) fn dig<'v>(value: &'v Value, segments: &[Segment]) -> Vec<&'v Value> {
+    let Some((segment, rest)) = segments.split_first() else { return vec![value] };
+    let is_any = matches!(segment, Segment::Name(name) if name.as_str() == Some("*"));
+    let parts: Vec<_> = match (segment, value.as_map(), value.as_seq()) {
+        (_, Some(map), _) if is_any => map.iter().map(|entry| &entry.value).collect(),
+        (_, _, Some(list)) if is_any => list.iter().collect(),
+        (Segment::Name(name), Some(map), _) => map.get(*name).into_iter().collect(),
+        (Segment::Number(index), _, Some(list)) => {
+            usize::try_from(*index).ok().and_then(|at| list.get(at)).into_iter().collect()
+        }
+        _ => return vec![value],
+    };
+    parts.into_iter().flat_map(|part| dig(part, rest)).collect()
+}
