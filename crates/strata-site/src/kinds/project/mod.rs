@@ -52,7 +52,7 @@ mod values;
 
 use std::any::Any;
 use std::borrow::Cow;
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeMap;
 use std::sync::{Arc, OnceLock};
 
 use strata_codec::yaml::Flavor;
@@ -546,23 +546,24 @@ pub(super) fn main_text(path: &str, reading: &Reading) -> Result<Arc<str>, Diagn
     Ok(strata_codec::decode(path, contents.into_vec())?)
 }
 
-/// Lists the keys that share a YAML anchor with a secret one. The leaves of an alias keep their origins.
+/// Lists the keys that copy a secret one, through a YAML alias or a local of Terragrunt. A copy keeps its origin.
 fn copies_of_secrets(layers: &[Layer], keys: &BTreeMap<&str, RootKey>) -> Vec<&'static str> {
-    let mut copies = Vec::new();
-    for layer in
-        layers.iter().filter(|it| it.source.as_ref().is_some_and(|it| it.text().contains('&')))
-    {
-        let mut origins = BTreeSet::new();
-        for entry in &layer.values {
-            if keys.get(name_of(entry)).is_some_and(|key| key.is_secret) {
-                let leaves = entry.value.leaves().filter(|(_, leaf)| scalar_text(leaf).is_some());
-                origins.extend(leaves.filter_map(|(_, leaf)| leaf.origin().address()));
+    let entries = || layers.iter().flat_map(|layer| &layer.values);
+    let mut secrets = BTreeMap::<_, Vec<&Value>>::new();
+    for entry in entries().filter(|it| keys.get(name_of(it)).is_some_and(|key| key.is_secret)) {
+        for (_, leaf) in entry.value.leaves().filter(|(_, leaf)| scalar_text(leaf).is_some()) {
+            if let Some(address) = leaf.origin().address() {
+                secrets.entry(address).or_default().push(leaf);
             }
         }
-        let is_shared =
-            |leaf: &Value| leaf.origin().address().is_some_and(|it| origins.contains(&it));
-        copies
-            .extend(layer.values.iter().filter(|it| has_leaf(&it.value, &is_shared)).map(name_of));
     }
-    copies
+    if secrets.is_empty() {
+        return Vec::new();
+    }
+    // All results of one call have its origin.
+    let is_copy = |leaf: &Value| {
+        let beside = leaf.origin().address().and_then(|address| secrets.get(&address));
+        beside.is_some_and(|secrets| secrets.contains(&leaf))
+    };
+    entries().filter(|entry| has_leaf(&entry.value, &is_copy)).map(name_of).collect()
 }
