@@ -135,7 +135,9 @@ fn private_keys(text: &str) -> Vec<usize> {
 fn is_only_named(rest: &str) -> bool {
     const NEAR_BYTES: usize = 160;
     const MIN_BODY_BYTES: usize = 32;
-    let Some(near) = rest.as_bytes().get(..NEAR_BYTES) else { return false };
+    // A short text may be the start of a key, unless the last line is named too.
+    let up_to_end = rest.find("-----END ").filter(|at| *at < NEAR_BYTES);
+    let Some(near) = rest.as_bytes().get(..up_to_end.unwrap_or(NEAR_BYTES)) else { return false };
     let mut runs = near.split(|byte| !byte.is_ascii_alphanumeric() && !b"+/".contains(byte));
     let is_in_one_line = !near.contains(&b'\n');
     let is_quoted = rest.starts_with(['"', '\'', '`', '/']);
@@ -186,6 +188,8 @@ fn is_variable(part: &str) -> bool {
     let is_name = |name: &str| name.bytes().all(|byte| byte.is_ascii_uppercase() || byte == b'_');
     ["${", "{{", "<", "'+", "%s"].iter().any(|start| part.starts_with(start))
         || part.strip_prefix('$').is_some_and(is_name)
+        || ["password", "passwd", "pass"].iter().any(|sample| sample.eq_ignore_ascii_case(part))
+        || part.len() >= "xxx".len() && part.bytes().all(|byte| b"xX*".contains(&byte))
 }
 
 /// SSH and databases take a user and find the password elsewhere. For HTTP and NATS, a user alone is the credential.
@@ -275,6 +279,9 @@ mod tests {
             "https://%{::fqdn}:%{port}/@ann",
             "https://example.com/a:b@c",
             "https://example.com:443 ann@example.com",
+            "# url = postgres://user:password@localhost/db",
+            "https://example.com/hook?token=XXXXXX",
+            "pem.between('-----BEGIN PRIVATE KEY-----', '-----END PRIVATE KEY-----')",
         ] {
             assert!(!is_secret(text), "{text}");
         }

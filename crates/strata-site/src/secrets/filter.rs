@@ -12,7 +12,7 @@ use hashbrown::HashSet;
 use strata_value::{Entry, Key, Map, Value, json};
 
 use super::names::naming_entries;
-use super::texts::{TextSearch, distinctive_among, text_of};
+use super::texts::{TextSearch, distinctive_among, is_plain_word, text_of};
 use super::words::{has_hash_or_token, is_exempt_at};
 use super::{Names, content, is_suspect_path, lines};
 use crate::model::diff::{self, Diff, Edit, Excerpt, MissingInput};
@@ -149,9 +149,11 @@ impl Filter<'_> {
             for (place, member) in self.of_members(place, list) {
                 self.collect(&place, member, texts);
             }
-        } else if place.hides(value)
-            || self.names.is_some() && value.as_str().is_some_and(has_hash_or_token)
-        {
+        } else if place.hides(value) {
+            // With `repmgr_password: repmgr`, hiding each line about that program would give the password away.
+            let is_in_own_name = |text: &String| is_plain_word(text) && place.path.contains(text);
+            texts.extend(text_of(value).filter(|text| !is_in_own_name(text)));
+        } else if self.names.is_some() && value.as_str().is_some_and(has_hash_or_token) {
             texts.extend(text_of(value));
         }
     }

@@ -56,7 +56,7 @@ pub use sops::EncryptedKeys;
 pub(crate) use texts::is_distinctive;
 pub use types::without_values;
 pub(crate) use values::ValueMarker;
-pub(crate) use words::suggests_secret;
+pub(crate) use words::{is_switch, suggests_secret};
 
 #[doc(hidden)]
 #[deprecated(note = "use `PublishingFilter`")]

@@ -14,12 +14,22 @@ const SECRET_ENDINGS: [&str; 8] =
 /// These are not secret even below a secret name, such as that of a plugin called `credentials`.
 const NEVER_SECRET: [&str; 4] = ["ensure", "version", "valueFrom", "value_from"];
 
+/// The same for last words, as in `secretKeyRef` and `secrets.db_username`.
+const NEVER_SECRET_ENDINGS: &str = "endpoint hostname name namespace port ref username";
+
 /// These attributes of a Puppet resource are not secret, even if its title has a word for one.
 const METADATA: &str = "before creates cwd group mode notify owner path require subscribe user";
 
-/// Endings that only look like one of [`SECRET_ENDINGS`], without their separators.
-const HARMLESS_ENDINGS: [&str; 5] =
-    ["bypass", "proxypass", "fastcgipass", "uwsgipass", "servertoken"];
+/// Endings that only look secret, without their separators. The last two name a secret of Kubernetes.
+const HARMLESS_ENDINGS: [&str; 7] = [
+    "bypass",
+    "proxypass",
+    "fastcgipass",
+    "uwsgipass",
+    "servertoken",
+    "existingsecret",
+    "imagepullsecret",
+];
 
 /// A key is a secret, unless one of these comes before it. Then it is public, or no key in this sense.
 const HARMLESS_KEYS: &str = "apt authorized cache foreign gpg hash host hot lookup mon non partition pgp primary pub \
@@ -28,7 +38,7 @@ const HARMLESS_KEYS: &str = "apt authorized cache foreign gpg hash host hot look
 /// Last words that make a name describe a secret.
 const DESCRIPTIONS: &str = "age algorithm auth authentication backend class cmd command complexity \
     count day dir directory enable enabled endpoint ensure expiration expire expiry file format group \
-    history host interval len length lifetime max method min mode name owner path policy port provider \
+    history host interval len length lifetime max method min mode name owner path policie policy port provider \
     required retry size timeout ttl type uri url user username version";
 
 /// Namespaces whose keys are all secrets, as in `profile::secrets::db`.
@@ -71,8 +81,9 @@ fn ends_with_one_of(word: &str, endings: &[&str]) -> bool {
 
 /// Whether a name is for an id, an address, a version or the like. `path` has the names down to it.
 pub(super) fn is_never_secret(name: &str, path: &str) -> bool {
-    if let [.., before, last] = &words(name)[..]
-        && (last == "id" || last == "arn")
+    let words = words(name);
+    if let [.., before, last] = &words[..]
+        && (last == "id" || last == "arn" || is_listed(NEVER_SECRET_ENDINGS, last))
     {
         return before != "by" && before != "per" && !is_secret_id(name);
     }
@@ -80,14 +91,15 @@ pub(super) fn is_never_secret(name: &str, path: &str) -> bool {
     if is_attribute && is_listed(METADATA, name) {
         return true;
     }
-    // A task of ECS lists its `secrets` by name and address.
-    NEVER_SECRET.contains(&name) || path.ends_with("secrets.name")
+    NEVER_SECRET.contains(&name) || is_listed(NEVER_SECRET_ENDINGS, name)
 }
 
 /// Whether a string is harmless, although its path has a secret name.
 pub(super) fn is_exempt_at(path: &str, text: &str) -> bool {
     let is_uuid = text.len() == 36 && text.chars().all(|c| c.is_ascii_hexdigit() || c == '-');
-    is_exempt(text) || is_secret_id(path) && !is_uuid
+    // `APP_CLIENT_SECRET: CLIENT_SECRET` says where a secret is kept.
+    let is_own_name = text.contains('_') && path.ends_with(text);
+    is_exempt(text) || is_own_name || is_secret_id(path) && !is_uuid
 }
 
 /// Whether a name ends like `secret_id`. In the clouds, that is an address. In Vault and Consul it is a password, and a UUID.
@@ -100,6 +112,7 @@ pub(super) fn is_exempt(text: &str) -> bool {
     is_switch(text)
         || is_reference(text)
         || is_placeholder(text)
+        || is_substitution(text)
         || matches!(text, "*" | "!" | "!!" | "!*")
 }
 
@@ -109,37 +122,55 @@ pub(super) fn is_placeholder(text: &str) -> bool {
     inside.is_some_and(|inside| !inside.contains('»'))
 }
 
-/// Whether code takes a value from elsewhere, as `$pin`, `lookup('pin')` and `<%= @pin %>` do.
+/// Whether a string only says where its value comes from, as `${DB_PIN}` and `{{ vault_pin }}` do.
 ///
-/// `code` starts with the value. Anything after it that may be a literal, such as a default, does not count.
-pub(super) fn is_computed(code: &str) -> bool {
-    let code = code.trim_end().trim_end_matches(" }").trim_end_matches([' ', ',', ';']);
-    let is_name = |name: &str| {
-        name.starts_with(|c: char| c.is_ascii_lowercase() || c == ':' || c == '_')
-            && name
-                .chars()
-                .all(|c| c.is_ascii_lowercase() || c.is_ascii_digit() || "_:.".contains(c))
-    };
-    let unquoted = code.trim_matches(['"', '\'']);
-    for (text, start, end) in [
-        (code, "$", ""),
-        (code, "lookup('", "')"),
-        (code, "hiera('", "')"),
-        (unquoted, "${", "}"),
-        (unquoted, "<%= @", " %>"),
-        (unquoted, "<%= $", " %>"),
-        (unquoted, "%{lookup('", "')}"),
-        (unquoted, "%{hiera('", "')}"),
-        (unquoted, "%{alias('", "')}"),
-    ] {
-        if text.strip_prefix(start).and_then(|rest| rest.strip_suffix(end)).is_some_and(is_name) {
-            return true;
-        }
-    }
-    code == "undef"
+/// One with a literal in it, such as a default, does not count.
+fn is_substitution(text: &str) -> bool {
+    const AROUND_NAME: [(&str, &str); 8] = [
+        ("${", "}"),
+        ("$(", ")"),
+        ("{{", "}}"),
+        ("<%= @", "%>"),
+        ("<%= $", "%>"),
+        ("${get_env(\"", "\")}"),
+        ("{{ lookup('env', '", "') }}"),
+        ("${{", "}}"),
+    ];
+    let is_variable_of_shell = text.strip_prefix('$').is_some_and(|name| {
+        name.contains('_') && name.bytes().all(|byte| byte.is_ascii_uppercase() || byte == b'_')
+    });
+    is_variable_of_shell || AROUND_NAME.iter().any(|(start, end)| has_only_name(text, start, end))
 }
 
-pub(super) fn is_switch(word: &str) -> bool {
+/// Whether code takes a value from elsewhere, as `$pin`, `lookup('pin')` and `$(cat pin)` do.
+///
+/// `code` starts with the value. Anything after it in its line that may be a literal, such as a default, does not count.
+pub(super) fn is_computed(code: &str) -> bool {
+    let line = code.lines().next().unwrap_or_default();
+    let code = line.trim_end().trim_end_matches(" }").trim_end_matches([' ', ',', ';', '\\']);
+    let unquoted = code.trim_matches(['"', '\'']);
+    let is_variable = has_only_name(code, "$", "") && !code.contains(char::is_uppercase);
+    let is_command =
+        unquoted.starts_with("$(") && !code.contains("echo") && !code.contains("printf");
+    // A token of Hiera is no substitution in data, where Strata follows it to the secret.
+    let call = unquoted.strip_prefix("%{").and_then(|rest| rest.strip_suffix('}')).unwrap_or(code);
+    let is_lookup =
+        ["lookup('", "hiera('", "alias('"].iter().any(|start| has_only_name(call, start, "')"));
+    code == "undef" || is_variable || is_command || is_lookup || is_substitution(unquoted)
+}
+
+/// Whether a text is the name of a variable between a start and an end.
+fn has_only_name(text: &str, start: &str, end: &str) -> bool {
+    let Some(inside) = text.strip_prefix(start).and_then(|rest| rest.strip_suffix(end)) else {
+        return false;
+    };
+    // A single colon would start a default, as in `${PIN:tulip}`.
+    let name = inside.trim().replace("::", ".");
+    name.starts_with(|c: char| !c.is_ascii_digit())
+        && name.chars().all(|c| c.is_ascii_alphanumeric() || "_.".contains(c))
+}
+
+pub(crate) fn is_switch(word: &str) -> bool {
     SWITCHES.split(' ').any(|switch| switch.eq_ignore_ascii_case(word))
 }
 

@@ -167,6 +167,7 @@ fn add_secrets(
     let mut seen_arguments = HashSet::new();
     let mut secrets = Vec::new();
     for plan in all_plans(sides) {
+        let unmarked = unmarked_strings(plan);
         for Item { address, written, value, .. } in &plan.items {
             if !seen_items.insert((address, written, value.as_ref().ok())) {
                 continue;
@@ -175,7 +176,11 @@ fn add_secrets(
                 add_value(filter, address, written);
             }
             if let Ok(value) = value {
-                add_value(filter, address, &without_harmless_parts(value));
+                if address.starts_with("var.") {
+                    add_value(filter, address, &without_harmless_parts(value));
+                } else {
+                    add_value(filter, address, &without_borrowed_marks(value, &unmarked));
+                }
                 secrets.push(secrets_in(address, value));
                 secrets.push(secret_arguments(address, value, secret_variables));
             }
@@ -184,7 +189,11 @@ fn add_secrets(
             // The `key` of a backend is not a secret, but the path of the state.
             let is_state_path = name.as_str() == Some("key") && is_in_backend(plan, value);
             if !is_state_path && seen_arguments.insert((name, value)) {
-                add_value(filter, &format!("var.{name}"), value);
+                add_value(
+                    filter,
+                    &format!("var.{name}"),
+                    &without_borrowed_marks(value, &unmarked),
+                );
             }
         }
         secrets.extend(plan.review.secrets.iter().map(without_harmless_parts));
@@ -224,6 +233,33 @@ fn without_harmless_parts(value: &Value) -> Value {
         Ok(Some(Value::tuple(secrets.cloned().collect::<Vec<_>>()).marked(marks)))
     });
     rest
+}
+
+/// Moves each mark to the leaves below it, except to the strings that are `unmarked` elsewhere.
+///
+/// `lookup` in a map with one password marks its result, and so all that a `for` selects by it. Its other strings are
+/// no secrets for that. What the code itself declares is in a variable, or in the secrets of the review.
+fn without_borrowed_marks(value: &Value, unmarked: &HashSet<&str>) -> Value {
+    let Ok(rest) = value.replace_leaves::<Infallible>(&mut |_: &Path, part| {
+        if part.marks().is_empty() {
+            return Ok(None);
+        }
+        let (plain, marks) = part.unmark_deep();
+        let is_whole = plain.depth() > 0;
+        let marked = plain.replace_leaves(&mut |_: &Path, leaf| {
+            let is_shown = leaf.as_str().is_some_and(|text| unmarked.contains(text));
+            let is_harmless = is_shown || is_whole && is_harmless_part(leaf);
+            Ok((!is_harmless).then(|| leaf.clone().marked(marks)))
+        });
+        marked.map(Some)
+    });
+    rest
+}
+
+/// Lists the strings that a plan has somewhere without a mark.
+fn unmarked_strings(plan: &Plan) -> HashSet<&str> {
+    let values = plan.items.iter().filter_map(|item| item.value.as_ref().ok());
+    values.flat_map(Value::leaves).filter_map(|(_, leaf)| leaf.as_str()).collect()
 }
 
 /// Lists the values that each side has in plain text, although `sops` sets them on the other side or for another stack.

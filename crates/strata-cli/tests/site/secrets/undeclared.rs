@@ -76,6 +76,78 @@ check_diff tulip diff
 }
 
 #[test]
+fn what_only_refers_to_a_secret_is_shown() {
+    passes(
+        r#"
+hiera_site
+put data/common.yaml '{repmgr_password: repmgr}'
+commit
+while read -r form; do
+    put data/common.yaml "{repmgr_password: repmgr, a: $form}"
+    check_diff tulip diff
+done <<'END'
+[{secretRef: {name: tulip}}, {token: orchid}]
+{existingSecret: tulip, imagePullSecrets: [tulip], secret: orchid}
+{secrets: {db_username: tulip, db: orchid}}
+{app_tulip_secret: tulip_secret, app_secret: orchid}
+{password: '${tulip}', token: '${A:orchid}'}
+{password: '{{ vault_tulip }}', token: "{{ a | default('orchid') }}"}
+{script: "TOKEN=$(cat tulip)\nPASSWORD=${A}\n", other: "TOKEN=$(echo orchid)\n"}
+repmgr -f tulip
+END
+"#,
+    );
+}
+
+#[test]
+fn a_password_in_a_table_of_terraform_hides_none_of_its_neighbors() {
+    passes(
+        r#"
+for form in '"live"' terraform.workspace; do
+    put main.tf "variable \"pin\" {
+  default   = \"orchid-one\"
+  sensitive = true
+}
+locals {
+  all    = { a = { stage = \"live\", disk = \"tulip-one\", password = var.pin } }
+  chosen = { for name, it in local.all : name => it if lookup(it, \"stage\", \"\") == $form }
+}
+resource \"terraform_data\" \"a\" {
+  for_each = local.chosen
+  password = each.value.password
+  disk     = each.value.disk
+}"
+    commit
+    sed -i 's/-one/-two/' main.tf
+    check_diff tulip-two diff
+done
+"#,
+    );
+}
+
+#[test]
+fn a_copy_of_a_sensitive_input_is_hidden_for_another_unit() {
+    passes(
+        r#"
+put common.hcl 'locals {
+  phrase = "orchid-one"
+  zone   = "tulip"
+}'
+read='locals { all = read_terragrunt_config("../common.hcl").locals }'
+put store/main.tf 'variable "licence" { sensitive = true }'
+put store/terragrunt.hcl "$read
+inputs = { licence = local.all.phrase }"
+put net/main.tf 'variable "note" {}
+variable "zone" {}'
+put net/terragrunt.hcl "$read
+inputs = { note = local.all.phrase, zone = local.all.zone }"
+check '(sensitive)' lookup note --hosts
+check tulip lookup --all --hosts
+"#,
+    );
+}
+
+#[test]
 fn no_failure_and_no_option_decides_what_a_diff_hides() {
     passes(
         r#"

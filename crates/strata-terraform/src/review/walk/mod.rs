@@ -264,7 +264,7 @@ impl<'c> Walk<'c, '_> {
             if !value.unmark().0.is_known() {
                 spellings = self.spell_unknown(at, expression, &value);
             }
-            self.add_argument(*name, value, &spellings);
+            self.add_argument(at, (*name, expression), value, &spellings);
         }
         let depth = self.run.state.frames[node.frame].depth + 1;
         let checked = self.run.check_child(module, depth, block.span);
@@ -296,7 +296,7 @@ impl<'c> Walk<'c, '_> {
             let spellings = self.spell_unknown(&at, expression, &value);
             self.mention_argument(&at, (*name, expression), &value, &spellings);
             if value.contains_unknown() || at.presence != Presence::Certain {
-                self.add_argument(*name, value, &spellings);
+                self.add_argument(&at, (*name, expression), value, &spellings);
             }
         }
         // Only the order among the blocks of one type counts.

@@ -38,7 +38,7 @@ impl<'c> Walk<'c, '_> {
             if name.as_str() != Some("error_message") {
                 self.mention_argument(at, (*name, expression), &value, &spellings);
             }
-            self.add_argument(*name, value, &spellings);
+            self.add_argument(at, (*name, expression), value, &spellings);
         }
     }
 
@@ -65,10 +65,19 @@ impl<'c> Walk<'c, '_> {
     }
 
     /// Notes an argument whose name may say that it is a secret.
-    pub(super) fn add_argument(&mut self, name: Key, value: Value, spellings: &Spellings) {
+    pub(super) fn add_argument(
+        &mut self,
+        at: &Position<'c>,
+        (name, expression): (Key, &Expression),
+        value: Value,
+        spellings: &Spellings,
+    ) {
+        // The spellings of `each.value.password` have all strings of the collection, not only its passwords.
+        let is_of_element =
+            || expression.references.iter().any(|it| at.place.switch_of(it.root).is_some());
         if value.unmark().0.is_known() {
             self.review.arguments.push((name, value));
-        } else if spellings.iter().any(|it| !it.contains(ANY)) {
+        } else if spellings.iter().any(|it| !it.contains(ANY)) && !is_of_element() {
             self.review.arguments.push((name, choices(spellings)));
         }
     }

@@ -12,8 +12,8 @@ use crate::model::diff::{Change, Diff, Hunk};
 use crate::model::marks::hidden_if;
 use crate::model::records::SENSITIVE;
 use crate::model::{HostId, Location, parallel};
-use crate::secrets::PublishingFilter;
 use crate::secrets::texts::{may_be_password, text_of};
+use crate::secrets::{PublishingFilter, is_switch};
 
 impl PublishingFilter<'_> {
     /// Collects the hidden values of one side of [`Fleet::diff`], also from files that no host reads.
@@ -114,7 +114,9 @@ impl PublishingFilter<'_> {
             {
                 for (line, explained) in content.lines.iter().zip(host.explain_lines(&content)) {
                     let shows_values = line.secret().is_none() && !explained.is_verbatim;
-                    if shows_values && explained.reasons.iter().any(has_secret_name) {
+                    let sets_switch = line.shown.split_whitespace().last().is_some_and(is_switch);
+                    if shows_values && !sets_switch && explained.reasons.iter().any(has_secret_name)
+                    {
                         texts.push(line.shown.trim().to_owned());
                     }
                 }
