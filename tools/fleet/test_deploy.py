@@ -324,7 +324,11 @@ def test_a_reported_fact_that_the_host_has_lost_is_forgotten(lab: Lab) -> None:
     facts.write_text("app: {tier: web}\nnetwork: {zone: lan}\n")
     content = '"${try(facts.canary, "-")} ${try(facts.app.rack, "-")} ${facts.app.tier}"'
     (lab.site / "main.hcl").write_text(f'resource "file" "a" {{\npath = "/srv/a"\ncontent = {content}\n}}\n')
-    for reported, expected in [("canary: a\napp: {rack: 1}", "a 1 web"), ("app: {rack: 2}", "- 2 web"), ("{}", "- - web")]:
+    for reported, expected in [
+        ("canary: a\napp: {rack: 1}", "a 1 web"),
+        ("app: {rack: 2}", "- 2 web"),
+        ("{}", "- - web"),
+    ]:
         host.write("/etc/choria/ccm/facts.yaml", reported)
         lab.strata("deploy", "--yes").exits(0)
         assert host.read("/srv/a") == expected
