@@ -1,3 +1,0 @@
-//! The former path of [`strata_ccm::document`].
-
-pub use strata_ccm::document::*;

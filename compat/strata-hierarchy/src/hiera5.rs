@@ -1,3 +1,0 @@
-//! The former path of [`strata_hiera`].
-
-pub use strata_hiera::*;

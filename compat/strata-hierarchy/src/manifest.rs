@@ -1,3 +1,0 @@
-//! The former path of [`strata_manifest::layers`].
-
-pub use strata_manifest::layers::*;
