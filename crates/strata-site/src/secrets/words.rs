@@ -126,8 +126,10 @@ pub(super) fn is_placeholder(text: &str) -> bool {
 ///
 /// One with a literal in it, such as a default, does not count.
 fn is_substitution(text: &str) -> bool {
-    const AROUND_NAME: [(&str, &str); 8] = [
+    const AROUND_NAME: [(&str, &str); 10] = [
         ("${", "}"),
+        ("${", ":}"),
+        ("${", ":-}"),
         ("$(", ")"),
         ("{{", "}}"),
         ("<%= @", "%>"),

@@ -74,7 +74,9 @@ impl Checkout {
         let unit = self.unit(stack, EnvFallback::Default);
         let Some((known, has_unknown_rest)) = unit.inputs() else { return };
         replace_unknown(&Value::object(known.clone()), &mut |path, unknown| {
-            if unit.causes_of(unknown).iter().any(is_sops_function) {
+            // The file itself says which names it overrides.
+            let is_plain = matches!(path, [Step::Key(name)] if unit.is_overridable(*name));
+            if !is_plain && unit.causes_of(unknown).iter().any(is_sops_function) {
                 paths.push(path.to_vec());
             }
             unknown.clone()

@@ -22,6 +22,8 @@ pub(super) struct PartialObject {
     pub known: Map,
     /// An unknown value that any name outside `known` may have.
     pub unknown_rest: Option<Value>,
+    /// The names whose values are unknown only because the rest may override them.
+    pub overridable: Vec<Key>,
 }
 
 /// Merges values with one strategy. An unknown result gets its trace in `traces`.
@@ -37,11 +39,11 @@ impl PartialObject {
         match plain.as_map() {
             Some(map) => {
                 let known = map.map_values(|_, entry| entry.value.clone().marked(marks));
-                Some(Self { known, unknown_rest: None })
+                Some(Self { known, ..Self::default() })
             }
             None if plain.is_null() => Some(Self::default()),
             None if plain.is_known() => None,
-            None => Some(Self { known: Map::default(), unknown_rest: Some(value.clone()) }),
+            None => Some(Self { unknown_rest: Some(value.clone()), ..Self::default() }),
         }
     }
 
@@ -81,9 +83,14 @@ impl Merger<'_> {
         upper: &PartialObject,
     ) -> Result<PartialObject, Diagnostics> {
         let mut known = Vec::new();
+        let mut overridable = upper.overridable.clone();
         for entry in &lower.known {
             if upper.known.get(entry.key).is_some() {
                 continue;
+            }
+            let becomes_unknown = upper.unknown_rest.is_some() && !entry.value.contains_unknown();
+            if becomes_unknown || lower.overridable.contains(&entry.key) {
+                overridable.push(entry.key);
             }
             let value = match &upper.unknown_rest {
                 // The unknown part of `upper` may override this name.
@@ -106,7 +113,7 @@ impl Merger<'_> {
             (Some(only), None) | (None, Some(only)) => Some(only.clone()),
             (None, None) => None,
         };
-        Ok(PartialObject { known: Map::from_iter(known), unknown_rest })
+        Ok(PartialObject { known: Map::from_iter(known), unknown_rest, overridable })
     }
 
     /// Merges everything but the inputs.

@@ -1,6 +1,6 @@
 //! Says where the inputs of a unit come from, for the search for those that `sops` sets.
 
-use strata_value::{Map, Value};
+use strata_value::{Key, Map, Value};
 
 use super::{Unit, member, resolved};
 use crate::Cause;
@@ -10,6 +10,11 @@ impl Unit {
     pub(crate) fn inputs(&self) -> Option<(&Map, bool)> {
         let inputs = &self.config.as_ref().ok()?.inputs;
         Some((&inputs.known, inputs.unknown_rest.is_some()))
+    }
+
+    /// Whether an input is written in plain text, and unknown only because other inputs have unknown names.
+    pub(crate) fn is_overridable(&self, name: Key) -> bool {
+        self.config.as_ref().is_ok_and(|config| config.inputs.overridable.contains(&name))
     }
 
     /// Lists what an unknown input depends on.

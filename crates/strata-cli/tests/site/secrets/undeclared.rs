@@ -90,7 +90,7 @@ done <<'END'
 {existingSecret: tulip, imagePullSecrets: [tulip], secret: orchid}
 {secrets: {db_username: tulip, db: orchid}}
 {app_tulip_secret: tulip_secret, app_secret: orchid}
-{password: '${tulip}', token: '${A:orchid}'}
+{password: '${tulip:}', token: '${A:orchid}'}
 {password: '{{ vault_tulip }}', token: "{{ a | default('orchid') }}"}
 {script: "TOKEN=$(cat tulip)\nPASSWORD=${A}\n", other: "TOKEN=$(echo orchid)\n"}
 repmgr -f tulip
@@ -143,6 +143,24 @@ put net/terragrunt.hcl "$read
 inputs = { note = local.all.phrase, zone = local.all.zone }"
 check '(sensitive)' lookup note --hosts
 check tulip lookup --all --hosts
+"#,
+    );
+}
+
+#[test]
+fn inputs_that_are_merged_below_a_sops_file_are_no_secrets_elsewhere() {
+    passes(
+        r#"
+put secrets.yaml 'phrase: ENC[AES256_GCM,data:AA==,iv:AA==,tag:AA==,type:str]
+sops: {mac: "ENC[AES256_GCM,data:AA==,iv:AA==,tag:AA==,type:str]", version: 3.9.0}'
+for unit in live net; do put $unit/main.tf 'variable "zone" {}
+variable "phrase" {}
+resource "terraform_data" "a" { input = [var.zone, var.phrase] }'; done
+put live/terragrunt.hcl 'inputs = merge({ zone = "rose" }, yamldecode(sops_decrypt_file("../secrets.yaml")))'
+put net/terragrunt.hcl 'inputs = { zone = "tulip-one", phrase = "orchid-one" }'
+commit
+sed -i s/-one/-two/ net/terragrunt.hcl
+check_diff tulip-two diff
 "#,
     );
 }
