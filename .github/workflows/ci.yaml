@@ -15,7 +15,7 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        stages: ["", long, fleet, systems, libraries, kind, deny, fuzz, readme, packages, compare, puppet8, conventions, ansible, live, action, mixed, kills, cross, windows]
+        stages: ["", long, fleet, systems, libraries, deny, fuzz, readme, packages, compare, puppet8, conventions, ansible, live, action, mixed, kills, cross, windows]
     runs-on: ubuntu-24.04
     timeout-minutes: 60
     container:

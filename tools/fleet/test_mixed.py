@@ -1,4 +1,4 @@
-"""A released program and today's share each kind of store. `.ci/run mixed` builds each released one."""
+"""A released program and today's share each kind of store. `.ci/run mixed` builds the released one."""
 
 import os
 from collections.abc import Callable
@@ -53,18 +53,7 @@ def share(lab: Lab, store: Word, first: Word, second: Word) -> None:
 
 
 def small_messages(lab: Lab) -> None:
-    store = Nats(lab, settings=SMALL_MESSAGES).start().store
-    # Only this release predates `strata-chunks/1`. The program's path has its commit.
-    if "93c6e8b6" not in RELEASED:
-        share(lab, store, RELEASED, lab.program)
-        return
-    one, two = mixed_pair(lab)
-    lab.publish(store).exits(0)
-    assert run_all(lab, store) == [1, 1]
-    lab.configure(2, MORE)
-    lab.publish(store).exits(4).says("the agent of `web1` cannot read")
-    one.once(store).exits(1)
-    two.once(store).exits(0)
+    share(lab, Nats(lab, settings=SMALL_MESSAGES).start().store, RELEASED, lab.program)
 
 
 TESTS: dict[str, Callable[[Lab], None]] = {}

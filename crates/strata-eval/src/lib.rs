@@ -55,27 +55,3 @@ pub use function::{
 pub use program::{Compiler, Program, Root};
 pub use scope::Scope;
 pub use strata_diagnostics::messages::HCL_EVALUATION as PAGES;
-
-#[doc(hidden)]
-pub use compat::path;
-
-/// Old paths that existing programs still use.
-mod compat {
-    #[doc(hidden)]
-    pub mod path {
-        #[deprecated(note = "use `strata_go::path::base`")]
-        pub fn base(path: &str) -> &str {
-            strata_go::path::base(path)
-        }
-
-        #[deprecated(note = "use `strata_go::path::clean`")]
-        pub fn clean(path: &str) -> String {
-            strata_go::path::clean(path)
-        }
-
-        #[deprecated(note = "use `strata_go::path::dir`")]
-        pub fn directory(path: &str) -> String {
-            strata_go::path::dir(path)
-        }
-    }
-}

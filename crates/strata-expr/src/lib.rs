@@ -15,7 +15,6 @@
 
 mod builtins;
 mod check;
-mod compat;
 mod environment;
 mod error;
 mod evaluate;

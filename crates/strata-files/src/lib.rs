@@ -18,8 +18,6 @@
 //! ```
 
 mod changes;
-#[doc(hidden)]
-pub mod compat;
 mod decrypt;
 #[cfg(feature = "disk")]
 #[expect(

@@ -2,7 +2,6 @@
 #![cfg_attr(not(feature = "disk"), doc = "Hiera 5 lookups. Start with [`Tree::open_in`].")]
 
 mod backends;
-mod compat;
 mod config;
 mod dialect;
 mod environment;
@@ -31,9 +30,6 @@ pub use backends::functions::{
 };
 pub use backends::interpreted::{Interpreter, Reply, Request};
 pub use backends::unknown::UnknownLevel;
-#[doc(hidden)]
-#[expect(deprecated, reason = "the former path")]
-pub use compat::{Files, FilesError, Node};
 pub use config::DataProvider;
 pub use dialect::Dialect;
 pub use environment::{EnvironmentConf, Settings, environment_name};

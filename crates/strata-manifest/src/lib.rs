@@ -41,7 +41,6 @@
 
 pub mod bundle;
 mod catalog;
-mod compat;
 mod configuration;
 pub mod credentials;
 mod declaration;
@@ -64,9 +63,6 @@ pub mod types;
 mod variable;
 
 pub use catalog::{Asset, Catalog, InstanceKey, Output, Resource};
-#[doc(hidden)]
-#[expect(deprecated, reason = "the former path")]
-pub use compat::{LayerFiles, ModuleFiles};
 pub use configuration::Configuration;
 pub use draft::{Draft, RemoteAsset};
 pub use evaluate::{Inspection, Step};

@@ -5,9 +5,6 @@ use std::collections::BTreeMap;
 use jiff::Timestamp;
 use serde::{Deserialize, Serialize};
 
-#[doc(hidden)]
-#[expect(deprecated, reason = "the former name")]
-pub use crate::compat::Fleet;
 use crate::release::{Index, Signers};
 use crate::reread::with_index;
 use crate::store::MAX_REPORT_BYTES;

@@ -11,7 +11,6 @@
 #![cfg(unix)]
 
 pub mod agent;
-mod compat;
 pub mod deploy;
 mod doubts;
 mod facts;
@@ -27,9 +26,6 @@ use sha2::{Digest as _, Sha256};
 use strata_diagnostics::{Diagnostics, Severity};
 use strata_sources::workers;
 
-#[doc(hidden)]
-#[expect(deprecated, reason = "the former name")]
-pub use compat::Store;
 pub use facts::image_of;
 pub use record::{Counts, Record, RecordedResource, Recorder, Release, Trigger};
 pub use state::{HostState, Pause};

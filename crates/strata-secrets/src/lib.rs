@@ -15,27 +15,3 @@ pub mod sops;
 
 pub use hiera::HieraEyaml;
 pub use secret::Secret;
-
-/// Older names that existing programs still use.
-mod compat {
-    #[doc(hidden)]
-    impl crate::eyaml::EyamlError {
-        #[deprecated(note = "use `message`")]
-        pub fn problem(&self) -> String {
-            self.message()
-        }
-
-        #[deprecated(note = "use `help`")]
-        pub fn hint(&self) -> Option<std::borrow::Cow<'static, str>> {
-            self.help()
-        }
-    }
-
-    #[doc(hidden)]
-    impl crate::sops::SopsError {
-        #[deprecated(note = "use `help`")]
-        pub fn hint(&self) -> Option<&'static str> {
-            self.help()
-        }
-    }
-}

@@ -29,7 +29,6 @@ mod access;
 mod address;
 mod assets;
 mod background;
-mod compat;
 mod connection;
 mod csv;
 mod explorer;
@@ -52,8 +51,6 @@ mod watched;
 
 pub use access::Access;
 pub use address::{Address, Route};
-#[expect(deprecated)]
-pub use compat::Watcher;
 pub use connection::listen;
 pub use explorer::Explorer;
 pub use peer::can_identify_clients;

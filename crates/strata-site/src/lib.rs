@@ -31,8 +31,6 @@
 //! # Ok::<(), strata_hiera::Report>(())
 //! ```
 
-mod compat;
-
 // The layers are `model`, `secrets`, `kinds` and `questions`. Each imports only from those before it.
 mod kinds;
 mod model;

@@ -36,7 +36,6 @@ macro_rules! message_and_help {
 }
 
 mod address;
-mod compat;
 mod download;
 mod fetch;
 #[cfg(feature = "http")]
@@ -61,13 +60,6 @@ mod tls;
 pub mod workers;
 
 pub use address::{Address, AddressError, HttpAddress, object as object_address};
-#[doc(hidden)]
-#[expect(deprecated, reason = "the former path")]
-pub use compat::Files;
-#[cfg(feature = "http")]
-#[doc(hidden)]
-#[expect(deprecated, reason = "the former name")]
-pub use compat::PostResponse;
 pub use download::{Download, DownloadError, download_whole};
 pub use fetch::{Archive, Document, FetchError, Fetcher, Freshness, Options};
 #[cfg(feature = "http")]

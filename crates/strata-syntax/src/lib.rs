@@ -44,7 +44,6 @@
 )]
 
 pub mod ast;
-mod compat;
 mod decode;
 mod error;
 pub mod json;

@@ -22,7 +22,6 @@ mod ansible;
 mod changes;
 mod checkout;
 mod compare;
-mod compat;
 #[doc(hidden)]
 pub mod disclosure;
 mod editing;

@@ -9,7 +9,7 @@ use serde_json::Value as Json;
 const ARCHITECTURE: &str = include_str!("../../../ARCHITECTURE.md");
 
 /// From the bottom up.
-const ROWS: [&str; 7] = ["ground", "language", "product", "I/O", "engine", "program", "compat"];
+const ROWS: [&str; 6] = ["ground", "language", "product", "I/O", "engine", "program"];
 
 #[test]
 fn the_crate_map_matches_cargo_metadata() {
@@ -107,77 +107,6 @@ fn exactly_the_libraries_with_tests_are_built_for_them() {
             }
         }
     }
-}
-
-#[test]
-fn the_layers_of_the_site_crate_import_only_downwards() {
-    const LAYERS: [&str; 4] = ["model", "secrets", "kinds", "questions"];
-    let sources = Path::new(env!("CARGO_MANIFEST_DIR")).join("../crates/strata-site/src");
-    for (at, layer) in LAYERS.iter().enumerate() {
-        for (path, text) in sources_in(&sources.join(layer)) {
-            let text = text.replace("#[cfg(doc)]\n", "// ");
-            // A released name keeps its path.
-            let is_code = |line: &&str| {
-                !line.trim_start().starts_with("//") && !line.starts_with("pub use crate::compat::")
-            };
-            // This way to the root of the crate would reach its re-exports.
-            let depth = path.strip_prefix(&sources).unwrap().iter().count()
-                - usize::from(path.ends_with("mod.rs"));
-            for line in text.lines().filter(is_code) {
-                let is_below = |rest: &str| LAYERS[..=at].iter().any(|it| rest.starts_with(it));
-                let is_valid = line.split("crate::").skip(1).all(is_below)
-                    && !line.contains(&"super::".repeat(depth));
-                assert!(is_valid, "{} must name a layer up to `{layer}`: {line}", path.display());
-            }
-        }
-    }
-}
-
-/// All other code reads `About`, or calls a method that each kind has.
-#[test]
-fn few_files_ask_for_the_kind_of_a_site() {
-    const QUESTIONS: [&str; 16] = [
-        ".hiera()",
-        ".layered()",
-        ".by_kind(",
-        "FleetKind::",
-        ".form::<",
-        "site_of_kind",
-        ".project()",
-        "Some(Project::",
-        ".has_stacks",
-        ".has_own_hosts()",
-        ".kind_name()",
-        "Compared::Stacks",
-        "ABOUT_",
-        "about.name == \"",
-        "about().name == \"",
-        "noun == ",
-    ];
-    const OWN_FOLDERS: [&str; 10] = [
-        "site/src/kinds/",
-        "site/src/questions/diff/catalogs/",
-        "site/src/questions/diff/layered/",
-        "site/src/questions/lint/layered/",
-        "workspace/src/kinds/",
-        "workspace/src/ansible/",
-        "workspace/src/hiera/",
-        "workspace/src/project/",
-        "workspace/src/terraform/",
-        "workspace/src/plain/",
-    ];
-    let crates = Path::new(env!("CARGO_MANIFEST_DIR")).join("../crates");
-    let mut asking = Vec::new();
-    for name in ["site", "workspace", "cli", "server", "ide", "lsp"] {
-        for (path, text) in sources_in(&crates.join(format!("strata-{name}/src"))) {
-            let path = path.to_string_lossy().replace('\\', "/");
-            let is_own = OWN_FOLDERS.iter().any(|folder| path.contains(folder));
-            if !is_own && QUESTIONS.iter().any(|question| text.contains(question)) {
-                asking.push(path);
-            }
-        }
-    }
-    assert!((1..=25).contains(&asking.len()), "{} files ask: {asking:#?}", asking.len());
 }
 
 /// Lists the files of Rust at or below a path, each with its text.

@@ -52,12 +52,6 @@ pub use rules::{Rule, Rules, UnknownDirective, Violation, ViolationKind};
 pub use slips::refuse_ciphertext;
 pub use strata_diagnostics::messages::DOCUMENTS as PAGES;
 
-#[doc(hidden)]
-#[deprecated(note = "use `strata_ccm::manifest`")]
-pub mod manifest {
-    pub use crate::manifest::*;
-}
-
 // `docs/messages/documents.md` explains these codes.
 const DOCUMENT: Code = "document-structure";
 const HIERARCHY: Code = "document-hierarchy";

@@ -36,6 +36,4 @@ pub use limits::{Limit, MAX_DEPTH, MAX_PATH, MAX_WORK};
 pub use path::Path;
 pub use warning::Warning;
 
-#[doc(hidden)]
-pub use crate::compat::Remark;
 pub use result::{Found, Type};

@@ -1,10 +1,7 @@
 //! Every implementation of `Files` gives the same answers.
 
-#![expect(deprecated, reason = "it also tests the former names")]
-
 use std::sync::Arc;
 
-use strata_files::compat::{Adapter, HieraFiles};
 use strata_files::{Cause, Contents, Disk, Entries, FileError, Files, Memory};
 
 use crate::tree::tree;
@@ -32,8 +29,7 @@ fn memory() -> Memory {
 fn implementations_agree() {
     let dir = tree(&PATHS);
     let disk = Disk::confined_to(dir.path()).unwrap();
-    let adapted = Adapter::<dyn HieraFiles>(Arc::new(disk.clone()));
-    for files in [&disk as &dyn Files, &memory(), &Minimal(memory()), &adapted] {
+    for files in [&disk as &dyn Files, &memory(), &Minimal(memory())] {
         assert_eq!(*files.read("./a/../a.yaml", 6).unwrap().unwrap(), *b"a.yaml");
         assert!(files.read("a.yaml", 5).unwrap_err().too_large);
         assert!(files.read("missing", 5).unwrap().is_none());

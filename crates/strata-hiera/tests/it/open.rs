@@ -1,12 +1,10 @@
 //! Opening a tree and describing a host, as an embedding program does.
 
-#![expect(deprecated, reason = "it also tests the former names")]
-
 use std::path::Path;
 use std::sync::Arc;
 
 use strata_hiera::files::Memory;
-use strata_hiera::{Dialect, Facts, MapScope, Node, Query, Report, Settings, Tree, Value};
+use strata_hiera::{Dialect, Facts, Host, MapScope, Query, Report, Settings, Tree, Value};
 
 fn tree(directory: &str, template: &str) -> Tree {
     let mut files = Memory::new();
@@ -120,7 +118,7 @@ fn shared_modules_are_found_from_inside_an_environment() {
 #[test]
 fn the_former_interface_still_works() {
     let (tree, scope) = (tree(".", "%{a}"), MapScope::new(Facts::from([("a", "b")]).values));
-    let answer = Node::new(&tree, &scope, Dialect::Hiera).lookup(&["x", "k"], &Query::default());
+    let answer = Host::new(&tree, &scope, Dialect::Hiera).query(&["x", "k"], &Query::default());
     assert_eq!(answer.unwrap().unwrap().value, Value::string("b"));
 }
 

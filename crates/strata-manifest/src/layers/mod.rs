@@ -25,6 +25,3 @@ pub use inputs::{Inputs, Resolved};
 pub use inspector::{Inspector, LayerFile, LayerRule};
 pub use opaque::read_without_key;
 pub use strata_diagnostics::messages::LAYERS as PAGES;
-
-#[doc(hidden)]
-pub use crate::compat::layers::*;

@@ -30,9 +30,6 @@ pub(crate) use seal::{fingerprint_of_identity, unseal};
 pub use signature::{Signers, SigningKey};
 
 use crate::code;
-#[doc(hidden)]
-#[expect(deprecated, reason = "the former name")]
-pub use crate::compat::Publication;
 
 pub(crate) fn refusal(message: impl Into<String>, hint: &str) -> Diagnostics {
     Diagnostic::error(code::REFUSED, message).hint(hint).into()

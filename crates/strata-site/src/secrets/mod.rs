@@ -35,7 +35,6 @@ mod types;
 mod values;
 mod words;
 
-pub use crate::compat::{DataState, Prose, Secrecy};
 pub(crate) use bundles::with_copies_marked;
 pub(crate) use guess::is_suspect_path;
 pub use guess::shown_code;
@@ -57,10 +56,6 @@ pub(crate) use texts::is_distinctive;
 pub use types::without_values;
 pub(crate) use values::ValueMarker;
 pub(crate) use words::{is_switch, suggests_secret};
-
-#[doc(hidden)]
-#[deprecated(note = "use `PublishingFilter`")]
-pub type Publication<'n> = PublishingFilter<'n>;
 
 /// Who reads an output.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]

@@ -1,7 +1,5 @@
 //! Reading layers and modules without following symbolic links.
 
-#![expect(deprecated, reason = "it also tests the former names")]
-
 use std::fs;
 use std::os::unix::fs::{PermissionsExt as _, symlink};
 use std::path::Path;
@@ -10,8 +8,8 @@ use std::sync::atomic::{AtomicBool, Ordering};
 use std::thread;
 
 use rustix::fs::{CWD, FileType, Mode, mknodat};
-use strata_files::compat::{LayerFiles as _, ModuleFiles as _};
 use strata_files::{Cause, FileError};
+use strata_files::{Entries, Files as _};
 use strata_sources::{ConfigurationFiles, ManifestFiles};
 use tempfile::TempDir;
 
@@ -51,7 +49,9 @@ fn refused(files: &ManifestFiles, path: &str) -> (Cause, String) {
 fn reads_regular_files_and_returns_none_for_missing_ones() {
     let tree = tree();
     let files = open(&tree.path().join("data"));
-    let read = |path: &str| files.read(path, 1000).unwrap().map(|b| String::from_utf8(b).unwrap());
+    let read = |path: &str| {
+        files.read(path, 1000).unwrap().map(|b| String::from_utf8(b.into_vec()).unwrap())
+    };
     assert_eq!(read("real.yaml").as_deref(), Some("a: 1\n"));
     assert_eq!(read("dir/x.yaml").as_deref(), Some("a: 2\n"));
     assert_eq!(read("dir/below/y.yaml").as_deref(), Some("a: 3\n"));
@@ -181,7 +181,7 @@ fn racing_links_are_never_followed() {
         for _ in 0..20_000 {
             match files.read("swap/x.yaml", 1000) {
                 Ok(Some(content)) => {
-                    assert_eq!(content, b"a: inside\n");
+                    assert_eq!(*content, *b"a: inside\n");
                     read += 1;
                 }
                 Ok(None) => {}
@@ -201,25 +201,25 @@ fn a_configuration_lists_files_and_shares_their_content() {
     let tree = tree();
     let files = ConfigurationFiles::open(&tree.path().join("data")).unwrap();
     let listed = ["dangling.yaml", "escape.yaml", "link.yaml", "linkdir", "pipe.yaml", "real.yaml"];
-    assert_eq!(files.list(".").unwrap().unwrap(), listed);
-    assert_eq!(files.list("dir").unwrap().unwrap(), ["x.yaml"]);
-    assert_eq!(files.list("./dir/below").unwrap().unwrap(), ["y.yaml"]);
-    assert_eq!(files.directories("dir").unwrap().unwrap(), ["below"]);
-    assert_eq!(files.list("none").unwrap(), None);
-    assert_eq!(files.list("linkdir").unwrap_err().cause, Cause::Configuration);
-    assert_eq!(files.list("real.yaml").unwrap_err().cause, Cause::Configuration);
+    assert_eq!(files.list(".", Entries::Files).unwrap().unwrap(), listed);
+    assert_eq!(files.list("dir", Entries::Files).unwrap().unwrap(), ["x.yaml"]);
+    assert_eq!(files.list("./dir/below", Entries::Files).unwrap().unwrap(), ["y.yaml"]);
+    assert_eq!(files.list("dir", Entries::Directories).unwrap().unwrap(), ["below"]);
+    assert_eq!(files.list("none", Entries::Files).unwrap(), None);
+    assert_eq!(files.list("linkdir", Entries::Files).unwrap_err().cause, Cause::Configuration);
+    assert_eq!(files.list("real.yaml", Entries::Files).unwrap_err().cause, Cause::Configuration);
 
-    let first = files.read("dir/x.yaml").unwrap().unwrap();
+    let first = files.read("dir/x.yaml", 1000).unwrap().unwrap().into_shared();
     fs::write(tree.path().join("data/dir/x.yaml"), "a: later\n").unwrap();
-    let second = files.read("dir/x.yaml").unwrap().unwrap();
+    let second = files.read("dir/x.yaml", 1000).unwrap().unwrap().into_shared();
     assert!(Arc::ptr_eq(&first, &second));
-    assert_eq!(files.read("none.yaml").unwrap(), None);
+    assert!(files.read("none.yaml", 1000).unwrap().is_none());
 }
 
 #[test]
 fn display_prefixes_the_directory() {
     let here = |directory: &str| ConfigurationFiles::open(Path::new(directory)).unwrap();
-    assert_eq!(here(".").shown("main.hcl"), "main.hcl");
-    assert_eq!(here("").shown("main.hcl"), "main.hcl");
-    assert_eq!(here("tests/").shown("it/main.rs"), "tests/it/main.rs");
+    assert_eq!(here(".").display("main.hcl"), "main.hcl");
+    assert_eq!(here("").display("main.hcl"), "main.hcl");
+    assert_eq!(here("tests/").display("it/main.rs"), "tests/it/main.rs");
 }

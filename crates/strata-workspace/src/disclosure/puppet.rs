@@ -2,7 +2,6 @@
 
 use std::ops::Range;
 
-use strata_puppet::follow;
 use strata_puppet::symbols::{FileSymbols, Scope, ScopeKind, ScopeParameter};
 use strata_site::records::{SENSITIVE, json};
 use strata_site::secrets::{without_texts, without_values};
@@ -162,5 +161,5 @@ impl Disclosure<'_> {
 /// Lists the strings and the whole numbers in some code.
 fn literals(code: &str) -> Vec<String> {
     let text = |leaf: &Value| leaf.as_str().map_or_else(|| json(leaf), str::to_owned);
-    follow::literals(code).leaves().map(|(_, leaf)| text(leaf)).collect()
+    strata_puppet::literals(code).leaves().map(|(_, leaf)| text(leaf)).collect()
 }

@@ -253,6 +253,11 @@ impl Workspace {
         self.kind().about()
     }
 
+    /// Returns the site as a [`Project`], unless it is a Hiera tree.
+    pub fn project(&self) -> Option<&Project> {
+        self.kind().project()
+    }
+
     /// Whether a file may be one of the site's data.
     pub fn reads(&self, file: &Path) -> bool {
         !self.kind().reads(self, &[real(file)]).is_empty()

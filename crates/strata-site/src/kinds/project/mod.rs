@@ -65,7 +65,6 @@ use strata_terraform::{FetchedPackages, ParsedModules};
 use strata_value::{Entry, Key, Map, Origin, Value};
 
 use super::{settings, stacks};
-pub use crate::compat::ModuleRows;
 use crate::model::hosts::Column;
 use crate::model::marks::has_leaf;
 use crate::model::{About, HostId};

@@ -7,7 +7,7 @@ use std::cell::LazyCell;
 
 use strata_diagnostics::{Diagnostic, Severity};
 use strata_hiera::types::Mismatch;
-use strata_puppet::{Parameter, follow};
+use strata_puppet::Parameter;
 
 use super::{Focus, Report, Rule, missing_value};
 use crate::kinds::puppet::Site;
@@ -40,7 +40,8 @@ pub(super) fn check(site: &Site, focus: Focus<'_>, report: &mut Report) {
 
 fn mismatch(site: &Site, owner: &str, parameter: &Parameter) -> Option<Diagnostic> {
     let (ty, default) = parameter.ty.as_ref().zip(parameter.default.as_ref())?;
-    let problems = site.code.aliases.check(&ty.text, &follow::constant(&default.text)?).problems;
+    let problems =
+        site.code.aliases.check(&ty.text, &strata_puppet::constant(&default.text)?).problems;
     let Mismatch { expected, found, .. } = problems.into_iter().find(|it| it.is_enforced)?.mismatch;
     let key = format!("{owner}::{}", parameter.name);
     let message = format!("the default of `{key}` expects {expected}, found {found}");

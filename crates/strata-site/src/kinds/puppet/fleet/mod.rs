@@ -2,7 +2,6 @@
 
 mod any;
 mod calls;
-mod compat;
 mod fate;
 mod file;
 mod host;
