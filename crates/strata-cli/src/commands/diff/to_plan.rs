@@ -2,6 +2,7 @@
 
 use std::collections::BTreeSet;
 use std::fmt::Write as _;
+use std::path::Path;
 
 use strata_diagnostics::{Diagnostic, SourceMap, first_of};
 use strata_site::diff::Gap;
@@ -84,13 +85,16 @@ fn check_is_complete(comparisons: &[StacksComparison], is_empty: bool) -> Option
     if names.is_empty() && is_empty {
         hint = "`strata diff` says why it was not compared";
         for comparison in comparisons {
+            names.extend(&comparison.diff.unread_data);
             for (gap, items) in &comparison.diff.gaps {
-                // Strata has read all stacks to find that none calls the module.
-                if *gap != Gap::UncalledModule {
+                if *gap == Gap::UncalledModule {
+                    // Strata has read all stacks to find that none calls the module.
+                    names
+                        .retain(|file| !items.iter().any(|item| Path::new(file).starts_with(item)));
+                } else {
                     names.extend(items);
                 }
             }
-            names.extend(&comparison.diff.unread_data);
         }
     }
     if names.is_empty() {
