@@ -3,6 +3,7 @@
 use std::cell::{Cell, RefCell};
 
 use strata_diagnostics::Report;
+use strata_lookup::{Answer, Dialect, Facts, LookupKey, Query};
 use strata_value::{Key, Map, Value};
 
 use crate::error::Outcome;
@@ -10,7 +11,7 @@ use crate::hierarchy::Providers;
 use crate::index::Index;
 use crate::lookup_options::OptionsCache;
 use crate::warnings::Warnings;
-use crate::{Answer, Dialect, Facts, LookupKey, MapScope, Query, Scope, Tree, UnknownLevel};
+use crate::{MapScope, Scope, Tree, UnknownLevel};
 
 /// One host's view of a [`Tree`]: what Puppet calls a node. Create it with [`Tree::host`].
 ///

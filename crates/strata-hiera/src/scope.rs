@@ -2,14 +2,14 @@
 
 use std::sync::Arc;
 
+use strata_lookup::dig::dig;
+use strata_lookup::dotted_key::{Part, has_special, split};
+use strata_lookup::facts::{all_facts, overlay, string_at};
+use strata_lookup::{Dialect, FactSource, Facts, Segment, UnknownFact};
 use strata_value::{Key, Map, Value};
 
-use crate::dialect::Dialect;
-use crate::facts::all_facts;
-use crate::lookup::dig::dig;
-use crate::lookup::dotted_key::{Part, Segment, has_special, split};
 use crate::main_manifest::Assignments;
-use crate::{Assignment, FactSource, Interpreter, MainManifest, UnknownFact};
+use crate::{Assignment, Interpreter, MainManifest};
 
 /// The variables that `%{…}` can read. Implement it to supply variables from your own data.
 pub trait Scope: Send + Sync {
@@ -159,12 +159,12 @@ impl MapScope {
         Self { source, node, ..self }
     }
 
-    /// See [`Facts::node`](crate::Facts::node).
+    /// See [`Facts::node`](strata_lookup::Facts::node).
     pub fn node(&self) -> Option<&str> {
         self.node.as_deref()
     }
 
-    /// See [`Facts::is_sample`](crate::Facts::is_sample).
+    /// See [`Facts::is_sample`](strata_lookup::Facts::is_sample).
     pub fn is_sample(&self) -> bool {
         self.source.as_ref().is_some_and(|source| source.sample().is_some())
     }
@@ -310,4 +310,20 @@ fn root_and_segments(reference: &str) -> Option<(&str, Vec<Segment>)> {
 
 fn keys_of(map: Option<&Map>) -> Vec<&'static str> {
     map.into_iter().flatten().filter_map(|entry| entry.key.as_str()).collect()
+}
+
+pub(crate) fn of_facts(facts: &Facts, environment: Option<&str>, dialect: Dialect) -> MapScope {
+    // Every host is in an environment. A question without a host need not be.
+    let default = if facts.is_host() || dialect.is_puppet() { Some("production") } else { None };
+    // Puppet ignores a fact of this name.
+    let of_fact = if dialect.is_puppet() { None } else { string_at(&facts.values, "environment") };
+    let environment = environment
+        .or_else(|| string_at(facts.variables(), "environment"))
+        .or(facts.environment.as_deref())
+        .or(of_fact)
+        .or(default);
+    let variables = overlay(facts.parameters(), facts.variables());
+    let trusted = if facts.is_sample() { None } else { facts.trusted_variable() };
+    MapScope::of_node(&facts.values, &variables, trusted, environment)
+        .with_source(facts.source.clone(), facts.node.clone())
 }

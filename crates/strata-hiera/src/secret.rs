@@ -5,13 +5,8 @@
 
 use std::convert::Infallible;
 
-use strata_value::{Marks, Value};
-
-/// Marks a decrypted value. Only leaves carry it, never collections.
-pub const DECRYPTED: Marks = match Marks::custom(0) {
-    Some(marks) => marks,
-    None => Marks::NONE,
-};
+use strata_lookup::DECRYPTED;
+use strata_value::Value;
 
 /// Marks every leaf as decrypted.
 pub(crate) fn decrypted(value: &Value) -> Value {
@@ -44,6 +39,8 @@ fn each_leaf(value: &Value, mut change: impl FnMut(&Value) -> Option<Value>) -> 
 
 #[cfg(test)]
 mod tests {
+    use strata_value::Marks;
+
     use super::*;
 
     #[test]

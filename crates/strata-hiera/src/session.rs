@@ -6,16 +6,18 @@ use std::cell::OnceCell;
 use std::mem;
 
 use strata_diagnostics::Diagnostics;
+use strata_lookup::{Layer, Query, Reference};
 use strata_value::{Key, Value};
 
 use crate::hierarchy::Providers;
 use crate::lookup::invocation::Invocation;
 use crate::lookup::query::KeyArg;
 use crate::lookup_options::OptionsCache;
+use crate::{Host, Scope, Tree};
+use shortcut::Shortcut;
+
 #[cfg(doc)]
 use crate::types::UNKNOWN;
-use crate::{Host, Layer, Query, Reference, Scope, Tree};
-use shortcut::Shortcut;
 
 /// What one host keeps from a lookup to the next.
 ///

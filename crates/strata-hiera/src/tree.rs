@@ -12,19 +12,17 @@ use std::sync::{Arc, OnceLock, PoisonError, RwLock};
 use strata_diagnostics::{Report, SourceMap};
 use strata_files::path::{PathExt as _, join, parent};
 use strata_files::{Decrypt, Entries, Files};
+use strata_lookup::{Dialect, Facts, Layer};
 use strata_value::Map;
 
 use crate::backends::data_file::DataFile;
 use crate::backends::functions::{Format, Functions};
 use crate::config::{Config, DataProvider, is_quotable};
 use crate::error::{Kind, Outcome, code, error, file_error};
-use crate::hierarchy::Layer;
 use crate::index::Reader;
 use crate::lookup_options::entries::{KeyOptions, Patterns};
 use crate::types::Aliases;
-use crate::{
-    Dialect, Facts, Host, Interpreter, MainManifest, MapScope, Settings, Store, environment_name,
-};
+use crate::{Host, Interpreter, MainManifest, MapScope, Settings, Store, environment_name};
 
 /// The locations of a site's three layers.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
@@ -216,7 +214,7 @@ impl Tree {
         self
     }
 
-    /// Sets how to get the aliases for [`Query::value_type`](crate::Query::value_type). `load` runs
+    /// Sets how to get the aliases for [`Query::value_type`](strata_lookup::Query::value_type). `load` runs
     /// at most once, and only if the built-in types cannot decide.
     #[must_use]
     pub fn with_aliases(mut self, load: fn(&Self) -> Aliases) -> Self {
@@ -299,7 +297,7 @@ impl Tree {
 
     /// Returns the variables of a host with these facts.
     pub fn scope(&self, facts: &Facts) -> MapScope {
-        let scope = facts.scope(self.environment(), self.dialect);
+        let scope = crate::scope::of_facts(facts, self.environment(), self.dialect);
         match self.load_main_manifest {
             Some(load) if facts.is_host() => {
                 scope.with_code(Arc::clone(self.main_manifest.get_or_init(|| load(self.twin()))))

@@ -1,4 +1,4 @@
-//! Puppet's data types, which `convert_to` and [`Query::value_type`](crate::Query::value_type) use.
+//! Puppet's data types, which `convert_to` and [`Query::value_type`](strata_lookup::Query::value_type) use.
 //!
 //! They live in [`strata_puppet_types`].
 

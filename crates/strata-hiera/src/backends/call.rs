@@ -1,5 +1,6 @@
 //! Calls custom backends and caches their results for each host.
 
+use strata_lookup::{LookupKey, Segment};
 use strata_value::{Map, Value};
 
 use crate::backends::Source;
@@ -7,7 +8,6 @@ use crate::backends::functions::{Backend, Call, FunctionError};
 use crate::error::{Kind, Outcome, error, span};
 use crate::hierarchy::locations::options_with_location;
 use crate::host::Host;
-use crate::lookup::dotted_key::{LookupKey, Segment};
 use crate::lookup::invocation::Invocation;
 
 impl Host<'_> {

@@ -10,12 +10,13 @@ use std::sync::{Arc, OnceLock};
 use strata_codec::{Document, Limits, decode, hocon, json, yaml};
 use strata_diagnostics::{Diagnostic, Diagnostics, SourceFile, SourceMap};
 use strata_files::Files;
+use strata_lookup::{Dialect, Layer};
 use strata_value::{CapsuleData, Entry, Key, KeyName, Kind as ValueKind, Map, Value};
 
+use crate::Tree;
 use crate::backends::functions::Format;
 use crate::error::{Kind, Outcome, code, error, file_error, span};
 use crate::index::{LOOKUP_OPTIONS, OptionsEntry, Tokens};
-use crate::{Dialect, Layer, Tree};
 
 /// One version of a file in a [`Store`](crate::Store). Get it from [`Tree::data_file`].
 pub struct DataFile {

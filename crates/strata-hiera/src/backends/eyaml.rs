@@ -3,6 +3,7 @@
 //! A lookup decrypts the root key's whole value, interpolates it, and only then digs into it.
 
 use strata_diagnostics::Diagnostic;
+use strata_lookup::{DECRYPTED, LookupKey};
 use strata_value::{Capsule, CapsuleData, Entry, Kind as ValueKind, Value};
 
 use crate::backends::data_file::{is_rich_data, rejected};
@@ -10,9 +11,8 @@ use crate::backends::functions::Format;
 use crate::backends::{Source, invalid_file_level};
 use crate::error::{Kind, Outcome, code, error, span};
 use crate::host::Host;
-use crate::lookup::dotted_key::LookupKey;
 use crate::lookup::invocation::Invocation;
-use crate::secret::{DECRYPTED, decrypted};
+use crate::secret::decrypted;
 use crate::types::UNKNOWN;
 
 impl Host<'_> {

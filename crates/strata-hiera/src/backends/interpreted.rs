@@ -5,6 +5,7 @@ use std::mem;
 use std::sync::atomic::{AtomicU64, Ordering};
 
 use strata_diagnostics::Diagnostics;
+use strata_lookup::{Layer, LookupKey, Segment};
 use strata_value::{Key, Map, Marks, Origin, Value};
 
 use super::Source;
@@ -16,7 +17,7 @@ use crate::hierarchy::locations::{Target, options_with_location};
 use crate::lookup::invocation::Invocation;
 use crate::lookup_options::LOOKUP_OPTIONS;
 use crate::lookup_options::merge::strategy;
-use crate::{Host, Layer, LookupKey, Scope, Segment};
+use crate::{Host, Scope};
 
 /// Runs the functions of levels that are neither built in nor [registered](crate::Functions).
 ///
@@ -73,7 +74,7 @@ impl Request<'_, '_> {
         self.host.interpolate_for_function(value, self.run)
     }
 
-    /// Looks up another key. `merge` is that of a [`Query`](crate::Query).
+    /// Looks up another key. `merge` is that of a [`Query`](strata_lookup::Query).
     pub fn lookup(
         &mut self,
         key: &str,

@@ -10,6 +10,7 @@ pub(crate) mod unknown;
 use std::sync::Arc;
 
 use strata_diagnostics::{Diagnostics, Severity};
+use strata_lookup::LookupKey;
 use strata_value::Value;
 
 use crate::backends::data_file::{DataFile, rejected};
@@ -20,7 +21,6 @@ use crate::error::{Kind, Outcome, error, span};
 use crate::hierarchy::locations::{Location, Target};
 use crate::hierarchy::{Level, Provider};
 use crate::host::Host;
-use crate::lookup::dotted_key::LookupKey;
 use crate::lookup::invocation::Invocation;
 
 /// A data source: one location, with its level and layer.

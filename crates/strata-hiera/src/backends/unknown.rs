@@ -8,15 +8,15 @@ use std::sync::OnceLock;
 use fancy_regex::Regex;
 use strata_diagnostics::{Code, Diagnostic, Diagnostics, Severity};
 use strata_files::escape_glob;
+use strata_lookup::{Layer, LookupKey};
 use strata_value::{Key, Map, Origin};
 
 use crate::backends::Source;
 use crate::backends::functions::Backend;
 use crate::config::{Entry, FunctionKind, FunctionName};
 use crate::error::{Outcome, span};
-use crate::hierarchy::{Layer, Level, Provider};
+use crate::hierarchy::{Level, Provider};
 use crate::host::Host;
-use crate::lookup::dotted_key::LookupKey;
 use crate::lookup::invocation::Invocation;
 use crate::lookup_options::LOOKUP_OPTIONS;
 use crate::tree::Tree;

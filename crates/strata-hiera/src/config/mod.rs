@@ -10,11 +10,10 @@ mod v5;
 use arcstr::ArcStr;
 use strata_diagnostics::{Diagnostic, Diagnostics};
 use strata_files::path::{join, parent};
+use strata_lookup::Layer;
 use strata_value::{Key, Kind as ValueKind, Map, Origin, Value};
 
 use crate::error::{Kind, Outcome, error, span};
-use crate::hierarchy::Layer;
-
 pub use provider::DataProvider;
 pub(crate) use secrets::is_quotable;
 

@@ -4,10 +4,11 @@
 
 use strata_files::Files;
 use strata_files::path::join;
+use strata_lookup::Layer;
 use strata_value::{Key, Origin};
 
 use super::{Config, FunctionKind, FunctionName, Locations, Template};
-use crate::{EnvironmentConf, Layer};
+use crate::EnvironmentConf;
 
 /// A source of data that `metadata.json` or `environment.conf` names.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

@@ -1,6 +1,7 @@
 //! `hiera.yaml` version 4, which Puppet still accepts in environments and modules.
 
 use strata_files::path::join;
+use strata_lookup::Layer;
 use strata_value::{Map, Origin};
 
 use super::check::{Errors, Struct};
@@ -9,7 +10,6 @@ use super::{
     wrong_layer,
 };
 use crate::error::{Kind, Outcome, error, span};
-use crate::hierarchy::Layer;
 
 pub(super) fn read(
     path: &str,

@@ -2,6 +2,7 @@
 
 use strata_diagnostics::Diagnostic;
 use strata_files::path::join;
+use strata_lookup::Layer;
 use strata_value::{Map, Origin, Value};
 
 use super::check::{Errors, Struct, is_data, list};
@@ -9,7 +10,6 @@ use super::{
     Config, Entry, FunctionKind, FunctionName, Locations, Template, check_names, into_result,
 };
 use crate::error::{Kind, Outcome, error, span};
-use crate::hierarchy::Layer;
 
 pub(super) const TOP: [&str; 5] =
     ["version", "defaults", "hierarchy", "plan_hierarchy", "default_hierarchy"];

@@ -4,13 +4,11 @@
 //! in step with the dialects.
 
 use strata_diagnostics::Diagnostics;
+use strata_lookup::explain::brief;
+use strata_lookup::{Answer, Dialect, LookupKey, Query};
 use strata_value::Value;
 
-use super::brief;
-use crate::dialect::Dialect;
 use crate::host::Host;
-use crate::lookup::dotted_key::LookupKey;
-use crate::lookup::query::{Answer, Query};
 
 /// The maximum number of characters to show of a value.
 const WIDTH: usize = 60;

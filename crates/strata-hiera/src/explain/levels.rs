@@ -3,16 +3,15 @@
 use std::rc::Rc;
 
 use strata_diagnostics::{Diagnostics, redact_url};
+use strata_lookup::{Explanation, Layer, LevelReport, LookupKey, Outcome};
 use strata_value::Origin;
 
-use super::{Explanation, LevelReport, Outcome};
 use crate::backends::Source;
 use crate::backends::functions::{Backend, Format};
 use crate::backends::interpreted::Reply;
 use crate::hierarchy::locations::Target;
-use crate::hierarchy::{Layer, Level, Provider};
+use crate::hierarchy::{Level, Provider};
 use crate::host::Host;
-use crate::lookup::dotted_key::LookupKey;
 use crate::lookup::invocation::Invocation;
 
 enum Presence {

@@ -7,12 +7,12 @@ use arcstr::ArcStr;
 use strata_diagnostics::{Code, Diagnostic, Diagnostics};
 use strata_files::Entries;
 use strata_files::path::{is_absolute, join, parent};
+use strata_lookup::Layer;
 use strata_value::Origin;
 
 use crate::backends::unknown::flag;
 use crate::config::{Config, Entry, Locations, Template};
 use crate::error::span;
-use crate::hierarchy::Layer;
 use crate::host::Host;
 use crate::lookup::invocation::Invocation;
 use crate::tree::Tree;

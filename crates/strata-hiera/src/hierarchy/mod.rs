@@ -5,51 +5,22 @@ pub(crate) mod locations;
 
 use std::cell::{Cell, OnceCell, RefCell};
 use std::collections::BTreeMap;
-use std::fmt;
 use std::rc::Rc;
 use std::sync::Arc;
 
 use strata_diagnostics::{Diagnostic, Diagnostics, Severity, redact_url};
+use strata_lookup::{Dialect, Layer, LookupKey};
 use strata_value::{Map, Value};
 
 use crate::backends::functions::Backend;
 use crate::config::{Config, Entry, Locations, Template, wrong_layer};
-use crate::dialect::Dialect;
 use crate::error::{Kind, Outcome, code, find_text, span};
 use crate::host::Host;
-use crate::lookup::dotted_key::{KeyMap, LookupKey};
 use crate::lookup::invocation::Invocation;
+use crate::lookup::key_map::KeyMap;
 use crate::scope::Scope;
 use crate::warnings::used_at;
 use locations::{Location, MAX_FILES, resolve, too_many_files};
-
-/// A layer: one `hiera.yaml` and its data.
-#[derive(Clone, Debug, PartialEq, Eq, Hash)]
-pub enum Layer {
-    /// The global layer, which has the highest priority.
-    Global,
-    /// The environment layer, between the global layer and modules.
-    Environment,
-    /// A module's layer, searched only for keys in the module's namespace.
-    Module(String),
-}
-
-impl Layer {
-    /// Whether this is a module.
-    pub const fn is_module(&self) -> bool {
-        matches!(self, Self::Module(_))
-    }
-}
-
-impl fmt::Display for Layer {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        match self {
-            Self::Global => f.write_str("the global layer"),
-            Self::Environment => f.write_str("the environment"),
-            Self::Module(name) => write!(f, "the module `{name}`"),
-        }
-    }
-}
 
 /// A layer, resolved for one host.
 pub(crate) struct Provider {

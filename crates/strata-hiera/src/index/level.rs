@@ -4,6 +4,7 @@ use std::sync::Arc;
 
 use strata_codec::Document;
 use strata_diagnostics::{Diagnostics, SourceFile, Span};
+use strata_lookup::Layer;
 use strata_value::Value;
 
 use super::{AnyHost, Tokens, Use};
@@ -13,7 +14,7 @@ use crate::config::{Config, Entry, Locations};
 use crate::error::span;
 use crate::hierarchy::locations::{GAP, MAX_FILES, Target, resolve, too_many_files};
 use crate::lookup::invocation::Invocation;
-use crate::{Host, Layer, Scope, Tree};
+use crate::{Host, Scope, Tree};
 
 /// One level of a `hiera.yaml`.
 pub struct Level {

@@ -12,6 +12,7 @@ mod options;
 mod search;
 
 use strata_diagnostics::{Diagnostic, Diagnostics};
+use strata_lookup::{LookupKey, Reference};
 use strata_merge::{DecisionLog, Strategy};
 use strata_value::{Entry, Key, Origin, Value};
 
@@ -19,7 +20,7 @@ pub use crate::backends::data_file::DataFile;
 pub use crate::interpolation::scan::{Tokens, Use};
 pub use crate::limits::{MAX_CHAIN, MAX_TOKENS};
 use crate::lookup::invocation::Invocation;
-use crate::{Host, LookupKey, Reference, Scope, Tree, UnknownLevel};
+use crate::{Host, Scope, Tree, UnknownLevel};
 pub use level::{Level, Place, Reader, Section};
 pub use options::{LOOKUP_OPTIONS, OptionsEntry, merge_strategy};
 

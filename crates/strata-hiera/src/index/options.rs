@@ -3,6 +3,7 @@
 use std::sync::Arc;
 
 use strata_diagnostics::{Diagnostic, Diagnostics, Severity};
+use strata_lookup::Layer;
 use strata_merge::Strategy;
 use strata_value::{Entry, Key, Map, Value};
 
@@ -13,7 +14,7 @@ use crate::lookup_options::entries::{Options, non_string_key, not_a_map};
 use crate::lookup_options::pattern::KeyPattern;
 use crate::lookup_options::{checked_options, convert_to, merge};
 use crate::types::{self, Aliases, ConvertError};
-use crate::{Host, Layer, Scope, Tree};
+use crate::{Host, Scope, Tree};
 
 /// The reserved key that holds the options of other keys.
 pub const LOOKUP_OPTIONS: &str = crate::lookup_options::LOOKUP_OPTIONS;

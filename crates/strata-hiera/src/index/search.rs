@@ -1,15 +1,17 @@
 //! Merges what an [`Index`] lists, nested as in [`crate::lookup`]: layers, levels, locations.
 
+use strata_lookup::LookupKey;
 use strata_merge::Strategy;
 use strata_value::{Origin, Value};
 
-use super::{Found, Index, OptionsEntry, Reader, Section, Unknown};
+use super::level::Reader;
+use super::{Found, Index, OptionsEntry, Section, Unknown};
+use crate::Host;
 use crate::backends::data_file::{is_rich_data, rejected};
 use crate::error::Outcome;
 use crate::lookup::invocation::Invocation;
 use crate::lookup::merge::fold_some;
 use crate::types::UNKNOWN;
-use crate::{Host, LookupKey};
 
 /// A merge only distinguishes one source from several.
 const SEVERAL: usize = 2;

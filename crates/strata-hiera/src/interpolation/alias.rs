@@ -81,7 +81,8 @@ mod tests {
     use strata_files::Memory;
     use strata_value::json;
 
-    use crate::{Dialect, Report, Tree};
+    use crate::{Report, Tree};
+    use strata_lookup::Dialect;
 
     const DIALECTS: [Dialect; 3] = [Dialect::Hiera, Dialect::Puppet7, Dialect::Puppet8];
 

@@ -4,13 +4,13 @@
 //! missing key gives an empty string and a warning. To keep the type, see [`super::alias`].
 
 use strata_diagnostics::Diagnostic;
+use strata_lookup::LookupKey;
 use strata_value::Value;
 
 use super::{Occurrence, Resolved};
 use crate::error::Outcome;
 use crate::host::Host;
 use crate::index::Unknown;
-use crate::lookup::dotted_key::LookupKey;
 use crate::lookup::invocation::Invocation;
 
 impl Host<'_> {

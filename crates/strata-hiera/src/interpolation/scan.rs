@@ -1,14 +1,15 @@
 //! Finds what the tokens of a value refer to, without resolving them.
 
 use strata_diagnostics::{Diagnostics, Span};
+use strata_lookup::LookupKey;
 use strata_value::{Kind as ValueKind, Origin, Value};
 
 use super::Occurrence;
 use super::token::{Function, Token};
 use super::variables::split_reference;
+use crate::Host;
 use crate::error::{Outcome, find_text, span};
 use crate::lookup::invocation::Invocation;
-use crate::{Host, LookupKey};
 
 /// The `%{…}` tokens of a value or a level.
 #[derive(Clone, Debug, Default)]

@@ -3,7 +3,7 @@
 //! Sources: "The %{...} grammar" in go-hiera's interpolation guide, and Puppet's behavior where
 //! the dialects differ (`docs/dialects.md`, rows 12 to 14).
 
-use crate::dialect::Dialect;
+use strata_lookup::Dialect;
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Token<'a> {

@@ -7,16 +7,16 @@ use std::convert::Infallible;
 
 use arcstr::ArcStr;
 use strata_diagnostics::{Diagnostic, did_you_mean};
+use strata_lookup::dig::{DigError, dig};
+use strata_lookup::dotted_key::{Part, has_special, split};
+use strata_lookup::{Dialect, Segment};
 use strata_value::{Key, Kind as ValueKind, Map, Origin, Value};
 
 use super::{Occurrence, Resolved};
 use crate::Assignment;
-use crate::dialect::Dialect;
 use crate::error::{Kind, Outcome, code};
 use crate::hierarchy::locations::GAP;
 use crate::host::Host;
-use crate::lookup::dig::{DigError, dig};
-use crate::lookup::dotted_key::{Part, Segment, has_special, split};
 use crate::lookup::invocation::Invocation;
 use crate::scope::Scope;
 use crate::types::UNKNOWN;

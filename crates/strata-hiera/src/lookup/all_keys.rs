@@ -3,15 +3,15 @@
 use std::collections::BTreeSet;
 
 use strata_diagnostics::{Diagnostic, Diagnostics};
+use strata_lookup::{Layer, LookupKey};
 use strata_value::Map;
 
 use crate::backends::Source;
 use crate::backends::functions::{Backend, Format};
 use crate::config::FunctionKind;
 use crate::error::{Kind, Outcome, code, span};
-use crate::hierarchy::{Layer, Level, Provider};
+use crate::hierarchy::{Level, Provider};
 use crate::host::Host;
-use crate::lookup::dotted_key::LookupKey;
 use crate::lookup::invocation::Invocation;
 use crate::lookup_options::LOOKUP_OPTIONS;
 

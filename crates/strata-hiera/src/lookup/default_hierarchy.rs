@@ -3,12 +3,12 @@
 //! It is searched only if no layer has the key, so its values never merge with other layers. Its
 //! levels merge by its own `lookup_options`; the query's merge strategy does not apply.
 
+use strata_lookup::LookupKey;
 use strata_merge::Strategy;
 use strata_value::{Origin, Value};
 
 use crate::error::Outcome;
 use crate::host::Host;
-use crate::lookup::dotted_key::LookupKey;
 use crate::lookup::invocation::Invocation;
 
 impl Host<'_> {

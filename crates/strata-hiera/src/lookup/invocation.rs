@@ -3,11 +3,11 @@
 use arcstr::ArcStr;
 use smallvec::SmallVec;
 use strata_diagnostics::Diagnostic;
+use strata_lookup::Reference;
 use strata_merge::DecisionLog;
 use strata_value::{Key, Map, Origin, Value};
 
 use crate::error::{Kind, Outcome, error, span};
-use crate::explain::Reference;
 use crate::limits::{Budget, Limit, MAX_NAMES};
 
 /// A running lookup, shared with the nested lookups that its tokens start.

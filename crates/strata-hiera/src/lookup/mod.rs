@@ -6,28 +6,25 @@
 
 mod all_keys;
 mod default_hierarchy;
-pub(crate) mod dig;
-pub(crate) mod dotted_key;
 pub(crate) mod invocation;
+pub(crate) mod key_map;
 pub(crate) mod merge;
 pub(crate) mod query;
 
 use strata_diagnostics::Diagnostics;
+use strata_lookup::{DECRYPTED, Layer, LookupKey, Reference};
 use strata_merge::Strategy;
 use strata_value::{Key, Map, Origin, Value};
 
 use crate::backends::Source;
 use crate::error::Outcome;
-use crate::explain::Reference;
-use crate::hierarchy::{Layer, Level, Provider};
+use crate::hierarchy::{Level, Provider};
 use crate::host::Host;
 use crate::index::Unknown;
-use crate::lookup::dotted_key::LookupKey;
 use crate::lookup::invocation::Invocation;
 use crate::lookup::merge::fold;
 use crate::lookup_options::LOOKUP_OPTIONS;
 use crate::lookup_options::convert_to::{aliases_in, convert, is_secret};
-use crate::secret::DECRYPTED;
 use crate::types::UNKNOWN;
 
 impl Host<'_> {

@@ -3,56 +3,16 @@
 use std::borrow::Cow;
 
 use strata_diagnostics::Diagnostics;
+use strata_lookup::{Answer, Dialect, FoundIn, LookupKey, Query};
 use strata_merge::Strategy;
-use strata_value::{Key, Map, Origin, Value};
+use strata_value::{Key, Map, Origin};
 
-use crate::dialect::Dialect;
 use crate::error::{Kind, Outcome, code, error, span};
 use crate::host::Host;
-use crate::lookup::dotted_key::LookupKey;
 use crate::lookup::invocation::Invocation;
 use crate::lookup_options::merge;
 use crate::tree::Tree;
 use crate::types::{self, Aliases, Mismatch};
-
-/// Options for [`Host::query`].
-#[derive(Clone, Copy, Debug, Default)]
-pub struct Query<'q> {
-    /// A strategy name, or a map with `strategy` and its options. Overrides `lookup_options`.
-    pub merge: Option<&'q Value>,
-    /// A Puppet data type that the value must match.
-    pub value_type: Option<&'q str>,
-    /// The value to use if no key is found. A key set to null counts as found.
-    pub default: Option<&'q Value>,
-    /// Fallback values by key, tried before `default`. They also supply undefined variables.
-    pub default_values: Option<&'q Map>,
-    /// Values by key that take priority over the data. They also shadow variables.
-    pub overrides: Option<&'q Map>,
-}
-
-/// The answer to a lookup.
-#[derive(Clone, Debug)]
-pub struct Answer {
-    /// The requested key that matched.
-    pub key: String,
-    /// The final value, after merging and conversion.
-    pub value: Value,
-    /// The source of the value.
-    pub found_in: FoundIn,
-}
-
-/// The source of an answer's value.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum FoundIn {
-    /// [`Query::overrides`].
-    Overrides,
-    /// The hierarchy's data.
-    Data,
-    /// [`Query::default_values`].
-    DefaultValues,
-    /// [`Query::default`](struct.Query.html#structfield.default).
-    Default,
-}
 
 #[derive(Clone, Copy)]
 pub(crate) enum KeyArg<'k> {

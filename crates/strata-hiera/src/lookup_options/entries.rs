@@ -8,7 +8,7 @@ use strata_merge::Strategy;
 use strata_value::{Entry, Key, Kind as ValueKind, Map, Origin, Value};
 
 use crate::error::{Kind, Outcome, error, span};
-use crate::lookup::dotted_key::KeyMap;
+use crate::lookup::key_map::KeyMap;
 use crate::lookup_options::merge;
 use crate::lookup_options::pattern::KeyPattern;
 

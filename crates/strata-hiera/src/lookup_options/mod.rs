@@ -12,15 +12,16 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use strata_diagnostics::Diagnostics;
+use strata_lookup::{Layer, LookupKey};
 use strata_merge::{NoLog, Strategy};
 use strata_value::{Key, Map, Origin, Value};
 
 use crate::error::Outcome;
-use crate::hierarchy::{Layer, Provider};
+use crate::hierarchy::Provider;
 use crate::host::Host;
 use crate::index::Section;
-use crate::lookup::dotted_key::{KeyMap, LookupKey};
 use crate::lookup::invocation::Invocation;
+use crate::lookup::key_map::KeyMap;
 use crate::lookup_options::entries::{KeyOptions, Options, check_module, not_options};
 
 pub(crate) const LOOKUP_OPTIONS: &str = "lookup_options";

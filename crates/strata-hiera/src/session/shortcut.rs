@@ -7,10 +7,10 @@ use std::rc::Rc;
 use std::sync::Arc;
 
 use smallvec::SmallVec;
+use strata_lookup::LookupKey;
 use strata_value::Key;
 
 use super::Searched;
-use crate::LookupKey;
 use crate::backends::functions::Backend;
 use crate::hierarchy::{Provider, Providers};
 use crate::lookup_options::OptionsCache;

@@ -6,15 +6,14 @@
 mod go;
 
 use strata_diagnostics::{Code, Diagnostic};
+use strata_lookup::DECRYPTED;
+use strata_puppet_types::code::SECRET;
+pub(crate) use strata_puppet_types::ruby::{Marked, to_s as puppet};
 use strata_value::{Kind as ValueKind, Marks, Value};
 
 use super::Occurrence;
 use crate::host::Host;
-use crate::secret::DECRYPTED;
 use crate::types::UNKNOWN;
-use strata_puppet_types::code::SECRET;
-
-pub(crate) use strata_puppet_types::ruby::{Marked, to_s as puppet};
 
 /// Deeper nesting is written as `...`.
 pub(crate) const MAX_DEPTH: usize = 200;

@@ -11,7 +11,7 @@
 //!
 //! A file such as `roles/mail.yaml` is read too, but it has no source, because no host reads it.
 
-mod absent;
+pub(crate) mod absent;
 mod build;
 mod locate;
 mod new_hosts;

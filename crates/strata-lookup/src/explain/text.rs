@@ -12,7 +12,7 @@ use strata_value::{Origin, Path, Value};
 use super::rows::{is_long, level_lines, origin_of};
 use super::table::{BOLD, FAINT, painted};
 use super::{Explanation, LevelReport, Outcome, StrategySource, Terms, below, brief};
-use crate::lookup::query::{Answer, FoundIn};
+use crate::{Answer, FoundIn};
 
 /// How much detail an explanation shows.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]

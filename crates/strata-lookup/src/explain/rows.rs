@@ -8,7 +8,7 @@ use strata_value::{Origin, Value};
 use super::table::{FAINT, PlaceRow, Standing, painted};
 use super::text::{Locator, TextOptions};
 use super::{LevelReport, Outcome, Terms, brief};
-use crate::hierarchy::Layer;
+use crate::Layer;
 
 /// In a long hierarchy, the levels without the key are summarized.
 pub(super) fn is_long(levels: &[LevelReport]) -> bool {

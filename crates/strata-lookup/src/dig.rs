@@ -1,16 +1,18 @@
 //! Digging into a value with the segments of a dotted key.
 
-use strata_diagnostics::Diagnostic;
+use strata_diagnostics::{Code, Diagnostic, Span};
 use strata_value::written_path::follow;
 use strata_value::{Key, Kind, Value};
 
-use crate::dialect::Dialect;
-use crate::error::{self, span};
-use crate::lookup::dotted_key::{LookupKey, Segment};
+use crate::dotted_key::MALFORMED;
+use crate::{Dialect, LookupKey, Segment};
+
+/// The code of an error for a segment that does not apply to the value.
+pub const INAPPLICABLE: Code = "hiera-dig";
 
 /// A segment that does not apply to its value.
 #[derive(Debug)]
-pub(crate) struct DigError {
+pub struct DigError {
     /// The index of the segment.
     pub at: usize,
     /// The kind of value, such as `a string`.
@@ -27,7 +29,7 @@ impl LookupKey {
             Err(why) => {
                 let message = format!("`{}` is ambiguous: {why}", self.as_str());
                 let hint = "select the member by its index, or by another entry as in `[port=80]`";
-                Err(error::error(error::Kind::Key, message).hint(hint).into())
+                Err(Diagnostic::error(MALFORMED, message).hint(hint).into())
             }
         }
     }
@@ -41,7 +43,8 @@ impl LookupKey {
             let segment = &self.segments()[at];
             let message =
                 format!("cannot apply the segment `{segment}` of `{}` to {found}", self.as_str());
-            error::error(error::Kind::Dig, message).at(span(value.origin()), "").hint(help).into()
+            let span = value.origin().address().map_or(Span::NONE, Span::at);
+            Diagnostic::error(INAPPLICABLE, message).at(span, "").hint(help).into()
         })
     }
 }
@@ -49,7 +52,7 @@ impl LookupKey {
 /// Follows the segments into a value. Returns `None` if a step is missing or applies to null.
 ///
 /// A segment on any other scalar is an error, as is a name on a list (`keys-dig`).
-pub(crate) fn dig(
+pub fn dig(
     value: &Value,
     segments: &[Segment],
     dialect: Dialect,

@@ -25,17 +25,17 @@ impl Dialect {
     }
 
     /// Whether undefined variables in data (row 1) and non-map data files (row 56) are errors.
-    pub(crate) const fn is_strict(self) -> bool {
+    pub const fn is_strict(self) -> bool {
         matches!(self, Self::Puppet8)
     }
 
     /// Whether the result of a token is interpolated again (rows 7 to 9).
-    pub(crate) const fn rescans(self) -> bool {
+    pub const fn rescans(self) -> bool {
         self.is_puppet()
     }
 
     /// Whether paths may use `scope('x')` and `literal('x')` (row 25).
-    pub(crate) const fn allows_scope_in_paths(self) -> bool {
+    pub const fn allows_scope_in_paths(self) -> bool {
         matches!(self, Self::Hiera)
     }
 }

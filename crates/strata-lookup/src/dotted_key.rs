@@ -1,16 +1,16 @@
 //! The syntax of dotted keys (`key.subkey`).
 
-use std::collections::HashMap;
-use std::hash::{BuildHasherDefault, Hasher};
 use std::sync::Arc;
 
 use arcstr::ArcStr;
-use strata_diagnostics::Diagnostic;
+use strata_diagnostics::{Code, Diagnostic};
 use strata_value::written_path::{WrittenPath, WrittenStep};
 use strata_value::{Key, Value};
 
-use crate::dialect::Dialect;
-use crate::error::{Kind, error};
+use crate::Dialect;
+
+/// The code of an error in a key.
+pub const MALFORMED: Code = "hiera-key";
 
 /// A parsed key, such as `profile::web.vhosts.0.'server.name'`.
 ///
@@ -39,7 +39,7 @@ impl LookupKey {
     /// Parses a dotted key.
     pub fn parse(text: &str, dialect: Dialect) -> Result<Self, Box<Diagnostic>> {
         let malformed = |why: &str| {
-            Box::new(error(Kind::Key, format!("the key `{text}` is malformed: {why}")).hint(
+            Box::new(Diagnostic::error(MALFORMED, format!("the key `{text}` is malformed: {why}")).hint(
                 "separate segments with single dots, and quote those that contain a dot or a quote, as in `'a.b'.c`",
             ))
         };
@@ -66,7 +66,8 @@ impl LookupKey {
     pub fn of_path(text: &str) -> Result<Self, Box<Diagnostic>> {
         let path = WrittenPath::to_one_value(text).map_err(|why| {
             let message = format!("`{text}` is not a valid path: {why}");
-            error(Kind::Key, message).hint("write for example `apps[web].labels.'k8s.io/role'`")
+            Diagnostic::error(MALFORMED, message)
+                .hint("write for example `apps[web].labels.'k8s.io/role'`")
         })?;
         let root = path.steps()[0].key().unwrap_or_default();
         let steps = &path.steps()[1..];
@@ -119,16 +120,16 @@ impl LookupKey {
         &self.text
     }
 
-    pub(crate) fn text(&self) -> &ArcStr {
+    pub fn text(&self) -> &ArcStr {
         &self.text
     }
 
     /// Whether the whole key is the root, verbatim.
-    pub(crate) fn is_root_only(&self) -> bool {
+    pub fn is_root_only(&self) -> bool {
         self.text == self.root_text
     }
 
-    pub(crate) fn root_text(&self) -> &ArcStr {
+    pub fn root_text(&self) -> &ArcStr {
         &self.root_text
     }
 
@@ -150,39 +151,15 @@ impl LookupKey {
     }
 }
 
-/// A map with a cheap hash. Interned keys are sequential numbers, so spreading their bits is
-/// enough.
-pub(crate) type KeyMap<V> = HashMap<Key, V, BuildHasherDefault<KeyHasher>>;
-
-#[derive(Default)]
-pub(crate) struct KeyHasher(u64);
-
-impl Hasher for KeyHasher {
-    fn write(&mut self, bytes: &[u8]) {
-        for byte in bytes {
-            self.write_u32(u32::from(*byte));
-        }
-    }
-
-    fn write_u32(&mut self, number: u32) {
-        // The multiplier of Fibonacci hashing: 2^64 over the golden ratio.
-        self.0 = (self.0 ^ u64::from(number)).wrapping_mul(0x9E37_79B9_7F4A_7C15);
-    }
-
-    fn finish(&self) -> u64 {
-        self.0
-    }
-}
-
 /// A segment as it was written.
 #[derive(Clone, Copy)]
-pub(crate) enum Part<'a> {
+pub enum Part<'a> {
     Text(&'a str),
     Number(i64, &'a str),
 }
 
 impl Part<'_> {
-    pub(crate) fn segment(self) -> Segment {
+    pub fn segment(self) -> Segment {
         match self {
             Part::Text(text) => Segment::Name(Key::new(text)),
             Part::Number(n, _) => Segment::Number(n),
@@ -217,14 +194,14 @@ impl std::fmt::Display for Segment {
 }
 
 /// Whether a key contains a dot or a quote.
-pub(crate) fn has_special(text: &str) -> bool {
+pub fn has_special(text: &str) -> bool {
     memchr::memchr3(b'.', b'\'', b'"', text.as_bytes()).is_some()
 }
 
 /// Splits `segment ("." segment)*`, where a segment is quoted or has no dots and quotes.
 ///
 /// Trims whitespace around segments, but not inside quotes.
-pub(crate) fn split(text: &str) -> Result<Vec<Part<'_>>, &'static str> {
+pub fn split(text: &str) -> Result<Vec<Part<'_>>, &'static str> {
     let mut parts = Vec::new();
     let mut rest = text;
     loop {

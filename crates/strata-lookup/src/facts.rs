@@ -9,8 +9,7 @@ use strata_codec::{Document, Limits, json};
 use strata_diagnostics::{Diagnostic, Diagnostics, Report, SourceFile, SourceMap};
 use strata_value::{Key, Map, Value};
 
-use crate::error::Outcome;
-use crate::{Dialect, FactSource, MapScope, UnknownFact};
+use crate::{FactSource, UnknownFact};
 
 /// The file name that messages use for parsed facts.
 const SOURCE_NAME: &str = "<facts>";
@@ -41,12 +40,12 @@ pub struct Facts {
     /// The host's environment, used if neither the tree nor a variable names one.
     pub environment: Option<String>,
     certname: Option<String>,
-    node: Option<Arc<str>>,
-    source: Option<Arc<dyn FactSource>>,
+    pub node: Option<Arc<str>>,
+    pub source: Option<Arc<dyn FactSource>>,
     variables: Map,
     parameters: Map,
     classes: Map,
-    pub(crate) warnings: Diagnostics,
+    pub warnings: Diagnostics,
 }
 
 impl Facts {
@@ -55,7 +54,7 @@ impl Facts {
     /// Accepts a plain map (`facter --json`), `{name, values}` (`puppet facts find`),
     /// `{certname, facts}` (an inventory entry) and `{certname, values}`. The `strata-facts` crate reads
     /// the other exports of `PuppetDB`.
-    /// Warnings appear in [`Host::take_warnings`](crate::Host::take_warnings).
+    /// Warnings appear in the warnings of the host.
     pub fn parse(text: &str) -> Result<Self, Report> {
         let text = text.strip_prefix('\u{feff}').unwrap_or(text);
         // Origins would be mistaken for addresses in the tree's source map, so values get none.
@@ -211,7 +210,7 @@ impl Facts {
     }
 
     /// Whether this describes a host. A question can also be asked without one.
-    pub(crate) fn is_host(&self) -> bool {
+    pub fn is_host(&self) -> bool {
         self.name.is_some() || !self.values.is_empty() || self.source.is_some()
     }
 
@@ -237,24 +236,7 @@ impl Facts {
         layers.into_iter().flatten().reduce(|base, top| overlay(&base, &top)).map(Value::map)
     }
 
-    pub(crate) fn scope(&self, environment: Option<&str>, dialect: Dialect) -> MapScope {
-        // Every host is in an environment. A question without a host need not be.
-        let default = if self.is_host() || dialect.is_puppet() { Some("production") } else { None };
-        // Puppet ignores a fact of this name.
-        let of_fact =
-            if dialect.is_puppet() { None } else { string_at(&self.values, "environment") };
-        let environment = environment
-            .or_else(|| string_at(&self.variables, "environment"))
-            .or(self.environment.as_deref())
-            .or(of_fact)
-            .or(default);
-        let variables = overlay(&self.parameters, &self.variables);
-        let trusted = if self.is_sample() { None } else { self.trusted_variable() };
-        MapScope::of_node(&self.values, &variables, trusted, environment)
-            .with_source(self.source.clone(), self.node.clone())
-    }
-
-    fn read(file: &SourceFile) -> Outcome<Self> {
+    fn read(file: &SourceFile) -> Result<Self, Diagnostics> {
         let Document { value, warnings, .. } = read_document(file)?;
         let facts = match value.as_seq().map(|hosts| &hosts[..]) {
             // An inventory query returns a list, even for one host.
@@ -312,7 +294,7 @@ impl fmt::Debug for Facts {
     }
 }
 
-fn read_document(file: &SourceFile) -> Outcome<Document> {
+fn read_document(file: &SourceFile) -> Result<Document, Diagnostics> {
     let limits = Limits::default();
     let as_yaml = || {
         let mut document = yaml::read(file, Flavor::PsychObjects, &limits)?;
@@ -351,7 +333,7 @@ fn insert(map: &Map, name: &str, value: &str, segments: usize) -> Map {
     overlay(map, &Map::from_iter([(Key::new(key), value)]))
 }
 
-pub(crate) fn all_facts(values: &Map, source: Option<&dyn FactSource>) -> Result<Map, UnknownFact> {
+pub fn all_facts(values: &Map, source: Option<&dyn FactSource>) -> Result<Map, UnknownFact> {
     match source {
         Some(source) => Ok(overlay(&source.all()?, values)),
         None => Ok(values.clone()),
@@ -369,7 +351,7 @@ fn union(first: &Map, second: &Map) -> Map {
     overlay(first, &joined)
 }
 
-fn overlay(base: &Map, top: &Map) -> Map {
+pub fn overlay(base: &Map, top: &Map) -> Map {
     base.iter().chain(top).map(|entry| (entry.key, entry.value.clone())).collect()
 }
 
@@ -377,6 +359,6 @@ fn map_at<'m>(map: &'m Map, key: &str) -> Option<&'m Map> {
     map.get(Key::new(key))?.as_map()
 }
 
-fn string_at<'m>(map: &'m Map, key: &str) -> Option<&'m str> {
+pub fn string_at<'m>(map: &'m Map, key: &str) -> Option<&'m str> {
     map.get(Key::new(key))?.as_str()
 }

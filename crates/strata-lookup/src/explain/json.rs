@@ -5,8 +5,7 @@ use strata_merge::Decision;
 use strata_value::{Key, Map, Origin, Value, json};
 
 use super::{Explanation, HIDDEN, LevelReport, Outcome, StrategySource, Terms, below};
-use crate::hierarchy::Layer;
-use crate::lookup::query::FoundIn;
+use crate::{FoundIn, Layer};
 
 impl Explanation {
     /// Converts the explanation to a map, with secrets redacted.
