@@ -1,7 +1,7 @@
 //! Fuzzes the parser and the evaluator of Puppet code, with raw text and with generated programs.
 #![no_main]
 
-#[path = "../../crates/strata-site/tests/it/laws/catalogs/mod.rs"]
+#[path = "../../crates/strata-kind-puppet/tests/it/laws/catalogs/mod.rs"]
 #[expect(dead_code, reason = "the seeds are for the property test")]
 mod laws;
 

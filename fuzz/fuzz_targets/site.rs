@@ -1,9 +1,9 @@
 //! Fuzzes the answers for a whole site against lookups for each host.
 #![no_main]
 
-#[path = "../../crates/strata-site/tests/it/laws/sites/mod.rs"]
+#[path = "../../crates/strata-kind-puppet/tests/it/laws/sites/mod.rs"]
 mod laws;
-#[path = "../../crates/strata-site/tests/it/laws/layered/mod.rs"]
+#[path = "../../crates/strata-kind-project/tests/it/laws/mod.rs"]
 mod layered;
 
 libfuzzer_sys::fuzz_target!(|choices: &[u8]| {

@@ -5,7 +5,7 @@ use std::sync::Arc;
 
 use strata_diagnostics::{Code, Diagnostic, Diagnostics, SourceFile, SourceMap, count};
 use strata_files::DecryptSops;
-use strata_site::layered::merge_settings;
+use strata_kind_settings::merge_settings;
 use strata_value::Value;
 use strata_workspace::compile;
 

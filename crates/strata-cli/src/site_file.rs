@@ -3,7 +3,7 @@
 use std::path::{Path, PathBuf};
 
 use strata_diagnostics::{Diagnostic, Diagnostics, SourceMap};
-use strata_site::layered::Project;
+use strata_kind_project::Project;
 use strata_workspace::{Settings, real};
 
 use crate::{Command, input};

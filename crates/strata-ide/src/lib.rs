@@ -30,11 +30,12 @@ mod settings;
 mod sites;
 mod values;
 
+pub use strata_kind_puppet::catalog::Rendering;
+pub use strata_site::parallel::interruptible;
+
 pub use analysis::Analysis;
 pub use answers::{
     Completion, Completions, Finding, Fix, Hint, Hover, Place, Symbol, SymbolKind, TextEdit,
 };
 pub use kind::path_in_module;
 pub use outline::{format, symbols};
-pub use strata_site::catalog::Rendering;
-pub use strata_site::parallel::interruptible;

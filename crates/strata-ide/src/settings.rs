@@ -4,8 +4,8 @@ use std::ops::Range;
 use std::sync::Arc;
 
 use strata_codec::yaml::{Outline, WrittenEntry};
+use strata_kind_settings::files_of_environment;
 use strata_site::AnyFleet;
-use strata_site::layered::files_of_environment;
 
 use crate::request::{Request, line_after, line_before};
 use crate::{Completions, Hover, Place, SymbolKind, data, values};

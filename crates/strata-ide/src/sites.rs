@@ -4,7 +4,7 @@ use std::collections::HashMap;
 use std::path::{Path, PathBuf};
 
 use strata_diagnostics::{Report, SourceMap};
-use strata_site::layered::ABOUT_STACKS;
+use strata_kind_terraform::ABOUT as ABOUT_STACKS;
 use strata_workspace::{Change, Options, Settings, Workspace, real};
 
 use crate::kind::FileKind;

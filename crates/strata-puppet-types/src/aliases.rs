@@ -3,17 +3,12 @@
 use std::collections::{HashMap, HashSet};
 use std::sync::{Arc, OnceLock, PoisonError, RwLock};
 
-use strata_value::{Marks, Origin, Value};
+use strata_value::{Origin, Value};
 
 use super::check::Checker;
 use super::parse::parse_declared;
 use super::patterns::Patterns;
 use super::{Mismatch, Type, explain};
-
-/// Marks a string whose content is not known, because it is encrypted or still has `%{…}` tokens.
-///
-/// Keys cannot carry marks, so [`Aliases::check`] treats every key that contains `%{` this way.
-pub const UNKNOWN: Marks = Marks::custom(30).expect("30 is the last custom mark");
 
 /// The type aliases of an environment. Types are parsed once, on first use.
 ///

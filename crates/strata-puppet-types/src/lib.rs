@@ -57,7 +57,7 @@ mod laws;
 #[cfg(test)]
 mod tests;
 
-pub use aliases::{Aliases, Problem, UNKNOWN, Verdict};
+pub use aliases::{Aliases, Problem, Verdict};
 pub use ast::{Field, Range, Type};
 pub use convert::convert;
 pub use error::{ConvertError, TypeError};
@@ -68,6 +68,7 @@ pub use parse::parse;
 pub use semver::Version;
 pub use semver_range::VersionRange;
 pub use strata_ruby_text::{BadPattern, Groups, Pattern};
+pub use strata_value::opaque::UNKNOWN;
 
 /// The maximum nesting depth of types and values. A deeper type or conversion is an error, and the
 /// check of a deeper value is uncertain.

@@ -25,6 +25,7 @@ use std::ops::Range;
 
 use hashbrown::{HashMap, HashSet};
 use strata_value::Key;
+pub use strata_value::secret_content::Tie;
 
 use crate::ast::split_class;
 use crate::{Part, Pattern, Signatures};
@@ -32,18 +33,6 @@ use crate::{Part, Pattern, Signatures};
 /// A deeper member stands for the one above it, and more members of one variable for all of it. That ends any cycle.
 const MAX_MEMBER_DEPTH: usize = 4;
 const MAX_MEMBERS: usize = 100;
-
-/// How closely an input belongs to the value that it flows into, the closest first.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash)]
-pub enum Tie {
-    /// It is that value, or the only input of it.
-    #[default]
-    Whole,
-    /// It is one of several in a string, as in `Sensitive("${user}:${pin}")`.
-    InString,
-    /// It is one of many, in a template or in a variable that gathers them.
-    Part,
-}
 
 /// A variable or a port, with the members that are wanted of it, as in `db::login.pin`.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]

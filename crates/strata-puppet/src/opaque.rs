@@ -18,15 +18,12 @@ mod identity;
 use arcstr::ArcStr;
 pub use strata_puppet_types::UNKNOWN;
 use strata_puppet_types::code::OPAQUE;
+use strata_value::opaque::{CLOSE, IDENTITY_DIGITS, OPEN, only_part};
 use strata_value::{Capsule, CapsuleData, Kind, Marks, Value};
 
 use crate::value::text::built;
 use crate::value::{capsule, content, marks_in};
 use crate::{Part, Pattern, SECRET};
-
-const IDENTITY_DIGITS: usize = 16;
-const OPEN: char = '\u{fdd0}';
-const CLOSE: char = '\u{fdd1}';
 
 /// Returns an opaque value of any type. If an input is a secret, so is the result.
 pub fn value(reason: &str, inputs: &[&Value]) -> Value {
@@ -85,13 +82,6 @@ pub fn sole_reason(value: &Value) -> Option<&str> {
         return None;
     };
     if value.marks() == UNKNOWN { Some(only_part(text)?.0) } else { None }
-}
-
-/// Returns the reason and the identity of the usual text, which is nothing but one opaque part.
-fn only_part(text: &str) -> Option<(&str, &str)> {
-    let marker = text.strip_prefix(OPEN)?.strip_suffix(CLOSE).filter(|it| it.is_ascii())?;
-    let (reason, identity) = marker.split_at(marker.len().saturating_sub(IDENTITY_DIGITS));
-    Some((reason.strip_suffix(" #")?, identity))
 }
 
 /// Whether nothing is known about a value's content. A known list may still have opaque elements.

@@ -7,18 +7,18 @@ use std::time::{Duration, Instant};
 
 use http::StatusCode;
 use strata_diagnostics::{Diagnostic, Report};
-use strata_site::Fleet;
+use strata_kind_puppet::Fleet;
 use strata_site::records::{list, number, record};
 use strata_value::Value;
 
-use crate::address::Client;
-use crate::html::Page;
+use crate::address::{self, Client};
+use crate::html::{self, Page};
 use crate::live::{Edition, Live};
 use crate::pool::Pool;
 use crate::problem::Problem;
 use crate::request::{self, Request};
 use crate::snapshot::Snapshot;
-use crate::{Access, Address, Checkout, Response, address, assets, hdm, html, limits, lock, views};
+use crate::{Access, Address, Checkout, Response, assets, hdm, limits, lock, views};
 
 /// The time that a page waits for a slow result, before it says that it is still working.
 const PAGE_PATIENCE: Duration = Duration::from_millis(40);
@@ -179,7 +179,7 @@ impl Explorer {
 
     /// Warns of levels that are empty for all hosts.
     pub fn warnings(&self) -> Vec<Report> {
-        self.first().fleet.hiera().map(Fleet::warnings).unwrap_or_default()
+        self.first().fleet.downcast::<Fleet>().map(Fleet::warnings).unwrap_or_default()
     }
 
     /// Lists the paths that the trees read. The caller knows the rest, such as those of the facts.

@@ -30,7 +30,7 @@ pub(crate) fn lint(snapshot: &Snapshot) -> Vec<Finding> {
     };
     let mut all = Vec::new();
     for (mut report, sources) in reports {
-        strata_site::lint::join_variables(&mut report.findings);
+        strata_kind_puppet::lint::join_variables(&mut report.findings);
         let found = report.findings.iter().chain(report.notices.iter());
         all.extend(found.map(|it| Finding::new(it, &sources)));
     }

@@ -9,8 +9,9 @@ use http::StatusCode;
 use strata_files::path::{clean, is_absolute};
 use strata_hiera::Layer;
 use strata_hiera::index::{LOOKUP_OPTIONS, Section};
+use strata_kind_puppet::{Fleet, HostLevel};
 use strata_site::records::{self, SENSITIVE, list, record};
-use strata_site::{Error, Fleet, HostId, HostLevel};
+use strata_site::{Error, HostId};
 use strata_value::{Marks, Value};
 
 use crate::problem::Problem;
@@ -18,7 +19,7 @@ use crate::snapshot::Snapshot;
 
 /// `segments` are those after `/api/v1`.
 pub(crate) fn answer(site: &Snapshot, segments: &[String]) -> Result<Value, Problem> {
-    let Some(fleet) = site.fleet.hiera() else {
+    let Some(fleet) = site.fleet.downcast::<Fleet>() else {
         let problem = Problem::not_found("page", "/api/v1", None);
         return Err(
             problem.with_hint("HDM's API is only for a Hiera tree; see `/api/openapi.json`")

@@ -8,8 +8,9 @@ use std::borrow::Cow;
 use std::sync::Arc;
 
 use strata_hiera::Facts;
+use strata_kind_puppet::samples;
 use strata_merge::{Lists, NoLog, Strategy};
-use strata_site::{HostId, samples};
+use strata_site::HostId;
 use strata_value::{Key, Value};
 use strata_workspace::NewHost;
 

@@ -94,10 +94,12 @@ impl Snapshot {
         let is_quick = self.keys.len() * self.host_names.len() <= QUICK_LOOKUPS;
         let fleet = Arc::clone(&self.fleet);
         let work = move || {
-            let mut options = TableOptions::default();
-            options.paths = path.as_slice();
-            options.merge = merge.as_ref();
-            options.follows_code = merge.is_none();
+            let options = TableOptions {
+                paths: path.as_slice(),
+                merge: merge.as_ref(),
+                follows_code: merge.is_none(),
+                ..TableOptions::default()
+            };
             Ok(Arc::new(ValueTable::of_hosts(&*fleet, &[hosts], options)?.remove(0)))
         };
         if is_quick {

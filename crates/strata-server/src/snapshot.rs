@@ -5,10 +5,9 @@ use std::sync::{Arc, Mutex};
 
 use strata_diagnostics::{Report, count, did_you_mean, full_name, is_short_for};
 use strata_hiera::{Layer, LookupKey, Terms};
+use strata_kind_puppet::{Fleet, samples};
 use strata_site::search::similar_key;
-use strata_site::{
-    AnyFile, AnyFleet, Call, DEFAULT_ENVIRONMENT, Fleet, HostId, host_name, samples,
-};
+use strata_site::{AnyFile, AnyFleet, Call, DEFAULT_ENVIRONMENT, HostId, host_name};
 use strata_sources::History;
 use strata_value::written_path::{WrittenPath, WrittenStep};
 use strata_value::{Key, Value};
@@ -51,7 +50,7 @@ impl Snapshot {
     /// Without a `history` that is known to be current, it runs git.
     pub(crate) fn new(checkout: Checkout, history: Option<History>) -> Result<Self, Report> {
         let fleet = checkout.any_fleet()?;
-        for tree in fleet.hiera().into_iter().flat_map(Fleet::trees) {
+        for tree in fleet.downcast::<Fleet>().into_iter().flat_map(Fleet::trees) {
             for layer in [Layer::Global, Layer::Environment] {
                 tree.levels(&layer).map_err(|errors| Report::new(errors, tree.sources()))?;
             }
@@ -227,7 +226,7 @@ impl Snapshot {
 
     /// Returns the most specific file of Puppet data that a host reads.
     pub(crate) fn first_file(&self, host: HostId) -> Option<String> {
-        let fleet = self.fleet.hiera()?;
+        let fleet = self.fleet.downcast::<Fleet>()?;
         let mut levels = fleet.levels_of(host);
         levels.retain(|it| !it.level.layer().is_module());
         // A file of secrets may come first, but all hosts read it.

@@ -3,6 +3,7 @@
 use std::collections::BTreeSet;
 use std::path::{Path, PathBuf};
 
+use strata_kind_puppet::Fleet;
 use strata_sources::History;
 
 use crate::Checkout;
@@ -19,7 +20,7 @@ impl Snapshot {
         paths.extend(self.history.iter().flat_map(references));
         // These add `hiera.yaml` and the code. Some may be gone, which costs only a needless watch.
         paths.extend(self.fleet.source_maps().iter().flat_map(|it| it.names()).map(PathBuf::from));
-        let Some(fleet) = self.fleet.hiera() else { return paths };
+        let Some(fleet) = self.fleet.downcast::<Fleet>() else { return paths };
         for (tree, hosts) in fleet.trees().zip(fleet.hosts_of_trees()) {
             paths.extend(tree.layout().module_path.iter().map(PathBuf::from));
             for resolved in fleet.levels_of(hosts[0]) {

@@ -1,53 +1,27 @@
-//! Questions about a whole site: a Hiera tree, the Puppet code next to it, and its hosts.
+//! What all kinds of site share. This crate knows no kind, and no engine of one.
 //!
-//! A [`Site`] is built once and then asked about all hosts together. Hosts share work three times:
-//!
-//! 1. A level is resolved once for all hosts that agree on its variables.
-//! 2. A file is read once, however many hosts and levels name it.
-//! 3. A key is looked up once for all hosts that agree on the files and variables it depends on.
-//!
-//! Files cannot tell everything: Puppet code sets variables, some levels call Vault, and there may be
-//! no facts at all. Results that depend on such things are [`Outcome::Unknown`], never a guess.
-//! A [`Fleet`] shares work in the same way, but takes the facts as complete. It lists who gets which
-//! value, compares two states in a [`diff`], and runs [`test`](mod@test)s. A [`layered`] fleet does that for
-//! layered manifests and CCM documents, and [`AnyFleet`] is what all kinds have in common.
-//!
-//! ```
-//! use std::sync::Arc;
-//! use strata_hiera::{Facts, LookupKey, Tree, Value, files::Memory};
-//! use strata_site::{Outcome, Site};
-//!
-//! let files = Memory::from_iter([
-//!     ("hiera.yaml", "{version: 5, hierarchy: [{name: Role, path: '%{role}.yaml'}]}"),
-//!     ("data/web.yaml", "port: 443"),
-//! ]);
-//! let hosts = ["web", "db", "web"].map(|role| Facts::from([("role", role)]));
-//! let site = Site::new(Tree::open_in(".", Arc::new(files))?, &hosts);
-//!
-//! let answers = site.answers(&LookupKey::root_only("port"));
-//! assert_eq!(answers[0].hosts, [0, 2]);
-//! assert_eq!(answers[0].outcome, Outcome::Value(Value::int(443)));
-//! assert_eq!(answers[1].outcome, Outcome::Missing);
-//! # Ok::<(), strata_hiera::Report>(())
-//! ```
+//! A *fleet* is the hosts of a site with what they get, and [`AnyFleet`] is what every kind answers about it.
+//! On top of that are [`search`], the [`table`] of all values and [`test`](mod@test)s. A kind compares two states
+//! into a [`diff`], reports with the rules of [`lint`], and hides its [`secrets`] by one rule.
+//! Each kind but Puppet keeps its values in a table of [`layers`].
 
-// The layers are `model`, `secrets`, `kinds` and `questions`. Each imports only from those before it.
-mod kinds;
-mod model;
-mod questions;
+#![allow(missing_docs, reason = "only other crates of Strata use most items")]
+
+pub mod diff;
+pub mod fleet;
+pub mod layers;
+pub mod lint;
+pub mod model;
+pub mod search;
 pub mod secrets;
+pub mod table;
+pub mod test;
 
-pub use kinds::puppet::{
-    Answer, Builder, Call, CodeIndex, CodePlace, Fate, File, Fleet, HostLevel, Parameter, Site,
-    catalog, has_code, is_own_module, merging_call, missing_modules, missing_modules_warning,
-    module_directories, samples, type_aliases,
-};
-pub use kinds::{
-    AnyFile, AnyFleet, LevelName, LevelOfHost, Line, Place, ansible, project as layered,
-};
+pub use fleet::AnyFleet;
+pub use fleet::code::{Call, Parameter};
+pub use fleet::file::{AnyFile, Fate, LevelName, LevelOfHost, Place};
+pub use fleet::listing::Line;
 pub use model::{
     About, Ciphertext, DEFAULT_ENVIRONMENT, Error, HostId, Location, Row, Selection, State,
     facts_changed, host_name, host_noun, parallel, paths, records, unknown_fact,
 };
-pub use questions::{diff, lint, search, table, test};
-pub use strata_hiera::index::Outcome;

@@ -110,7 +110,7 @@ pub use remote::{FetchedPackage, FetchedPackages, Package, RemoteCall, RemoteSou
 pub use review::{Concern, ConcernKind, Mention, MentionKind, Review};
 pub use secrets::Secrets;
 pub use terragrunt::{Footprint, Generation, is_terragrunt_setting};
-pub use unknown::{addresses_in_placeholder, placeholder, replace_unknown, unset_placeholder};
+pub use unknown::{placeholder, replace_unknown, unset_placeholder};
 pub use unreached::Unreached;
 pub use variable_files::{assigned_names, changed_names, repeated_keys};
 

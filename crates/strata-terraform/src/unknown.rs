@@ -1,10 +1,10 @@
 //! Replaces unknown values with what they are.
 
+use strata_value::opaque::AFTER_APPLY;
 use strata_value::{Kind, Seq, Step, Value};
 
 use crate::{Cause, Source};
 
-const START: &str = "(known after apply";
 const START_OF_UNSET: &str = "(no value: set ";
 
 /// Replaces each unknown value with the result of `replace` for its path.
@@ -57,7 +57,7 @@ impl Cause {
     pub fn has_placeholder_in(value: &Value) -> bool {
         let value = value.unmark_deep().0;
         let mut texts = value.leaves().filter_map(|(_, leaf)| leaf.as_str());
-        texts.any(|text| text.starts_with(START) || text.starts_with(START_OF_UNSET))
+        texts.any(|text| text.starts_with(AFTER_APPLY) || text.starts_with(START_OF_UNSET))
     }
 }
 
@@ -72,11 +72,5 @@ pub fn placeholder(causes: &[Cause]) -> String {
     let named: Vec<String> = causes.iter().take(3).map(Cause::to_string).collect();
     let (colon, more) =
         (if named.is_empty() { "" } else { ": " }, if causes.len() > 3 { ", …" } else { "" });
-    format!("{START}{colon}{}{more})", named.join(", "))
-}
-
-/// Lists the addresses that a [`placeholder`] names. Returns `None` for any other string.
-pub fn addresses_in_placeholder(text: &str) -> Option<Vec<&str>> {
-    let causes = text.strip_prefix(START)?.strip_suffix(')')?;
-    Some(causes.split(", ").filter_map(|it| it.split_whitespace().last()).collect())
+    format!("{AFTER_APPLY}{colon}{}{more})", named.join(", "))
 }

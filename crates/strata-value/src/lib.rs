@@ -18,6 +18,7 @@ mod map;
 mod map_index;
 mod marks;
 mod number;
+pub mod opaque;
 mod ops;
 mod order;
 mod origin;

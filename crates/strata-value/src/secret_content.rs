@@ -243,6 +243,18 @@ fn may_be_host_and_port(authority: &str) -> bool {
     is_number || authority.contains(['[', '{'])
 }
 
+/// How closely an input belongs to the value that it flows into, the closest first.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash)]
+pub enum Tie {
+    /// It is that value, or the only input of it.
+    #[default]
+    Whole,
+    /// It is one of several in a string, as in `Sensitive("${user}:${pin}")`.
+    InString,
+    /// It is one of many, in a template or in a variable that gathers them.
+    Part,
+}
+
 #[cfg(test)]
 mod tests {
     use super::is_secret;

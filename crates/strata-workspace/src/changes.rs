@@ -19,8 +19,8 @@ use std::sync::{Arc, OnceLock};
 
 use strata_diagnostics::{Diagnostics, Report, SourceMap};
 use strata_files::path::PathExt as _;
-use strata_site::Builder;
-use strata_site::samples::HOST_LIST;
+use strata_kind_puppet::Builder;
+use strata_kind_puppet::samples::HOST_LIST;
 
 use crate::hosts::{FactsFiles, is_stream};
 use crate::repository::real;

@@ -9,11 +9,12 @@ use sha2::{Digest as _, Sha256};
 use strata_diagnostics::{Diagnostics, Report, SourceMap};
 use strata_files::Files;
 use strata_hiera::{Facts, Tree};
+use strata_kind_puppet::samples::Sample;
+use strata_kind_puppet::{Fleet, Site};
 use strata_site::diff::{Diff, DiffPaths};
-use strata_site::layered::LayeredFleet;
-use strata_site::samples::Sample;
+use strata_site::layers::LayeredFleet;
 use strata_site::secrets::Audience;
-use strata_site::{AnyFleet, Fleet, Site, lint};
+use strata_site::{AnyFleet, lint};
 use strata_sources::RevisionError;
 use strata_value::Value;
 
@@ -102,7 +103,10 @@ impl Checkout {
         if let Some(site) = self.layered_site() {
             let known = self.layered.get().filter(|_| self.hosts.len() == self.all_hosts.len());
             let fleet = known.cloned().map_or_else(|| layers(site, &self.all_hosts), Ok)?;
-            return Ok(vec![(fleet.lint(&self.lint, false), Arc::clone(fleet.source_map()))]);
+            return Ok(vec![(
+                site.kind().lint_layers(&fleet, &self.lint),
+                Arc::clone(fleet.source_map()),
+            )]);
         }
         // These sites share the parsed files and the code with the fleet.
         let sites = self.sites()?;
@@ -235,7 +239,11 @@ impl Checkout {
 
 /// Its sources end with the fleet, however often the site is read again.
 fn layers(site: &Workspace, hosts: &Arc<[Facts]>) -> Result<Arc<LayeredFleet>, Report> {
-    let fleet = site.kind().layers(&site.reading_of(&site.version.files), hosts);
+    let fleet = site.kind().layers(
+        site,
+        &crate::layers::reading(&site.version.files, &Arc::default()),
+        hosts,
+    );
     fleet.map(Arc::new).map_err(unlocated)
 }
 

@@ -3,10 +3,13 @@
 use std::sync::Arc;
 
 use strata_diagnostics::{Diagnostic, Diagnostics, Report, SourceMap};
+use strata_files::OldAndNew;
 use strata_hiera::Facts;
-use strata_site::diff::{Diff, DiffPaths, PlaybookRun};
+use strata_kind_ansible::PlaybookRun;
+use strata_kind_puppet::{Fleet, samples};
+use strata_site::diff::{Diff, DiffPaths};
 use strata_site::secrets::{Audience, PublishingFilter};
-use strata_site::{About, AnyFleet, DEFAULT_ENVIRONMENT, Fleet, Selection, host_name, samples};
+use strata_site::{About, AnyFleet, DEFAULT_ENVIRONMENT, Selection, host_name};
 
 use crate::hosts::environment_of;
 use crate::sides::versions;
@@ -175,7 +178,8 @@ pub(crate) fn publish(diff: &mut Diff, fleets: [&dyn AnyFleet; 2], settings: &Se
     }
     let mut filter = settings.publishing_filter();
     for fleet in fleets {
-        filter.add_side(fleet, diff);
+        fleet.add_secrets(&mut filter);
+        fleet.add_computed_secrets(&mut filter, diff);
     }
     if settings.shows_guesses {
         filter.forget_common_texts();
@@ -222,7 +226,7 @@ impl Workspace {
         let hosts: Vec<_> = site.new.iter().chain(&*site.all).cloned().collect();
         let fleet =
             self.checked_layers(&self.reading(), &self.pair(names, &hosts, site.new.is_some())?)?;
-        let diff = fleet.diff_hosts_at([0, 1], keys, paths);
+        let diff = fleet.diff_hosts(OldAndNew { old: 0, new: 1 }, keys, paths);
         let fleet: Arc<dyn AnyFleet> = Arc::new(fleet);
         Ok(Comparison {
             diff,

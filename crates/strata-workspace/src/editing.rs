@@ -6,9 +6,10 @@ use std::sync::Arc;
 use strata_diagnostics::{Diagnostic, Diagnostics};
 use strata_files::Files;
 use strata_files::path::{self, PathExt as _};
-use strata_site::layered::LayeredFleet;
+use strata_kind_puppet::Site;
+use strata_site::AnyFleet;
+use strata_site::layers::LayeredFleet;
 use strata_site::lint::{self, Rule};
-use strata_site::{AnyFleet, Site};
 
 use crate::{Workspace, real};
 
@@ -63,7 +64,7 @@ impl Workspace {
         if is_a_guess || is_sparse {
             return None;
         }
-        lint::changes(site, std::slice::from_ref(finding)).pop()
+        strata_kind_puppet::lint::changes(site, std::slice::from_ref(finding)).pop()
     }
 
     /// Returns the hosts that a file or a directory may concern, with their values.
@@ -105,17 +106,17 @@ impl Workspace {
     /// Reads the layers of the hosts that a path may concern.
     pub(crate) fn layers_around(&self, path: &Path) -> Result<Arc<LayeredFleet>, Diagnostics> {
         if let Some(hosts) = self.kind().hosts_around(self, path)? {
-            return Ok(Arc::new(self.kind().layers(&self.reading(), &hosts.into())?));
+            return Ok(Arc::new(self.kind().layers(self, &self.reading(), &hosts.into())?));
         }
         if let Some(fleet) = self.layered.get() {
             return Ok(Arc::clone(fleet));
         }
-        let fleet = self.kind().layers(&self.reading(), &self.hosts()?.all)?;
+        let fleet = self.kind().layers(self, &self.reading(), &self.hosts()?.all)?;
         Ok(Arc::clone(self.layered.get_or_init(|| Arc::new(fleet))))
     }
 
     pub(crate) fn findings_in_layer(&self, fleet: &LayeredFleet, path: &Path) -> Vec<Diagnostic> {
-        let mut findings = fleet.lint(&self.settings.lint, false).findings;
+        let mut findings = self.kind().lint_layers(fleet, &self.settings.lint).findings;
         // Without the rest of the configuration, every variable looks unused.
         findings.retain(|it| it.code != Rule::UnusedKey.code());
         self.only_in(path, findings)

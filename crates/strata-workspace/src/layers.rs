@@ -6,11 +6,11 @@ use std::time::{SystemTime, UNIX_EPOCH};
 use strata_diagnostics::{Diagnostics, SourceMap};
 use strata_files::{DecryptSops, Files};
 use strata_hiera::Facts;
+use strata_kind_project::ProjectReading;
 use strata_site::AnyFleet;
-use strata_site::layered::{LayeredFleet, Reading};
+use strata_site::layers::{LayeredFleet, Reading};
 
 use crate::project::Outside;
-use crate::terraform::CachedPackages;
 use crate::{Options, Workspace};
 
 /// Both sides of a diff must have the same time.
@@ -54,7 +54,7 @@ impl Workspace {
         reading: &Reading,
         hosts: &Arc<[Facts]>,
     ) -> Result<LayeredFleet, Diagnostics> {
-        let fleet = self.kind().layers(reading, hosts)?;
+        let fleet = self.kind().layers(self, reading, hosts)?;
         let mut messages = fleet.warnings();
         messages.extend(fleet.notes());
         self.warn(messages);
@@ -66,8 +66,7 @@ impl Workspace {
 
     /// Reads the working tree into [`Self::sources`].
     pub(crate) fn reading(&self) -> Reading {
-        let mut reading = reading(&self.version.files, &self.outside(), self.sources());
-        reading.modules = Arc::clone(&self.version.modules);
+        let mut reading = reading(&self.version.files, self.sources());
         // A site with facts has no rule for `sops`, and may need this reading to find its hosts.
         if !self.about().has_facts {
             reading.site_hosts = self.site_hosts().unwrap_or_default();
@@ -83,9 +82,9 @@ impl Workspace {
         }
     }
 
-    /// Reads any version of the files into sources of its own.
-    pub(crate) fn reading_of(&self, files: &Arc<dyn Files>) -> Reading {
-        reading(files, &self.outside(), &Arc::default())
+    /// Adds what a layered project may read outside its directories.
+    pub(crate) fn project_reading(&self, site: Reading) -> ProjectReading {
+        ProjectReading { site, outside: Some(self.outside()) }
     }
 
     pub(crate) fn outside(&self) -> Arc<Outside> {
@@ -95,14 +94,8 @@ impl Workspace {
     }
 }
 
-pub(crate) fn reading(
-    files: &Arc<dyn Files>,
-    outside: &Arc<Outside>,
-    sources: &Arc<SourceMap>,
-) -> Reading {
+pub(crate) fn reading(files: &Arc<dyn Files>, sources: &Arc<SourceMap>) -> Reading {
     let mut reading = Reading::new(Arc::clone(files), Arc::clone(sources));
     reading.now = *START;
-    reading.fetched = CachedPackages::of(outside.cache.as_ref());
-    reading.outside = Some(outside.clone());
     reading
 }

@@ -6,7 +6,7 @@ use strata_diagnostics::{Diagnostic, Diagnostics, SourceMap};
 use strata_fetch::vault::Vault;
 use strata_files::DecryptSops;
 use strata_hiera::{Answer, Dialect, Explanation, Facts, FoundIn, LookupKey, Query, UnknownLevel};
-use strata_site::layered::LayeredFleet;
+use strata_site::layers::LayeredFleet;
 use strata_site::{AnyFleet, HostId};
 use strata_terraform::Cause;
 use strata_value::Value;

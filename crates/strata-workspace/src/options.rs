@@ -65,7 +65,7 @@ pub struct TreeOptions {
     /// It counts unless `dialect` is set.
     pub(crate) guessed_dialect: Option<GuessedDialect>,
     /// From the site file: the systems that samples run.
-    pub(crate) systems: Vec<strata_site::samples::System>,
+    pub(crate) systems: Vec<strata_kind_puppet::samples::System>,
     /// Where the user works, and where a tree is by default.
     pub(crate) directory: PathBuf,
     /// The site that was found, unless it is a Hiera tree.

@@ -33,7 +33,7 @@ impl Workspace {
         Ok(Survey {
             samples: (fleet.has_samples() && !fleet.is_of_module() && !self.has_host_list())
                 .then(|| fleet.hosts().len()),
-            missing_modules: fleet.trees().flat_map(strata_site::missing_modules).collect(),
+            missing_modules: fleet.trees().flat_map(strata_kind_puppet::missing_modules).collect(),
             missing_variables: if fleet.is_of_module() {
                 BTreeSet::new()
             } else {

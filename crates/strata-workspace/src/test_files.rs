@@ -146,7 +146,7 @@ impl Workspace {
         } else {
             strata_hiera::Dialect::Hiera
         };
-        test::read_for_kind(&*input::source(path, self.sources())?, about, dialect)
+        test::read(&*input::source(path, self.sources())?, about, dialect)
     }
 }
 

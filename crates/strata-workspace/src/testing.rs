@@ -6,9 +6,10 @@ use std::sync::Arc;
 
 use strata_diagnostics::{Diagnostic, Diagnostics, Report, one_line};
 use strata_hiera::{Facts, UnknownFact};
+use strata_kind_puppet::Fleet;
 use strata_site::secrets::{Audience, PublishingFilter};
 use strata_site::test::{self, Test, Verdict};
-use strata_site::{AnyFleet, Fleet, HostId};
+use strata_site::{AnyFleet, HostId};
 
 use crate::hosts::SiteHosts;
 use crate::test_files::{DIRECTORY, Suite, files_in, id};
@@ -193,7 +194,7 @@ impl<'s, F> Run<'s, F> {
         let fleet = as_any(fleet);
         if audience == Audience::Published && verdicts.iter().any(|it| !it.failures.is_empty()) {
             let mut filter = PublishingFilter::new(self.site.settings.secret_names());
-            filter.add_any_fleet(fleet);
+            fleet.add_secrets(&mut filter);
             filter.hide_in_verdicts(verdicts);
         }
         unchecked.extend(unfetched_facts(tests, &fleet.hosts()[0]));
@@ -225,7 +226,8 @@ impl Workspace {
         }
         let workspace = Self::open(directory, Options::default()).ok();
         let fleet = workspace.and_then(|workspace| workspace.any_fleet().ok());
-        Some((tests.join("site.yaml"), test::first_of_any(fleet.as_deref())))
+        let about = fleet.as_deref().map_or(Fleet::ABOUT, AnyFleet::about);
+        Some((tests.join("site.yaml"), test::first(about, fleet.as_deref())))
     }
 }
 

@@ -5,7 +5,7 @@ use std::sync::Arc;
 use strata_diagnostics::Diagnostics;
 use strata_files::Files;
 use strata_hiera::{Facts, Store, Tree};
-use strata_site::{Builder, Fleet};
+use strata_kind_puppet::{Builder, Fleet};
 use strata_terraform::ParsedModules;
 
 use crate::{TreeOptions, layout};

@@ -9,8 +9,9 @@ use std::time::SystemTime;
 use strata_diagnostics::{Diagnostic, Diagnostics, Report, Severity, SourceMap};
 use strata_files::path::PathExt as _;
 use strata_hiera::{Dialect, Facts, Tree};
-use strata_site::layered::LayeredFleet;
-use strata_site::{Fleet, Site, host_name};
+use strata_kind_puppet::{Fleet, Site};
+use strata_site::host_name;
+use strata_site::layers::LayeredFleet;
 use strata_terraform::stacks::Reach;
 
 use crate::hosts::{FactsFiles, SiteHosts, has_host, is_fleet, is_one_host, only_host};
@@ -240,13 +241,13 @@ impl Workspace {
         Ok(self.version.builder.fleet_of_one(self.quiet_tree(host)?, host.clone()))
     }
 
-    /// Like [`Self::fleet_of_one`], but [only for the host's catalog](strata_site::Builder::fleet_for_catalog).
+    /// Like [`Self::fleet_of_one`], but [only for the host's catalog](strata_kind_puppet::Builder::fleet_for_catalog).
     pub fn fleet_for_catalog(&self, host: &Facts) -> Result<Fleet, Diagnostics> {
         let fleet = self.version.builder.fleet_for_catalog(self.quiet_tree(host)?, host.clone());
         Ok(fleet.with_systems(&self.options.tree.systems))
     }
 
-    /// Returns the selected hosts with their trees. If the site has no facts, they are [samples](strata_site::samples).
+    /// Returns the selected hosts with their trees. If the site has no facts, they are [samples](strata_kind_puppet::samples).
     pub fn fleet(&self) -> Result<Arc<Fleet>, Diagnostics> {
         if let Some(fleet) = self.fleet.get() {
             return Ok(Arc::clone(fleet));

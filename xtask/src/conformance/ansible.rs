@@ -7,8 +7,8 @@ use serde_json::Value as Json;
 use strata_ansible::{Layout, Selection};
 use strata_files::Memory;
 use strata_hiera::LookupKey;
-use strata_site::ansible::{fleet_of, hosts_of, read_project};
-use strata_site::layered::{LayeredFleet, Reading};
+use strata_kind_ansible::{fleet_of, hosts_of, read_project};
+use strata_site::layers::{LayeredFleet, Reading};
 use strata_site::{host_name, lint};
 
 use super::{Suite, vectors};
@@ -80,7 +80,7 @@ fn check(case: &Json, may_be_unknown: bool) -> Result<(), String> {
 }
 
 fn check_message(case: &Json, code: &str) -> Result<(), String> {
-    let report = fleet(case)?.lint(&lint::Settings::default(), false);
+    let report = strata_kind_ansible::lint(&fleet(case)?, &lint::Settings::default());
     let mut messages = report.findings.iter().chain(&report.notices);
     if messages.any(|message| message.code == code) {
         Ok(())

@@ -224,7 +224,7 @@ impl<'a> PrintableDiff<'a> {
         match self.diff.verdict() {
             Verdict::Clear => Status::Success,
             Verdict::Incomplete => Status::Operational,
-            _ => Status::Found,
+            Verdict::Changes => Status::Found,
         }
     }
 

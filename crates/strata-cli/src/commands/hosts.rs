@@ -3,18 +3,17 @@
 use std::io;
 
 use clap::ValueEnum;
+use strata_kind_puppet::samples::{label, short_name};
 use strata_site::records::{self, list, record};
-use strata_site::samples::{label, short_name};
 use strata_site::{AnyFleet, DEFAULT_ENVIRONMENT, HostId};
 use strata_value::{Key, Map, Value};
 use strata_workspace::Settings;
 
 use crate::fleet::{self, FleetOptions};
 use crate::global::Global;
-use crate::output;
 use crate::output::brief::{Brief, aligned, painted};
 use crate::report::{Failure, Report, Status, one_line};
-use crate::terminal;
+use crate::{output, terminal};
 
 /// List the hosts, with the facts that choose their levels
 ///

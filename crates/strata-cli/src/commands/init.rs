@@ -7,8 +7,8 @@ use std::path::Path;
 use strata_diagnostics::{Diagnostic, SourceMap};
 use strata_files::path::PathExt as _;
 use strata_hiera::Facts;
+use strata_kind_settings::files_of_environment;
 use strata_site::host_name;
-use strata_site::layered::files_of_environment;
 use strata_sources::publish::PublishError;
 use strata_workspace::{Options, Settings, Sites, Survey, Workspace};
 

@@ -5,9 +5,9 @@ use std::io;
 
 use clap::ValueEnum;
 use strata_diagnostics::{Diagnostic, Diagnostics, SourceMap};
+use strata_kind_puppet::samples::label;
 use strata_site::AnyFleet;
 use strata_site::records::{self, list, number, record};
-use strata_site::samples::label;
 use strata_site::search::{FoundValue, ValueIndex, ValueReach, Words};
 use strata_value::Value;
 use strata_value::written_path::WrittenPath;
@@ -15,10 +15,9 @@ use strata_workspace::Settings;
 
 use crate::fleet::{self, FleetOptions};
 use crate::global::Global;
-use crate::output;
 use crate::output::brief::{Brief, aligned, count, first_of, painted};
 use crate::report::{Failure, Report, Status, one_line};
-use crate::terminal;
+use crate::{output, terminal};
 
 /// The matches of each kind that a terminal shows, unless `--verbose` is given.
 const SHOWN: usize = 20;

@@ -7,9 +7,9 @@ use std::rc::Rc;
 
 use strata_files::Entries;
 use strata_files::path::join;
+use strata_kind_puppet::CodeIndex;
 use strata_puppet::Language;
 use strata_puppet::symbols::{BuiltIn, BuiltInKind, Name, stdlib_functions};
-use strata_site::CodeIndex;
 use strata_workspace::disclosure::shown_puppet_type;
 
 use super::choices;

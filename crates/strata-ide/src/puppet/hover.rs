@@ -2,8 +2,8 @@
 
 use std::ops::Range;
 
+use strata_kind_puppet::CodeIndex;
 use strata_puppet::symbols::{BuiltIn, BuiltInKind, Name};
-use strata_site::CodeIndex;
 use strata_workspace::disclosure::PuppetScope;
 
 use super::navigator::{CodeText, Navigator, Target};

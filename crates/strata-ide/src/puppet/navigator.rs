@@ -7,10 +7,10 @@ use std::rc::Rc;
 use std::sync::Arc;
 
 use strata_files::path::clean;
+use strata_kind_puppet::{CodeIndex, CodePlace};
 use strata_puppet::Language;
 use strata_puppet::loading::module_of;
 use strata_puppet::symbols::{BuiltIn, BuiltInKind, FileSymbols, Name, Occurrence, ScopeKind};
-use strata_site::{CodeIndex, CodePlace};
 
 use crate::kind::FileKind;
 use crate::request::Request;

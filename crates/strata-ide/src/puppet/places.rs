@@ -4,10 +4,10 @@ use std::ops::Range;
 use std::rc::Rc;
 
 use strata_diagnostics::Span;
+use strata_kind_puppet::CodePlace;
 use strata_puppet::Language;
 use strata_puppet::loading::module_of;
 use strata_puppet::symbols::{BuiltIn, BuiltInKind, Name, ScopeKind};
-use strata_site::CodePlace;
 
 use super::navigator::{CodeText, Navigator, ScopeRef, Target, word_of};
 use crate::Place;

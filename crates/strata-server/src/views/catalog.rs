@@ -1,10 +1,12 @@
 //! The classes and resources of one host.
 
 use maud::{Markup, html};
-use strata_site::catalog::forms::{self, Secrets};
-use strata_site::catalog::{Content, HostCatalog, Reason, Resource, reason_of};
+use strata_kind_puppet::Fleet;
+use strata_kind_puppet::catalog::forms::{self, Secrets};
+use strata_kind_puppet::catalog::{Content, HostCatalog, Resource, reason_of};
+use strata_site::model::reason::Reason;
 use strata_site::records::{self, list, record};
-use strata_site::{Fleet, HostId, Location, State};
+use strata_site::{HostId, Location, State};
 use strata_value::{Key, Value};
 
 use super::paging::Paging;
@@ -70,7 +72,7 @@ impl<'c> CatalogView<'c> {
         };
         // A `Concat` has a `Concat_file`, which shows the file.
         let has_file = resource.ty != "Concat" && resource.parameter("content").is_none();
-        let file = match site.fleet.hiera() {
+        let file = match site.fleet.downcast::<Fleet>() {
             Some(fleet) if has_file => catalog.file_of(fleet.tree(self.host), resource),
             _ => None,
         };

@@ -60,18 +60,9 @@ impl<'c> Comparison<'c> {
             _ => return Self::new(context, None, None),
         };
         let diff = if context.is_api() {
-            site.fleet.compare_hosts(hosts, &|key| words.matches(key))
+            site.fleet.compare_hosts(hosts.into(), Some(&|key| words.matches(key)))
         } else {
-            site.fleet.by_kind(
-                |it| {
-                    if it.has_catalogs() {
-                        it.diff_catalogs_of_hosts(hosts)
-                    } else {
-                        site.fleet.compare_hosts(hosts, &|_| true)
-                    }
-                },
-                |it| it.diff_hosts(hosts, None),
-            )
+            site.fleet.compare_hosts(hosts.into(), None)
         };
         Self::new(context, Some(hosts), Some(Arc::new(diff)))
     }

@@ -70,7 +70,7 @@ impl ComparisonPage<'_> {
             options.extent = Extent::Whole;
         }
         if let Some(hosts) = self.hosts {
-            options.pair = Some(self.names.map(strata_site::samples::label));
+            options.pair = Some(self.names.map(strata_kind_puppet::samples::label));
             options.are_peers = true;
             options.columns = WIDE_COLUMNS;
             options.facts = Some((&*self.context.site().fleet, hosts));

@@ -1,8 +1,8 @@
 //! The facts that choose a host's files.
 
 use maud::{Markup, html};
-use strata_site::catalog::Source;
-pub(super) use strata_site::samples::short_name as fact_name;
+use strata_kind_puppet::catalog::Source;
+pub(super) use strata_kind_puppet::samples::short_name as fact_name;
 use strata_site::{HostId, records};
 use strata_value::{Key, Map, Value};
 

@@ -5,8 +5,8 @@ use std::sync::Arc;
 
 use maud::{Markup, html};
 use strata_hiera::Layer;
+use strata_kind_puppet::samples::label;
 use strata_site::records::{self, list, number, record};
-use strata_site::samples::label;
 use strata_site::{Error, HostId, LevelOfHost, Location, Place, State};
 use strata_value::Value;
 

@@ -5,6 +5,7 @@ use std::sync::Arc;
 
 use maud::{Markup, html};
 use strata_hiera::{Explanation, LookupKey, Query, StrategySource};
+use strata_kind_puppet::Fleet;
 use strata_site::records::{self, list, record};
 use strata_site::{Call, HostId, Location, Parameter, Row, State};
 use strata_value::Value;
@@ -75,7 +76,7 @@ impl<'c> KeyView<'c> {
         let key = site.key(name).ok_or_else(no_key)?;
         let root = site.root_of(&key);
         let merge = context.merge(&key)?;
-        let hiera = fleet.hiera();
+        let hiera = fleet.downcast::<Fleet>();
         let parameter = hiera.and_then(|it| it.parameter(host, &root));
 
         let (state, locations) = fleet.lookup(host, &key, merge.as_ref())?;
@@ -362,7 +363,8 @@ fn token_lookups(
         let key = site.key(&reference.key);
         lookups.push(TokenLookup {
             key: reference.key.clone(),
-            state: key.and_then(|key| site.fleet.hiera()?.lookup_within(host, outer, &key)),
+            state: key
+                .and_then(|key| site.fleet.downcast::<Fleet>()?.lookup_within(host, outer, &key)),
             location: reference.found_at.and_then(|origin| site.fleet.locate(host, origin)),
         });
     }

@@ -111,10 +111,16 @@ fn view<'c>(context: Context<'c>) -> Result<Box<dyn View + 'c>, Problem> {
         Route::Hosts => Box::new(hosts::HostList::new(context)?),
         Route::Host(host) => Box::new(host::HostView::new(context, host)?),
         Route::Key(host, key) => Box::new(key::KeyView::new(context, host, key)?),
-        Route::Catalog(host) => context.site().fleet.by_kind(
-            |fleet| catalog::CatalogView::new(context, fleet, host).map(boxed),
-            |fleet| resources::ResourceList::new(context, fleet, host).map(boxed),
-        )?,
+        Route::Catalog(host) => {
+            let fleet = &context.site().fleet;
+            match (fleet.downcast(), fleet.downcast()) {
+                (Some(fleet), _) => boxed(catalog::CatalogView::new(context, fleet, host)?),
+                (_, fleet) => {
+                    let fleet = fleet.expect("each kind but Puppet has a table of layers");
+                    boxed(resources::ResourceList::new(context, fleet, host)?)
+                }
+            }
+        }
         Route::NewHost => Box::new(new_host_form::NewHostView::new(context)?),
         Route::Keys => Box::new(lists::KeyList::new(context)?),
         Route::Values(key) => Box::new(values::ValueList::new(context, key)?),

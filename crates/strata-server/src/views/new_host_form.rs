@@ -4,7 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use maud::html;
 use strata_diagnostics::is_short_for;
-use strata_site::samples::{label, short_name};
+use strata_kind_puppet::samples::{label, short_name};
 use strata_value::Value;
 
 use super::host::HostView;

@@ -1,8 +1,9 @@
 //! The lines of a file that a host gets, each with its origins.
 
 use maud::{Markup, html};
+use strata_kind_puppet::catalog::{ExplainedLine, visible_line};
 use strata_site::HostId;
-use strata_site::catalog::{ExplainedLine, Reason, visible_line};
+use strata_site::model::reason::Reason;
 
 use crate::Route;
 use crate::html::{self, count};

@@ -1,7 +1,8 @@
 //! The resources of one host of a layered manifest.
 
 use maud::{Markup, html};
-use strata_site::layered::{Compiled, CompiledResource, LayeredFleet};
+use strata_kind_project::catalog::{Compiled, CompiledResource, compile};
+use strata_site::layers::LayeredFleet;
 use strata_site::records::{self, list, record};
 use strata_site::{HostId, State};
 use strata_value::Value;
@@ -31,7 +32,7 @@ impl<'c> ResourceList<'c> {
     ) -> Result<Self, Problem> {
         let host = context.site().host(name)?;
         let compiled =
-            fleet.compile(host).map_err(|it| State::failed(&it.into(), fleet.source_map()));
+            compile(fleet, host).map_err(|it| State::failed(&it.into(), fleet.source_map()));
         let words = context.words();
         let resources = compiled.iter().flat_map(|it| &it.resources).enumerate();
         let found: Vec<_> =

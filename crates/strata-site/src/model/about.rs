@@ -1,11 +1,10 @@
 //! [`About`]: the properties of a kind of site, such as Hiera or Terraform, for code that works with all kinds.
 
 use strata_codec::yaml::Flavor;
-use strata_hiera::Terms;
+use strata_lookup::Terms;
 
 /// Describes a kind of site. Commands and pages read this, and do not ask which kind they have.
 #[derive(Debug)]
-#[non_exhaustive]
 #[expect(clippy::struct_excessive_bools, reason = "each kind has its own combination")]
 pub struct About {
     /// The name in JSON, such as `stacks`.
@@ -16,7 +15,7 @@ pub struct About {
     pub noun: &'static str,
     /// Whether facts describe the hosts. Otherwise the site's own files define them.
     pub has_facts: bool,
-    /// Whether a site answers for any name, and makes up [samples](crate::samples) if it lacks facts.
+    /// Whether a site answers for any name, and makes up samples if it lacks facts.
     pub has_samples: bool,
     /// Whether keys belong to classes, whose code may choose how they merge.
     pub has_classes: bool,
@@ -31,18 +30,18 @@ pub struct About {
     /// The words for its explanations.
     pub terms: Terms,
     /// Without facts, the variables that describe a host, such as `facts.directory`.
-    pub(crate) host_variables: &'static [&'static str],
+    pub host_variables: &'static [&'static str],
     /// An example of how a test names a resource, if there are any.
-    pub(crate) resource_example: Option<&'static str>,
+    pub resource_example: Option<&'static str>,
     /// The help that names another command if a host has no catalog.
-    pub(crate) instead_of_catalog: &'static str,
+    pub instead_of_catalog: &'static str,
     /// The commented examples in a newly created file of tests.
-    pub(crate) test_examples: &'static str,
+    pub test_examples: &'static str,
 }
 
 impl About {
     /// The defaults. They fit files that merge with nothing to declare.
-    pub(crate) const PLAIN: Self = Self {
+    pub const PLAIN: Self = Self {
         name: "",
         title: "the site",
         noun: "host",

@@ -9,7 +9,6 @@ use std::mem::discriminant;
 
 /// Something that a typical host has, and that its sample does not say.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
-#[non_exhaustive]
 pub enum Assumption {
     /// The facts of a machine, named by its system or by Onceover's fact set.
     Machine(String),

@@ -13,22 +13,22 @@
 //! A column is made once. After that, [`by_columns`] groups hosts by numbers, and reads no fact.
 
 use std::hash::Hash;
-use std::sync::Arc;
+use std::sync::{Arc, Mutex, OnceLock, PoisonError};
 
 use hashbrown::HashMap;
 
-/// The position of a host among the facts given to [`Site::new`](crate::Site::new).
+/// The position of a host in its fleet.
 pub type HostId = u32;
 
 /// For each host, a number that stands for a value, such as that of a variable.
-pub(crate) type Column = Arc<[u32]>;
+pub type Column = Arc<[u32]>;
 
 /// The hint for a variable that no host has.
-pub(crate) const SET_VARIABLE: &str =
+pub const SET_VARIABLE: &str =
     "pass a node classifier's output with `--classified`, or the variable with `--scope`";
 
 /// The end of the name of a sample that could be taken for a real host.
-pub(crate) const SUFFIX: &str = " (sample)";
+pub const SUFFIX: &str = " (sample)";
 
 /// Shortens `::role` and `facts.role` to `role`.
 pub fn short_name(variable: &str) -> &str {
@@ -44,7 +44,7 @@ pub fn label(name: &str) -> &str {
 /// Says which hosts a message is about, as in "this affects 2 hosts (web1, web2)".
 ///
 /// `host_count` is the number of all hosts. Returns `None` without hosts, or if one of the first few has no name.
-pub(crate) fn affected<'n>(
+pub fn affected<'n>(
     hosts: &[HostId],
     host_count: usize,
     noun: &str,
@@ -66,10 +66,7 @@ pub(crate) fn affected<'n>(
 /// Splits hosts into groups that agree on all columns.
 ///
 /// Each column refines the groups so far: groups `0 0 1 1` and a column `7 8 7 7` give `0 1 2 2`.
-pub(crate) fn by_columns(
-    hosts: &[HostId],
-    columns: impl IntoIterator<Item = Column>,
-) -> Vec<Vec<HostId>> {
+pub fn by_columns(hosts: &[HostId], columns: impl IntoIterator<Item = Column>) -> Vec<Vec<HostId>> {
     let mut groups = vec![0; hosts.len()];
     for column in columns {
         // Two hosts stay together if they were, and this column agrees too.
@@ -90,7 +87,7 @@ pub(crate) fn by_columns(
 /// after {a, b}   1  1  0  0
 /// after {b, c}   1  2  3  0
 /// ```
-pub(crate) fn numbered_by_sets<'s>(
+pub fn numbered_by_sets<'s>(
     host_count: usize,
     sets: impl Iterator<Item = &'s [HostId]>,
 ) -> Vec<u32> {
@@ -113,12 +110,12 @@ pub(crate) fn numbered_by_sets<'s>(
 }
 
 /// Gives equal items equal numbers, counting from zero.
-pub(crate) fn numbered<T: Hash + Eq>(items: impl Iterator<Item = T>) -> Vec<u32> {
+pub fn numbered<T: Hash + Eq>(items: impl Iterator<Item = T>) -> Vec<u32> {
     numbered_in(&mut HashMap::new(), items)
 }
 
 /// Like [`numbered`], but continues from the `numbers` that earlier items got.
-pub(crate) fn numbered_in<T: Hash + Eq>(
+pub fn numbered_in<T: Hash + Eq>(
     numbers: &mut HashMap<T, u32>,
     items: impl IntoIterator<Item = T>,
 ) -> Vec<u32> {
@@ -132,7 +129,7 @@ pub(crate) fn numbered_in<T: Hash + Eq>(
 /// Collects the hosts of each group, and orders the groups by their first host.
 ///
 /// `groups` has the number of the group for each of `hosts`.
-pub(crate) fn gather(hosts: &[HostId], groups: &[u32]) -> Vec<Vec<HostId>> {
+pub fn gather(hosts: &[HostId], groups: &[u32]) -> Vec<Vec<HostId>> {
     let group_count = groups.iter().max().map_or(0, |last| *last as usize + 1);
     let mut gathered = vec![Vec::new(); group_count];
     // Neighbours are often in the same group, so they are copied together.
@@ -144,4 +141,23 @@ pub(crate) fn gather(hosts: &[HostId], groups: &[u32]) -> Vec<Vec<HostId>> {
     gathered.retain(|hosts| !hosts.is_empty());
     gathered.sort_unstable_by_key(|hosts| hosts[0]);
     gathered
+}
+
+/// A cache of columns that threads share.
+#[derive(Default)]
+pub struct Columns(Mutex<HashMap<String, Arc<OnceLock<Column>>>>);
+
+impl Columns {
+    /// Returns the column of this name. On first use, it numbers the hosts' values.
+    pub fn get<I: Iterator<Item: Hash + Eq>>(
+        &self,
+        name: &str,
+        values: impl FnOnce() -> I,
+    ) -> Column {
+        let mut columns = self.0.lock().unwrap_or_else(PoisonError::into_inner);
+        let cell = Arc::clone(columns.entry_ref(name).or_default());
+        // Other columns must not wait while this one is filled.
+        drop(columns);
+        Arc::clone(cell.get_or_init(|| numbered(values()).into()))
+    }
 }

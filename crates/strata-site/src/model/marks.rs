@@ -4,7 +4,7 @@
 
 use std::convert::Infallible;
 
-use strata_hiera::{Decrypt, DecryptError};
+use strata_files::{Decrypt, DecryptError};
 use strata_value::{Map, Marks, Value};
 
 /// Stands in for a private key: an encrypted string stays as it is, and is marked as a secret.
@@ -24,7 +24,7 @@ impl Decrypt for Ciphertext {
 }
 
 /// Returns a copy of a value, which is marked as a secret if `is_secret`.
-pub(crate) fn hidden_if(is_secret: bool, value: &Value) -> Value {
+pub fn hidden_if(is_secret: bool, value: &Value) -> Value {
     value.clone().marked(if is_secret { Marks::SENSITIVE } else { Marks::NONE })
 }
 
@@ -42,13 +42,13 @@ pub(crate) fn redacted(value: &Value) -> Value {
 }
 
 /// Replaces each leaf for which `change` returns a value.
-pub(crate) fn replace_leaves(value: &Value, change: impl Fn(&Value) -> Option<Value>) -> Value {
+pub fn replace_leaves(value: &Value, change: impl Fn(&Value) -> Option<Value>) -> Value {
     let Ok(changed) = value.replace_leaves::<Infallible>(&mut |_, leaf| Ok(change(leaf)));
     changed
 }
 
 /// Whether some leaf is wanted. Unlike [`Value::leaves`], this does not build their paths.
-pub(crate) fn has_leaf(value: &Value, is_wanted: &impl Fn(&Value) -> bool) -> bool {
+pub fn has_leaf(value: &Value, is_wanted: &impl Fn(&Value) -> bool) -> bool {
     if let Some(list) = value.as_seq()
         && !list.is_empty()
     {

@@ -117,12 +117,12 @@ pub fn map_deep<'a, T: Sync, R: Send>(items: &'a [T], work: impl Fn(&'a T) -> R 
 }
 
 /// Whether the caller is one of the workers that fill all cores.
-pub(crate) fn is_worker() -> bool {
+pub fn is_worker() -> bool {
     rayon::current_thread_index().is_some()
 }
 
 /// Runs `work`, and beside it `help` if the system has a thread to spare. `help` must end when `work` has.
-pub(crate) fn with_help<R>(help: impl FnOnce() + Send, work: impl FnOnce() -> R) -> R {
+pub fn with_help<R>(help: impl FnOnce() + Send, work: impl FnOnce() -> R) -> R {
     thread::scope(|scope| {
         let _helper = deep_thread().spawn_scoped(scope, help);
         work()
@@ -135,10 +135,7 @@ fn deep_thread() -> thread::Builder {
 }
 
 /// Like [`map`], for work so cheap that a few items are done before a thread would have started.
-pub(crate) fn map_cheap<'a, T: Sync, R: Send>(
-    items: &'a [T],
-    work: impl Fn(&'a T) -> R + Sync,
-) -> Vec<R> {
+pub fn map_cheap<'a, T: Sync, R: Send>(items: &'a [T], work: impl Fn(&'a T) -> R + Sync) -> Vec<R> {
     const FEW: usize = 32;
     if items.len() <= FEW { items.iter().map(work).collect() } else { map(items, work) }
 }

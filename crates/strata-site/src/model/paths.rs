@@ -7,7 +7,6 @@ use strata_value::{Key, Value};
 
 /// The step from a map or a list to one of its parts.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
-#[non_exhaustive]
 pub enum PartName<'v> {
     /// An entry of a map.
     Key(Key),

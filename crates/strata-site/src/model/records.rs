@@ -4,14 +4,13 @@ use std::collections::BTreeSet;
 
 use strata_value::{Key, Kind, Map, Marks, Value, json};
 
-use super::diff::{self, Change, Diff, ResourceFate};
 use super::{Error, HostId, Location, State};
+use crate::diff::{self, Change, Diff, ResourceFate};
 
 /// The placeholder for a secret.
 pub const SENSITIVE: &str = "(sensitive)";
 
 /// Stands for a value that an editor hides on a guess.
-#[doc(hidden)]
 pub const MAY_BE_SECRET: &str = "(may be a secret)";
 
 /// A named member of a [`record`].

@@ -8,7 +8,6 @@ use super::{HostId, Location, State};
 
 /// One result of a lookup, with the hosts that get it.
 #[derive(Clone, Debug)]
-#[non_exhaustive]
 pub struct Row {
     /// The hosts, in ascending order.
     pub hosts: Vec<HostId>,
@@ -22,7 +21,6 @@ pub struct Row {
 
 impl Row {
     /// Replaces its value with a secret that has no content.
-    #[doc(hidden)]
     pub fn hide(&mut self) {
         if let State::Value(value) = &mut self.state {
             *value = Value::NULL.marked(Marks::SENSITIVE);

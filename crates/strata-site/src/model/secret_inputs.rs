@@ -9,7 +9,7 @@ use strata_value::Origin;
 
 /// Values that are not marked as secrets, but end up in one. They are in plain text, which `Debug` leaves out.
 #[derive(Default)]
-pub(crate) struct SecretInputs {
+pub struct SecretInputs {
     /// For each text, where it is written.
     pub origins: BTreeMap<String, BTreeSet<Origin>>,
     /// The paths of the values: the names from a root key on, joined with dots.

@@ -5,7 +5,6 @@ use std::fmt;
 use std::sync::Arc;
 
 use strata_diagnostics::{Code, Diagnostic, Diagnostics, Severity, SourceMap};
-use strata_hiera::index::Outcome;
 use strata_value::{Origin, Value};
 
 /// The result that a host gets for a key. Equality ignores where a value was written.
@@ -23,7 +22,6 @@ pub enum State {
 
 /// The first error of a lookup.
 #[derive(Debug, PartialEq, Eq, Hash)]
-#[non_exhaustive]
 pub struct Error {
     /// The message code.
     pub code: Code,
@@ -37,7 +35,6 @@ pub struct Error {
 
 /// A line of a file. It displays as `file:line`.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, PartialOrd, Ord)]
-#[non_exhaustive]
 pub struct Location {
     /// The path, as the tree names it.
     pub file: String,
@@ -61,16 +58,6 @@ impl State {
         self.value().is_some_and(Value::contains_marks)
     }
 
-    /// Converts the outcome of a lookup. `sources` locate its error.
-    pub(crate) fn of(outcome: Outcome, sources: &SourceMap) -> Self {
-        match outcome {
-            Outcome::Value(value) => Self::Value(value),
-            Outcome::Missing => Self::Missing,
-            Outcome::Unknown => Self::Unknown,
-            Outcome::Failed(errors) => Self::failed(&errors, sources),
-        }
-    }
-
     /// Returns the state of a failed lookup, with its first error. Without an error, the result is unknown.
     pub fn failed(errors: &Diagnostics, sources: &SourceMap) -> Self {
         let Some(error) = errors.iter().find(|error| error.severity == Severity::Error) else {
@@ -86,7 +73,8 @@ impl State {
     }
 
     /// Converts the value, if there is one. Any other state stays as it is.
-    pub(crate) fn map(&self, change: impl FnOnce(&Value) -> Value) -> Self {
+    #[must_use]
+    pub fn map(&self, change: impl FnOnce(&Value) -> Value) -> Self {
         match self {
             Self::Value(value) => Self::Value(change(value)),
             other => other.clone(),
@@ -122,10 +110,7 @@ impl Error {
 }
 
 /// Whether one of `others` is the same error, by the rule of [`Error::is_like`].
-pub(crate) fn is_among<'e>(
-    error: &Diagnostic,
-    others: impl IntoIterator<Item = &'e Diagnostic>,
-) -> bool {
+pub fn is_among<'e>(error: &Diagnostic, others: impl IntoIterator<Item = &'e Diagnostic>) -> bool {
     others.into_iter().any(|other| other.code == error.code && other.message == error.message)
 }
 

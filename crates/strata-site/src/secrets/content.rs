@@ -1,10 +1,10 @@
 //! Marks the values that are [secrets by their content](strata_value::secret_content), in any kind of file.
 
-use strata_hiera::DECRYPTED;
-pub(crate) use strata_value::secret_content::{
-    ENCRYPTED, is_key_in_lines, is_secret, may_have_secret, plaintext_blocks, secrets_in,
-    url_passwords,
-};
+use strata_lookup::DECRYPTED;
+pub use strata_value::secret_content::is_secret;
+pub use strata_value::secret_content::may_have_secret;
+pub use strata_value::secret_content::url_passwords;
+pub(crate) use strata_value::secret_content::{ENCRYPTED, secrets_in};
 use strata_value::secret_content::{is_secret_collection, is_secret_key};
 use strata_value::{Marks, Value};
 
@@ -27,12 +27,12 @@ pub fn mark(value: &Value) -> Value {
 }
 
 /// Whether a value has a map with a secret as one of its keys.
-pub(crate) fn has_secret_key(value: &Value) -> bool {
+pub fn has_secret_key(value: &Value) -> bool {
     has_part(value, is_map_with_secret_key)
 }
 
 /// Whether a value has a map or a list that is a secret as a whole.
-pub(crate) fn has_secret_collection(value: &Value) -> bool {
+pub fn has_secret_collection(value: &Value) -> bool {
     has_part(value, is_secret_collection)
 }
 

@@ -5,8 +5,8 @@
 use strata_diagnostics::SourceMap;
 
 use super::content;
+use crate::diff::{Change, DiffPaths, Edit};
 use crate::model::State;
-use crate::model::diff::{Change, DiffPaths, Edit};
 
 impl Change {
     /// Like [`Edit::between`], with the locations of the values in the old and the new sources.
@@ -22,12 +22,7 @@ impl Edit {
     }
 
     /// Like [`Self::between`], for some paths into the values.
-    pub(crate) fn between_at(
-        key: &str,
-        paths: DiffPaths<'_>,
-        old: &State,
-        new: &State,
-    ) -> Vec<Self> {
+    pub fn between_at(key: &str, paths: DiffPaths<'_>, old: &State, new: &State) -> Vec<Self> {
         if old == new {
             return Vec::new();
         }

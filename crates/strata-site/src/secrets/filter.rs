@@ -15,14 +15,14 @@ use super::names::naming_entries;
 use super::texts::{TextSearch, distinctive_among, is_plain_word, text_of};
 use super::words::{has_hash_or_token, is_exempt_at};
 use super::{Names, content, is_suspect_path, lines};
-use crate::model::diff::{self, Diff, Edit, Excerpt, MissingInput};
+use crate::diff::{self, Diff, Edit, Excerpt, MissingInput};
 use crate::model::marks::{hidden_if, redacted};
 use crate::model::records::SENSITIVE;
 use crate::model::{Error, Row, SecretInputs, State};
 
 /// Says which places are secret, and hides the values there.
 #[derive(Default)]
-pub(crate) struct Filter<'f> {
+pub struct Filter<'f> {
     /// The names that suggest a secret. Without them, nothing is guessed.
     pub names: Option<&'f Names>,
     /// The inputs that code uses as secrets.
@@ -33,7 +33,7 @@ pub(crate) struct Filter<'f> {
 
 /// A place in a value, and what the names on the way to it say.
 #[derive(Clone)]
-pub(crate) struct Place {
+pub struct Place {
     /// The names from the root key on, joined with dots. Positions in lists are left out.
     path: String,
     is_secret: bool,
@@ -64,7 +64,7 @@ impl Names {
     }
 
     /// Lists the texts that some values have with a mark, or under a secret name.
-    pub(crate) fn secret_texts_in(&self, values: &[Value]) -> HashSet<String> {
+    pub fn secret_texts_in(&self, values: &[Value]) -> HashSet<String> {
         let filter = Filter { names: Some(self), ..Filter::default() };
         let mut texts = Vec::new();
         for value in values {
@@ -129,7 +129,7 @@ impl Filter<'_> {
     }
 
     /// Adds the texts of the leaves that are marked, or are under a secret name.
-    pub(crate) fn collect(&self, place: &Place, value: &Value, texts: &mut Vec<String>) {
+    pub fn collect(&self, place: &Place, value: &Value, texts: &mut Vec<String>) {
         // The names in there are those of other keys, and `convert_to: Sensitive` is no password.
         if place.path == "lookup_options" {
             return;
@@ -277,12 +277,12 @@ impl Filter<'_> {
         place
     }
 
-    pub(crate) fn verdict(&self, name: &str, path: &str) -> Option<bool> {
+    pub fn verdict(&self, name: &str, path: &str) -> Option<bool> {
         self.names?.verdict(name, path)
     }
 
     /// Returns the place of a root key or of a resource.
-    pub(crate) fn root(&self, key: &str) -> Place {
+    pub fn root(&self, key: &str) -> Place {
         let is_named = self.verdict(key, key) == Some(true);
         let is_value = matches!(key.split_once('.'), Some(("output" | "var" | "local", _)));
         let is_resource = self.has_resources && !is_value;

@@ -22,7 +22,7 @@ impl Names {
 }
 
 /// Whether the name of a file or of its directory says that it is for secrets.
-pub(crate) fn is_suspect_path(path: &str) -> bool {
+pub fn is_suspect_path(path: &str) -> bool {
     let mut parts = path.rsplit('/').take(2);
     parts.any(|part| part.contains("eyaml") || part.starts_with("secret"))
 }

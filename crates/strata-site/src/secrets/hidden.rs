@@ -3,7 +3,7 @@
 use std::ops::Deref;
 
 use super::Audience;
-use crate::model::diff::Diff;
+use crate::diff::Diff;
 
 /// A diff without the secrets that one audience must not see. A printer takes this type, so it cannot forget them.
 ///

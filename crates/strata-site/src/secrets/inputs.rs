@@ -23,19 +23,18 @@ use std::cell::RefCell;
 use std::collections::{BTreeMap, BTreeSet};
 
 use hashbrown::HashMap;
-use strata_puppet::opaque;
-use strata_value::{Kind, Origin, Path, Step, Value};
+use strata_value::{Kind, Origin, Path, Step, Value, opaque};
 
 use super::content;
 use super::filter::Filter;
 use super::texts::{distinctive_among, is_distinctive, may_be_password};
+use crate::diff::Diff;
 use crate::model::SecretInputs;
-use crate::model::diff::Diff;
 use crate::model::marks::has_leaf;
 
 /// The strings and numbers that an evaluation has made secret.
 #[derive(Default)]
-pub(crate) struct Concealed(Vec<ConcealedLeaf>);
+pub struct Concealed(Vec<ConcealedLeaf>);
 
 #[derive(PartialEq, Eq, PartialOrd, Ord)]
 struct ConcealedLeaf {
@@ -70,7 +69,7 @@ struct Candidate<'c> {
 }
 
 impl Concealed {
-    pub(crate) fn add(&mut self, value: &Value, has_known_secret: impl Fn(&Value) -> bool) {
+    pub fn add(&mut self, value: &Value, has_known_secret: impl Fn(&Value) -> bool) {
         for (_, part) in value.leaves() {
             let has_known_secret = has_known_secret(part);
             for (_, leaf) in part.unmark_deep().0.leaves() {
@@ -83,7 +82,7 @@ impl Concealed {
     }
 
     /// Adds the passwords of the URLs in a string, which are secrets by their content.
-    pub(crate) fn add_url_passwords(&mut self, leaf: &Value) {
+    pub fn add_url_passwords(&mut self, leaf: &Value) {
         let Some(text) = leaf.as_str() else { return };
         if !content::may_have_secret(text) {
             return;
@@ -97,7 +96,7 @@ impl Concealed {
     ///
     /// Each input has the key by which it was looked up, if any. `written_at` turns the origin of an evaluated value
     /// into a location in a file. `is_shown` says whether a resource has a text outside of any secret.
-    pub(crate) fn sources<'i>(
+    pub fn sources<'i>(
         &self,
         inputs: impl Iterator<Item = (Option<&'i str>, &'i Value)>,
         written_at: impl Fn(Origin) -> Origin,
@@ -253,7 +252,7 @@ impl SecretInputs {
         self.origins.entry(text.to_owned()).or_default().insert(origin);
     }
 
-    pub(crate) fn extend(&mut self, more: &Self) {
+    pub fn extend(&mut self, more: &Self) {
         self.places.extend(more.places.iter().cloned());
         self.literals.extend(more.literals.iter().cloned());
         for (text, origins) in &more.origins {
@@ -261,15 +260,15 @@ impl SecretInputs {
         }
     }
 
-    pub(crate) fn forget_literals(&mut self, is_harmless: impl Fn(&str) -> bool) {
+    pub fn forget_literals(&mut self, is_harmless: impl Fn(&str) -> bool) {
         self.literals.retain(|text| !is_harmless(text));
     }
 
-    pub(crate) fn is_empty(&self) -> bool {
+    pub fn is_empty(&self) -> bool {
         self.origins.is_empty()
     }
 
-    pub(crate) fn texts(&self) -> impl Iterator<Item = &str> {
+    pub fn texts(&self) -> impl Iterator<Item = &str> {
         self.origins.keys().map(String::as_str)
     }
 
@@ -279,22 +278,22 @@ impl SecretInputs {
     }
 
     /// Lists the texts that are hidden inside any content.
-    pub(crate) fn distinctive_texts(&self) -> Vec<&str> {
+    pub fn distinctive_texts(&self) -> Vec<&str> {
         self.likely_passwords().map(String::as_str).filter(|text| is_distinctive(text)).collect()
     }
 
     /// Whether a leaf is one of the inputs itself, rather than equal to one.
-    pub(crate) fn has_leaf(&self, leaf: &Value) -> bool {
+    pub fn has_leaf(&self, leaf: &Value) -> bool {
         self.origins_of(leaf).is_some_and(|origins| origins.contains(&leaf.origin()))
     }
 
     /// Returns where the inputs are written that equal a leaf.
-    pub(crate) fn origins_of(&self, leaf: &Value) -> Option<&BTreeSet<Origin>> {
+    pub fn origins_of(&self, leaf: &Value) -> Option<&BTreeSet<Origin>> {
         if self.is_empty() { None } else { self.origins.get(&*scalar_text(leaf)?) }
     }
 
     /// Whether a leaf is one of the inputs, or has the text of an input that is inside `source`.
-    pub(crate) fn is_passed_on(&self, source: &Value, leaf: &Value) -> bool {
+    pub fn is_passed_on(&self, source: &Value, leaf: &Value) -> bool {
         let text = leaf.as_str().unwrap_or_default();
         let is_in_text = |part: &Value| {
             self.has_leaf(part) && scalar_text(part).is_some_and(|input| text.contains(&*input))
@@ -347,17 +346,15 @@ pub(crate) fn place_of(key: &str, path: &Path) -> String {
 }
 
 /// Returns the text of a string or a whole number. Nothing else can be a password.
-pub(crate) fn scalar_text(leaf: &Value) -> Option<Cow<'_, str>> {
+pub fn scalar_text(leaf: &Value) -> Option<Cow<'_, str>> {
     match leaf.kind() {
         Kind::Int(number) => Some(number.to_string().into()),
         Kind::String(text) if !text.trim().is_empty() => Some(text.trim().into()),
         // The known part of a string may be the secret.
-        Kind::Marked(marked) if opaque::sole_reason(leaf).is_none() => {
-            match marked.reveal(opaque::UNKNOWN)? {
-                Kind::String(text) => Some(text.trim().into()),
-                _ => None,
-            }
-        }
+        Kind::Marked(marked) => match marked.reveal(opaque::UNKNOWN)? {
+            Kind::String(text) if opaque::only_part(text).is_none() => Some(text.trim().into()),
+            _ => None,
+        },
         _ => None,
     }
 }

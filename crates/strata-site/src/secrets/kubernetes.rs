@@ -36,7 +36,6 @@ impl<'t> Line<'t> {
 }
 
 /// Whether a text has any [lines of a secret's data](lines_of_kubernetes_secrets).
-#[doc(hidden)]
 pub fn has_kubernetes_data(yaml: &str) -> bool {
     yaml.contains("Secret") && !lines_of_kubernetes_secrets(yaml).is_empty()
 }
@@ -53,7 +52,6 @@ pub fn has_kubernetes_data(yaml: &str) -> bool {
 /// metadata:
 ///   name: ${name}
 /// ```
-#[doc(hidden)]
 pub fn lines_of_kubernetes_secrets(yaml: &str) -> Vec<&str> {
     let lines: Vec<_> = yaml.lines().map(Line::new).collect();
     let mut found = data_in_braces(yaml);

@@ -23,14 +23,13 @@ pub struct InputMarker {
 }
 
 impl InputMarker {
-    pub(crate) fn new(mut texts: HashSet<String>) -> Self {
+    pub fn new(mut texts: HashSet<String>) -> Self {
         // A short one equals other values by chance.
         texts.retain(|text| text.len() >= MIN_CONTAINED_BYTES);
         Self { texts }
     }
 
     /// Adds the marked leaves of some values, however short they are.
-    #[doc(hidden)]
     #[must_use]
     pub fn with_marked(mut self, values: &[Value]) -> Self {
         for (_, leaf) in values.iter().flat_map(Value::leaves) {

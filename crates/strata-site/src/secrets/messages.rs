@@ -26,7 +26,7 @@ pub fn without_texts(text: &str, secrets: &[String]) -> String {
     text
 }
 
-pub(crate) fn hide_in_message(message: &mut Diagnostic, secrets: &[String]) {
+pub fn hide_in_message(message: &mut Diagnostic, secrets: &[String]) {
     for label in message.primary.iter_mut().chain(&mut message.labels) {
         label.message = without_texts(&label.message, secrets).into();
     }
@@ -36,7 +36,7 @@ pub(crate) fn hide_in_message(message: &mut Diagnostic, secrets: &[String]) {
 }
 
 /// Keeps the code and the location of an error of evaluation. The message stays too if it only quotes a name.
-pub(crate) fn without_values(error: Diagnostic) -> Diagnostic {
+pub fn without_values(error: Diagnostic) -> Diagnostic {
     let at = error.primary.as_ref().map_or(Span::NONE, |label| label.span);
     if matches!(error.code, "hcl-unsupported-attribute" | "hcl-unknown-function") {
         return Diagnostic {

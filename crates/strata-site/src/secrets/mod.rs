@@ -16,7 +16,7 @@ pub(crate) mod comments;
 pub mod content;
 mod documents;
 mod edits;
-pub(crate) mod filter;
+pub mod filter;
 mod guess;
 mod hidden;
 mod inputs;
@@ -24,42 +24,44 @@ mod kubernetes;
 pub(crate) mod lines;
 mod marker;
 mod mask;
-pub(crate) mod messages;
+pub mod messages;
 mod names;
 mod parts;
-pub(crate) mod places;
+pub mod places;
 mod published;
 mod sops;
-pub(crate) mod texts;
+pub mod texts;
 mod types;
 mod values;
 mod words;
 
 pub(crate) use bundles::with_copies_marked;
-pub(crate) use guess::is_suspect_path;
+pub use guess::is_suspect_path;
 pub use guess::shown_code;
 pub use hidden::HiddenDiff;
-pub(crate) use inputs::{Concealed, place_of, scalar_text};
+pub use inputs::Concealed;
+pub(crate) use inputs::place_of;
+pub use inputs::scalar_text;
 pub use kubernetes::{has_kubernetes_data, lines_of_kubernetes_secrets};
 pub use marker::InputMarker;
 pub use mask::masked;
-pub(crate) use messages::hide_in_message;
+pub use messages::hide_in_message;
 pub use messages::without_texts;
 pub use names::Names;
-pub(crate) use parts::{add_used, dig};
+pub use parts::add_used;
+pub use parts::dig;
 pub use parts::{is_harmless_part, may_be_secret};
 pub use places::{is_secret_of_provider, secrets_with_sources};
 pub use published::PublishingFilter;
-#[doc(hidden)]
 pub use sops::EncryptedKeys;
-pub(crate) use texts::is_distinctive;
+pub use texts::is_distinctive;
 pub use types::without_values;
 pub(crate) use values::ValueMarker;
-pub(crate) use words::{is_switch, suggests_secret};
+pub use words::is_switch;
+pub use words::suggests_secret;
 
 /// Who reads an output.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-#[non_exhaustive]
 pub enum Audience {
     /// Someone who can read the repository. Declared and used secrets are hidden.
     #[default]

@@ -11,7 +11,6 @@ use super::words::{
 ///
 /// A glob matches one name, or the names from the root key down to it, joined with dots.
 #[derive(Clone, Debug, Default)]
-#[non_exhaustive]
 pub struct Names {
     /// More names whose values are hidden.
     pub secret: Vec<GlobMatcher>,
@@ -21,13 +20,11 @@ pub struct Names {
 
 impl Names {
     /// Whether the values under a name are secrets.
-    #[doc(hidden)]
     pub fn is_secret(&self, name: &str) -> bool {
         self.verdict(name, name) == Some(true)
     }
 
     /// Whether an entry is secret by another one, as `value` is in `{name: DB_PASSWORD, value: orchid}`.
-    #[doc(hidden)]
     pub fn is_named_beside<T: AsRef<str>>(
         &self,
         entry: &str,
@@ -44,7 +41,7 @@ impl Names {
     }
 
     /// Says whether the values under a name are secrets. `None` leaves that to the names above it.
-    pub(crate) fn verdict(&self, name: &str, path: &str) -> Option<bool> {
+    pub fn verdict(&self, name: &str, path: &str) -> Option<bool> {
         let (namespace, own_name) = name.rsplit_once("::").unwrap_or(("", name));
         let matches =
             |glob: &GlobMatcher| [own_name, name, path].iter().any(|text| glob.is_match(text));
@@ -70,13 +67,11 @@ impl Names {
     }
 
     /// Whether a word is an option such as `--password`, so that the next one is a secret.
-    #[doc(hidden)]
     pub fn is_secret_option(&self, word: &str) -> bool {
         word.starts_with("--") && word.chars().all(is_in_name) && self.is_secret(word)
     }
 
     /// Whether a text ends where the value of a secret name would start, as `DB_PASSWORD="`, `token: ` and `--secret ` do.
-    #[doc(hidden)]
     pub fn awaits_secret(&self, text: &str) -> bool {
         const PADDING: [char; 5] = [' ', '\t', '"', '\'', '\\'];
         let bare = text.trim_end_matches(PADDING);
@@ -92,7 +87,7 @@ impl Names {
     /// Whether a text has the hash of a password or a well-known token, or assigns to a secret name.
     ///
     /// `DB_PASSWORD=orchid`, `"token": "tulip"`, `<password>` and `--secret rose` do that.
-    pub(crate) fn is_guessed_in(&self, text: &str) -> bool {
+    pub fn is_guessed_in(&self, text: &str) -> bool {
         let assigns = |name: &str, rest: &str| {
             // The header of HTTP has a token, but a block with its name has rules.
             let has_rules = name == "authorization" && rest.trim_start().starts_with('{');

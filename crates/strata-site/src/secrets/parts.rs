@@ -1,7 +1,7 @@
 //! Tells which inputs of a secret text may be the secret. A wrapped file has a password, but also a port and a host.
 
-use strata_hiera::Segment;
-use strata_puppet::Tie;
+use strata_lookup::Segment;
+use strata_value::secret_content::Tie;
 use strata_value::{Kind, Value};
 
 use super::texts::{is_distinctive, may_be_password};
@@ -46,7 +46,7 @@ fn is_address(text: &str) -> bool {
 }
 
 /// Adds the leaves of a key's value that go into a secret. `segments` lead to the part that does.
-pub(crate) fn add_used(
+pub fn add_used(
     key: &str,
     value: &Value,
     (segments, tie): (&[Segment], Tie),
@@ -70,7 +70,7 @@ pub(crate) fn add_used(
 /// Follows a path as far as the value is written out. A string on the way may be a token for the rest.
 ///
 /// The name `*` leads to each element.
-pub(crate) fn dig<'v>(value: &'v Value, segments: &[Segment]) -> Vec<&'v Value> {
+pub fn dig<'v>(value: &'v Value, segments: &[Segment]) -> Vec<&'v Value> {
     let Some((segment, rest)) = segments.split_first() else { return vec![value] };
     let is_any = matches!(segment, Segment::Name(name) if name.as_str() == Some("*"));
     let parts: Vec<_> = match (segment, value.as_map(), value.as_seq()) {

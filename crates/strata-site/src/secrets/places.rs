@@ -1,6 +1,6 @@
 //! The places that make a value a used secret, in Puppet and in Terraform.
 //!
-//! Those of a layered project are in [`strata_manifest::credentials`], because bundles need them too.
+//! Those of a layered project are in `strata_manifest::credentials`, because bundles need them too.
 
 use base64ct::{Base64, Encoding as _};
 use strata_value::{Key, Value};
@@ -9,17 +9,16 @@ use super::documents::data_in;
 use super::kubernetes::{has_kubernetes_data, lines_of_kubernetes_secrets};
 
 /// The properties that their types in Puppet always redact.
-pub(crate) const PASSWORDS: [(&str, &str); 3] =
+pub const PASSWORDS: [(&str, &str); 3] =
     [("User", "password"), ("Service", "logonpassword"), ("Mysql_user", "password_hash")];
 
 /// The attributes that say what goes into a file, as for `file`, `ini_setting` and `augeas`.
-pub(crate) const CONTENTS: [&str; 8] =
+pub const CONTENTS: [&str; 8] =
     ["content", "value", "values", "changes", "onlyif", "line", "data", "settings"];
 
 /// Whether common providers take an argument as a secret, although it has a name such as `value`.
 ///
 /// `above` has the type of the resource and of the blocks around the argument. `string_of` returns another argument beside it.
-#[doc(hidden)]
 pub fn is_secret_of_provider<T: AsRef<str>>(
     above: &[&str],
     name: &str,
@@ -46,7 +45,6 @@ pub fn is_secret_of_provider<T: AsRef<str>>(
 /// Lists the arguments that providers take as secrets, at any depth of a block and in the manifests that it renders.
 ///
 /// For each one in Base64, the list also has the decoded text, which is probably its source.
-#[doc(hidden)]
 pub fn secrets_with_sources(address: &str, block: &Value) -> Vec<Value> {
     let mut secrets = Vec::new();
     for secret in secrets_below(&address.split('.').collect::<Vec<_>>(), block) {

@@ -24,16 +24,16 @@ use super::marker::OF_SECRET_INPUT;
 use super::texts::{TextSearch, is_distinctive, may_be_password, text_of};
 use super::words::{is_computed, is_exempt, is_placeholder};
 use super::{InputMarker, Names, is_harmless_part};
+use crate::diff::{Change, Diff, Edit, Excerpt, Kind};
 use crate::model::HostId;
-use crate::model::diff::{Change, Diff, Edit, Excerpt, Kind};
 use crate::model::records::SENSITIVE;
 
 /// Prepares a diff for publishing. Add both of its sides, and then call [`Self::hide`].
 ///
 /// It holds secrets in plain text, so it has no `Debug`.
 pub struct PublishingFilter<'n> {
-    pub(crate) filter: Filter<'n>,
-    pub(crate) hidden_texts: HashSet<String>,
+    pub filter: Filter<'n>,
+    pub hidden_texts: HashSet<String>,
 }
 
 impl<'n> PublishingFilter<'n> {
@@ -102,7 +102,7 @@ impl<'n> PublishingFilter<'n> {
     /// Collects the lines that continue the value of a secret name, as the entries of `$passwords = {…}` do.
     ///
     /// A diff may show such a line without the one that has the name.
-    pub(crate) fn add_blocks_of(&mut self, code: &str) {
+    pub fn add_blocks_of(&mut self, code: &str) {
         let Some(names) = self.filter.names else { return };
         // The title of a resource has no `=`, and says nothing about all its attributes.
         for line in with_inner_lines(code, |line| line.contains('=') && names.is_guessed_in(line)) {
@@ -232,7 +232,7 @@ fn strings_of(edit: &Edit) -> impl Iterator<Item = &str> {
 
 impl Diff {
     /// Lists the hosts whose catalogs have the wanted changes. `count` is the number of hosts on one side.
-    pub(crate) fn hosts_to_search(
+    pub fn hosts_to_search(
         &self,
         count: usize,
         is_wanted: impl Fn(&Change) -> bool,

@@ -15,16 +15,14 @@
 use std::collections::BTreeMap;
 
 use strata_diagnostics::SourceFile;
-use strata_hiera::Segment;
+use strata_lookup::Segment;
 use strata_settings::shared;
-use strata_terraform::stacks::{Checkout, StackDefinition};
 use strata_value::{Key, Map, Marks, Step, Value};
 
 use crate::model::marks::replace_leaves;
 
 /// The keys that `sops` encrypts in a site, as a tree of their names.
 #[derive(Clone, Debug, Default)]
-#[non_exhaustive]
 pub struct EncryptedKeys {
     /// Whether the key that leads here is encrypted, with all that is below it.
     is_encrypted: bool,
@@ -32,24 +30,13 @@ pub struct EncryptedKeys {
 }
 
 impl EncryptedKeys {
-    /// Adds the variables that `sops` sets for any of some stacks.
-    pub fn add_stacks(&mut self, stacks: &[StackDefinition], checkout: &Checkout) {
-        let inputs = checkout.sops_inputs(stacks);
-        for (name, text) in &inputs.files {
-            self.add_file(name, text);
-        }
-        for path in &inputs.paths {
-            self.add(path);
-        }
-    }
-
     /// Marks the encrypted keys in the value of a root key or a variable.
     pub fn mark(&self, root: &str, value: &Value) -> Value {
         self.mark_part(root, &[], value)
     }
 
     /// Lists the values of root keys that have something at an encrypted key, with that marked.
-    pub(crate) fn among(&self, values: &Map) -> Vec<Value> {
+    pub fn among(&self, values: &Map) -> Vec<Value> {
         let mut found = Vec::new();
         for entry in values.iter().filter(|entry| self.reaches_into(entry.key)) {
             found.push(self.mark(&entry.key.to_string(), &entry.value));
@@ -59,7 +46,7 @@ impl EncryptedKeys {
     }
 
     /// Adds the encrypted keys of a file of YAML or JSON. Any file that `sops` has not written has none.
-    pub(crate) fn add_file(&mut self, name: &str, text: &str) {
+    pub fn add_file(&mut self, name: &str, text: &str) {
         if !shared::sops::may_be_encrypted(text) {
             return;
         }
@@ -77,7 +64,7 @@ impl EncryptedKeys {
     }
 
     /// Adds a path that starts with a root key.
-    pub(crate) fn add(&mut self, path: &[Step]) {
+    pub fn add(&mut self, path: &[Step]) {
         let mut node = self;
         for step in path {
             if let Step::Key(name) = step {
@@ -87,7 +74,7 @@ impl EncryptedKeys {
         node.is_encrypted = true;
     }
 
-    pub(crate) fn is_empty(&self) -> bool {
+    pub fn is_empty(&self) -> bool {
         self.members.is_empty()
     }
 

@@ -100,7 +100,7 @@ impl<'t> TextSearch<'t> {
 }
 
 /// Returns the text by which a leaf is recognized elsewhere. A block of YAML adds a line break to it.
-pub(crate) fn text_of(leaf: &Value) -> Option<String> {
+pub fn text_of(leaf: &Value) -> Option<String> {
     match leaf.kind() {
         Kind::Int(number) if number.unsigned_abs() >= MIN_SECRET_NUMBER => Some(number.to_string()),
         Kind::String(text) if !text.trim().is_empty() => Some(text.trim().to_owned()),
@@ -109,14 +109,14 @@ pub(crate) fn text_of(leaf: &Value) -> Option<String> {
 }
 
 /// Whether a text may be a password. A short one, a number, an address and a path hardly are.
-pub(crate) fn may_be_password(text: &str) -> bool {
+pub fn may_be_password(text: &str) -> bool {
     // Base64 can start with a slash too, but has capitals.
     let is_path = text.starts_with('/') && !text.contains(char::is_uppercase);
     text.len() >= MIN_CONTAINED_BYTES && text.contains(char::is_alphabetic) && !is_path
 }
 
 /// Whether another value would hardly have this text by chance, as it may have `8080` or `postgres`.
-pub(crate) fn is_distinctive(text: &str) -> bool {
+pub fn is_distinctive(text: &str) -> bool {
     may_be_password(text) && !is_plain_word(text)
 }
 

@@ -1,7 +1,6 @@
 //! Takes the values out of the text of a Puppet type, since one of them may be a secret.
 
 /// Turns `Variant[Enum['a', 'b'], Boolean]` into `Variant[Enum[…], Boolean]`, and does the same for `Pattern`.
-#[doc(hidden)]
 pub fn without_values(ty: &str) -> String {
     let mut shown = String::new();
     let mut characters = ty.chars();

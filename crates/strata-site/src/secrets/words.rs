@@ -63,7 +63,7 @@ const MIN_TOKEN_BYTES: usize = 20;
 /// Whether a text has any word for a secret.
 ///
 /// This is for text that a message quotes without knowing its values, such as an excerpt or a comment.
-pub(crate) fn suggests_secret(text: &str) -> bool {
+pub fn suggests_secret(text: &str) -> bool {
     let text = text.to_ascii_lowercase();
     for word in text.split(|c: char| !c.is_ascii_alphabetic()) {
         if ends_with_one_of(singular(word), &SECRET_ENDINGS)
@@ -172,7 +172,7 @@ fn has_only_name(text: &str, start: &str, end: &str) -> bool {
         && name.chars().all(|c| c.is_ascii_alphanumeric() || "_.".contains(c))
 }
 
-pub(crate) fn is_switch(word: &str) -> bool {
+pub fn is_switch(word: &str) -> bool {
     SWITCHES.split(' ').any(|switch| switch.eq_ignore_ascii_case(word))
 }
 

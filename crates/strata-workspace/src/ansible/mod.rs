@@ -11,8 +11,9 @@ use strata_ansible::{FileRole, Layout, Project, Reach, Selection};
 use strata_diagnostics::{Diagnostic, Diagnostics, first_of};
 use strata_files::path::PathExt as _;
 use strata_hiera::Facts;
-use strata_site::layered::{LayeredFleet, Reading};
-use strata_site::{About, ansible};
+use strata_kind_ansible as ansible;
+use strata_site::About;
+use strata_site::layers::{LayeredFleet, Reading};
 
 use crate::compare::Wanted;
 use crate::kinds::{Draft, Kind, Search, SiteKind};
@@ -99,7 +100,20 @@ impl SiteKind for AnsibleSite {
         self.compare(site, request, keys)
     }
 
-    fn layers(&self, reading: &Reading, hosts: &Arc<[Facts]>) -> Result<LayeredFleet, Diagnostics> {
+    fn lint_layers(
+        &self,
+        fleet: &LayeredFleet,
+        settings: &strata_site::lint::Settings,
+    ) -> strata_site::lint::Report {
+        strata_kind_ansible::lint(fleet, settings)
+    }
+
+    fn layers(
+        &self,
+        _: &Workspace,
+        reading: &Reading,
+        hosts: &Arc<[Facts]>,
+    ) -> Result<LayeredFleet, Diagnostics> {
         Ok(ansible::fleet_of(
             ansible::read_project(&self.layout, reading),
             &self.selection,
@@ -133,7 +147,10 @@ impl SiteKind for AnsibleSite {
 
     /// Tasks and templates count too, so that an editor shows their errors.
     fn reads(&self, site: &Workspace, paths: &[PathBuf]) -> Vec<PathBuf> {
-        let project = ansible::read_project(&self.layout, &site.reading_of(&site.version.files));
+        let project = ansible::read_project(
+            &self.layout,
+            &crate::layers::reading(&site.version.files, &Arc::default()),
+        );
         let reach = Reach::new(&project, Vec::new());
         let mut read = paths.to_vec();
         read.retain(|path| {

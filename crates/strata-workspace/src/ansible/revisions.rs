@@ -6,9 +6,9 @@ use strata_ansible::Project;
 use strata_diagnostics::Diagnostics;
 use strata_files::{Files, OldAndNew};
 use strata_hiera::Facts;
-use strata_site::ansible::{fleet_of, hosts_of, position_of, read_project};
-use strata_site::diff::{AnsibleDiff, Gap, Ledger};
-use strata_site::layered::Reading;
+use strata_kind_ansible::{AnsibleDiff, fleet_of, hosts_of, position_of, read_project};
+use strata_site::diff::{Gap, Ledger};
+use strata_site::layers::Reading;
 use strata_site::{host_name, parallel};
 
 use super::{AnsibleSite, in_inventory, note_of_guess};
@@ -62,8 +62,12 @@ impl AnsibleSite {
 
         let old = Arc::new(fleet_of(old, &self.selection, &readings.old, &hosts));
         let new = Arc::new(fleet_of(new, &self.selection, &readings.new, &hosts));
-        let AnsibleDiff { diff, runs, .. } =
-            old.diff_ansible(&new, ledger, keys, request.wants_runs);
+        let AnsibleDiff { diff, runs, .. } = strata_kind_ansible::diff(
+            OldAndNew { old: &old, new: &new },
+            ledger,
+            keys,
+            request.wants_runs,
+        );
         sides.check()?;
         // The assumptions matter only to a result that rests on them.
         let notes = if diff.is_empty() { Vec::new() } else { new.notes() };

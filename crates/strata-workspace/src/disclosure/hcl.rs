@@ -3,6 +3,7 @@
 use std::borrow::Cow;
 
 use strata_site::Row;
+use strata_site::layers::LayeredFleet;
 use strata_site::records::SENSITIVE;
 use strata_site::secrets::without_texts;
 use strata_syntax::schema::{Body, Schema};
@@ -93,7 +94,7 @@ impl Disclosure<'_> {
         let Ok(fleet) = workspace.fleet_for_module(directory) else {
             return ShownValues::None;
         };
-        let Some(layered) = fleet.layered() else { return ShownValues::None };
+        let Some(layered) = fleet.downcast::<LayeredFleet>() else { return ShownValues::None };
         if workspace.has_invalid_configuration() {
             return ShownValues::InvalidCode;
         }

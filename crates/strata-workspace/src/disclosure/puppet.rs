@@ -2,10 +2,10 @@
 
 use std::ops::Range;
 
+use strata_kind_puppet::{CodeIndex, Site};
 use strata_puppet::symbols::{FileSymbols, Scope, ScopeKind, ScopeParameter};
 use strata_site::records::{SENSITIVE, json};
 use strata_site::secrets::{without_texts, without_values};
-use strata_site::{CodeIndex, Site};
 use strata_value::Value;
 
 use super::{Disclosure, ShownValues, ShownVariable};

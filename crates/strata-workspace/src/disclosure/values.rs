@@ -4,6 +4,7 @@ use std::path::Path;
 use std::sync::Arc;
 
 use strata_hiera::{Dialect, LookupKey};
+use strata_kind_puppet::Fleet;
 use strata_site::records::SENSITIVE;
 use strata_site::{AnyFile, AnyFleet, Row, State};
 use strata_value::{Key, Value};
@@ -68,8 +69,11 @@ impl Disclosure<'_> {
         let Some((member, mut rows)) = rows_of_member(&*fleet, key, members) else {
             let mut shown = ShownRows::new(fleet, whole);
             if shown.rows.iter().any(|row| row.state == State::Unknown) {
-                let written =
-                    shown.fleet.hiera().map(|it| it.written_rows(key)).unwrap_or_default();
+                let written = shown
+                    .fleet
+                    .downcast::<Fleet>()
+                    .map(|it| it.written_rows(key))
+                    .unwrap_or_default();
                 shown.written = self.without_guesses(key, written);
             }
             return ShownValues::Rows(shown);
@@ -84,7 +88,7 @@ impl Disclosure<'_> {
 
     /// Finds the open file among the data of a fleet.
     pub fn file_in<'f>(&self, fleet: &'f dyn AnyFleet) -> Option<Box<dyn AnyFile + 'f>> {
-        if let Some(hiera) = fleet.hiera() {
+        if let Some(hiera) = fleet.downcast::<Fleet>() {
             return fleet.file(hiera.paths_of(&self.open_file).first()?);
         }
         let open = Path::new(&self.open_file);

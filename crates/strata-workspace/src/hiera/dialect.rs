@@ -44,7 +44,7 @@ impl Workspace {
         if self.options.tree.dialect.is_some() || self.options.tree.site.is_some() {
             return None;
         }
-        let tree = self.usual_tree().filter(strata_site::has_code)?;
+        let tree = self.usual_tree().filter(strata_kind_puppet::has_code)?;
         let of_agent = self.agent_of_puppet_8().map(|it| format!("an agent has version {it}"));
         let of_module = || {
             let name = module_for_puppet_8(&tree)?;
@@ -80,7 +80,8 @@ impl Workspace {
 fn module_for_puppet_8(tree: &Tree) -> Option<String> {
     let files = tree.files();
     let own = tree.layout().environment_directory(files);
-    let directories = [own].into_iter().chain(strata_site::module_directories(tree).into_values());
+    let directories =
+        [own].into_iter().chain(strata_kind_puppet::module_directories(tree).into_values());
     directories.map(|it| join(&it, "metadata.json")).find(|path| {
         let text = files.read(path, MAX_METADATA_BYTES).ok().flatten();
         text.is_some_and(|it| needs_puppet_8(&String::from_utf8_lossy(&it)))

@@ -29,8 +29,8 @@ pub(crate) fn open(
         layout.environment = None;
     }
     let mut tree = Tree::from_layout(layout, files)
-        .with_aliases(strata_site::type_aliases)
-        .with_main_manifest(strata_site::catalog::main_manifest)
+        .with_aliases(strata_kind_puppet::type_aliases)
+        .with_main_manifest(strata_kind_puppet::catalog::main_manifest)
         .with_dialect(options.dialect())
         .with_assumed_missing(
             options.assume_missing.iter().chain(&options.assume_missing_of_site).cloned(),

@@ -14,8 +14,9 @@ use std::sync::Arc;
 use strata_diagnostics::{Diagnostic, Diagnostics};
 use strata_files::path::PathExt as _;
 use strata_hiera::{Facts, LookupKey, Query};
+use strata_kind_puppet::Fleet;
 use strata_site::test::Test;
-use strata_site::{About, AnyFleet, Fleet, HostId};
+use strata_site::{About, AnyFleet, HostId};
 
 use crate::compare::Wanted;
 use crate::kinds::{Draft, Kind, SiteKind};
@@ -112,7 +113,7 @@ impl SiteKind for Hiera {
         query: &Query<'_>,
     ) -> Diagnostics {
         let mut errors = Diagnostics::new();
-        let Some(fleet) = fleet.hiera() else { return errors };
+        let Some(fleet) = fleet.downcast::<Fleet>() else { return errors };
         for &id in hosts {
             let Some(facts) = fleet.hosts().get(id as usize) else { continue };
             let tree = fleet.tree(id);
@@ -133,17 +134,17 @@ impl SiteKind for Hiera {
     }
 
     fn unseen_by_tests(&self, fleet: &dyn AnyFleet, tests: &[Test]) -> Vec<Diagnostic> {
-        let Some(fleet) = fleet.hiera() else { return Vec::new() };
+        let Some(fleet) = fleet.downcast::<Fleet>() else { return Vec::new() };
         let modules = fleet.missing_modules(tests.iter().flat_map(Test::keys));
         let files = fleet.files_without_keys().map(|it| not_checked("the data in", it));
-        strata_site::missing_modules_warning(&modules).into_iter().chain(files).collect()
+        strata_kind_puppet::missing_modules_warning(&modules).into_iter().chain(files).collect()
     }
 
     /// A tree reads the files that some level can name, and all in its environments and its modules.
     fn reads(&self, site: &Workspace, paths: &[PathBuf]) -> Vec<PathBuf> {
         let mut own = Vec::from_iter(site.options.tree.environments().map(real));
         if let Ok(tree) = site.version.tree(&site.options.tree, None) {
-            own.extend(strata_site::module_directories(&tree).into_values().map(real));
+            own.extend(strata_kind_puppet::module_directories(&tree).into_values().map(real));
             own.extend(tree.layout().environment.iter().chain(&tree.layout().global).map(real));
         }
         let is_read = |path: &&PathBuf| {

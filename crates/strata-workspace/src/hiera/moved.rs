@@ -6,7 +6,7 @@
 use std::collections::BTreeSet;
 
 use strata_hiera::{Layer, Tree};
-use strata_site::module_directories;
+use strata_kind_puppet::module_directories;
 
 use crate::TreeOptions;
 use crate::version::Version;

@@ -7,8 +7,9 @@ use strata_diagnostics::{Diagnostic, Diagnostics, Report};
 use strata_files::OldAndNew;
 use strata_files::path::PathExt as _;
 use strata_hiera::Facts;
+use strata_kind_puppet::Fleet;
 use strata_site::diff::{DiffPaths, Gap, Ledger, Progress};
-use strata_site::{DEFAULT_ENVIRONMENT, Fleet, HostId};
+use strata_site::{DEFAULT_ENVIRONMENT, HostId};
 use strata_sources::{Revision, Version as GitVersion};
 use strata_value::Map;
 

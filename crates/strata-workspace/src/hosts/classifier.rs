@@ -8,7 +8,8 @@ use strata_diagnostics::{Diagnostic, Diagnostics, count};
 use strata_facts::Classification;
 use strata_files::path::PathExt as _;
 use strata_hiera::{FactSource, Facts, UnknownFact};
-use strata_site::{host_name, parallel, samples};
+use strata_kind_puppet::samples;
+use strata_site::{host_name, parallel};
 use strata_value::{Key, Map, Value};
 
 use super::{HostFile, Reader, directory};

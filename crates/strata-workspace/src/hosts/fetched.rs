@@ -9,7 +9,8 @@ use strata_facts::Classification;
 use strata_fetch::hosts::Request;
 use strata_fetch::{CachedHost, CachedHosts};
 use strata_hiera::Facts;
-use strata_site::{Builder, parallel};
+use strata_kind_puppet::Builder;
+use strata_site::parallel;
 
 use super::{classifier, with_clientcert};
 use crate::Workspace;

@@ -12,9 +12,9 @@ use std::sync::Arc;
 use strata_diagnostics::{Diagnostic, Diagnostics};
 use strata_files::{DiffSide, OldAndNew};
 use strata_hiera::Facts;
+use strata_kind_puppet::samples::HOST_LIST;
 use strata_site::DEFAULT_ENVIRONMENT;
 use strata_site::diff::Ledger;
-use strata_site::samples::HOST_LIST;
 
 use super::list::{CODE, ListedHost};
 use super::natural_order;

@@ -2,7 +2,7 @@
 
 use strata_diagnostics::{Diagnostic, Diagnostics, full_name};
 use strata_hiera::Facts;
-use strata_site::samples::{self, Sample};
+use strata_kind_puppet::samples::{self, Sample};
 use strata_site::{Selection, host_name};
 use strata_value::{Key, Map, Value};
 

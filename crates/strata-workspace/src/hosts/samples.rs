@@ -4,7 +4,7 @@ use std::sync::Arc;
 
 use strata_diagnostics::Diagnostics;
 use strata_hiera::Facts;
-use strata_site::samples::{self, Sample};
+use strata_kind_puppet::samples::{self, Sample};
 use strata_value::Map;
 
 use super::list::ListedHost;

@@ -11,9 +11,10 @@ use strata_diagnostics::{
 use strata_facts::Classification;
 use strata_files::path::PathExt as _;
 use strata_hiera::{Facts, Kind, code};
-use strata_site::catalog::{Source, Variable};
-use strata_site::samples::{self, HOST_LIST, Sample};
-use strata_site::{About, DEFAULT_ENVIRONMENT, Fleet, Selection, host_name, parallel};
+use strata_kind_puppet::Fleet;
+use strata_kind_puppet::samples::{self, HOST_LIST, Sample};
+use strata_site::fleet::variable::{Source, Variable};
+use strata_site::{About, DEFAULT_ENVIRONMENT, Selection, host_name, parallel};
 use strata_value::{Key, Map, Value};
 
 use super::classifier::{self, classify};
@@ -491,7 +492,7 @@ impl Workspace {
     /// Whether the site is a Puppet module in its own repository, which has no hosts to fetch.
     pub fn is_own_module(&self) -> bool {
         let tree = self.version.tree(&self.options.tree, None);
-        tree.is_ok_and(|it| strata_site::is_own_module(&it))
+        tree.is_ok_and(|it| strata_kind_puppet::is_own_module(&it))
     }
 
     fn flavor(&self) -> Flavor {

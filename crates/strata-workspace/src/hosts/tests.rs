@@ -10,7 +10,8 @@ use flate2::write::GzEncoder;
 use proptest::prelude::*;
 use strata_diagnostics::SourceMap;
 use strata_hiera::{Dialect, Facts, LookupKey, Tree};
-use strata_site::{Fleet, Selection, Site, State, lint, test};
+use strata_kind_puppet::{Fleet, Site};
+use strata_site::{AnyFleet, Selection, State, lint, test};
 use strata_value::{Value, json};
 use tempfile::TempDir;
 
@@ -125,8 +126,10 @@ fn answers(site: &Path, hosts: &[Facts], dialect: Dialect, conditions: &[String]
     let ids: Vec<_> = (0..hosts.len() as u32).collect();
     for condition in conditions {
         let yaml = format!("- {{name: t, assert: [{}]}}", to_json(&Value::string(condition)));
-        let tests = test::read(&SourceMap::default().add("t.yaml", yaml.into()), dialect).unwrap();
-        writeln!(text, "{:?}", fleet.test(&tests, &ids)).unwrap();
+        let tests =
+            test::read(&SourceMap::default().add("t.yaml", yaml.into()), Fleet::ABOUT, dialect)
+                .unwrap();
+        writeln!(text, "{:?}", (&fleet as &dyn AnyFleet).test(&tests, &ids)).unwrap();
         let selection = Selection::new(&[], Some(condition), &SourceMap::default()).unwrap();
         let messages = |errors: strata_diagnostics::Diagnostics| {
             errors.into_iter().map(|error| error.message).collect::<Vec<_>>()

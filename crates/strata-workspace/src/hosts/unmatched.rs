@@ -6,7 +6,7 @@ use std::collections::BTreeSet;
 
 use strata_diagnostics::{Diagnostic, did_you_mean, one_line};
 use strata_hiera::Facts;
-use strata_site::samples::{self, Sample};
+use strata_kind_puppet::samples::{self, Sample};
 use strata_site::{AnyFleet, DEFAULT_ENVIRONMENT};
 
 use super::site::SELECTION;

@@ -10,14 +10,16 @@ use std::path::{Path, PathBuf};
 
 use strata_diagnostics::{Diagnostic, Diagnostics, Report, SourceMap};
 use strata_files::path::{PathExt as _, clean};
+use strata_kind_settings::ABOUT as ABOUT_SETTINGS;
+use strata_kind_terraform::ABOUT as ABOUT_STACKS;
 use strata_site::About;
-use strata_site::layered::{ABOUT_SETTINGS, ABOUT_STACKS};
 
 use super::{KINDS, Kind, Listing, SiteKind};
 use crate::compare::Wanted;
 use crate::project::with_notes;
-use crate::{DiffRequest, Options, Settings, SiteDiff, TreeOptions, Workspace};
-use crate::{hiera, real, settings};
+use crate::{
+    DiffRequest, Options, Settings, SiteDiff, TreeOptions, Workspace, hiera, real, settings,
+};
 
 /// The sites of a repository that a command covers.
 #[non_exhaustive]
@@ -281,7 +283,7 @@ impl Settings {
     pub(crate) fn names(&self, kind: &About) -> bool {
         kind.name == ABOUT_STACKS.name && !self.stacks.is_empty()
             || kind.name == ABOUT_SETTINGS.name && !self.environments.is_empty()
-            || kind.name == strata_site::ansible::ABOUT.name && self.ansible.is_some()
+            || kind.name == strata_kind_ansible::ABOUT.name && self.ansible.is_some()
     }
 }
 

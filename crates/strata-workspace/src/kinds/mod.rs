@@ -19,17 +19,17 @@ use std::sync::Arc;
 use strata_diagnostics::{Diagnostic, Diagnostics};
 use strata_files::Entries;
 use strata_hiera::{Facts, LookupKey, Query};
+use strata_kind_project::Project;
 use strata_manifest::outline::is_module_file;
-use strata_site::layered::{LayeredFleet, Project, Reading};
+use strata_site::layers::{LayeredFleet, Reading};
 use strata_site::test::Test;
-use strata_site::{About, AnyFleet, HostId};
+use strata_site::{About, AnyFleet, HostId, lint};
 
-use crate::Settings;
 use crate::compare::Wanted;
 use crate::lint::{LintOptions, Linted, LintedSite};
 use crate::lookup::{HostLookup, LookupOptions};
 use crate::project::EnvironmentFact;
-use crate::{DiffRequest, SiteDiff, TreeOptions, Workspace, hiera, real};
+use crate::{DiffRequest, Settings, SiteDiff, TreeOptions, Workspace, hiera, real};
 pub use find::Sites;
 pub(crate) use find::{Search, no_site};
 pub(crate) use listing::{Directory, Listing};
@@ -73,15 +73,19 @@ pub(crate) trait SiteKind: Any + Debug + RefUnwindSafe + Send + Sync {
         keys: Wanted<'_>,
     ) -> Result<SiteDiff, Diagnostics>;
 
-    /// Returns the site as the released type, if that has a variant for it.
-    fn project(&self) -> Option<&Project> {
-        None
+    /// Reads the layers of some hosts.
+    fn layers(
+        &self,
+        _site: &Workspace,
+        _reading: &Reading,
+        _hosts: &Arc<[Facts]>,
+    ) -> Result<LayeredFleet, Diagnostics> {
+        Err(Diagnostic::error("usage", format!("{} has no layers", self.about().title)).into())
     }
 
-    /// Reads the layers of some hosts. A kind without a [`Project`] replaces this.
-    fn layers(&self, reading: &Reading, hosts: &Arc<[Facts]>) -> Result<LayeredFleet, Diagnostics> {
-        let error = || Diagnostic::error("usage", format!("{} has no layers", self.about().title));
-        Ok(LayeredFleet::new(self.project().ok_or_else(error)?, reading, hosts))
+    /// Checks the values in a fleet from [`Self::layers`].
+    fn lint_layers(&self, _fleet: &LayeredFleet, _settings: &lint::Settings) -> lint::Report {
+        lint::Report::default()
     }
 
     /// If the kind [has no facts](About::has_facts), lists its hosts, with a note about what was guessed.
@@ -162,14 +166,14 @@ pub(crate) trait SiteKind: Any + Debug + RefUnwindSafe + Send + Sync {
     /// Selects the [real] paths that the site may read. No later kind is guessed from them.
     fn reads(&self, site: &Workspace, paths: &[PathBuf]) -> Vec<PathBuf> {
         let hosts = site.hosts().map(|it| Arc::clone(&it.all)).unwrap_or_default();
-        let Ok(fleet) = self.layers(&site.reading(), &hosts) else { return Vec::new() };
+        let Ok(fleet) = self.layers(site, &site.reading(), &hosts) else { return Vec::new() };
         let own: BTreeSet<_> = fleet.files().into_iter().map(real).collect();
         paths.iter().filter(|path| own.contains(*path)).cloned().collect()
     }
 
     /// Lists the files and directories that it reads, besides its home. The first is its main one.
     fn inputs(&self) -> Vec<PathBuf> {
-        Vec::from_iter(self.project().map(|it| it.file().into()))
+        Vec::new()
     }
 
     /// Describes a guess for a new site file in the site's directory.
@@ -253,9 +257,9 @@ impl Workspace {
         self.kind().about()
     }
 
-    /// Returns the site as a [`Project`], unless it is a Hiera tree.
+    /// Returns the site as a [`Project`], if it is one.
     pub fn project(&self) -> Option<&Project> {
-        self.kind().project()
+        self.site_of_kind().map(|site: &crate::project::kind::ProjectSite| &site.project)
     }
 
     /// Whether a file may be one of the site's data.

@@ -5,7 +5,7 @@
 
 use strata_diagnostics::{Diagnostic, Diagnostics, ambiguous_name, full_name};
 use strata_hiera::Facts;
-use strata_site::samples::{Sample, label};
+use strata_kind_puppet::samples::{Sample, label};
 use strata_site::{Selection, host_name};
 
 use super::Sites;

@@ -2,16 +2,16 @@
 
 use std::cell::{Cell, RefCell};
 use std::collections::BTreeSet;
+
 #[cfg(unix)]
 use std::path::{Path, PathBuf};
-
 use strata_ccm::environment::World;
 use strata_ccm::manifest::{Inputs, Manifest};
 use strata_diagnostics::{Diagnostic, Diagnostics, SourceFile};
 use strata_expr::value::string_of_bytes;
 use strata_files::Files;
 use strata_files::path::{join, parent};
-use strata_site::layered::Reading;
+use strata_site::layers::Reading;
 use strata_value::{Map, Value};
 
 const HOST_FILE: &str = "a file of the host";

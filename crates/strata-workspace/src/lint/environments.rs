@@ -7,7 +7,7 @@ use std::collections::{HashMap, HashSet};
 use std::path::PathBuf;
 
 use strata_diagnostics::{Diagnostic, Diagnostics, Fix, count, one_line};
-use strata_site::Site;
+use strata_kind_puppet::Site;
 use strata_site::lint::{Rule, withhold};
 
 use super::Checked;

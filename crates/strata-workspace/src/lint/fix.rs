@@ -68,7 +68,7 @@ pub(super) fn plan(linter: &Linter<'_>) -> Result<(Fixes, Checked), Diagnostics>
     let with_duplicates = duplicates.filter_map(|it| it.path.clone()).collect();
     let mut findings = 0;
     for _ in 0..MAX_ROUNDS {
-        let changes = lint::changes(&checked.site, &checked.report.findings);
+        let changes = strata_kind_puppet::lint::changes(&checked.site, &checked.report.findings);
         if changes.is_empty() {
             withhold_refused(&mut checked.report);
             break;

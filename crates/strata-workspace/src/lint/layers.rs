@@ -5,7 +5,9 @@ use std::sync::Arc;
 use strata_diagnostics::{Diagnostic, Diagnostics};
 use strata_files::Files;
 use strata_hiera::Facts;
-use strata_site::layered::{LayeredFleet, Reading, files_of_environment};
+use strata_kind_project::lint::Depth;
+use strata_kind_settings::files_of_environment;
+use strata_site::layers::{LayeredFleet, Reading};
 use strata_site::lint::{Report, Rule, Settings, withhold};
 use strata_sources::{Revision, Version as GitVersion};
 
@@ -152,11 +154,11 @@ impl LayerLinter<'_> {
         files: &Arc<dyn Files>,
     ) -> Result<LayeredFleet, Diagnostics> {
         let hosts = self.of_all_environments.as_deref().unwrap_or(&self.hosts);
-        self.read(&self.workspace.reading_of(files), hosts)
+        self.read(&crate::layers::reading(files, &Arc::default()), hosts)
     }
 
     fn unfiltered(&self, files: &Arc<dyn Files>) -> Result<CheckedLayers, Diagnostics> {
-        let reading = self.workspace.reading_of(files);
+        let reading = crate::layers::reading(files, &Arc::default());
         let sources = &reading.sources;
         let mut fleet = self.read(&reading, &self.hosts)?;
         let mut report = self.lint(&reading, &fleet);
@@ -181,14 +183,19 @@ impl LayerLinter<'_> {
             let own = files_of_environment(host).pop().filter(|_| workspace.about().is_plain());
             own.is_none_or(|file| reading.files.exists(file) || !workspace.files().exists(file))
         };
-        workspace.kind().layers(reading, &hosts.iter().filter(is_there).cloned().collect())
+        workspace.kind().layers(
+            workspace,
+            reading,
+            &hosts.iter().filter(is_there).cloned().collect(),
+        )
     }
 
     fn lint(&self, reading: &Reading, fleet: &LayeredFleet) -> Report {
-        if self.options.catalogs {
-            fleet.lint_for_run(&self.settings, &Refusals { reading, of_listing: self.of_listing })
+        if self.options.catalogs && self.workspace.project().is_some() {
+            let refusals = Refusals { reading, of_listing: self.of_listing };
+            strata_kind_project::lint::lint(fleet, &self.settings, Depth::Run(&refusals))
         } else {
-            fleet.lint(&self.settings, false)
+            self.workspace.kind().lint_layers(fleet, &self.settings)
         }
     }
 }

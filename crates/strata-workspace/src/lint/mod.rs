@@ -13,10 +13,11 @@ use std::sync::{Arc, OnceLock};
 
 use strata_diagnostics::{Diagnostic, Diagnostics, SourceMap};
 use strata_hiera::{Dialect, Facts};
+use strata_kind_puppet::{Fleet, Site, samples};
 use strata_secrets::HieraEyaml;
+use strata_site::About;
 use strata_site::lint::{self, Rule, Settings};
 use strata_site::secrets::Names;
-use strata_site::{About, Fleet, Site, samples};
 use strata_sources::{Revision, Version as GitVersion};
 
 use crate::repository::{Repository, real, revision_error};
@@ -343,7 +344,7 @@ impl<'a> Linter<'a> {
         report.notices.extend(self.notices.iter().cloned());
         report.notices.extend(site.unfetched_facts());
         let older = self.filter.apply(&mut report, site.sources());
-        lint::join_variables(&mut report.findings);
+        strata_kind_puppet::lint::join_variables(&mut report.findings);
         Ok(Checked { site, report, older })
     }
 }

@@ -6,10 +6,10 @@ use std::path::Path;
 use strata_apply::CatalogCheck;
 use strata_diagnostics::{Diagnostic, Diagnostics, SourceFile, SourceMap};
 use strata_hiera::Facts;
+use strata_kind_project::lint::RunCheck;
 use strata_manifest::{Catalog, Configuration, Inspection, check_facts};
 use strata_site::host_name;
-use strata_site::layered::Reading;
-use strata_site::lint::RunCheck;
+use strata_site::layers::Reading;
 use strata_value::{Map, Value};
 
 use crate::Settings;

@@ -10,7 +10,7 @@ use std::sync::Arc;
 use strata_diagnostics::Diagnostics;
 use strata_files::{DiffSide, Files, OldAndNew};
 use strata_hiera::Facts;
-use strata_site::layered::{files_of_environment, host_of_environment};
+use strata_kind_settings::{files_of_environment, host_of_environment};
 
 use super::PlainSite;
 use super::pairing::EnvironmentPair;

@@ -7,7 +7,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use strata_diagnostics::{Diagnostic, one_line};
 use strata_files::{Entries, Files, path};
-use strata_site::layered::{Convention, spring_environments};
+use strata_kind_settings::{Convention, spring_environments};
 use strata_value::{Key, Value};
 
 use super::Environment;
@@ -75,7 +75,7 @@ pub(super) fn base_in(directory: &Directory<'_>, convention: Convention) -> Base
     let environments = match convention {
         Convention::Spring => directory.spring_environments(&mut base.warnings),
         Convention::AspNet => directory.aspnet_environments(),
-        _ => directory.node_environments(&mut base.warnings),
+        Convention::NodeConfig => directory.node_environments(&mut base.warnings),
     };
     // The base has the files with which all environments start, up to the first that is named after one.
     let first = environments.values().next().into_iter().flatten();
@@ -95,7 +95,7 @@ fn is_of_environment(file: &str, convention: Convention) -> bool {
     match convention {
         Convention::Spring => name.starts_with("application-"),
         Convention::AspNet => aspnet_environment(name) != Some(""),
-        _ => !name.starts_with("default."),
+        Convention::NodeConfig => !name.starts_with("default."),
     }
 }
 
@@ -298,7 +298,7 @@ impl Directory<'_> {
 
     fn values(&self, file: &str) -> Option<strata_value::Map> {
         let source = guess::source(self.files, self.top, file)?;
-        let (values, _) = strata_site::layered::merge_settings(&[source], None).ok()?;
+        let (values, _) = strata_kind_settings::merge_settings(&[source], None).ok()?;
         Some(values)
     }
 }

@@ -4,7 +4,7 @@ use std::path::Path;
 
 use strata_diagnostics::{Diagnostic, Diagnostics, count, one_line};
 use strata_hiera::Facts;
-use strata_site::layered::Convention;
+use strata_kind_settings::Convention;
 
 use super::listed::{EnvironmentTable, PLACEHOLDER, WrittenTable};
 use super::{Environment, NOUN, PlainSite, guess};

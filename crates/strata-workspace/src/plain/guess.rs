@@ -19,7 +19,7 @@ use std::sync::Arc;
 
 use strata_diagnostics::{Diagnostic, Diagnostics, SourceFile};
 use strata_files::{Entries, Files, path};
-use strata_site::layered::{Convention, merge_settings};
+use strata_kind_settings::{Convention, merge_settings};
 use strata_terraform::stacks::Listing;
 
 use super::conventions::{self, Directory};

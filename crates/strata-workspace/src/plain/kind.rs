@@ -5,12 +5,14 @@
 
 use std::collections::BTreeSet;
 use std::path::{Path, PathBuf};
+use std::sync::Arc;
 
 use strata_diagnostics::Diagnostics;
 use strata_files::path::{self, PathExt as _};
 use strata_hiera::Facts;
+use strata_kind_settings::{ABOUT as ABOUT_SETTINGS, files_of_environment};
 use strata_site::About;
-use strata_site::layered::{ABOUT_SETTINGS, Project, files_of_environment};
+use strata_site::layers::{LayeredFleet, Reading};
 
 use super::guess::Base;
 use super::revisions::EnvironmentChoice;
@@ -90,8 +92,25 @@ impl SiteKind for PlainSite {
         Ok(SiteDiff::of(comparison, site, request))
     }
 
-    fn project(&self) -> Option<&Project> {
-        Some(&self.project)
+    fn layers(
+        &self,
+        _: &Workspace,
+        reading: &Reading,
+        hosts: &Arc<[Facts]>,
+    ) -> Result<LayeredFleet, Diagnostics> {
+        Ok(strata_kind_settings::fleet_of(reading, hosts))
+    }
+
+    fn lint_layers(
+        &self,
+        fleet: &LayeredFleet,
+        settings: &strata_site::lint::Settings,
+    ) -> strata_site::lint::Report {
+        strata_kind_settings::lint(fleet, settings)
+    }
+
+    fn inputs(&self) -> Vec<PathBuf> {
+        vec![self.directory().into()]
     }
 
     fn own_hosts(&self, site: &Workspace) -> Result<(Vec<Facts>, Diagnostics), Diagnostics> {

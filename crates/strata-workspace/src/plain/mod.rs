@@ -29,8 +29,8 @@ use strata_diagnostics::{Diagnostic, Diagnostics, count, one_line};
 use strata_files::Files;
 use strata_files::path::{self, PathExt as _};
 use strata_hiera::Facts;
+use strata_kind_settings::{Convention, host_of_environment};
 use strata_site::Selection;
-use strata_site::layered::{Convention, Project, host_of_environment};
 use strata_value::{Key, Value};
 
 use crate::kinds::Search;
@@ -47,7 +47,7 @@ pub(crate) const NOUN: &str = "environment";
 /// A site of plain settings. It knows how to find the environments.
 #[derive(Clone, Debug)]
 pub(crate) struct PlainSite {
-    project: Project,
+    directory: String,
     /// The `[[settings]]` tables of the site file. Without any, the environments are guessed.
     tables: Vec<EnvironmentTable>,
     /// The directories of the bases that another site reads. They start at this site's directory.
@@ -74,13 +74,13 @@ impl Environment {
 
 impl PlainSite {
     fn new(directory: &Path, tables: Vec<EnvironmentTable>) -> Self {
-        let project = Project::Settings(path::join(".", &directory.slashed()));
-        Self { project, tables, foreign_bases: BTreeSet::new(), inner_sites: Vec::new() }
+        let directory = path::join(".", &directory.slashed());
+        Self { directory, tables, foreign_bases: BTreeSet::new(), inner_sites: Vec::new() }
     }
 
     /// Returns the directory of the site file, or else the directory where the guess starts.
     fn directory(&self) -> &str {
-        self.project.file()
+        &self.directory
     }
 
     /// Guesses the bases, without the ones that belong to an earlier or an inner site.

@@ -10,8 +10,8 @@ use std::sync::Arc;
 
 use strata_files::{DiffSide, Files, OldAndNew};
 use strata_hiera::Facts;
+use strata_kind_settings::files_of_environment;
 use strata_site::host_name;
-use strata_site::layered::files_of_environment;
 
 use crate::hosts::natural_order;
 

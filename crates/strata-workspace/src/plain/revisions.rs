@@ -9,8 +9,9 @@ use std::sync::Arc;
 use strata_diagnostics::Diagnostics;
 use strata_files::{Changes, DiffSide, Files, OldAndNew};
 use strata_hiera::Facts;
+use strata_kind_settings::{files_of_environment, host_of_environment};
 use strata_site::diff::{DiffPaths, Gap, Kind, Ledger};
-use strata_site::layered::{LayeredFleet, Reading, files_of_environment, host_of_environment};
+use strata_site::layers::{LayeredFleet, Reading};
 use strata_site::{AnyFleet, HostId, host_name};
 
 use super::PlainSite;
@@ -60,8 +61,8 @@ impl PlainSite {
         };
 
         let compared = ComparedHosts::new(&chosen, &pairs, &*files.old);
-        let old = self.fleet(&files.old, &compared.hosts.old, &old_hosts);
-        let new = self.fleet(&files.new, &compared.hosts.new, &new_hosts);
+        let old = fleet(&files.old, &compared.hosts.old, &old_hosts);
+        let new = fleet(&files.new, &compared.hosts.new, &new_hosts);
 
         let names: Vec<_> = chosen.iter().map(host_name).collect();
         let mut ledger = Ledger::of_changes(&sides.changes, &names).only_at(paths);
@@ -83,15 +84,14 @@ impl PlainSite {
                 ledger.add_gap(Gap::OtherHost, host_name(&pair.host));
             }
         }
-        let diff = old.diff_environments(&new, &compared.one_sided, ledger, is_wanted);
+        let diff = strata_kind_settings::diff(
+            OldAndNew { old: &old, new: &new },
+            &compared.one_sided,
+            ledger,
+            is_wanted,
+        );
         sides.check()?;
         Ok(Comparison { diff, fleets: [old, new], pair: None })
-    }
-
-    fn fleet(&self, files: &Arc<dyn Files>, hosts: &[Facts], all: &[Facts]) -> Arc<LayeredFleet> {
-        let mut reading = Reading::new(Arc::clone(files), Arc::default());
-        reading.site_hosts = all.into();
-        Arc::new(LayeredFleet::new(&self.project, &reading, &hosts.into()))
     }
 
     /// Finds the environments of a revision. If its own site file lists any, it uses that list.
@@ -184,4 +184,10 @@ impl ComparedHosts {
         self.hosts.old.push(with_layers(host, old_layers));
         self.hosts.new.push(with_layers(host, new_layers));
     }
+}
+
+fn fleet(files: &Arc<dyn Files>, hosts: &[Facts], all: &[Facts]) -> Arc<LayeredFleet> {
+    let mut reading = Reading::new(Arc::clone(files), Arc::default());
+    reading.site_hosts = all.into();
+    Arc::new(strata_kind_settings::fleet_of(&reading, &hosts.into()))
 }

@@ -8,7 +8,7 @@ use std::sync::Arc;
 
 use strata_diagnostics::{Diagnostic, SourceFile, one_line};
 use strata_files::{Files, path};
-use strata_site::layered::merge_settings;
+use strata_kind_settings::merge_settings;
 use strata_value::{Map, Value};
 
 use super::listed::FilesByBinding;

@@ -6,9 +6,10 @@ use std::sync::Arc;
 use strata_diagnostics::Diagnostic;
 use strata_files::path::PathExt as _;
 use strata_files::{Contents, Entries, FileError, Files};
+use strata_kind_project::lint::Depth;
 use strata_manifest::outline::is_module_file;
 use strata_site::AnyFleet as _;
-use strata_site::layered::LayeredFleet;
+use strata_site::layers::LayeredFleet;
 use strata_site::lint::Rule;
 use strata_syntax::ast::Block;
 use strata_syntax::parse_body;
@@ -31,7 +32,7 @@ impl ProjectSite {
         }
         let mut reading = site.reading();
         reading.files = Arc::new(VariablesOnly(reading.files));
-        Arc::new(LayeredFleet::new(&self.project, &reading, &whole.hosts().into()))
+        Arc::new(self.project.fleet(&site.project_reading(reading), &whole.hosts().into()))
     }
 }
 
@@ -50,9 +51,13 @@ impl Workspace {
     ) -> Vec<Diagnostic> {
         let is_too_large = fleet.hosts().len() > MAX_EVALUATED_HOSTS;
         let mut report = if is_too_large {
-            fleet.lint(&self.settings.lint, false)
+            strata_kind_project::lint::lint(fleet, &self.settings.lint, Depth::Values)
         } else {
-            fleet.lint_without_values(&self.settings.lint)
+            strata_kind_project::lint::lint(
+                fleet,
+                &self.settings.lint,
+                Depth::CatalogsWithoutValues,
+            )
         };
         let reason = if is_too_large {
             format!("an editor evaluates at most {MAX_EVALUATED_HOSTS} hosts")

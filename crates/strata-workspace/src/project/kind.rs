@@ -6,17 +6,19 @@ use std::sync::Arc;
 
 use strata_diagnostics::{Diagnostic, Diagnostics};
 use strata_files::path::{self, PathExt as _};
+use strata_kind_project::lint::Depth;
+use strata_kind_project::{ABOUT as ABOUT_PROJECT, OpenProject, Project};
+use strata_lookup::Facts;
 use strata_manifest::{Lock, outline};
-use strata_site::layered::{ABOUT_PROJECT, OpenProject, Project};
+use strata_site::layers::{LayeredFleet, Reading};
 use strata_site::{About, AnyFleet};
 
 use super::{EnvironmentFact, search};
-use crate::Settings;
 use crate::compare::Wanted;
 use crate::kinds::{Draft, Kind, Search, SiteKind, literals};
 use crate::lint::{LintOptions, Linted, LintedSite, layers, listing_errors};
 use crate::settings::{quoted, site_table};
-use crate::{DiffRequest, SiteDiff, TreeOptions, Workspace, real};
+use crate::{DiffRequest, Settings, SiteDiff, TreeOptions, Workspace, real};
 
 pub(crate) const KIND: Kind = Kind {
     about: ABOUT_PROJECT,
@@ -28,7 +30,7 @@ pub(crate) const KIND: Kind = Kind {
 };
 
 #[derive(Debug)]
-pub(super) struct ProjectSite {
+pub(crate) struct ProjectSite {
     pub project: Project,
     /// The directory of its site file.
     home: PathBuf,
@@ -76,8 +78,21 @@ impl SiteKind for ProjectSite {
         Ok(SiteDiff::of(self.compare(site, request, keys)?, site, request))
     }
 
-    fn project(&self) -> Option<&Project> {
-        Some(&self.project)
+    fn layers(
+        &self,
+        site: &Workspace,
+        reading: &Reading,
+        hosts: &Arc<[Facts]>,
+    ) -> Result<LayeredFleet, Diagnostics> {
+        Ok(self.project.fleet(&site.project_reading(reading.clone()), hosts))
+    }
+
+    fn lint_layers(
+        &self,
+        fleet: &LayeredFleet,
+        settings: &strata_site::lint::Settings,
+    ) -> strata_site::lint::Report {
+        strata_kind_project::lint::lint(fleet, settings, Depth::Values)
     }
 
     fn hint_for_hosts(&self, site: &Workspace) -> Result<String, Diagnostics> {
@@ -104,7 +119,7 @@ impl SiteKind for ProjectSite {
     fn reads(&self, site: &Workspace, paths: &[PathBuf]) -> Vec<PathBuf> {
         let mut own = BTreeSet::from([real(self.project.file())]);
         // Without hosts, a fleet still has all files that some level can name.
-        if let Ok(fleet) = self.layers(&site.reading(), &Arc::default()) {
+        if let Ok(fleet) = self.layers(site, &site.reading(), &Arc::default()) {
             own.extend(fleet.source_map().names().into_iter().map(real));
             own.extend(fleet.files().into_iter().map(real));
         }
@@ -185,8 +200,11 @@ impl SiteKind for ProjectSite {
         let Some((repository, inner)) = outline::repository_of(source) else {
             return Some(path::join(directory, source));
         };
-        let Lock { commits, .. } =
-            OpenProject::lock(&site.reading(), self.configuration()?.as_ref()).ok()?;
+        let Lock { commits, .. } = OpenProject::lock(
+            &site.project_reading(site.reading()),
+            self.configuration()?.as_ref(),
+        )
+        .ok()?;
         let tree = site.options.tree.cache.as_ref()?.tree(commits.get(&repository)?)?;
         Some(path::join(&tree.slashed(), &inner))
     }

@@ -10,8 +10,8 @@ use strata_fetch::modules::{self, GitRepository, Servers};
 use strata_fetch::{Cache, FETCH};
 use strata_files::Memory;
 use strata_files::path::{PathExt as _, join};
+use strata_kind_project::OpenProject;
 use strata_manifest::{Failure, GitSource, Lock};
-use strata_site::layered::OpenProject;
 use strata_sources::publish;
 
 use super::compile::OnDisk;

@@ -3,7 +3,7 @@
 pub mod compile;
 mod editing;
 mod environment;
-mod kind;
+pub(crate) mod kind;
 mod lock;
 mod outside;
 mod revisions;

@@ -9,8 +9,8 @@ use std::sync::{Arc, OnceLock};
 use strata_diagnostics::SourceMap;
 use strata_fetch::Cache;
 use strata_files::Files;
+use strata_kind_project::OutsideFiles;
 use strata_manifest::{Failure, Inventory};
-use strata_site::layered::OutsideFiles;
 use strata_sources::ConfigurationFiles;
 
 use super::compile::{HostFinder, cannot_open};

@@ -5,19 +5,19 @@ use std::sync::Arc;
 
 use strata_diagnostics::Diagnostics;
 use strata_files::path::PathExt as _;
-use strata_files::{Changes, Files};
+use strata_files::{Changes, Files, OldAndNew};
 use strata_hiera::Facts;
+use strata_kind_project::{ProjectReading, lists_hosts};
 use strata_manifest::Failure;
 use strata_site::AnyFleet;
 use strata_site::diff::{Gap, Ledger};
-use strata_site::layered::LayeredFleet;
+use strata_site::layers::LayeredFleet;
 
 use super::kind::ProjectSite;
 use super::outside::Outside;
 use super::saved::{SavedFacts, with_notes};
 use crate::compare::Wanted;
 use crate::kinds::SiteKind as _;
-use crate::layers::reading;
 use crate::repository::real;
 use crate::{Comparison, DiffRequest, Workspace};
 
@@ -38,7 +38,7 @@ impl ProjectSite {
             self.open(site, &files[side], outside, hosts, &sides.names[side])
         };
         let mut fleets = [open(0, hosts)?, open(1, hosts)?];
-        let saved = saved.as_ref().filter(|_| fleets.iter().any(|fleet| fleet.lists_hosts()));
+        let saved = saved.as_ref().filter(|_| fleets.iter().any(|fleet| lists_hosts(fleet)));
         for (side, fleet) in fleets.iter_mut().enumerate() {
             let Some(saved) = saved else { break };
             let own = saved.hosts(side, hosts, &site.options.overrides);
@@ -54,7 +54,11 @@ impl ProjectSite {
         }
         site.host_files()?.account([&*files[0], &*files[1]], &sides.changes, &mut ledger);
         self.add_unseen(&sides.changes, &mut ledger);
-        let mut diff = old.diff_in(&new, ledger.only_at(request.paths), is_wanted);
+        let mut diff = strata_kind_project::diff(
+            OldAndNew { old: &old, new: &new },
+            ledger.only_at(request.paths),
+            is_wanted,
+        );
         if site.options.select.is_given() || site.hosts()?.new.is_some() {
             // They are probably for the other hosts.
             diff.unread.clear();
@@ -75,7 +79,11 @@ impl ProjectSite {
         // The change may be that the site file names another manifest.
         let named = site.settings.in_version(&**files).and_then(|it| it.project);
         let project = named.unwrap_or_else(|| self.project.clone());
-        let fleet = LayeredFleet::new(&project, &reading(files, outside, &Arc::default()), hosts);
+        let reading = ProjectReading {
+            site: crate::layers::reading(files, &Arc::default()),
+            outside: Some(outside.clone()),
+        };
+        let fleet = project.fleet(&reading, hosts);
         let Some(errors) = fleet.errors() else { return Ok(Arc::new(fleet)) };
         if !Failure::of_operation(errors.clone()).needs_fetch() {
             return Ok(Arc::new(fleet));

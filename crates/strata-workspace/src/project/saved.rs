@@ -10,10 +10,10 @@ use strata_diagnostics::{Diagnostics, SourceMap};
 use strata_files::path::PathExt as _;
 use strata_files::{Changes, Files};
 use strata_hiera::Facts;
+use strata_kind_project::OutsideFiles as _;
 use strata_manifest::{Failure, Inventory};
 use strata_site::diff::{Evidence, Gap, Ledger};
 use strata_site::host_name;
-use strata_site::layered::OutsideFiles as _;
 use strata_value::Map;
 
 use super::compile::HostFinder;

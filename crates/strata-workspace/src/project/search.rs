@@ -7,7 +7,7 @@ use strata_codec::yaml::{self, Flavor};
 use strata_diagnostics::{Diagnostic, Diagnostics, SourceFile};
 use strata_files::Files;
 use strata_files::path::{PathExt as _, join};
-use strata_site::layered::Project;
+use strata_kind_project::Project;
 use strata_value::Value;
 
 use crate::layout::disk;
@@ -79,7 +79,6 @@ pub(crate) fn seen_from_above(project: &Project, directory: &Path) -> Project {
     let paths = match &mut project {
         Project::Manifest { configuration, manifest } => vec![configuration, manifest],
         Project::Document { path, .. } => vec![path],
-        _ => Vec::new(),
     };
     for path in paths {
         *path = join(&directory.slashed(), path);
@@ -94,7 +93,9 @@ pub(crate) fn unnamed(project: &Project) -> Diagnostics {
         Project::Manifest { .. } => {
             ("a layered project", format!("pass `--data-hierarchy {}`", project.file()))
         }
-        _ => ("a CCM document", format!("run `strata resolve {}` for one host", project.file())),
+        Project::Document { .. } => {
+            ("a CCM document", format!("run `strata resolve {}` for one host", project.file()))
+        }
     };
     let error = Diagnostic::error(
         "usage",

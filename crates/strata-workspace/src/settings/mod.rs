@@ -14,7 +14,7 @@ use strata_diagnostics::{Diagnostic, Diagnostics, SourceFile, SourceMap};
 use strata_files::Files;
 use strata_files::path::PathExt as _;
 use strata_hiera::Dialect;
-use strata_site::layered::Project;
+use strata_kind_project::Project;
 use strata_site::{lint, secrets};
 use strata_terraform::stacks::StackDefinition;
 
@@ -24,9 +24,10 @@ use crate::project::EnvironmentFact;
 pub use draft::PatternDraft;
 pub(crate) use draft::{quoted, setting, site_table};
 pub(crate) use groups::GroupSettings;
+pub use read::rule_named;
+
 #[cfg(unix)]
 pub(crate) use groups::StepSettings;
-pub use read::rule_named;
 
 /// The size of the site file. A larger one is an error.
 const MAX_BYTES: u64 = 1 << 20;
@@ -62,7 +63,7 @@ pub struct Settings {
     pub(crate) classified: Option<PathBuf>,
     pub(crate) dialect: Option<Dialect>,
     pub(crate) assume_missing: Vec<String>,
-    pub(crate) systems: Vec<strata_site::samples::System>,
+    pub(crate) systems: Vec<strata_kind_puppet::samples::System>,
     /// `filter` under `[puppetdb]`.
     pub(crate) host_filter: Option<String>,
     /// `facts` under `[puppetdb]`.

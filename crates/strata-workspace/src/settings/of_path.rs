@@ -3,7 +3,7 @@
 use std::path::{Path, PathBuf};
 
 use strata_diagnostics::{Diagnostics, SourceMap};
-use strata_site::layered::Project;
+use strata_kind_project::Project;
 
 use super::{Settings, find};
 use crate::real;

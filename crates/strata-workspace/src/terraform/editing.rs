@@ -9,7 +9,7 @@ use std::sync::Arc;
 use strata_diagnostics::{Diagnostic, Diagnostics};
 use strata_files::path::{self, PathExt as _};
 use strata_hiera::Facts;
-use strata_site::layered::{LayeredFleet, stack_of_host};
+use strata_kind_terraform::stack_of_host;
 use strata_site::{AnyFleet, parallel};
 use strata_terraform::stacks::{Listing, Repository, below};
 
@@ -33,7 +33,7 @@ impl Workspace {
         }
         let mut reading = self.reading();
         reading.wants_settings_in_code = false;
-        Ok(Arc::new(LayeredFleet::new(&site.project, &reading, &hosts.into())))
+        Ok(Arc::new(site.fleet_of(self, &reading, &hosts.into())))
     }
 
     /// Returns the stacks of all root modules that read a variable file, if there are several.
@@ -48,7 +48,7 @@ impl Workspace {
             let stack = stack_of_host(host, &site.repository);
             roots.contains(&site.repository.locate(&stack.directory))
         });
-        Some(Arc::new(LayeredFleet::new(&site.project, &self.reading(), &hosts.into())))
+        Some(Arc::new(site.fleet_of(self, &self.reading(), &hosts.into())))
     }
 
     /// Checks the module of a file of code. It avoids errors about names that may be declared elsewhere.

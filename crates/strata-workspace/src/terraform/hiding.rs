@@ -12,8 +12,10 @@ use std::convert::Infallible;
 use std::sync::OnceLock;
 
 use strata_files::{DiffSide, OldAndNew};
+use strata_kind_terraform::StackChanges;
+use strata_kind_terraform::fleet::add_encrypted_inputs;
 use strata_site::State;
-use strata_site::diff::{Change, Diff, Edit, StackChanges};
+use strata_site::diff::{Change, Diff, Edit};
 use strata_site::secrets::{
     EncryptedKeys, PublishingFilter, has_kubernetes_data, is_harmless_part, may_be_secret,
     secrets_with_sources,
@@ -64,7 +66,7 @@ impl<'s> SecretInputs<'s> {
         self.encrypted_keys.get_or_init(|| {
             let mut keys = EncryptedKeys::default();
             for (stacks, checkout) in &self.revisions {
-                keys.add_stacks(stacks, checkout);
+                add_encrypted_inputs(&mut keys, stacks, checkout);
             }
             keys
         })

@@ -14,7 +14,8 @@ use strata_diagnostics::{SourceMap, Span};
 use strata_files::OldAndNew;
 use strata_site::State;
 use strata_site::diff::{Change, Kind, Role};
-use strata_terraform::{Item, addresses_in_placeholder, exact_numbers};
+use strata_terraform::{Item, exact_numbers};
+use strata_value::opaque::addresses_in_placeholder;
 use strata_value::{Path, Step, Value};
 
 use super::addresses::{ShownPaths, by_address, path_in};

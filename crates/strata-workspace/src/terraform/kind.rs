@@ -4,14 +4,17 @@
 //! from any audience.
 
 use std::path::{Path, PathBuf};
+use std::sync::Arc;
 
 use strata_diagnostics::{Diagnostic, Diagnostics, count};
 use strata_files::{Entries, path};
 use strata_hiera::Facts;
+use strata_kind_terraform::{ABOUT as ABOUT_STACKS, host_of_stack, stack_of_host};
 use strata_site::About;
-use strata_site::layered::{ABOUT_STACKS, Project, host_of_stack, stack_of_host};
-use strata_terraform::stacks::{Listing, StackDefinition};
+use strata_site::layers::{LayeredFleet, Reading};
+use strata_terraform::stacks::{Checkout, Listing, StackDefinition};
 
+use super::CachedPackages;
 use super::module::{refuse_data_only, site_diff_of};
 use super::paths::is_terraform_or_terragrunt_file;
 use super::site::{FoundStacks, StackSite, is_code};
@@ -97,8 +100,25 @@ impl SiteKind for StackSite {
         Ok(site_diff_of(comparison, site.sources()))
     }
 
-    fn project(&self) -> Option<&Project> {
-        Some(&self.project)
+    fn layers(
+        &self,
+        site: &Workspace,
+        reading: &Reading,
+        hosts: &Arc<[Facts]>,
+    ) -> Result<LayeredFleet, Diagnostics> {
+        Ok(self.fleet_of(site, reading, hosts))
+    }
+
+    fn lint_layers(
+        &self,
+        fleet: &LayeredFleet,
+        settings: &strata_site::lint::Settings,
+    ) -> strata_site::lint::Report {
+        strata_kind_terraform::lint(fleet, settings)
+    }
+
+    fn inputs(&self) -> Vec<PathBuf> {
+        vec![PathBuf::from(&self.repository.top)]
     }
 
     fn own_hosts(&self, site: &Workspace) -> Result<(Vec<Facts>, Diagnostics), Diagnostics> {
@@ -209,4 +229,22 @@ fn stack_tables(stacks: &[StackDefinition]) -> String {
         text.extend(["\n[[stack]]\n", &lines.join("\n"), "\n"]);
     }
     text
+}
+
+impl StackSite {
+    /// Evaluates the variables of some stacks.
+    pub(super) fn fleet_of(
+        &self,
+        site: &Workspace,
+        reading: &Reading,
+        hosts: &Arc<[Facts]>,
+    ) -> LayeredFleet {
+        // The modules that were parsed before have their files among the sources of the site.
+        let is_working_tree = Arc::ptr_eq(&reading.sources, site.sources());
+        let modules = if is_working_tree { &site.version.modules } else { &Arc::default() };
+        let mut checkout =
+            Checkout::new(&reading.files, &self.repository, modules, &reading.sources);
+        checkout.fetched = CachedPackages::of(site.options.tree.cache.as_ref());
+        strata_kind_terraform::fleet_of(checkout, reading, hosts)
+    }
 }

@@ -10,7 +10,8 @@ use strata_files::{DiffSide, OldAndNew};
 use strata_site::State;
 use strata_site::diff::{Change, Edit, Kind, Role};
 use strata_site::secrets::content;
-use strata_terraform::{Item, Source, addresses_in_placeholder, placeholder};
+use strata_terraform::{Item, Source, placeholder};
+use strata_value::opaque::addresses_in_placeholder;
 use strata_value::{Path, Step, Value};
 
 use super::addresses::{by_address, path_in};

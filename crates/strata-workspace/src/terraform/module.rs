@@ -7,9 +7,9 @@ use std::panic::AssertUnwindSafe;
 use std::path::PathBuf;
 
 use strata_diagnostics::{Diagnostic, Diagnostics, Report, SourceMap, first_of};
+use strata_kind_terraform::ABOUT as ABOUT_STACKS;
 use strata_site::About;
 use strata_site::diff::Verdict;
-use strata_site::layered::ABOUT_STACKS;
 
 use super::{Stack, StackComparison};
 use crate::compare::Wanted;

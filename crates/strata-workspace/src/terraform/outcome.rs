@@ -5,8 +5,9 @@
 
 use std::collections::BTreeSet;
 
+use strata_kind_terraform::StackChanges;
 use strata_site::State;
-use strata_site::diff::{Change, Kind, Ledger, StackChanges, WHOLE_HOST};
+use strata_site::diff::{Change, Kind, Ledger, WHOLE_HOST};
 
 use super::fetched::ModuleNotes;
 use super::verdicts::FileVerdicts;

@@ -7,7 +7,7 @@ use std::sync::Arc;
 
 use strata_diagnostics::{Diagnostic, Diagnostics, SourceMap, first_of};
 use strata_files::{DiffSide, Files, OldAndNew};
-use strata_site::layered::host_of_stack;
+use strata_kind_terraform::host_of_stack;
 use strata_terraform::Footprint;
 use strata_terraform::stacks::{
     ATLANTIS_FILE, Listing, Reach, Repository, StackDefinition, Survey,

@@ -14,6 +14,7 @@ use std::sync::Arc;
 
 use strata_diagnostics::{Diagnostic, Diagnostics, SourceMap, first_of};
 use strata_files::{DiffSide, Disk, OldAndNew, path};
+use strata_kind_terraform::settle_stacks;
 use strata_site::diff::{Diff, Gap, Ledger, Verdict};
 use strata_site::parallel;
 use strata_terraform::stacks::{Listing, Repository, StackDefinition, Survey};
@@ -245,7 +246,7 @@ impl SurveyedRevisions<'_> {
             changes.push(outcome.enter(&mut ledger));
         }
         let is_partial = choice.is_partial() || changes.iter().any(|stack| stack.is_partial);
-        let diff = ledger.settle_stacks(changes);
+        let diff = settle_stacks(ledger, changes);
         if diff.verdict() == Verdict::Clear && !is_partial && !compared_files.is_empty() {
             let hint = "if you plan with other variables, list them in `strata.toml`";
             notes.push(no_effect_note(&compared_files).hint(hint));

@@ -10,7 +10,6 @@ use strata_diagnostics::{Diagnostic, Diagnostics, SourceMap, count, one_line};
 use strata_fetch::Cache;
 use strata_files::path::{self, PathExt as _};
 use strata_files::{Entries, Files};
-use strata_site::layered::Project;
 use strata_site::parallel;
 use strata_terraform::ParsedModules;
 use strata_terraform::stacks::{Checkout, Listing, Repository, StackDefinition, Survey, below};
@@ -24,7 +23,6 @@ use crate::{Settings, Sides, Workspace, settings};
 #[derive(Clone, Debug)]
 pub(crate) struct StackSite {
     pub repository: Repository,
-    pub project: Project,
     /// The directories that have a site file of their own, from the top.
     inner_sites: Vec<String>,
     pub settings: Settings,
@@ -67,13 +65,7 @@ impl StackSite {
         let mut repository = Repository::new(&top.slashed(), &scope, here.as_deref());
         repository.has_guessed_stacks = settings.stacks.is_empty();
         let inner_sites = inner_sites.iter().filter_map(|directory| from_top(directory)).collect();
-        Self {
-            project: Project::Stacks(repository.clone()),
-            repository,
-            inner_sites,
-            settings,
-            cache,
-        }
+        Self { repository, inner_sites, settings, cache }
     }
 
     /// Whether a path from the top is at or below the site's directory, and in no inner site.
@@ -266,4 +258,11 @@ impl Workspace {
 /// Whether a file has code, by its name.
 pub(super) fn is_code(path: &Path) -> bool {
     path.file_name().is_some_and(|name| Listing::is_code(&name.to_string_lossy()))
+}
+
+impl Workspace {
+    /// The repository, if the site has stacks.
+    pub fn stack_repository(&self) -> Option<&Repository> {
+        Some(&self.stack_site().ok()?.repository)
+    }
 }

@@ -9,7 +9,7 @@ use proptest::prelude::*;
 use proptest::sample::select;
 use proptest::test_runner::{Config, RngSeed, TestRunner};
 use strata_diagnostics::SourceMap;
-use strata_site::layered::merge_settings;
+use strata_kind_settings::merge_settings;
 use strata_value::Map;
 use strata_workspace::lint::LintOptions;
 use strata_workspace::{Options, Workspace};

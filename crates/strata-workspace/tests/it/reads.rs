@@ -5,10 +5,10 @@ use std::sync::{Arc, Mutex};
 
 use strata_files::{Contents, Entries, FileError, Files, Memory};
 use strata_hiera::{Facts, LookupKey, Query, Tree};
-use strata_site::catalog::forms::Secrets;
-use strata_site::catalog::main_manifest;
+use strata_kind_puppet::catalog::forms::Secrets;
+use strata_kind_puppet::catalog::main_manifest;
+use strata_kind_puppet::{Builder, Fleet, type_aliases};
 use strata_site::records::{json, record};
-use strata_site::{Builder, Fleet, type_aliases};
 use strata_workspace::Checkout;
 
 struct Counting {

@@ -1,7 +1,7 @@
 //! The `catalog` suite, and whole sites: catalogs that Puppet has compiled. See `conformance/catalog/README.md`.
 
 pub(super) mod changes;
-#[path = "../../../../crates/strata-site/tests/it/laws/catalogs/compare.rs"]
+#[path = "../../../../crates/strata-kind-puppet/tests/it/laws/catalogs/compare.rs"]
 mod compare;
 pub mod puppet;
 pub mod site;
@@ -12,8 +12,8 @@ use std::sync::Arc;
 
 use strata_files::Memory;
 use strata_hiera::{Dialect, Facts, Tree};
-use strata_site::Builder;
-use strata_site::catalog::forms::Secrets;
+use strata_kind_puppet::Builder;
+use strata_kind_puppet::catalog::forms::Secrets;
 use strata_site::records::record;
 use strata_value::{Key, Map, Value, json};
 

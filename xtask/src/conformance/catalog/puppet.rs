@@ -1,6 +1,6 @@
 //! Asks real Puppet for its catalogs, through `conformance/catalog/record.rb`.
 
-#[path = "../../../../crates/strata-site/tests/it/laws/catalogs/programs/mod.rs"]
+#[path = "../../../../crates/strata-kind-puppet/tests/it/laws/catalogs/programs/mod.rs"]
 mod programs;
 
 use std::fs;

@@ -6,7 +6,7 @@ use std::sync::Arc;
 
 use strata_files::{Disk, Files};
 use strata_hiera::{Dialect, Layout, Settings, Tree};
-use strata_site::Builder;
+use strata_kind_puppet::Builder;
 use strata_site::records::record;
 use strata_value::{Key, Map, Value, json};
 

@@ -3,7 +3,8 @@
 use std::io::{self, IsTerminal as _};
 
 use strata_diagnostics::{Diagnostic, Diagnostics};
-use strata_site::catalog::{FinishedFile, HostCatalog, visible_line};
+use strata_kind_puppet::Fleet;
+use strata_kind_puppet::catalog::{FinishedFile, HostCatalog, visible_line};
 use strata_site::parallel;
 
 use super::listing::Listing;
@@ -13,7 +14,7 @@ use crate::terminal::{self, Lines};
 
 impl Command<'_> {
     pub(super) fn print_file(&self, path: &str) -> Result<(Status, Diagnostics), Failure> {
-        let Some(fleet) = self.fleet.hiera().filter(|_| self.names.len() == 1) else {
+        let Some(fleet) = self.fleet.downcast::<Fleet>().filter(|_| self.names.len() == 1) else {
             let error = Diagnostic::error("usage", "`--file` needs one host of a Puppet site");
             let hint = "pass one `--node`, or name the file's resource instead";
             return Ok((Status::Invalid, error.hint(hint).into()));
@@ -26,7 +27,7 @@ impl Command<'_> {
         let name = one_line(path);
         let Some(file) = compiled.file_at(fleet.tree(0), path) else {
             let missing = compiled.catalog.missing_modules.iter().cloned().collect();
-            messages.extend(strata_site::missing_modules_warning(&missing));
+            messages.extend(strata_kind_puppet::missing_modules_warning(&missing));
             let message = format!("no known resource gives `{name}` a content");
             let hint = "name `File Concat` instead of `--file` to list the host's files";
             messages.push(Diagnostic::error("catalog-no-resource", message).hint(hint));

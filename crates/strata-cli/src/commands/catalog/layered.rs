@@ -5,7 +5,8 @@ use std::io;
 
 use strata_diagnostics::Diagnostics;
 use strata_hiera::{LevelReport, Outcome};
-use strata_site::layered::{Compiled, CompiledResource, Derived, LayeredFleet};
+use strata_kind_project::catalog::{Compiled, CompiledResource, Derived, compile};
+use strata_site::layers::LayeredFleet;
 use strata_site::records::{Field, list, record};
 use strata_site::{HostId, State};
 use strata_value::{Key, Value};
@@ -21,7 +22,7 @@ impl Command<'_> {
         fleet: &LayeredFleet,
         host: HostId,
     ) -> Result<Shown, Diagnostics> {
-        let compiled = fleet.compile(host)?;
+        let compiled = compile(fleet, host)?;
         let (resources, matches) =
             select::among(&compiled.resources, &self.args.resources, |glob, resource| {
                 glob.matches_id(&resource.ty.to_string(), &resource.id)

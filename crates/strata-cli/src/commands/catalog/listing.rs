@@ -8,7 +8,7 @@
 
 use std::fmt::Write as _;
 
-use strata_site::catalog::{Content, ExplainedLine, HostCatalog, visible_line};
+use strata_kind_puppet::catalog::{Content, ExplainedLine, HostCatalog, visible_line};
 
 use super::text::phrases;
 use crate::output::brief::painted;

@@ -13,10 +13,11 @@ use std::sync::Arc;
 
 use clap::ValueEnum;
 use strata_diagnostics::{Diagnostic, Diagnostics};
-use strata_site::catalog::forms::Secrets;
-use strata_site::catalog::{Catalog, HostCatalog, Resource, reason_of};
+use strata_kind_puppet::Fleet;
+use strata_kind_puppet::catalog::forms::Secrets;
+use strata_kind_puppet::catalog::{Catalog, HostCatalog, Resource, reason_of};
 use strata_site::records::{self, record};
-use strata_site::{AnyFleet, Fleet, HostId, Location, parallel};
+use strata_site::{AnyFleet, HostId, Location, parallel};
 use strata_value::Value;
 use strata_workspace::{Settings, Sites, Workspace};
 
@@ -111,7 +112,7 @@ fn show_site(
     report.show(&warnings, workspace.sources());
     let is_summary = workspace.options().select.is_broad();
     let command = Command { args, global, fleet: &**fleet, names: fleet.names(), is_summary };
-    if let Some(fleet) = fleet.hiera() {
+    if let Some(fleet) = fleet.downcast::<Fleet>() {
         fleet.prepare_typical_catalogs();
     }
 
@@ -134,7 +135,7 @@ fn show_site(
         }
     }
     unless_unread(screen.finish())?;
-    let (mut status, messages) = results.verdict(args, fleet.hiera().is_some());
+    let (mut status, messages) = results.verdict(args, fleet.downcast::<Fleet>().is_some());
     if status == Status::Success && is_summary && workspace.leaves_out_hosts() {
         status = Status::Operational;
     }
@@ -198,8 +199,13 @@ struct Shown {
 
 impl Command<'_> {
     fn show(&self, host: HostId) -> Shown {
-        let shown =
-            self.fleet.by_kind(|it| self.of_puppet(it, host), |it| self.of_layers(it, host));
+        let shown = match self.fleet.downcast() {
+            Some(fleet) => self.of_puppet(fleet, host),
+            None => self.of_layers(
+                self.fleet.downcast().expect("each kind but Puppet has a table of layers"),
+                host,
+            ),
+        };
         shown.unwrap_or_else(|errors| Shown {
             text: self.failure(host, &errors),
             errors,
@@ -344,7 +350,7 @@ impl Results {
     fn verdict(self, args: &Args, is_puppet: bool) -> (Status, Diagnostics) {
         let mut status = Status::Success;
         let mut messages = self.warnings;
-        messages.extend(strata_site::missing_modules_warning(&self.missing_modules));
+        messages.extend(strata_kind_puppet::missing_modules_warning(&self.missing_modules));
         for (glob, _) in args.resources.iter().zip(self.matches).filter(|(_, matches)| !matches) {
             status = Status::NotFound;
             let error =

@@ -4,9 +4,10 @@ use std::fmt::Write as _;
 
 use strata_diagnostics::Span;
 use strata_hiera::Tree;
+use strata_kind_puppet::catalog::{Content, HostCatalog, Resource, forms, reason_of};
+use strata_kind_puppet::samples::Assumption;
 use strata_site::Location;
-use strata_site::catalog::{Content, HostCatalog, Reason, Resource, forms, reason_of};
-use strata_site::samples::Assumption;
+use strata_site::model::reason::Reason;
 use strata_value::Value;
 
 use super::listing::Listing;
@@ -223,7 +224,7 @@ fn phrase(reason: &Reason) -> String {
         Reason::Data(key, _) => Some(key.clone()),
         Reason::Default(name, _) => Some(format!("the default of `${name}`")),
         Reason::Host(name) => Some(format!("the host's `{name}`")),
-        _ => None,
+        Reason::Line(_) => None,
     };
     let parts = subject.into_iter().chain(reason.location().map(ToString::to_string));
     parts.collect::<Vec<_>>().join(", ")

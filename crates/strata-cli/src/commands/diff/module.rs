@@ -6,7 +6,6 @@ use std::sync::Arc;
 use strata_diagnostics::Diagnostics;
 use strata_edit::convert::Dialect;
 use strata_files::Disk;
-use strata_site::layered::Project;
 use strata_terraform::has_module;
 use strata_workspace::terraform::Stack;
 use strata_workspace::{Settings, Sites, Workspace, real};
@@ -43,7 +42,7 @@ pub(super) fn sites(args: &Args, settings: &Settings) -> Result<Sites, Diagnosti
 ///
 /// The release f9231bda compared just that module there, and so its JSON had all changes under `groups`.
 pub(super) fn is_around_user(site: &Workspace) -> bool {
-    let Some(Project::Stacks(repository)) = site.project() else { return false };
+    let Some(repository) = site.stack_repository() else { return false };
     repository.has_guessed_stacks
         && !site.options().tree.stacks
         && real(&repository.top) != real(".")

@@ -4,8 +4,7 @@ use std::collections::BTreeSet;
 use std::fmt::Write as _;
 
 use strata_diagnostics::{Diagnostic, Diagnostics, SourceMap, first_of};
-use strata_site::ansible::ABOUT;
-use strata_site::diff::PlaybookRun;
+use strata_kind_ansible::{ABOUT, PlaybookRun};
 use strata_site::records::{list as list_of, record};
 use strata_terraform::stacks::from_directory;
 use strata_value::Value;

@@ -6,9 +6,9 @@ use std::sync::Arc;
 
 use strata_diagnostics::{Diagnostic, Diagnostics, Severity, SourceMap, count};
 use strata_fetch::modules::{Servers, usual_revisions};
+use strata_kind_project::Project;
 use strata_manifest::{Lock, outline};
 use strata_puppet::dependencies::FILES;
-use strata_site::layered::Project;
 use strata_workspace::{ModuleLocker, Settings};
 
 use super::{Context, Part};

@@ -2,7 +2,7 @@
 
 use std::fmt::Write as _;
 
-use strata_site::catalog::{Source, Variable};
+use strata_site::fleet::variable::{Source, Variable};
 use strata_site::records::{self, list, record};
 use strata_site::{AnyFleet, HostId};
 use strata_value::{Key, Map, Value};
@@ -60,6 +60,6 @@ const fn name(source: &Source) -> &'static str {
         Source::Given => "--scope",
         Source::Classifier => "classifier",
         Source::Code(_) => "code",
-        _ => "fact",
+        Source::Host => "fact",
     }
 }

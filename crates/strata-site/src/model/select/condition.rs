@@ -4,7 +4,7 @@
 //! paths into the facts it can read, so that only those facts need to be loaded.
 
 use strata_expr::{Environment, ExprError, Names, Program, Stage, Type};
-use strata_hiera::{Facts, UnknownFact};
+use strata_lookup::{Facts, UnknownFact};
 use strata_value::{Key, Kind, Map, Value};
 
 use super::host_name;

@@ -3,7 +3,7 @@
 use std::collections::BTreeSet;
 
 use strata_diagnostics::{Diagnostic, did_you_mean};
-use strata_hiera::{Facts, UnknownFact};
+use strata_lookup::{Facts, UnknownFact};
 use strata_value::{Key, Map};
 
 /// Returns the name to show for a host. For facts without a name, it comes from the facts.
@@ -21,7 +21,7 @@ fn string_at<'m>(map: &'m Map, name: &str) -> Option<&'m str> {
     map.get(Key::new(name))?.as_str()
 }
 
-/// Returns the error for a host whose [source](strata_hiera::FactSource) does not know a fact.
+/// Returns the error for a host whose [source](strata_lookup::FactSource) does not know a fact.
 pub fn unknown_fact(host: &str, unknown: UnknownFact) -> Diagnostic {
     if unknown == UnknownFact::default() {
         return facts_changed(host);
@@ -30,7 +30,7 @@ pub fn unknown_fact(host: &str, unknown: UnknownFact) -> Diagnostic {
         .hint(unknown.help())
 }
 
-/// Returns the error for a host whose [source](strata_hiera::FactSource) no longer has a fact.
+/// Returns the error for a host whose [source](strata_lookup::FactSource) no longer has a fact.
 pub fn facts_changed(host: &str) -> Diagnostic {
     Diagnostic::error("io", format!("the facts of `{host}` changed while they were being read"))
         .hint("try again, or use a copy of the facts")
@@ -65,7 +65,7 @@ fn spread<T>(hosts: &[T]) -> impl Iterator<Item = &T> {
 }
 
 /// Lists the names in the map at a path into the facts of a few hosts.
-pub(crate) fn fact_names(hosts: &[Facts], path: &[&str]) -> BTreeSet<&'static str> {
+pub fn fact_names(hosts: &[Facts], path: &[&str]) -> BTreeSet<&'static str> {
     let path: Vec<_> = path.iter().map(|name| Key::new(name)).collect();
     let mut names = BTreeSet::new();
     for host in spread(hosts) {

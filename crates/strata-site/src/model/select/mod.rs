@@ -10,12 +10,13 @@ use strata_diagnostics::{
     Code, Diagnostic, Diagnostics, SourceFile, SourceMap, ambiguous_name, did_you_mean, full_name,
 };
 use strata_expr::ExprError;
-use strata_hiera::Facts;
+use strata_lookup::Facts;
 
 use super::{hosts, parallel};
 pub use condition::DEFAULT_ENVIRONMENT;
 pub(crate) use condition::{Condition, OPTIONAL_FACTS, variables};
-pub(crate) use facts::{fact_names, have_fact};
+pub use facts::fact_names;
+pub(crate) use facts::have_fact;
 pub use facts::{facts_changed, host_name, unknown_fact};
 use facts::{may_have_fact, similar_fact};
 

@@ -4,6 +4,7 @@
 
 use strata_diagnostics::Diagnostic;
 use strata_hiera::{Explanation, Host, LookupKey, Outcome, Query, Tree};
+use strata_kind_puppet::Fleet;
 use strata_site::{AnyFleet, Call, Row};
 use strata_value::Value;
 
@@ -17,7 +18,9 @@ pub(super) fn note(tree: &Tree, host: &Host<'_>, key: &str) -> Option<Diagnostic
     if !is_collection(&answer.value) {
         return None;
     }
-    note_for(&host.explain(&root, &Query::default()), || strata_site::merging_call(tree, &key))
+    note_for(&host.explain(&root, &Query::default()), || {
+        strata_kind_puppet::merging_call(tree, &key)
+    })
 }
 
 impl Workspace {
@@ -29,9 +32,10 @@ impl Workspace {
         has_own_merge: bool,
     ) -> Vec<Diagnostic> {
         const MAX_ROWS: usize = 20;
-        let Some(fleet) = fleet.hiera() else { return Vec::new() };
-        let mut notes =
-            Vec::from_iter(strata_site::missing_modules_warning(&fleet.missing_modules([key])));
+        let Some(fleet) = fleet.downcast::<Fleet>() else { return Vec::new() };
+        let mut notes = Vec::from_iter(strata_kind_puppet::missing_modules_warning(
+            &fleet.missing_modules([key]),
+        ));
         let rows = rows
             .iter()
             .filter(|row| !has_own_merge && row.state.value().is_some_and(is_collection));

@@ -13,8 +13,9 @@ use strata_files::Decrypt;
 use strata_hiera::{
     Answer, Dialect, Explanation, Facts, Host, LookupKey, Query, Tree, UnknownLevel,
 };
+use strata_kind_puppet::Fleet;
 use strata_secrets::HieraEyaml;
-use strata_site::{AnyFleet, Ciphertext, Fleet};
+use strata_site::{AnyFleet, Ciphertext};
 use strata_value::Value;
 
 use crate::Workspace;
@@ -71,7 +72,7 @@ impl HieraSite {
             tree = tree.with_functions(vault.functions());
         }
         let judge = fleet.filter(|_| !is_plain).map(Arc::new);
-        let interpreter = strata_site::catalog::interpreter(&tree, host, judge.clone());
+        let interpreter = strata_kind_puppet::catalog::interpreter(&tree, host, judge.clone());
         let tree = tree.with_interpreter(interpreter);
         let summary = (options.sums_up_warnings && workspace.lacks_facts())
             .then(|| Summary::new(workspace.is_found_in_checkout()));
@@ -88,7 +89,7 @@ impl HieraSite {
         if needed.is_empty() {
             return BTreeSet::new();
         }
-        let mut missing = strata_site::missing_modules(&self.tree);
+        let mut missing = strata_kind_puppet::missing_modules(&self.tree);
         missing.retain(|name| needed.contains(name));
         missing
     }
@@ -178,7 +179,7 @@ impl HostLookup for HieraHost<'_> {
         let site = self.site;
         let mut notes = Vec::new();
         if !site.summary.as_ref().is_some_and(Summary::is_given) {
-            notes.extend(strata_site::missing_modules_warning(&site.missing_modules()));
+            notes.extend(strata_kind_puppet::missing_modules_warning(&site.missing_modules()));
         }
         if let (Some(key), false) = (found, site.has_own_merge) {
             notes.extend(merge_in_code::note(&site.tree, &self.host, key));
@@ -189,7 +190,7 @@ impl HostLookup for HieraHost<'_> {
 
 pub(super) fn absent_datadirs(tree: &Tree, host: &Host<'_>) -> Diagnostics {
     // The template of a module has a `hiera.yaml`, whether or not it will have data.
-    if tree.levels_without_datadir().is_empty() || strata_site::is_own_module(tree) {
+    if tree.levels_without_datadir().is_empty() || strata_kind_puppet::is_own_module(tree) {
         return Diagnostics::new();
     }
     host.absent_datadirs()

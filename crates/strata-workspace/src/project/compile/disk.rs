@@ -12,9 +12,9 @@ use std::sync::atomic::AtomicBool;
 use strata_diagnostics::{Diagnostic, SourceMap};
 use strata_files::path::PathExt as _;
 use strata_files::{Contents, Entries, FileError, Files};
+use strata_kind_project::{OutsideFiles, ProjectFiles};
 use strata_manifest::limits::MAX_READ;
 use strata_manifest::{Cause, Failure};
-use strata_site::layered::{OutsideFiles, ProjectFiles};
 use strata_sources::{ConfigurationFiles, ManifestFiles};
 
 use crate::project::outside::Outside;

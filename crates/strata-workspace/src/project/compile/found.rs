@@ -5,8 +5,8 @@ use std::path::{Path, PathBuf};
 
 use strata_diagnostics::{Diagnostic, one_line};
 use strata_files::path::PathExt as _;
+use strata_kind_project::Project;
 use strata_manifest::outline;
-use strata_site::layered::Project;
 
 use crate::Settings;
 use crate::project::search as projects;

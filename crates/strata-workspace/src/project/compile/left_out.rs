@@ -7,8 +7,8 @@ use std::path::{Path, PathBuf};
 
 use strata_diagnostics::{Diagnostic, SourceMap, one_line};
 use strata_files::path::PathExt as _;
+use strata_kind_project::Project;
 use strata_manifest::{Failure, Inputs, Resolved};
-use strata_site::layered::Project;
 use strata_value::Value;
 
 use super::found::{FoundProject, LEFT_OUT, how_to_name};

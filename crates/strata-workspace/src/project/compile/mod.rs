@@ -26,9 +26,9 @@ use std::sync::atomic::AtomicBool;
 
 use strata_apply::CatalogCheck;
 use strata_diagnostics::{Diagnostics, SourceMap};
+use strata_kind_project::{OpenProject, Project};
 use strata_manifest::{Catalog, Configuration, Draft, Explanation, Failure, Inputs};
 use strata_secrets::sops::Sops;
-use strata_site::layered::{OpenProject, Project};
 use strata_sources::DecryptSops;
 use strata_value::{Map, Value};
 
@@ -40,9 +40,10 @@ pub use found::FoundProject;
 pub use hosts::{HostFinder, ProjectHost};
 use left_out::OpenUnusedLayers;
 pub use left_out::UnusedLayers;
+use warnings::HostWarnings;
+
 #[cfg(unix)]
 pub use targets::SelectedNames;
-use warnings::HostWarnings;
 
 /// The settings of a [`ProjectCompiler`].
 #[derive(Clone, Debug, Default)]

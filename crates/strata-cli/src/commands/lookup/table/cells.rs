@@ -1,6 +1,6 @@
 //! The words of a table, which its text and its Markdown share.
 
-use strata_site::samples::label;
+use strata_kind_puppet::samples::label;
 use strata_site::table::{TableCell, TableRow, ValueTable};
 use strata_site::{HostId, State};
 

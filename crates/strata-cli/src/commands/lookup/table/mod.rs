@@ -119,11 +119,13 @@ impl<'s> SiteTables<'s> {
             HostFamilies::of_fleet(fleet)
         };
         let merge = args.merge_option(None)?;
-        let mut options = TableOptions::default();
-        options.paths = &paths;
-        options.merge = merge.as_ref();
-        options.follows_code = args.follows_code();
-        options.reveals = args.reveal;
+        let mut options = TableOptions {
+            paths: &paths,
+            merge: merge.as_ref(),
+            follows_code: args.follows_code(),
+            reveals: args.reveal,
+            ..TableOptions::default()
+        };
         if args.format == Some(LookupFormat::Markdown) {
             options.secret_names = Some(site.settings().secret_names());
         }

@@ -1,0 +1,218 @@
+//! Compares two revisions of an Ansible project.
+//!
+//! A host changes if one of its values does, if it joins or leaves a group or a role, or if a changed file reaches it.
+//! `hosts` finds the first two, and `files` the third. Both evaluate all hosts, because one may read another's values.
+
+mod files;
+mod hosts;
+mod runs;
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use hashbrown::HashMap;
+use strata_ansible::{Reach, ScopeId, SharedChanges, Values};
+use strata_files::OldAndNew;
+use strata_site::diff::hiding::moved_in_layers;
+use strata_site::diff::tally::{ChangeOfHosts, Tally};
+use strata_site::diff::{
+    Change, Diff, DiffPaths, Edit, GroupCollector, Kind, Ledger, WHOLE_HOST, fold,
+};
+use strata_site::layers::LayeredFleet;
+use strata_site::layers::diff::files::add_untracked;
+use strata_site::layers::diff::{WantedKeys, diff_data_files};
+use strata_site::model::{HostId, State, parallel};
+use strata_value::Key;
+
+use crate::fleet::AnsibleForm;
+use crate::{ABOUT, hosts_of, position_of};
+use hosts::HostComparison;
+pub use runs::PlaybookRun;
+
+/// The diff of an Ansible project.
+pub struct AnsibleDiff {
+    /// The differences.
+    pub diff: Diff,
+    /// If they were asked for, the runs that show the changes on the hosts.
+    pub runs: Vec<PlaybookRun>,
+}
+
+/// What has changed for one host.
+#[derive(Default)]
+struct HostChanges {
+    changes: Vec<Change>,
+    /// The variables that differ, or may.
+    keys: Vec<Key>,
+    /// The scopes of the new side that a changed file reaches, or that the host joins.
+    scopes: BTreeSet<ScopeId>,
+    /// Whether any of its scopes may do something else now.
+    is_of_all_scopes: bool,
+}
+
+/// One revision.
+struct Side<'f> {
+    fleet: &'f LayeredFleet,
+    form: &'f AnsibleForm,
+    reach: Reach<'f>,
+    /// For each position in the project, its host in the diff.
+    hosts: HashMap<usize, HostId>,
+}
+
+/// Compares two fleets with the same hosts, and accounts for the changed files.
+///
+/// With `is_wanted`, it compares only those variables.
+pub fn diff(
+    fleets: OldAndNew<&LayeredFleet>,
+    mut ledger: Ledger<'_>,
+    is_wanted: Option<&dyn Fn(&str) -> bool>,
+    wants_runs: bool,
+) -> AnsibleDiff {
+    let (Some(old), Some(new)) = (Side::of(fleets.old), Side::of(fleets.new)) else {
+        // An inventory is broken, so all hosts fail on that side.
+        return AnsibleDiff { diff: diff_data_files(fleets, ledger, is_wanted), runs: Vec::new() };
+    };
+    let sides = OldAndNew { old, new };
+    let paths = ledger.value_paths;
+    let shared = shared_changes(&sides);
+    let mut of_hosts = parallel::map_deep(&fleets.old.all_hosts(), |host| {
+        let forms = OldAndNew { old: sides.old.form, new: sides.new.form };
+        let position = forms.new.positions[*host as usize];
+        let inventory =
+            position.map(|position| forms.new.project.hosts()[position].inventory.as_str());
+        HostComparison { fleets, forms, hosts: OldAndNew { old: *host, new: *host }, paths }
+            .compare(
+                inventory.and_then(|name| shared.get(name)).unwrap_or(&SharedChanges::default()),
+            )
+    });
+    keep_wanted(&mut of_hosts, is_wanted);
+
+    let shows_files = is_wanted.is_none() && !sides.new.form.selection.is_given();
+    let mut account =
+        files::Account { sides: &sides, of_hosts: &mut of_hosts, shows_files, errors: Vec::new() };
+    account.add_changed_files(&mut ledger);
+    for (inventory, shared) in &shared {
+        account.add_readers(inventory, shared, &mut ledger);
+    }
+    let remainders = account.errors;
+    if let Some(changes) = ledger.changes() {
+        add_untracked(fleets.new, changes, &mut ledger);
+    }
+    let runs = if wants_runs { runs::runs_for(&sides.new, &of_hosts) } else { Vec::new() };
+
+    let groups = GroupCollector::default();
+    groups.add(fold::fold(tally_of(of_hosts), 2, |host| name_variables(&sides.new, host)));
+    let mut found = groups.finish();
+    found.remainders = remainders;
+    found.written_secrets = moved_in_layers(fleets);
+    for host in ledger.host_ids() {
+        ledger.close_host(host);
+    }
+    AnsibleDiff { diff: Diff { about: ABOUT, ..ledger.settle(found) }, runs }
+}
+
+/// Compares two hosts.
+pub(crate) fn diff_hosts(
+    fleet: &LayeredFleet,
+    form: &AnsibleForm,
+    hosts: OldAndNew<HostId>,
+    is_wanted: WantedKeys<'_>,
+    paths: DiffPaths<'_>,
+) -> Diff {
+    let fleets = OldAndNew { old: fleet, new: fleet };
+    let comparison =
+        HostComparison { fleets, forms: OldAndNew { old: form, new: form }, hosts, paths };
+    let mut found = comparison.compare(&SharedChanges::default());
+    comparison.add_unknown_values(&mut found);
+    let mut of_hosts = vec![found];
+    keep_wanted(&mut of_hosts, is_wanted);
+    let changes = tally_of(of_hosts).into_sorted().into_iter().map(|tallied| tallied.change);
+    Diff { about: ABOUT, ..Diff::of_changes(changes.collect()) }
+}
+
+impl<'f> Side<'f> {
+    /// Returns `None` if the project is broken.
+    fn of(fleet: &'f LayeredFleet) -> Option<Self> {
+        let form: &AnsibleForm = fleet.form()?;
+        let positions: Vec<_> = (0..form.project.hosts().len()).collect();
+        let values =
+            parallel::map_deep(&positions, |position| form.values_at(*position).as_ref().ok());
+        let mut hosts = HashMap::new();
+        for (host, position) in (0..).zip(&form.positions) {
+            hosts.extend(position.map(|position| (position, host)));
+        }
+        Some(Self {
+            fleet,
+            form,
+            reach: Reach::new(&form.project, values.into_iter().flatten().collect()),
+            hosts,
+        })
+    }
+
+    fn values_at(&self, position: usize) -> Option<&'f Values> {
+        self.form.values_at(position).as_ref().ok()
+    }
+}
+
+/// Finds what differs, or may, for any host of each inventory, also for one that the diff leaves out.
+fn shared_changes<'f>(sides: &OldAndNew<Side<'f>>) -> BTreeMap<&'f str, SharedChanges> {
+    let (old, new) = (&sides.old.form.project, &sides.new.form.project);
+    let of_hosts = parallel::map(&hosts_of(new), |host| {
+        let before = sides.old.values_at(position_of(old, host)?)?;
+        let after = sides.new.values_at(position_of(new, host)?)?;
+        let mut keys = BTreeSet::new();
+        for change in old.changed_keys(before, (new, after)) {
+            keys.insert(change.key.to_string());
+        }
+        if !keys.is_empty() {
+            for (key, ..) in new.keys_in_doubt(after, keys.clone(), &SharedChanges::default()) {
+                keys.insert(key.to_string());
+            }
+        }
+        Some(keys)
+    });
+    let mut keys_by_inventory: BTreeMap<_, BTreeSet<String>> = BTreeMap::new();
+    for (host, keys) in new.hosts().iter().zip(of_hosts) {
+        let of_inventory = keys_by_inventory.entry(host.inventory.as_str()).or_default();
+        of_inventory.extend(keys.into_iter().flatten());
+    }
+    let mut by_inventory = BTreeMap::new();
+    for (inventory, keys) in keys_by_inventory {
+        by_inventory.insert(inventory, old.shared_changes(new, inventory, keys));
+    }
+    by_inventory
+}
+
+/// Keeps the changes of some variables, and those of whole hosts.
+fn keep_wanted(of_hosts: &mut [HostChanges], is_wanted: WantedKeys<'_>) {
+    let Some(is_wanted) = is_wanted else { return };
+    for of_host in of_hosts {
+        of_host.changes.retain(|Change { edit, .. }| {
+            edit.key == WHOLE_HOST || !edit.is_of_file && is_wanted(&edit.key)
+        });
+    }
+}
+
+/// Returns the names of a host, so that edits which differ only by those become one.
+fn name_variables(side: &Side<'_>, host: HostId) -> Vec<fold::Variable<'static>> {
+    let Some(position) = side.form.positions[host as usize] else { return Vec::new() };
+    let name = &side.form.project.hosts()[position].limit;
+    let short_name = name.split('.').next().unwrap_or(name);
+    vec![("inventory_hostname", name.clone()), ("inventory_hostname_short", short_name.to_owned())]
+}
+
+fn tally_of(of_hosts: Vec<HostChanges>) -> Tally {
+    let mut tally = Tally::default();
+    for (host, of_host) in (0..).zip(of_hosts) {
+        for (position, change) in of_host.changes.into_iter().enumerate() {
+            tally.merge(ChangeOfHosts::new(vec![host], change, position));
+        }
+    }
+    tally
+}
+
+/// Returns the change of something that has no value, such as a file or a role.
+fn named_change(name: &str, kind: Kind) -> Change {
+    Change::new(Edit {
+        is_of_file: true,
+        ..Edit::whole(name, kind, State::Missing, State::Missing)
+    })
+}

@@ -1,0 +1,130 @@
+//! The value of a variable for one host, and what is not known about it.
+//!
+//! An unknown string stays as it is written. If the plays and roles of a host disagree, the value is a map from their
+//! names to their values. Both come with a [`Doubt`], so that no command takes them for the real value.
+
+use strata_ansible::{Answer, Flaw, ScopeId, Values};
+use strata_diagnostics::{Diagnostic, Diagnostics, Span};
+use strata_lookup::{Dialect, LevelReport, LookupKey, Reference};
+use strata_site::layers::{Doubt, Evaluated, Found};
+use strata_site::model::HostId;
+use strata_value::{Key, Map, Origin, Value};
+
+use super::AnsibleForm;
+
+/// What some scopes of a host have at a path into a variable.
+pub(super) struct Part {
+    pub value: Option<Value>,
+    pub flaws: Vec<Flaw>,
+    pub scopes: Vec<ScopeId>,
+}
+
+impl Evaluated for AnsibleForm {
+    fn encrypted_files(&self, host: HostId) -> Vec<&String> {
+        let levels = self.values_of(host).into_iter().flat_map(|values| &values.levels);
+        let encrypted = levels.filter(|level| level.layer.is_encrypted);
+        encrypted.map(|level| &level.layer.file).collect()
+    }
+
+    fn find(&self, host: HostId, key: &LookupKey) -> Result<Found, Diagnostics> {
+        let Some(values) = self.values_of(host) else { return Ok(Found::default()) };
+        let mut parts = parts_at(values, key);
+        let mut found = Found::default();
+        for flaw in parts.iter().flat_map(|part| &part.flaws) {
+            if flaw.is_error {
+                return Err(error_of(flaw, key.root()).into());
+            }
+            found.doubts.push(doubt_of(flaw, key));
+        }
+        if parts.len() > 1 {
+            found.doubts.insert(0, self.doubt_of_scopes(&parts, key));
+            let by_scope = parts
+                .iter()
+                .filter_map(|part| Some((Key::new(&self.label(part)), part.value.clone()?)));
+            found.value = Some(Value::map(by_scope.collect::<Map>()));
+        } else if let Some(only) = parts.pop() {
+            found.value = only.value;
+        } else if let Some(magic) = self.project.magic(values, &key.root().to_string()) {
+            found.value = key.dig(&magic, Dialect::Hiera).ok().flatten();
+        } else if let Some(flaw) = self.project.unseen_definition(values, key.root()) {
+            found.doubts.push(doubt_of(&flaw, key));
+        }
+        Ok(found)
+    }
+
+    fn reports(&self, host: HostId, key: &LookupKey) -> Vec<LevelReport> {
+        self.values_of(host).map(|values| self.explain(values, key)).unwrap_or_default()
+    }
+
+    fn references(&self, host: HostId, key: &LookupKey) -> Vec<Reference> {
+        self.values_of(host).map(|values| self.inputs(values, key)).unwrap_or_default()
+    }
+}
+
+impl AnsibleForm {
+    fn doubt_of_scopes(&self, parts: &[Part], key: &LookupKey) -> Doubt {
+        let message = format!("`{}` differs between the plays and roles of the host", key.as_str());
+        let mut error = Diagnostic::error(Doubt::AMBIGUOUS, message);
+        for part in parts.iter().filter(|part| part.value.is_none()) {
+            error = error.note(format!("it has nothing at that path for {}", self.label(part)));
+        }
+        let hint = "choose one with `--role NAME` or `--play FILE[:LINE]`";
+        Doubt { cause: "play or role".to_owned(), error: error.hint(hint) }
+    }
+
+    /// Names the first scope of a part, and counts the others.
+    fn label(&self, part: &Part) -> String {
+        let Some((first, others)) = part.scopes.split_first() else {
+            return "inventory".to_owned();
+        };
+        let name = self.project.describe(*first, true);
+        if others.is_empty() { name } else { format!("{name}, and {} more", others.len()) }
+    }
+}
+
+/// Lists the different results at a path. Scopes that differ only elsewhere in the variable share one.
+fn parts_at(values: &Values, key: &LookupKey) -> Vec<Part> {
+    let mut parts: Vec<Part> = Vec::new();
+    for variant in values.variants(key.root()) {
+        let part = Part { scopes: variant.scopes, ..part_of(variant.answer, key) };
+        let is_alike = |other: &&mut Part| {
+            other.value == part.value && other.flaws.is_empty() && part.flaws.is_empty()
+        };
+        match parts.iter_mut().find(is_alike) {
+            Some(other) => other.scopes.extend(part.scopes),
+            None => parts.push(part),
+        }
+    }
+    parts
+}
+
+/// If the path ends inside an unknown string, the result is the whole variable as it is written.
+fn part_of(answer: Answer, key: &LookupKey) -> Part {
+    let Answer { value: whole, mut flaws, .. } = answer;
+    let Some(value) = key.dig(&whole, Dialect::Hiera).ok().flatten() else {
+        return Part { value: (!flaws.is_empty()).then_some(whole), flaws, scopes: Vec::new() };
+    };
+    // An unknown string has the origin of its own text, so that shows whether the part has it.
+    flaws.retain(|flaw| {
+        let Some(written) = flaw.path.get(&whole).filter(|_| !flaw.path.is_empty()) else {
+            return true;
+        };
+        value.leaves().any(|(_, leaf)| leaf.origin() == written.origin() && leaf == written)
+    });
+    Part { value: Some(value), flaws, scopes: Vec::new() }
+}
+
+fn doubt_of(flaw: &Flaw, key: &LookupKey) -> Doubt {
+    let message = format!("`{}` is unknown: {}", key.as_str(), flaw.reason);
+    let error = Diagnostic::error(Doubt::UNKNOWN, message).at(span(flaw.origin), "").hide_source();
+    Doubt { cause: flaw.cause.clone(), error }
+}
+
+pub(crate) fn error_of(flaw: &Flaw, key: Key) -> Diagnostic {
+    let error = Diagnostic::error("ansible-jinja", flaw.reason.clone());
+    error.at(span(flaw.origin), "").path(key.to_string()).hide_source()
+}
+
+fn span(origin: Origin) -> Span {
+    origin.address().map_or(Span::NONE, Span::at)
+}

@@ -1,0 +1,238 @@
+//! Ansible. `strata-ansible` evaluates each host, and this puts the results into a table.
+//!
+//! Hosts differ in how many levels they have at each step of precedence, so the table has as many as any host needs.
+
+mod answers;
+mod explain;
+
+use std::sync::{Arc, OnceLock};
+
+use hashbrown::{HashMap, HashSet};
+use strata_ansible::{Layout, Project, Selection, Values};
+use strata_codec::yaml::Flavor;
+use strata_diagnostics::{Diagnostic, Diagnostics, Span};
+use strata_files::OldAndNew;
+use strata_lookup::Facts;
+use strata_site::diff::{Diff, DiffPaths};
+use strata_site::layers::diff::WantedKeys;
+use strata_site::layers::{
+    Choice, Evaluated, Form, Layer, LayerId, LayeredFleet, Level, Reading, RootKey, Table,
+};
+use strata_site::model::{About, HostId, host_name, parallel};
+use strata_value::{Entry, Key, Map, Value};
+
+pub(crate) use answers::error_of;
+
+/// Describes Ansible.
+pub const ABOUT: &About = &About {
+    name: "ansible",
+    title: "the Ansible inventory",
+    decrypts: false,
+    flavor: Flavor::PyYaml,
+    host_variables: &["facts.groups"],
+    instead_of_catalog: "`strata lookup --all` shows the variables",
+    test_examples: "\
+#   where: '\"web\" in facts.groups'   the hosts; by default, all
+#   expect: {proxy_port: 443}        exact values
+#   absent: [legacy_port]            variables that must not be set
+#   assert:                          Expr conditions
+#     - len(lookup(\"ntp_servers\")) >= 2
+",
+    ..About::PLAIN
+};
+
+pub(crate) struct AnsibleForm {
+    pub project: Project,
+    pub selection: Selection,
+    /// For each host of the fleet, its position in the project. An older revision may lack a host.
+    pub positions: Vec<Option<usize>>,
+    /// By position.
+    values: Vec<OnceLock<Result<Values, Diagnostics>>>,
+    /// For each layer of the table.
+    layers: Vec<Arc<strata_ansible::Layer>>,
+}
+
+/// Lists the hosts of a project. The environment of each is the name of its inventory.
+pub fn hosts_of(project: &Project) -> Vec<Facts> {
+    let mut hosts = Vec::new();
+    for host in project.hosts() {
+        let groups: Vec<_> = host.groups.iter().map(Value::string).collect();
+        let mut facts = Facts::from(Map::from_iter([(Key::new("groups"), Value::list(groups))]));
+        facts.environment = Some(host.inventory.clone());
+        hosts.push(facts.with_name(&host.name));
+    }
+    hosts
+}
+
+/// Like [`hosts_of`], without the `localhost` that only a play names.
+pub fn listed_hosts_of(project: &Project) -> Vec<Facts> {
+    let hosts = hosts_of(project).into_iter().zip(project.hosts());
+    hosts.filter(|(_, host)| !host.is_implicit).map(|(facts, _)| facts).collect()
+}
+
+/// Finds one of the [hosts](hosts_of) of any revision. A second inventory turns `web1` into `live:web1`.
+pub fn position_of(project: &Project, host: &Facts) -> Option<usize> {
+    let name = host_name(host);
+    if let Some(position) = project.host(name) {
+        return Some(position);
+    }
+    let inventory = host.environment.as_deref()?;
+    let prefix = format!("{inventory}:");
+    let position = match name.strip_prefix(&prefix) {
+        Some(short_name) => project.host(short_name),
+        None => project.host(&(prefix + name)),
+    };
+    position.filter(|position| project.hosts()[*position].inventory == inventory)
+}
+
+/// Reads a project from the files of a reading.
+pub fn read_project(layout: &Layout, reading: &Reading) -> Project {
+    Project::read(Arc::clone(&reading.files), Arc::clone(&reading.sources), layout)
+}
+
+/// Evaluates some hosts of a project that was [read](read_project) with the same `reading`.
+pub fn fleet_of(
+    project: Project,
+    selection: &Selection,
+    reading: &Reading,
+    hosts: &Arc<[Facts]>,
+) -> LayeredFleet {
+    let table = if project.errors().has_errors() {
+        Table::broken(project.errors().clone(), hosts.len())
+    } else {
+        table_of(AnsibleForm {
+            positions: hosts.iter().map(|host| position_of(&project, host)).collect(),
+            values: project.hosts().iter().map(|_| OnceLock::new()).collect(),
+            layers: Vec::new(),
+            selection: selection.clone(),
+            project,
+        })
+    };
+    LayeredFleet::new(ABOUT, table, reading, hosts)
+}
+
+fn table_of(mut form: AnsibleForm) -> Table {
+    let results = parallel::map_deep(&form.positions, |position| form.result_at(*position));
+    let host_ids = 0..form.positions.len() as HostId;
+    let chains: Vec<&[_]> = host_ids
+        .clone()
+        .map(|host| form.values_of(host).map_or(&[][..], |own| &own.levels))
+        .collect();
+    let (levels, first_levels) = levels_for(&chains);
+
+    let mut ids: HashMap<_, LayerId> = HashMap::new();
+    let mut own_layers = Vec::new();
+    let mut layers = Vec::new();
+    let mut choices = Vec::new();
+    for chain in chains {
+        let mut of_host = vec![Choice::NotSearched; levels.len()];
+        let mut next_levels = first_levels.clone();
+        for level in chain {
+            let position = next_levels[level.step()];
+            next_levels[level.step()] += 1;
+            let id = *ids.entry(Arc::as_ptr(&level.layer)).or_insert_with(|| {
+                own_layers.push(Arc::clone(&level.layer));
+                layers.push(layer_of(&level.layer, position));
+                layers.len() - 1
+            });
+            of_host[position] = Choice::Read(id);
+        }
+        choices.push(of_host);
+    }
+    form.layers = own_layers;
+
+    let names: HashSet<_> =
+        layers.iter().flat_map(|layer| &layer.values).map(|entry| entry.key).collect();
+    Table {
+        form: Box::new(form),
+        levels,
+        layers,
+        keys: names.into_iter().map(RootKey::new).collect(),
+        choices,
+        results,
+        result_of: host_ids.collect(),
+    }
+}
+
+/// Lists enough levels for all hosts, and the position of the first one at each step.
+fn levels_for(chains: &[&[strata_ansible::Level]]) -> (Vec<Level>, Vec<usize>) {
+    let mut levels = Vec::new();
+    let mut first_levels = Vec::new();
+    for (step, name) in strata_ansible::Level::STEPS.iter().enumerate() {
+        let counts =
+            chains.iter().map(|chain| chain.iter().filter(|level| level.step() == step).count());
+        first_levels.push(levels.len());
+        levels.extend((0..counts.max().unwrap_or(0)).map(|_| Level::named(name)));
+    }
+    (levels, first_levels)
+}
+
+fn layer_of(own: &strata_ansible::Layer, level: usize) -> Layer {
+    Layer {
+        name: own.file.clone(),
+        file: own.file.clone(),
+        source: own.source.clone(),
+        start: own.source.as_ref().map_or(Span::NONE, |source| source.span(0..0)),
+        level,
+        values: own.values.clone(),
+        errors: own.errors.clone(),
+        is_secret: false,
+    }
+}
+
+impl AnsibleForm {
+    /// Evaluates the host at a position of the project, whether or not the fleet has it.
+    pub(crate) fn values_at(&self, position: usize) -> &Result<Values, Diagnostics> {
+        self.values[position].get_or_init(|| self.project.values(position, &self.selection))
+    }
+
+    /// Returns `None` if the host fails, or is not in this revision.
+    pub(crate) fn values_of(&self, host: HostId) -> Option<&Values> {
+        self.values_at(self.positions[host as usize]?).as_ref().ok()
+    }
+
+    fn result_at(&self, position: Option<usize>) -> Result<Map, Diagnostics> {
+        let Some(position) = position else { return Ok(Map::default()) };
+        let values = self.values_at(position).as_ref().map_err(Clone::clone)?;
+        let mut entries = Vec::with_capacity(values.keys.len());
+        for &key in &values.keys {
+            let variants = values.variants(key);
+            if let Some(first) = variants.first() {
+                entries.push(Entry {
+                    key,
+                    key_origin: first.answer.definition,
+                    value: first.answer.value.clone(),
+                });
+            }
+        }
+        Ok(Map::new(entries))
+    }
+}
+
+impl Form for AnsibleForm {
+    fn evaluated(&self) -> Option<&dyn Evaluated> {
+        Some(self)
+    }
+
+    fn is_whole_file(&self, _: &LayeredFleet, layer: LayerId) -> bool {
+        self.layers[layer].is_whole_file
+    }
+
+    fn notes(&self) -> Vec<Diagnostic> {
+        self.project.notes().into_iter().collect()
+    }
+
+    fn diff_hosts(
+        &self,
+        fleet: &LayeredFleet,
+        hosts: OldAndNew<HostId>,
+        is_wanted: WantedKeys<'_>,
+        paths: DiffPaths<'_>,
+    ) -> Option<Diff> {
+        Some(crate::diff::diff_hosts(fleet, self, hosts, is_wanted, paths))
+    }
+
+    fn is_installed(&self, fleet: &LayeredFleet, file: &str) -> bool {
+        strata_ansible::is_installed(file, &*fleet.files)
+    }
+}

@@ -1,0 +1,298 @@
+//! The resources that a configuration makes of a host's values.
+
+pub(crate) mod follow;
+mod inputs;
+mod record;
+
+use std::sync::{Arc, OnceLock};
+
+use strata_diagnostics::{Diagnostic, Span};
+use strata_lookup::LevelReport;
+use strata_manifest::{Configuration, Failure, Inspection, Inventory, Resource, Step, check_facts};
+use strata_site::layers::{LayeredFleet, facts_along, of_hcl};
+use strata_site::model::hosts::{Column, numbered};
+use strata_site::model::marks::hidden_if;
+use strata_site::model::{HostId, Location, SecretInputs, host_name, parallel};
+use strata_site::secrets::content;
+use strata_site::secrets::messages::without_values;
+use strata_value::{Entry, Key, Map, Origin, Value};
+
+use crate::manifest::ManifestForm;
+
+/// An output counts as a resource with this one attribute.
+const OUTPUT_VALUE: &str = "value";
+const OUTPUT: &str = "output";
+
+/// The result of [`compile`].
+pub struct Compiled<'f> {
+    pub(super) fleet: &'f LayeredFleet,
+    pub(super) host: HostId,
+    pub(crate) inspection: Inspection<'f>,
+    pub(super) secret_inputs: OnceLock<SecretInputs>,
+    /// In the order of their dependencies, and then the outputs.
+    pub resources: Vec<CompiledResource>,
+}
+
+/// A resource, or an output with the attribute `value`.
+pub struct CompiledResource {
+    /// Such as `file.motd`, `module.web.service.nginx` or `output.url`.
+    pub id: String,
+    /// Such as `file`.
+    pub ty: Key,
+    /// With `depends_on`. The values are those of HCL, and only declared secrets are marked.
+    pub(crate) attributes: Map,
+    pub(crate) span: Span,
+}
+
+/// A value that an attribute is computed from. It belongs to the last one before it that has a lower depth.
+pub struct Derived {
+    /// The attribute itself has the depth 0.
+    pub depth: usize,
+    /// Such as `local.url`.
+    pub name: String,
+    /// With its secrets marked. A meta-argument has none.
+    pub value: Option<Value>,
+    /// Where it is computed or written.
+    pub location: Option<Location>,
+    /// For a variable of the root module, its name.
+    pub key: Option<Key>,
+    /// For such a variable, the levels that have this part of it, highest first.
+    pub sources: Vec<(LevelReport, Value)>,
+}
+
+/// Evaluates the configuration for a host, without decrypting or fetching anything.
+pub fn compile(fleet: &LayeredFleet, host: HostId) -> Result<Compiled<'_>, Failure> {
+    let values = fleet.result(host).as_ref().map_err(|it| Failure::of_configuration(it.clone()))?;
+    compile_with(fleet, host, values)
+}
+
+/// `values` must equal those of the host.
+pub(crate) fn compile_with<'f>(
+    fleet: &'f LayeredFleet,
+    host: HostId,
+    values: &Map,
+) -> Result<Compiled<'f>, Failure> {
+    let Some(configuration) = configuration_of(fleet) else {
+        let message = format!("there are no catalogs in {}", fleet.about.title);
+        let error = Diagnostic::error("usage", message).hint(fleet.about.instead_of_catalog);
+        return Err(Failure::of_configuration(error));
+    };
+    let facts = facts_for(fleet, configuration, host)?;
+    let inspection = configuration.inspect(&facts, values).map_err(|failure| {
+        without_secrets(fleet, failure, values, |marked| {
+            configuration.inspect(&facts, marked).err()
+        })
+    })?;
+
+    let catalog = inspection.catalog();
+    let mut resources = Vec::with_capacity(catalog.resources.len() + catalog.outputs.len());
+    for resource in &catalog.resources {
+        resources.push(CompiledResource {
+            id: resource.id.to_string(),
+            ty: resource.ty,
+            attributes: attributes(resource),
+            span: inspection.locate(resource).unwrap_or(Span::NONE),
+        });
+    }
+    let (ty, value) = (Key::new(OUTPUT), Key::new(OUTPUT_VALUE));
+    for (output, span) in catalog.outputs.iter().zip(inspection.output_spans()) {
+        let attributes = Map::from_iter([(value, output.value.clone())]);
+        resources.push(CompiledResource {
+            id: format!("{OUTPUT}.{}", output.name),
+            ty,
+            attributes,
+            span,
+        });
+    }
+    Ok(Compiled { fleet, host, inspection, secret_inputs: OnceLock::new(), resources })
+}
+
+/// The evaluator quotes any value without a mark. So this takes the errors of a run with all declared secrets marked.
+fn without_secrets(
+    fleet: &LayeredFleet,
+    mut failure: Failure,
+    values: &Map,
+    run: impl FnOnce(&Map) -> Option<Failure>,
+) -> Failure {
+    let marked = values
+        .map_values(|_, it| hidden_if(fleet.is_secret_key(it.key), &content::mark(&it.value)));
+    if marked == *values {
+        return failure;
+    }
+    let quiet = run(&marked).map(|it| it.diagnostics).unwrap_or_default();
+    let span_of = |error: &Diagnostic| error.primary.as_ref().map_or(Span::NONE, |it| it.span);
+    for error in std::mem::take(&mut failure.diagnostics) {
+        let same = quiet.iter().find(|it| it.code == error.code && span_of(it) == span_of(&error));
+        failure.diagnostics.push(same.cloned().unwrap_or_else(|| without_values(error)));
+    }
+    failure
+}
+
+/// Returns the facts of a host that a configuration reads.
+pub(super) fn facts_for(
+    fleet: &LayeredFleet,
+    configuration: &Configuration,
+    host: HostId,
+) -> Result<Value, Failure> {
+    let facts = &fleet.hosts[host as usize];
+    let name = host_name(facts);
+    let facts = facts_along(facts, configuration.fact_paths()).map_err(Failure::of_operation)?;
+    check_facts(name, &only_along(&facts, configuration.fact_paths()))
+}
+
+pub(crate) fn configuration_of(fleet: &LayeredFleet) -> Option<&Configuration> {
+    fleet.form().map(|it: &ManifestForm| &it.configuration)
+}
+
+pub(crate) fn inventory_of(fleet: &LayeredFleet) -> Option<&Arc<Inventory>> {
+    configuration_of(fleet)?.inventory()
+}
+
+/// Gives the same number to hosts that get the same catalog: they share their values, and the facts in use.
+pub(crate) fn catalog_column(fleet: &LayeredFleet) -> Column {
+    let paths = configuration_of(fleet).map_or(&[][..], Configuration::fact_paths);
+    if paths.is_empty() {
+        return fleet.table.result_of.clone();
+    }
+    let facts = parallel::map(&fleet.hosts, |host| {
+        facts_along(host, paths).ok().map(|facts| Value::map(only_along(&facts, paths)))
+    });
+    numbered(fleet.table.result_of.iter().zip(facts)).into()
+}
+
+impl Compiled<'_> {
+    /// Where a resource or an output is declared.
+    pub fn location(&self, resource: &CompiledResource) -> Option<Location> {
+        self.locate(resource.span)
+    }
+
+    /// Returns the attributes with their secrets marked. One that needs a key to compute is a marked null.
+    pub fn attributes(&self, resource: &CompiledResource) -> Map {
+        let has_secret_inputs = !self.secret_inputs().is_empty();
+        let is_hidden = |name: Key| {
+            self.fleet.has_unmarked_secrets(self.host) && self.reads_secret(resource, name)
+        };
+        resource.attributes.map_values(|_, entry| {
+            let value = hidden_if(is_hidden(entry.key), &resource_value(&entry.value));
+            if !has_secret_inputs {
+                return value;
+            }
+            self.with_inputs_marked(&value, &self.steps(resource, Some(entry.key)))
+        })
+    }
+
+    /// Follows an attribute back to the layers and the facts. Without a name, it explains why the resource is there.
+    pub fn derivation(&self, resource: &CompiledResource, attribute: Option<Key>) -> Vec<Derived> {
+        let mut all: Vec<Derived> = Vec::new();
+        // The depth of the secret that the next steps are parts of.
+        let mut secret_depth = None;
+        let steps = self.steps(resource, attribute);
+        for Step { depth, name, value, spans, input, file, .. } in steps.iter().cloned() {
+            secret_depth.take_if(|secret| depth <= *secret);
+            let key = input.as_ref().and_then(root_of);
+            let is_hidden = secret_depth.is_some()
+                || key.is_some_and(|key| self.fleet.is_secret_key(key))
+                || attribute.is_some_and(|it| {
+                    self.fleet.has_unmarked_secrets(self.host) && self.reads_secret(resource, it)
+                });
+            // `depends_on` has no step with a value.
+            let own = attribute.filter(|_| depth == 0).and_then(|it| resource.attributes.get(it));
+            let value = value.as_ref().or(own).map(|it| hidden_if(is_hidden, &resource_value(it)));
+            let value = value.map(|it| self.with_inputs_marked(&it, &steps));
+            if value.as_ref().is_some_and(Value::contains_marks) {
+                secret_depth.get_or_insert(depth);
+            }
+            let mut sources =
+                input.map(|it| self.fleet.written_along(self.host, &it)).unwrap_or_default();
+            for (_, written) in &mut sources {
+                *written = hidden_if(secret_depth.is_some(), written);
+            }
+            let origin = value.as_ref().and_then(|it| it.origin().address()).map(Span::at);
+            let location = spans.first().copied().or(origin).and_then(|span| self.locate(span));
+            let location = file.map(|file| Location { file, line: 1 }).or(location);
+            all.push(Derived { depth, name, value, location, key, sources });
+        }
+        all
+    }
+
+    pub(crate) const fn may_fail(&self) -> bool {
+        self.inspection.has_undecided_validation()
+    }
+
+    pub(crate) fn steps(&self, resource: &CompiledResource, attribute: Option<Key>) -> Vec<Step> {
+        match (resource.id.strip_prefix("output.").filter(|_| resource.is_output()), attribute) {
+            (Some(name), Some(_)) => self.inspection.of_output(Key::new(name)),
+            (Some(_), None) => Vec::new(),
+            (None, Some(name)) => self.inspection.of_attribute(&resource.id, name),
+            (None, None) => self.inspection.of_presence(&resource.id),
+        }
+    }
+
+    /// Returns the text of an expression.
+    pub(crate) fn text(&self, span: Span) -> Option<String> {
+        let (file, range) = self.fleet.sources.resolve(span)?;
+        file.text().get(range).map(str::to_owned)
+    }
+
+    pub(crate) fn locate(&self, span: Span) -> Option<Location> {
+        Location::at(span.start, &self.fleet.sources).filter(|_| !span.is_none())
+    }
+
+    fn reads_secret(&self, resource: &CompiledResource, attribute: Key) -> bool {
+        let steps = self.steps(resource, Some(attribute));
+        let mut keys = steps.iter().filter_map(|step| root_of(step.input.as_ref()?));
+        keys.any(|key| self.fleet.is_secret_key(key))
+    }
+}
+
+impl CompiledResource {
+    /// Whether an attribute is computed from an encrypted value.
+    pub(crate) fn is_opaque(&self, name: Key) -> bool {
+        self.attributes.get(name).is_some_and(Value::contains_unknown)
+    }
+
+    /// Whether it is an output of the root module.
+    pub fn is_output(&self) -> bool {
+        self.ty.as_str() == Some(OUTPUT)
+    }
+}
+
+/// Turns the value of an attribute into data, with its secrets marked.
+fn resource_value(value: &Value) -> Value {
+    content::mark(&of_hcl(value))
+}
+
+pub(crate) fn root_of(input: &strata_value::Path) -> Option<Key> {
+    match input.steps().first()? {
+        strata_value::Step::Key(key) => Some(*key),
+        strata_value::Step::Index(_) => None,
+    }
+}
+
+fn attributes(resource: &Resource) -> Map {
+    let attributes = resource.attributes_to_show();
+    if resource.depends_on.is_empty() {
+        return attributes;
+    }
+    let ids: Vec<_> = resource.depends_on.iter().map(|id| Value::string(&**id)).collect();
+    let entry =
+        Entry { key: Key::new("depends_on"), key_origin: Origin::NONE, value: Value::list(ids) };
+    attributes.with_changes([], vec![entry])
+}
+
+/// Keeps only the facts that some paths lead to or through. An empty path keeps all.
+fn only_along(facts: &Map, paths: &[impl AsRef<[Key]>]) -> Map {
+    if paths.iter().any(|path| path.as_ref().is_empty()) {
+        return facts.clone();
+    }
+    let mut kept = Vec::new();
+    for entry in facts {
+        let rests: Vec<_> =
+            paths.iter().filter_map(|it| it.as_ref().strip_prefix(&[entry.key])).collect();
+        if !rests.is_empty() {
+            let part = entry.value.as_map().map(|map| Value::map(only_along(map, &rests)));
+            kept.push((entry.key, part.unwrap_or_else(|| entry.value.clone())));
+        }
+    }
+    kept.into_iter().collect()
+}

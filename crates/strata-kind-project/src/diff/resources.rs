@@ -1,0 +1,223 @@
+//! Compares the catalogs of a layered manifest, for all hosts.
+//!
+//! If only layers differ, the hosts whose values change are evaluated. If the code does, or a file that it
+//! may read, all are. Hosts that agree on their values and on the facts in use share that work.
+//!
+//! A changed key is *effective* for a host if it may cause a change in its catalog, and *idle* otherwise.
+
+use std::sync::{Arc, Mutex, PoisonError};
+
+use strata_files::{DiffSide, OldAndNew};
+use strata_manifest::Failure;
+use strata_site::diff::ledger::HostEvidence;
+use strata_site::diff::tally::{ChangeOfHosts, Tally};
+use strata_site::diff::{Change, Edit, Gap, Group, Kind, Ledger, WHOLE_HOST, groups_of_resources};
+use strata_site::layers::LayeredFleet;
+use strata_site::layers::diff::LayerComparison;
+use strata_site::model::{HostId, State, parallel};
+use strata_value::{Key, Map};
+
+use super::catalog_pair::{self, resource_change};
+use crate::catalog::{Compiled, catalog_column, compile, compile_with, inventory_of};
+
+/// How the comparison of one host ends.
+enum HostOutcome {
+    /// Its catalogs are compared.
+    Compared {
+        effective_keys: Vec<Key>,
+        /// Whether a validation of an encrypted value may start or stop failing.
+        is_unvalidated: bool,
+    },
+    /// Its values and the code are the same.
+    Unreached,
+    /// Its values fail on some side, which the changes of the keys show.
+    NoValues,
+    /// Only its keys are compared, for this reason.
+    NoCatalog(Gap),
+}
+
+impl HostOutcome {
+    /// Enters the outcome in the ledger, for all hosts that share it.
+    fn record(&self, hosts: &[HostId], changed_keys: &[Key], ledger: &mut Ledger<'_>) {
+        let evidence = self.evidence(changed_keys);
+        for &host in hosts {
+            if let Some(evidence) = &evidence {
+                ledger.close_host_with(host, evidence.clone());
+            }
+            if let Some(gap) = self.gap() {
+                ledger.leave_host_open(host, gap);
+            }
+        }
+    }
+
+    /// Says how far the host was compared.
+    fn evidence(&self, changed_keys: &[Key]) -> Option<HostEvidence> {
+        match self {
+            Self::Compared { effective_keys, .. } => {
+                let idle = changed_keys.iter().filter(|key| !effective_keys.contains(key));
+                let idle_keys = Arc::new(idle.map(Key::to_string).collect());
+                Some(HostEvidence::Catalogs { idle_keys })
+            }
+            Self::Unreached => Some(HostEvidence::Unreached),
+            Self::NoValues => Some(HostEvidence::Values),
+            Self::NoCatalog(_) => None,
+        }
+    }
+
+    /// Says why the host was not compared in full.
+    const fn gap(&self) -> Option<Gap> {
+        match self {
+            Self::Compared { is_unvalidated: true, .. } => Some(Gap::Encrypted),
+            Self::NoCatalog(gap) => Some(*gap),
+            Self::Compared { .. } | Self::Unreached | Self::NoValues => None,
+        }
+    }
+}
+
+/// Returns the changes of all resources. `keys_by_host` has the changed root keys of each host.
+pub(crate) fn compare_catalogs(
+    comparison: &LayerComparison<'_>,
+    keys_by_host: &[&[Key]],
+    ledger: &mut Ledger<'_>,
+) -> Vec<Group> {
+    let mut same_catalog = comparison.group_hosts(catalog_column);
+    for hosts in &mut same_catalog {
+        for host in hosts.extract_if(.., |host| is_on_one_side(comparison, *host)) {
+            ledger.leave_host_open(host, Gap::NewHost);
+        }
+    }
+    same_catalog.retain(|hosts| !hosts.is_empty());
+
+    let tally = Mutex::new(Tally::default());
+    let outcomes = parallel::map_deep(&same_catalog, |hosts| {
+        let first_host = hosts[0];
+        let (outcome, changes) =
+            compare_host(comparison, first_host, keys_by_host[first_host as usize]);
+        let mut tally = tally.lock().unwrap_or_else(PoisonError::into_inner);
+        for (position, change) in changes.into_iter().enumerate() {
+            tally.merge(ChangeOfHosts::new(hosts.clone(), change, position));
+        }
+        outcome
+    });
+    for (hosts, outcome) in same_catalog.iter().zip(&outcomes) {
+        outcome.record(hosts, keys_by_host[hosts[0] as usize], ledger);
+    }
+    let tally = tally.into_inner().unwrap_or_else(PoisonError::into_inner);
+    groups_of_resources(tally, Some(&comparison.names))
+}
+
+/// Whether only one side has saved facts for a host.
+fn is_on_one_side(comparison: &LayerComparison<'_>, host: HostId) -> bool {
+    if !comparison.has_other_inventory {
+        return false;
+    }
+    let name = comparison.names[host as usize];
+    has_saved_facts(comparison.fleets.old, name) != has_saved_facts(comparison.fleets.new, name)
+}
+
+/// Compiles and compares the two catalogs of a host, unless nothing can have changed for it.
+fn compare_host(
+    comparison: &LayerComparison<'_>,
+    host: HostId,
+    changed_keys: &[Key],
+) -> (HostOutcome, Vec<Change>) {
+    let Some(values) = comparison.values(host) else {
+        return (HostOutcome::NoValues, Vec::new());
+    };
+    if changed_keys.is_empty() && !comparison.files.has_other_than_layers {
+        return (HostOutcome::Unreached, Vec::new());
+    }
+    let hosts = comparison.hosts(host);
+    let results = OldAndNew {
+        old: compile_old(comparison, hosts.old, values, changed_keys),
+        new: compile(comparison.fleets.new, hosts.new),
+    };
+    for compiled in results.iter().flatten() {
+        comparison.secret_inputs.add(compiled.secret_inputs());
+    }
+    if results.iter().any(|result| result.as_ref().is_err_and(Failure::is_opaque)) {
+        return (HostOutcome::NoCatalog(Gap::Encrypted), Vec::new());
+    }
+    match results {
+        OldAndNew { old: Ok(old), new: Ok(new) } => {
+            let compiled = OldAndNew { old, new };
+            let is_unvalidated = may_change_validation(comparison, &compiled, changed_keys);
+            let found = catalog_pair::compare(comparison, compiled, changed_keys);
+            let effective_keys = found.effective_keys;
+            (HostOutcome::Compared { effective_keys, is_unvalidated }, found.changes)
+        }
+        results => compare_failures(comparison, results.map(Result::err), changed_keys),
+    }
+}
+
+/// Compiles the old catalog. If only layers differ, it takes the unchanged values from the new side.
+fn compile_old<'f>(
+    comparison: &LayerComparison<'f>,
+    old_host: HostId,
+    values: OldAndNew<&Map>,
+    changed_keys: &[Key],
+) -> Result<Compiled<'f>, Failure> {
+    let fleet = comparison.fleets.old;
+    if comparison.files.has_other_than_layers {
+        return compile(fleet, old_host);
+    }
+    // Attributes that share their memory compare at once, however large they are.
+    let shared = values.old.map_values(|_, entry| match values.new.get(entry.key) {
+        Some(same) if !changed_keys.contains(&entry.key) => same.clone(),
+        _ => entry.value.clone(),
+    });
+    // An error needs the origins of its own side, so compile again to get it.
+    compile_with(fleet, old_host, &shared).or_else(|_| compile(fleet, old_host))
+}
+
+/// Whether the change may alter the result of a validation that needs an encrypted value.
+fn may_change_validation(
+    comparison: &LayerComparison<'_>,
+    compiled: &OldAndNew<Compiled<'_>>,
+    changed_keys: &[Key],
+) -> bool {
+    let has_new_secret = changed_keys.iter().any(|key| comparison.fleets.new.is_secret_key(*key));
+    (compiled.old.may_fail() || compiled.new.may_fail())
+        && comparison.two_hosts.is_none()
+        && (has_new_secret || comparison.files.has_code)
+}
+
+/// Compares a host whose catalog fails on some side.
+fn compare_failures(
+    comparison: &LayerComparison<'_>,
+    failures: OldAndNew<Option<Failure>>,
+    changed_keys: &[Key],
+) -> (HostOutcome, Vec<Change>) {
+    let old = state_of_failure(comparison, DiffSide::Old, failures.old);
+    let new = state_of_failure(comparison, DiffSide::New, failures.new);
+    let edit = Edit::of_failure(WHOLE_HOST, old, new);
+    if edit.kind == Kind::StillFails {
+        return (HostOutcome::NoCatalog(Gap::Failing), Vec::new());
+    }
+    let change = resource_change(edit, only_cause(comparison, changed_keys), OldAndNew::default());
+    let effective_keys = changed_keys.to_vec();
+    (HostOutcome::Compared { effective_keys, is_unvalidated: false }, vec![change])
+}
+
+fn state_of_failure(
+    comparison: &LayerComparison<'_>,
+    side: DiffSide,
+    failure: Option<Failure>,
+) -> State {
+    match failure {
+        Some(failure) => State::failed(&failure.into(), &comparison.fleets[side].sources),
+        None => State::Missing,
+    }
+}
+
+/// Returns the changed key if nothing else has changed. It is then the cause of every change.
+pub(super) fn only_cause(comparison: &LayerComparison<'_>, changed_keys: &[Key]) -> Option<Key> {
+    match changed_keys {
+        [key] if !comparison.files.has_other_than_layers => Some(*key),
+        _ => None,
+    }
+}
+
+fn has_saved_facts(fleet: &LayeredFleet, host_name: &str) -> bool {
+    inventory_of(fleet).is_some_and(|inventory| inventory.get(host_name).is_some())
+}

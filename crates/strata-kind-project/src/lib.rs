@@ -1,0 +1,43 @@
+//! Layered projects and CCM documents, as kinds of site.
+//!
+//! ```
+//! use std::sync::Arc;
+//! use strata_files::Memory;
+//! use strata_kind_project::{Project, ProjectReading};
+//! use strata_lookup::{Facts, LookupKey};
+//! use strata_site::AnyFleet;
+//! use strata_site::layers::Reading;
+//!
+//! let files = Memory::from_iter([
+//!     ("main.hcl", r#"variable "port" { type = number }"#),
+//!     ("hierarchy.yaml", "layers: [{path: '${facts.role}.yaml'}]"),
+//!     ("web.yaml", "port: 443"),
+//!     ("db.yaml", "port: 5432"),
+//! ]);
+//! let project = Project::Manifest { configuration: ".".into(), manifest: "hierarchy.yaml".into() };
+//! let hosts = ["web", "db", "web"].map(|role| Facts::from([("role", role)])).into();
+//! let site = Reading::new(Arc::new(files), Arc::default());
+//! let fleet = project.fleet(&ProjectReading { site, outside: None }, &hosts);
+//!
+//! let rows = (&fleet as &dyn AnyFleet).rows(&LookupKey::root_only("port"), None, None).unwrap();
+//! assert_eq!(rows[0].hosts, [0, 2]);
+//! ```
+
+#![allow(missing_docs, reason = "only other crates of Strata use most items")]
+
+pub mod catalog;
+mod credentials;
+mod diff;
+mod directory;
+mod document;
+mod links;
+pub mod lint;
+mod manifest;
+mod open;
+mod project;
+mod test;
+
+pub use diff::diff;
+pub use manifest::ABOUT;
+pub use open::{OpenProject, OutsideFiles, ProjectFiles, ProjectReading};
+pub use project::{Project, has_ccm_resources, lists_hosts};

@@ -1,0 +1,98 @@
+//! The rules of lint for a layered project or a CCM document.
+
+mod resources;
+
+use strata_diagnostics::{Diagnostic, Diagnostics, Severity, Span, did_you_mean};
+use strata_site::AnyFleet as _;
+use strata_site::layers::lint::{LayerLint, ResourceCheck};
+use strata_site::layers::{Choice, Layer, LayeredFleet};
+use strata_site::lint::{Report, Rule, Settings, location};
+use strata_value::Key;
+
+use crate::catalog::configuration_of;
+use crate::has_ccm_resources;
+use crate::manifest::{ManifestForm, misnamed_layer};
+pub use resources::{Depth, RunCheck};
+
+/// Checks the layers against the variables and the hosts.
+pub fn lint(fleet: &LayeredFleet, settings: &Settings, depth: Depth<'_>) -> Report {
+    let evaluates = match depth {
+        Depth::Values => false,
+        Depth::Catalogs | Depth::CatalogsWithoutValues => fleet.has_catalogs(),
+        Depth::Run(_) => fleet.has_catalogs() || has_ccm_resources(fleet),
+    };
+    let check: ResourceCheck<'_> =
+        &|hosts, messages| resources::check(fleet, hosts, depth, &settings.secret_names, messages);
+    let mut lint = LayerLint::of_hosts(fleet, settings, evaluates.then_some(check));
+    for warning in fleet.warnings() {
+        let is_skipped_check =
+            warning.code == "document-section" && warning.severity == Severity::Note;
+        if is_skipped_check {
+            lint.report.notices.push(warning);
+        } else {
+            lint.report.findings.push(Rule::IgnoredData.adopt(warning));
+        }
+    }
+    lint.report.findings.extend(unused_variables(fleet));
+    lint.report.findings.extend(strays(fleet));
+    lint.add_unread_layers();
+    lint.add_dead_values();
+    lint.finish()
+}
+
+/// Reports a section of a document without hosts, unless a host whose search has failed may be one.
+pub(crate) fn unread_section(
+    fleet: &LayeredFleet,
+    layer: &Layer,
+    warnings: &Diagnostics,
+) -> Option<Diagnostic> {
+    let is_reported = warnings.iter().any(|warning| location(warning) == layer.start);
+    // Such names are for anchors.
+    let is_for_anchors = ["x-", "_", "."].iter().any(|start| layer.name.starts_with(start));
+    if is_reported || is_for_anchors || fleet.table.results.iter().any(Result::is_err) {
+        return None;
+    }
+    let finding = Rule::UnreachableFile
+        .finding(format!("no host reads the section `{}`", layer.name))
+        .hint("rename or remove it, or add the facts of a host that reads it");
+    Some(finding)
+}
+
+fn unused_variables(fleet: &LayeredFleet) -> Vec<Diagnostic> {
+    let finding = |(name, span): &(Key, Span)| {
+        Rule::UnusedKey
+            .finding(format!("nothing reads the variable `{name}`"))
+            .at(*span, "")
+            .path(name.to_string())
+            .hint("use it, or remove it and its values")
+    };
+    configuration_of(fleet).iter().flat_map(|it| it.unused_variables()).map(finding).collect()
+}
+
+fn strays(fleet: &LayeredFleet) -> Vec<Diagnostic> {
+    let Some(ManifestForm { strays, .. }) = fleet.form() else { return Vec::new() };
+    let missing = missing_names(fleet);
+    let finding = |path: &String| {
+        if let Some(error) = misnamed_layer(fleet, path) {
+            return error;
+        }
+        let hint = match did_you_mean(path, missing.iter().copied()) {
+            Some(close) => format!("rename it to `{close}`, which a host looks for"),
+            None => "move or remove it, or add a layer for it".to_owned(),
+        };
+        let start = fleet.sources.add_private(path.as_str(), "".into()).span(0..0);
+        Rule::UnreachableFile
+            .finding("no path in the manifest matches this file")
+            .at(start, "")
+            .hint(hint)
+    };
+    strays.iter().map(finding).collect()
+}
+
+/// Lists the layers that hosts look for in vain.
+fn missing_names(fleet: &LayeredFleet) -> Vec<&str> {
+    let choices = fleet.table.choices.iter().flatten();
+    choices
+        .filter_map(|it| if let Choice::Missing(name) = it { Some(name.as_str()) } else { None })
+        .collect()
+}

@@ -1,0 +1,149 @@
+//! Finds the hosts that fail in the evaluation of their resources, or before a run.
+
+use strata_diagnostics::{Diagnostic, Diagnostics, Severity, SourceFile};
+use strata_lookup::Facts;
+use strata_manifest::{Catalog, Configuration, Inspection};
+use strata_site::layers::LayeredFleet;
+use strata_site::layers::lint::hosts::HostMessages;
+use strata_site::lint::{Rule, location};
+use strata_site::secrets::messages::without_values;
+use strata_site::secrets::{Names, content, is_distinctive};
+use strata_site::{HostId, parallel};
+use strata_value::Value;
+
+use crate::catalog::{compile, configuration_of};
+use crate::document::DocumentForm;
+
+/// The checks of the engines that publish and apply resources. Those do I/O, so the caller provides them.
+///
+/// An error fails the host, a warning is about resources that overlap, and a note says what was not checked.
+pub trait RunCheck: Sync {
+    /// Checks a catalog, once for all hosts that share it.
+    fn catalog(&self, inspection: &Inspection<'_>, configuration: &Configuration) -> Diagnostics;
+
+    /// Checks one of the hosts that get a catalog.
+    fn host(&self, host: &Facts, catalog: &Catalog) -> Diagnostics;
+
+    /// Checks the resources of a CCM manifest for a host.
+    fn ccm_manifest(&self, host: &Facts, file: &SourceFile) -> Diagnostics;
+}
+
+/// How far lint follows each host.
+#[derive(Clone, Copy)]
+pub enum Depth<'c> {
+    Values,
+    Catalogs,
+    /// The same, but its errors quote no value. A host that fails cannot tell which values its code makes secret.
+    CatalogsWithoutValues,
+    Run(&'c dyn RunCheck),
+}
+
+/// Checks the resources of some hosts that share them.
+pub(super) fn check<'h>(
+    fleet: &LayeredFleet,
+    hosts: &'h [HostId],
+    depth: Depth<'_>,
+    names: &Names,
+    messages: &mut HostMessages<'h>,
+) {
+    if let Some(configuration) = configuration_of(fleet) {
+        check_catalog(fleet, hosts, configuration, depth, names, messages);
+    } else if let (Some(DocumentForm { file, .. }), Depth::Run(check)) = (fleet.form(), depth) {
+        // No two hosts of a document share their values.
+        let found = check.ccm_manifest(&fleet.hosts[hosts[0] as usize], file);
+        add_checked(messages, found, hosts, |_| fleet.files.is_secret(file.name()));
+    }
+}
+
+fn check_catalog<'h>(
+    fleet: &LayeredFleet,
+    hosts: &'h [HostId],
+    configuration: &Configuration,
+    depth: Depth<'_>,
+    names: &Names,
+    messages: &mut HostMessages<'h>,
+) {
+    let quotes_password = |message: &Diagnostic| {
+        let values: Vec<_> = fleet.result(hosts[0]).iter().cloned().map(Value::map).collect();
+        let secrets = names.secret_texts_in(&values);
+        let mut passwords = secrets.iter().filter(|it| is_distinctive(it));
+        passwords.any(|password| texts_of(message).any(|text| text.contains(password)))
+    };
+    let compiled = match compile(fleet, hosts[0]) {
+        Ok(compiled) => compiled,
+        Err(failure) if failure.is_opaque() => {
+            let note = |error| Diagnostic { severity: Severity::Note, ..error };
+            messages.notices.extend(failure.diagnostics.into_iter().map(note));
+            return;
+        }
+        Err(failure) => {
+            for mut error in failure.diagnostics {
+                if matches!(depth, Depth::CatalogsWithoutValues)
+                    || quotes_password(&error)
+                    || quotes_secret(&error)
+                {
+                    error = without_values(error);
+                }
+                messages.findings.push((Rule::FailingHost.adopt(error), hosts));
+            }
+            return;
+        }
+    };
+    if compiled.may_fail() {
+        let message = "did not run the validations that depend on an encrypted value";
+        let hint = "run `strata validate` with the key";
+        messages.notices.push(Diagnostic::info("config-opaque", message).hint(hint));
+    }
+    let Depth::Run(check) = depth else { return };
+    add_checked(
+        messages,
+        check.catalog(&compiled.inspection, configuration),
+        hosts,
+        quotes_password,
+    );
+    let catalog = compiled.inspection.catalog();
+    let of_hosts = parallel::map(hosts, |host| check.host(&fleet.hosts[*host as usize], catalog));
+    for (found, host) in of_hosts.into_iter().zip(hosts.chunks(1)) {
+        add_checked(messages, found, host, quotes_password);
+    }
+}
+
+/// Adds the result of a [`RunCheck`]. `is_secret` says whether a message may quote a secret.
+fn add_checked<'h>(
+    messages: &mut HostMessages<'h>,
+    found: Diagnostics,
+    hosts: &'h [HostId],
+    is_secret: impl Fn(&Diagnostic) -> bool,
+) {
+    for message in found {
+        let rule = match message.severity {
+            Severity::Error => Rule::FailingHost,
+            Severity::Warning => Rule::DuplicateKey,
+            Severity::Note => {
+                messages.notices.push_once(message);
+                continue;
+            }
+        };
+        let finding = if is_secret(&message) || quotes_secret(&message) {
+            rule.finding("this resource is not valid")
+                .at(location(&message), "")
+                .note("the reason is not shown, because it may quote a secret")
+                .hint("run `strata validate` or `strata plan` to see it")
+        } else {
+            rule.adopt(message)
+        };
+        messages.findings.push((finding.hide_source(), hosts));
+    }
+}
+
+/// The engines hide marked values, but not a string that is a secret by its content.
+fn quotes_secret(found: &Diagnostic) -> bool {
+    texts_of(found).any(|text| content::mark(&Value::text(text)).contains_marks())
+}
+
+fn texts_of(found: &Diagnostic) -> impl Iterator<Item = &str> {
+    let texts =
+        [&found.message].into_iter().chain(&found.path).chain(&found.notes).chain(&found.hint);
+    let labels = found.primary.iter().chain(&found.labels).map(|label| &*label.message);
+    texts.map(String::as_str).chain(labels)
+}

@@ -1,0 +1,370 @@
+//! Reads a layered manifest for all hosts.
+
+use std::collections::BTreeSet;
+use std::path::Path;
+use std::sync::Arc;
+
+use hashbrown::HashMap;
+use strata_codec::yaml::Flavor;
+use strata_diagnostics::{Diagnostic, Diagnostics, SourceFile, Span};
+use strata_files::{Changes, Files as _, OldAndNew};
+use strata_lookup::Facts;
+use strata_manifest::layers::{Inspector, LayerRule};
+use strata_manifest::{Configuration, Resolved};
+use strata_site::HostId;
+use strata_site::diff::{Diff, Group, Ledger};
+use strata_site::layers::diff::LayerComparison;
+use strata_site::layers::values::located;
+use strata_site::layers::{
+    Choice, Evaluation, Form, Layer, LayerId, LayeredFleet, Level, NamedValue, Reading, RootKey,
+    Table, of_hcl,
+};
+use strata_site::model::hosts::Column;
+use strata_site::model::{About, SecretInputs, parallel};
+use strata_site::secrets::PublishingFilter;
+use strata_site::test::catalog::Expectation;
+use strata_site::test::expression::Truth;
+use strata_value::{Key, Map, Origin, Value};
+
+use crate::catalog::catalog_column;
+use crate::catalog::follow::{add_computed_secrets, add_used_secrets, evaluate_name};
+use crate::diff::{add_untracked_inputs, compare_catalogs};
+use crate::directory::Directory;
+use crate::{OpenProject, ProjectReading};
+
+const DATA_FILES: &str = "*.{yaml,yml,json}";
+
+/// One host, before the files have their ids.
+struct Resolution {
+    /// For each level.
+    paths: Vec<Option<String>>,
+    result: Result<Arc<Resolved>, Diagnostics>,
+}
+
+/// Numbers the files of the layers.
+struct Layers<'l> {
+    inspector: &'l Inspector<'l>,
+    rules: &'l [LayerRule],
+    directory: &'l Directory,
+    all: Vec<Layer>,
+    /// By path. `None` if the file does not exist.
+    ids: HashMap<String, Option<LayerId>>,
+}
+
+/// Describes a layered project.
+pub const ABOUT: &About = &About {
+    name: "project",
+    title: "the project",
+    has_facts: true,
+    has_variables: true,
+    flavor: Flavor::Strict,
+    resource_example: Some("service.nginx"),
+    ..About::PLAIN
+};
+
+pub(crate) struct ManifestForm {
+    pub configuration: Configuration,
+    pub file: Arc<SourceFile>,
+    /// The data files among the layers that no level can name.
+    pub strays: Vec<String>,
+}
+
+impl Form for ManifestForm {
+    fn as_data(&self, value: &Value) -> Value {
+        of_hcl(value)
+    }
+
+    fn evaluate_name(&self, name: &NamedValue<'_>) -> Evaluation {
+        evaluate_name(name)
+    }
+
+    fn main_file(&self) -> Option<&Arc<SourceFile>> {
+        Some(&self.file)
+    }
+
+    fn strays(&self) -> Option<&[String]> {
+        Some(&self.strays)
+    }
+
+    fn has_catalogs(&self) -> bool {
+        true
+    }
+
+    fn catalog_column(&self, fleet: &LayeredFleet) -> Column {
+        catalog_column(fleet)
+    }
+
+    fn check_catalog(
+        &self,
+        fleet: &LayeredFleet,
+        host: HostId,
+        expectations: &[&Expectation],
+    ) -> Result<Vec<Truth>, Diagnostics> {
+        crate::test::check(fleet, host, expectations)
+    }
+
+    fn add_used_secrets(&self, fleets: OldAndNew<&LayeredFleet>, used: &mut SecretInputs) {
+        add_used_secrets(&self.configuration, fleets, used);
+    }
+
+    fn add_computed_secrets(
+        &self,
+        fleet: &LayeredFleet,
+        filter: &mut PublishingFilter<'_>,
+        diff: &Diff,
+    ) {
+        add_computed_secrets(filter, fleet, diff);
+    }
+
+    fn compare_catalogs(
+        &self,
+        comparison: &LayerComparison<'_>,
+        keys_by_host: &[&[Key]],
+        ledger: &mut Ledger<'_>,
+    ) -> Vec<Group> {
+        compare_catalogs(comparison, keys_by_host, ledger)
+    }
+
+    fn add_untracked(&self, fleet: &LayeredFleet, changes: &Changes, ledger: &mut Ledger<'_>) {
+        add_untracked_inputs(fleet, changes, ledger);
+    }
+}
+
+/// Turns `.yml` into `.yaml`, and the reverse.
+fn with_other_yaml_extension(path: &str) -> Option<String> {
+    match path.rsplit_once('.')? {
+        (stem, "yml") => Some(format!("{stem}.yaml")),
+        (stem, "yaml") => Some(format!("{stem}.yml")),
+        _ => None,
+    }
+}
+
+pub(super) fn read(
+    root_module: &str,
+    manifest: &str,
+    project_reading: &ProjectReading,
+    hosts: &[Facts],
+) -> Result<Table, Diagnostics> {
+    let reading = &project_reading.site;
+    let OpenProject { configuration, mut inputs, manifest: file } = OpenProject::read(
+        project_reading,
+        root_module.as_ref(),
+        Some(manifest.as_ref()),
+        None,
+        &reading.sources,
+    )?;
+    let file = file.expect("a manifest was given");
+    let root_module = Directory::new(root_module, reading);
+    let (directory, own_name) = manifest.rsplit_once('/').unwrap_or((".", manifest));
+    let directory = Directory::new(directory, reading);
+    if let Some(sops) = &reading.sops {
+        inputs = inputs.with_sops(Arc::clone(sops));
+    }
+    let inspector = Inspector::new(inputs);
+    let rules = inspector.layers();
+
+    let fact_paths: Vec<_> = rules.iter().flat_map(|rule| rule.facts.clone()).collect();
+    let resolutions =
+        parallel::map(hosts, |host| resolve(&inspector, rules.len(), host, &fact_paths));
+    let mut layers = Layers {
+        inspector: &inspector,
+        rules: &rules,
+        directory: &directory,
+        all: Vec::new(),
+        ids: HashMap::new(),
+    };
+    let choices = resolutions.iter().map(|it| layers.choices(&it.paths)).collect();
+    let mut strays = Vec::new();
+    if reading.wants_all_files {
+        let has_own_directory = !Path::new(&root_module.identity).starts_with(&directory.identity);
+        strays = layers.add_unread(own_name, has_own_directory);
+    }
+
+    let (results, result_of) = distinct(&resolutions);
+    Ok(Table {
+        levels: rules.iter().map(level).collect(),
+        layers: layers.all,
+        keys: keys(&configuration, &inspector),
+        form: Box::new(ManifestForm { configuration, file, strays }),
+        choices,
+        results,
+        result_of: result_of.into(),
+    })
+}
+
+fn resolve(
+    inspector: &Inspector<'_>,
+    levels: usize,
+    host: &Facts,
+    fact_paths: &[Vec<Key>],
+) -> Resolution {
+    match strata_site::layers::facts_along(host, fact_paths).map(Value::map) {
+        Ok(facts) => Resolution {
+            paths: (0..levels).map(|level| inspector.path(level, &facts)).collect(),
+            result: inspector.resolve(&facts).map_err(Into::into),
+        },
+        Err(errors) => Resolution { paths: vec![None; levels], result: Err(errors) },
+    }
+}
+
+/// Lists each result once, and returns the position of each host's. Hosts with the same files share one in memory.
+fn distinct(resolutions: &[Resolution]) -> (Vec<Result<Map, Diagnostics>>, Vec<u32>) {
+    let mut results = Vec::new();
+    let mut positions = HashMap::new();
+    let mut result_of = Vec::with_capacity(resolutions.len());
+    for Resolution { result, .. } in resolutions {
+        let mut add = || {
+            results.push(result.as_ref().map(|it| it.values.clone()).map_err(Clone::clone));
+            results.len() as u32 - 1
+        };
+        result_of.push(match result {
+            Ok(resolved) => *positions.entry(Arc::as_ptr(resolved)).or_insert_with(add),
+            Err(_) => add(),
+        });
+    }
+    (results, result_of)
+}
+
+fn level(rule: &LayerRule) -> Level {
+    let variable =
+        |names: &Vec<Key>| names.iter().fold("facts".to_owned(), |all, it| format!("{all}.{it}"));
+    Level {
+        template: rule.template.clone(),
+        origin: rule.origin,
+        variables: rule.facts.iter().map(variable).collect(),
+        removals: rule.removals.clone(),
+    }
+}
+
+fn keys(configuration: &Configuration, inspector: &Inspector<'_>) -> Vec<RootKey> {
+    let mut keys = Vec::new();
+    for variable in &*configuration.variables() {
+        let declaration = Origin::at(variable.span.start);
+        keys.push(RootKey {
+            declaration,
+            deep_merge: inspector.deep_merge(variable.name),
+            is_secret: variable.sensitive,
+            default: variable
+                .default
+                .as_ref()
+                .map(|default| located(&default.written, declaration)),
+            ..RootKey::new(variable.name)
+        });
+    }
+    keys
+}
+
+impl Layers<'_> {
+    fn choices(&mut self, paths: &[Option<String>]) -> Vec<Choice> {
+        let mut choices = Vec::with_capacity(paths.len());
+        for (level, path) in paths.iter().enumerate() {
+            choices.push(match path {
+                Some(path) => match self.id(level, path) {
+                    Some(id) => Choice::Read(id),
+                    None => Choice::Missing(self.directory.display(path)),
+                },
+                None => Choice::Undefined,
+            });
+        }
+        choices
+    }
+
+    fn id(&mut self, level: usize, path: &str) -> Option<LayerId> {
+        if let Some(known) = self.ids.get(path) {
+            return *known;
+        }
+        let layer = self.read(level, path);
+        let id = layer.is_some().then_some(self.all.len());
+        self.all.extend(layer);
+        self.ids.insert(path.to_owned(), id);
+        id
+    }
+
+    fn read(&self, level: usize, path: &str) -> Option<Layer> {
+        let (source, values, errors) = match self.inspector.file(level, path)? {
+            Ok(file) => (file.source, file.values, Diagnostics::new()),
+            Err(failure) => (None, Map::default(), failure.into()),
+        };
+        let name = self.directory.display(path);
+        Some(Layer {
+            file: name.clone(),
+            name,
+            start: source.as_ref().map_or(Span::NONE, |source| source.span(0..0)),
+            source,
+            level,
+            values,
+            errors,
+            is_secret: self.rules[level].is_encrypted || self.directory.is_secret(path),
+        })
+    }
+
+    /// Adds the files that a level names for other facts, and returns the data files that none can name.
+    ///
+    /// Beside the configuration, a data file may be for anything. So there, only the directories of the levels count,
+    /// and the files that have the name of a layer.
+    fn add_unread(&mut self, manifest: &str, has_own_directory: bool) -> Vec<String> {
+        // A directory that cannot be listed fails the hosts that read it.
+        let glob = |pattern: &str| self.directory.glob(pattern).unwrap_or_default();
+        let mut others = BTreeSet::new();
+        if has_own_directory {
+            others.extend(glob(&format!("**/{DATA_FILES}")));
+        } else {
+            let is_wanted = |path: String| self.ids.contains_key(&path);
+            let is_misnamed =
+                |path: &String| with_other_yaml_extension(path).is_some_and(is_wanted);
+            others.extend(glob(DATA_FILES).into_iter().filter(is_misnamed));
+        }
+        // `a.sops.yaml` also fits `${facts.name}.yaml`, so the longer pattern goes first.
+        let mut rules: Vec<_> = self.rules.iter().enumerate().collect();
+        rules.sort_by_key(|(_, rule)| std::cmp::Reverse(rule.glob.len()));
+        let mut named = Vec::new();
+        for (level, rule) in rules {
+            named.extend(glob(&rule.glob).into_iter().map(|path| (level, path)));
+            if let Some((directory, _)) = rule.glob.rsplit_once('/').filter(|_| !has_own_directory)
+            {
+                others.extend(glob(&format!("{directory}/{DATA_FILES}")));
+            }
+        }
+        for (level, path) in named.iter().filter(|(_, path)| path != manifest) {
+            self.id(*level, path);
+        }
+        others.retain(|path| path != manifest && !self.ids.contains_key(path));
+        others.iter().map(|path| self.directory.display(path)).collect()
+    }
+}
+
+/// Returns an error if a stray is a layer of some host in all but its extension, as `web1.yml` is for `web1.yaml`.
+pub(crate) fn misnamed_layer(fleet: &LayeredFleet, stray: &str) -> Option<Diagnostic> {
+    let (stem, _) = stray.rsplit_once('.')?;
+    let has_stem = |name: &str| name.rsplit_once('.').is_some_and(|(own, _)| own == stem);
+    let other_spelling = with_other_yaml_extension(stray);
+    for choice in fleet.table.choices.iter().flatten() {
+        let (wanted, hint) = match choice {
+            Choice::Missing(name) if has_stem(name) => (name, "rename it"),
+            // A file of another format beside a layer may be made from it.
+            Choice::Read(id) if Some(&fleet.table.layers[*id].file) == other_spelling.as_ref() => {
+                (&fleet.table.layers[*id].file, "move its values there")
+            }
+            _ => continue,
+        };
+        let message = format!("no host reads this file, because the layer is `{wanted}`");
+        let start = fleet.sources.add_private(stray, "".into()).span(0..0);
+        return Some(Diagnostic::error("lint-unreachable-file", message).at(start, "").hint(hint));
+    }
+    None
+}
+
+/// Reads a file that must exist, such as the manifest or the document.
+pub(crate) fn main_text(path: &str, reading: &Reading) -> Result<Arc<str>, Diagnostics> {
+    let cannot_read = |why: &str| Diagnostic::error("io", format!("cannot read `{path}`: {why}"));
+    let contents = match reading.files.read(path, strata_manifest::limits::MAX_READ) {
+        Ok(Some(contents)) => contents,
+        Ok(None) => {
+            return Err(cannot_read("it does not exist").hint("correct the site file").into());
+        }
+        Err(error) => {
+            return Err(Diagnostic { hint: error.hint, ..cannot_read(&error.message) }.into());
+        }
+    };
+    Ok(strata_codec::decode(path, contents.into_vec())?)
+}

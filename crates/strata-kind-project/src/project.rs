@@ -1,0 +1,78 @@
+//! [`Project`]: a layered manifest or a CCM document, and its fleet.
+
+use std::sync::Arc;
+
+use strata_codec::yaml::Flavor;
+use strata_lookup::Facts;
+use strata_manifest::Configuration;
+use strata_site::About;
+use strata_site::layers::{LayeredFleet, Table};
+
+use crate::catalog::configuration_of;
+use crate::document::{self, DocumentForm};
+use crate::{ProjectReading, manifest};
+
+/// Names the files of a layered project or a CCM document.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub enum Project {
+    /// A layered manifest.
+    Manifest {
+        /// The directory of the root module.
+        configuration: String,
+        /// The file that lists the layers.
+        manifest: String,
+    },
+    /// A CCM document.
+    Document {
+        /// The file.
+        path: String,
+        /// The name of the section that has the data.
+        data_key: String,
+    },
+}
+
+impl Project {
+    /// Describes its kind.
+    pub const fn about(&self) -> &'static About {
+        match self {
+            Self::Manifest { .. } => manifest::ABOUT,
+            Self::Document { .. } => document::ABOUT,
+        }
+    }
+
+    /// The rules by which its YAML is read. They hold for the facts and the tests too.
+    pub const fn flavor(&self) -> Flavor {
+        self.about().flavor
+    }
+
+    /// The manifest or the document.
+    pub fn file(&self) -> &str {
+        match self {
+            Self::Manifest { manifest: path, .. } | Self::Document { path, .. } => path,
+        }
+    }
+
+    /// Resolves all hosts. An error in the project makes each of them [fail](LayeredFleet::errors).
+    pub fn fleet(&self, reading: &ProjectReading, hosts: &Arc<[Facts]>) -> LayeredFleet {
+        let table = match self {
+            Self::Manifest { configuration, manifest } => {
+                manifest::read(configuration, manifest, reading, hosts)
+            }
+            Self::Document { path, data_key } => {
+                document::read(path, data_key, &reading.site, hosts)
+            }
+        };
+        let table = table.unwrap_or_else(|errors| Table::broken(errors, hosts.len()));
+        LayeredFleet::new(self.about(), table, &reading.site, hosts)
+    }
+}
+
+/// Whether a fleet is that of a CCM manifest. Its resources are not evaluated.
+pub fn has_ccm_resources(fleet: &LayeredFleet) -> bool {
+    matches!(fleet.form(), Some(DocumentForm { resources: Some(_), .. }))
+}
+
+/// Whether the configuration of a fleet calls `hosts`.
+pub fn lists_hosts(fleet: &LayeredFleet) -> bool {
+    configuration_of(fleet).is_some_and(Configuration::lists_hosts)
+}

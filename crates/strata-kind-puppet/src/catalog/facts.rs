@@ -1,0 +1,178 @@
+//! The top scope of a host before any code runs, as a Puppet server makes it.
+
+use std::borrow::Cow;
+use std::sync::{Mutex, PoisonError};
+
+use hashbrown::HashMap;
+use strata_hiera::{MapScope, Scope, Segment};
+use strata_puppet::opaque;
+use strata_value::{Key, Map, Value};
+
+use super::preview::Preview;
+use strata_site::model::marks::{has_leaf, replace_leaves};
+
+/// The variables that describe the server, besides its environment.
+const OF_SERVER: [&str; 3] = ["servername", "serverip", "serverversion"];
+
+/// The first needs an address of IPv6, and the second `OpenVox`.
+const OF_SOME_SERVERS: [&str; 2] = ["serverip6", "serverimplementation"];
+
+/// Every agent sends these, but `facter` alone does not print them.
+const OF_AGENT: [&str; 3] = ["clientversion", "clientnoop", "puppetversion"];
+
+pub(super) struct HostFacts {
+    scope: MapScope,
+    /// The answers so far, by the variable and then by the path.
+    read: Mutex<HashMap<Key, Vec<Answer>>>,
+    pub may_read_all: bool,
+    pub preview: Option<Preview>,
+}
+
+/// A path into a variable, and its value.
+type Answer = (Vec<Key>, Option<Value>);
+
+impl HostFacts {
+    pub(super) fn new(scope: MapScope) -> Self {
+        Self { scope, read: Mutex::default(), may_read_all: false, preview: None }
+    }
+
+    pub(super) const fn scope(&self) -> &MapScope {
+        &self.scope
+    }
+
+    /// It is empty if the host has no name, or does not know it.
+    pub(super) fn certname(&self) -> String {
+        let name = self.scope.lookup("trusted.certname");
+        name.as_ref().and_then(Value::as_str).unwrap_or_default().to_owned()
+    }
+
+    /// The caller only follows `path`, so the maps on the way may lack their other entries.
+    pub(super) fn get(&self, name: Key, path: &[Key]) -> Option<Value> {
+        let mut read = self.read.lock().unwrap_or_else(PoisonError::into_inner);
+        let answers = read.entry(name).or_default();
+        if let Some((_, answer)) = answers.iter().find(|(own, _)| own == path) {
+            return answer.clone();
+        }
+        let mut answer = self.find(name, path);
+        if let Some(preview) = &self.preview {
+            answer = preview.apply(&self.scope, name, path, answer);
+        }
+        answers.push((path.to_vec(), answer.clone()));
+        answer
+    }
+
+    /// Lists the reason and the name of each variable that was read, and about which nothing is known.
+    pub(super) fn unknown(&self) -> Vec<(String, String)> {
+        let read = self.read.lock().unwrap_or_else(PoisonError::into_inner);
+        let mut unknown = Vec::new();
+        for (name, answers) in &*read {
+            for (path, answer) in answers {
+                if let Some(value) = answer.as_ref().filter(|it| opaque::is_any(it)) {
+                    unknown.push((super::reason_of(value), dotted(*name, path)));
+                }
+            }
+        }
+        unknown.sort_unstable();
+        unknown
+    }
+
+    pub(super) fn into_names(self) -> Vec<String> {
+        let read = self.read.into_inner().unwrap_or_else(PoisonError::into_inner);
+        let mut names = Vec::new();
+        for (name, answers) in read {
+            names.extend(answers.iter().map(|(path, _)| dotted(name, path)));
+        }
+        if self.may_read_all {
+            names.push("facts".to_owned());
+        }
+        names.sort_unstable();
+        names.dedup();
+        names
+    }
+
+    fn find(&self, name: Key, path: &[Key]) -> Option<Value> {
+        let text = name.as_str()?;
+        let segments: Vec<_> = path.iter().map(|key| Segment::Name(*key)).collect();
+        let given = self.scope.variable_along(text, &segments);
+        if let ("facts", [fact, ..], Some(facts)) =
+            (text, path, given.as_ref().and_then(Value::as_map))
+            && facts.get(*fact).is_none()
+            && let Some(unknown) = self.of_agent(*fact)
+        {
+            return Some(Value::map(Map::from_iter([(*fact, unknown)])));
+        }
+        match (text, given) {
+            ("trusted", Some(given)) => Some(of_certificate(&given)),
+            ("server_facts", given) => Some(self.server_facts(given.as_ref())),
+            (_, None) if OF_SERVER.contains(&text) || OF_SOME_SERVERS.contains(&text) => {
+                Some(opaque::string("it describes the Puppet server", &[&name.to_value()]))
+            }
+            (_, None) if !self.scope.knows(&dotted(name, path)) => {
+                let reference = dotted(name, path);
+                let reason = format!(
+                    "`{reference}` is unknown: {}",
+                    self.scope.why_unreadable(&reference).reason()
+                );
+                // Another host may have another value.
+                Some(opaque::value(&reason, &[&Value::string(self.certname())]))
+            }
+            (_, Some(given)) if has_leaf(&given, &Value::is_null) && self.is_fact(name, &given) => {
+                // The server turns each null in the facts into an empty string.
+                Some(replace_leaves(&given, |leaf| leaf.is_null().then(|| Value::string(""))))
+            }
+            (_, given) => given.or_else(|| self.of_agent(name)),
+        }
+    }
+
+    fn of_agent(&self, name: Key) -> Option<Value> {
+        let name = name.as_str().filter(|it| OF_AGENT.contains(it))?;
+        let make = if name == "clientnoop" { opaque::value } else { opaque::string };
+        Some(make(
+            &format!("the facts lack `{name}`, which the agent adds"),
+            &[&Value::string(self.certname())],
+        ))
+    }
+
+    /// A variable of the same name may hide a fact.
+    fn is_fact(&self, name: Key, value: &Value) -> bool {
+        let fact = || self.scope.lookup(&dotted(Key::new("facts"), &[name]));
+        name.as_str() == Some("facts")
+            || fact().is_some_and(|fact| fact.is_null() == value.is_null())
+    }
+
+    fn server_facts(&self, given: Option<&Value>) -> Value {
+        let own =
+            OF_SERVER.map(Key::new).into_iter().filter_map(|it| Some((it, self.find(it, &[])?)));
+        let given = given.and_then(Value::as_map).into_iter().flatten();
+        Value::map(own.chain(given.map(|entry| (entry.key, entry.value.clone()))).collect::<Map>())
+    }
+}
+
+/// A host that gets a catalog has shown its certificate. `puppet lookup` assumes no such thing.
+fn of_certificate(trusted: &Value) -> Value {
+    let Some(given) = trusted.as_map() else { return trusted.clone() };
+    let empty = || Value::map(Map::default());
+    let usual = [
+        ("authenticated", Value::string("remote")),
+        ("certname", Value::NULL),
+        ("extensions", empty()),
+        ("hostname", Value::NULL),
+        ("domain", Value::NULL),
+        ("external", empty()),
+    ];
+    let usual = usual.into_iter().map(|(name, value)| (Key::new(name), value));
+    let given = given.iter().filter(|entry| entry.value != Value::bool(false));
+    Value::map(usual.chain(given.map(|entry| (entry.key, entry.value.clone()))).collect::<Map>())
+}
+
+pub(crate) fn dotted(name: Key, path: &[Key]) -> String {
+    let mut text = name.to_string();
+    for key in path {
+        let step = key.as_str().map_or_else(|| Cow::Owned(key.to_string()), Cow::Borrowed);
+        // Hiera would take these for several steps, or for an index.
+        let needs_quotes = step.contains('.') || step.starts_with(|c: char| c.is_ascii_digit());
+        let quote = if needs_quotes { "'" } else { "" };
+        text.extend([".", quote, &step, quote]);
+    }
+    text
+}

@@ -1,0 +1,162 @@
+//! Where each line of a content comes from.
+
+use std::sync::OnceLock;
+
+use hashbrown::{HashMap, HashSet};
+use strata_puppet::catalog::{Cause, Line};
+use strata_value::{Key, Origin, Value};
+
+use super::{Content, HostCatalog, Reason};
+use strata_site::model::Location;
+
+/// How many lines of comments a template may have inside one text, before the search for the next line gives up.
+const MAX_SKIPPED_LINES: usize = 50;
+
+/// One line of a content, with its origins.
+#[derive(Debug)]
+pub struct ExplainedLine {
+    /// With its line break, and without its secrets.
+    pub text: String,
+    /// The line of a template, a manifest or a file that writes it.
+    pub location: Option<Location>,
+    /// Whether it is written there as it is. Then its reasons are only those of conditions and loops.
+    pub is_verbatim: bool,
+    /// The keys, defaults and facts behind it. Those of its values come before those of its conditions.
+    pub reasons: Vec<Reason>,
+}
+
+impl ExplainedLine {
+    /// Lists the reasons that are worth a glance, each name once. A default counts only in the first place.
+    ///
+    /// A verbatim line has only the keys and facts that decide whether it is there, unless the line above has them too.
+    pub fn main_reasons(&self, above: Option<&Self>) -> Vec<&Reason> {
+        let mut names = HashSet::new();
+        let mut main = Vec::new();
+        for reason in &self.reasons {
+            let name = match reason {
+                _ if self.is_verbatim && above.is_some_and(|it| it.reasons.contains(reason)) => {
+                    continue;
+                }
+                Reason::Data(name, _) | Reason::Host(name) => name,
+                Reason::Default(name, _) if !self.is_verbatim && main.is_empty() => name,
+                _ => continue,
+            };
+            if names.insert(name) {
+                main.push(reason);
+            }
+        }
+        main
+    }
+}
+
+/// Whether a value is a string of several lines.
+pub(crate) fn has_lines(value: &Value) -> bool {
+    let has_break = |it: &Value| it.as_str().is_some_and(|it| it.trim_end().contains('\n'));
+    if value.marks().is_empty() { has_break(value) } else { has_break(&value.unmark().0) }
+}
+
+/// Finds the key for a place in the data. An element that code moves to another collection keeps only its place.
+pub(super) struct WrittenKeys {
+    found: Vec<(Key, Value)>,
+    by_origin: OnceLock<HashMap<Origin, Key>>,
+}
+
+impl WrittenKeys {
+    pub(super) const fn new(found: Vec<(Key, Value)>) -> Self {
+        Self { found, by_origin: OnceLock::new() }
+    }
+
+    fn with_key(&self, cause: Cause) -> Cause {
+        let Cause::Code(origin) = cause else { return cause };
+        let keys = self.by_origin.get_or_init(|| {
+            let mut keys = HashMap::new();
+            for (key, value) in &self.found {
+                value.visit(&mut |_, part| {
+                    let names = part.as_map().into_iter().flatten().map(|it| it.key_origin);
+                    keys.extend(names.chain([part.origin()]).map(|it| (it, *key)));
+                });
+            }
+            keys
+        });
+        keys.get(&origin).map_or(cause, |key| Cause::Data(*key, origin))
+    }
+}
+
+impl HostCatalog {
+    /// Lists the results of all lookups, each with its key.
+    pub(crate) fn found_values(&self) -> &[(Key, Value)] {
+        &self.written_keys.found
+    }
+
+    /// Returns the lines of a string that shows several.
+    pub fn lines_of(&self, value: &Value) -> Option<Content> {
+        if !has_lines(value) {
+            return None;
+        }
+        self.catalog.content(value).filter(|it| it.lines.len() > 1)
+    }
+
+    /// Adds the origins to each line. The catalog must be [explained](crate::Fleet::explained_catalog).
+    pub fn explain_lines(&self, content: &Content) -> Vec<ExplainedLine> {
+        let mut all: Vec<ExplainedLine> = Vec::with_capacity(content.lines.len());
+        for line in &content.lines {
+            let previous = all.last().and_then(|it| it.location.as_ref());
+            let (location, is_verbatim) = self.writer_of(line, previous).unzip();
+            all.push(ExplainedLine {
+                text: line.shown.clone(),
+                location,
+                is_verbatim: is_verbatim == Some(true),
+                reasons: self.inputs_of(line),
+            });
+        }
+        all
+    }
+
+    fn inputs_of(&self, line: &Line) -> Vec<Reason> {
+        // The last piece is usually the line break, which has only the conditions that all pieces share.
+        let (others, last) = line.origins.split_at(line.last_piece);
+        let own = others.iter().filter(|it| !last.contains(it));
+        let mut seen = HashSet::new();
+        let mut reasons = Vec::new();
+        for cause in own.chain(last).flat_map(|it| self.catalog.causes(*it)) {
+            let cause = self.written_keys.with_key(cause);
+            if !matches!(cause, Cause::Code(_)) && seen.insert(cause) {
+                reasons.extend(self.reason(cause));
+            }
+        }
+        reasons.dedup();
+        reasons
+    }
+
+    /// Finds the place that writes the end of a line, and whether the line is verbatim there.
+    ///
+    /// A piece of several lines has only the place of its start, so the search goes on from the previous line.
+    fn writer_of(&self, line: &Line, previous: Option<&Location>) -> Option<(Location, bool)> {
+        if let Some((path, line)) = line.copied_from {
+            return Some((Location { file: path.to_string(), line }, true));
+        }
+        let in_code = |origin: &Origin| match self
+            .written_keys
+            .with_key(*self.catalog.causes(*origin).first()?)
+        {
+            Cause::Code(place) => place.address(),
+            _ => None,
+        };
+        let address = line.origins[line.last_piece..].iter().find_map(in_code)?;
+        let file = self.sources.file_at(address)?;
+        let mut location = Location::at(address, &self.sources)?;
+        let mut first = location.line;
+        if let Some(previous) = previous.filter(|it| line.continues && it.file == location.file) {
+            location.line = previous.line;
+            first = previous.line + 1;
+        }
+        if line.last_piece == 0 {
+            for number in first..first + MAX_SKIPPED_LINES {
+                if file.line(number).is_some_and(|it| it.trim() == line.shown.trim()) {
+                    return Some((Location { line: number, ..location }, true));
+                }
+            }
+        }
+        Some((location, false))
+    }
+}

@@ -1,0 +1,137 @@
+//! Catalogs of a host with the facts that it would send after an upgrade.
+
+use strata_diagnostics::Diagnostics;
+use strata_hiera::{MapScope, Scope as _};
+use strata_site::model::HostId;
+use strata_value::{Key, Map, Value};
+
+use super::HostCatalog;
+use crate::{Fleet, legacy_facts};
+
+/// The variables that have the version of Puppet.
+const VERSIONS: [&str; 4] =
+    ["aio_agent_version", "clientversion", "puppetversion", "serverversion"];
+
+const UPGRADED_VERSION: &str = "8.10.0";
+
+/// The legacy facts that a host does not send.
+#[derive(Clone, Copy)]
+pub(crate) enum Withheld {
+    /// None, and unlike in the other cases, the host keeps its version of Puppet.
+    AsToday,
+    None,
+    One(Key),
+    All,
+}
+
+/// Changes the facts that an evaluation sees.
+#[derive(Clone)]
+pub(super) struct Preview {
+    withheld: Withheld,
+    /// The variables that a classifier, `--scope` or the main manifest sets. They are not facts.
+    variables: Vec<Key>,
+    pub notes_hazards: bool,
+}
+
+impl Fleet {
+    /// Like [`Self::catalog`], with its [hazards](strata_puppet::Hazard).
+    ///
+    /// Most exports leave out the legacy facts that an agent of Puppet 7 sends, so they come from the structured ones.
+    pub(crate) fn preview(
+        &self,
+        host: HostId,
+        withheld: Withheld,
+    ) -> Result<HostCatalog, Diagnostics> {
+        self.preview_with(host, withheld, true)
+    }
+
+    /// Like [`Self::preview`], but faster, because hosts can share work if nothing notes their hazards.
+    pub(crate) fn quick_preview(
+        &self,
+        host: HostId,
+        withheld: Withheld,
+    ) -> Result<HostCatalog, Diagnostics> {
+        self.preview_with(host, withheld, false)
+    }
+
+    fn preview_with(
+        &self,
+        host: HostId,
+        withheld: Withheld,
+        notes_hazards: bool,
+    ) -> Result<HostCatalog, Diagnostics> {
+        let facts = &self.facts[host as usize];
+        let code = &self.place(host).0.site.code;
+        let of_code = legacy_facts::names().filter(|it| code.sets_variable(&format!("::{it}")));
+        let given = facts.parameters().iter().chain(facts.variables()).map(|it| it.key);
+        let variables = given.chain(of_code.map(Key::new)).collect();
+        let preview = Preview { withheld, variables, notes_hazards };
+        self.evaluate(host, &|environment, target| {
+            target.facts.preview = Some(preview.clone());
+            if notes_hazards {
+                Some(environment.compile(target))
+            } else {
+                environment.compile_with_replays(target)
+            }
+        })
+    }
+}
+
+impl HostCatalog {
+    pub(crate) fn reads_version_of_puppet(&self) -> bool {
+        self.facts.iter().any(|it| VERSIONS.contains(&it.trim_start_matches("facts.")))
+    }
+}
+
+impl Preview {
+    /// `given` is what the host has for the variable.
+    pub(super) fn apply(
+        &self,
+        scope: &MapScope,
+        name: Key,
+        path: &[Key],
+        given: Option<Value>,
+    ) -> Option<Value> {
+        let derived = |fact: Key| {
+            scope.lookup(&format!("facts.{}", legacy_facts::equal_fact(fact.as_str()?)?))
+        };
+        let version = Value::string(UPGRADED_VERSION);
+        if name.as_str() != Some("facts") {
+            return match given {
+                _ if self.variables.contains(&name) => given,
+                Some(given) if self.upgrades(name, &given) => Some(version),
+                _ if self.withholds(name) => None,
+                _ => given.or_else(|| derived(name)),
+            };
+        }
+        match (path.first(), given.as_ref().and_then(Value::as_map)) {
+            (Some(fact), _) if self.withholds(*fact) => Some(Value::map(Map::default())),
+            (Some(&fact), Some(facts))
+                if facts.get(fact).is_some_and(|it| self.upgrades(fact, it)) =>
+            {
+                Some(Value::map(Map::from_iter([(fact, version)])))
+            }
+            (Some(&fact), Some(facts)) if facts.get(fact).is_none() => {
+                Some(Value::map(Map::from_iter(derived(fact).map(|it| (fact, it)))))
+            }
+            (None, Some(facts)) => Some(Value::map(Map::new(
+                facts.iter().filter(|it| !self.withholds(it.key)).cloned().collect(),
+            ))),
+            _ => given,
+        }
+    }
+
+    fn upgrades(&self, fact: Key, given: &Value) -> bool {
+        !matches!(self.withheld, Withheld::AsToday)
+            && fact.as_str().is_some_and(|it| VERSIONS.contains(&it))
+            && !given.as_str().is_some_and(|it| it.starts_with("8."))
+    }
+
+    fn withholds(&self, fact: Key) -> bool {
+        match self.withheld {
+            Withheld::AsToday | Withheld::None => false,
+            Withheld::One(only) => only == fact,
+            Withheld::All => fact.as_str().is_some_and(legacy_facts::is_legacy),
+        }
+    }
+}

@@ -1,0 +1,249 @@
+//! Marks the secrets that only a whole catalog shows. Lookups have marked the others.
+
+use std::cell::{LazyCell, RefCell};
+
+use hashbrown::HashSet;
+use strata_puppet::catalog::Cause;
+use strata_puppet::{SECRET, opaque};
+use strata_value::{Key, Kind, Marks, Origin, Value};
+
+use super::unlogged::Unlogged;
+use super::{Catalog, forms, has_lines};
+use strata_site::model::SecretInputs;
+use strata_site::model::marks::{has_leaf, replace_leaves};
+use strata_site::secrets::{Concealed, content, is_distinctive};
+
+/// Marks the secrets by content, the values that code makes `Sensitive` or keeps out of logs, and their inputs.
+///
+/// `found` has the results of all lookups. The secret ones are added to `inputs`.
+pub(super) fn mark_secrets(
+    catalog: &mut Catalog,
+    found: &[(Key, Value)],
+    inputs: &mut SecretInputs,
+) {
+    let mut hidden = std::mem::take(&mut catalog.concealed);
+    let unlogged = Unlogged::new(catalog);
+    for resource in &catalog.resources {
+        hidden.extend(unlogged.values(resource).into_iter().cloned());
+    }
+    let mut concealed = Concealed::default();
+    let mut copies = Copies::of_sensitive(catalog);
+    for value in &hidden {
+        concealed.add(value, forms::has_secret);
+        copies.add(value);
+    }
+    // A literal in code is an input of the class or the defined type that gets it.
+    let mut arguments = Vec::new();
+    for (resource, is_container) in catalog.resources.iter().zip(containers(catalog)) {
+        if is_container {
+            arguments.push(resource.parameters.clone());
+        }
+    }
+
+    hide_whole_texts(catalog, &hidden, &mut concealed);
+    let concealed = RefCell::new(concealed);
+    mark(catalog, |leaf| {
+        let is_secret = has_secret_text(leaf);
+        if is_secret {
+            concealed.borrow_mut().add_url_passwords(&leaf.reveal(opaque::UNKNOWN));
+        }
+        is_secret || copies.has(leaf)
+    });
+
+    let of_data = found.iter().map(|(key, value)| (key.as_str(), value));
+    let of_code = arguments.iter().flatten().map(|entry| (None, &entry.value));
+    let sources = {
+        let shown = LazyCell::new(|| {
+            let (files, others): (Vec<_>, Vec<_>) =
+                managed_values(catalog).into_iter().partition(|it| has_lines(it));
+            let mut text = shown_text(others);
+            // The data names a class in lower case, unlike its title.
+            text.extend(catalog.classes.iter().flat_map(|class| [&class.name, "\0"]));
+            (text, shown_text(files))
+        });
+        // A password that one file conceals is often in another file that does not.
+        let is_shown = |text: &str| {
+            let (attributes, files) = &*shown;
+            attributes.contains(text) || !is_distinctive(text) && files.contains(text)
+        };
+        let locate = |origin| written_at(catalog, origin);
+        concealed.into_inner().sources(of_data.chain(of_code), locate, is_shown)
+    };
+    inputs.extend(&sources);
+    if !inputs.is_empty() {
+        let copies = Copies::of_inputs(catalog, inputs);
+        mark(catalog, |leaf| copies.has(leaf));
+    }
+}
+
+/// Hides the secrets that no mark has followed into a content, such as literals in code.
+pub(super) fn hide_in_contents(catalog: &mut Catalog, inputs: &SecretInputs) {
+    let secrets = inputs.distinctive_texts();
+    if !secrets.is_empty() {
+        let content = Key::new("content");
+        catalog.hide_texts(&secrets, |name, value| name == content || has_lines(value));
+    }
+}
+
+/// Hides all of each attribute with secret pieces that is concealed, or has a secret by content outside them.
+fn hide_whole_texts(catalog: &mut Catalog, hidden: &[Value], concealed: &mut Concealed) {
+    let hidden = LazyCell::new(|| shown_text([&Value::list(hidden.to_vec()).unmark_deep().0]));
+    let mut whole = Vec::new();
+    for entry in catalog.resources.iter().flat_map(|it| &it.parameters) {
+        let Some(open) = catalog.open_text(&entry.value) else { continue };
+        let open = opaque::filled(&open, "x");
+        let plain = entry.value.unmark().0;
+        let text = plain.as_str().unwrap_or_default();
+        // A secret piece may be only the start of a URL or of a key.
+        let has_rest = content::url_passwords(text).any(|it| open.contains(it))
+            || open.contains("PRIVATE KEY-----");
+        if has_rest || content::is_secret(&open) || hidden.contains(text) {
+            concealed.add_url_passwords(&Value::string(open));
+            whole.push(entry.value.clone());
+        }
+    }
+    catalog.hide_whole(&Value::list(whole));
+}
+
+/// Whether a value that is not marked has the text of an input, by chance or because it is computed from it.
+pub(super) fn may_show(catalog: &Catalog, inputs: &SecretInputs) -> bool {
+    if inputs.is_empty() {
+        return false;
+    }
+    // Ruby may have changed the text, for example by encoding it.
+    let all = || values(catalog).chain(&catalog.ruby_inputs);
+    let mut shown = shown_text(all());
+    shown.extend(all().filter_map(|it| catalog.open_text(it)));
+    inputs.texts().any(|text| shown.contains(text))
+}
+
+/// Leaves by their origin and content. Both stay the same while code passes a value on.
+#[derive(Default)]
+struct Copies {
+    /// Spares most leaves the hashing of their content.
+    origins: HashSet<Origin>,
+    leaves: HashSet<(Origin, Value)>,
+}
+
+impl Copies {
+    fn of_sensitive(catalog: &Catalog) -> Self {
+        let mut copies = Self::default();
+        for value in values(catalog).filter(|it| it.contains_marks()) {
+            for (_, leaf) in value.leaves().filter(|(_, it)| it.marks().contains(Marks::SENSITIVE))
+            {
+                copies.add(leaf);
+            }
+        }
+        copies
+    }
+
+    fn of_inputs(catalog: &Catalog, inputs: &SecretInputs) -> Self {
+        let mut copies = Self::default();
+        for (_, leaf) in values(catalog).flat_map(Value::leaves) {
+            if let Some(origins) = inputs.origins_of(leaf)
+                && origins.contains(&written_at(catalog, leaf.origin()))
+            {
+                copies.add(leaf);
+            }
+        }
+        copies
+    }
+
+    fn add(&mut self, value: &Value) {
+        for (_, leaf) in value.unmark_deep().0.leaves() {
+            if !leaf.is_null() && leaf.as_bool().is_none() {
+                self.origins.insert(leaf.origin());
+                self.leaves.insert((leaf.origin(), leaf.clone()));
+            }
+        }
+    }
+
+    fn has(&self, leaf: &Value) -> bool {
+        // A `Deferred` call is a leaf that has others in it.
+        if leaf.depth() > 0 && !leaf.marks().is_empty() && !forms::has_secret(leaf) {
+            return has_leaf(&leaf.unmark().0, &|inner| self.has(inner));
+        }
+        self.origins.contains(&leaf.origin())
+            && self.leaves.contains(&(leaf.origin(), leaf.reveal(opaque::UNKNOWN)))
+    }
+}
+
+fn mark(catalog: &mut Catalog, is_secret: impl Fn(&Value) -> bool) {
+    catalog.change_values(|value| {
+        // Many parameters are flags, which are never secrets.
+        if value.as_bool().is_some() {
+            return None;
+        }
+        if value.depth() == 0 {
+            return is_secret(value).then(|| value.clone().marked(SECRET));
+        }
+        if content::has_secret_collection(value) {
+            return Some(value.clone().marked(SECRET));
+        }
+        let mark = |leaf: &Value| is_secret(leaf).then(|| leaf.clone().marked(SECRET));
+        has_leaf(value, &is_secret).then(|| replace_leaves(value, mark))
+    });
+}
+
+fn has_secret_text(leaf: &Value) -> bool {
+    match leaf.kind() {
+        Kind::String(text) => content::is_secret(text),
+        Kind::Marked(marked) => {
+            let Some(Kind::String(text)) = marked.reveal(marked.marks()) else { return false };
+            // The blanks in the reason of an opaque part would end a URL.
+            content::may_have_secret(text) && content::is_secret(&opaque::filled(text, "x"))
+        }
+        _ => false,
+    }
+}
+
+/// Lists all values that a catalog shows.
+fn values(catalog: &Catalog) -> impl Iterator<Item = &Value> {
+    let entries = catalog.resources.iter().flat_map(|it| &it.parameters).chain(&catalog.variables);
+    let titles = catalog.resources.iter().map(|it| &it.title);
+    entries.map(|entry| &entry.value).chain(titles).chain(&catalog.notices)
+}
+
+/// For each resource, whether it is a class or declares others, and so only passes its parameters on.
+fn containers(catalog: &Catalog) -> Vec<bool> {
+    let mut flags: Vec<_> = catalog.resources.iter().map(|it| it.ty == "Class").collect();
+    for position in catalog.resources.iter().filter_map(|it| it.declared_by) {
+        flags[position] = true;
+    }
+    flags
+}
+
+/// Lists the titles, and the parameters that the agent acts on.
+fn managed_values(catalog: &Catalog) -> Vec<&Value> {
+    let mut values = Vec::new();
+    for (resource, is_container) in catalog.resources.iter().zip(containers(catalog)) {
+        values.push(&resource.title);
+        if !is_container {
+            values.extend(resource.parameters.iter().map(|entry| &entry.value));
+        }
+    }
+    values
+}
+
+/// Joins the strings that are not secrets.
+fn shown_text<'v>(values: impl IntoIterator<Item = &'v Value>) -> String {
+    let mut all = String::new();
+    for value in values {
+        value.visit(&mut |_, part| {
+            if let Some(text) = part.reveal(opaque::UNKNOWN).as_str() {
+                all.extend([text, "\0"]);
+            }
+        });
+    }
+    all
+}
+
+/// In an explained catalog, an origin stands for a step of the evaluation. This returns the location behind it.
+fn written_at(catalog: &Catalog, origin: Origin) -> Origin {
+    for cause in catalog.causes(origin) {
+        if let Cause::Data(_, location) | Cause::Code(location) = cause {
+            return location;
+        }
+    }
+    origin
+}

@@ -1,0 +1,139 @@
+//! One file of code, at its place in an environment.
+
+use std::borrow::Cow;
+use std::sync::Arc;
+
+use strata_diagnostics::{Diagnostic, Diagnostics, SourceFile};
+use strata_puppet::{Language, ParsedFile, Signatures};
+use strata_site::model::source::{io_error, located};
+
+use super::LazyCode;
+use super::clues::Unparsed;
+use super::layout::Place;
+
+pub(crate) struct CodeFile {
+    pub place: Place,
+    /// With the names that the file determines filled in. After a syntax error, it has only definitions.
+    pub found: Arc<Signatures>,
+    pub errors: Vec<Diagnostic>,
+    /// In bytes. It is 0 if the file was not wanted.
+    pub(super) size: usize,
+    /// `None` if the file was not read, or is Puppet code with an error.
+    pub source: Option<Arc<SourceFile>>,
+    pub(super) unparsed: Option<Unparsed>,
+    /// Top-scope variables that the file may set besides its assignments.
+    pub(super) variables: Vec<String>,
+}
+
+impl CodeFile {
+    /// Stands for a file whose content does not matter.
+    fn empty(place: &Place) -> Self {
+        Self {
+            place: place.clone(),
+            found: Arc::default(),
+            errors: Vec::new(),
+            size: 0,
+            source: None,
+            unparsed: None,
+            variables: Vec::new(),
+        }
+    }
+
+    pub(super) fn read(code: &LazyCode, place: &Place) -> Self {
+        Self::read_if(code, place, |_| true)
+    }
+
+    /// Parses a file only if its text `is_wanted`. A file that cannot be read always gets its error.
+    pub(super) fn read_if(
+        code: &LazyCode,
+        place: &Place,
+        is_wanted: impl Fn(&str) -> bool,
+    ) -> Self {
+        let mut file = Self::empty(place);
+        match code.file(&place.path, u64::MAX) {
+            Ok(Some(parsed)) if is_wanted(&legible(&parsed)) => file.parse(code, &parsed),
+            Ok(_) => {}
+            Err(failure) => file.fail(&register(code, &place.path, ""), io_error(failure)),
+        }
+        file
+    }
+
+    fn parse(&mut self, code: &LazyCode, parsed: &ParsedFile) {
+        self.size = parsed.bytes().len();
+        let path = &self.place.path;
+        let legible_source = || match legible(parsed) {
+            Cow::Borrowed(_) => Arc::clone(parsed.source()),
+            Cow::Owned(text) => register(code, path, &text),
+        };
+        let Some(language) = self.place.language else {
+            // Such a file cannot be parsed, but its words tell which keys it may read.
+            let text = legible(parsed);
+            let is_code = self.place.directory == "plans" || text.contains("<%");
+            if is_code && strata_puppet::clues::may_look_up(&text) {
+                self.unparsed = Some(Unparsed::new(&legible_source()));
+            }
+            return;
+        };
+        let encoding = strata_codec::as_text(path, parsed.bytes());
+        let source = if encoding.is_ok() { Arc::clone(parsed.source()) } else { legible_source() };
+        let is_ruby = matches!(language, Language::Erb | Language::Ruby);
+        let found = match encoding {
+            Ok(_) if self.place.directory == "manifests" => {
+                parsed.manifest_signatures(self.place.module())
+            }
+            Ok(_) => parsed.signatures(language),
+            // Ruby accepts other encodings.
+            Err(_) if is_ruby => strata_puppet::read(&source, language).map(Arc::new),
+            Err(error) => Err(error.into()),
+        };
+        if language == Language::Ruby {
+            self.variables = parsed.variables_set_by_ruby();
+        }
+        match found {
+            Ok(found) => self.found = found,
+            // Its strings may still name facts and data files.
+            Err(errors) if is_ruby => self.fail(&source, errors),
+            Err(errors) => {
+                if self.place.directory == "manifests" {
+                    self.found = Arc::new(strata_puppet::read_definitions(&source));
+                }
+                return self.fail(&source, errors);
+            }
+        }
+        self.source = Some(source);
+    }
+
+    /// Records errors, and keeps the clues in the text instead of its signatures.
+    fn fail(&mut self, source: &SourceFile, errors: Diagnostics) {
+        self.errors = located(errors, source).collect();
+        let mut unparsed = Unparsed::new(source);
+        unparsed.words.extend(self.place.name.clone());
+        // A file that cannot be read has no text, and could do anything.
+        if source.text().is_empty() {
+            unparsed.is_unreadable = true;
+            unparsed.reads_any = Some(source.span(0..0));
+        }
+        if self.place.is_main_manifest() {
+            self.variables = unparsed.words.iter().cloned().collect();
+        }
+        self.unparsed = Some(unparsed);
+    }
+}
+
+/// Decodes what it can. That includes the ASCII characters in UTF-16.
+pub(super) fn lossy(bytes: &[u8]) -> String {
+    String::from_utf8_lossy(bytes).replace(['\0', '\u{feff}', char::REPLACEMENT_CHARACTER], "")
+}
+
+/// Returns the text to search for words. In UTF-16, a zero is next to each letter.
+fn legible(file: &ParsedFile) -> Cow<'_, str> {
+    if memchr::memchr(0, file.bytes()).is_some() {
+        lossy(file.bytes()).into()
+    } else {
+        file.text().into()
+    }
+}
+
+fn register(code: &LazyCode, path: &str, text: &str) -> Arc<SourceFile> {
+    strata_puppet::add_source(code.tree().sources(), path, text)
+}

@@ -1,0 +1,91 @@
+//! Which code names which class, type, function, key or file.
+//!
+//! It follows only the names that are spelled out, so it proves nothing. It tells which samples to try first, and
+//! how code that no sample has run could be reached.
+
+use std::collections::VecDeque;
+
+use hashbrown::HashMap;
+use strata_puppet::{Language, Passage};
+use strata_site::model::parallel;
+
+use super::LazyCode;
+use crate::samples::is_role;
+
+pub(crate) struct Uses {
+    passages: Vec<Passage>,
+    /// For each name, the positions of the passages that have it.
+    users: HashMap<String, Vec<usize>>,
+    /// Whether `include "web::${kind}"` leads to each class whose name starts with `web::`.
+    pub follows_computed_names: bool,
+}
+
+impl Uses {
+    pub(crate) fn new(code: &LazyCode) -> Self {
+        let places = code.read().files.iter().map(|file| &file.place);
+        let manifests: Vec<_> =
+            places.filter(|it| it.language == Some(Language::Manifest)).collect();
+        let environment = code.environment();
+        let of_files =
+            parallel::map_deep(&manifests, |it| environment.passages(&it.path, it.module()));
+        let mut passages: Vec<_> = of_files.into_iter().flatten().collect();
+        let mut users: HashMap<_, Vec<_>> = HashMap::new();
+        for (at, passage) in passages.iter_mut().enumerate() {
+            for name in passage.names.drain(..).filter(|it| !it.is_empty() && *it != passage.owner)
+            {
+                users.entry(name).or_default().push(at);
+            }
+        }
+        Self { passages, users, follows_computed_names: false }
+    }
+
+    /// Lists the passages that have a name. If none has that of a file, those count that have the longest start of it.
+    pub(crate) fn of(&self, name: &str) -> impl Iterator<Item = &Passage> + use<'_> {
+        let shortest = name.find('/').map_or(name.len(), |at| at + 1);
+        let mut starts = (shortest..=name.len()).rev().filter_map(|end| name.get(..end));
+        let users = starts.find_map(|it| self.users.get(it));
+        users.into_iter().flatten().map(|at| &self.passages[*at])
+    }
+
+    /// Lists the definitions with a computed name that may be this one.
+    ///
+    /// For a role, the main manifest is left out. It may compute that of every host, and running it tells which.
+    fn computing(&self, name: &str) -> Vec<&str> {
+        let mut owners = Vec::new();
+        for (at, _) in name.match_indices([':', '_', '-', '/', '.']) {
+            for user in self.users.get(&name[..=at]).into_iter().flatten() {
+                let owner = self.passages[*user].owner.as_str();
+                let is_role_of_main = owner.is_empty() || owner.starts_with("node ");
+                if !is_role_of_main || !is_role(name) {
+                    owners.push(owner);
+                }
+            }
+        }
+        owners
+    }
+
+    /// Whether any code names something, or may compute its name.
+    pub(crate) fn has_user(&self, name: &str) -> bool {
+        self.of(name).next().is_some() || !self.computing(name).is_empty()
+    }
+
+    /// Returns some names and all definitions that lead to them, each with the number of steps.
+    pub(crate) fn leading_to<'n>(
+        &'n self,
+        names: impl Iterator<Item = &'n str>,
+    ) -> HashMap<&'n str, usize> {
+        let mut distances = HashMap::new();
+        let mut pending: VecDeque<_> = names.map(|name| (name, 0)).collect();
+        while let Some((name, distance)) = pending.pop_front() {
+            if !distances.contains_key(name) {
+                distances.insert(name, distance);
+                pending.extend(self.of(name).map(|it| (it.owner.as_str(), distance + 1)));
+                if self.follows_computed_names {
+                    let owners = self.computing(name).into_iter();
+                    pending.extend(owners.map(|owner| (owner, distance + 1)));
+                }
+            }
+        }
+        distances
+    }
+}

@@ -1,0 +1,181 @@
+//! Finds the new errors in changed files that need no host to show them.
+//!
+//! r10k deploys nothing if the Puppetfile is not valid Ruby. A syntax error or an unknown type fails the first
+//! host that gets its class, which may be long after the change.
+
+use std::path::Path;
+
+use strata_diagnostics::Diagnostic;
+use strata_files::OldAndNew;
+use strata_puppet::dependencies::PUPPETFILE;
+use strata_puppet::{Language, NameKind, UnknownName};
+use strata_site::diff::change::host_fails;
+use strata_site::diff::ledger::from_root;
+use strata_site::diff::{Differences, Kind, Remainder, RemainderKind};
+use strata_site::model::parallel;
+use strata_site::model::state::is_among;
+
+use super::catalogs::changes::of_resources;
+use super::tree_changes::TreeChanges;
+use crate::Site;
+use crate::code::puppetfile;
+
+/// Adds an error for each changed Puppetfile that Ruby could parse before, and now cannot.
+pub(super) fn add_puppetfiles(files: &TreeChanges<'_>, found: &mut Differences) {
+    for path in &files.changes.changed {
+        let file = Path::new(path);
+        let Some(directory) = file.parent().filter(|_| file.ends_with(PUPPETFILE)) else {
+            continue;
+        };
+        // A Puppetfile elsewhere is that of a test or an example.
+        let Some(sites) = sites(files).find(|sites| is_inside(sites.new, directory)) else {
+            continue;
+        };
+        let name = from_root(path, files.changes).to_string_lossy().replace('\\', "/");
+        if let Some(error) = puppetfile::syntax_error(&sites.new.tree, path, &name)
+            && puppetfile::syntax_error(&sites.old.tree, path, &name).is_none()
+        {
+            add_error(found, sites.new, &name, error);
+        }
+    }
+}
+
+/// Adds the errors that are new in the changed code, unless the diff has a failure already.
+pub(super) fn add_code(files: &TreeChanges<'_>, found: &mut Differences) {
+    // A failing host has most likely met the error, and says more.
+    let has_failure =
+        of_resources(found).any(|change| change.may_break || change.edit.kind == Kind::Fails);
+    if has_failure || found.remainders.iter().any(Remainder::is_error) {
+        return;
+    }
+    add_syntax_errors(files, found);
+    add_unknown_types(files, found);
+}
+
+/// Adds an error for each changed manifest or template that Puppet now refuses, unless it did so before.
+fn add_syntax_errors(files: &TreeChanges<'_>, found: &mut Differences) {
+    let names: Vec<_> = files.pending.values().map(|file| file.name.as_str()).collect();
+    let mut reported = Vec::new();
+    for sites in sites(files) {
+        let broken = parallel::map_deep(&names, |name| {
+            let language = sites.new.code.language_of_own_file(name)?;
+            let error = sites.new.code.syntax_error(name, language)?;
+            let is_old = sites.old.code.syntax_error(name, language).is_some()
+                || has_moved(sites, &names, language, &error);
+            (!is_old).then_some(error)
+        });
+        for (name, error) in names.iter().zip(broken) {
+            if let Some(error) = error
+                && !reported.contains(name)
+            {
+                add_error(found, sites.new, name, error);
+                reported.push(name);
+            }
+        }
+    }
+}
+
+/// Whether one of the changed files had this syntax error, and is gone.
+fn has_moved(
+    sites: OldAndNew<&Site>,
+    changed: &[&str],
+    language: Language,
+    error: &Diagnostic,
+) -> bool {
+    changed.iter().any(|name| {
+        !sites.new.tree.files().exists(name)
+            && is_among(error, &sites.old.code.syntax_error(name, language))
+    })
+}
+
+/// Adds an error for each unknown type that is new in the changed manifests of the site's own modules.
+fn add_unknown_types(files: &TreeChanges<'_>, found: &mut Differences) {
+    let mut names = Vec::new();
+    for (path, file) in &files.pending {
+        if Path::new(path).extension() == Some("pp".as_ref()) {
+            names.push(file.name.as_str());
+        }
+    }
+    let mut reported = Vec::new();
+    for sites in sites(files) {
+        let new = unknown_types(sites.new, &names);
+        if new.is_empty() {
+            continue;
+        }
+        // An old error may have moved to another file.
+        let old = unknown_types(sites.old, &names);
+        for (file, unknown) in new {
+            let message = unknown.error.message.clone();
+            let is_known = reported.contains(&message)
+                || old.iter().any(|(_, earlier)| earlier.error.message == message);
+            if !is_known && !may_be_on_server(sites, &unknown) {
+                add_error(found, sites.new, file, unknown.error);
+                reported.push(message);
+            }
+        }
+    }
+}
+
+fn sites<'t>(files: &TreeChanges<'t>) -> impl Iterator<Item = OldAndNew<&'t Site>> + use<'t> {
+    let [old, new] = files.fleets;
+    old.parts.iter().zip(&new.parts).map(|(old, new)| OldAndNew { old: &old.site, new: &new.site })
+}
+
+/// Whether the environment of a site is in a directory, or is that directory.
+fn is_inside(site: &Site, directory: &Path) -> bool {
+    let files = site.tree.files();
+    let environment = files.identity(&site.tree.layout().environment_directory(files));
+    Path::new(&environment).starts_with(directory)
+}
+
+/// Lists the unknown types in some files, each with the name of its file.
+fn unknown_types<'n>(site: &Site, files: &[&'n str]) -> Vec<(&'n str, UnknownName)> {
+    let of_files = parallel::map_deep(files, |file| site.code.unknown_names_in_own_file(file));
+    let mut types = Vec::new();
+    for (file, names) in files.iter().zip(of_files) {
+        for unknown in names {
+            if unknown.is_type {
+                types.push((*file, unknown));
+            }
+        }
+    }
+    types
+}
+
+/// Whether a module that the repository lacks may have a type.
+fn may_be_on_server(sites: OldAndNew<&Site>, unknown: &UnknownName) -> bool {
+    if unknown.kind != NameKind::Global {
+        return false;
+    }
+    if sites.new.may_lack_plugin(&unknown.name) {
+        return true;
+    }
+    // If the old code uses the type although no module has it, the server has more modules than the repository.
+    let old = sites.old.code.read().files.iter().map(|file| file.place.path.as_str());
+    let mut users = Vec::new();
+    for path in old {
+        if let Ok(Some(file)) = sites.old.code.file(path, u64::MAX)
+            && file.text().to_ascii_lowercase().contains(&unknown.name.to_ascii_lowercase())
+        {
+            users.push(path);
+        }
+    }
+    let in_old_code = unknown_types(sites.old, &users);
+    in_old_code.iter().any(|(_, earlier)| earlier.name.eq_ignore_ascii_case(&unknown.name))
+}
+
+fn add_error(found: &mut Differences, site: &Site, file: &str, error: Diagnostic) {
+    let change = host_fails(error, site.sources());
+    if let Some(last) = found.remainders.last_mut()
+        && last.is_error()
+        && last.subject == file
+    {
+        return last.changes.push(change);
+    }
+    found.remainders.push(Remainder {
+        kind: RemainderKind::Error,
+        subject: file.to_owned(),
+        readers: Vec::new(),
+        changes: vec![change],
+    });
+}

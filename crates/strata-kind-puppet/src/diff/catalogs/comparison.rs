@@ -1,0 +1,321 @@
+//! Compares the catalogs of many hosts, and holds the state that they share.
+//!
+//! The hosts of a fleet are of one of three kinds:
+//!
+//! * A real host has facts.
+//! * A *sample* stands for all hosts that fit it. Its other facts are opaque.
+//! * A *typical host* is a sample with assumed facts. It is one example of those hosts.
+
+use std::collections::BTreeMap;
+use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+
+use strata_files::OldAndNew;
+use strata_site::diff::hiding::SharedInputs;
+use strata_site::diff::ledger::{HostEvidence, ListedHosts};
+use strata_site::diff::tally::{ChangeOfHosts, Tally};
+use strata_site::diff::{Differences, Gap, Ledger, Progress, groups_of_resources};
+use strata_site::model::{HostId, parallel};
+
+use super::causes::{CauseSearch, UnexplainedEdits};
+use super::changed_keys::ChangedKeys;
+use super::host::presence::OwnSamples;
+use super::host::{HostDiff, HostOutcome, HostPair};
+use super::missing::MissingModules;
+use super::reach::{self, ReachedHosts};
+use super::reads::{CatalogReads, has_all_variables};
+use super::served::ServedFiles;
+use super::typical::TypicalComparison;
+use super::{coverage, templates};
+use crate::Fleet;
+use crate::diff::names::ChangedFileNames;
+use crate::diff::tree_changes::TreeChanges;
+
+/// The state that all hosts of one comparison share.
+pub(super) struct CatalogComparison<'f> {
+    pub fleets: OldAndNew<&'f Fleet>,
+    pub served: ServedFiles<'f>,
+    /// Whether any manifest, function or template may differ.
+    pub code_may_differ: bool,
+    /// Whether any file other than a manifest may differ, such as a template.
+    pub non_manifests_may_differ: bool,
+    /// The names of the changed files, if revisions are compared.
+    pub changed_names: Option<&'f ChangedFileNames>,
+    /// The changed files of code, as locations name them.
+    pub changed_code: Vec<&'f str>,
+    /// The root keys whose maps only have another order. Code can notice that.
+    pub reordered_keys: &'f [&'static str],
+    pub missing: MissingModules,
+    /// Whether the patterns of node definitions are in another order, so that a host may run another one.
+    pub has_reordered_nodes: bool,
+    pub reads: Mutex<CatalogReads>,
+    pub secret_inputs: SharedInputs,
+    /// The further state for typical hosts. It is set only if revisions are compared.
+    pub typical: Option<&'f TypicalComparison<'f>>,
+    /// The fleets that typical hosts stand for.
+    pub samples: Option<OldAndNew<&'f Fleet>>,
+    pub own_samples: OldAndNew<OwnSamples>,
+    pub listed: ListedHosts,
+    pub progress: Option<&'f Progress>,
+}
+
+/// One host of the diff, and the two hosts whose catalogs it compares.
+#[derive(Clone, Copy)]
+pub(super) struct HostToCompare {
+    /// The id in the diff.
+    pub id: HostId,
+    /// The id in each fleet. They differ only in a diff between two hosts.
+    pub ids: OldAndNew<HostId>,
+}
+
+impl HostToCompare {
+    pub(super) const fn on_both_sides(id: HostId) -> Self {
+        Self { id, ids: OldAndNew { old: id, new: id } }
+    }
+}
+
+/// Says which of the evaluated hosts have had their catalogs compared. The best case comes first.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+pub(super) enum CatalogExtent {
+    AllHosts,
+    /// Some hosts fail on both sides, and stay open.
+    CompilingHosts,
+    /// Some hosts are closed by their keys alone, so the changed code stays open.
+    KeysOnly,
+}
+
+impl<'f> CatalogComparison<'f> {
+    /// `files` is `None` unless revisions are compared. Any file may then differ.
+    pub(super) fn new(
+        fleets: OldAndNew<&'f Fleet>,
+        files: Option<&'f TreeChanges<'f>>,
+        typical: Option<&'f TypicalComparison<'f>>,
+    ) -> Self {
+        let mut comparison = Self {
+            fleets,
+            served: ServedFiles::new(fleets, files.map(|files| files.changes)),
+            code_may_differ: true,
+            non_manifests_may_differ: true,
+            changed_names: None,
+            changed_code: Vec::new(),
+            reordered_keys: &[],
+            missing: MissingModules::of(fleets),
+            has_reordered_nodes: fleets.new.has_samples() && reach::has_reordered_nodes(fleets),
+            reads: Mutex::default(),
+            secret_inputs: SharedInputs::default(),
+            typical,
+            samples: None,
+            own_samples: OldAndNew::default(),
+            listed: ListedHosts::default(),
+            progress: None,
+        };
+        if let Some(files) = files {
+            comparison.code_may_differ = files.code_may_differ;
+            comparison.non_manifests_may_differ = files.non_manifests_may_differ;
+            comparison.changed_names = Some(&files.names);
+            comparison.changed_code = files.pending.values().map(|file| &*file.name).collect();
+            comparison.reordered_keys = &files.reordered_keys;
+        }
+        comparison
+    }
+
+    pub(super) fn has_typical_hosts(&self) -> bool {
+        self.fleets.new.is_typical()
+    }
+
+    /// Whether the hosts are samples without assumed facts, so that each stands for all that fit it.
+    pub(super) fn has_plain_samples(&self) -> bool {
+        self.fleets.new.has_samples() && !self.has_typical_hosts()
+    }
+
+    /// Whether the two catalogs of a host can differ only through its keys.
+    pub(super) fn only_keys_changed(&self, hosts: OldAndNew<HostId>) -> bool {
+        !self.code_may_differ && hosts.old == hosts.new && !self.listed.differs(hosts.new)
+    }
+
+    pub(super) fn reads(&self) -> MutexGuard<'_, CatalogReads> {
+        self.reads.lock().unwrap_or_else(PoisonError::into_inner)
+    }
+
+    /// Compares the catalogs of `hosts`, and adds their changes to `found`.
+    ///
+    /// `names` has the name of each host of the diff.
+    pub(super) fn add_catalogs(
+        &self,
+        hosts: &[HostToCompare],
+        names: &[&str],
+        found: &mut Differences,
+        ledger: &mut Ledger<'_>,
+    ) -> CatalogExtent {
+        if !hosts.is_empty() {
+            for fleet in self.fleets {
+                fleet.prepare_catalogs();
+            }
+        }
+        let changed_keys = ChangedKeys::new(&found.groups, &found.possible, names.len());
+        let mut tally = Tally::default();
+        let outcomes = match self.typical {
+            Some(typical) => typical.compare(self, hosts, &changed_keys, &mut tally, ledger),
+            None => self.compare_all(hosts, &changed_keys, &mut tally),
+        };
+        found.secret_inputs = self.secret_inputs.take();
+        let extent = close_hosts(&outcomes, ledger);
+        for (id, outcome) in &outcomes {
+            if ledger.is_gate && matches!(outcome, HostOutcome::StillFails { is_at_limit: true }) {
+                ledger.add_gap(Gap::Limit, names[*id as usize]);
+            }
+        }
+
+        // If no host has a catalog, Strata probably lacks a part of the site. The data is then all that it knows.
+        if !hosts.is_empty() && outcomes.values().all(|outcome| outcome.compared().is_none()) {
+            for id in outcomes.keys() {
+                ledger.close_host(*id);
+            }
+            return CatalogExtent::KeysOnly;
+        }
+        if self.fleets.new.is_of_module() {
+            // Another class of the module may read a key that has no effect on the samples.
+            for key in changed_keys.idle_everywhere(&outcomes) {
+                ledger.add_gap(Gap::OtherUses, key);
+            }
+        }
+        drop(changed_keys);
+        self.close_gaps_of_lookups(extent, found, ledger);
+        // Two hosts of one site collect from the same others.
+        if !std::ptr::eq(self.fleets.old, self.fleets.new) {
+            self.add_collectors(&mut tally, &outcomes, ledger);
+        }
+        let mut resources = groups_of_resources(tally, Some(names));
+        templates::add_templates(self.fleets.new, hosts, &mut resources);
+        found.resources = Some(resources);
+        extent
+    }
+
+    /// Removes the gaps that the comparison of keys has left, and that the catalogs have filled.
+    fn close_gaps_of_lookups(
+        &self,
+        extent: CatalogExtent,
+        found: &mut Differences,
+        ledger: &mut Ledger<'_>,
+    ) {
+        if extent != CatalogExtent::KeysOnly {
+            // The catalogs have followed each call with its own merge, and with the variables that code sets.
+            found.gaps.remove(&Gap::Merge);
+            if self.fleets.into_iter().all(has_all_variables) {
+                found.gaps.remove(&Gap::Variable);
+            }
+        }
+        if extent == CatalogExtent::AllHosts && self.reads().covers_levels(self.fleets) {
+            found.unknown.clear();
+            ledger.close_gap(Gap::Level);
+        }
+    }
+
+    /// Accounts for the changed files, after all hosts were compared.
+    pub(super) fn close_files(
+        &self,
+        files: &TreeChanges<'_>,
+        extent: CatalogExtent,
+        reached: &ReachedHosts,
+        ledger: &mut Ledger<'_>,
+    ) {
+        if extent == CatalogExtent::KeysOnly {
+            return files.close_without_catalogs(ledger);
+        }
+        if !files.pending.is_empty() || !files.loaded.is_empty() {
+            coverage::close_pending(files, self.fleets, &self.reads(), &self.missing, ledger);
+        }
+        if extent == CatalogExtent::AllHosts && !reached.has_unknown_reader {
+            // Each host that may read a foreign file has a change or a doubt.
+            coverage::close_foreign(files, self.fleets, &self.reads(), ledger);
+        } else {
+            files.close_unnamed(ledger);
+        }
+    }
+
+    /// Compares the hosts in parallel, and adds their changes to `tally`.
+    pub(super) fn compare_all(
+        &self,
+        hosts: &[HostToCompare],
+        changed_keys: &ChangedKeys<'_>,
+        tally: &mut Tally,
+    ) -> BTreeMap<HostId, HostOutcome> {
+        // With a host or two, or with samples, which all differ, each host would need a second comparison.
+        let search = if hosts.len() <= 2 || self.fleets.new.has_samples() {
+            CauseSearch::Full
+        } else {
+            CauseSearch::WithoutExplaining
+        };
+        let tallies = Mutex::new((tally, UnexplainedEdits::default()));
+        let unseen = Progress::default();
+        let progress = self.progress.unwrap_or(&unseen);
+        progress.plan(hosts.len());
+        let outcomes = parallel::map_deep(hosts, |host| {
+            let HostDiff { outcome, changes } = self.compare_host(*host, changed_keys, search);
+            progress.finish_one();
+            let (tally, unexplained) = &mut *tallies.lock().unwrap_or_else(PoisonError::into_inner);
+            let tally = match outcome.compared() {
+                Some(compared) if !compared.undecided_keys.is_empty() => {
+                    unexplained.of_readers(compared.undecided_keys.clone())
+                }
+                _ => tally,
+            };
+            for (position, change) in changes.into_iter().enumerate() {
+                tally.merge(ChangeOfHosts::new(vec![host.id], change, position));
+            }
+            (host.id, outcome)
+        });
+
+        let (tally, unexplained) = tallies.into_inner().unwrap_or_else(PoisonError::into_inner);
+        let ids: BTreeMap<_, _> = hosts.iter().map(|host| (host.id, host.ids)).collect();
+        let explain =
+            |id| HostPair::compare(self, ids[&id], &changed_keys.of(id), CauseSearch::Full).changes;
+        unexplained.resolve(explain, tally);
+        outcomes.into_iter().collect()
+    }
+
+    fn compare_host(
+        &self,
+        host: HostToCompare,
+        changed_keys: &ChangedKeys<'_>,
+        search: CauseSearch,
+    ) -> HostDiff {
+        let mut diff = HostPair::compare(self, host.ids, &changed_keys.of(host.id), search);
+        // A sample that only may read the changed file needs no doubts. The sample that reads it
+        // for certain shows what it does.
+        let only_may_read_change = !self.code_may_differ
+            && !self.listed.differs(host.id)
+            && self.reordered_keys.is_empty()
+            && !changed_keys.has_certain_change(host.id)
+            && diff.outcome.compared().is_some_and(|compared| compared.has_effective_key);
+        if only_may_read_change {
+            diff.changes.retain(|change| change.edit.doubt.is_none());
+        }
+        diff
+    }
+}
+
+/// Enters the outcome of each host in the ledger.
+fn close_hosts(outcomes: &BTreeMap<HostId, HostOutcome>, ledger: &mut Ledger<'_>) -> CatalogExtent {
+    let mut extent = CatalogExtent::AllHosts;
+    for (id, outcome) in outcomes {
+        match outcome {
+            HostOutcome::Compared(compared) => {
+                let idle_keys = Arc::clone(&compared.idle_keys);
+                ledger.close_host_with(*id, HostEvidence::Catalogs { idle_keys });
+                ledger.assume_for_catalogs(*id, compared.assumptions.clone());
+                for module in &compared.missing_readers {
+                    ledger.add_gap(Gap::Module, module);
+                }
+            }
+            HostOutcome::StillFails { .. } => {
+                ledger.leave_host_open(*id, Gap::Failing);
+                extent = extent.max(CatalogExtent::CompilingHosts);
+            }
+            HostOutcome::NoCatalog => {
+                ledger.close_host(*id);
+                extent = CatalogExtent::KeysOnly;
+            }
+        }
+    }
+    extent
+}

@@ -1,0 +1,137 @@
+//! Reports how a change of exported resources affects the hosts that collect them.
+//!
+//! Strata gives no host the resources of another. So a collector only gets a doubt, unless it would
+//! now collect a title twice, which fails. The [`ExportsAndCollectors`] of a host lists its exports and collectors.
+
+use std::collections::BTreeMap;
+
+use strata_diagnostics::Diagnostic;
+use strata_files::DiffSide;
+use strata_site::diff::change::host_fails;
+use strata_site::diff::tally::Tally;
+use strata_site::diff::{Gap, Ledger};
+use strata_site::model::{HostId, Location, parallel};
+
+use super::changes::{SideLocation, add_last, host_may_change};
+use super::comparison::CatalogComparison;
+use super::host::HostOutcome;
+use crate::Fleet;
+use crate::catalog::exports::{ExportsAndCollectors, duplicates};
+
+impl CatalogComparison<'_> {
+    /// Adds a change for each host whose collector may take an exported resource that changes.
+    pub(super) fn add_collectors(
+        &self,
+        tally: &mut Tally,
+        outcomes: &BTreeMap<HostId, HostOutcome>,
+        ledger: &mut Ledger<'_>,
+    ) {
+        let mut changed_exports = Vec::new();
+        let mut risks_duplicates = false;
+        for compared in outcomes.values().filter_map(HostOutcome::compared) {
+            changed_exports.extend(&compared.changed_exports);
+            risks_duplicates |= compared.risks_duplicates;
+        }
+        let fleet = self.fleets.new;
+        let may_get_duplicates = !fleet.has_samples() && risks_duplicates;
+        let lacks_exporters = !fleet.has_samples() && ledger.others_may_change();
+        if changed_exports.is_empty() && !may_get_duplicates && !lacks_exporters {
+            return;
+        }
+
+        // Any host may collect, even if the change does not reach its own catalog.
+        let others = self.other_hosts_to_evaluate(outcomes, ledger);
+        let trades_of_others = trades_of(fleet, &others);
+        let mut trades = BTreeMap::new();
+        for (id, trade) in others.iter().zip(&trades_of_others) {
+            if let Some(trade) = trade {
+                trades.insert(*id, trade);
+            } else if !changed_exports.is_empty() {
+                ledger.leave_host_open(*id, Gap::Failing);
+            }
+        }
+        for (id, outcome) in outcomes {
+            if let Some(compared) = outcome.compared() {
+                trades.insert(*id, &*compared.trade);
+            }
+        }
+        let trades = Vec::from_iter(trades);
+
+        let mut failures = self.new_duplicates(&trades);
+        for (id, trade) in trades {
+            let sources = fleet.tree(id).sources();
+            if let Some(error) = failures.remove(&id) {
+                add_last(tally, vec![id], host_fails(error, sources));
+                continue;
+            }
+            for (import, span) in &trade.imports {
+                let may_take_changed_export =
+                    changed_exports.iter().any(|export| import.takes(export) != Some(false));
+                let reason = if may_take_changed_export {
+                    "and an exported one changes"
+                } else if lacks_exporters {
+                    "also from hosts that are not selected"
+                } else {
+                    continue;
+                };
+                let doubt = format!("it collects `{}`, {reason}", import.ty);
+                let location = Location::at(span.start, sources);
+                let at = SideLocation { side: DiffSide::New, location };
+                add_last(tally, vec![id], host_may_change(doubt, None, at));
+            }
+        }
+    }
+
+    /// Lists the hosts without an outcome. If they exceed the budget, it leaves them open and lists none.
+    fn other_hosts_to_evaluate(
+        &self,
+        outcomes: &BTreeMap<HostId, HostOutcome>,
+        ledger: &mut Ledger<'_>,
+    ) -> Vec<HostId> {
+        let all = 0..self.fleets.new.hosts().len() as HostId;
+        let others: Vec<_> = all.filter(|id| !outcomes.contains_key(id)).collect();
+        if let Some(typical) = self.typical
+            && !typical.has_room_for(others.len())
+        {
+            for id in others {
+                ledger.leave_host_open(id, Gap::Skipped);
+            }
+            return Vec::new();
+        }
+        others
+    }
+
+    /// Finds the hosts that collect a title twice on the new side, but not on the old one.
+    fn new_duplicates(
+        &self,
+        new_trades: &[(HostId, &ExportsAndCollectors)],
+    ) -> BTreeMap<HostId, Diagnostic> {
+        if self.fleets.new.has_samples() {
+            return BTreeMap::new();
+        }
+        let names = self.fleets.new.names();
+        let mut errors = BTreeMap::from_iter(duplicates(new_trades, &names));
+        if errors.is_empty() {
+            return errors;
+        }
+        let hosts: Vec<_> = (0..names.len() as HostId).collect();
+        let trades_or_failures = trades_of(self.fleets.old, &hosts);
+        let mut old_trades = Vec::new();
+        for (id, trade) in hosts.iter().zip(&trades_or_failures) {
+            if let Some(trade) = trade {
+                old_trades.push((*id, trade));
+            }
+        }
+        for (id, _) in duplicates(&old_trades, &names) {
+            errors.remove(&id);
+        }
+        errors
+    }
+}
+
+/// Compiles each host for its trade. A host that does not compile has `None`.
+fn trades_of(fleet: &Fleet, hosts: &[HostId]) -> Vec<Option<ExportsAndCollectors>> {
+    parallel::map_deep(hosts, |id| {
+        Some(ExportsAndCollectors::of(&fleet.catalog(*id).ok()?.catalog))
+    })
+}

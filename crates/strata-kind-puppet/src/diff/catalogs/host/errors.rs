@@ -1,0 +1,269 @@
+//! Compares the errors of a host that has two catalogs.
+//!
+//! An error counts only if one side has it and the other does not. It then [starts or stops](ErrorTrend), and its kind says
+//! how sure that is:
+//!
+//! | the error is | the diff has |
+//! | --- | --- |
+//! | from the agent, which refuses the catalog | a failure, unless the catalog rests on assumptions |
+//! | tolerated, so that a typical host could go on | a failure if its sample fails too, and otherwise a doubt |
+//! | possible, in a branch that an opaque value chooses | a doubt |
+//! | in old code that only the new module path shows | a doubt |
+//! | excused, because unseen code may declare the resource | a doubt, if it starts |
+
+use std::iter::repeat;
+
+use strata_diagnostics::{Diagnostic, Diagnostics, Span};
+use strata_files::{DiffSide, OldAndNew};
+use strata_puppet::Catalog;
+use strata_site::diff::change::host_fails;
+use strata_site::diff::{Change, Kind};
+use strata_site::model::state::is_among;
+use strata_site::model::{Assumption, HostId, Location};
+
+use super::HostPair;
+use crate::catalog::HostCatalog;
+use crate::diff::catalogs::comparison::CatalogComparison;
+
+const CUT_OFF: &str = "an error may have kept the old side from declaring it";
+
+/// Says whether a change introduces an error or removes it.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(crate) enum ErrorTrend {
+    Starts,
+    Stops,
+}
+
+impl ErrorTrend {
+    pub(crate) fn doubt(self, error: &Diagnostic) -> String {
+        let verb = match self {
+            Self::Starts => "start",
+            Self::Stops => "stop",
+        };
+        format!("it may {verb} failing: {}", error.message)
+    }
+
+    /// Returns the side that has the error.
+    const fn side(self) -> DiffSide {
+        match self {
+            Self::Starts => DiffSide::New,
+            Self::Stops => DiffSide::Old,
+        }
+    }
+}
+
+/// Lists the errors that only one side has, the new ones first.
+fn changed_errors<'e>(
+    old: &'e Diagnostics,
+    new: &'e Diagnostics,
+) -> impl Iterator<Item = (ErrorTrend, &'e Diagnostic)> {
+    let started = new.iter().filter(move |error| !is_among(error, old));
+    let stopped = old.iter().filter(move |error| !is_among(error, new));
+    repeat(ErrorTrend::Starts).zip(started).chain(repeat(ErrorTrend::Stops).zip(stopped))
+}
+
+fn first_changed_tolerated_error(
+    OldAndNew { old, new }: OldAndNew<&HostCatalog>,
+) -> Option<(ErrorTrend, &Diagnostic)> {
+    let errors = changed_errors(&old.catalog.tolerated_errors, &new.catalog.tolerated_errors);
+    // Other samples may excuse an error about unlisted code, so it must not hide a new error of another kind.
+    errors.min_by_key(|(trend, error)| {
+        *trend == ErrorTrend::Stops || is_of_unlisted_code(error, &new.catalog)
+    })
+}
+
+pub(super) fn has_new_tolerated_error(catalogs: OldAndNew<&HostCatalog>) -> bool {
+    matches!(first_changed_tolerated_error(catalogs), Some((ErrorTrend::Starts, _)))
+}
+
+/// Whether a tolerated error only names code that the repository neither has nor lists. The server may have it.
+fn is_of_unlisted_code(error: &Diagnostic, catalog: &Catalog) -> bool {
+    if !catalog.has_failed_statement {
+        return true;
+    }
+    // The evaluation goes on with a gap at such a name. A later error there is of another class in the same `include`.
+    let span = span_of(error);
+    let first_there = catalog.tolerated_errors.iter().find(|other| span_of(other) == span);
+    first_there == Some(error) && catalog.gaps.iter().any(|gap| gap.span == span)
+}
+
+fn span_of(error: &Diagnostic) -> Span {
+    error.primary.as_ref().map_or(Span::NONE, |label| label.span)
+}
+
+fn changed_possible_errors(
+    OldAndNew { old, new }: OldAndNew<&HostCatalog>,
+) -> impl Iterator<Item = (ErrorTrend, &Diagnostic)> {
+    changed_errors(&old.catalog.possible_errors, &new.catalog.possible_errors)
+}
+
+/// Whether a change drops a resource, but has a doubt.
+fn is_possible_loss(change: &Change) -> bool {
+    change.edit.drops_resource() && change.edit.doubt.is_some()
+}
+
+pub(super) fn is_syntax_error(error: &Diagnostic) -> bool {
+    error.code == "puppet-syntax"
+}
+
+/// Whether an error may have been there before, in a module that the old module path hid from a sample.
+fn is_uncovered(
+    comparison: &CatalogComparison<'_>,
+    hosts: OldAndNew<HostId>,
+    catalogs: OldAndNew<&HostCatalog>,
+    error: &Diagnostic,
+) -> bool {
+    if !comparison.has_typical_hosts() {
+        return false;
+    }
+    let location = Location::at(span_of(error).start, &catalogs.new.sources);
+    if location.is_some_and(|location| comparison.changed_code.contains(&&*location.file)) {
+        return false;
+    }
+    let old_files = comparison.fleets.old.tree(hosts.old).files();
+    let (new_part, _) = comparison.fleets.new.place(hosts.new);
+    catalogs.old.catalog.missing_modules.iter().any(|module| {
+        let directory = new_part.site.code.environment().module_directory(module);
+        directory.is_some_and(|directory| old_files.exists(&format!("{directory}/manifests")))
+    })
+}
+
+/// Returns the error of each side, if the sample starts or stops failing whatever its other facts are.
+pub(super) fn certain_errors(
+    comparison: &CatalogComparison<'_>,
+    hosts: OldAndNew<HostId>,
+    catalogs: OldAndNew<&HostCatalog>,
+) -> Option<OldAndNew<Option<Diagnostics>>> {
+    let (trend, error) = first_changed_tolerated_error(catalogs)?;
+    if trend == ErrorTrend::Starts && is_uncovered(comparison, hosts, catalogs, error) {
+        return None;
+    }
+    // Any host fails that has a class with a syntax error.
+    let has_known_classes = !catalogs.new.assumptions.contains(&Assumption::Classes);
+    if trend == ErrorTrend::Starts && is_syntax_error(error) && has_known_classes {
+        return Some(OldAndNew { old: None, new: Some(error.clone().into()) });
+    }
+    // The sample has no assumed facts, so it must confirm the error of the typical host.
+    let samples = comparison.samples?;
+    let errors = OldAndNew::from_fn(|side| samples[side].errors_of_catalog(hosts[side]));
+    let failing_side = trend.side();
+    let is_confirmed = errors[failing_side].is_some() && errors[failing_side.other()].is_none();
+    is_confirmed.then_some(errors)
+}
+
+impl HostPair<'_> {
+    /// Adds the errors for which the agent refuses the new catalog, but not the old one.
+    pub(super) fn add_refusals(&mut self) {
+        let OldAndNew { old, new } = self.catalogs;
+        if std::ptr::eq(old, new) {
+            return;
+        }
+        let fleets = self.comparison.fleets;
+        let mut errors = fleets.new.check_run(self.hosts.new, new).errors;
+        if errors.is_empty() {
+            return;
+        }
+        let old_errors = fleets.old.check_run(self.hosts.old, old).errors;
+        errors.retain(|error| !is_among(error, &old_errors));
+        // A guessed catalog may lack defaults, such as the `path` of `exec`.
+        let is_guessed = new.assumptions.contains(&Assumption::Classes)
+            || new.assumptions.contains(&Assumption::NoErrors)
+            || (self.comparison.has_typical_hosts() && self.comparison.samples.is_none());
+        for error in errors {
+            if is_guessed || is_uncovered(self.comparison, self.hosts, self.catalogs, &error) {
+                self.add_likely_failure(&error);
+            } else {
+                self.changes.push(host_fails(error, &new.sources));
+            }
+        }
+    }
+
+    /// Adds the first tolerated error that starts or stops, and drops the changes that only follow from it.
+    pub(super) fn add_tolerated_errors(&mut self) {
+        let Some((trend, error)) = first_changed_tolerated_error(self.catalogs) else { return };
+        // The error may have kept its side from declaring some resources.
+        let cut_off_kind = match trend {
+            ErrorTrend::Starts => Kind::Removed,
+            ErrorTrend::Stops => Kind::Added,
+        };
+        let changed_code = &self.comparison.changed_code;
+        self.changes.retain_mut(|change| {
+            let is_of_whole_resource = change.edit.path == change.edit.key;
+            if change.edit.kind != cut_off_kind || !is_of_whole_resource {
+                return true;
+            }
+            // A new resource in a changed file may well be the point of the change, so it stays.
+            change.edit.doubt.get_or_insert_with(|| CUT_OFF.to_owned());
+            change.new_locations.iter().any(|location| changed_code.contains(&&*location.file))
+        });
+        match trend {
+            ErrorTrend::Starts => {
+                let is_regression = !is_of_unlisted_code(error, &self.catalogs.new.catalog);
+                self.add_likely_failure(error).is_regression = is_regression;
+            }
+            ErrorTrend::Stops => {
+                self.add_error(trend, error);
+            }
+        }
+    }
+
+    pub(super) fn add_errors_of_new_host(&mut self) {
+        if let Some((ErrorTrend::Starts, error)) = first_changed_tolerated_error(self.catalogs) {
+            self.add_likely_failure(error);
+        }
+        self.add_refusals();
+    }
+
+    /// Adds a doubt for each new reference to a resource that only unseen code could declare.
+    pub(super) fn add_excused_errors(&mut self) {
+        // A new error cuts off declarations, and the references to those say nothing more.
+        if has_new_tolerated_error(self.catalogs) {
+            return;
+        }
+        let OldAndNew { old, new } = self.catalogs.map(|host| &host.catalog);
+        for error in &new.excused_errors {
+            if !is_among(error, &old.excused_errors) {
+                let doubt = ErrorTrend::Starts.doubt(error);
+                self.push_doubt(
+                    format!("{doubt}, unless code that Strata cannot see declares it"),
+                    self.causes.only_key(),
+                    self.locate(DiffSide::New, span_of(error)),
+                );
+            }
+        }
+    }
+
+    /// Adds the errors that start or stop in branches that an opaque value chooses.
+    pub(super) fn add_errors_in_branches(&mut self) {
+        for (trend, error) in changed_possible_errors(self.catalogs) {
+            self.add_error(trend, error);
+        }
+    }
+
+    /// Adds the first new error in an opaque branch, if it is a syntax error or the host may lose a resource.
+    ///
+    /// Such an error drops the resources of its branch. That must not read as if they were only taken out.
+    pub(super) fn add_errors_behind_losses(&mut self) {
+        let may_lose_resource = self.changes.iter().any(is_possible_loss);
+        for (trend, error) in changed_possible_errors(self.catalogs) {
+            if trend == ErrorTrend::Starts && (may_lose_resource || is_syntax_error(error)) {
+                self.add_likely_failure(error);
+                return;
+            }
+        }
+    }
+
+    /// Adds a doubt for a new error, and marks it as one that may break the host, unless it [is uncovered](is_uncovered).
+    fn add_likely_failure(&mut self, error: &Diagnostic) -> &mut Change {
+        let may_break = !is_uncovered(self.comparison, self.hosts, self.catalogs, error);
+        let change = self.add_error(ErrorTrend::Starts, error);
+        change.may_break = may_break;
+        change
+    }
+
+    /// Adds a doubt for an error, and returns its change.
+    fn add_error(&mut self, trend: ErrorTrend, error: &Diagnostic) -> &mut Change {
+        let at = self.locate(trend.side(), span_of(error));
+        self.push_doubt(trend.doubt(error), self.causes.only_key(), at)
+    }
+}

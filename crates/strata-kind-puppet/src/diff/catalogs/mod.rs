@@ -1,0 +1,203 @@
+//! Compares the Puppet catalogs of hosts before and after a change. Start with [`Fleet::diff_catalogs`].
+//!
+//! Suppose that `profile::web::port` changes in `common.yaml`, which 400 hosts read:
+//!
+//! 1. The keys are compared as for any diff. That gives one edit, for all hosts.
+//! 2. `reach` finds the hosts to evaluate: those that read a changed data file, or all if code has changed.
+//! 3. `host` compares the two catalogs of each. Three web servers get an edit of `File[/etc/nginx/site.conf]`.
+//! 4. `causes` finds that this edit comes from the port.
+//! 5. The edit of the key is split. It takes effect on the three, and has no effect on the other 397.
+//!
+//! A *doubt* is the reason why an edit is only possible, such as a value that Strata cannot compute.
+//! The [`Ledger`] tracks each host and each changed file. One is *closed* once the diff shows all
+//! that happens to it. Otherwise it stays *open*, with a [`Gap`] that says why.
+//!
+//! A key has no effect only if the host's catalog is complete on both sides. So it stays listed under a
+//! host that fails on both sides, a sample whose role is unknown, or a host with a missing module
+//! that may read it. It stays under all its hosts if the change also touches facts or
+//! classifications.
+//!
+//! If calls disagree on the merge of a key, its edit follows the first call that merges. Each
+//! resource follows its own call.
+
+mod beside;
+mod causes;
+mod changed_keys;
+pub(super) mod changes;
+mod comparison;
+mod contents;
+mod coverage;
+mod exports;
+mod host;
+mod missing;
+mod order;
+mod private;
+mod reach;
+mod reads;
+mod ruby_helpers;
+mod served;
+mod subscriptions;
+mod templates;
+mod typical;
+
+use strata_files::{Changes, DiffSide, OldAndNew};
+use strata_site::diff::ledger::HostEvidence;
+use strata_site::diff::{Diff, DiffPaths, Differences, Gap, Ledger};
+use strata_site::model::HostId;
+use strata_value::Value;
+
+use super::sites::MergeSource;
+use super::tree_changes::TreeChanges;
+use super::{broken_files, remainder};
+use crate::Fleet;
+use comparison::{CatalogComparison, HostToCompare};
+use reach::ReachedHosts;
+use typical::TypicalComparison;
+
+impl Fleet {
+    /// Like [`Self::diff`], and also compares the catalogs, if the site has a main manifest or classified hosts.
+    ///
+    /// For two revisions, `changes` lets it skip the hosts that the change cannot reach.
+    ///
+    /// # Panics
+    ///
+    /// If the fleets differ in their number of hosts, or in which hosts share a tree.
+    pub fn diff_catalogs(&self, new: &Self, changes: Option<&Changes>) -> Diff {
+        let ledger = match changes {
+            Some(changes) => Ledger::of_changes(changes, &new.names()),
+            None => Ledger::of_hosts(&new.names()),
+        };
+        self.diff_in(new, ledger, None)
+    }
+
+    /// Compares the keys and the catalogs of two fleets, and accounts for them in the ledger.
+    ///
+    /// If the fleets have typical hosts, `samples` are the fleets that those hosts stand for.
+    pub(super) fn compare_catalogs(
+        &self,
+        new: &Self,
+        samples: Option<[&Self; 2]>,
+        ledger: &mut Ledger<'_>,
+    ) -> Differences {
+        let fleets = OldAndNew { old: self, new };
+        let mut found = self.diff_keys(new, &|_| true, DiffPaths::default(), MergeSource::OfCode);
+        let files = TreeChanges::sort(fleets.into_array(), ledger);
+        let files = files.as_ref();
+        let typical = match files {
+            Some(files) if new.is_typical() => {
+                Some(TypicalComparison::new(files, &found, ledger.is_gate))
+            }
+            _ => None,
+        };
+        let comparison = CatalogComparison {
+            samples: samples.map(OldAndNew::from),
+            listed: ledger.listed.clone(),
+            progress: ledger.progress,
+            ..CatalogComparison::new(fleets, files, typical.as_ref())
+        };
+
+        let reached = ReachedHosts::find(fleets, &found, files, ledger.is_gate);
+        let mut hosts = Vec::new();
+        for id in ledger.host_ids() {
+            if reached.hosts.contains(&id) || ledger.listed.differs(id) {
+                hosts.push(HostToCompare::on_both_sides(id));
+            } else {
+                ledger.close_host_with(id, HostEvidence::Unreached);
+            }
+        }
+        let extent = comparison.add_catalogs(&hosts, &new.certnames(), &mut found, ledger);
+        if let Some(files) = files {
+            comparison.close_files(files, extent, &reached, ledger);
+            add_remainders(&comparison, files, &mut found, ledger);
+            // A diff of selected hosts is not about the classes of the others.
+            if !ledger.others_may_change() {
+                broken_files::add_code(files, &mut found);
+            }
+            broken_files::add_puppetfiles(files, &mut found);
+        }
+        if new.is_of_module() && has_other_options(fleets.into_array()) {
+            ledger.add_gap(Gap::OtherUses, "lookup_options");
+        }
+        beside::add_gaps(fleets, ledger);
+        found
+    }
+
+    /// Like [`Self::diff_hosts`], and also compares their catalogs, if they have any.
+    pub fn diff_catalogs_of_hosts(&self, hosts: [HostId; 2]) -> Diff {
+        if !self.has_catalogs() {
+            return self.diff_hosts(hosts, |_| true);
+        }
+        let mut found =
+            self.diff_keys_of_hosts(hosts, &|_| true, DiffPaths::default(), MergeSource::OfCode);
+        let ids = OldAndNew::from(hosts);
+        let parts = ids.map(|host| part_of(self, host));
+        let are_in_different_trees = parts.old != parts.new;
+        let comparison = CatalogComparison {
+            code_may_differ: are_in_different_trees,
+            non_manifests_may_differ: are_in_different_trees,
+            ..CatalogComparison::new(OldAndNew { old: self, new: self }, None, None)
+        };
+        // The diff has a single host, which is named after the second one.
+        let names = [self.names()[ids.new as usize]];
+        let mut ledger = Ledger::of_hosts(&names);
+        comparison.add_catalogs(&[HostToCompare { id: 0, ids }], &names, &mut found, &mut ledger);
+        ledger.settle(found)
+    }
+
+    /// Whether there is a main manifest, or a host with classes from a node classifier.
+    pub fn has_catalogs(&self) -> bool {
+        self.parts.iter().any(|part| part.site.code.environment().has_main_manifest())
+            || self.facts.iter().any(|host| !host.classes().is_empty())
+    }
+}
+
+/// Adds the parts of the changed files that the catalogs have not shown.
+fn add_remainders(
+    comparison: &CatalogComparison<'_>,
+    files: &TreeChanges<'_>,
+    found: &mut Differences,
+    ledger: &mut Ledger<'_>,
+) {
+    // A host that starts failing explains why the changed lines are not reached.
+    let has_failure = comparison.reads().has_failure;
+    let typical_without_failure = if has_failure { None } else { comparison.typical };
+    if let Some(typical) = typical_without_failure {
+        typical.add_remainders(found, ledger);
+    }
+    private::add_gaps(files, found, ledger);
+    // A sample may read only one of the two files, where a real host reads both.
+    if comparison.has_typical_hosts() && files.data.len() > 1 {
+        found.moved_keys = remainder::moved_keys(files);
+    }
+    let idle_code = typical_without_failure.map(TypicalComparison::idle_code).unwrap_or_default();
+    let readers_of = |path: &str| match comparison.typical {
+        Some(typical) => typical.readers_of_file(path),
+        None => Vec::new(),
+    };
+    remainder::add_texts(files, &idle_code, &readers_of, ledger, found);
+}
+
+/// Whether the `lookup_options` of any data file differ.
+pub(super) fn has_other_options([old, new]: [&Fleet; 2]) -> bool {
+    !lookup_options(old).eq(lookup_options(new))
+}
+
+/// Lists the `lookup_options` of a fleet, each with the name of its file.
+fn lookup_options(fleet: &Fleet) -> impl Iterator<Item = (&str, &Value)> {
+    let files = fleet.parts.iter().flat_map(|part| &part.site.hierarchy.files);
+    files.filter_map(|file| Some((file.text.name(), file.map.get("lookup_options".into())?)))
+}
+
+/// Returns the position of a host's tree among the parts of its fleet.
+fn part_of(fleet: &Fleet, host: HostId) -> usize {
+    let (part, _) = fleet.places[host as usize];
+    part
+}
+
+/// Returns the new item and its side, or the old one if the new side has none.
+fn newest<T>(items: OldAndNew<Option<T>>) -> Option<(DiffSide, T)> {
+    match items.new {
+        Some(new) => Some((DiffSide::New, new)),
+        None => Some((DiffSide::Old, items.old?)),
+    }
+}

@@ -1,0 +1,290 @@
+//! A Hiera tree as [any fleet](AnyFleet).
+
+use std::collections::BTreeSet;
+use std::sync::Arc;
+
+use strata_codec::yaml::Flavor;
+use strata_diagnostics::{Diagnostic, Diagnostics, Report, SourceMap};
+use strata_files::OldAndNew;
+use strata_hiera::index::Level;
+use strata_hiera::{Explanation, Facts, LookupKey, Query, Terms};
+use strata_lookup::Dialect;
+use strata_site::diff::Diff;
+use strata_site::fleet::asked::{Asked, Merging};
+use strata_site::fleet::listing::Contents;
+use strata_site::fleet::variable::Variable;
+use strata_site::layers::diff::WantedKeys;
+use strata_site::model::{About, Error, HostId, Location};
+use strata_site::secrets::PublishingFilter;
+use strata_site::test::catalog::Expectation;
+use strata_site::test::expression::Truth;
+use strata_site::{
+    AnyFile, AnyFleet, Call, DEFAULT_ENVIRONMENT, Fate, LevelName, LevelOfHost, Line, Parameter,
+    Place,
+};
+use strata_value::{Origin, Value};
+
+use super::{File, Fleet, HostLevel};
+use crate::missing_modules_warning;
+use crate::question::{FleetQuestion, Merge};
+use crate::secrets::published::{add_contents, add_fleet};
+
+impl Fleet {
+    /// Describes a Hiera tree.
+    pub const ABOUT: &About = &About {
+        name: "hiera",
+        title: "the Hiera tree",
+        has_facts: true,
+        has_samples: true,
+        has_classes: true,
+        flavor: Flavor::Psych,
+        terms: Terms::Hiera,
+        resource_example: Some("Service[nginx]"),
+        test_examples: "\
+#   where: facts.role == \"web\"            the hosts; by default, all
+#   expect: {profile::web::port: 443}     exact values
+#   absent: [profile::web::legacy]        keys that must not be set
+#   assert:                               Expr conditions
+#     - len(lookup(\"ntp::servers\")) >= 2
+",
+        ..About::PLAIN
+    };
+
+    pub(crate) fn any(&self) -> &dyn AnyFleet {
+        self
+    }
+}
+
+impl AnyFleet for Fleet {
+    fn about(&self) -> &'static About {
+        Self::ABOUT
+    }
+
+    fn hosts(&self) -> &[Facts] {
+        self.hosts()
+    }
+
+    fn sources(&self, host: HostId) -> &SourceMap {
+        self.tree(host).sources()
+    }
+
+    fn keys(&self) -> BTreeSet<&str> {
+        self.keys()
+    }
+
+    fn keys_of(&self, host: HostId) -> Vec<&LookupKey> {
+        self.keys_of(host)
+    }
+
+    fn is_secret(&self, key: &LookupKey) -> bool {
+        self.is_secret(key)
+    }
+
+    fn ask<'f>(
+        &'f self,
+        key: &LookupKey,
+        merging: Merging<'f>,
+    ) -> Result<Box<dyn Asked + 'f>, Diagnostics> {
+        Ok(Box::new(match merging {
+            Merging::OfData => FleetQuestion::new(self, key, None),
+            Merging::OfCode => FleetQuestion::as_code_asks(self, key),
+            Merging::Given(merge) => FleetQuestion::new(self, key, Some(&Merge::new(merge)?)),
+        }))
+    }
+
+    fn explain(&self, host: HostId, key: &LookupKey, query: &Query<'_>) -> Explanation {
+        self.explain(host, key, query)
+    }
+
+    fn written(
+        &self,
+        host: HostId,
+        key: &str,
+        origin: Origin,
+    ) -> Option<(Location, Option<Value>)> {
+        let mut location = self.locate(host, origin)?;
+        let Some(file) = self.file(&location.file) else { return Some((location, None)) };
+        // The value may start below its key, or at an anchor.
+        if let Some((_, line)) = file.keys().find(|(name, _)| *name == key) {
+            location.line = line;
+        }
+        Some((location, file.written(key)))
+    }
+
+    fn failure(&self, host: HostId) -> Option<Arc<Error>> {
+        self.failure(host)
+    }
+
+    fn levels(&self, host: HostId) -> Vec<LevelOfHost<'_>> {
+        let place = |name: String| {
+            let file = self.file(&name);
+            let keys = file.as_ref().map_or(0, File::key_count);
+            Place { name, file: file.map(|file| file.path().to_owned()), keys }
+        };
+        let mut levels = Vec::new();
+        for HostLevel { level, paths, is_open, .. } in self.levels_of(host) {
+            let places = paths.into_iter().map(place).collect();
+            levels.push(LevelOfHost { level: name_of(level), places, is_open });
+        }
+        levels
+    }
+
+    fn variables(&self) -> Vec<&str> {
+        self.variables()
+    }
+
+    fn variable(&self, host: HostId, name: &str) -> Option<Value> {
+        self.variable(host, name)
+    }
+
+    fn files(&self) -> BTreeSet<&str> {
+        self.files()
+    }
+
+    fn file(&self, path: &str) -> Option<Box<dyn AnyFile + '_>> {
+        Some(Box::new(self.file(path)?))
+    }
+
+    fn definitions(&self, key: &str) -> Vec<Location> {
+        self.definitions(key)
+    }
+
+    fn compare_hosts(&self, hosts: OldAndNew<HostId>, is_wanted: WantedKeys<'_>) -> Diff {
+        match is_wanted {
+            None if self.has_catalogs() => self.diff_catalogs_of_hosts(hosts.into_array()),
+            _ => self.diff_hosts_as_code_merges(hosts.into_array(), is_wanted.unwrap_or(&|_| true)),
+        }
+    }
+
+    fn has_catalogs(&self) -> bool {
+        self.has_catalogs()
+    }
+
+    fn check_catalog(
+        &self,
+        host: HostId,
+        expectations: &[&Expectation],
+    ) -> Result<Vec<Truth>, Diagnostics> {
+        crate::test::check(self, host, expectations)
+    }
+
+    fn source_maps(&self) -> Vec<&SourceMap> {
+        self.trees().map(|tree| &**tree.sources()).collect()
+    }
+
+    fn depends_on(&self, host: HostId, key: &LookupKey, merge: Option<&Value>) -> BTreeSet<String> {
+        self.depends_on(host, key, merge)
+    }
+
+    fn add_secrets(&self, filter: &mut PublishingFilter<'_>) {
+        add_fleet(filter, self);
+    }
+
+    fn add_computed_secrets(&self, filter: &mut PublishingFilter<'_>, diff: &Diff) {
+        add_contents(filter, self, diff);
+    }
+
+    fn variables_of(&self, host: HostId) -> Vec<Variable> {
+        self.variables_of(host)
+    }
+
+    fn parameter(&self, host: HostId, key: &str) -> Option<Parameter> {
+        self.parameter(host, key)
+    }
+
+    fn merging_call(&self, key: &LookupKey) -> Option<Call> {
+        self.merging_call(key)
+    }
+
+    fn prepare_catalogs(&self) {
+        self.prepare_catalogs();
+    }
+
+    fn has_samples(&self) -> bool {
+        self.has_samples()
+    }
+
+    fn dialect(&self) -> Dialect {
+        self.tree(0).dialect()
+    }
+
+    fn fact_names(&self, path: &[&str]) -> BTreeSet<&'static str> {
+        self.fact_names(path)
+    }
+
+    fn environment(&self, host: HostId) -> Option<&str> {
+        self.tree(host).environment()
+    }
+
+    fn host_environment(&self, host: HostId) -> Option<&str> {
+        let own = self.hosts()[host as usize].environment.as_deref();
+        self.tree(host).environment().or(own).or(Some(DEFAULT_ENVIRONMENT))
+    }
+
+    fn locate(&self, host: HostId, origin: Origin) -> Option<Location> {
+        self.locate(host, origin)
+    }
+
+    fn missing_modules_warning(&self, keys: &[LookupKey]) -> Option<Diagnostic> {
+        missing_modules_warning(&self.missing_modules(keys))
+    }
+
+    fn unknown_level_flags(&self) -> BTreeSet<String> {
+        self.unknown_level_flags()
+    }
+
+    fn is_of_module(&self) -> bool {
+        self.is_of_module()
+    }
+
+    fn has_variables_from_data(&self) -> bool {
+        self.parts.iter().any(|part| part.site.has_variables_from_data())
+    }
+}
+
+impl AnyFile for File<'_> {
+    fn path(&self) -> &str {
+        self.path()
+    }
+
+    fn level(&self) -> LevelName<'_> {
+        name_of(self.level())
+    }
+
+    fn readers(&self) -> Vec<HostId> {
+        self.readers()
+    }
+
+    fn messages(&self) -> Report {
+        self.messages()
+    }
+
+    fn keys(&self) -> Vec<(&'static str, usize)> {
+        self.keys().collect()
+    }
+
+    fn fate(&self, key: &str, _: usize) -> Fate {
+        self.fate(key)
+    }
+
+    fn listing(&self) -> Vec<Line> {
+        self.listing()
+    }
+
+    fn last_line(&self, line: usize) -> usize {
+        self.parsed().last_line(line)
+    }
+
+    fn contents(&self) -> Option<Contents<'_>> {
+        self.contents()
+    }
+}
+
+fn name_of(level: &Level) -> LevelName<'_> {
+    LevelName {
+        name: level.name(),
+        layer: level.layer(),
+        function: level.function().0,
+        is_known: level.reader().is_some(),
+    }
+}

@@ -1,0 +1,256 @@
+//! [`Fleet`]: what hosts get, as far as their facts and the files say.
+
+mod any;
+mod calls;
+mod fate;
+mod file;
+mod host;
+mod new_hosts;
+mod rows;
+mod warnings;
+
+use std::collections::BTreeSet;
+use std::sync::{Arc, OnceLock};
+
+use strata_files::Files;
+use strata_hiera::index::{Level, Section};
+use strata_hiera::{Facts, LookupKey, Store, Tree};
+use strata_site::host_name;
+use strata_site::model::HostId;
+
+use super::question::Question;
+use super::samples::{System, TypicalHost};
+use super::{Builder, Site};
+pub use calls::merging_call;
+pub use file::File;
+pub use host::HostLevel;
+
+/// Hosts and their trees, for questions about values: [`Self::rows`], [`Self::diff`] and [`Self::test`].
+///
+/// A [`Site`] must prove its findings, so it treats a missing variable or file as unknown. A fleet
+/// gives each host the result of its own lookup, in which both are empty. Nothing is decrypted.
+///
+/// ```
+/// use std::sync::Arc;
+/// use strata_hiera::{Facts, Tree, files::Memory};
+/// use strata_site::Fleet;
+///
+/// let hosts = ["web", "db"].map(|role| Facts::from([("role", role)])).into();
+/// let fleet = |data: &str| {
+///     let config = "{version: 5, hierarchy: [{name: Role, path: '%{role}.yaml'}]}";
+///     let files = Memory::from_iter([("hiera.yaml", config), ("data/web.yaml", data)]);
+///     Tree::open_in(".", Arc::new(files)).map(|tree| Fleet::new(tree, &hosts))
+/// };
+///
+/// let diff = fleet("port: 80")?.diff(&fleet("port: 443")?, |_| true);
+/// assert_eq!(diff.groups[0].hosts, [0]);
+/// assert_eq!(diff.groups[0].changes[0].edit.path, "port");
+/// # Ok::<(), strata_hiera::Report>(())
+/// ```
+pub struct Fleet {
+    pub(crate) facts: Arc<[Facts]>,
+    pub(crate) parts: Vec<Part>,
+    /// For each host, its part and its id there.
+    pub(crate) places: Vec<(usize, HostId)>,
+    /// Those that the site file names for samples.
+    pub(crate) systems: Vec<System>,
+    /// See [`Self::typical`].
+    pub(crate) twin: OnceLock<Box<Self>>,
+    /// Of a twin, the further hosts that its diff has tried.
+    pub(crate) trials: OnceLock<Box<Self>>,
+    /// It is empty unless this is such a twin.
+    pub(crate) typical_hosts: Arc<[TypicalHost]>,
+}
+
+/// The hosts that read one tree, usually those of one environment. Its site numbers them from 0.
+pub(crate) struct Part {
+    pub site: Site,
+    /// For each host of the site, its id in the fleet.
+    pub ids: Arc<[HostId]>,
+    /// The modules of the Puppetfile that are not installed. Found on first use.
+    missing_modules: OnceLock<BTreeSet<String>>,
+}
+
+impl Fleet {
+    /// Creates a fleet whose hosts all read one tree.
+    pub fn new(tree: Tree, hosts: &Arc<[Facts]>) -> Self {
+        Builder::default().fleet(tree, hosts)
+    }
+
+    /// See [`Site::paths_of`].
+    pub fn paths_of(&self, identity: &str) -> Vec<&str> {
+        self.parts.iter().flat_map(|part| part.site.paths_of(identity)).collect()
+    }
+
+    /// See [`Site::with_files_read_again`].
+    #[must_use]
+    pub fn with_files_read_again(
+        &self,
+        paths: &[String],
+        files: &Arc<dyn Files>,
+        store: &Arc<Store>,
+    ) -> Self {
+        let mut sites = Vec::new();
+        for part in &self.parts {
+            let site = part.site.with_files_read_again(paths, files, store);
+            sites.push((site, Arc::clone(&part.ids)));
+        }
+        Self::of_sites(&self.facts, sites).with_systems(&self.systems)
+    }
+
+    /// See [`Site::with_code_of`].
+    pub fn with_code_of(&self, builder: &Builder, store: &Arc<Store>) -> Option<Self> {
+        let mut sites = Vec::new();
+        for Part { site, ids, .. } in &self.parts {
+            let facts: Vec<_> = ids.iter().map(|id| &self.facts[*id as usize]).collect();
+            sites.push((site.with_code_of(builder, &facts, store)?, Arc::clone(ids)));
+        }
+        Some(Self::of_sites(&self.facts, sites).with_systems(&self.systems))
+    }
+
+    /// The hosts, in the order given. A [`HostId`] is a position in this list.
+    pub fn hosts(&self) -> &[Facts] {
+        &self.facts
+    }
+
+    /// Whether the hosts are [samples](crate::samples).
+    pub fn has_samples(&self) -> bool {
+        self.parts.iter().any(|part| part.site.hosts.are_samples)
+    }
+
+    /// Whether the hosts are the samples of a module in its own repository. There are no real ones to fetch then.
+    pub fn is_of_module(&self) -> bool {
+        self.has_samples() && self.trees().any(super::is_own_module)
+    }
+
+    /// Lists the [names](host_name) of the hosts.
+    pub fn names(&self) -> Vec<&str> {
+        self.facts.iter().map(host_name).collect()
+    }
+
+    /// Lists the root keys that some host has.
+    pub fn keys(&self) -> BTreeSet<&str> {
+        self.parts.iter().flat_map(|part| part.site.keys()).map(LookupKey::as_str).collect()
+    }
+
+    /// Returns the tree that a host reads.
+    pub fn tree(&self, host: HostId) -> &Tree {
+        &self.place(host).0.site.tree
+    }
+
+    /// Lists the trees that the hosts read.
+    pub fn trees(&self) -> impl Iterator<Item = &Tree> {
+        self.parts.iter().map(|part| &part.site.tree)
+    }
+
+    /// Lists the hosts of each of [`Self::trees`].
+    pub fn hosts_of_trees(&self) -> impl Iterator<Item = &[HostId]> {
+        self.parts.iter().map(|part| &part.ids[..])
+    }
+
+    /// Returns the options that treat as empty all levels whose functions Strata cannot run.
+    pub fn unknown_level_flags(&self) -> BTreeSet<String> {
+        let levels = self.parts.iter().flat_map(Part::levels);
+        levels.filter(|level| level.reader().is_none()).map(Level::flag).collect()
+    }
+
+    /// Whether some host reads a file that the name of its tree's environment leads to.
+    pub fn has_environment_data(&self) -> bool {
+        self.parts.iter().any(Part::has_environment_data)
+    }
+
+    /// Whether the path of some level has the name of the environment.
+    pub fn chooses_files_by_environment(&self) -> bool {
+        let mut paths =
+            self.parts.iter().flat_map(|it| it.site.hierarchy.levels.iter()).flat_map(Level::paths);
+        paths.any(|(path, _)| path.contains("environment}"))
+    }
+
+    /// Lists the data files that hosts read, but that hold a string or a list instead of keys.
+    pub fn files_without_keys(&self) -> impl Iterator<Item = &str> {
+        let files = self.parts.iter().flat_map(|part| part.site.hierarchy.files_in_use());
+        files.filter(|it| !it.layer.is_module() && it.has_no_keys()).map(|it| it.text.name())
+    }
+
+    /// Lists the [missing modules](crate::missing_modules) that the values of some keys depend on.
+    pub fn missing_modules<'k>(
+        &self,
+        keys: impl IntoIterator<Item = &'k LookupKey>,
+    ) -> BTreeSet<String> {
+        let mut modules = BTreeSet::new();
+        for key in keys {
+            for part in &self.parts {
+                let question = Question::new(&part.site, key, None);
+                modules.extend(part.missing_modules_of(&question).cloned());
+            }
+        }
+        modules
+    }
+
+    /// Returns a host's part, and its id there.
+    pub(crate) fn place(&self, host: HostId) -> (&Part, HostId) {
+        let (part, local) = self.places[host as usize];
+        (&self.parts[part], local)
+    }
+
+    /// Each site comes with the ids of its hosts.
+    pub(crate) fn of_sites(hosts: &Arc<[Facts]>, sites: Vec<(Site, Arc<[HostId]>)>) -> Self {
+        let mut places = vec![(0, 0); hosts.len()];
+        let mut parts = Vec::new();
+        for (site, ids) in sites {
+            for (local, id) in (0..).zip(ids.iter()) {
+                places[*id as usize] = (parts.len(), local);
+            }
+            parts.push(Part { site, ids, missing_modules: OnceLock::new() });
+        }
+        Self {
+            facts: Arc::clone(hosts),
+            parts,
+            places,
+            systems: Vec::new(),
+            twin: OnceLock::new(),
+            trials: OnceLock::new(),
+            typical_hosts: Arc::default(),
+        }
+    }
+}
+
+impl Part {
+    /// Translates hosts of the site to hosts of the fleet.
+    pub(crate) fn in_fleet(&self, hosts: &[HostId]) -> Vec<HostId> {
+        hosts.iter().map(|host| self.ids[*host as usize]).collect()
+    }
+
+    /// Lists the missing modules of a key, and of the keys in its tokens.
+    pub(crate) fn missing_modules_of(
+        &self,
+        question: &Question<'_>,
+    ) -> impl Iterator<Item = &String> {
+        let modules = question.keys.iter().filter_map(|key| key.name.module());
+        modules.filter_map(|module| self.all_missing_modules().get(module))
+    }
+
+    fn all_missing_modules(&self) -> &BTreeSet<String> {
+        self.missing_modules.get_or_init(|| crate::missing_modules(&self.site.tree))
+    }
+
+    fn has_environment_data(&self) -> bool {
+        let Some(environment) = self.site.tree.environment() else { return false };
+        let hierarchy = &self.site.hierarchy;
+        for source in hierarchy.sources.iter() {
+            let Some(file) = source.file else { continue };
+            let variables = &hierarchy.levels[source.level].tokens().variables;
+            let uses_name = variables.iter().any(|used| used.name.ends_with("environment"));
+            if uses_name && hierarchy.files[file].text.name().contains(environment) {
+                return true;
+            }
+        }
+        false
+    }
+
+    /// Lists the levels that a lookup of a host can search.
+    fn levels(&self) -> impl Iterator<Item = &Level> {
+        let levels = self.site.hierarchy.levels.iter();
+        levels.filter(|level| level.section() != Section::Plan && !level.is_assumed_missing())
+    }
+}

@@ -1,0 +1,150 @@
+//! Data that hosts read but the checkout lacks: secrets from another repository, or generated files.
+//!
+//! Most missing files are simply missing, such as that of a host without settings of its own. These
+//! count as unknown data instead:
+//!
+//! * a `datadir`;
+//! * a directory whose name suggests secrets, or whose path is absolute;
+//! * a file, or the directory of a glob, whose path has no variables, other than the boilerplate `common`.
+
+use strata_diagnostics::Span;
+use strata_files::Entries;
+use strata_files::path::{clean, is_absolute};
+use strata_hiera::Tree;
+use strata_hiera::index::{AnyHost, Level, Place, Section};
+
+use super::{LevelId, SourceId};
+use crate::{Site, is_own_module};
+
+const PRIVATE: [&str; 5] = ["secret", "secure", "private", "credential", "vault"];
+
+pub(crate) struct Absent {
+    pub path: String,
+    /// Where `hiera.yaml` names it.
+    pub span: Span,
+    /// Its position among the level's locations, or `None` for the whole `datadir`.
+    pub position: Option<usize>,
+}
+
+impl Absent {
+    /// Whether the server surely has it although the checkout does not: it is outside the environment, or named as private.
+    pub(crate) fn is_kept_apart(&self, tree: &Tree) -> bool {
+        let home = clean(&tree.layout().environment_directory(tree.files()));
+        let path = clean(&self.path);
+        let inside =
+            if home == "." { Some(&*path) } else { path.strip_prefix(&format!("{home}/")) };
+        inside.is_none_or(|it| is_absolute(it) || it.starts_with("../") || is_private(it))
+    }
+}
+
+impl Site {
+    /// Whether the server may have data that the checkout lacks. It may set any key.
+    pub(crate) fn has_absent_data(&self) -> bool {
+        !self.absent_places().is_empty()
+    }
+
+    /// Counts the places of such data that are searched before a source.
+    pub(crate) fn absent_places_above(&self, id: SourceId) -> usize {
+        let source = self.hierarchy.source(id);
+        self.absent_places().iter().filter(|it| **it < (source.level, source.slot.position)).count()
+    }
+
+    /// Each is a level, and a position among its locations.
+    fn absent_places(&self) -> &[(LevelId, usize)] {
+        self.absent_places.get_or_init(|| {
+            let mut places = Vec::new();
+            for (id, level) in self.hierarchy.levels.iter().enumerate() {
+                for data in absent(&self.tree, level) {
+                    places.push((id, data.position.unwrap_or_default()));
+                }
+            }
+            places
+        })
+    }
+}
+
+pub(crate) fn absent(tree: &Tree, level: &Level) -> Vec<Absent> {
+    if level.layer().is_module() || level.section() != Section::Main || level.is_assumed_missing() {
+        return Vec::new();
+    }
+    let (datadir, span) = level.datadir();
+    let has_tokens = datadir.contains("%{");
+    let fixed = if has_tokens { fixed_directory(datadir) } else { datadir };
+    let is_datadir_used = level.paths().any(|(path, _)| !is_absolute(path));
+    // A `datadir` without a location is the default one, which nobody asked for.
+    if !span.is_none() && is_datadir_used && is_empty(tree, fixed) {
+        // The template of a module has a `hiera.yaml`, whether or not it will have data.
+        if is_own_module(tree) {
+            return Vec::new();
+        }
+        return vec![Absent { path: fixed.to_owned(), span, position: None }];
+    }
+
+    // An error here is reported when the level is located.
+    let places = if level.has_plain_paths() {
+        tree.places(level, &AnyHost).unwrap_or_default()
+    } else {
+        Vec::new()
+    };
+    let mut all = Vec::new();
+    for (at, (template, span)) in level.paths().enumerate() {
+        let position = Some(if places.is_empty() { 0 } else { at });
+        if is_absolute(template)
+            && is_empty(tree, fixed_directory(template))
+            && template.contains(['%', '*', '{'])
+        {
+            all.push(Absent { path: fixed_directory(template).to_owned(), span, position });
+            continue;
+        }
+        let directory = private_directory(template).or_else(|| directory_of_glob(level, template));
+        if !has_tokens && let Some(name) = directory {
+            let directory = format!("{datadir}/{name}");
+            if is_empty(tree, &directory) {
+                all.push(Absent { path: directory, span, position });
+                continue;
+            }
+        }
+        if let Some(Place::Path(path)) = places.get(at)
+            && !is_boilerplate(template)
+            && !tree.files().exists(path)
+        {
+            all.push(Absent { path: path.clone(), span, position });
+        }
+    }
+    all
+}
+
+/// Whether a directory is missing, or has only hidden files. Git leaves an empty directory for a
+/// submodule that is not checked out.
+fn is_empty(tree: &Tree, directory: &str) -> bool {
+    let Ok(names) = tree.files().list(directory, Entries::All) else { return false };
+    names.iter().flatten().all(|name| name.starts_with('.'))
+}
+
+/// Hiera 3 leaves out the extension, and tries that of each backend.
+fn is_boilerplate(template: &str) -> bool {
+    template.rsplit_once('.').map_or(template, |(stem, _)| stem) == "common"
+}
+
+/// Returns the directory of a path, up to the first variable or wildcard.
+fn fixed_directory(path: &str) -> &str {
+    let fixed = path.split(['%', '*', '{']).next().unwrap_or_default();
+    fixed.rsplit_once('/').map_or(".", |(directory, _)| directory)
+}
+
+/// Returns the first directory of a path, if its name suggests secrets.
+fn private_directory(template: &str) -> Option<&str> {
+    let first = fixed_directory(template).split('/').next()?;
+    is_private(first).then_some(first)
+}
+
+/// Returns the directory in which a glob without variables searches, unless that is the `datadir`.
+fn directory_of_glob<'t>(level: &Level, template: &'t str) -> Option<&'t str> {
+    let directory = fixed_directory(template);
+    let is_fixed_glob = !level.has_plain_paths() && !template.contains("%{");
+    (is_fixed_glob && directory != "." && !is_boilerplate(directory)).then_some(directory)
+}
+
+fn is_private(path: &str) -> bool {
+    PRIVATE.iter().any(|word| path.to_lowercase().contains(word))
+}

@@ -1,0 +1,117 @@
+//! Updates the table of hosts and files after the facts of a few hosts have changed.
+//!
+//! The table already has every file that a level can name, so only its readers change. Suppose that `web1`
+//! gets the role `db`, and `web2` stays as it is. Then `web2` keeps its sources without any work, the levels
+//! are resolved for `web1` alone, and `web1` joins the readers of `roles/db.yaml`.
+
+use std::collections::BTreeMap;
+
+use strata_hiera::Tree;
+use strata_hiera::index::Reader;
+use strata_site::model::HostId;
+
+use super::locate::{Locator, Slot};
+use super::{Hierarchy, LevelId, Reach, Source, SourceId};
+use crate::data_file::FileId;
+use crate::hosts::Hosts;
+
+/// The hosts of each source, in search order.
+type Readers = BTreeMap<(LevelId, Slot, Option<FileId>), Vec<HostId>>;
+
+impl Hierarchy {
+    /// Returns the table for other hosts, or `None` if it must be built again.
+    ///
+    /// `old_ids` has an entry for each host: its id in this table, if its facts are the same. `changed` are the
+    /// other hosts, in their order.
+    pub(crate) fn with_hosts(
+        &self,
+        tree: &Tree,
+        old_ids: &[Option<HostId>],
+        changed: Option<&Hosts>,
+    ) -> Option<Self> {
+        // Failures have hosts of their own, and the files of an unknown level are in no source.
+        let has_failures = self.fixed_failures.iter().any(|failures| !failures.is_empty());
+        if has_failures || self.files.iter().any(|file| file.reader.is_none()) {
+            return None;
+        }
+        let mut new_ids = vec![None; self.sources_of.len()];
+        let mut changed_ids = Vec::new();
+        for (id, old_id) in (0..).zip(old_ids) {
+            match old_id {
+                Some(old_id) => new_ids[*old_id as usize] = Some(id),
+                None => changed_ids.push(id),
+            }
+        }
+        let mut readers = Readers::new();
+        for source in self.sources.iter() {
+            let hosts = source.hosts.iter().filter_map(|old_id| new_ids[*old_id as usize]);
+            readers.insert((source.level, source.slot, source.file), hosts.collect());
+        }
+        if let Some(changed) = changed {
+            self.add_readers(tree, changed, &changed_ids, &mut readers)?;
+        }
+        Some(self.with_readers(tree, readers, old_ids.len()))
+    }
+
+    /// Fails if a host needs something that the table lacks.
+    fn add_readers(
+        &self,
+        tree: &Tree,
+        hosts: &Hosts,
+        ids: &[HostId],
+        readers: &mut Readers,
+    ) -> Option<()> {
+        let locator = Locator::new(tree, hosts, &self.levels, Reach::OwnFiles);
+        for (level_id, level) in self.levels.iter().enumerate() {
+            let located = locator.locate(level);
+            if !located.failures.is_empty() {
+                return None;
+            }
+            for ((slot, path), positions) in located.readers {
+                let file = match path {
+                    Some(path) if slot.is_certain => Some(self.file_at(&path, level.reader())?),
+                    Some(_) => return None,
+                    None => None,
+                };
+                let hosts = positions.into_iter().map(|position| ids[position as usize]);
+                readers.entry((level_id, slot, file)).or_default().extend(hosts);
+            }
+        }
+        Some(())
+    }
+
+    /// Returns the file at a path, if it was read in the format that `reader` needs.
+    fn file_at(&self, path: &str, reader: Option<Reader>) -> Option<FileId> {
+        let id = *self.by_path.get(path)?;
+        let used = self.files[id].reader;
+        let fits = used == reader || (used, reader) == (Some(Reader::Eyaml), Some(Reader::Yaml));
+        fits.then_some(id)
+    }
+
+    fn with_readers(&self, tree: &Tree, readers: Readers, host_count: usize) -> Self {
+        let mut next = self.clone();
+        for file in &mut next.files {
+            file.is_read = false;
+        }
+        let mut sources = Vec::new();
+        let mut sources_of = vec![Vec::new(); host_count];
+        for ((level, slot, file), mut hosts) in readers {
+            if hosts.is_empty() {
+                continue;
+            }
+            hosts.sort_unstable();
+            hosts.dedup();
+            for host in &hosts {
+                sources_of[*host as usize].push(sources.len() as SourceId);
+            }
+            if let Some(file) = file {
+                next.files[file].is_read = true;
+            }
+            sources.push(Source { level, slot, file, hosts });
+        }
+        next.sources = sources.into();
+        next.sources_of = sources_of.into();
+        next.finish(tree);
+        next
+    }
+}

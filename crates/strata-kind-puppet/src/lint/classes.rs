@@ -1,0 +1,43 @@
+//! `unknown-class`: the data names a class for `include`, and no module has it.
+
+use strata_diagnostics::did_you_mean;
+use strata_site::lint::{Report, Rule};
+use strata_site::model::source::span;
+
+use super::Focus;
+use crate::Site;
+use crate::code::{class_names, is_module_name};
+
+pub(super) fn check(site: &Site, focus: Focus<'_>, report: &mut Report) {
+    let code = &site.code;
+    for key in code.keys_of_classes() {
+        let key = site.key(key.as_str().into());
+        for written in site.definitions(&key).filter(|it| focus.has_file(it.file)) {
+            for (class, origin) in class_names(&written.entry.value) {
+                // This also leaves out tokens and knockouts.
+                if !class.split("::").all(is_module_name)
+                    || code.class(&class).is_some()
+                    || code.may_hide_class(&class)
+                {
+                    continue;
+                }
+                let module = class.split("::").next().unwrap_or_default();
+                let close = did_you_mean(&class, code.classes(""));
+                // The server may have a module that the repository does not name.
+                let is_proven = code.modules.installed.contains(module)
+                    || close.is_some() && !code.modules.are_computed;
+                if !is_proven || site.lacks_module(module) {
+                    continue;
+                }
+                let hint = close.map_or_else(
+                    || "remove it, or add the class".to_owned(),
+                    |it| format!("did you mean `{it}`?"),
+                );
+                let finding = Rule::UnknownClass.finding(format!("there is no class `{class}`"));
+                report
+                    .findings
+                    .push(finding.at(span(origin), "").path(key.name.as_str()).hint(hint));
+            }
+        }
+    }
+}

@@ -1,0 +1,39 @@
+//! `missing-value` for a resource that lacks a required parameter, whether or not a host runs it.
+
+use strata_diagnostics::{Diagnostic, Severity};
+use strata_puppet::{NameKind, UnknownName};
+use strata_site::lint::Rule;
+
+use crate::Site;
+
+/// Returns `None` if something else may set the parameter, or if it is among the `earlier` findings.
+pub(crate) fn in_declaration(
+    site: &Site,
+    UnknownName { kind, name, error, .. }: UnknownName,
+    earlier: &[Diagnostic],
+) -> Option<Diagnostic> {
+    let (owner, parameter) = name.rsplit_once("::")?;
+    let finding = Rule::MissingValue.adopt(error).path(&name);
+    if kind == NameKind::Attribute {
+        let may_set = |text: &str| text.contains(parameter) && changes_resources(text, owner);
+        return (!site.code.texts().any(may_set)).then_some(finding);
+    }
+    let is_reported = earlier.iter().any(|it| it.code == finding.code && it.path == finding.path);
+    // Whoever uses a module may have the data.
+    let finding = Diagnostic { severity: Severity::Warning, ..finding };
+    (!is_reported && !super::may_be_in_data(site, &name)).then_some(finding)
+}
+
+/// Whether some code may have defaults, an override or a collector for a type, as in `Web::Site { port => 80 }`.
+fn changes_resources(code: &str, ty: &str) -> bool {
+    let is_in_name = |c: char| c.is_alphanumeric() || matches!(c, '_' | ':');
+    code.match_indices(char::is_uppercase).any(|(at, _)| {
+        let (name, after) = code[at..].split_at(code[at..].find(|c| !is_in_name(c)).unwrap_or(0));
+        if name != "Resource" && !name.eq_ignore_ascii_case(ty) {
+            return false;
+        }
+        // A title may have brackets of its own.
+        let line = after.lines().next().unwrap_or_default();
+        after.trim_start().starts_with(['{', '<']) || line.contains("] {") || line.contains("]{")
+    })
+}

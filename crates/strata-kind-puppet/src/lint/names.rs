@@ -1,0 +1,100 @@
+//! The rules for the site's own code, whether or not a host runs it: `unknown-class`, `unknown-name`,
+//! `unknown-variable`, `url-as-content` and `silent-tag`.
+
+use strata_diagnostics::{Diagnostic, Severity, did_you_mean};
+use strata_puppet::{Language, NameKind, UnknownName};
+use strata_site::lint::{Report, Rule};
+use strata_site::model::parallel;
+
+use super::{Focus, missing_value};
+use crate::code::CodeFile;
+use crate::{Site, legacy_facts};
+
+/// The server and the agent add these to the facts.
+const BUILT_IN: [&str; 10] = [
+    "clientcert",
+    "clientnoop",
+    "clientversion",
+    "environment",
+    "puppetversion",
+    "serverimplementation",
+    "serverip",
+    "serverip6",
+    "servername",
+    "serverversion",
+];
+
+pub(super) fn check(site: &Site, focus: Focus<'_>, report: &mut Report) {
+    // The errors of Ruby are reported with the file.
+    let is_checked =
+        |it: &&CodeFile| it.errors.is_empty() || it.place.language != Some(Language::Erb);
+    let places: Vec<_> = focus.own_code(site).filter(is_checked).map(|it| &it.place).collect();
+    if places.is_empty() {
+        return;
+    }
+    let environment = site.code.environment();
+    let of_files = parallel::map_deep(&places, |place| {
+        place.language.map(|it| environment.unknown_names(&place.path, place.name.as_deref(), it))
+    });
+    let all = of_files.into_iter().flatten().flatten();
+    for unknown in all {
+        let own = match unknown.kind {
+            NameKind::Attribute | NameKind::ClassParameter => {
+                missing_value::in_declaration(site, unknown, &report.findings)
+            }
+            _ => finding(site, unknown),
+        };
+        report.findings.extend(own);
+    }
+}
+
+fn finding(
+    site: &Site,
+    UnknownName { kind, name, mut error, .. }: UnknownName,
+) -> Option<Diagnostic> {
+    let code = &site.code;
+    let rule = match kind {
+        NameKind::Syntax => Rule::Syntax,
+        NameKind::UrlAsContent => Rule::UrlAsContent,
+        NameKind::SilentTag => Rule::SilentTag,
+        NameKind::Class => {
+            error.hint =
+                did_you_mean(&name, code.classes("")).map(|it| format!("did you mean `{it}`?"));
+            Rule::UnknownClass
+        }
+        NameKind::Global => {
+            if site.may_lack_plugin(&name) {
+                return None;
+            }
+            error.hint.get_or_insert_with(|| {
+                "check its name, or add its module to the module path".to_owned()
+            });
+            return Some(Diagnostic {
+                severity: Severity::Warning,
+                ..Rule::UnknownName.adopt(error)
+            });
+        }
+        NameKind::Variable if may_be_of_host(site, &name) => return None,
+        NameKind::Variable | NameKind::ClassVariable => {
+            if code.environment().layout().is_strict {
+                error = error.further_hint(site.tree.dialect_reason());
+            } else {
+                error.severity = Severity::Warning;
+                error = error.note("Puppet 7 takes it as undef, and Puppet 8 fails");
+            }
+            Rule::UnknownVariable
+        }
+        _ => Rule::UnknownName,
+    };
+    Some(rule.adopt(error))
+}
+
+/// Exports of facts often leave out the legacy ones.
+fn may_be_of_host(site: &Site, name: &str) -> bool {
+    let top = format!("::{name}");
+    BUILT_IN.contains(&name)
+        || legacy_facts::is_legacy(name)
+        || site.code.sets_variable(&top)
+        || site.code.hides_fact(name)
+        || !site.hosts.all_lack(&top)
+}

@@ -1,0 +1,96 @@
+//! Decides whether a finding may show the value that it is about.
+//!
+//! Excerpts of data mask all values, because any of them may be a password. But nobody can act on
+//! `port: …`. So a finding that asks for another value shows its lines if nothing suggests a secret:
+//! no declaration, no content, and no name of a key, a file or a comment.
+
+use strata_codec::yaml::{Outline, WrittenEntry};
+use strata_diagnostics::{Diagnostic, SourceFile};
+use strata_site::lint::Rule;
+use strata_site::secrets::{Names, content, hide_in_message, is_distinctive, suggests_secret};
+use strata_value::Value;
+
+use crate::Site;
+use crate::secrets::is_suspect_file;
+
+const RULES_ABOUT_VALUES: [Rule; 5] =
+    [Rule::TypeMismatch, Rule::YamlSurprise, Rule::MergeConflict, Rule::NeverWins, Rule::Redundant];
+
+impl Site {
+    /// Hides the guessed secrets of the data in errors of code, which may quote a title or an attribute.
+    pub(crate) fn hide_passwords(&self, errors: Vec<&mut Diagnostic>, names: &Names) {
+        if errors.is_empty() {
+            return;
+        }
+        let files: Vec<_> =
+            self.hierarchy.files_in_use().map(|it| Value::map(it.map.clone())).collect();
+        let mut passwords = Vec::from_iter(names.secret_texts_in(&files));
+        passwords.retain(|it| is_distinctive(it));
+        for error in errors {
+            hide_in_message(error, &passwords);
+        }
+    }
+
+    /// Whether the excerpts of one of its findings need no mask. `names` are those of the site file.
+    pub fn has_ordinary_values(&self, finding: &Diagnostic, names: &Names) -> bool {
+        if !RULES_ABOUT_VALUES.iter().any(|rule| rule.code() == finding.code) {
+            return false;
+        }
+        let labels = finding.primary.iter().chain(&finding.labels);
+        let places: Vec<_> = labels.filter_map(|it| self.sources().locate(it.span.start)).collect();
+        places.iter().all(|at| {
+            // An excerpt includes a single line between two labels.
+            let shows_next =
+                places.iter().any(|it| it.file.name() == at.file.name() && it.line == at.line + 2);
+            self.is_ordinary(&at.file, at.line, names)
+                && (!shows_next || self.is_ordinary(&at.file, at.line + 1, names))
+        })
+    }
+
+    fn is_ordinary(&self, file: &SourceFile, number: usize, names: &Names) -> bool {
+        if !file.hides_values() {
+            return true;
+        }
+        let Some(data) =
+            self.hierarchy.by_path.get(file.name()).map(|id| &self.hierarchy.files[*id])
+        else {
+            return false;
+        };
+        let Some((start, line)) = file.line_start(number).zip(file.line(number)) else {
+            return false;
+        };
+        let has_hint =
+            suggests_secret(line) || content::is_secret(line) || names.is_guessed_in(line);
+        if has_hint || data.document().is_none() || is_suspect_file(data) {
+            return false;
+        }
+        // These are the entries on the line, and those around it.
+        let outline = data.outline();
+        let entries: Vec<_> = outline
+            .entries
+            .iter()
+            .filter(|it| it.key.start < start + line.len() && start <= it.end)
+            .collect();
+        let secrets = self.secrets();
+        !entries.is_empty()
+            && entries.iter().all(|entry| {
+                let Some(key) = entry.name else { return false };
+                let name = key.to_string();
+                let has_secret = |value| secrets.mark(key, value).contains_marks();
+                let is_secret_root = entry.parent.is_none()
+                    && (secrets.of_key_in(data, key) || data.map.get(key).is_none_or(has_secret));
+                let path = path_of(outline, entry);
+                !is_secret_root
+                    && !suggests_secret(&name)
+                    && names.verdict(&name, &path) != Some(true)
+            })
+    }
+}
+
+/// Joins the names from the root key down to an entry with dots.
+fn path_of(outline: &Outline, entry: &WrittenEntry) -> String {
+    let around = outline.around(entry.key.start).filter_map(|it| Some(it.name?.to_string()));
+    let mut names: Vec<_> = around.collect();
+    names.reverse();
+    names.join(".")
+}

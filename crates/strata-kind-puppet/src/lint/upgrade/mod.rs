@@ -1,0 +1,440 @@
+//! `upgrade` and `legacy-fact`: what each host would lose or fail on with Puppet 8, by cause.
+//!
+//! Take a host that reads `%{osfamily}` in a level and `$::fqdn` in a class:
+//!
+//! 1. It is evaluated as in Puppet 7. That lists both facts, and all that strict mode would refuse.
+//! 2. It is evaluated as in Puppet 8, without legacy facts. If nothing changes, that is all.
+//! 3. It is evaluated as in Puppet 8 with them, for the errors that have other causes.
+//! 4. It is evaluated without `osfamily`, and loses a package. Without `fqdn` it is certain to fail, so that needs no run.
+//!
+//! A [`search`] of the text then finds the causes in code that no host runs.
+
+mod effect;
+mod search;
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use strata_diagnostics::{Diagnostic, Severity, Span};
+use strata_hiera::Scope as _;
+use strata_puppet::{Catalog, Hazard};
+use strata_site::lint::{Report, Rule, location};
+use strata_site::model::state::is_among;
+use strata_site::model::{Assumption, HostId, Location, parallel};
+use strata_value::Key;
+
+use crate::catalog::{HostCatalog, Withheld};
+use crate::{Fleet, Site, legacy_facts};
+use effect::Effect;
+use search::Removals;
+
+/// The most places, and the most distinct effects, that one finding shows.
+const MAX_SHOWN: usize = 6;
+
+#[derive(Clone, PartialEq, Eq, PartialOrd, Ord)]
+enum Cause {
+    LegacyFact(String),
+    /// A message, and its help.
+    Other(String, Option<String>),
+}
+
+impl Cause {
+    fn removed_function(name: &str, advice: &str) -> Self {
+        let message = format!("stdlib 9, the first for Puppet 8, has no function `{name}`");
+        Self::Other(message, Some(advice.to_owned()))
+    }
+}
+
+/// One cause on one host.
+#[derive(Clone)]
+pub(super) struct Impact {
+    cause: Cause,
+    places: Vec<Span>,
+    effect: Effect,
+}
+
+#[derive(Default)]
+struct HostPreview {
+    has_catalog_today: bool,
+    impacts: Vec<Impact>,
+    /// The places with a cause that only older versions of Puppet run.
+    outgrown: Vec<Span>,
+    missing_modules: Vec<String>,
+    assumptions: BTreeSet<Assumption>,
+}
+
+/// The fleets follow Puppet 7 and Puppet 8.
+pub(super) fn check(site: &Site, fleets: [&Fleet; 2], report: &mut Report) {
+    let fleets = Fleet::typical_pair(fleets).unwrap_or(fleets);
+    for fleet in fleets {
+        fleet.prepare_catalogs();
+        for part in &fleet.parts {
+            part.site.code.read();
+        }
+    }
+    let hosts: Vec<_> = (0..fleets[0].hosts().len() as HostId).collect();
+    let names = fleets[0].names();
+    let mut all = Vec::new();
+    let mut verdicts: BTreeMap<_, Vec<_>> = BTreeMap::new();
+    let mut missing_modules = BTreeSet::new();
+    let mut assumptions = BTreeSet::new();
+    let mut outgrown = BTreeSet::new();
+    let in_tokens = tokens(site).map(|(fact, _)| fact).collect();
+    let removals = search::removals(site);
+    let previews = parallel::map_deep(&hosts, |it| preview(fleets, *it, &in_tokens, &removals));
+    for (host, preview) in hosts.iter().zip(previews) {
+        verdicts.entry(verdict(&preview)).or_default().push(names[*host as usize]);
+        all.extend(preview.impacts.into_iter().map(|it| (*host, it)));
+        outgrown.extend(preview.outgrown);
+        missing_modules.extend(preview.missing_modules);
+        assumptions.extend(preview.assumptions);
+    }
+    let outgrown: BTreeSet<_> = outgrown.iter().map(|it| line_of(site, *it)).collect();
+    let mut mentions = search::own_code(site, &removals);
+    mentions.retain(|(_, place)| !outgrown.contains(&line_of(site, *place)));
+    add_causes(site, &names, all, mentions, report);
+    report.catalogs = Some(hosts.len());
+    for ((_, verdict), names) in verdicts {
+        report.hosts_by_verdict.push((verdict, names.into_iter().map(str::to_owned).collect()));
+    }
+    super::catalogs::add_limits(fleets[0], &missing_modules, &assumptions, report);
+}
+
+/// Returns its rank and its words.
+fn verdict(preview: &HostPreview) -> (u8, &'static str) {
+    if !preview.has_catalog_today {
+        return (5, "not previewed, for lack of a catalog today");
+    }
+    match preview.impacts.iter().map(|it| &it.effect).min() {
+        Some(Effect::Fails(_)) => (0, "would fail"),
+        Some(Effect::MayFail) => (1, "may fail"),
+        Some(Effect::Changes(_)) => (2, "would change"),
+        Some(Effect::Later) => (3, "would fail with stdlib 9"),
+        Some(Effect::Nothing) | None => (4, "no change found"),
+    }
+}
+
+fn preview(
+    [old, new]: [&Fleet; 2],
+    host: HostId,
+    in_tokens: &BTreeSet<&str>,
+    removals: &Removals,
+) -> HostPreview {
+    let mut today = match old.preview(host, Withheld::AsToday) {
+        Ok(today) => today,
+        Err(errors) => {
+            let impacts = errors.iter().take(1).map(of_present_error).collect();
+            return HostPreview { impacts, ..HostPreview::default() };
+        }
+    };
+    let mut impacts = Vec::new();
+    let mut outgrown = Vec::new();
+    // Skip the branches for older versions of Puppet, which will not run after the upgrade.
+    if today.reads_version_of_puppet() {
+        let upgraded = old.preview(host, Withheld::None);
+        let cause = Cause::Other("code tests the version of Puppet".to_owned(), None);
+        let effect = Effect::between(&today.catalog, &upgraded);
+        impacts.push(Impact { cause, places: Vec::new(), effect });
+        if let Ok(upgraded) = upgraded {
+            let earlier = std::mem::replace(&mut today, upgraded).catalog.hazards;
+            for hazard in earlier.iter().filter(|it| !today.catalog.hazards.contains(it)) {
+                if let Hazard::LegacyFact(_, place) | Hazard::RemovedFunction(.., place) = hazard {
+                    outgrown.push(*place);
+                }
+            }
+        }
+    }
+    impacts.extend(of_hazards(&today.catalog));
+    impacts.extend(removals.of_files(&today.catalog.files));
+    let trial = Trial { fleets: [old, new], host, today: &today, in_tokens };
+    trial.add_impacts(&mut impacts);
+    HostPreview {
+        has_catalog_today: !today.catalog.resources.is_empty()
+            || impacts.iter().any(|it| it.effect != Effect::Nothing),
+        impacts,
+        outgrown,
+        missing_modules: today.catalog.missing_modules,
+        assumptions: today.assumptions,
+    }
+}
+
+/// One host, which compiles today.
+struct Trial<'t> {
+    fleets: [&'t Fleet; 2],
+    host: HostId,
+    today: &'t HostCatalog,
+    /// The facts that levels and data read.
+    in_tokens: &'t BTreeSet<&'t str>,
+}
+
+impl Trial<'_> {
+    fn add_impacts(&self, impacts: &mut Vec<Impact>) {
+        let Self { fleets: [old, new], host, today, .. } = *self;
+        let facts = self.named_facts();
+        let upgraded = new.quick_preview(host, Withheld::All);
+        let outcome = Effect::between(&today.catalog, &upgraded);
+        if outcome == Effect::Nothing {
+            impacts.extend(facts.iter().map(|it| of_fact(today, it, Effect::Nothing)));
+            return;
+        }
+
+        let has_legacy_facts = !legacy_facts_of(today).is_empty();
+        let strict =
+            if has_legacy_facts { new.quick_preview(host, Withheld::None) } else { upgraded };
+        let error = match &strict {
+            Ok(strict) => new_errors(&today.catalog, &strict.catalog).next(),
+            Err(errors) => errors.iter().next(),
+        };
+        if let Some(error) = error {
+            let is_known = |it: &Impact| {
+                it.places.contains(&location(error)) && it.effect == Effect::Fails(None)
+            };
+            if !impacts.iter().any(is_known) {
+                impacts.push(of_error(error, Effect::Fails(None)));
+            }
+        }
+        for fact in facts {
+            let key = Key::new(fact);
+            let withheld = Withheld::One(key);
+            let is_needed = today.catalog.hazards.contains(&Hazard::NeededFact(key));
+            let effect = match &strict {
+                _ if is_needed && !self.in_tokens.contains(fact) => {
+                    Effect::Fails(Some(format!("unknown variable `{fact}`")))
+                }
+                // Only Puppet 8 refuses a token without its fact, so it is the better judge if it gets that far.
+                Ok(strict) if error.is_none() => {
+                    Effect::between(&strict.catalog, &new.quick_preview(host, withheld))
+                }
+                _ => Effect::between(&today.catalog, &old.preview(host, withheld)),
+            };
+            impacts.push(of_fact(today, fact, effect));
+        }
+
+        let worst = impacts.iter().map(|it| &it.effect).min().unwrap_or(&Effect::Nothing);
+        if outcome < *worst && std::mem::discriminant(&outcome) != std::mem::discriminant(worst) {
+            let hint = "look for code that takes `$facts` or all variables as a whole, or falls back from one legacy fact to another";
+            let cause =
+                Cause::Other("Puppet 8 gives another result".to_owned(), Some(hint.to_owned()));
+            impacts.push(Impact { cause, places: listings_in(&today.catalog), effect: outcome });
+        }
+    }
+
+    /// Code that lists all variables reads a hundred legacy facts. This leaves out those that nothing names.
+    fn named_facts(&self) -> BTreeSet<&str> {
+        let catalog = &self.today.catalog;
+        let mut facts = legacy_facts_of(self.today);
+        if !listings_in(catalog).is_empty() {
+            facts.retain(|it| {
+                self.in_tokens.contains(it) || !places_of(catalog, Key::new(it)).is_empty()
+            });
+        }
+        facts
+    }
+}
+
+/// Lists the errors that a typical host has only in the new catalog.
+fn new_errors<'c>(old: &Catalog, new: &'c Catalog) -> impl Iterator<Item = &'c Diagnostic> {
+    new.tolerated_errors.iter().filter(|it| !is_among(it, &old.tolerated_errors))
+}
+
+fn of_hazards(catalog: &Catalog) -> Vec<Impact> {
+    let mut impacts = Vec::new();
+    for hazard in &catalog.hazards {
+        if let Hazard::RemovedFunction(name, advice, place) = hazard {
+            let cause = Cause::removed_function(&name.to_string(), advice);
+            impacts.push(Impact { cause, places: vec![*place], effect: Effect::Later });
+        }
+    }
+    let calls = impacts.len();
+    for hazard in &catalog.hazards {
+        let Hazard::Strict(error, is_certain) = hazard else { continue };
+        let effect = if *is_certain { Effect::Fails(None) } else { Effect::MayFail };
+        match impacts[..calls].iter_mut().find(|it| it.places == [location(error)]) {
+            Some(call) => call.effect = effect.min(call.effect.clone()),
+            None => impacts.push(of_error(error, effect)),
+        }
+    }
+    impacts
+}
+
+fn of_present_error(error: &Diagnostic) -> Impact {
+    let message = format!("cannot preview a host that fails today: {}", error.message);
+    Impact { cause: Cause::Other(message, error.hint.clone()), ..of_error(error, Effect::MayFail) }
+}
+
+fn of_error(error: &Diagnostic, effect: Effect) -> Impact {
+    let cause =
+        Cause::Other(format!("Puppet 8 refuses this: {}", error.message), error.hint.clone());
+    // Such an excerpt could show a secret.
+    let places = if error.hide_source { Vec::new() } else { vec![location(error)] };
+    Impact { cause, places, effect }
+}
+
+fn legacy_facts_of(compiled: &HostCatalog) -> BTreeSet<&str> {
+    compiled.facts.iter().map(|it| fact_in(it)).filter(|it| legacy_facts::is_legacy(it)).collect()
+}
+
+/// Returns `os` for `facts.os.name`, and for `::os`.
+fn fact_in(variable: &str) -> &str {
+    let name = variable.trim_start_matches("::");
+    name.strip_prefix("facts.").unwrap_or(name).split('.').next().unwrap_or(name)
+}
+
+fn listings_in(catalog: &Catalog) -> Vec<Span> {
+    let places = catalog.hazards.iter().filter_map(|hazard| match hazard {
+        Hazard::AllVariables(place) => Some(*place),
+        _ => None,
+    });
+    places.collect()
+}
+
+fn places_of(catalog: &Catalog, fact: Key) -> Vec<Span> {
+    let places = catalog.hazards.iter().filter_map(|hazard| match hazard {
+        Hazard::LegacyFact(name, place) if *name == fact => Some(*place),
+        _ => None,
+    });
+    places.collect()
+}
+
+fn of_fact(base: &HostCatalog, fact: &str, effect: Effect) -> Impact {
+    let places = places_of(&base.catalog, Key::new(fact));
+    Impact { cause: Cause::LegacyFact(fact.to_owned()), places, effect }
+}
+
+/// For a host that has Puppet 8 already, lists the legacy facts whose absence changes its catalog.
+pub(super) fn absent_facts(fleet: &Fleet, host: HostId, compiled: &HostCatalog) -> Vec<Impact> {
+    let (part, local) = fleet.place(host);
+    let mut facts = legacy_facts_of(compiled);
+    facts.retain(|it| part.site.hosts[local].lookup(it).is_none());
+    if facts.is_empty() {
+        return Vec::new();
+    }
+    let Ok(base) = fleet.preview(host, Withheld::None) else { return Vec::new() };
+    let mut impacts = Vec::new();
+    for fact in facts {
+        let without = fleet.quick_preview(host, Withheld::One(Key::new(fact)));
+        let effect = Effect::between(&base.catalog, &without);
+        if effect != Effect::Nothing {
+            impacts.push(of_fact(&base, fact, effect));
+        }
+    }
+    impacts
+}
+
+pub(super) fn add_findings(
+    site: &Site,
+    names: &[&str],
+    impacts: Vec<(HostId, Impact)>,
+    report: &mut Report,
+) {
+    add_causes(site, names, impacts, Vec::new(), report);
+}
+
+/// `mentions` are the places that the search has found, whether or not a host runs them.
+fn add_causes(
+    site: &Site,
+    names: &[&str],
+    impacts: Vec<(HostId, Impact)>,
+    mentions: Vec<(Cause, Span)>,
+    report: &mut Report,
+) {
+    let mut causes: BTreeMap<_, (BTreeSet<Span>, BTreeMap<HostId, Effect>)> = BTreeMap::new();
+    for (host, Impact { cause, places, effect }) in impacts {
+        let (all_places, effects) = causes.entry(cause).or_default();
+        all_places.extend(places.into_iter().filter(|it| !it.is_none()));
+        let worst = effects.entry(host).or_insert(Effect::Nothing);
+        *worst = effect.min(worst.clone());
+    }
+    let mut tried = BTreeSet::new();
+    for (cause, (places, _)) in &causes {
+        tried.extend(places.iter().map(|it| (cause.clone(), line_of(site, *it))));
+    }
+    let mut untried = BTreeSet::new();
+    for (cause, place) in mentions {
+        if !tried.contains(&(cause.clone(), line_of(site, place))) {
+            untried.insert(cause.clone());
+            causes.entry(cause).or_default().0.insert(place);
+        }
+    }
+    for (cause, (mut places, effects)) in causes {
+        let is_untried = untried.contains(&cause);
+        let mut finding = match cause {
+            Cause::LegacyFact(fact) => {
+                places.extend(tokens(site).filter(|(name, _)| *name == fact).map(|(_, span)| span));
+                let message = format!("agents of Puppet 8 do not send the legacy fact `{fact}`");
+                Diagnostic {
+                    hint: legacy_facts::advice(&fact),
+                    ..Rule::LegacyFact.finding(message)
+                }
+            }
+            Cause::Other(message, hint) => Diagnostic { hint, ..Rule::Upgrade.finding(message) },
+        };
+        finding.severity = match effects.values().min() {
+            Some(Effect::Fails(_)) => Severity::Error,
+            Some(Effect::Nothing) if places.is_empty() => continue,
+            Some(Effect::Nothing) if !is_untried => Severity::Note,
+            _ => Severity::Warning,
+        };
+        add_effects(&mut finding, names, effects);
+        if is_untried {
+            let part = if places.len() == 1 { "this" } else { "all of these lines" };
+            finding.notes.push(format!("no host runs {part}, so the effect there is unknown"));
+        }
+        report.findings.push(with_places(site, finding, places));
+    }
+}
+
+/// Returns the file's name and the line. A search and an evaluation give one place different spans.
+fn line_of(site: &Site, span: Span) -> Option<Location> {
+    Location::at(span.start, site.sources())
+}
+
+/// Lists the facts that the tokens of levels and of data read, each with its location.
+fn tokens(site: &Site) -> impl Iterator<Item = (&str, Span)> {
+    let of_levels = site.hierarchy.levels.iter().map(strata_hiera::index::Level::tokens);
+    let of_data = site.hierarchy.files_in_use().flat_map(|file| file.tokens.iter());
+    let variables = of_levels.chain(of_data).flat_map(|it| &it.variables);
+    variables.map(|it| (fact_in(&it.name), it.span))
+}
+
+fn add_effects(finding: &mut Diagnostic, names: &[&str], effects: BTreeMap<HostId, Effect>) {
+    let mut groups: BTreeMap<_, Vec<_>> = BTreeMap::new();
+    for (host, effect) in effects {
+        if effect != Effect::Nothing || finding.severity == Severity::Note {
+            groups.entry(effect).or_default().push(names[host as usize]);
+        }
+    }
+    for (effect, hosts) in groups.iter().take(MAX_SHOWN) {
+        finding.notes.push(format!("{} {effect}", first_of(hosts, 3)));
+    }
+    let others: Vec<_> = groups.into_values().skip(MAX_SHOWN).flatten().collect();
+    if !others.is_empty() {
+        finding.notes.push(format!("it also affects {}; `--node` shows how", first_of(&others, 3)));
+    }
+}
+
+/// The site's own files come first.
+fn with_places(site: &Site, mut finding: Diagnostic, places: BTreeSet<Span>) -> Diagnostic {
+    let mut lines = BTreeMap::new();
+    for span in places {
+        if let Some(place) = site.sources().locate(span.start) {
+            let name = place.file.name().to_owned();
+            lines.entry((site.is_third_party(&name), name, place.line)).or_insert(span);
+        }
+    }
+    for (at, span) in lines.values().take(MAX_SHOWN).enumerate() {
+        finding = if at == 0 { finding.at(*span, "") } else { finding.label(*span, "also here") };
+    }
+    let others: Vec<_> =
+        lines.keys().skip(MAX_SHOWN).map(|(_, name, line)| format!("{name}:{line}")).collect();
+    if !others.is_empty() {
+        finding.notes.push(format!("also at {}", others.join(", ")));
+    }
+    finding
+}
+
+fn first_of(names: &[&str], most: usize) -> String {
+    match names.split_at_checked(most) {
+        Some((first, rest @ [_, ..])) => format!("{} and {} more", first.join(", "), rest.len()),
+        _ => names.join(", "),
+    }
+}

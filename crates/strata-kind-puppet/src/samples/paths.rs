@@ -1,0 +1,215 @@
+//! Reads the values of variables from the names of data files.
+//!
+//! `os/Debian-12.yaml` matches `os/%{name}-%{major}.yaml`, and so gives `name=Debian` and `major=12`. It
+//! also matches `os/%{name}.yaml`. The path with the most fixed text wins, then that with the fewest
+//! variables, then the higher level. A value with a slash, such as `role=app/db`, is the last resort.
+
+use std::cmp::Reverse;
+use std::collections::BTreeMap;
+
+use hashbrown::HashSet;
+use strata_hiera::index::{AnyHost, Level, Place, Section};
+use strata_hiera::{Layer, Tree};
+use strata_value::Value;
+
+use super::{is_environment, is_of_name, short_name, systems};
+use crate::hierarchy::{is_data, loose};
+
+/// Bounds the search for a match, which can try each split of a name.
+const MAX_STEPS: usize = 10_000;
+
+/// A variable as a path names it, with its part of a file's name.
+#[derive(Clone)]
+pub(super) struct Assignment {
+    pub variable: String,
+    pub text: String,
+    /// Whether the variable is the list of `mapped_paths`, and the text its only element.
+    pub is_list: bool,
+}
+
+/// A path of a level that has variables.
+struct Template {
+    glob: String,
+    pieces: Vec<Piece>,
+}
+
+enum Piece {
+    Char(char),
+    /// A wildcard of a glob.
+    Any,
+    /// Its text is empty.
+    Variable(Assignment),
+}
+
+impl Assignment {
+    pub(super) fn new(variable: &str, text: &str) -> Self {
+        Self { variable: variable.to_owned(), text: text.to_owned(), is_list: false }
+    }
+
+    pub(super) fn value(&self) -> Value {
+        match self.text.as_str() {
+            text if self.is_list => Value::list(vec![Value::string(text)]),
+            // Such as `is_virtual`. As a string, `false` would be true.
+            "true" => Value::bool(true),
+            "false" => Value::bool(false),
+            text => Value::string(text),
+        }
+    }
+}
+
+/// Returns the variables that make a host read each data file. Modules and files that all hosts read are left out.
+pub(super) fn matches(tree: &Tree) -> BTreeMap<String, Vec<Assignment>> {
+    let mut fixed = HashSet::new();
+    let mut templates = Vec::new();
+    for layer in [Layer::Global, Layer::Environment] {
+        let (levels, _) = tree.levels(&layer).unwrap_or_default();
+        for level in levels.iter().filter(|it| it.section() != Section::Plan) {
+            let mut variables = variables_of_paths(tree, level).into_iter();
+            for place in tree.places(level, &AnyHost).unwrap_or_default() {
+                match place {
+                    Place::Path(path) => fixed.extend([path]),
+                    Place::Pattern(parts) => {
+                        templates.extend(variables.next().and_then(|it| Template::new(&parts, it)));
+                    }
+                    Place::Elsewhere => {}
+                }
+            }
+        }
+    }
+
+    let mut best = BTreeMap::new();
+    for (position, template) in templates.iter().enumerate() {
+        for path in tree.files().glob(&template.glob).unwrap_or_default() {
+            let found = template.assignments(&path).filter(|_| !fixed.contains(&path));
+            let Some(found) = found else { continue };
+            let is_of_other_environment = |it: &Assignment| {
+                is_environment(short_name(&it.variable))
+                    && tree.environment().is_some_and(|own| own != it.text)
+            };
+            // The path of a custom function may be a directory, such as `%{site}`. The files in it are not values of the variable.
+            let is_inside = |it: &Assignment| {
+                path.ends_with(&it.text) && (is_data(&it.text) || it.text.contains('/'))
+            };
+            if found.iter().any(|it| is_of_other_environment(it) || is_inside(it)) {
+                continue;
+            }
+            let is_plausible =
+                found.iter().all(|it| systems::is_plausible(short_name(&it.variable), &it.text));
+            let is_flat = found.iter().all(|it| !it.text.contains('/'));
+            let rank = (
+                is_flat,
+                is_plausible,
+                template.fixed_length(),
+                Reverse(found.len()),
+                Reverse(position),
+            );
+            if best.get(&path).is_none_or(|(other, _)| rank > *other) {
+                best.insert(path, (rank, found));
+            }
+        }
+    }
+    best.into_iter().map(|(path, (_, found))| (path, found)).collect()
+}
+
+/// Lists the variables of each path that has any, with those of the `datadir` first.
+fn variables_of_paths(tree: &Tree, level: &Level) -> Vec<Vec<Assignment>> {
+    let of_level = &level.tokens().variables;
+    let mut all = Vec::new();
+    for (path, _) in level.paths() {
+        let whole = strata_files::path::join(level.datadir().0, path);
+        let mut variables = Vec::new();
+        for used in tree.tokens(&Value::string(whole)).variables {
+            let is_element = of_level.iter().all(|it| it.name != used.name);
+            // The list of `mapped_paths` is the last variable of its level.
+            let name = of_level.last().filter(|_| is_element).map_or(&used.name, |list| &list.name);
+            variables.push(Assignment { is_list: is_element, ..Assignment::new(name, "") });
+        }
+        if !variables.is_empty() {
+            all.push(variables);
+        }
+    }
+    all
+}
+
+impl Template {
+    /// `parts` are the globs around the variables.
+    fn new(parts: &[String], variables: Vec<Assignment>) -> Option<Self> {
+        if parts.len() != variables.len() + 1 {
+            return None;
+        }
+        let mut pieces = pieces_of(&parts[0]);
+        for (variable, part) in variables.into_iter().zip(&parts[1..]) {
+            pieces.push(Piece::Variable(variable));
+            pieces.extend(pieces_of(part));
+        }
+        Some(Self { glob: loose(parts), pieces })
+    }
+
+    fn fixed_length(&self) -> usize {
+        self.pieces.iter().filter(|it| matches!(it, Piece::Char(_))).count()
+    }
+
+    fn assignments(&self, path: &str) -> Option<Vec<Assignment>> {
+        let mut found = Vec::new();
+        let mut steps = MAX_STEPS;
+        is_match(&self.pieces, path, &mut found, &mut steps).then_some(found)
+    }
+}
+
+fn pieces_of(glob: &str) -> Vec<Piece> {
+    let mut pieces = Vec::new();
+    let mut chars = glob.chars().peekable();
+    while let Some(next) = chars.next() {
+        pieces.push(match next {
+            '\\' => Piece::Char(chars.next().unwrap_or(next)),
+            '*' | '?' => {
+                // `**/` may stand for no directory.
+                if chars.next_if_eq(&'*').is_some() {
+                    chars.next_if_eq(&'/');
+                }
+                Piece::Any
+            }
+            '[' | '{' => {
+                chars.find(|it| matches!(it, ']' | '}'));
+                Piece::Any
+            }
+            _ => Piece::Char(next),
+        });
+    }
+    pieces
+}
+
+/// Gives each variable the shortest text with which the rest matches. A variable that comes twice has one value.
+fn is_match(pieces: &[Piece], text: &str, found: &mut Vec<Assignment>, steps: &mut usize) -> bool {
+    let Some((piece, others)) = pieces.split_first() else { return text.is_empty() };
+    let Some(left) = steps.checked_sub(1) else { return false };
+    *steps = left;
+    let mut ends = text.char_indices().map(|(at, _)| at).chain([text.len()]);
+    let variable = match piece {
+        Piece::Char(own) => {
+            return text.strip_prefix(*own).is_some_and(|it| is_match(others, it, found, steps));
+        }
+        Piece::Any => return ends.any(|end| is_match(others, &text[end..], found, steps)),
+        Piece::Variable(variable) => variable,
+    };
+    if let Some(known) =
+        found.iter().find(|it| short_name(&it.variable) == short_name(&variable.variable))
+    {
+        return text.strip_prefix(&known.text).is_some_and(|it| is_match(others, it, found, steps));
+    }
+    // Two variables in a row, as in `el9`, are taken for a name and a number.
+    let needs_digit = matches!(others.first(), Some(Piece::Variable(_)));
+    // A host's name has no slash.
+    let may_span = !is_of_name(short_name(&variable.variable));
+    for end in ends.skip(1).take_while(|end| may_span || !text[..*end].ends_with('/')) {
+        if needs_digit && !text[end..].starts_with(|it: char| it.is_ascii_digit()) {
+            continue;
+        }
+        found.push(Assignment { text: text[..end].to_owned(), ..variable.clone() });
+        if is_match(others, &text[end..], found, steps) {
+            return true;
+        }
+        found.pop();
+    }
+    false
+}

@@ -1,0 +1,90 @@
+//! Gives a typical host another name, so that it takes a branch which tests the name.
+
+use strata_puppet::Environment;
+use strata_ruby_text::Pattern;
+use strata_value::Value;
+
+use super::TypicalHost;
+use super::names::{examples, first_part};
+use crate::samples::facts_of_name;
+use crate::samples::known::{steps, with_value};
+
+/// The examples of a node definition that are joined with those of a test.
+const MAX_NODE_EXAMPLES: usize = 2;
+
+impl TypicalHost {
+    pub(crate) fn name(&self) -> &str {
+        &self.name
+    }
+
+    /// Whether its name matches a pattern. `has_domain` says whether the pattern sees the domain.
+    pub(crate) fn has_name_like(&self, pattern: &Pattern, has_domain: bool) -> bool {
+        is_like(&self.name, pattern, has_domain)
+    }
+
+    /// Whether Strata can make up a name for a pattern.
+    pub(crate) fn can_match(pattern: &Pattern) -> bool {
+        examples(pattern.source()).iter().any(|example| pattern.is_match(example))
+    }
+
+    /// Returns the host with a name that matches a pattern, and that runs the same node definition.
+    pub(crate) fn named_like(
+        &self,
+        pattern: &Pattern,
+        has_domain: bool,
+        code: &Environment,
+    ) -> Option<Self> {
+        let own_node = self.node.as_deref().unwrap_or("default");
+        for name in self.candidates(pattern) {
+            if !is_like(&name, pattern, has_domain) {
+                continue;
+            }
+            let node = code.node_of(Some(&name)).and_then(|position| code.nodes().nth(position));
+            if node.map_or("default".to_owned(), ToString::to_string) != own_node {
+                continue;
+            }
+            let mut facts = self.facts.clone();
+            for (fact, text) in facts_of_name(&name) {
+                facts = with_value(&facts, &steps(fact), Value::string(text));
+            }
+            return Some(Self { name, facts, ..self.clone() });
+        }
+        None
+    }
+
+    /// Lists whole names that may match both a pattern and the host's node definition.
+    ///
+    /// `/-test$/` and `node /^signer/` give `sample-test.example.com` and `signer-test.example.com`, among others.
+    fn candidates(&self, pattern: &Pattern) -> Vec<String> {
+        let node = self.node.as_deref().and_then(|node| node.strip_prefix('/')?.strip_suffix('/'));
+        let of_node = node.map(examples).unwrap_or_default();
+        let of_test = examples(pattern.source());
+        let mut names = [&of_test[..], &of_node].concat();
+        for test in &of_test {
+            for node in of_node.iter().take(MAX_NODE_EXAMPLES) {
+                names.push(format!("{}{test}", first_part(node)));
+                names.push(format!("{}{node}", first_part(test)));
+            }
+        }
+        let domain = self.name.split_once('.').map_or("example.com", |(_, domain)| domain);
+        for name in &mut names {
+            if name.is_empty() || name.starts_with(['.', '-']) {
+                name.insert_str(0, "sample");
+            }
+            if name.ends_with('-') {
+                name.push('1');
+            }
+            if !name.contains('.') {
+                name.push('.');
+            }
+            if name.ends_with('.') {
+                name.push_str(domain);
+            }
+        }
+        names
+    }
+}
+
+fn is_like(name: &str, pattern: &Pattern, has_domain: bool) -> bool {
+    pattern.is_match(if has_domain { name } else { first_part(name) })
+}

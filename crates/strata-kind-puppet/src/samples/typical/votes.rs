@@ -1,0 +1,88 @@
+//! Finds the systems that a repository suggests.
+//!
+//! Each file votes once for each system that it names. `os/Debian-12.yaml` and `metadata.json` say more than a word
+//! in code, which is often there for an exception. A package manager votes for a whole family.
+
+use std::cmp::Reverse;
+use std::collections::{BTreeMap, BTreeSet};
+
+use super::System;
+use super::system::{Mention, mentions};
+use crate::Site;
+use crate::samples::systems;
+
+const VOTES_OF_A_NAME: usize = 5;
+
+/// A large repository says the same in some of its files as in all.
+const MAX_FILES: usize = 600;
+
+const TOOLS: [(&str, &str); 6] = [
+    ("apt::", "Debian"),
+    ("/etc/apt/", "Debian"),
+    ("yumrepo", "RedHat"),
+    ("/etc/sysconfig/", "RedHat"),
+    ("chocolatey", "windows"),
+    ("powershell", "windows"),
+];
+
+#[derive(Default)]
+struct Votes {
+    of_families: BTreeMap<&'static str, usize>,
+    of_systems: BTreeMap<Mention, usize>,
+}
+
+/// Lists all systems, each in its likely release. The likeliest comes first.
+pub(super) fn ranked_systems(site: &Site, file_names: &[String]) -> Vec<System> {
+    let mut votes = Votes::default();
+    for name in file_names {
+        votes.add(mentions(name), VOTES_OF_A_NAME);
+    }
+    for supported in systems::supported(&site.tree, &site.code.environment().layout().directory) {
+        let words: Vec<_> = supported.iter().map(|it| it.text.as_str()).collect();
+        votes.add(mentions(&words.join(" ")), 1);
+    }
+    let texts = site.code.own_manifests();
+    for text in texts.iter().step_by(texts.len().div_ceil(MAX_FILES).max(1)) {
+        votes.add(mentions(text), 1);
+        for (_, family) in TOOLS.iter().filter(|(tool, _)| text.contains(tool)) {
+            *votes.of_families.entry(family).or_default() += 1;
+        }
+    }
+
+    let mut all: Vec<_> = System::all().map(|it| votes.with_likely_release(it)).collect();
+    all.sort_by_key(|it| Reverse((votes.of_families.get(it.family()), votes.of_name(it))));
+    all
+}
+
+impl Votes {
+    fn add(&mut self, mentions: Vec<Mention>, weight: usize) {
+        let mentions = BTreeSet::from_iter(mentions);
+        let systems = mentions.iter().filter_map(|(name, _)| System::named(name));
+        for family in systems.map(|it| it.family()).collect::<BTreeSet<_>>() {
+            *self.of_families.entry(family).or_default() += weight;
+        }
+        for mention in mentions {
+            *self.of_systems.entry(mention).or_default() += weight;
+        }
+    }
+
+    /// `Debian` and `RedHat` without a release usually mean the family, so they count less.
+    fn of_name(&self, system: &System) -> usize {
+        let mut sum = 0;
+        for ((_, release), count) in self.of_systems.iter().filter(|it| it.0.0 == system.name) {
+            let is_vague = release.is_none() && system.name == system.family();
+            sum += if is_vague { *count } else { 3 * count };
+        }
+        sum
+    }
+
+    /// Old releases linger in code, so this takes the newest that has a third of the best one's votes.
+    fn with_likely_release(&self, system: System) -> System {
+        let own = self.of_systems.iter().filter(|it| it.0.0 == system.name);
+        let releases: Vec<_> = own.filter_map(|(it, n)| Some((it.1.as_deref()?, *n))).collect();
+        let most = releases.iter().map(|it| it.1).max().unwrap_or_default();
+        let common = releases.into_iter().filter(|(_, count)| 3 * count >= most);
+        let major = |release: &&str| release.split('.').next()?.parse::<u32>().ok();
+        system.with_release(common.map(|it| it.0).max_by_key(major))
+    }
+}

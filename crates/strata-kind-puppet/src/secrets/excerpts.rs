@@ -1,0 +1,62 @@
+//! Decides which lines a message may quote.
+
+use strata_diagnostics::{Diagnostic, SourceFile};
+use strata_site::secrets::{content, suggests_secret};
+use strata_value::Key;
+
+use super::Secrets;
+use crate::data_file::DataFile;
+
+impl Secrets<'_> {
+    /// Hides the excerpts that masking one line at a time does not make safe.
+    pub(crate) fn hide_excerpts(self, findings: &mut [Diagnostic]) {
+        for finding in findings {
+            let labels = finding.primary.iter().chain(&finding.labels);
+            let places: Vec<_> =
+                labels.filter_map(|it| self.site.sources().locate(it.span.start)).collect();
+            let reveals = places.iter().any(|at| {
+                // An excerpt includes a single line between two labels.
+                let shows_next = places.iter().any(|it| it.line == at.line + 2);
+                !self.may_quote(&at.file, at.line)
+                    || shows_next && !self.may_quote(&at.file, at.line + 1)
+            });
+            let is_about_secret =
+                finding.path.as_deref().is_some_and(|key| self.of_key_or_member(Key::new(key)));
+            finding.hide_source |= reveals || is_about_secret;
+        }
+    }
+
+    /// Whether a line is safe to show, with the values that its file masks anyway left out.
+    fn may_quote(self, file: &SourceFile, number: usize) -> bool {
+        let hierarchy = &self.site.hierarchy;
+        match hierarchy.by_path.get(file.name()).map(|id| &hierarchy.files[*id]) {
+            Some(data) if data.document().is_some() => {
+                let shown = file.line(number).map(|line| file.quotable(line)).unwrap_or_default();
+                !has_false_key(data, number) && !content::is_secret(&shown)
+            }
+            _ if file.hides_values() => true,
+            _ => file
+                .line(number)
+                .is_none_or(|line| !assigns_secret(line) && !content::is_secret(line)),
+        }
+    }
+}
+
+/// Matches `$password = '…'` and `password => "…"` in code.
+fn assigns_secret(line: &str) -> bool {
+    line.split('=').zip(line.split('=').skip(1)).any(|(before, after)| {
+        after.trim_start_matches('>').trim_start().starts_with(['"', '\''])
+            && before.split_whitespace().next_back().is_some_and(suggests_secret)
+    })
+}
+
+/// Whether a line inside a multi-line string looks as if it had a key.
+fn has_false_key(file: &DataFile, number: usize) -> bool {
+    let line = file.text.line_start(number).zip(file.text.line(number));
+    line.filter(|(_, line)| line.starts_with([' ', '\t'])).is_some_and(|(start, line)| {
+        let entries = &file.outline().entries;
+        let begun = entries.partition_point(|it| it.key.start < start + line.len());
+        entries[..begun].last().is_some_and(|entry| entry.key.start < start)
+            && file.text.quotable(line).split_whitespace().any(|word| word.ends_with([':', '=']))
+    })
+}

@@ -1,0 +1,169 @@
+//! Finds a key in any spelling that its framework accepts, such as `logging:loglevel` for `Logging.LogLevel`.
+
+use std::borrow::Cow;
+
+use strata_diagnostics::Diagnostics;
+use strata_lookup::{Dialect, LookupKey, Segment};
+use strata_site::layers::{LayerId, LayeredFleet};
+use strata_site::model::HostId;
+use strata_value::{Entry, Key, Map, Value};
+
+use super::Convention;
+use crate::fleet::SettingsForm;
+
+/// The values in which a key may have another spelling than in a question.
+#[derive(Default)]
+pub(crate) struct LooseKeys {
+    /// The values of each environment that follows a convention.
+    results: Vec<(Convention, Map)>,
+    /// The values of the other environments. Their root keys are never respelled.
+    exact: Vec<Map>,
+}
+
+/// A key in the spelling of some values.
+struct SpelledKey {
+    text: String,
+    /// Whether the values have all of it, and not just its start.
+    is_complete: bool,
+}
+
+impl LooseKeys {
+    /// Records the result of an environment.
+    pub(crate) fn add(
+        &mut self,
+        convention: Option<Convention>,
+        result: &Result<Map, Diagnostics>,
+    ) {
+        let Ok(values) = result else { return };
+        match convention {
+            Some(convention) => self.results.push((convention, values.clone())),
+            None => self.exact.push(values.clone()),
+        }
+    }
+
+    /// Returns a key as the first environment that has it spells it.
+    pub(crate) fn spell(&self, written: &str) -> Option<String> {
+        if self.results.is_empty() {
+            return None;
+        }
+        let key = LookupKey::parse(written, Dialect::Hiera).ok()?;
+        // A diff asks for a root key by its bare name, which may have dots.
+        let has_root = |values: &Map| {
+            values.get(key.root()).is_some() || values.get(Key::new(written)).is_some()
+        };
+        let is_path = written.contains('[') && !written.contains(['"', '\'']);
+        if is_path || self.exact.iter().any(has_root) {
+            return None;
+        }
+        // Spring's `logging` and ASP.NET's `Logging` stay two keys, and spelling a key again changes nothing.
+        let is_exact = self.results.iter().any(|(_, values)| has_root(values));
+        let mut partial = None;
+        for (convention, values) in &self.results {
+            if is_exact && !has_root(values) {
+                continue;
+            }
+            match spell(&key, values, *convention) {
+                Some(found) if found.is_complete => return Some(found.text),
+                Some(found) => partial = partial.or(Some(found.text)),
+                None => {}
+            }
+        }
+        partial
+    }
+}
+
+/// Returns `None` if the values lack even the root key.
+fn spell(key: &LookupKey, values: &Map, convention: Convention) -> Option<SpelledKey> {
+    let mut names = split(&key.root().to_string(), convention);
+    for segment in key.segments() {
+        match segment {
+            Segment::Name(name) => names.extend(split(&name.to_string(), convention)),
+            Segment::Number(number) => names.push(number.to_string()),
+        }
+    }
+    let (root, mut rest) = longest_match(values, &names, convention)?;
+    let mut segments = vec![quoted(&root.key.to_string())];
+    let mut value: &Value = &root.value;
+    while let Some((name, after)) = rest.split_first() {
+        if let Some(list) = value.as_seq() {
+            let Some(element) = name.parse().ok().and_then(|index: usize| list.get(index)) else {
+                break;
+            };
+            segments.push(name.clone());
+            value = element;
+            rest = after;
+        } else if let Some(map) = value.as_map()
+            && let Some((entry, after)) = longest_match(map, rest, convention)
+        {
+            segments.push(quoted(&entry.key.to_string()));
+            value = &entry.value;
+            rest = after;
+        } else {
+            break;
+        }
+    }
+    segments.extend(rest.iter().map(|name| quoted(name)));
+    Some(SpelledKey { text: segments.join("."), is_complete: rest.is_empty() })
+}
+
+/// Finds the entry whose key is most of the first names, and returns the other names too.
+fn longest_match<'m, 'n>(
+    map: &'m Map,
+    names: &'n [String],
+    convention: Convention,
+) -> Option<(&'m Entry, &'n [String])> {
+    let mut best: Option<(&Entry, &[String])> = None;
+    for entry in map {
+        let own = split(&entry.key.to_string(), convention);
+        let Some((start, rest)) = names.split_at_checked(own.len()) else { continue };
+        let mut pairs = own.iter().zip(start);
+        if pairs.all(|(own, name)| convention.uniform(own) == convention.uniform(name))
+            && best.is_none_or(|(_, other_rest)| rest.len() < other_rest.len())
+        {
+            best = Some((entry, rest));
+        }
+    }
+    best
+}
+
+fn split(name: &str, convention: Convention) -> Vec<String> {
+    let separators: &[char] = if convention == Convention::Spring { &['.'] } else { &['.', ':'] };
+    name.split(separators).map(str::to_owned).collect()
+}
+
+fn quoted(name: &str) -> String {
+    let is_word = name.starts_with(char::is_alphabetic)
+        && name.chars().all(|c| c.is_alphanumeric() || c == '-' || c == '_');
+    match is_word {
+        true => name.to_owned(),
+        false if name.contains('"') => format!("'{name}'"),
+        false => format!("\"{name}\""),
+    }
+}
+
+pub(crate) fn convention_of(fleet: &LayeredFleet, host: HostId) -> Option<Convention> {
+    fleet.form::<SettingsForm>()?;
+    Convention::of_host(&fleet.hosts[host as usize])
+}
+
+pub(crate) fn convention_of_layer(fleet: &LayeredFleet, layer: LayerId) -> Option<Convention> {
+    convention_of(fleet, *fleet.readers[layer].first()?)
+}
+
+/// Returns a key as it is spelled in the result or a layer of a host. The root key stays.
+pub(crate) fn key_in<'k>(
+    fleet: &LayeredFleet,
+    host: HostId,
+    values: &Map,
+    key: &'k LookupKey,
+) -> Cow<'k, LookupKey> {
+    if !key.is_path()
+        && let Some(convention) = convention_of(fleet, host)
+        && let Some(found) = spell(key, values, convention)
+        && let Ok(spelled) = LookupKey::parse(&found.text, Dialect::Hiera)
+        && spelled.root() == key.root()
+    {
+        return Cow::Owned(spelled);
+    }
+    Cow::Borrowed(key)
+}

@@ -1,0 +1,231 @@
+//! The frameworks that merge their files by a rule of their own.
+//!
+//! Spring and ASP.NET both flatten each file into *properties*, such as `db.hosts[0] = a`, and compare the names
+//! loosely. So does this module: a file is a list of [`Section`]s with properties, and `tree` merges those into the
+//! maps that the rest of Strata expects. Each section is a layer.
+
+mod lookup;
+mod spring;
+mod tree;
+
+use std::collections::BTreeMap;
+use std::rc::Rc;
+use std::sync::Arc;
+
+use strata_codec::Limits;
+use strata_diagnostics::{Diagnostic, Diagnostics, SourceFile, SourceMap, Span};
+use strata_files::{DecryptSops, Files};
+use strata_lookup::Facts;
+use strata_site::layers::{Layer, LayerId, Reading};
+use strata_site::model::source::span;
+use strata_value::{Key, Map, Value};
+
+use crate::{file, files_of_environment};
+pub(crate) use lookup::{LooseKeys, convention_of, convention_of_layer, key_in};
+pub use spring::{SpringEnvironment, spring_environments};
+use tree::{Property, Spellings};
+
+const FACT: &str = "convention";
+
+/// A framework whose rules say which files an environment has, and how they merge.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub enum Convention {
+    /// Spring Boot's `application-PROFILE.yml` and `.properties`.
+    Spring,
+    /// ASP.NET's `appsettings.NAME.json`.
+    AspNet,
+    /// The directory `config` of node-config.
+    NodeConfig,
+}
+
+impl Convention {
+    /// Finds a convention by its [name](Self::name).
+    pub fn named(name: &str) -> Option<Self> {
+        [Self::Spring, Self::AspNet, Self::NodeConfig].into_iter().find(|one| one.name() == name)
+    }
+
+    /// Returns its name in the site file.
+    pub const fn name(self) -> &'static str {
+        match self {
+            Self::Spring => "spring",
+            Self::AspNet => "aspnet",
+            Self::NodeConfig => "node-config",
+        }
+    }
+
+    /// Returns the convention by which an environment merges its files.
+    pub fn of_host(host: &Facts) -> Option<Self> {
+        Self::named(host.values.get(Key::new(FACT))?.as_str()?)
+    }
+
+    /// Makes an environment merge its files by this convention.
+    pub fn apply_to(self, host: &mut Facts) {
+        // node-config merges by the rule of plain settings.
+        if self != Self::NodeConfig {
+            let fact = Map::from_iter([(Key::new(FACT), Value::string(self.name()))]);
+            host.values = strata_settings::shared::overlay(&host.values, &fact);
+        }
+    }
+
+    /// Returns the form of a name in which all its spellings are equal.
+    fn uniform(self, name: &str) -> String {
+        match self {
+            Self::Spring if name.starts_with('[') => name.to_owned(),
+            Self::Spring => name.replace(['-', '_'], "").to_lowercase(),
+            Self::AspNet | Self::NodeConfig => name.to_lowercase(),
+        }
+    }
+}
+
+/// A file, or one document of a file of Spring.
+#[derive(Default)]
+struct Section {
+    /// `None` if the file is broken.
+    source: Option<Arc<SourceFile>>,
+    properties: Vec<Property>,
+    condition: spring::Condition,
+    errors: Diagnostics,
+    warnings: Diagnostics,
+}
+
+/// A section, with its file and its position in that file.
+#[derive(Clone)]
+struct PlacedSection {
+    file: String,
+    position: usize,
+    section: Rc<Section>,
+}
+
+/// The parts of a [`Reading`] that a file needs.
+#[derive(Clone, Copy)]
+struct FileReader<'r> {
+    files: &'r dyn Files,
+    sources: &'r SourceMap,
+    sops: Option<&'r dyn DecryptSops>,
+}
+
+/// Reads each file once.
+struct SectionCache<'r> {
+    reader: FileReader<'r>,
+    convention: Convention,
+    files: BTreeMap<String, Vec<PlacedSection>>,
+}
+
+impl<'r> SectionCache<'r> {
+    fn new(reader: FileReader<'r>, convention: Convention) -> Self {
+        Self { reader, convention, files: BTreeMap::new() }
+    }
+
+    fn sections(&mut self, path: &str) -> Vec<PlacedSection> {
+        if let Some(known) = self.files.get(path) {
+            return known.clone();
+        }
+        let read = match self.convention {
+            Convention::Spring => spring::read(path, self.reader),
+            Convention::AspNet | Convention::NodeConfig => read_appsettings(path, self.reader),
+        };
+        let read = read.and_then(check_depth);
+        let sections = read.unwrap_or_else(|errors| vec![Section { errors, ..Section::default() }]);
+        let mut placed = Vec::new();
+        for (position, section) in sections.into_iter().enumerate() {
+            placed.push(PlacedSection { file: path.to_owned(), position, section: section.into() });
+        }
+        self.files.insert(path.to_owned(), placed.clone());
+        placed
+    }
+}
+
+fn read_appsettings(path: &str, reader: FileReader<'_>) -> Result<Vec<Section>, Diagnostics> {
+    let source = reader.sources.add(path, file::text(path, reader.files)?);
+    let (values, warnings) = file::read(&source, reader.sops)?;
+    let properties = tree::flatten(&values, Convention::AspNet);
+    Ok(vec![Section { source: Some(source), properties, warnings, ..Section::default() }])
+}
+
+/// The readers limit the nesting, but not the separators in a key.
+fn check_depth(sections: Vec<Section>) -> Result<Vec<Section>, Diagnostics> {
+    for property in sections.iter().flat_map(|section| &section.properties) {
+        if let Some(part) = property.path.get(Limits::DEPTH as usize) {
+            let message = format!("a key has more than {} parts", Limits::DEPTH);
+            let error = Diagnostic::error("limit-depth", message).at(span(part.origin), "");
+            return Err(error.hint("flatten the data").into());
+        }
+    }
+    Ok(sections)
+}
+
+/// Adds the layers of the environments that follow a convention to those of the others.
+pub(super) struct LayerBuilder<'r> {
+    spring: SectionCache<'r>,
+    aspnet: SectionCache<'r>,
+    spellings: Spellings,
+    /// The layer of each section, by its file and position.
+    ids: BTreeMap<(String, usize), LayerId>,
+}
+
+impl<'r> LayerBuilder<'r> {
+    pub(super) fn new(reading: &'r Reading) -> Self {
+        let sops = reading.sops.as_deref();
+        let reader = FileReader { files: &*reading.files, sources: &reading.sources, sops };
+        Self {
+            spring: SectionCache::new(reader, Convention::Spring),
+            aspnet: SectionCache::new(reader, Convention::AspNet),
+            spellings: Spellings::default(),
+            ids: BTreeMap::new(),
+        }
+    }
+
+    /// Returns the layers of an environment, lowest first, and its values. `warnings` has an item for each layer.
+    pub(super) fn add(
+        &mut self,
+        host: &Facts,
+        convention: Convention,
+        layers: &mut Vec<Layer>,
+        warnings: &mut Vec<Diagnostics>,
+    ) -> (Vec<LayerId>, Result<Map, Diagnostics>) {
+        let files = files_of_environment(host);
+        let sections = if convention == Convention::Spring {
+            let name = host.environment.as_deref().unwrap_or_default();
+            spring::sections_of(name, &files, &mut self.spring)
+        } else {
+            files.iter().flat_map(|file| self.aspnet.sections(file)).collect()
+        };
+
+        let mut chain = Vec::new();
+        let mut errors = Diagnostics::new();
+        for (level, placed) in sections.iter().enumerate() {
+            let identity = (placed.file.clone(), placed.position);
+            let id = *self.ids.entry(identity).or_insert(layers.len());
+            if id == layers.len() {
+                layers.push(self.layer(placed, convention, level));
+                warnings.push(placed.section.warnings.clone());
+            }
+            chain.push(id);
+            errors.extend(placed.section.errors.clone());
+        }
+        if !errors.is_empty() {
+            return (chain, Err(errors));
+        }
+        // Below the root, a key keeps the environment's own spelling. It matters if the program reads a map there.
+        let mut all = Vec::new();
+        for placed in &sections {
+            all.push(self.spellings.unify(&placed.section.properties, convention, 1));
+        }
+        (chain, Ok(tree::merge(&all, convention)))
+    }
+
+    fn layer(&mut self, placed: &PlacedSection, convention: Convention, level: usize) -> Layer {
+        let PlacedSection { file, section, .. } = placed;
+        let properties = self.spellings.unify(&section.properties, convention, usize::MAX);
+        Layer {
+            name: section.condition.label(file),
+            file: file.clone(),
+            source: section.source.clone(),
+            start: section.source.as_ref().map_or(Span::NONE, |source| source.span(0..0)),
+            level,
+            values: tree::merge(&[properties], convention),
+            errors: section.errors.clone(),
+            is_secret: self.spring.reader.files.is_secret(file),
+        }
+    }
+}

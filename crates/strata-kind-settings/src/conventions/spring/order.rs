@@ -1,0 +1,241 @@
+//! Finds the active profiles of one run, and the order of its sections.
+//!
+//! Spring reads in two passes. The first takes the sections that need no profile, and they say which profiles are
+//! active. The second adds the other sections, and the files of these profiles.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use strata_diagnostics::one_line;
+use strata_files::path;
+
+use super::condition::PLATFORM;
+use super::{DEFAULT, EXTENSIONS, names_at};
+use crate::conventions::{PlacedSection, SectionCache};
+
+/// Imports nest no deeper than this, which limits the recursion. A deeper one is unknown.
+const MAX_IMPORT_DEPTH: usize = 32;
+
+/// What Spring reads for one environment.
+#[derive(Default)]
+pub(super) struct Run {
+    /// The sections that apply, lowest first.
+    pub active: Vec<PlacedSection>,
+    /// The other sections of the same files.
+    pub skipped: Vec<PlacedSection>,
+    pub files: Vec<String>,
+    /// The members of each group of profiles.
+    pub groups: BTreeMap<String, Vec<String>>,
+    /// Phrases for the imports and profiles that Strata cannot follow.
+    pub unknown: Vec<String>,
+}
+
+/// One pass through the files.
+struct Pass<'p, 'r> {
+    directory: &'p str,
+    exists: &'p dyn Fn(&str) -> bool,
+    cache: &'p mut SectionCache<'r>,
+    platform: Option<&'p str>,
+    /// `None` in the first pass.
+    profiles: Option<Vec<String>>,
+    /// For the imports of the base, the files of a profile such as `db-prod.yml`. They come last.
+    deferred: Vec<String>,
+    run: Run,
+}
+
+/// Lists the directories that Spring searches, lowest first.
+pub(super) fn locations(directory: &str) -> [String; 2] {
+    [directory.to_owned(), path::join(directory, "config")]
+}
+
+/// Splits the name of an environment into its profiles and its platform.
+pub(super) fn given_names(environment: &str) -> Vec<String> {
+    environment.split('+').filter(|name| *name != DEFAULT).map(str::to_owned).collect()
+}
+
+impl Run {
+    pub(super) fn new(
+        directory: &str,
+        environment: &str,
+        exists: &dyn Fn(&str) -> bool,
+        cache: &mut SectionCache<'_>,
+    ) -> Self {
+        let names = given_names(environment);
+        let platform = names.iter().find_map(|name| name.strip_prefix(PLATFORM));
+        let mut given = names.clone();
+        given.retain(|name| !name.starts_with(PLATFORM));
+        let mut pass = Pass {
+            directory,
+            exists,
+            cache,
+            platform,
+            profiles: None,
+            deferred: Vec::new(),
+            run: Self::default(),
+        };
+        pass.read_application(None);
+        let first = std::mem::take(&mut pass.run);
+
+        pass.run.groups = groups(&first.active);
+        let profiles = pass.active_profiles(given, &first);
+        pass.profiles = Some(profiles.clone());
+        pass.read_application(None);
+        for profile in &profiles {
+            pass.read_application(Some(profile));
+        }
+        for file in std::mem::take(&mut pass.deferred) {
+            pass.read_file(&file, true, 1);
+        }
+        pass.run
+    }
+}
+
+impl Pass<'_, '_> {
+    /// Lists the profiles, lowest first: the included ones, and then the given ones. Members follow their group.
+    fn active_profiles(&mut self, given: Vec<String>, first: &Run) -> Vec<String> {
+        let setting = |name| {
+            let highest_first = first.active.iter().rev();
+            highest_first.filter_map(move |placed| profile_setting(placed, name))
+        };
+        let mut pending: Vec<_> = setting("include").flatten().collect();
+        if given.is_empty() {
+            pending.extend(setting("active").next().unwrap_or_default());
+        }
+        pending.extend(given);
+        if pending.is_empty() {
+            pending = setting("default").next().unwrap_or_else(|| vec![DEFAULT.to_owned()]);
+        }
+
+        pending.reverse();
+        let mut profiles = Vec::new();
+        while let Some(profile) = pending.pop() {
+            if profile.contains(['$', '@', '{', '}']) {
+                self.run.unknown.push(format!("the profile `{}`", one_line(&profile)));
+            } else if !profiles.contains(&profile) {
+                pending.extend(self.included_by(&profile, first).into_iter().rev());
+                pending.extend(self.run.groups.get(&profile).into_iter().flatten().rev().cloned());
+                profiles.push(profile);
+            }
+        }
+        profiles
+    }
+
+    /// Before Spring Boot 2.4, the file or section of a profile could include others. Now that is an error.
+    fn included_by(&mut self, profile: &str, first: &Run) -> Vec<String> {
+        let mut sections = first.skipped.clone();
+        sections.retain(|placed| placed.section.condition.needs_profiles());
+        for file in self.application_files(Some(profile)) {
+            sections.extend(self.cache.sections(&file));
+        }
+        let mut included = Vec::new();
+        for placed in &sections {
+            if placed.section.condition.holds(&[profile.to_owned()], self.platform) {
+                included.extend(profile_setting(placed, "include").unwrap_or_default());
+            }
+        }
+        included
+    }
+
+    fn application_files(&self, profile: Option<&str>) -> Vec<String> {
+        let suffix = profile.map(|profile| format!("-{profile}")).unwrap_or_default();
+        let mut files = Vec::new();
+        for location in locations(self.directory) {
+            for extension in EXTENSIONS {
+                files.push(path::join(&location, &format!("application{suffix}.{extension}")));
+            }
+        }
+        files.retain(|file| (self.exists)(file));
+        files
+    }
+
+    fn read_application(&mut self, profile: Option<&str>) {
+        for file in self.application_files(profile) {
+            self.read_file(&file, profile.is_some(), 0);
+        }
+    }
+
+    /// `is_for_profile` is set for the file of a profile, and for its imports.
+    fn read_file(&mut self, file: &str, is_for_profile: bool, depth: usize) {
+        if !(self.exists)(file) || self.run.files.iter().any(|read| read == file) {
+            return;
+        }
+        self.run.files.push(file.to_owned());
+        for placed in self.cache.sections(file) {
+            let condition = &placed.section.condition;
+            let is_active = match &self.profiles {
+                Some(profiles) => condition.holds(profiles, self.platform),
+                None => !condition.needs_profiles() && condition.holds(&[], self.platform),
+            };
+            if is_active {
+                self.run.active.push(placed.clone());
+                self.read_imports(&placed, is_for_profile, depth);
+            } else {
+                self.run.skipped.push(placed);
+            }
+        }
+    }
+
+    fn read_imports(&mut self, placed: &PlacedSection, is_for_profile: bool, depth: usize) {
+        let imports = names_at(&placed.section.properties, &["spring", "config", "import"]);
+        for import in imports.unwrap_or_default() {
+            let location = import.strip_prefix("optional:").unwrap_or(&import);
+            let file = self.imported_file(location, &placed.file);
+            let Some(file) = file.filter(|_| depth < MAX_IMPORT_DEPTH) else {
+                // The rest of an address may have a password.
+                let kind = location.split_once(':').map(|(scheme, _)| scheme);
+                let kind = kind.filter(|scheme| scheme.bytes().all(|b| b.is_ascii_lowercase()));
+                self.run.unknown.push(format!("an import from `{}:`", kind.unwrap_or("file")));
+                continue;
+            };
+            if !(self.exists)(&file) && location == import {
+                self.run.unknown.push(format!("the import `{}`", one_line(location)));
+            }
+            self.read_file(&file, is_for_profile, depth + 1);
+            let Some((stem, extension)) = file.rsplit_once('.') else { continue };
+            for profile in self.profiles.clone().unwrap_or_default() {
+                let variant = format!("{stem}-{profile}.{extension}");
+                if is_for_profile {
+                    self.read_file(&variant, true, depth + 1);
+                } else {
+                    self.deferred.push(variant);
+                }
+            }
+        }
+    }
+
+    /// Returns the path of an import, if that is a file among the resources.
+    fn imported_file(&self, location: &str, importer: &str) -> Option<String> {
+        let (directory, name) = match location.strip_prefix("classpath:") {
+            Some(name) => (self.directory, name.trim_start_matches('/')),
+            None => (path::parent(importer), location),
+        };
+        let name = name.strip_prefix("./").unwrap_or(name);
+        let (_, extension) = name.rsplit_once('.')?;
+        let is_plain = !name.contains([':', '$', '@', '*', ';'])
+            && name.split('/').all(|part| !part.is_empty() && part != "..");
+        (is_plain && EXTENSIONS.contains(&extension)).then(|| path::join(directory, name))
+    }
+}
+
+fn profile_setting(placed: &PlacedSection, name: &str) -> Option<Vec<String>> {
+    names_at(&placed.section.properties, &["spring", "profiles", name])
+}
+
+/// Reads `spring.profiles.group`. The highest section that names a group gives its members.
+fn groups(sections: &[PlacedSection]) -> BTreeMap<String, Vec<String>> {
+    let mut groups = BTreeMap::new();
+    for placed in sections {
+        let properties = &placed.section.properties;
+        let mut names = BTreeSet::new();
+        for property in properties {
+            if let Some([group, ..]) = property.below(&["spring", "profiles", "group"]) {
+                names.insert(&group.name);
+            }
+        }
+        for name in names {
+            let uniform = super::Convention::Spring.uniform(name);
+            let members = names_at(properties, &["spring", "profiles", "group", &uniform]);
+            groups.insert(name.clone(), members.unwrap_or_default());
+        }
+    }
+    groups
+}

@@ -1,0 +1,50 @@
+//! Compares two states of plain settings.
+
+mod respelled;
+
+use hashbrown::HashMap;
+use strata_files::OldAndNew;
+use strata_site::diff::{Diff, Gap, Kind, Ledger};
+use strata_site::layers::LayeredFleet;
+use strata_site::layers::diff::{LayerComparison, WantedKeys};
+use strata_site::{HostId, Location};
+
+use crate::conventions::convention_of_layer;
+use crate::spelling::respelled;
+pub(crate) use respelled::edits_of_spelling;
+
+/// Compares the values of each environment. The caller has accounted for all files.
+///
+/// `one_sided` lists the environments that are [new](Kind::Added) or [retired](Kind::Removed).
+pub fn diff(
+    fleets: OldAndNew<&LayeredFleet>,
+    one_sided: &[(HostId, Kind)],
+    mut ledger: Ledger<'_>,
+    is_wanted: WantedKeys<'_>,
+) -> Diff {
+    add_respelled_values(fleets, &mut ledger);
+    let comparison = LayerComparison { one_sided, ..LayerComparison::new(fleets, None) };
+    comparison.diff(ledger, is_wanted)
+}
+
+/// Adds a gap for each value that Strata reads as before, but that a program other than Helm would find changed.
+fn add_respelled_values(fleets: OldAndNew<&LayeredFleet>, ledger: &mut Ledger<'_>) {
+    let old_layers: HashMap<_, _> =
+        fleets.old.table.layers.iter().map(|layer| (&layer.file, layer)).collect();
+    for (id, layer) in fleets.new.table.layers.iter().enumerate() {
+        // Under a convention, Strata reads a scalar as the framework does.
+        if convention_of_layer(fleets.new, id).is_some() {
+            continue;
+        }
+        let Some(old_layer) = old_layers.get(&layer.file) else { continue };
+        for value in respelled([old_layer, layer]) {
+            if let Some(address) = value.origin().address()
+                && let Some(location) = Location::at(address, fleets.new.source_map())
+            {
+                ledger.add_gap(Gap::Spelling, location.to_string());
+            } else {
+                ledger.add_gap(Gap::Spelling, layer.name.clone());
+            }
+        }
+    }
+}

@@ -1,0 +1,47 @@
+//! Finds the keys that `sops` encrypts for any environment.
+
+use std::collections::BTreeSet;
+
+use strata_site::layers::{LayeredFleet, name_of};
+use strata_site::secrets::EncryptedKeys;
+use strata_value::{Map, Value};
+
+use crate::files_of_environment;
+
+pub(crate) fn find(fleet: &LayeredFleet) -> EncryptedKeys {
+    let mut keys = EncryptedKeys::default();
+    for source in fleet.table.layers.iter().filter_map(|layer| layer.source.as_ref()) {
+        keys.add_file(source.name(), source.text());
+    }
+    let paths: BTreeSet<_> = fleet.site_hosts.iter().flat_map(files_of_environment).collect();
+    for path in paths {
+        if !fleet.by_file.contains_key(path)
+            && let Ok(Some(contents)) = fleet.files.read(path, strata_codec::Limits::BYTES as u64)
+        {
+            keys.add_file(path, &String::from_utf8_lossy(&contents));
+        }
+    }
+    if !keys.is_empty() {
+        for layer in &fleet.table.layers {
+            add_aliases(&layer.values, &mut keys);
+        }
+    }
+    keys
+}
+
+/// Adds the keys that share a YAML anchor with an encrypted one. The leaves of an alias keep their origins.
+fn add_aliases(values: &Map, keys: &mut EncryptedKeys) {
+    let marked = Value::map(values.map_values(|_, entry| keys.mark(name_of(entry), &entry.value)));
+    let mut addresses = BTreeSet::new();
+    for (_, leaf) in marked.leaves() {
+        if leaf.contains_marks() {
+            addresses.extend(leaf.origin().address());
+        }
+    }
+    for (path, leaf) in marked.leaves() {
+        let is_copy = leaf.origin().address().is_some_and(|address| addresses.contains(&address));
+        if is_copy && !leaf.contains_marks() {
+            keys.add(path.steps());
+        }
+    }
+}

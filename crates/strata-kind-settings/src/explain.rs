@@ -1,0 +1,97 @@
+//! Says what each file of an environment does to the value at one path.
+
+use strata_lookup::{Dialect, LevelReport, LookupKey, Outcome, Segment};
+use strata_site::layers::{Choice, LayeredFleet, level_report};
+use strata_site::model::HostId;
+use strata_value::{Key, Map, Value};
+
+use crate::Convention;
+use crate::conventions::{convention_of, key_in};
+
+/// What one file has at a path.
+struct Written {
+    value: Option<Value>,
+    /// Whether it has something other than a map there or on the way, which replaces all that is below.
+    replaces: bool,
+}
+
+fn is_map(value: &Value) -> bool {
+    value.as_map().is_some()
+}
+
+fn written(values: &Map, key: &LookupKey) -> Written {
+    let mut value = values.get(key.root());
+    let mut replaces = value.is_some_and(|it| !is_map(it));
+    for segment in key.segments() {
+        value = value.and_then(|outer| member(outer, segment));
+        replaces |= value.is_some_and(|it| !is_map(it));
+    }
+    if key.is_path() {
+        let part = values.get(key.root()).and_then(|root| key.dig(root, Dialect::Hiera).ok()?);
+        return Written {
+            replaces: replaces || part.as_ref().is_some_and(|part| !is_map(part)),
+            value: part,
+        };
+    }
+    Written { value: value.cloned(), replaces }
+}
+
+fn member<'v>(value: &'v Value, segment: &Segment) -> Option<&'v Value> {
+    match (segment, value.as_seq()) {
+        (Segment::Number(at), Some(list)) => list.get(usize::try_from(*at).ok()?),
+        (Segment::Number(number), None) => {
+            let map = value.as_map()?;
+            let as_text = || map.get(Key::new(&number.to_string()));
+            map.get(Key::of(&Value::int(*number))).or_else(as_text)
+        }
+        (Segment::Name(name), _) => value.as_map()?.get(*name),
+    }
+}
+
+/// Reports on each file, highest first.
+pub(crate) fn reports_on_plain_files(
+    fleet: &LayeredFleet,
+    host: HostId,
+    key: &LookupKey,
+) -> Vec<LevelReport> {
+    let result = fleet
+        .result(host)
+        .as_ref()
+        .map(|values| written(values, &key_in(fleet, host, values, key)).value);
+    let merges_lists = convention_of(fleet, host) == Some(Convention::AspNet);
+    let can_merge = |value: &Value| is_map(value) || merges_lists && value.as_seq().is_some();
+    let mut reports = Vec::new();
+    let mut is_replaced = false;
+    let choices = &fleet.table.choices[host as usize];
+    for (level, choice) in fleet.table.levels.iter().zip(choices).rev() {
+        let Choice::Read(id) = choice else { continue };
+        let layer = &fleet.table.layers[*id];
+        let Written { value, replaces } =
+            written(&layer.values, &key_in(fleet, host, &layer.values, key));
+        let outcome = match (value, layer.errors.iter().next()) {
+            (_, Some(error)) => Outcome::Failed(error.message.clone()),
+            (None, _) if layer.values.is_empty() => Outcome::NoKeys,
+            (None, _) => Outcome::NoSuchKey,
+            (Some(own), _) => match &result {
+                Err(_) => Outcome::Present(own.origin()),
+                Ok(Some(result)) if !is_replaced && can_merge(&own) && can_merge(result) => {
+                    Outcome::Merged(own.origin())
+                }
+                Ok(Some(result)) if result.origin() == own.origin() => Outcome::Won(own.origin()),
+                Ok(_) => Outcome::Shadowed(own.origin()),
+            },
+        };
+        // In ASP.NET, nothing removes the keys below it.
+        is_replaced |= replaces && !merges_lists;
+        let place = Some(layer.name.clone());
+        reports.push(level_report(&level.template, level.origin, place, outcome));
+    }
+
+    let mut merged = reports.iter_mut().filter(|it| matches!(it.outcome, Outcome::Merged(_)));
+    if let (Some(only), None) = (merged.next(), merged.next())
+        && let Outcome::Merged(origin) = only.outcome
+    {
+        only.outcome = Outcome::Won(origin);
+    }
+    reports
+}

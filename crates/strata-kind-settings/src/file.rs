@@ -1,0 +1,130 @@
+//! Reads one file of settings, and adds what `strata-settings` leaves out: warnings and decryption.
+
+use std::sync::Arc;
+
+use strata_codec::{Document, Limits, json, yaml};
+use strata_diagnostics::{Diagnostic, Diagnostics, SourceFile, count};
+use strata_files::{DecryptSops, Files};
+use strata_settings::shared::{self, Format};
+use strata_site::layers::of_hcl;
+use strata_site::model::marks::replace_leaves;
+use strata_value::{Entry, Key, Kind, Map, Marks, Value};
+
+pub(super) fn text(path: &str, files: &dyn Files) -> Result<Arc<str>, Diagnostics> {
+    let cannot_read = |why: &str| Diagnostic::error("io", format!("cannot read `{path}`: {why}"));
+    match files.read(path, Limits::BYTES as u64) {
+        Ok(Some(contents)) => Ok(strata_codec::decode(path, contents.into_vec())?),
+        Ok(None) => Err(cannot_read("it does not exist")
+            .hint("create it, or correct the link or the site file that names it")
+            .into()),
+        Err(error) => Err(Diagnostic { hint: error.hint, ..cannot_read(&error.message) }.into()),
+    }
+}
+
+pub(crate) fn is_yaml(file: &SourceFile) -> bool {
+    Format::of(file) == Format::Yaml
+}
+
+/// Returns the settings of a file, and the warnings about it.
+pub(super) fn read(
+    file: &SourceFile,
+    sops: Option<&dyn DecryptSops>,
+) -> Result<(Map, Diagnostics), Diagnostics> {
+    let (mut values, mut warnings) = shared::read(file)?;
+    if is_yaml(file) {
+        warnings.extend(ignored_tags(file));
+        warnings.extend(super::spelling::lost_digits(file, &Value::map(values.clone())));
+    }
+    if shared::sops::has_metadata(&values) {
+        values = secrets(file, &values, sops)?;
+    }
+    Ok((values, warnings))
+}
+
+/// Warns of the first tag such as `!secret`, whose meaning only the program that defines it knows.
+fn ignored_tags(file: &SourceFile) -> Option<Diagnostic> {
+    // Finding the tags takes a second pass, so most files should do without.
+    let text = file.text();
+    let may_start_tag = |(at, _): (usize, &str)| {
+        text[..at].ends_with([' ', '\t', '\n', '[', ','])
+            && text[at + 1..].starts_with(|c: char| c.is_alphabetic() || c == '<')
+    };
+    if !text.match_indices('!').any(may_start_tag) {
+        return None;
+    }
+    let is_custom = |tag: &str| tag != "!" && !tag.starts_with("!!") && !tag.contains("yaml.org");
+    let mut tagged = yaml::layout(text)?;
+    tagged.retain(|node| node.tag.as_deref().is_some_and(is_custom));
+    let message = format!("Strata ignores {} of this file", count(tagged.len(), "custom tag"));
+    let at = tagged.first()?.value.start;
+    let warning = Diagnostic::warning("yaml-tag", message)
+        .at(file.span(at..at), "the result has this without its tag");
+    Some(warning.hint("if the `!` is part of the value, put the value in quotes"))
+}
+
+/// Marks the encrypted values of a `sops` file. Only with `sops` are they in plain text.
+fn secrets(
+    file: &SourceFile,
+    map: &Map,
+    sops: Option<&dyn DecryptSops>,
+) -> Result<Map, Diagnostics> {
+    let encrypted = Value::map(strata_manifest::layers::read_without_key(map).unwrap_or_default());
+    let marked = match sops {
+        Some(sops) => in_places_of(&encrypted, &decrypted(file, sops)?),
+        None => replace_leaves(&encrypted, |leaf| {
+            matches!(leaf.kind(), Kind::Capsule(_)).then(|| of_hcl(leaf).marked(Marks::SENSITIVE))
+        }),
+    };
+    Ok(marked.as_map().cloned().unwrap_or_default())
+}
+
+fn decrypted(file: &SourceFile, sops: &dyn DecryptSops) -> Result<Value, Diagnostics> {
+    let name = file.name();
+    let is_json = Format::of(file) == Format::Json;
+    let plain = sops.decrypt_sops(file.text().as_bytes(), is_json, Limits::BYTES as u64);
+    let plain = plain.map_err(|error| {
+        let message = format!("`{name}` cannot be decrypted: {}", error.message);
+        Diagnostic { hint: error.hint, ..Diagnostic::error("sops-decrypt", message) }
+    })?;
+    // The errors of the reader would quote the plain text.
+    let text = std::str::from_utf8(&plain).unwrap_or_default();
+    let document =
+        json::read_like_yaml(&SourceFile::without_place(name, text.into()), &Limits::default());
+    match document {
+        Ok(Document { value, .. }) if value.as_map().is_some() => {
+            Ok(if is_json { value } else { shared::sops::with_merge_keys_resolved(&value) })
+        }
+        _ => {
+            let message = format!("the decrypted content of `{name}` is not a map in JSON");
+            let error = Diagnostic::error("sops-output", message);
+            Err(error.hint("inspect it with `sops decrypt`").into())
+        }
+    }
+}
+
+/// Gives each decrypted value the location of its ciphertext, and the mark of a secret.
+///
+/// The values that `sops` has left in plain text stay as they are written.
+fn in_places_of(encrypted: &Value, plain: &Value) -> Value {
+    let placed = match (encrypted.kind(), plain.kind()) {
+        _ if !encrypted.contains_capsule() => return encrypted.clone(),
+        (Kind::Map(written), Kind::Map(map)) if written.len() == map.len() => {
+            let entry = |entry: &Entry| {
+                let plain = map.get(Key::new(&entry.key.to_string()))?;
+                Some(Entry { value: in_places_of(&entry.value, plain), ..entry.clone() })
+            };
+            written.iter().map(entry).collect::<Option<Vec<_>>>().map(Value::map)
+        }
+        (Kind::List(written), Kind::List(list)) if written.len() == list.len() => {
+            let members = written.iter().zip(list).map(|(one, plain)| in_places_of(one, plain));
+            Some(Value::list(members.collect::<Vec<_>>()))
+        }
+        _ => None,
+    };
+    // If the shapes differ, all of the value is secret. Its maps must still merge.
+    let hidden = || {
+        let hide = |leaf: &Value| leaf.clone().at(encrypted.origin()).marked(Marks::SENSITIVE);
+        replace_leaves(plain, |leaf| Some(hide(leaf)))
+    };
+    placed.unwrap_or_else(hidden).at(encrypted.origin())
+}

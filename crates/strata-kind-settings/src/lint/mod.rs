@@ -1,0 +1,226 @@
+//! The rules for plain settings. Each file is checked by itself, and against the files below it.
+
+pub(crate) mod fix;
+mod misspelled;
+mod scalars;
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use strata_codec::yaml::Outline;
+use strata_diagnostics::{Code, Diagnostic, Diagnostics, Severity};
+use strata_settings::shared::overlay;
+use strata_site::layers::lint::LayerLint;
+use strata_site::layers::{Choice, Layer, LayerId, LayeredFleet};
+use strata_site::lint::findings::rule_of;
+use strata_site::lint::{Report, Rule, Settings, location};
+use strata_site::model::parallel;
+use strata_site::model::source::{offset, span};
+use strata_value::{Entry, Key, Map, Step, Value};
+
+use crate::conventions::convention_of_layer;
+use crate::file::is_yaml;
+use crate::fleet::SettingsForm;
+use misspelled::{MAX_KEYS, Mentions};
+
+/// Checks the files of all environments.
+pub fn lint(fleet: &LayeredFleet, settings: &Settings) -> Report {
+    let mut lint = LayerLint::of_hosts(fleet, settings, None);
+    lint.add_unread_layers();
+    if let Some(SettingsForm { warnings, .. }) = fleet.form() {
+        lint.report.findings.extend(check(fleet, warnings));
+    }
+    lint.finish()
+}
+
+/// `warnings` are those of the reader, for each layer.
+fn check(fleet: &LayeredFleet, warnings: &[Diagnostics]) -> Vec<Diagnostic> {
+    let files: Vec<_> = warnings.iter().enumerate().collect();
+    let of_files = parallel::map(&files, |(id, warnings)| in_file(fleet, *id, warnings));
+    let mut findings: Vec<_> = of_files.into_iter().flatten().collect();
+
+    // Environments can share a file above different ones. Its findings must hold for all of them.
+    let mut counted: BTreeMap<(LayerId, u32, Code), (Diagnostic, usize)> = BTreeMap::new();
+    for of_host in parallel::map(&fleet.table.choices, |choices| in_overrides(fleet, choices)) {
+        for (layer, finding) in of_host {
+            let identity = (layer, location(&finding).start, finding.code);
+            counted.entry(identity).or_insert((finding, 0)).1 += 1;
+        }
+    }
+    for ((layer, ..), (finding, hosts)) in counted {
+        if hosts >= fleet.readers[layer].len() {
+            findings.push(finding);
+        }
+    }
+    findings
+}
+
+fn in_file(fleet: &LayeredFleet, id: LayerId, warnings: &Diagnostics) -> Vec<Diagnostic> {
+    let layer = &fleet.table.layers[id];
+    let Some(file) = &layer.source else { return Vec::new() };
+    // Under a convention, Strata reads a scalar as the framework does.
+    let is_plain_yaml = is_yaml(file) && convention_of_layer(fleet, id).is_none();
+    let outline = if is_plain_yaml { Outline::new(file.text()) } else { Outline::default() };
+    let has_secret = layer.is_secret || fleet.has_encrypted_key(layer);
+    let mut findings = scalars::check(file, &outline, has_secret);
+    let reported: BTreeSet<_> = findings.iter().map(|it| location(it).start).collect();
+    for warning in warnings.iter().filter(|it| !reported.contains(&location(it).start)) {
+        let mut finding = rule_of(warning).unwrap_or(Rule::YamlSurprise).adopt(warning.clone());
+        if warning.code == "yaml-tag" {
+            // The program that reads the file probably knows the tag.
+            finding.severity = Severity::Note;
+        }
+        findings.push(finding);
+    }
+    for finding in &mut findings {
+        let root = outline.root(offset(file, location(finding)));
+        finding.path = root.map(|key| key.to_string());
+    }
+    findings
+}
+
+/// Checks each file of one environment against the merge of those below it.
+fn in_overrides(fleet: &LayeredFleet, choices: &[Choice]) -> Vec<(LayerId, Diagnostic)> {
+    let mut findings = Vec::new();
+    let mut merged = Map::default();
+    let mut lower = Vec::new();
+    for id in choices.iter().filter_map(Choice::layer) {
+        let layer = &fleet.table.layers[id];
+        let Some(file) = &layer.source else { break };
+        if !merged.is_empty() {
+            let has_anchors = file.text().contains('&') && is_yaml(file);
+            let mut overrides = Overrides {
+                layer,
+                can_replace_maps: convention_of_layer(fleet, id).is_none(),
+                outline: if has_anchors { Outline::new(file.text()) } else { Outline::default() },
+                mentions: Mentions::new(&lower, &*fleet.files),
+                path: Vec::new(),
+                findings: Vec::new(),
+            };
+            overrides.check(&layer.values, &merged);
+            // An alias repeats the findings of its anchor.
+            overrides.findings.sort_by_key(|it| (location(it).start, it.code));
+            overrides.findings.dedup_by_key(|it| (location(it).start, it.code));
+            findings.extend(overrides.findings.into_iter().map(|finding| (id, finding)));
+        }
+        merged = overlay(&merged, &layer.values);
+        lower.push(&**file);
+    }
+    findings
+}
+
+/// The walk through one file.
+struct Overrides<'o> {
+    layer: &'o Layer,
+    /// Under a convention, the keys of a map stay beside a value that has its name.
+    can_replace_maps: bool,
+    /// It is empty if the file has no anchors.
+    outline: Outline,
+    mentions: Mentions<'o>,
+    /// The keys that lead to the current entry.
+    path: Vec<Key>,
+    findings: Vec<Diagnostic>,
+}
+
+impl Overrides<'_> {
+    fn check(&mut self, own: &Map, below: &Map) {
+        self.note_large_map(own, below);
+        for entry in own {
+            self.path.push(entry.key);
+            match below.entry(entry.key) {
+                Some(lower) => self.check_override(entry, lower),
+                None => self.check_new_key(entry, own, below),
+            }
+            self.path.pop();
+        }
+    }
+
+    /// Says once for a map that it is too large for the search for misspelled keys.
+    fn note_large_map(&mut self, own: &Map, below: &Map) {
+        if below.len() <= MAX_KEYS {
+            return;
+        }
+        let Some(first_new) = own.iter().find(|entry| below.entry(entry.key).is_none()) else {
+            return;
+        };
+        let message = format!(
+            "the new keys of a map with over {MAX_KEYS} keys are not checked for misspellings"
+        );
+        let mut note = Rule::MisspelledKey.finding(message).hint("check their names yourself");
+        note.severity = Severity::Note;
+        self.path.push(first_new.key);
+        self.report(note, first_new);
+        self.path.pop();
+    }
+
+    fn check_override(&mut self, entry: &Entry, lower: &Entry) {
+        if repeats(&entry.value, &lower.value) && !self.is_shared(entry) {
+            let finding = Rule::Redundant
+                .finding(format!("`{}` repeats the value that it overrides", self.name()))
+                .label(span(lower.key_origin), "the environment gets it from here anyway")
+                .hint("remove it, unless it should stay when that value changes");
+            return self.report(finding, entry);
+        }
+        let Some(lower_map) = lower.value.as_map() else { return };
+        if let Some(map) = entry.value.as_map() {
+            self.check(map, lower_map);
+        } else if self.can_replace_maps && !lower_map.is_empty() && is_scalar(&entry.value) {
+            let kind = if entry.value.contains_marks() {
+                "a secret".to_owned()
+            } else {
+                entry.value.kind_phrase()
+            };
+            let finding = Rule::MergeConflict
+                .finding(format!("{kind} replaces the map `{}`", self.name()))
+                .label(span(lower.key_origin), "all of its keys are lost")
+                .hint("set the keys inside the map, or write `null` to drop it on purpose");
+            self.report(finding, entry);
+        }
+    }
+
+    fn check_new_key(&mut self, entry: &Entry, own: &Map, below: &Map) {
+        let Some(meant) = misspelled::meant(entry.key, own, below) else { return };
+        // A slip in the name leaves the shape of the value alone.
+        let has_other_shape = is_scalar(&entry.value) != is_scalar(&meant.value)
+            && !meant.value.is_null()
+            && !entry.value.is_null();
+        if has_other_shape || self.mentions.has(&entry.key.to_string()) {
+            return;
+        }
+        let finding = Rule::MisspelledKey
+            .finding(format!("`{}` overrides nothing", self.name()))
+            .label(span(meant.key_origin), "this value stays")
+            .hint(format!("did you mean `{}`?", meant.key));
+        self.report(finding, entry);
+    }
+
+    /// Whether an alias may need the entry in another place.
+    fn is_shared(&self, entry: &Entry) -> bool {
+        let Some(file) = &self.layer.source else { return false };
+        self.outline.around(offset(file, span(entry.key_origin))).any(|it| it.is_shared)
+    }
+
+    fn name(&self) -> String {
+        let steps: Vec<_> = self.path.iter().map(|key| Step::Key(*key).to_string()).collect();
+        steps.join(".")
+    }
+
+    fn report(&mut self, finding: Diagnostic, entry: &Entry) {
+        let mut finding = finding.at(span(entry.key_origin), "").path(self.path[0].to_string());
+        finding.hide_source |= self.layer.is_secret;
+        self.findings.push(finding);
+    }
+}
+
+/// Whether a value leaves the one below it as it is. An empty map above a full one usually just reserves the place.
+fn repeats(own: &Value, lower: &Value) -> bool {
+    match (own.as_map(), lower.as_map()) {
+        (Some(own), Some(lower)) if !own.is_empty() => {
+            own.iter().all(|it| lower.get(it.key).is_some_and(|lower| repeats(&it.value, lower)))
+        }
+        _ => own == lower,
+    }
+}
+
+fn is_scalar(value: &Value) -> bool {
+    !value.is_null() && value.as_seq().is_none() && value.as_map().is_none()
+}

@@ -1,0 +1,56 @@
+//! Joins the differences of many Terraform stacks into one diff.
+//!
+//! Each stack takes the place of a host. Its variables and locals are the keys, and its plan is the catalog.
+
+use std::sync::Arc;
+
+use strata_site::diff::ledger::HostEvidence;
+use strata_site::diff::tally::{ChangeOfHosts, Tally};
+use strata_site::diff::{Change, Diff, GroupCollector, Ledger, groups_of_resources};
+use strata_site::model::HostId;
+
+/// The differences of one stack, without secrets.
+#[derive(Debug, Default)]
+pub struct StackChanges {
+    /// The changes of its variables and locals. They matter only if they lead to a planned change.
+    pub inputs: Vec<Change>,
+    /// The changes that a plan shows, or may show.
+    pub planned: Vec<Change>,
+    /// Whether some addresses were not compared. An input may then have an effect that `planned` lacks.
+    pub is_partial: bool,
+}
+
+impl StackChanges {
+    /// Says how far the stack was compared, and which changed inputs are *idle*: known to have no effect.
+    fn evidence(&self) -> HostEvidence {
+        if !self.planned.is_empty() {
+            return HostEvidence::Catalogs { idle_keys: Arc::default() };
+        }
+        if self.is_partial {
+            return HostEvidence::Values;
+        }
+        let idle_keys = self.inputs.iter().map(|change| change.edit.key.clone()).collect();
+        HostEvidence::Catalogs { idle_keys: Arc::new(idle_keys) }
+    }
+}
+
+/// Closes all hosts and makes the diff, as [`Ledger::settle`] does. `stacks` has one item for each host.
+pub fn settle_stacks(mut ledger: Ledger<'_>, stacks: Vec<StackChanges>) -> Diff {
+    let mut inputs = Tally::default();
+    let mut planned = Tally::default();
+    for (host, stack) in (0 as HostId..).zip(stacks) {
+        ledger.close_host_with(host, stack.evidence());
+        for (position, change) in stack.inputs.into_iter().enumerate() {
+            inputs.merge(ChangeOfHosts::new(vec![host], change, position));
+        }
+        for (position, mut change) in stack.planned.into_iter().enumerate() {
+            change.edit.is_of_resource = true;
+            planned.merge(ChangeOfHosts::new(vec![host], change, position));
+        }
+    }
+    let groups = GroupCollector::default();
+    groups.add(inputs);
+    let mut found = groups.finish();
+    found.resources = Some(groups_of_resources(planned, None));
+    Diff { has_stacks: true, about: crate::ABOUT, ..ledger.settle(found) }
+}

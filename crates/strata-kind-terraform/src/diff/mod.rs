@@ -1,0 +1,3 @@
+//! Compares two states of a Terraform repository.
+
+pub(crate) mod join;

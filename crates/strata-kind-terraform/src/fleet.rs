@@ -1,0 +1,387 @@
+//! Reads the stacks of a Terraform repository. The facts of each host say which stack it is.
+//!
+//! The layers are the files with defaults and the variable files, and the highest one wins whole. Stacks differ
+//! in how many files of each kind they have, so there are as many levels of a kind as any stack needs.
+
+use std::sync::Arc;
+
+use hashbrown::{HashMap, HashSet};
+use strata_codec::yaml::Flavor;
+use strata_diagnostics::{Diagnostic, Diagnostics};
+use strata_eval::{Functions, Scope};
+use strata_lookup::Facts;
+use strata_site::layers::{
+    Choice, Evaluation, Form, Layer, LayeredFleet, Level, NamedValue, Reading, RootKey, Table,
+    of_hcl,
+};
+use strata_site::model::records::SENSITIVE;
+use strata_site::model::{About, HostId, Location, State, host_name, parallel};
+use strata_site::secrets::{EncryptedKeys, InputMarker, content};
+use strata_site::test::catalog::Expectation;
+use strata_site::test::expression::Truth;
+use strata_terraform::stacks::{Checkout, OpenStack, Repository, StackDefinition};
+use strata_terraform::{
+    Data, DroppedMember, Module, VariableFile, altered_functions, placeholder, replace_unknown,
+};
+use strata_value::{Key, Map, Path, Value};
+
+const DIRECTORY: &str = "directory";
+const VAR_FILES: &str = "var_files";
+const VARS: &str = "vars";
+const WORKSPACE: &str = "workspace";
+const ENVIRONMENT: &str = "env";
+
+/// The lowest first.
+const KINDS: [&str; 6] = {
+    let [default, main, automatic, option] = VariableFile::KINDS;
+    [default, VariableFile::INPUTS, main, automatic, option, VariableFile::CODE]
+};
+
+/// Describes the stacks of a Terraform repository.
+pub const ABOUT: &About = &About {
+    name: "stacks",
+    title: "the Terraform stacks",
+    noun: "stack",
+    has_variables: true,
+    has_plans: true,
+    flavor: Flavor::Strict,
+    host_variables: &["facts.directory", "facts.workspace", "facts.var_files"],
+    resource_example: Some("aws_vpc.main"),
+    instead_of_catalog: "`strata eval --expand DIR` shows the resources of a module",
+    test_examples: "\
+#   where: name endsWith \":live\"    the stacks; by default, all
+#   expect: {var.size: m5.large}    exact values
+#   resources:                      arguments by address
+#     aws_db_instance.main: {deletion_protection: true}
+",
+    ..About::PLAIN
+};
+
+/// What only stacks have.
+pub(crate) struct Stacks {
+    pub checkout: Checkout,
+    wants_settings_in_code: bool,
+    /// For each host, the variables of its root module. `None` if that does not load.
+    pub declared: Vec<Option<HashSet<Key>>>,
+    /// For each host.
+    pub dropped: Vec<Vec<DroppedMember>>,
+    /// For each host, the locals and arguments that are no keys, because they are unknown.
+    unknown_in_code: Vec<Vec<Key>>,
+}
+
+/// Returns a stack as a host, whose facts are `directory`, `var_files`, `vars`, `workspace` and `env`. Their paths start at the
+/// scope of the repository.
+pub fn host_of_stack(stack: &StackDefinition, repository: &Repository) -> Facts {
+    let stack = stack.clone().seen_from(&repository.scope);
+    let mut facts = vec![(Key::new(DIRECTORY), Value::string(&stack.directory))];
+    for (name, list) in [(VAR_FILES, &stack.var_files), (VARS, &stack.vars)] {
+        if !list.is_empty() {
+            let list: Vec<_> = list.iter().map(Value::string).collect();
+            facts.push((Key::new(name), Value::list(list)));
+        }
+    }
+    facts.extend(stack.workspace.iter().map(|it| (Key::new(WORKSPACE), Value::string(it))));
+    if !stack.environment.is_empty() {
+        let all = stack.environment.iter().map(|(name, it)| (Key::new(name), Value::string(it)));
+        facts.push((Key::new(ENVIRONMENT), Value::map(all.collect::<Map>())));
+    }
+    Facts::from(Map::from_iter(facts)).with_name(&stack.name)
+}
+
+/// The reverse of [`host_of_stack`]. The paths of the result start at the top of the repository.
+pub fn stack_of_host(host: &Facts, repository: &Repository) -> StackDefinition {
+    let fact = |name| host.values.get(Key::new(name));
+    let text = |value: &Value| value.as_str().map(str::to_owned);
+    let mut stack = StackDefinition::new(fact(DIRECTORY).and_then(Value::as_str).unwrap_or("."));
+    host_name(host).clone_into(&mut stack.name);
+    for (name, list) in [(VAR_FILES, &mut stack.var_files), (VARS, &mut stack.vars)] {
+        let all = fact(name).and_then(Value::as_seq);
+        list.extend(all.into_iter().flat_map(|all| all.iter().filter_map(text)));
+    }
+    stack.workspace = fact(WORKSPACE).and_then(text);
+    let variables = fact(ENVIRONMENT).and_then(Value::as_map).into_iter().flatten();
+    stack
+        .environment
+        .extend(variables.filter_map(|it| Some((it.key.to_string(), text(&it.value)?))));
+    stack.seen_from_top(&repository.scope)
+}
+
+/// Evaluates the variables of some stacks. The hosts come from [`host_of_stack`].
+pub fn fleet_of(checkout: Checkout, reading: &Reading, hosts: &Arc<[Facts]>) -> LayeredFleet {
+    LayeredFleet::new(ABOUT, read(checkout, reading, hosts), reading, hosts)
+}
+
+fn read(checkout: Checkout, reading: &Reading, hosts: &[Facts]) -> Table {
+    let mut stacks = Stacks {
+        checkout,
+        wants_settings_in_code: reading.wants_settings_in_code,
+        declared: Vec::new(),
+        dropped: Vec::new(),
+        unknown_in_code: Vec::new(),
+    };
+    let read = if reading.wants_settings_in_code { Module::data_with_code } else { Module::data };
+    let all = parallel::map(hosts, |host| stacks.evaluate(host, read));
+    let levels = levels(&all);
+    let mut layers = Vec::new();
+    let mut ids = HashMap::new();
+    let mut keys: HashMap<Key, RootKey> = HashMap::new();
+    let mut choices = Vec::new();
+    let mut results = Vec::new();
+    for data in all {
+        let mut own = vec![Choice::NotSearched; levels.len()];
+        let mut free = 0;
+        for file in data.iter().flat_map(|it| &it.files) {
+            let level =
+                free + levels[free..].partition_point(|it| rank(&it.template) < rank(file.kind));
+            // A file of Terragrunt, or one with locals, can give each stack other values.
+            let identity =
+                (file.source.name().to_owned(), file.kind, Value::object(file.values.clone()));
+            let id = *ids.entry(identity).or_insert_with(|| {
+                layers.push(layer(file, level, reading));
+                layers.len() - 1
+            });
+            own[level] = Choice::Read(id);
+            free = level + 1;
+        }
+        for variable in data.iter().flat_map(|it| &it.variables) {
+            let key = keys.entry(variable.name).or_insert_with(|| RootKey {
+                declaration: variable.origin,
+                ..RootKey::new(variable.name)
+            });
+            key.is_secret |= variable.is_secret;
+        }
+        choices.push(own);
+        let names = |data: &Data| data.variables.iter().map(|it| it.name).collect();
+        stacks.declared.push(data.as_ref().ok().map(names));
+        stacks.dropped.push(data.as_ref().map(|it| it.dropped.clone()).unwrap_or_default());
+        let unknown = data.as_ref().map(|data| data.unknown_in_code.clone());
+        stacks.unknown_in_code.push(unknown.unwrap_or_default());
+        results.push(data.and_then(|it| it.values));
+    }
+    Table {
+        form: Box::new(stacks),
+        levels,
+        layers,
+        keys: keys.into_values().collect(),
+        choices,
+        results,
+        result_of: (0..hosts.len() as u32).collect(),
+    }
+}
+
+fn rank(kind: &str) -> Option<usize> {
+    KINDS.iter().position(|it| *it == kind)
+}
+
+fn levels(all: &[Result<Data, Diagnostics>]) -> Vec<Level> {
+    let mut levels = Vec::new();
+    for kind in KINDS {
+        let counts =
+            all.iter().flatten().map(|data| data.files.iter().filter(|it| it.kind == kind).count());
+        for _ in 0..counts.max().unwrap_or(0) {
+            levels.push(Level::named(kind));
+        }
+    }
+    levels
+}
+
+fn layer(file: &VariableFile, level: usize, reading: &Reading) -> Layer {
+    let name = file.source.name();
+    Layer {
+        name: name.to_owned(),
+        file: name.to_owned(),
+        source: Some(Arc::clone(&file.source)),
+        start: file.source.span(0..0),
+        level,
+        values: file.values.clone(),
+        errors: Diagnostics::new(),
+        is_secret: reading.files.is_secret(name),
+    }
+}
+
+impl Stacks {
+    pub(crate) const fn are_listed(&self) -> bool {
+        !self.checkout.repository.has_guessed_stacks
+    }
+
+    pub(crate) fn evaluate<T>(
+        &self,
+        host: &Facts,
+        ask: impl FnOnce(&mut Module, &Scope<'_>) -> T,
+    ) -> Result<T, Diagnostics> {
+        self.evaluate_altered(host, |_| {}, ask)
+    }
+
+    /// Lists the paths into locals and arguments that a stack computes from the plain value of an encrypted key, or copies into one.
+    fn copies_in_code(
+        &self,
+        fleet: &LayeredFleet,
+        host: HostId,
+        keys: &EncryptedKeys,
+    ) -> Vec<Path> {
+        let Ok(values) = fleet.result(host) else { return Vec::new() };
+        let secrets = keys.among(values);
+        if secrets.is_empty() {
+            return Vec::new();
+        }
+        let marker = InputMarker::new(HashSet::new()).with_marked(&secrets);
+        let mark = |value: &Value| marker.mark(value);
+        let evaluate =
+            |module: &mut Module, scope: &Scope<'_>| module.settings_in_code(scope, Some(&mark));
+        let mut settings = self.evaluate(&fleet.hosts[host as usize], evaluate).unwrap_or_default();
+        // Terragrunt has evaluated the locals of a unit before, without the marks.
+        for entry in &mut settings {
+            entry.value = mark(&entry.value);
+        }
+        let mut paths = Vec::new();
+        for (path, leaf) in Value::map(settings).leaves() {
+            if leaf.contains_marks() {
+                paths.push(path);
+            }
+        }
+        paths
+    }
+
+    /// Like [`Self::evaluate`], but `alter` may replace functions.
+    fn evaluate_altered<T>(
+        &self,
+        host: &Facts,
+        alter: impl FnOnce(&mut Functions),
+        ask: impl FnOnce(&mut Module, &Scope<'_>) -> T,
+    ) -> Result<T, Diagnostics> {
+        let checkout = self.checkout.clone();
+        let stack = stack_of_host(host, &self.checkout.repository);
+        if !checkout.has(&stack) {
+            let directory = self.checkout.repository.locate(&stack.directory);
+            let message = format!("there is no Terraform module in `{directory}`");
+            let error = Diagnostic::error("site-setting", message);
+            return Err(error.hint("correct the `directory` of the stack in `strata.toml`").into());
+        }
+        let OpenStack { host, directory, inputs, .. } = checkout.open(&stack)?;
+        let mut module = Module::load(&*host, &directory, &inputs, &checkout.sources)?;
+        let functions = altered_functions(host, &directory, checkout.sources, alter);
+        Ok(ask(&mut module, &Scope::new().with_functions(&functions).keeping_marks()))
+    }
+}
+
+impl Form for Stacks {
+    fn as_data(&self, value: &Value) -> Value {
+        of_hcl(value)
+    }
+
+    /// `var.zone` is `zone`, and the root key of `local.tags.team` is `local.tags`.
+    fn key_for(&self, address: &str) -> Option<String> {
+        let names = match address.split_once('.')? {
+            ("var", name) => return Some(name.to_owned()),
+            ("local", _) => 2,
+            ("module", _) => 3,
+            _ => return None,
+        };
+        let next_step = address.match_indices(['.', '[']).nth(names - 1);
+        let end = next_step.map_or(address.len(), |(at, _)| at);
+        Some(format!("'{}'{}", &address[..end], &address[end..]))
+    }
+
+    /// The root modules of stacks differ in their variables.
+    fn declares(&self, host: HostId, key: Key) -> bool {
+        self.declared[host as usize].as_ref().is_none_or(|all| all.contains(&key))
+    }
+
+    /// The defaults and the locals of a module are code, and so are the inputs of a unit.
+    fn is_code(&self, level: &Level) -> bool {
+        !VariableFile::KINDS[1..].contains(&&*level.template)
+    }
+
+    fn has_hcl_layers(&self) -> bool {
+        true
+    }
+
+    fn encrypted_keys(&self, fleet: &LayeredFleet) -> EncryptedKeys {
+        let checkout = self.checkout.clone();
+        let mut hosts: Vec<_> = fleet.hosts.iter().collect();
+        if fleet.site_hosts.len() > hosts.len() && checkout.mentions_sops() {
+            hosts.extend(fleet.site_hosts.iter());
+        }
+        let stacks: Vec<_> =
+            hosts.iter().map(|host| stack_of_host(host, &self.checkout.repository)).collect();
+        let mut keys = EncryptedKeys::default();
+        add_encrypted_inputs(&mut keys, &stacks, &checkout);
+        if self.wants_settings_in_code && !keys.is_empty() {
+            let copies =
+                parallel::map(&fleet.all_hosts(), |host| self.copies_in_code(fleet, *host, &keys));
+            for path in copies.iter().flatten() {
+                keys.add(path.steps());
+            }
+        }
+        keys
+    }
+
+    /// The result is empty if the stack does not load, or does not call the module.
+    fn evaluate_name(&self, name: &NamedValue<'_>) -> Evaluation {
+        let known =
+            |value| of_hcl(&replace_unknown(&value, &mut |_, _| Value::string(placeholder(&[]))));
+        let evaluate = |module: &mut Module, scope: &Scope<'_>| {
+            let mut evaluation = Evaluation::default();
+            for result in module.values_in(|it| name.is_in(it), name.address, scope, name.mark) {
+                evaluation.results.push(result.map(known).map_or(State::Unknown, State::Value));
+            }
+            module.visit_known_values(|_, address, value| evaluation.add_input(&address, value));
+            evaluation
+        };
+        let facts = &name.fleet.hosts[name.host as usize];
+        let evaluation = match name.mark {
+            Some(_) => self.evaluate_altered(facts, InputMarker::mark_files, evaluate),
+            None => self.evaluate(facts, evaluate),
+        };
+        evaluation.unwrap_or_default()
+    }
+
+    fn is_unknown_in_code(&self, host: HostId, key: Key) -> bool {
+        self.unknown_in_code[host as usize].contains(&key)
+    }
+
+    fn check_catalog(
+        &self,
+        fleet: &LayeredFleet,
+        host: HostId,
+        expectations: &[&Expectation],
+    ) -> Result<Vec<Truth>, Diagnostics> {
+        let items = self.evaluate(&fleet.hosts[host as usize], Module::items)?;
+        crate::test::check(fleet, &items, expectations)
+    }
+
+    fn planned_resources(
+        &self,
+        fleet: &LayeredFleet,
+        host: HostId,
+    ) -> Result<Vec<(String, Option<Location>)>, Diagnostics> {
+        // A module that Strata cannot enter counts as one resource.
+        let mut resources = Vec::new();
+        for item in self.evaluate(&fleet.hosts[host as usize], Module::items)? {
+            if item.has_objects {
+                // `for_each` may have made a URL the key of an instance.
+                let mut address = item.address.clone();
+                for password in content::url_passwords(&item.address) {
+                    address = address.replace(password, SENSITIVE);
+                }
+                resources.push((address, Location::at(item.span.start, &fleet.sources)));
+            }
+        }
+        Ok(resources)
+    }
+}
+
+/// Adds the variables that `sops` sets for any of some stacks.
+pub fn add_encrypted_inputs(
+    keys: &mut EncryptedKeys,
+    stacks: &[StackDefinition],
+    checkout: &Checkout,
+) {
+    let inputs = checkout.sops_inputs(stacks);
+    for (name, text) in &inputs.files {
+        keys.add_file(name, text);
+    }
+    for path in &inputs.paths {
+        keys.add(path);
+    }
+}

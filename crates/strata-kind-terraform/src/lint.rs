@@ -1,0 +1,154 @@
+//! Finds the values in variable files that Terraform ignores.
+//!
+//! Root modules often share a file, and each takes its own part. So a value counts only if all of them ignore it.
+//! If the stacks are a guess, any module may be among those.
+
+use std::cell::LazyCell;
+use std::collections::{BTreeMap, BTreeSet};
+
+use strata_diagnostics::{Diagnostic, did_you_mean};
+use strata_site::AnyFleet as _;
+use strata_site::layers::lint::LayerLint;
+use strata_site::layers::{Form as _, LayeredFleet, name_of};
+use strata_site::lint::{Report, Rule, Settings};
+use strata_site::model::source::span;
+use strata_site::model::{HostId, Location};
+use strata_terraform::stacks::{Checkout, Listing, Survey};
+use strata_terraform::{DroppedMember, repeated_keys};
+
+use crate::fleet::Stacks;
+
+/// Checks the variable files of all stacks.
+pub fn lint(fleet: &LayeredFleet, settings: &Settings) -> Report {
+    let mut lint = LayerLint::of_hosts(fleet, settings, None);
+    lint.add_unread_layers();
+    lint.add_dead_values();
+    if let Some(stacks) = fleet.form::<Stacks>() {
+        let findings = &mut lint.report.findings;
+        // People repeat a default on purpose, so that the environments read alike.
+        if !settings.select.contains(&Rule::Redundant) {
+            findings.retain(|finding| finding.code != Rule::Redundant.code());
+        }
+        // A file that the guess puts above another may be an alternative to it.
+        findings.retain(|finding| stacks.are_listed() || finding.code != Rule::NeverWins.code());
+        findings.extend(check(fleet, stacks));
+    }
+    lint.finish()
+}
+
+fn check(fleet: &LayeredFleet, stacks: &Stacks) -> Vec<Diagnostic> {
+    let mut findings = undeclared(fleet, stacks);
+    findings.extend(dropped(fleet, stacks));
+    findings.extend(repeated(fleet));
+    findings
+}
+
+fn repeated(fleet: &LayeredFleet) -> Vec<Diagnostic> {
+    let mut findings = Vec::new();
+    let first_layers = fleet.by_file.values().map(|all| &fleet.table.layers[all[0]]);
+    for source in first_layers.filter(|it| !fleet.is_code(it)).filter_map(|it| it.source.as_ref()) {
+        for (variable, [lost, winner]) in repeated_keys(source) {
+            let mut finding = Rule::DuplicateKey
+                .finding(format!("`var.{variable}` has a key twice"))
+                .at(lost, "Terraform drops this value")
+                .label(winner, "this one replaces it")
+                .path(variable.to_string())
+                .hint("remove or rename one of them");
+            finding.hide_source |= fleet.is_secret_key(variable);
+            findings.push(finding);
+        }
+    }
+    findings
+}
+
+/// Lists the variables of all modules of the repository.
+fn all_variables(stacks: &Stacks) -> BTreeSet<String> {
+    let Checkout { files, repository, parsed, sources, .. } = &stacks.checkout;
+    let listing = Listing::read(&**files, repository).unwrap_or_default();
+    let survey = Survey::new(files, repository, &listing, parsed, sources);
+    let all = listing.modules.iter().flat_map(|it| survey.variables(it));
+    all.map(|(name, _)| name.to_owned()).collect()
+}
+
+fn undeclared(fleet: &LayeredFleet, stacks: &Stacks) -> Vec<Diagnostic> {
+    let mut findings = Vec::new();
+    let elsewhere = LazyCell::new(|| all_variables(stacks));
+    for (layer, readers) in fleet.table.layers.iter().zip(&fleet.readers) {
+        // Units get inputs that are meant for others. Only those in their own files are surely for them.
+        let is_input = fleet.is_code(layer);
+        let mut of_file = fleet.by_file[&layer.file].iter().flat_map(|it| &fleet.readers[*it]);
+        let is_own = layer.file.ends_with("terragrunt.hcl") && of_file.all(|it| *it == readers[0]);
+        if is_input && !is_own {
+            continue;
+        }
+        for entry in &layer.values {
+            if readers.iter().any(|host| stacks.declares(*host, entry.key)) {
+                continue;
+            }
+            let name = name_of(entry);
+            if !is_input && !stacks.are_listed() && elsewhere.contains(name) {
+                continue;
+            }
+            let declared =
+                readers.iter().filter_map(|host| stacks.declared[*host as usize].as_ref());
+            let unset = declared.flatten().filter(|key| layer.values.get(**key).is_none());
+            let mut unset: Vec<_> = unset.filter_map(|key| key.as_str()).collect();
+            // Those are locals, and the arguments of calls.
+            unset.retain(|it| !it.contains('.'));
+            unset.sort_unstable();
+            let hint = match did_you_mean(name, unset) {
+                Some(close) => format!("did you mean `{close}`?"),
+                None if is_input => continue,
+                None => format!("remove it, or declare it with `variable \"{name}\" {{}}`"),
+            };
+            let message = format!("no stack that reads this file has a variable `{name}`");
+            let finding = Rule::UnknownParameter.finding(message).at(span(entry.key_origin), "");
+            findings.push(finding.path(name).hint(hint));
+        }
+    }
+    findings
+}
+
+fn dropped(fleet: &LayeredFleet, stacks: &Stacks) -> Vec<Diagnostic> {
+    // Each stack has its own copy of a file, so equal locations have different origins.
+    let mut by_place: BTreeMap<(Location, String), (&DroppedMember, Vec<HostId>)> = BTreeMap::new();
+    for (host, members) in (0..).zip(&stacks.dropped) {
+        for member in members {
+            if let Some(place) = fleet.place(member.origin) {
+                let identity = (place, member.name.to_string());
+                by_place.entry(identity).or_insert((member, Vec::new())).1.push(host);
+            }
+        }
+    }
+    let mut findings = Vec::new();
+    for ((place, name), (member, hosts)) in by_place {
+        let layers = fleet.by_file.get(&place.file).into_iter().flatten();
+        let mut readers: Vec<_> =
+            layers.flat_map(|layer| &fleet.readers[*layer]).copied().collect();
+        if !stacks.are_listed() {
+            let root = |host: HostId| fleet.variable(host, "facts.directory");
+            readers.extend(fleet.all_hosts().into_iter().filter(|it| root(*it) != root(hosts[0])));
+        }
+        if readers
+            .iter()
+            .any(|host| stacks.declares(*host, member.variable) && !hosts.contains(host))
+        {
+            continue;
+        }
+        let variable = member.variable;
+        let is_secret = fleet.is_secret_key(variable);
+        let name = if is_secret { "of this name".to_owned() } else { format!("`{name}`") };
+        let hint = match &member.meant {
+            Some(close) => format!("did you mean `{close}`?"),
+            None => "remove it, or add it to the type".to_owned(),
+        };
+        let mut finding = Rule::UnknownParameter
+            .finding(format!("the type of `var.{variable}` has no member {name}"))
+            .at(span(member.origin), "Terraform drops this value")
+            .path(variable.to_string())
+            .hint(hint);
+        finding.hide_source |= is_secret;
+        findings.push(finding);
+    }
+    findings
+}

@@ -1,0 +1,163 @@
+//! [`Change`]: an edit, with all that a diff knows about it besides its values.
+//!
+//! Hosts share a change if their [edits](Edit) are equal. The other fields are merged over those hosts.
+
+use std::collections::BTreeSet;
+
+use strata_diagnostics::{Diagnostic, SourceMap};
+
+use super::compare::compare_blocks;
+use super::tally::Tally;
+use super::{DiffPaths, Edit, Kind, Refreshes, ResourceFate, WHOLE_HOST};
+use crate::model::{Assumption, Location, State};
+use crate::secrets::content;
+
+/// One difference, and where both values are written.
+#[derive(Clone, Debug)]
+#[expect(clippy::struct_excessive_bools, reason = "they are independent")]
+pub struct Change {
+    /// The difference.
+    pub edit: Edit,
+    /// Where the old value is written, for any of the hosts.
+    pub old_locations: BTreeSet<Location>,
+    /// Where the new value is written, for any of the hosts.
+    pub new_locations: BTreeSet<Location>,
+    /// Whether tokens such as `%{trusted.certname}` in the edit stand for each host's own value.
+    pub is_per_host: bool,
+    /// For a resource, the services and commands that the change refreshes.
+    pub refreshes: Refreshes,
+    /// For a text in a Puppet catalog, the templates that write the changed lines on the first host.
+    pub templates: BTreeSet<String>,
+    /// For Ansible, the plays and roles through which the change reaches any of its hosts.
+    pub scopes: BTreeSet<String>,
+    /// The cause of the edit's doubt, if a fetch would remove it.
+    pub missing_input: Option<MissingInput>,
+    /// How the change acts on a host by itself.
+    pub effect: Effect,
+    /// For samples, the assumptions that the change rests on. Other hosts that fit a sample may not have it.
+    pub assumes: BTreeSet<Assumption>,
+    /// Whether its doubt comes from a *blind spot*: a place in the code that may read or run anything.
+    pub is_of_blind_spot: bool,
+    /// Whether it is a doubt that only follows from another doubt.
+    pub is_indirect: bool,
+    /// Whether it is a new error of a typical host.
+    pub may_break: bool,
+    /// Whether that error breaks a host even if other samples had it before.
+    pub is_regression: bool,
+    /// Whether its resource is of a defined type whose own resources are known. Their changes say more.
+    pub is_of_container: bool,
+    /// Whether its resource leaves the catalog, where its only job was to remove something.
+    pub was_absent: bool,
+}
+
+/// How the change of a resource acts on a host by itself. The weakest effect is first.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub enum Effect {
+    /// It leaves the host as it is. If a class or its parameter has consequences, those are separate changes.
+    Inert,
+    /// It is a class parameter, which code that Strata has not seen may read.
+    Possible,
+    /// It changes the host.
+    Direct,
+}
+
+/// The name of a module or a fact that Strata lacks, and that `strata fetch` can get.
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub enum MissingInput {
+    Module(String),
+    Fact(String),
+}
+
+impl MissingInput {
+    /// Returns the command that fetches the input.
+    pub(crate) const fn command(&self) -> &'static str {
+        match self {
+            Self::Module(_) => "strata fetch modules",
+            Self::Fact(_) => "strata fetch hosts",
+        }
+    }
+}
+
+impl Change {
+    /// Returns a change with a direct effect, and without locations.
+    pub fn new(edit: Edit) -> Self {
+        Self {
+            edit,
+            old_locations: BTreeSet::new(),
+            new_locations: BTreeSet::new(),
+            is_per_host: false,
+            refreshes: Refreshes::default(),
+            templates: BTreeSet::new(),
+            scopes: BTreeSet::new(),
+            missing_input: None,
+            assumes: BTreeSet::new(),
+            is_of_blind_spot: false,
+            is_indirect: false,
+            may_break: false,
+            is_regression: false,
+            is_of_container: false,
+            was_absent: false,
+            effect: Effect::Direct,
+        }
+    }
+
+    /// Returns a change without values that may happen at `path`, which starts with the root key.
+    pub fn doubtful(key: &str, path: &str, reason: &str, location: Option<Location>) -> Self {
+        let whole = Edit::whole(key, Kind::Changed, State::Missing, State::Missing);
+        let edit = Edit { path: path.to_owned(), doubt: Some(reason.to_owned()), ..whole };
+        Self { new_locations: BTreeSet::from_iter(location), ..Self::new(edit) }
+    }
+
+    /// Turns the edits of one host into changes. `sources` locate the old and the new values.
+    pub fn located(edits: Vec<Edit>, sources: [&SourceMap; 2]) -> Vec<Self> {
+        let mut tally = Tally::default();
+        tally.add(&[0], edits, Some(sources));
+        tally.into_sorted().into_iter().map(|tallied| tallied.change).collect()
+    }
+}
+
+impl Change {
+    /// Compares the arguments of a block, like [`Self::between`]. A nested block shows what changes inside it.
+    pub fn between_blocks(key: &str, [old, new]: [&State; 2], sources: &SourceMap) -> Vec<Self> {
+        if old == new {
+            return Vec::new();
+        }
+        let edits = compare_blocks(key, [&old.map(content::mark), &new.map(content::mark)]);
+        Self::located(edits, [sources; 2])
+    }
+
+    /// Compares only some paths into a value. Returns `None` if all of it is wanted.
+    pub fn between_paths(
+        key: &str,
+        paths: DiffPaths<'_>,
+        [old, new]: [&State; 2],
+        sources: &SourceMap,
+    ) -> Option<Vec<Self>> {
+        paths.inside(key)?;
+        Some(Self::located(Edit::between_at(key, paths, old, new), [sources; 2]))
+    }
+
+    /// Returns the change of a whole host, such as [`Kind::Added`] for a new one.
+    pub fn of_host(kind: Kind, old: State, new: State) -> Self {
+        Self::new(Edit::whole(WHOLE_HOST, kind, old, new))
+    }
+
+    /// Returns the move of a resource to the address `to`.
+    pub fn of_move(from: &str, to: &str, location: Option<Location>) -> Self {
+        let whole = Edit::whole(to, Kind::Changed, State::Missing, State::Missing);
+        let edit = Edit { fate: Some(ResourceFate::MovedFrom(from.to_owned())), ..whole };
+        Self { new_locations: location.into_iter().collect(), ..Self::new(edit) }
+    }
+}
+
+/// Returns an edit of a whole resource or host that shows no values.
+pub fn edit_without_values(key: &str, kind: Kind) -> Edit {
+    Edit::whole(key, kind, State::Missing, State::Missing)
+}
+
+/// Returns a change which says that a host starts failing.
+pub fn host_fails(error: Diagnostic, sources: &SourceMap) -> Change {
+    let failed = State::failed(&error.into(), sources);
+    let edit = Edit::whole(WHOLE_HOST, Kind::Fails, State::Missing, failed);
+    Change::new(Edit { is_of_resource: true, ..edit })
+}

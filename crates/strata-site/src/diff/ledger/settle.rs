@@ -1,0 +1,214 @@
+//! Turns a ledger and the differences that were found into a [`Diff`].
+//!
+//! This step sets apart the keys without effect, hides secrets, counts the hosts, and reports each
+//! entry of the ledger that is still open as a gap.
+
+use std::collections::BTreeSet;
+use std::sync::Arc;
+
+use strata_files::path::PathExt as _;
+
+use super::{Differences, Evidence, HostEvidence, Ledger, from_root};
+use crate::diff::Diff;
+use crate::diff::edit::Kind;
+use crate::diff::gaps::{Gap, Gaps};
+use crate::diff::group::{Group, GroupCollector};
+use crate::diff::not_read::FileClass;
+use crate::model::{About, Assumption, HostId, SecretInputs};
+
+/// The changes of keys, split by whether they change a resource.
+struct KeysByEffect {
+    /// The changes that take effect, or may.
+    with_effect: Vec<Group>,
+    without_effect: Vec<Group>,
+}
+
+impl Ledger<'_> {
+    /// Makes the diff. Each entry that is still open becomes a gap.
+    pub fn settle(mut self, mut found: Differences) -> Diff {
+        if self.has_same_inputs() {
+            self.excuse_failures(&mut found);
+        }
+        let have_facts_changed = self.paths.values().any(|entry| entry.gaps.contains(&Gap::Facts));
+        if have_facts_changed {
+            // Both sides were compiled with the same facts, so a catalog may not be the one that its host gets.
+            self.forget_idle_keys();
+        }
+        let has_catalogs = found.resources.is_some();
+        let keys = if has_catalogs {
+            self.split_by_effect(found.groups)
+        } else {
+            KeysByEffect { with_effect: found.groups, without_effect: Vec::new() }
+        };
+        for (key, hosts) in &mut found.possible {
+            hosts.retain(|host| !self.is_idle(*host, key));
+        }
+        found.possible.retain(|_, hosts| !hosts.is_empty());
+
+        let mut diff = Diff {
+            hosts: self.hosts.len(),
+            changed: 0,
+            may_change: 0,
+            groups: keys.with_effect,
+            has_catalogs,
+            resources: found.resources.unwrap_or_default(),
+            no_effect: keys.without_effect,
+            has_samples: found.has_samples,
+            is_of_module: found.is_of_module,
+            has_stacks: false,
+            about: &About::PLAIN,
+            possible: found.possible,
+            unknown: found.unknown,
+            gaps: found.gaps,
+            unread: BTreeSet::new(),
+            not_read: BTreeSet::new(),
+            unread_data: BTreeSet::new(),
+            is_filtered: false,
+            changed_files: self.paths.values().map(|entry| entry.name.clone()).collect(),
+            moved_keys: found.moved_keys,
+            secret_inputs: SecretInputs::default(),
+            certainty: Vec::new(),
+            remainders: found.remainders,
+            has_typical_hosts: false,
+            assumptions: BTreeSet::new(),
+        };
+        self.listed.add_changes(&mut diff.groups, &diff.resources);
+        found.written_secrets.hide_in(&mut diff);
+        found.secret_inputs.hide_in(&mut diff);
+        diff.secret_inputs = found.secret_inputs;
+        self.count_hosts(&mut diff);
+        self.add_assumptions(&mut diff);
+        self.report_gaps_and_hosts(&mut diff.gaps);
+        self.report_paths(&mut diff);
+        diff
+    }
+
+    /// Closes all hosts, and drops the lookups that still fail or are unknown.
+    ///
+    /// With the same inputs, a host stays as it is, even if Strata cannot compute what it gets.
+    fn excuse_failures(&mut self, found: &mut Differences) {
+        for host in &mut self.hosts {
+            host.gap = None;
+            host.evidence.get_or_insert(HostEvidence::Unreached);
+        }
+        for group in &mut found.groups {
+            group.changes.retain(|change| change.edit.kind != Kind::StillFails);
+        }
+        found.groups.retain(|group| !group.changes.is_empty());
+        found.unknown.clear();
+    }
+
+    /// Treats every changed key as one that may take effect.
+    fn forget_idle_keys(&mut self) {
+        for host in &mut self.hosts {
+            if let Some(HostEvidence::Catalogs { idle_keys }) = &mut host.evidence {
+                *idle_keys = Arc::default();
+            }
+        }
+    }
+
+    /// Splits the hosts of each changed key by whether it has an effect on them, and groups the changes again.
+    fn split_by_effect(&self, groups: Vec<Group>) -> KeysByEffect {
+        let with_effect = GroupCollector::default();
+        let without_effect = GroupCollector::default();
+        for Group { hosts, changes } in groups {
+            for change in changes {
+                // A broken file is worth showing even if the host does not need it.
+                let may_be_idle = change.edit.kind != Kind::StillFails;
+                let is_idle = |host: &HostId| may_be_idle && self.is_idle(*host, &change.edit.key);
+                let (idle_hosts, other_hosts) = hosts.iter().copied().partition(is_idle);
+                without_effect.add_change(idle_hosts, change.clone());
+                with_effect.add_change(other_hosts, change);
+            }
+        }
+        KeysByEffect {
+            with_effect: with_effect.into_sorted(),
+            without_effect: without_effect.into_sorted(),
+        }
+    }
+
+    /// Copies the assumptions of the hosts to their changes, and to the diff as a whole.
+    fn add_assumptions(&self, diff: &mut Diff) {
+        for group in &mut diff.groups {
+            let assumptions = assume(group, |host| &self.hosts[host as usize].key_assumptions);
+            diff.assumptions.extend(assumptions);
+        }
+        // Only the catalogs show that a key has no effect, so that result rests on their assumptions.
+        for group in diff.resources.iter_mut().chain(&mut diff.no_effect) {
+            let assumptions = assume(group, |host| &self.hosts[host as usize].catalog_assumptions);
+            diff.assumptions.extend(assumptions);
+        }
+        // The absence of changes rests on assumptions too.
+        if diff.assumptions.is_empty() {
+            for host in &self.hosts {
+                let assumptions = host.key_assumptions.union(&host.catalog_assumptions);
+                diff.assumptions.extend(assumptions.cloned());
+            }
+        }
+    }
+
+    /// Adds the ledger's own gaps to `gaps`, and a gap for each host that is still open.
+    fn report_gaps_and_hosts(&self, gaps: &mut Gaps) {
+        for (gap, items) in &self.gaps {
+            for item in items {
+                add_item(gaps, *gap, item);
+            }
+        }
+        for host in &self.hosts {
+            if let Some(gap) = host.gap {
+                add_item(gaps, gap, host.name);
+            } else if host.evidence.is_none() {
+                add_item(gaps, Gap::OtherHost, host.name);
+            }
+        }
+    }
+
+    /// Adds a gap for each changed path that is still open, and lists the paths that were not read.
+    fn report_paths(self, diff: &mut Diff) {
+        for (path, entry) in self.paths {
+            if !entry.gaps.is_empty() {
+                for gap in entry.gaps {
+                    add_item(&mut diff.gaps, gap, &entry.name);
+                }
+                continue;
+            }
+            let is_not_read = match entry.evidence {
+                None => {
+                    add_item(&mut diff.gaps, Gap::OtherFile, &entry.name);
+                    false
+                }
+                Some(Evidence::Unread) => {
+                    diff.unread.insert(entry.name);
+                    entry.is_foreign
+                }
+                Some(Evidence::NoInput) => !entry.is_read,
+                Some(Evidence::Compared) => false,
+            };
+            if is_not_read && let Some(changes) = self.changes {
+                let path = from_root(path, changes).slashed();
+                if FileClass::of(&path) != FileClass::Incidental {
+                    diff.not_read.insert(path.into_owned());
+                }
+            }
+        }
+    }
+}
+
+/// Makes each change of a group rest on the assumptions of all its hosts, and returns them.
+fn assume<'a>(
+    group: &mut Group,
+    assumptions_of: impl Fn(HostId) -> &'a BTreeSet<Assumption>,
+) -> BTreeSet<Assumption> {
+    let mut assumptions = BTreeSet::new();
+    for &host in &group.hosts {
+        assumptions.extend(assumptions_of(host).iter().cloned());
+    }
+    for change in &mut group.changes {
+        change.assumes.clone_from(&assumptions);
+    }
+    assumptions
+}
+
+fn add_item(gaps: &mut Gaps, gap: Gap, item: &str) {
+    gaps.entry(gap).or_default().insert(item.to_owned());
+}

@@ -1,0 +1,87 @@
+//! Compares plain maps, such as the resources of bundles.
+
+use std::sync::{Mutex, PoisonError};
+
+use strata_files::OldAndNew;
+use strata_value::{Map, Value};
+
+use super::compare::{compare, keys_of_both};
+use super::tally::Tally;
+use super::{Diff, Edit, GroupCollector, Kind, Ledger, WHOLE_HOST, fold};
+use crate::model::{HostId, State, parallel};
+use crate::secrets::{content, with_copies_marked};
+
+impl Diff {
+    /// Compares one map per host and side, such as the resources of a bundle.
+    ///
+    /// `read` returns a host's old and new map, or `None` where the host does not exist. Marked
+    /// values are secret. If it fails for some hosts, the first error is returned.
+    pub fn of_maps<E: Send>(
+        names: &[&str],
+        read: impl Fn(HostId) -> Result<[Option<Map>; 2], E> + Sync,
+    ) -> Result<Self, E> {
+        // All digests are `()`, so they never differ.
+        let with_digest = |map: Option<Map>| Some((map?, ()));
+        Self::of_digested_maps(names, |host| Ok(read(host)?.map(with_digest)))
+    }
+
+    /// Like [`Self::of_maps`], with a digest of all that each map stands for.
+    ///
+    /// If the digests of a host differ and its maps do not, the host is a [gap](super::Gap::OtherHost).
+    pub fn of_digested_maps<D: PartialEq, E: Send>(
+        names: &[&str],
+        read: impl Fn(HostId) -> Result<[Option<(Map, D)>; 2], E> + Sync,
+    ) -> Result<Self, E> {
+        let mut ledger = Ledger::of_hosts(names);
+        let tally = Mutex::new(Tally::default());
+        let hosts: Vec<_> = ledger.host_ids().collect();
+        let are_explained = parallel::map(&hosts, |host| {
+            let [(old, old_digest), (new, new_digest)] = read(*host)?.map(Option::unzip);
+            let edits = edits_of_host(OldAndNew { old, new });
+            // A changed digest without any edit means that something outside the map has changed.
+            let is_explained = old_digest == new_digest || !edits.is_empty();
+            tally.lock().unwrap_or_else(PoisonError::into_inner).add(&[*host], edits, None);
+            Ok(is_explained)
+        });
+        for (host, is_explained) in hosts.into_iter().zip(are_explained) {
+            if is_explained? {
+                ledger.close_host(host);
+            }
+        }
+        let tally = tally.into_inner().unwrap_or_else(PoisonError::into_inner);
+        let groups = GroupCollector::default();
+        groups.add(fold::by_name(tally, names));
+        Ok(ledger.settle(groups.finish()))
+    }
+}
+
+/// Compares the two maps of a host. A side has no map if the host does not exist there.
+fn edits_of_host(maps: OldAndNew<Option<Map>>) -> Vec<Edit> {
+    let [old, new] = match (maps.old, maps.new) {
+        (Some(old), Some(new)) if old == new => return Vec::new(),
+        (Some(old), Some(new)) => with_copies_marked([old, new]),
+        (None, Some(_)) => return vec![edit_of_whole_host(Kind::Added)],
+        (Some(_), None) => return vec![edit_of_whole_host(Kind::Removed)],
+        (None, None) => return Vec::new(),
+    };
+    let mut edits = Vec::new();
+    for key in keys_of_both(&old, &new) {
+        if old.get(key) != new.get(key) {
+            let states = [&marked_state(old.get(key)), &marked_state(new.get(key))];
+            edits.extend(compare(&key.to_string(), states));
+        }
+    }
+    edits
+}
+
+fn edit_of_whole_host(kind: Kind) -> Edit {
+    Edit::whole(WHOLE_HOST, kind, State::Missing, State::Missing)
+}
+
+/// Returns the state of an entry, with any content that looks like a secret marked.
+fn marked_state(value: Option<&Value>) -> State {
+    match value {
+        Some(value) => State::Value(content::mark(value)),
+        None => State::Missing,
+    }
+}

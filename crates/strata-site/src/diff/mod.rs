@@ -1,0 +1,336 @@
+//! [`Diff`]: the result of comparing two states of a site, such as two revisions.
+//!
+//! A diff is built from these parts:
+//!
+//! * An [`Edit`] is one difference between two values, such as `port` going from 80 to 443.
+//! * A [`Change`] is an edit with its context, such as the locations of both values.
+//! * A [`Group`] holds the changes that reach exactly the same hosts.
+//! * A [`Gap`] is something that may change hosts, but was not compared.
+//! * A *doubt* is the reason why a change is not certain, such as a module that is not installed.
+//!
+//! A site without facts is compared for *samples*, which are made-up hosts. A *typical host* is a
+//! sample whose unknown facts and classes are filled in with [assumptions](Assumption).
+//!
+//! Only a [`Ledger`] creates a diff. [`outline`] arranges one for reading.
+
+pub mod attributes;
+pub mod change;
+pub mod compare;
+pub(crate) mod declared;
+mod edit;
+pub mod excerpt;
+mod fate;
+pub mod fold;
+pub mod gaps;
+mod group;
+pub mod hiding;
+pub mod layout;
+pub mod ledger;
+mod maps;
+pub mod members;
+mod not_read;
+pub mod outline;
+mod paths;
+pub(crate) mod printed_path;
+mod progress;
+pub mod refreshes;
+mod remainder;
+pub mod subject;
+pub mod tally;
+pub mod uncommented;
+
+use std::cmp::Reverse;
+use std::collections::{BTreeMap, BTreeSet};
+
+use strata_diagnostics::Diagnostic;
+
+use crate::model::{About, Assumption, HostId, SecretInputs};
+pub use change::Change;
+pub use change::Effect;
+pub use change::MissingInput;
+pub use edit::{Edit, Kind, Role, WHOLE_HOST};
+pub use excerpt::{Excerpt, Hunk};
+pub use fate::ResourceFate;
+pub use gaps::listed;
+pub use gaps::{Gap, Gaps};
+pub use group::Group;
+pub use group::GroupCollector;
+pub(crate) use group::count_hosts;
+pub use group::groups_of_resources;
+pub use ledger::{Differences, Evidence, Ledger, is_document};
+pub use not_read::FileClass;
+pub use paths::DiffPaths;
+pub use progress::Progress;
+pub use refreshes::Refreshes;
+pub use remainder::{Remainder, RemainderKind};
+
+/// The differences between two states. It shows no secret: each is replaced with a marked null.
+#[derive(Debug)]
+#[expect(clippy::struct_excessive_bools, reason = "most are released fields")]
+pub struct Diff {
+    /// The number of hosts that were compared.
+    pub hosts: usize,
+    /// The number of hosts with a change other than [`Kind::StillFails`]. With catalogs, a resource must change.
+    pub changed: usize,
+    /// The number of further hosts that may change.
+    pub may_change: usize,
+    /// The changes of keys by the hosts they reach, most hosts first. A host may be in several groups.
+    ///
+    /// With catalogs, these are only the changes that take effect, or may.
+    pub groups: Vec<Group>,
+    /// Whether catalogs were compared. Otherwise `resources` and `no_effect` are empty.
+    pub has_catalogs: bool,
+    /// The changes of resources. In each group, they are either all certain or all in doubt.
+    pub resources: Vec<Group>,
+    /// The changes of keys that change no resource of their hosts.
+    pub no_effect: Vec<Group>,
+    /// Whether the hosts are samples.
+    pub has_samples: bool,
+    /// Whether the site is a module in its own repository, which has no hosts to fetch.
+    pub is_of_module: bool,
+    /// Whether the hosts are the stacks of a Terraform repository.
+    pub has_stacks: bool,
+    /// For each key, the samples for which it changes only if their unknown variables choose other files or strings.
+    pub possible: BTreeMap<String, Vec<HostId>>,
+    /// The keys that may have changed, but whose value is [unknown](super::State::Unknown) for some host.
+    pub unknown: BTreeSet<String>,
+    /// The other things that may change hosts, but were not compared.
+    pub gaps: Gaps,
+    /// The files that differ between two revisions, but that no host reads.
+    pub unread: BTreeSet<String>,
+    /// The changed files that nothing has read or named as a gap, by their paths from the top of the repository.
+    ///
+    /// It leaves out the [incidental](FileClass::Incidental) ones.
+    pub not_read: BTreeSet<String>,
+    /// The files in `not_read` that may reach a host all the same. They rule out an all-clear.
+    pub unread_data: BTreeSet<String>,
+    /// The parts of the change that no host shows.
+    pub remainders: Vec<Remainder>,
+    /// The kind of site.
+    pub about: &'static About,
+    /// The files that differ between two revisions, from the top of the repository.
+    pub changed_files: BTreeSet<String>,
+    /// Whether the guessed secrets are hidden too, as a publication needs.
+    pub is_filtered: bool,
+    /// The root keys that move between two changed files and keep their value, with the old and the new file.
+    pub moved_keys: BTreeMap<String, [String; 2]>,
+    /// The assumptions of the typical hosts that have a change. If those have none, the
+    /// assumptions of all hosts that the change may reach.
+    pub assumptions: BTreeSet<Assumption>,
+    /// Whether each sample is shown by a typical host.
+    pub has_typical_hosts: bool,
+    /// The values that code makes secret. A publication searches for their texts more strictly.
+    pub secret_inputs: SecretInputs,
+    /// For each host, whether it has a certain change. `None` if it has no changes, or only
+    /// [inert](Effect::Inert) ones.
+    pub certainty: Vec<Option<bool>>,
+}
+
+/// The answer of a [`Diff`] to the question whether anything changes.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Verdict {
+    /// Everything was compared, and nothing changes.
+    Clear,
+    /// No difference was found, but something was not compared.
+    Incomplete,
+    /// Something changes, may change or fails.
+    Differs,
+}
+
+impl Diff {
+    /// Returns the diff of one pair whose values were all compared. Its only host has the id 0.
+    pub fn of_changes(changes: Vec<Change>) -> Self {
+        let mut ledger = Ledger::of_hosts(&[""]);
+        ledger.close_host(0);
+        ledger.settle(Differences::of_pair(changes, BTreeSet::new()))
+    }
+
+    /// Returns the word for its hosts, such as "host" or "stack".
+    pub const fn noun(&self) -> &'static str {
+        self.about.noun
+    }
+
+    /// Says whether anything changes.
+    pub fn verdict(&self) -> Verdict {
+        if !self.is_empty() {
+            Verdict::Differs
+        } else if self.is_complete() && self.unread_data.is_empty() {
+            Verdict::Clear
+        } else {
+            Verdict::Incomplete
+        }
+    }
+
+    /// Whether a host, a lookup, the typical host of a sample or a changed file has an error that it did not have.
+    pub fn has_new_errors(&self) -> bool {
+        for group in self.groups.iter().chain(&self.resources) {
+            for change in &group.changes {
+                let fails_for_certain =
+                    change.edit.kind == Kind::Fails && change.edit.doubt.is_none();
+                if change.may_break || fails_for_certain {
+                    return true;
+                }
+            }
+        }
+        self.remainders.iter().any(Remainder::is_error)
+    }
+
+    /// Whether no key and no resource differs.
+    pub fn is_empty(&self) -> bool {
+        self.groups.is_empty()
+            && self.resources.is_empty()
+            && self.no_effect.is_empty()
+            && !self.remainders.iter().any(Remainder::is_trial)
+            && !self.remainders.iter().any(Remainder::is_error)
+            && self.possible.is_empty()
+    }
+
+    /// Whether everything that could change a host was compared. Only then does an empty diff mean that nothing changes.
+    pub fn is_complete(&self) -> bool {
+        self.unknown.is_empty() && self.gaps.is_empty()
+    }
+
+    /// Whether all hosts without a listed change stay as they are. A broken file leaves that open, as a gap does.
+    pub fn is_conclusive(&self) -> bool {
+        let mut changes = self.groups.iter().flat_map(|group| &group.changes);
+        self.is_complete()
+            && self.possible.is_empty()
+            && !self.remainders.iter().any(Remainder::is_trial)
+            && !self.remainders.iter().any(Remainder::is_error)
+            && changes.all(|change| change.edit.kind != Kind::StillFails)
+    }
+
+    /// Explains [`Self::gaps`] and [`Self::unread`]. Unreached lines have their [remainders](Self::remainders) instead.
+    pub fn notes(&self) -> Vec<Diagnostic> {
+        let mut notes = Vec::new();
+        for (gap, items) in &self.gaps {
+            match gap {
+                Gap::Unreached => {}
+                // The usual help is to fetch hosts, but a module has none.
+                Gap::Untypical if self.is_of_module => {
+                    notes.push(gap.note(items).hint(gaps::IN_A_SITE));
+                }
+                _ => notes.push(gap.note(items)),
+            }
+        }
+        if !self.unread.is_empty() {
+            let count = self.unread.len();
+            let files = if count == 1 { "file" } else { "files" };
+            let noun = self.noun();
+            let message =
+                format!("no {noun} reads {count} changed {files}: {}", listed(&self.unread));
+            let hint = if self.about.has_facts {
+                "check the file names against the hierarchy or the code, and that the facts cover all hosts"
+            } else {
+                "check the file names; if Strata has missed a file that uses them, list that in `strata.toml`"
+            };
+            notes.push(Diagnostic::info("diff-unread", message).hint(hint));
+        }
+        if !self.unread_data.is_empty() {
+            let message = "the data that was not read may change something";
+            let hint = "if it is a layer, list it in `strata.toml`; if no host gets it, add it to `diff.ignore` there";
+            notes.push(Diagnostic::info("diff-not-compared", message).hint(hint));
+        }
+        notes
+    }
+
+    /// Hides the changes of more root keys, such as those that became secret after both revisions.
+    pub fn hide(&mut self, is_secret: impl Fn(&str) -> bool) {
+        let mut has_hidden = false;
+        for group in self.groups.iter_mut().chain(&mut self.no_effect) {
+            has_hidden |= hide_secret_keys(&mut group.changes, &is_secret);
+        }
+        for remainder in &mut self.remainders {
+            has_hidden |= hide_secret_keys(&mut remainder.changes, &is_secret);
+        }
+        // Any attribute of a resource may be computed from a hidden key.
+        for change in self.changes_mut() {
+            if !change.edit.is_of_resource {
+                continue;
+            }
+            change.refreshes.hide(|_| has_hidden);
+            if has_hidden && change.edit.shows_data() {
+                change.edit.hide_values();
+            }
+        }
+    }
+
+    /// Lists all changes, including the ones in remainders.
+    pub(crate) fn changes_mut(&mut self) -> impl Iterator<Item = &mut Change> {
+        let groups = self.groups.iter_mut().chain(&mut self.resources).chain(&mut self.no_effect);
+        let in_groups = groups.flat_map(|group| &mut group.changes);
+        let in_remainders = self.remainders.iter_mut().flat_map(|remainder| &mut remainder.changes);
+        in_groups.chain(in_remainders)
+    }
+
+    /// Lists the edits of [all changes](Self::changes_mut).
+    pub(crate) fn edits_mut(&mut self) -> impl Iterator<Item = &mut Edit> {
+        self.changes_mut().map(|change| &mut change.edit)
+    }
+
+    /// Counts the hosts that each root key changes for, by the kind of change. Edits inside a value
+    /// count as [`Kind::Changed`].
+    pub fn by_key(&self) -> Vec<(&str, Kind, usize)> {
+        self.counted(&self.groups)
+    }
+
+    /// Like [`Self::by_key`], for the resources that change or may.
+    pub fn by_resource(&self) -> Vec<(&str, Kind, usize)> {
+        self.counted(&self.resources)
+    }
+
+    /// Counts the hosts in `groups` for each key and kind of change, most hosts first.
+    pub(crate) fn counted<'d>(&self, groups: &'d [Group]) -> Vec<(&'d str, Kind, usize)> {
+        self.counted_by(groups, |edit| Some((edit.key.as_str(), kind_in_summary(edit)?)))
+    }
+
+    /// `row_of` returns the name and the kind under which an edit counts, if it does.
+    pub(crate) fn counted_by<'d, Name: Ord>(
+        &self,
+        groups: &'d [Group],
+        row_of: impl Fn(&'d Edit) -> Option<(Name, Kind)>,
+    ) -> Vec<(Name, Kind, usize)> {
+        // For each name and kind, the positions of the groups that have such a change.
+        let mut positions: BTreeMap<_, BTreeSet<usize>> = BTreeMap::new();
+        for (position, group) in groups.iter().enumerate() {
+            for row in group.changes.iter().filter_map(|change| row_of(&change.edit)) {
+                positions.entry(row).or_default().insert(position);
+            }
+        }
+        let mut rows = Vec::new();
+        for ((name, kind), positions) in positions {
+            let groups_with_name = positions.into_iter().map(|position| &groups[position]);
+            rows.push((name, kind, count_hosts(self.hosts, groups_with_name)));
+        }
+        rows.sort_by_key(|(.., hosts)| Reverse(*hosts));
+        rows
+    }
+}
+
+/// Returns the kind under which a summary by key counts an edit, or `None` if it leaves the edit out.
+pub(crate) fn kind_in_summary(edit: &Edit) -> Option<Kind> {
+    // The fragments are counted, and the file that they make is not a further change.
+    if edit.role == Role::Assembled {
+        return None;
+    }
+    Some(match edit.kind {
+        Kind::Added | Kind::Removed if edit.path != edit.key => Kind::Changed,
+        Kind::MemberAdded | Kind::MemberRemoved | Kind::Reordered => Kind::Changed,
+        kind => kind,
+    })
+}
+
+/// Hides the changes of the root keys that `is_secret` selects. Returns whether there were any.
+fn hide_secret_keys(changes: &mut Vec<Change>, is_secret: impl Fn(&str) -> bool) -> bool {
+    let mut hidden_keys = BTreeSet::new();
+    changes.retain_mut(|change| {
+        let edit = &mut change.edit;
+        if !edit.shows_data() || !is_secret(&edit.key) {
+            return true;
+        }
+        *edit = edit.as_secret();
+        // The number of edits would show the shape of the secret, so only the first one stays.
+        hidden_keys.insert(edit.key.clone())
+    });
+    !hidden_keys.is_empty()
+}

@@ -1,0 +1,71 @@
+//! Reads and writes the paths of a site's values.
+
+use strata_diagnostics::Diagnostic;
+use strata_lookup::LookupKey;
+use strata_value::written_path::append_key;
+use strata_value::{Key, Value};
+
+use super::asked::{Asked, Merging};
+use crate::AnyFleet;
+
+impl dyn AnyFleet {
+    /// Reads a key or a path that a user has typed. If the text can mean several, it takes one that some host has.
+    pub fn typed_key(&self, text: &str) -> Result<LookupKey, Box<Diagnostic>> {
+        let key = LookupKey::parse_typed(text, self.dialect(), |key| self.has_value(key))?;
+        // Puppet takes no root key with dots unless it is quoted, so only other kinds do.
+        if self.about().has_classes || self.about().has_plans || key.segments().is_empty() {
+            return Ok(key);
+        }
+        for (end, _) in text.match_indices(['.', '[']).skip(1).chain([(text.len(), "")]) {
+            let (root, steps) = text.split_at(end);
+            let Some(root) = Key::known(root) else { continue };
+            let mut quoted = String::new();
+            append_key(&mut quoted, root);
+            if let Ok(other) = LookupKey::parse_typed(&(quoted + steps), self.dialect(), |_| false)
+                && self.has_value(&other)
+                && !self.has_value(&key)
+            {
+                return Ok(other);
+            }
+        }
+        Ok(key)
+    }
+
+    /// Writes a root key as the start of a path.
+    pub fn path_of_key(&self, root: &str) -> String {
+        // The locals of a stack and the arguments of its calls have their addresses as keys.
+        match (self.about().has_plans, root.contains('.')) {
+            (true, true) => root.to_owned(),
+            (true, false) => format!("var.{root}"),
+            (false, _) => {
+                let mut path = String::new();
+                append_key(&mut path, Key::new(root));
+                path
+            }
+        }
+    }
+
+    /// Returns the part of a root key's value that a path leads to. A secret stays whole.
+    pub fn part_of(&self, whole: &Value, key: &LookupKey) -> Option<Value> {
+        if !whole.marks().is_empty() {
+            return Some(whole.clone());
+        }
+        self.own_key(key).dig(whole, self.dialect()).ok()?
+    }
+
+    /// Whether some host gets a value for a key.
+    pub fn has_value(&self, key: &LookupKey) -> bool {
+        let Ok(question) = self.ask(key, Merging::OfCode) else { return false };
+        question.groups().iter().any(|hosts| question.state(hosts[0]).value().is_some())
+    }
+
+    /// Reads again a key that was parsed without a site.
+    pub(crate) fn meant_key(&self, key: &LookupKey) -> LookupKey {
+        self.typed_key(key.as_str()).unwrap_or_else(|_| key.clone())
+    }
+
+    /// Asks for a key that a user has typed, with the merge that a host's code would use.
+    pub(crate) fn ask_typed(&self, key: &LookupKey) -> Box<dyn Asked + '_> {
+        self.ask_as_code_does(&self.meant_key(key))
+    }
+}

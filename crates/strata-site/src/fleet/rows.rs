@@ -1,0 +1,84 @@
+//! Who gets which value of one key.
+
+use std::cmp::Reverse;
+use std::collections::BTreeSet;
+
+use hashbrown::HashMap;
+use strata_diagnostics::Diagnostics;
+use strata_lookup::LookupKey;
+use strata_value::Value;
+
+use super::asked::Asked;
+use crate::AnyFleet;
+use crate::model::hosts::short_name;
+use crate::model::{HostId, Row, State};
+
+impl dyn AnyFleet {
+    /// Looks up a key for all hosts, and returns one row per distinct result, most hosts first.
+    ///
+    /// `merge` and `default` are those of a [`Query`](strata_lookup::Query). Only an invalid `merge` is an error.
+    pub fn rows(
+        &self,
+        key: &LookupKey,
+        merge: Option<&Value>,
+        default: Option<&Value>,
+    ) -> Result<Vec<Row>, Diagnostics> {
+        self.rows_among(key, merge, default, |_| true)
+    }
+
+    /// Like `rows`, for some of the hosts.
+    pub fn rows_among(
+        &self,
+        key: &LookupKey,
+        merge: Option<&Value>,
+        default: Option<&Value>,
+        is_wanted: impl Fn(HostId) -> bool,
+    ) -> Result<Vec<Row>, Diagnostics> {
+        let question = self.ask(key, merge.into())?;
+        // Groups that read different files can still get the same result, and then share a row.
+        let mut rows = Vec::new();
+        let mut positions = HashMap::new();
+        for hosts in Self::groups_among(&*question, is_wanted) {
+            crate::model::parallel::checkpoint();
+            // Any host of a group stands for all of them.
+            let state = match (question.state(hosts[0]), default) {
+                (State::Missing, Some(default)) => State::Value(default.clone()),
+                (state, _) => state,
+            };
+            let locations = state.locations(self.sources(hosts[0]));
+            let doubts = question.doubts(hosts[0]);
+            let at = *positions.entry((state.clone(), doubts.is_empty())).or_insert_with(|| {
+                rows.push(Row {
+                    hosts: Vec::new(),
+                    state,
+                    locations: BTreeSet::new(),
+                    depends_on: BTreeSet::new(),
+                });
+                rows.len() - 1
+            });
+            rows[at].hosts.extend(hosts);
+            rows[at].locations.extend(locations);
+            rows[at].depends_on.extend(doubts.into_iter().map(|name| short_name(&name).to_owned()));
+        }
+        for row in &mut rows {
+            row.hosts.sort_unstable();
+        }
+        rows.sort_unstable_by_key(|row| (Reverse(row.hosts.len()), row.hosts[0]));
+        Ok(rows)
+    }
+
+    /// Counts the lookups that `rows_among` takes. A key that uses a host's name takes one per host.
+    pub fn lookups_among(&self, key: &LookupKey, is_wanted: impl Fn(HostId) -> bool) -> usize {
+        let question = self.ask(key, None.into());
+        question.map_or(0, |question| Self::groups_among(&*question, is_wanted).len())
+    }
+
+    fn groups_among(question: &dyn Asked, is_wanted: impl Fn(HostId) -> bool) -> Vec<Vec<HostId>> {
+        let mut groups = question.groups();
+        groups.retain_mut(|hosts| {
+            hosts.retain(|host| is_wanted(*host));
+            !hosts.is_empty()
+        });
+        groups
+    }
+}

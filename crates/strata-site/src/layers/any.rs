@@ -1,0 +1,270 @@
+//! A layered fleet as [any fleet](AnyFleet).
+
+use std::borrow::Cow;
+use std::collections::BTreeSet;
+use std::sync::Arc;
+
+use strata_diagnostics::{Diagnostic, Diagnostics, SourceMap};
+use strata_files::OldAndNew;
+use strata_lookup::{Explanation, Facts, Layer, LookupKey, Query, Terms};
+use strata_value::{Key, Origin, Value};
+
+use super::diff::WantedKeys;
+use super::file::File;
+use super::{Choice, LayeredFleet};
+use crate::diff::{Diff, DiffPaths};
+use crate::fleet::asked::{Asked, Merging};
+use crate::model::{About, Error, HostId, Location, State};
+use crate::secrets::PublishingFilter;
+use crate::test::catalog::Expectation;
+use crate::test::expression::Truth;
+use crate::{AnyFile, AnyFleet, LevelName, LevelOfHost, Place};
+
+struct Question<'f> {
+    fleet: &'f LayeredFleet,
+    key: LookupKey,
+}
+
+impl Asked for Question<'_> {
+    fn groups(&self) -> Vec<Vec<HostId>> {
+        match self.fleet.table.form.evaluated() {
+            Some(kind) => self.fleet.groups_by_result(kind, &self.key),
+            None => self.fleet.groups(self.key.root()),
+        }
+    }
+
+    fn state(&self, host: HostId) -> State {
+        self.fleet.state(host, &self.key)
+    }
+
+    fn is_secret(&self) -> bool {
+        self.fleet.is_secret(&self.key)
+    }
+
+    fn doubts(&self, host: HostId) -> BTreeSet<Cow<'_, str>> {
+        self.fleet.causes_of_doubts(host, &self.key).into_iter().map(Cow::Owned).collect()
+    }
+
+    fn state_to_judge(&self, host: HostId) -> State {
+        if self.doubts(host).is_empty() { self.state(host) } else { State::Unknown }
+    }
+}
+
+impl LayeredFleet {
+    /// Like [`AnyFleet::keys_of`], but plain settings keep the order of their files.
+    pub fn keys_to_print(&self, host: HostId) -> Vec<&LookupKey> {
+        match self.result(host) {
+            Ok(values) if self.about.is_plain() => {
+                values.iter().filter_map(|entry| Some(&self.key(entry.key)?.name)).collect()
+            }
+            Err(_) if self.table.form.evaluated().is_some() => Vec::new(),
+            _ => self.keys_of(host),
+        }
+    }
+
+    pub(super) fn level_name(&self, level: usize) -> LevelName<'_> {
+        LevelName {
+            name: &self.table.levels[level].template,
+            layer: &Layer::Environment,
+            function: if self.about.terms == Terms::Document { "section" } else { "layer" },
+            is_known: true,
+        }
+    }
+}
+
+impl AnyFleet for LayeredFleet {
+    fn about(&self) -> &'static About {
+        self.about
+    }
+
+    fn hosts(&self) -> &[Facts] {
+        &self.hosts
+    }
+
+    fn sources(&self, _: HostId) -> &SourceMap {
+        &self.sources
+    }
+
+    fn keys(&self) -> BTreeSet<&str> {
+        // Each host has all variables of a configuration, but only the keys of its own sections.
+        if self.about.has_variables {
+            return self.keys.keys().copied().collect();
+        }
+        let layers = self.table.layers.iter().zip(&self.readers);
+        let read = layers.filter(|(_, readers)| !readers.is_empty());
+        read.flat_map(|(layer, _)| &layer.values).map(super::name_of).collect()
+    }
+
+    fn keys_of(&self, host: HostId) -> Vec<&LookupKey> {
+        if self.table.form.evaluated().is_some() {
+            return self.keys_to_print(host);
+        }
+        let is_own =
+            |key: &&LookupKey| self.has_catalogs() || !self.chain(host, key.root()).is_empty();
+        self.keys.values().map(|key| &key.name).filter(is_own).collect()
+    }
+
+    fn is_secret(&self, key: &LookupKey) -> bool {
+        self.is_secret_key(self.own_key(key).root())
+    }
+
+    fn ask<'f>(
+        &'f self,
+        key: &LookupKey,
+        merging: Merging<'f>,
+    ) -> Result<Box<dyn Asked + 'f>, Diagnostics> {
+        if let Merging::Given(_) = merging {
+            let error =
+                Diagnostic::error("usage", "only a Hiera tree can be asked with another merge");
+            return Err(error
+                .hint("change `merge` in the manifest or the document instead")
+                .into());
+        }
+        Ok(Box::new(Question { fleet: self, key: self.own_key(key).into_owned() }))
+    }
+
+    fn explain(&self, host: HostId, key: &LookupKey, query: &Query<'_>) -> Explanation {
+        self.explanation(host, &self.own_key(key), query)
+    }
+
+    fn written(
+        &self,
+        host: HostId,
+        key: &str,
+        origin: Origin,
+    ) -> Option<(Location, Option<Value>)> {
+        let (origin, value) = self.written_at(host, Key::known(key)?, origin)?;
+        Some((self.place(origin)?, Some(value)))
+    }
+
+    fn failure(&self, host: HostId) -> Option<Arc<Error>> {
+        match State::failed(self.result(host).as_ref().err()?, &self.sources) {
+            State::Failed(error) => Some(error),
+            _ => None,
+        }
+    }
+
+    fn levels(&self, host: HostId) -> Vec<LevelOfHost<'_>> {
+        let mut levels = Vec::new();
+        for (level, choice) in self.table.choices[host as usize].iter().enumerate().rev() {
+            let places = match choice {
+                Choice::Read(id) => {
+                    let layer = &self.table.layers[*id];
+                    let file = Some(layer.file.clone());
+                    vec![Place { name: layer.name.clone(), file, keys: layer.values.len() }]
+                }
+                Choice::Missing(name) => vec![Place { name: name.clone(), file: None, keys: 0 }],
+                Choice::NotSearched if self.about.is_plain() => continue,
+                Choice::Undefined | Choice::NotSearched => Vec::new(),
+            };
+            levels.push(LevelOfHost { level: self.level_name(level), places, is_open: false });
+        }
+        levels
+    }
+
+    fn variables(&self) -> Vec<&str> {
+        if self.about.is_plain() {
+            return [&variables_of_patterns(&self.hosts), self.about.host_variables].concat();
+        }
+        if !self.about.has_facts {
+            return self.about.host_variables.into();
+        }
+        let mut names = Vec::new();
+        for name in self.table.levels.iter().rev().flat_map(|level| &level.variables) {
+            if !names.contains(&name.as_str()) {
+                names.push(name.as_str());
+            }
+        }
+        names
+    }
+
+    fn variable(&self, host: HostId, name: &str) -> Option<Value> {
+        let path: Vec<_> = name.split('.').skip(1).map(Key::new).collect();
+        let facts = super::facts_along(&self.hosts[host as usize], std::slice::from_ref(&path));
+        let facts = Value::map(facts.ok()?);
+        path.iter().try_fold(&facts, |value, name| value.as_map()?.get(*name)).cloned()
+    }
+
+    fn files(&self) -> BTreeSet<&str> {
+        self.by_file.keys().map(String::as_str).collect()
+    }
+
+    fn file(&self, path: &str) -> Option<Box<dyn AnyFile + '_>> {
+        Some(Box::new(File { fleet: self, layers: self.by_file.get(path)? }))
+    }
+
+    fn definitions(&self, key: &str) -> Vec<Location> {
+        let mut all = Vec::new();
+        for (layer, readers) in self.table.layers.iter().zip(&self.readers) {
+            let entry = Key::known(key).and_then(|key| layer.values.entry(key));
+            if let Some(entry) = entry.filter(|_| !readers.is_empty()) {
+                all.extend(self.location_of(entry));
+            }
+        }
+        all.sort_unstable();
+        all
+    }
+
+    fn compare_hosts(&self, hosts: OldAndNew<HostId>, is_wanted: WantedKeys<'_>) -> Diff {
+        self.diff_hosts(hosts, is_wanted, DiffPaths::default())
+    }
+
+    fn has_catalogs(&self) -> bool {
+        self.table.form.has_catalogs()
+    }
+
+    fn check_catalog(
+        &self,
+        host: HostId,
+        expectations: &[&Expectation],
+    ) -> Result<Vec<Truth>, Diagnostics> {
+        self.result(host).as_ref().map_err(Clone::clone)?;
+        self.table.form.check_catalog(self, host, expectations)
+    }
+
+    fn source_maps(&self) -> Vec<&SourceMap> {
+        vec![&self.sources]
+    }
+
+    fn depends_on(&self, host: HostId, key: &LookupKey, _: Option<&Value>) -> BTreeSet<String> {
+        self.causes_of_doubts(host, key)
+    }
+
+    fn add_secrets(&self, filter: &mut PublishingFilter<'_>) {
+        filter.add_layers(self);
+    }
+
+    fn add_computed_secrets(&self, filter: &mut PublishingFilter<'_>, diff: &Diff) {
+        self.table.form.add_computed_secrets(self, filter, diff);
+    }
+
+    fn own_key(&self, key: &LookupKey) -> LookupKey {
+        self.own_key(key).into_owned()
+    }
+
+    fn is_unknown_in_code(&self, host: HostId, key: &LookupKey) -> bool {
+        self.table.form.is_unknown_in_code(host, self.own_key(key).root())
+    }
+
+    fn planned_resources(
+        &self,
+        host: HostId,
+    ) -> Result<Vec<(String, Option<Location>)>, Diagnostics> {
+        self.table.form.planned_resources(self, host)
+    }
+}
+
+/// Lists the facts that the patterns of a site file give to environments, such as `facts.cluster`.
+fn variables_of_patterns(hosts: &[strata_lookup::Facts]) -> Vec<&'static str> {
+    let mut keys = Vec::new();
+    for entry in hosts.iter().flat_map(|host| &host.values) {
+        if entry.value.as_str().is_some() && !keys.contains(&entry.key) {
+            keys.push(entry.key);
+        }
+    }
+    // By itself, this one says no more than the name of the host.
+    if keys == [Key::new("environment")] {
+        return Vec::new();
+    }
+    keys.iter().filter_map(|key| Key::new(&format!("facts.{key}")).as_str()).collect()
+}

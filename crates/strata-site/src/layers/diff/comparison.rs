@@ -1,0 +1,246 @@
+//! Compares the keys of a table of layers, and makes the diff.
+//!
+//! Every host has its values already. So this finds the keys that differ for some host, and then compares each
+//! once for all hosts that agree on it on both sides. The first host of such a group stands for the others.
+//!
+//! A *column* has one number for each host, and hosts with equal numbers agree.
+
+use std::collections::BTreeSet;
+
+use strata_files::OldAndNew;
+use strata_lookup::LookupKey;
+use strata_value::{Key, Map, Origin, Value};
+
+use super::{ChangedFiles, WantedKeys, files};
+use crate::AnyFleet;
+use crate::diff::compare::keys_of_both;
+use crate::diff::hiding::{SharedInputs, moved_in_layers};
+use crate::diff::tally::Tally;
+use crate::diff::{Diff, DiffPaths, Edit, GroupCollector, Kind, Ledger, WHOLE_HOST, fold};
+use crate::layers::LayeredFleet;
+use crate::model::hosts::{Column, by_columns};
+use crate::model::marks::hidden_if;
+use crate::model::{HostId, State, host_name, parallel};
+
+/// The comparison of two states of a project, or of two of its hosts.
+pub struct LayerComparison<'f> {
+    pub fleets: OldAndNew<&'f LayeredFleet>,
+    /// The old and the new host, if two hosts are compared. Then the diff has one host, whose id is 0.
+    pub two_hosts: Option<OldAndNew<HostId>>,
+    /// The name of each host of the diff.
+    pub names: Vec<&'f str>,
+    pub files: ChangedFiles,
+    /// Whether the saved hosts differ, so that the function `hosts` may give other results on the two sides.
+    pub has_other_inventory: bool,
+    /// The environments that are [new](Kind::Added) or [retired](Kind::Removed).
+    pub one_sided: &'f [(HostId, Kind)],
+    /// Collects the secrets that the catalogs are computed from, so that the diff can hide them.
+    pub secret_inputs: SharedInputs,
+}
+
+impl<'f> LayerComparison<'f> {
+    pub fn new(fleets: OldAndNew<&'f LayeredFleet>, two_hosts: Option<OldAndNew<HostId>>) -> Self {
+        assert_eq!(fleets.old.hosts.len(), fleets.new.hosts.len());
+        let names = match two_hosts {
+            Some(hosts) => vec![host_name(&fleets.new.hosts[hosts.new as usize])],
+            None => (fleets.new as &dyn AnyFleet).names(),
+        };
+        Self {
+            fleets,
+            two_hosts,
+            names,
+            files: ChangedFiles::default(),
+            has_other_inventory: false,
+            one_sided: &[],
+            secret_inputs: SharedInputs::default(),
+        }
+    }
+
+    pub fn diff(&self, mut ledger: Ledger<'_>, is_wanted: WantedKeys<'_>) -> Diff {
+        let same_values = self.group_hosts(|fleet| fleet.table.result_of.clone());
+        let groups = GroupCollector::default();
+        groups.add(self.edits_of_whole_hosts(&same_values));
+
+        let changed_keys = parallel::map(&same_values, |hosts| self.changed_keys(hosts[0]));
+        let keys = wanted_names(&changed_keys, is_wanted);
+        let paths = ledger.value_paths;
+        parallel::map(&keys, |key| groups.add(self.compare_key(key, paths)));
+        groups.add(self.fleets.new.table.form.further_edits(self, &same_values, is_wanted, paths));
+
+        let mut found = groups.finish();
+        // A side that is broken has lost its form.
+        let with_catalogs = self.fleets.into_iter().find(|fleet| fleet.has_catalogs());
+        if let (None, Some(fleet)) = (is_wanted, with_catalogs) {
+            let mut keys_by_host: Vec<&[Key]> = vec![&[]; self.names.len()];
+            for (hosts, keys) in same_values.iter().zip(&changed_keys) {
+                for host in hosts {
+                    keys_by_host[*host as usize] = keys;
+                }
+            }
+            found.resources =
+                Some(fleet.table.form.compare_catalogs(self, &keys_by_host, &mut ledger));
+        } else {
+            for host in ledger.host_ids() {
+                ledger.close_host(host);
+            }
+        }
+        if let Some(changes) = ledger.changes() {
+            files::add_untracked(self.fleets.new, changes, &mut ledger);
+        }
+        found.secret_inputs = self.secret_inputs.take();
+        found.written_secrets = moved_in_layers(self.fleets);
+        for fleet in self.fleets {
+            fleet.table.form.add_used_secrets(self.fleets, &mut found.written_secrets);
+        }
+        Diff { about: self.fleets.new.about, ..ledger.settle(found) }
+    }
+
+    /// Makes one edit for each host that fails on some side, or exists on only one.
+    fn edits_of_whole_hosts(&self, same_values: &[Vec<HostId>]) -> Tally {
+        let mut tally = Tally::default();
+        for hosts in same_values {
+            let host = hosts[0];
+            if self.values(host).is_some() {
+                continue;
+            }
+            let OldAndNew { old, new } = self.ask_both(host, |fleet, host| {
+                fleet.failure(host).map_or(State::Missing, State::Failed)
+            });
+            tally.add(hosts, vec![Edit::of_failure(WHOLE_HOST, old, new)], None);
+        }
+        for &(host, kind) in self.one_sided {
+            let edit = Edit::whole(WHOLE_HOST, kind, State::Missing, State::Missing);
+            tally.add(&[host], vec![edit], None);
+        }
+        tally
+    }
+
+    /// Compares one root key for all hosts.
+    fn compare_key(&self, name: &str, paths: DiffPaths<'_>) -> Tally {
+        let key = LookupKey::root_only(name);
+        // If it is a secret on one side, it is on both: the value may be the same.
+        let is_secret = self.fleets.old.is_secret(&key) || self.fleets.new.is_secret(&key);
+        let sources = [&*self.fleets.old.sources, &*self.fleets.new.sources];
+        let column =
+            |fleet: &LayeredFleet| (fleet as &dyn AnyFleet).ask_as_code_does(&key).column();
+        let mut tally = Tally::default();
+        for hosts in self.group_hosts(column) {
+            let host = hosts[0];
+            let Some(values) = self.values(host) else { continue };
+            if values.old.get(key.root()) != values.new.get(key.root()) {
+                let OldAndNew { old, new } = self.states_to_show(host, &key, is_secret);
+                tally.add(&hosts, Edit::between_at(name, paths, &old, &new), Some(sources));
+            }
+        }
+        self.fold_similar_edits(tally)
+    }
+
+    /// Returns the old and the new state of a key. A secret is hidden, and located where it changes.
+    fn states_to_show(&self, host: HostId, key: &LookupKey, is_secret: bool) -> OldAndNew<State> {
+        let mut states = self.ask_both(host, |fleet, host| {
+            let state = fleet.state(host, key);
+            state.map(|value| hidden_if(is_secret, &self.with_encrypted_keys_marked(key, value)))
+        });
+        if is_secret && let Some(origins) = self.changed_entries(host, key.root()) {
+            states.old = states.old.map(|value| value.clone().at(origins.old));
+            states.new = states.new.map(|value| value.clone().at(origins.new));
+        }
+        states
+    }
+
+    /// Marks the keys that `sops` encrypts on either side, in the value of a root key.
+    pub fn with_encrypted_keys_marked(&self, key: &LookupKey, value: &Value) -> Value {
+        let marked = self.fleets.old.encrypted_keys().mark(key.as_str(), value);
+        self.fleets.new.encrypted_keys().mark(key.as_str(), &marked)
+    }
+
+    /// Joins the edits that differ only by the name or the facts of their hosts.
+    fn fold_similar_edits(&self, tally: Tally) -> Tally {
+        if self.fleets.new.about.is_plain() {
+            // No value is computed, so a value that has the name of its environment is written that way.
+            return tally;
+        }
+        let tally = fold::by_name(tally, &self.names);
+        // Only a CCM document has facts in its values, and it has no catalogs.
+        if self.fleets.new.has_catalogs() {
+            return tally;
+        }
+        fold::by_variables(tally, &self.names, |host| self.string_variables(host))
+    }
+
+    /// Lists the variables that are strings for a host on the new side.
+    fn string_variables(&self, host: HostId) -> Vec<fold::Variable<'f>> {
+        let fleet = self.fleets.new;
+        let host = self.hosts(host).new;
+        let mut strings = Vec::new();
+        for name in fleet.variables() {
+            if let Some(text) = fleet.variable(host, name).as_ref().and_then(Value::as_str) {
+                strings.push((name, text.to_owned()));
+            }
+        }
+        strings
+    }
+
+    /// Locates the highest entries of a key that differ.
+    ///
+    /// A merged secret is compared whole, so its own origin would name the highest layer, changed or not.
+    fn changed_entries(&self, host: HostId, key: Key) -> Option<OldAndNew<Origin>> {
+        let entries = self.ask_both(host, |fleet, host| {
+            let highest_first = fleet.chain(host, key).into_iter().rev();
+            highest_first.filter_map(move |link| Some(&fleet.entry(link, key)?.value))
+        });
+        for (old, new) in entries.old.zip(entries.new) {
+            if old != new {
+                return Some(OldAndNew { old: old.origin(), new: new.origin() });
+            }
+        }
+        None
+    }
+
+    /// Lists the root keys whose values differ for a host. A host that fails has none.
+    fn changed_keys(&self, host: HostId) -> Vec<Key> {
+        let Some(OldAndNew { old, new }) = self.values(host) else { return Vec::new() };
+        keys_of_both(old, new).filter(|key| old.get(*key) != new.get(*key)).collect()
+    }
+
+    /// Returns all values of a host, or `None` if it fails on some side.
+    pub fn values(&self, host: HostId) -> Option<OldAndNew<&Map>> {
+        let hosts = self.hosts(host);
+        let old = self.fleets.old.result(hosts.old).as_ref().ok()?;
+        let new = self.fleets.new.result(hosts.new).as_ref().ok()?;
+        Some(OldAndNew { old, new })
+    }
+
+    /// Divides the hosts of the diff into groups that agree on a column of each side.
+    pub fn group_hosts(&self, column: impl Fn(&LayeredFleet) -> Column) -> Vec<Vec<HostId>> {
+        match self.two_hosts {
+            Some(_) => vec![vec![0]],
+            None => by_columns(&self.fleets.new.all_hosts(), self.fleets.map(column)),
+        }
+    }
+
+    /// Translates a host of the diff to its host on each side.
+    pub fn hosts(&self, host: HostId) -> OldAndNew<HostId> {
+        self.two_hosts.unwrap_or(OldAndNew { old: host, new: host })
+    }
+
+    /// Asks each fleet about its side of a host of the diff.
+    fn ask_both<T>(
+        &self,
+        host: HostId,
+        ask: impl Fn(&'f LayeredFleet, HostId) -> T,
+    ) -> OldAndNew<T> {
+        let hosts = self.hosts(host);
+        OldAndNew { old: ask(self.fleets.old, hosts.old), new: ask(self.fleets.new, hosts.new) }
+    }
+}
+
+/// Lists the wanted keys that change for some group of hosts, sorted and each once.
+fn wanted_names(changed_keys: &[Vec<Key>], is_wanted: WantedKeys<'_>) -> Vec<&'static str> {
+    let names: BTreeSet<_> = changed_keys.iter().flatten().filter_map(|key| key.as_str()).collect();
+    let mut names = Vec::from_iter(names);
+    if let Some(is_wanted) = is_wanted {
+        names.retain(|name| is_wanted(name));
+    }
+    names
+}

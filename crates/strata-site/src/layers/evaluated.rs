@@ -1,0 +1,96 @@
+//! [`Evaluated`]: for a kind whose values do not follow from its table alone, and may be only partly known.
+
+use std::collections::BTreeSet;
+
+use strata_diagnostics::{Code, Diagnostic, Diagnostics, first_of};
+use strata_lookup::{LevelReport, LookupKey, Reference};
+use strata_value::Value;
+
+use super::LayeredFleet;
+use crate::model::hosts::{by_columns, numbered};
+use crate::model::{HostId, State};
+
+/// Answers for a host that does not [fail](LayeredFleet::result).
+pub trait Evaluated {
+    fn find(&self, host: HostId, key: &LookupKey) -> Result<Found, Diagnostics>;
+
+    /// Reports on each level, highest first.
+    fn reports(&self, host: HostId, key: &LookupKey) -> Vec<LevelReport>;
+
+    /// Lists the other keys that the value is computed from.
+    fn references(&self, host: HostId, key: &LookupKey) -> Vec<Reference>;
+
+    /// Names the host's files that hide even their keys.
+    fn encrypted_files(&self, host: HostId) -> Vec<&String>;
+}
+
+#[derive(Default)]
+pub struct Found {
+    pub value: Option<Value>,
+    pub doubts: Vec<Doubt>,
+}
+
+/// A reason why a host may get another value than the one that is shown.
+pub struct Doubt {
+    /// A name for what the value depends on, such as that of a fact.
+    pub cause: String,
+    pub error: Diagnostic,
+}
+
+impl Doubt {
+    pub const UNKNOWN: Code = "value-unknown";
+    pub const AMBIGUOUS: Code = "value-ambiguous";
+}
+
+impl LayeredFleet {
+    /// Says why a host may get another value than [`Self::value`] returns.
+    pub fn errors_of_doubts(&self, host: HostId, key: &LookupKey) -> Diagnostics {
+        let mut errors = Diagnostics::new();
+        for doubt in self.doubts(host, key) {
+            errors.push_once(doubt.error);
+        }
+        errors
+    }
+
+    /// Returns an error if a host has keys that cannot be listed.
+    pub fn error_of_unlisted_keys(&self, host: HostId) -> Option<Diagnostic> {
+        let files = self.table.form.evaluated()?.encrypted_files(host);
+        if files.is_empty() {
+            return None;
+        }
+        let message = format!("the result lacks the variables of {}", first_of(files));
+        let error = Diagnostic::error(Doubt::UNKNOWN, message);
+        Some(error.hint("Strata cannot decrypt them; look up single keys"))
+    }
+
+    /// Names what may give a host another value than [`Self::value`] returns.
+    pub(crate) fn causes_of_doubts(&self, host: HostId, key: &LookupKey) -> BTreeSet<String> {
+        self.doubts(host, key).into_iter().map(|doubt| doubt.cause).collect()
+    }
+
+    /// Divides the hosts into groups that get the same result from the same place, with the same doubts.
+    pub(super) fn groups_by_result(
+        &self,
+        kind: &dyn Evaluated,
+        key: &LookupKey,
+    ) -> Vec<Vec<HostId>> {
+        let hosts = self.all_hosts();
+        let reasons = hosts.iter().map(|&host| {
+            let found =
+                self.result(host).as_ref().map_err(Clone::clone).and_then(|_| kind.find(host, key));
+            let Found { value, doubts } =
+                found.map_err(|errors| State::failed(&errors, &self.sources))?;
+            let origins: Vec<_> =
+                value.iter().flat_map(Value::leaves).map(|(_, leaf)| leaf.origin()).collect();
+            let start = value.as_ref().map(Value::origin);
+            let causes: Vec<_> = doubts.into_iter().map(|doubt| doubt.cause).collect();
+            Ok::<_, State>((value, start, origins, causes))
+        });
+        by_columns(&hosts, [numbered(reasons).into()])
+    }
+
+    fn doubts(&self, host: HostId, key: &LookupKey) -> Vec<Doubt> {
+        let found = self.table.form.evaluated().and_then(|kind| kind.find(host, key).ok());
+        found.map(|found| found.doubts).unwrap_or_default()
+    }
+}

@@ -1,0 +1,140 @@
+//! Finds the reasons to keep a redundant value in a layer.
+//!
+//! Comparing the hosts' values cannot show these. Each is about a host that Strata does not know, or a reader that
+//! takes the file differently.
+
+use std::cell::OnceCell;
+
+use strata_codec::yaml::Outline;
+use strata_settings::shared::Format;
+use strata_value::{Key, Value};
+
+use super::LayerEntry;
+use super::syntax::{Layout, Syntax};
+use crate::layers::{Layer, LayerId, LayeredFleet};
+use crate::model::{HostId, host_name};
+
+pub struct Doubts<'f> {
+    pub fleet: &'f LayeredFleet,
+    /// For each layer. It is `None` if the layer has no text.
+    layouts: Vec<OnceCell<Option<Layout>>>,
+    /// All layers, the lowest level first.
+    by_level: Vec<LayerId>,
+    /// A host that fails before it has chosen any layer.
+    unresolved_host: Option<HostId>,
+    /// A layer that no host reads, which suggests that the facts lack a host.
+    unread_layer: Option<&'f Layer>,
+}
+
+impl<'f> Doubts<'f> {
+    pub(super) fn new(fleet: &'f LayeredFleet) -> Self {
+        let table = &fleet.table;
+        let unresolved_host = fleet.all_hosts().into_iter().find(|host| {
+            let choices = &table.choices[*host as usize];
+            fleet.result(*host).is_err() && choices.iter().all(|choice| choice.layer().is_none())
+        });
+        let mut layers = table.layers.iter().zip(&fleet.readers);
+        let unread =
+            layers.find(|(layer, readers)| readers.is_empty() && fleet.unread(layer).is_some());
+        let mut by_level: Vec<_> = (0..table.layers.len()).collect();
+        by_level.sort_by_key(|id| table.layers[*id].level);
+        Self {
+            fleet,
+            by_level,
+            layouts: table.layers.iter().map(|_| OnceCell::new()).collect(),
+            unresolved_host,
+            unread_layer: unread.map(|(layer, _)| layer),
+        }
+    }
+
+    pub(super) fn layout(&self, layer: LayerId) -> Option<&Layout> {
+        // The sections of a document share one text.
+        let layers = &self.fleet.table.layers;
+        let first = self.fleet.by_file[&layers[layer].file][0];
+        let read = || {
+            let file = layers[first].source.as_ref()?;
+            Some(Syntax::of(self.fleet, file).layout(file))
+        };
+        self.layouts[first].get_or_init(read).as_ref()
+    }
+
+    pub fn outline(&self, layer: LayerId) -> Option<&Outline> {
+        match self.layout(layer)? {
+            Layout::Data(outline) => Some(outline),
+            Layout::Hcl { .. } => None,
+        }
+    }
+
+    /// Returns the reason why an entry has no fix. `at` is the offset of its key.
+    pub(super) fn of_entry(&self, entry: &LayerEntry<'_>, at: usize) -> Option<String> {
+        if let Some(reason) = self.fleet.table.form.forbids_fixes(self.fleet, entry.layer) {
+            return Some(reason.to_owned());
+        }
+        let source = self.fleet.table.layers[entry.layer].source.as_deref();
+        if source.is_some_and(|file| Format::of(file) == Format::Toml) {
+            return Some("Strata does not edit TOML".to_owned());
+        }
+        if let Some(outline) = self.outline(entry.layer)
+            && outline.around(at).any(|written| written.is_shared)
+        {
+            return Some("an alias refers to it".to_owned());
+        }
+        if let Some(host) = self.unresolved_host {
+            let name = host_name(&self.fleet.hosts[host as usize]);
+            return Some(format!("the files of `{name}` are unknown, and it may need the value"));
+        }
+        if let Some(unread) = self.unread_layer
+            && !self.is_redundant_for_any_host(entry)
+        {
+            let name = &unread.name;
+            return Some(format!(
+                "the facts may lack a host that needs it: none of them reads `{name}`"
+            ));
+        }
+        self.fleet.table.form.doubts_fix(self, entry).map(str::to_owned)
+    }
+
+    /// Whether a file was decrypted, or has the metadata of `sops`. The reader drops that key only from such a file.
+    pub(super) fn is_encrypted(&self, file: &str) -> bool {
+        let Some(&id) = self.fleet.by_file.get(file).and_then(|layers| layers.first()) else {
+            return false;
+        };
+        let layer = &self.fleet.table.layers[id];
+        let sops = Key::new("sops");
+        let mut written = self.outline(id).into_iter().flat_map(|outline| &outline.entries);
+        layer.is_secret
+            || layer.values.get(sops).is_none()
+                && written.any(|entry| entry.parent.is_none() && entry.name == Some(sops))
+    }
+
+    /// Whether all hosts read an equal value below the entry, and no layer that could come between has another one.
+    fn is_redundant_for_any_host(&self, entry: &LayerEntry<'_>) -> bool {
+        let layers = &self.fleet.table.layers;
+        let own_level = layers[entry.layer].level;
+        let mut has_floor = false;
+        for &id in &self.by_level {
+            // All sections of a document have level 0, because any entry of its order may name them.
+            if layers[id].level >= own_level.max(1) {
+                break;
+            }
+            if id != entry.layer
+                && let Some(value) = value_at(&layers[id], &entry.path)
+            {
+                if value != entry.value {
+                    return false;
+                }
+                has_floor |= self.fleet.readers[id].len() == self.fleet.hosts.len();
+            }
+        }
+        has_floor
+    }
+}
+
+pub fn value_at<'l>(layer: &'l Layer, path: &[Key]) -> Option<&'l Value> {
+    let (root, inner) = path.split_first()?;
+    let mut value = layer.values.get(*root)?;
+    for key in inner {
+        value = value.as_map()?.get(*key)?;
+    }
+    Some(value)
+}

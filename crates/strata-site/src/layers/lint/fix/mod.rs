@@ -1,0 +1,190 @@
+//! Removes redundant values from layers, and proves that no host's value changes.
+//!
+//! A fix passes three checks. `doubt` looks for what Strata's own values do not show, such as a scalar that Helm
+//! reads differently. Then the edited file must parse to the old data without the removed keys. Last, all hosts are
+//! read again from the edited files, and must get the same values.
+
+pub mod doubt;
+mod syntax;
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::sync::Arc;
+
+use hashbrown::HashMap;
+use strata_diagnostics::{Diagnostic, SourceFile};
+use strata_value::{Key, Map, Value};
+
+use crate::layers::{LayerId, LayeredFleet};
+use crate::lint::Rule;
+use crate::lint::fix::note_no_fix;
+use crate::lint::fix::steps::{Edits, TextEdit, apply, disjoint, keep_harmless, text_edits};
+use crate::lint::{Change, location, withhold};
+use crate::model::source::{offset, span};
+use doubt::Doubts;
+use syntax::Syntax;
+
+/// An entry of a layer, at any depth of its maps.
+pub struct LayerEntry<'f> {
+    pub layer: LayerId,
+    /// The keys that lead to it, starting with its root key.
+    pub path: Vec<Key>,
+    pub value: &'f Value,
+}
+
+/// The step that removes one entry.
+struct Removal<'a> {
+    file: Arc<SourceFile>,
+    /// The offset of the entry's key.
+    at: usize,
+    edits: Vec<TextEdit<'a>>,
+}
+
+/// Gives each redundant value its fix, or a note that says why it has none.
+pub(super) fn offer(fleet: &LayeredFleet, findings: &mut [Diagnostic]) {
+    let mut by_file: BTreeMap<String, Vec<&mut Diagnostic>> = BTreeMap::new();
+    for finding in findings.iter_mut().filter(|finding| finding.code == Rule::Redundant.code()) {
+        if let Some(file) = fleet.sources.file_at(location(finding).start) {
+            by_file.entry(file.name().to_owned()).or_default().push(finding);
+        }
+    }
+    if by_file.is_empty() {
+        return;
+    }
+    let doubts = Doubts::new(fleet);
+    for (name, findings) in by_file {
+        let entries = entries_of_file(fleet, &name);
+        let is_encrypted = doubts.is_encrypted(&name);
+        for finding in findings {
+            let key = location(finding);
+            let Some(file) = fleet.sources.file_at(key.start) else { continue };
+            let Some(entry) = entries.get(&key.start) else { continue };
+            let layout = doubts.layout(entry.layer);
+            let at = offset(&file, key);
+            if is_encrypted {
+                note_no_fix(finding, "the file is encrypted");
+            } else if let Some(reason) = doubts.of_entry(entry, at) {
+                note_no_fix(finding, &reason);
+            } else if let Some(fix) = layout.and_then(|layout| layout.remove(&file, at)) {
+                finding.fix = Some(fix);
+            } else {
+                note_no_fix(finding, "Strata cannot remove a key that is written in this way");
+            }
+        }
+    }
+    confirm_for_links(fleet, findings);
+}
+
+/// Withholds the fixes that do not hold for all names of a file. A link makes one file two layers.
+fn confirm_for_links(fleet: &LayeredFleet, findings: &mut [Diagnostic]) {
+    let identities: BTreeMap<&str, String> =
+        fleet.by_file.keys().map(|name| (name.as_str(), fleet.files.identity(name))).collect();
+    let mut names: HashMap<&str, Vec<&str>> = HashMap::new();
+    for (name, identity) in &identities {
+        names.entry(identity).or_default().push(name);
+    }
+    let place = |finding: &Diagnostic| {
+        finding.fix.as_ref()?;
+        let (file, key) = fleet.sources.resolve(location(finding))?;
+        let (name, _) = identities.get_key_value(file.name())?;
+        Some((*name, key.start))
+    };
+    let fixable: BTreeSet<_> = findings.iter().filter_map(place).collect();
+    for finding in findings {
+        let Some((name, at)) = place(finding) else { continue };
+        let mut all_names = names[identities[name].as_str()].iter();
+        if let Some(other) = all_names.find(|other| !fixable.contains(&(**other, at))) {
+            withhold(finding, &format!("`{other}` is the same file, and may need it"));
+        }
+    }
+}
+
+/// Lists the entries of a file's layers by the address of their keys.
+fn entries_of_file<'f>(fleet: &'f LayeredFleet, name: &str) -> HashMap<u32, LayerEntry<'f>> {
+    let mut entries = HashMap::new();
+    for &layer in fleet.by_file.get(name).into_iter().flatten() {
+        let mut pending: Vec<(Vec<Key>, &Map)> =
+            vec![(Vec::new(), &fleet.table.layers[layer].values)];
+        while let Some((parents, map)) = pending.pop() {
+            for entry in map {
+                let path = [&parents[..], &[entry.key]].concat();
+                if let Some(inner) = entry.value.as_map() {
+                    pending.push((path.clone(), inner));
+                }
+                let address = span(entry.key_origin).start;
+                entries.insert(address, LayerEntry { layer, path, value: &entry.value });
+            }
+        }
+    }
+    entries
+}
+
+impl LayeredFleet {
+    /// Applies the fixes of findings in memory. Lint the result again until nothing changes.
+    ///
+    /// The fleet must have all hosts of the site. `read_with` reads the same hosts again, with some files changed.
+    /// A fix that would change a host's value is left out, and its finding remains.
+    pub fn changes(
+        &self,
+        findings: &[Diagnostic],
+        read_with: &dyn Fn(&[&Change]) -> Option<Self>,
+    ) -> Vec<Change> {
+        let removals: Vec<_> =
+            findings.iter().filter_map(|finding| Removal::of(self, finding)).collect();
+        let mut by_file: BTreeMap<&str, Vec<&Removal<'_>>> = BTreeMap::new();
+        for removal in &removals {
+            by_file.entry(removal.file.name()).or_default().push(removal);
+        }
+        let mut changes = Vec::new();
+        let mut identities = BTreeSet::new();
+        for removals in by_file.into_values() {
+            // A link and its target are one file, which changes once in a round.
+            if let Some(change) = self.change_of_file(&disjoint(removals))
+                && identities.insert(self.files.identity(&change.path))
+            {
+                changes.push(change);
+            }
+        }
+        if changes.is_empty() {
+            return changes;
+        }
+
+        let all: Vec<_> = changes.iter().collect();
+        let prove = |trial: &[&Change]| self.has_same_values(&read_with(trial)?).then_some(());
+        let Some(((), harmless)) = keep_harmless(&all, prove) else { return Vec::new() };
+        let paths: BTreeSet<_> = harmless.iter().map(|change| change.path.clone()).collect();
+        changes.retain(|change| paths.contains(&change.path));
+        changes
+    }
+
+    fn change_of_file(&self, removals: &[&Removal<'_>]) -> Option<Change> {
+        let file = &removals.first()?.file;
+        let syntax = Syntax::of(self, file);
+        let (new, taken) = keep_harmless(removals, |trial| {
+            let text = apply(file.text(), trial)?;
+            let removed = trial.iter().map(|removal| removal.at).collect();
+            syntax.lacks_only(file, &text, &removed).then_some(text)
+        })?;
+        Change::new(&*self.files, file, &new, taken.len())
+    }
+
+    /// A host that fails has no values to keep, but it must not start or stop failing.
+    fn has_same_values(&self, other: &Self) -> bool {
+        let mut hosts = self.all_hosts().into_iter();
+        self.hosts.len() == other.hosts.len()
+            && hosts.all(|host| self.result(host).as_ref().ok() == other.result(host).as_ref().ok())
+    }
+}
+
+impl<'a> Removal<'a> {
+    fn of(fleet: &LayeredFleet, finding: &'a Diagnostic) -> Option<Self> {
+        let edits = text_edits(&finding.fix.as_ref()?.edits, &fleet.sources)?;
+        let (file, key) = fleet.sources.resolve(location(finding))?;
+        (!edits.is_empty()).then_some(Self { file, at: key.start, edits })
+    }
+}
+
+impl Edits for Removal<'_> {
+    fn edits(&self) -> &[TextEdit<'_>] {
+        &self.edits
+    }
+}

@@ -1,0 +1,98 @@
+//! Finds the hosts that fail: in their layers, in the evaluation, or before a run.
+
+use std::collections::BTreeMap;
+
+use strata_diagnostics::{Diagnostic, Diagnostics};
+use strata_value::Value;
+
+use super::adopt;
+use crate::layers::{Choice, LayeredFleet};
+use crate::lint::{Report, location};
+use crate::model::hosts::{affected, by_columns};
+use crate::model::{HostId, parallel};
+use crate::secrets::{Names, content, hide_in_message};
+
+/// Checks the resources of some hosts that share them.
+pub type ResourceCheck<'c> = &'c (dyn for<'h> Fn(&'h [HostId], &mut HostMessages<'h>) + Sync);
+
+/// The messages about a group of hosts.
+#[derive(Default)]
+pub struct HostMessages<'h> {
+    pub findings: Vec<(Diagnostic, &'h [HostId])>,
+    /// They name what could not be checked.
+    pub notices: Diagnostics,
+}
+
+impl LayeredFleet {
+    /// Reports each error once, with the hosts that it affects.
+    pub(super) fn errors_of_hosts(
+        &self,
+        check_resources: Option<ResourceCheck<'_>>,
+        names: &Names,
+        report: &mut Report,
+    ) -> Vec<Diagnostic> {
+        if let Some(errors) = self.errors() {
+            return errors.iter().cloned().map(adopt).collect();
+        }
+        let evaluates = check_resources.is_some();
+        report.catalogs = evaluates.then_some(self.hosts.len());
+        let column = if evaluates {
+            self.table.form.catalog_column(self)
+        } else {
+            self.table.result_of.clone()
+        };
+        let groups = by_columns(&self.all_hosts(), [column]);
+
+        let mut all: BTreeMap<_, (Diagnostic, Vec<HostId>)> = BTreeMap::new();
+        for messages in
+            parallel::map_deep(&groups, |hosts| self.messages_of(hosts, check_resources, names))
+        {
+            for notice in messages.notices {
+                report.notices.push_once(notice);
+            }
+            for (finding, hosts) in messages.findings {
+                // Each host reads its own copy of a child manifest, so equal locations have different spans.
+                let identity = (self.sources.describe(location(&finding)), finding.message.clone());
+                all.entry(identity).or_insert((finding, Vec::new())).1.extend(hosts);
+            }
+        }
+
+        let mut findings = Vec::new();
+        for (mut finding, mut hosts) in all.into_values() {
+            hosts.sort_unstable();
+            hosts.dedup();
+            finding.notes.extend(affected(&hosts, self.hosts.len(), self.about.noun, |it| {
+                self.hosts[it as usize].name.as_deref()
+            }));
+            findings.push(finding);
+        }
+        findings
+    }
+
+    /// The hosts have the same values and, with `check_resources`, the same catalog.
+    fn messages_of<'h>(
+        &self,
+        hosts: &'h [HostId],
+        check_resources: Option<ResourceCheck<'_>>,
+        names: &Names,
+    ) -> HostMessages<'h> {
+        let mut messages = HostMessages::default();
+        match (self.result(hosts[0]), check_resources) {
+            (Err(errors), _) => {
+                let layers = self.table.choices[hosts[0] as usize].iter().filter_map(Choice::layer);
+                let written = |layer: usize| {
+                    content::mark(&Value::map(self.table.layers[layer].values.clone()))
+                };
+                let secrets =
+                    Vec::from_iter(names.secret_texts_in(&layers.map(written).collect::<Vec<_>>()));
+                for mut error in errors.clone() {
+                    hide_in_message(&mut error, &secrets);
+                    messages.findings.push((adopt(error), hosts));
+                }
+            }
+            (Ok(_), Some(check)) => check(hosts, &mut messages),
+            (Ok(_), None) => {}
+        }
+        messages
+    }
+}

@@ -1,0 +1,250 @@
+//! The value of one key for a host, and the layers that it comes from.
+
+use strata_diagnostics::Diagnostics;
+use strata_lookup::{DECRYPTED, Dialect, LookupKey, Segment};
+use strata_merge::{Log, Strategy};
+use strata_value::{Capsule, CapsuleData, Entry, Key, Kind, Marks, Origin, Value};
+
+use super::{LayerId, LayeredFleet, RootKey};
+use crate::fleet::AnyFleet as _;
+use crate::model::hosts::{by_columns, numbered};
+use crate::model::marks::{hidden_if, replace_leaves};
+use crate::model::{HostId, State};
+use crate::secrets::{PublishingFilter, content};
+
+/// A layer that sets a key or removes a part of it, as one of a host's levels.
+#[derive(Clone, Copy, PartialEq, Eq, Hash)]
+pub struct Link {
+    pub level: usize,
+    pub layer: LayerId,
+}
+
+impl LayeredFleet {
+    /// Looks up a key as `compile` and `resolve` see it. Only a declared or encrypted secret is marked.
+    pub fn value(&self, host: HostId, key: &LookupKey) -> Result<Option<Value>, Diagnostics> {
+        let key = &*self.own_key(key);
+        let values = self.result(host).as_ref().map_err(Clone::clone)?;
+        if let Some(kind) = self.table.form.evaluated() {
+            return Ok(kind.find(host, key)?.value);
+        }
+        let key = &self.table.form.key_in(self, host, values, key).unwrap_or_else(|| key.clone());
+        let Some(root) = values.get(key.root()) else { return Ok(None) };
+        let marks = root.marks();
+        let mut root = self.as_data(&root.reveal(marks));
+        // A decrypted value has no location either.
+        if self.has_catalogs() && (marks.is_empty() || self.chain(host, key.root()).is_empty()) {
+            root = located(&root, self.key(key.root()).map_or(Origin::NONE, |it| it.declaration));
+        }
+        let found = match key.dig(&root, Dialect::Hiera) {
+            Ok(found) => found,
+            // No type says that the hosts agree on where they have maps.
+            Err(error)
+                if self.about.is_plain() && error.code == strata_lookup::dig::INAPPLICABLE =>
+            {
+                None
+            }
+            Err(error) => return Err((*error).into()),
+        };
+        Ok(found.map(|value| value.marked(marks)))
+    }
+
+    /// Marks all secrets in a value of a key.
+    pub fn with_secrets_marked(&self, key: &LookupKey, value: &Value) -> Value {
+        if self.hosts.len() == 1 {
+            return self.marked_for(0, key, value);
+        }
+        self.marked_by_key(&self.own_key(key), value)
+    }
+
+    /// Marks the secrets without knowing the host. The key is [as the layers have it](Self::own_key).
+    pub(super) fn marked_by_key(&self, key: &LookupKey, value: &Value) -> Value {
+        // The segments of a path end early, so they do not say where in its value the secrets are.
+        let has_credentials = self.key(key.root()).is_some_and(|root| !root.credentials.is_empty());
+        let has_secret_part = has_credentials || self.encrypted_keys().reaches_into(key.root());
+        hidden_if(key.is_path() && has_secret_part, &self.mark(key.root(), key.segments(), value))
+    }
+
+    /// `segments` lead from the root key to the value.
+    pub(super) fn mark(&self, root: Key, segments: &[Segment], value: &Value) -> Value {
+        let name = root.as_str().unwrap_or_default();
+        let mut value = self.encrypted_keys().mark_part(name, segments, &content::mark(value));
+        for path in self.key(root).into_iter().flat_map(|key| &key.credentials) {
+            let mut steps = segments.iter().zip(path);
+            if steps.all(|(segment, name)| !matches!(segment, Segment::Name(own) if own != name)) {
+                value = mark_at(&value, path.get(segments.len()..).unwrap_or_default());
+            }
+        }
+        hidden_if(self.is_secret_key(root), &value)
+    }
+
+    /// Whether a host has a key that the evaluation takes as plain, although it is a secret of the fleet.
+    ///
+    /// A filter of git may have decrypted its file, or only other hosts read it from an encrypted one.
+    pub fn has_unmarked_secrets(&self, host: HostId) -> bool {
+        let Ok(values) = self.result(host) else { return false };
+        let mut secrets = self.keys.values().filter(|key| key.is_secret);
+        secrets.any(|key| values.get(key.name.root()).is_some_and(|value| value.marks().is_empty()))
+    }
+
+    pub fn is_secret_key(&self, key: Key) -> bool {
+        self.key(key).is_some_and(|key| key.is_secret)
+    }
+
+    pub(crate) fn state(&self, host: HostId, key: &LookupKey) -> State {
+        match self.value(host, key) {
+            Ok(Some(value)) => State::Value(self.marked_for(host, key, &value)),
+            Ok(None) => State::Missing,
+            Err(errors) => State::failed(&errors, &self.sources),
+        }
+    }
+
+    /// Returns an entry's value as it is written, with its secrets marked.
+    pub(super) fn as_written(&self, entry: &Entry) -> Value {
+        self.mark(entry.key, &[], &self.as_data(&entry.value))
+    }
+
+    pub fn as_data(&self, value: &Value) -> Value {
+        self.table.form.as_data(value)
+    }
+
+    /// Divides the hosts into groups that get the same value of a root key from the same layers.
+    pub(crate) fn groups(&self, key: Key) -> Vec<Vec<HostId>> {
+        let hosts = self.all_hosts();
+        // The first host stands for all that share its result.
+        let sharing = by_columns(&hosts, [self.table.result_of.clone()]);
+        let reasons = sharing.iter().map(|hosts| match self.result(hosts[0]) {
+            Ok(values) => Ok((values.get(key), self.chain(hosts[0], key))),
+            Err(_) => Err(hosts[0]),
+        });
+        let mut column = vec![0; hosts.len()];
+        for (hosts, number) in sharing.iter().zip(numbered(reasons)) {
+            for host in hosts {
+                column[*host as usize] = number;
+            }
+        }
+        by_columns(&hosts, [column.into()])
+    }
+
+    /// Lists the layers of a host that have a part in a root key, lowest first.
+    pub(crate) fn chain(&self, host: HostId, key: Key) -> Vec<Link> {
+        let mut chain = Vec::new();
+        if !self.table.form.declares(host, key) {
+            return chain;
+        }
+        for (level, choice) in self.table.choices[host as usize].iter().enumerate() {
+            let Some(layer) = choice.layer() else { continue };
+            let link = Link { level, layer };
+            if self.entry(link, key).is_some() || self.removals(link, key).next().is_some() {
+                chain.push(link);
+            }
+        }
+        chain
+    }
+
+    pub(crate) fn entry(&self, link: Link, key: Key) -> Option<&Entry> {
+        self.table.layers[link.layer].values.entry(key)
+    }
+
+    /// Lists the paths into a key that a layer removes, with the places that say so.
+    pub(crate) fn removals(&self, link: Link, key: Key) -> impl Iterator<Item = (&[Key], Origin)> {
+        let removals = self.table.levels[link.level].removals.iter();
+        removals.filter_map(move |(path, origin)| Some((path.strip_prefix(&[key])?, *origin)))
+    }
+
+    /// Merges the values of a chain as they are written, as if the layers that are gone did not have the key.
+    ///
+    /// Returns `None` if no value is left, or if a removal finds nothing.
+    pub(crate) fn merged(
+        &self,
+        key: &RootKey,
+        chain: &[Link],
+        is_gone: impl Fn(LayerId) -> bool,
+        log: &mut impl Log,
+    ) -> Option<Value> {
+        let name = key.name.root();
+        let lists = self.table.form.lists();
+        let mut result = None;
+        for link in chain {
+            for (path, origin) in self.removals(*link, name) {
+                result = Some(strata_merge::remove(&result?, path, origin, log).ok()?);
+            }
+            let Some(entry) = self.entry(*link, name).filter(|_| !is_gone(link.layer)) else {
+                continue;
+            };
+            result = match result {
+                Some(below) if key.deep_merge.is_some() => strata_merge::merge(
+                    &Strategy::Overlay(lists),
+                    &[entry.value.clone(), below],
+                    log,
+                )
+                .ok()?,
+                _ => Some(entry.value.clone()),
+            };
+        }
+        result
+    }
+}
+
+/// Gives an origin to each part of a value that has none.
+pub fn located(value: &Value, origin: Origin) -> Value {
+    let inner = |value: &Value| located(value, origin);
+    let located = match (value.as_seq(), value.as_map()) {
+        _ if value.contains_marks() => value.clone(),
+        (Some(seq), _) => Value::list(seq.iter().map(inner).collect::<Vec<_>>()),
+        (_, Some(map)) => Value::map(map.map_values(|_, entry| inner(&entry.value))),
+        _ => value.clone(),
+    };
+    located.at(value.origin().or(origin))
+}
+
+/// Gives a value of HCL the kinds that YAML and JSON have, so that it equals the same value from any site.
+///
+/// An encrypted value becomes its ciphertext, and all that is computed from one a hidden null.
+pub fn of_hcl(value: &Value) -> Value {
+    let data = match value.kind() {
+        Kind::Marked(_) => of_hcl(&value.reveal(value.marks())).marked(value.marks()),
+        Kind::Null => Value::NULL,
+        Kind::List(seq) | Kind::Tuple(seq) | Kind::Set(seq) => {
+            Value::list(seq.iter().map(of_hcl).collect::<Vec<_>>())
+        }
+        Kind::Map(map) | Kind::Object(map) => {
+            let entry = |entry: &Entry| Entry { value: of_hcl(&entry.value), ..*entry };
+            Value::map(map.iter().map(entry).collect::<Vec<_>>())
+        }
+        Kind::Int(_) | Kind::Float(_) | Kind::Big(_) => {
+            let whole = value.as_whole().and_then(|whole| i64::try_from(&whole).ok());
+            whole.map_or_else(|| value.clone(), Value::int)
+        }
+        Kind::Capsule(Capsule { data: CapsuleData::Text(text), .. }) => {
+            Value::string(text.clone()).marked(DECRYPTED)
+        }
+        Kind::Unknown(_) | Kind::Capsule(_) => Value::NULL.marked(Marks::SENSITIVE),
+        Kind::Bool(_) | Kind::String(_) => return value.clone(),
+    };
+    data.at(value.origin())
+}
+
+impl PublishingFilter<'_> {
+    pub(crate) fn add_layers(&mut self, fleet: &LayeredFleet) {
+        let mut texts = Vec::new();
+        let written = fleet.table.layers.iter().flat_map(|layer| &layer.values);
+        let written = written.filter_map(|entry| Some((fleet.key(entry.key)?, &entry.value)));
+        let defaults = fleet.keys.values().filter_map(|key| Some((key, key.default.as_ref()?)));
+        for (key, value) in written.chain(defaults) {
+            let value = fleet.with_secrets_marked(&key.name, value);
+            self.filter.collect(&self.filter.root(key.name.as_str()), &value, &mut texts);
+        }
+        self.hidden_texts.extend(texts);
+    }
+}
+
+/// Marks what a value has at a path. If the path meets a list, all of that is marked.
+fn mark_at(value: &Value, path: &[Key]) -> Value {
+    let marked = match (path, value.as_map()) {
+        ([name, rest @ ..], Some(map)) => Value::map(map.map_values(|_, entry| {
+            if entry.key == *name { mark_at(&entry.value, rest) } else { entry.value.clone() }
+        })),
+        _ => replace_leaves(value, |leaf| leaf.as_bool().is_none().then(|| hidden_if(true, leaf))),
+    };
+    marked.at(value.origin())
+}
