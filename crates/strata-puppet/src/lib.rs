@@ -13,6 +13,8 @@
 //! assert_eq!(found.lookups[0].key.to_string(), "*::port");
 //! ```
 //!
+//! The crate needs a C compiler. On WebAssembly, it cannot read Ruby or the Puppetfile.
+//!
 //! A catalog takes these steps:
 //!
 //! ```text

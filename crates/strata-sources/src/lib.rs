@@ -10,6 +10,8 @@
 //!
 //! This crate deals in bytes and knows no data format. All calls block. Each error type has `message` and
 //! `help` methods, and its `Display` prints both on one line.
+//!
+//! TLS uses the `aws-lc-rs` provider of rustls. A program that also enables `ring` must choose a provider itself.
 
 /// Implements `message`, `help` and `Display` from a method `describe` that returns both strings.
 macro_rules! message_and_help {
