@@ -25,7 +25,7 @@ jobs:
     steps:
       - uses: actions/checkout@v6
         with:
-          # The stage `mixed` compiles earlier commits.
+          # The stage `mixed` compiles the released commit.
           fetch-depth: 0
           persist-credentials: false
       - uses: actions/setup-go@v6
