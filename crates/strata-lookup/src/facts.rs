@@ -21,11 +21,11 @@ const MAX_SEGMENTS: usize = 64;
 /// Create it with [`Facts::parse`], from a [`Map`], or from pairs of strings:
 ///
 /// ```
-/// use strata_hiera::Facts;
+/// use strata_lookup::Facts;
 ///
 /// let facts = Facts::from([("role", "web"), ("os.family", "Debian")]);
 /// assert_eq!(facts.values, Facts::parse("{role: web, os: {family: Debian}}")?.values);
-/// # Ok::<(), strata_hiera::Report>(())
+/// # Ok::<(), strata_diagnostics::Report>(())
 /// ```
 #[derive(Clone, Default)]
 pub struct Facts {

@@ -224,7 +224,7 @@ impl<'a> PrintableDiff<'a> {
         match self.diff.verdict() {
             Verdict::Clear => Status::Success,
             Verdict::Incomplete => Status::Operational,
-            Verdict::Changes => Status::Found,
+            Verdict::Differs => Status::Found,
         }
     }
 

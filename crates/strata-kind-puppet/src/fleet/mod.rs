@@ -33,7 +33,7 @@ pub use host::HostLevel;
 /// ```
 /// use std::sync::Arc;
 /// use strata_hiera::{Facts, Tree, files::Memory};
-/// use strata_site::Fleet;
+/// use strata_kind_puppet::Fleet;
 ///
 /// let hosts = ["web", "db"].map(|role| Facts::from([("role", role)])).into();
 /// let fleet = |data: &str| {
