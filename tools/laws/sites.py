@@ -51,7 +51,8 @@ FOREIGN_DATA = ["group_vars/all", "clusters/live/app.yaml", "nginx.conf.j2", "se
 FOREIGN_OTHER = ["scripts/run.sh", "package.json", "examples/app.yaml"]
 EXEMPT = ["README.md", "picture.png", ".github/workflows/ci.yaml"]
 
-COMPARED = ["hosts", "changed", "groups", "resources"]
+COUNTS = ["hosts", "changed"]
+LISTS = ["groups", "resources"]
 
 
 @dataclass
@@ -88,8 +89,9 @@ def diff(top: Path, files: dict[str, str], changes: dict[str, str]) -> tuple[int
     return result.returncode, json.loads(result.stdout)
 
 
-def answer(result: Any) -> list[Any]:
-    return [result.get(field) for field in COMPARED]
+def answer(result: Any, site: str) -> list[Any]:
+    """The groups of one site, without its name."""
+    return [[{**group, "site": None} for group in result.get(field, []) if group["site"] == site] for field in LISTS]
 
 
 def law(rng: random.Random, scratch: Path) -> list[str]:
@@ -105,17 +107,21 @@ def law(rng: random.Random, scratch: Path) -> list[str]:
 
     status, whole = diff(scratch / "whole", files, changes)
     require(len(whole.get("sites", [])) == len(sites), f"expected the sites {sites}")
-    results = {(it["kind"], it["directory"] or ""): it["result"] for it in whole["sites"]}
+    names = {(it["kind"], it["directory"] or ""): it["site"] for it in whole["sites"]}
+    each_alone = []
     for at, site in enumerate(sites):
-        result = results[site.kind, site.directory.rstrip("/")]
+        result = answer(whole, names[site.kind, site.directory.rstrip("/")])
         _, alone = diff(scratch / f"alone{at}", site.files(), changes)
-        require(answer(result) == answer(alone), f"{site} gives\n{result}\nbut alone\n{alone}")
+        require(result == answer(alone, alone["sites"][0]["site"]), f"{site} gives\n{result}\nbut alone\n{alone}")
         for name in site.files().keys() & changes.keys():
-            require(changes[name] in json.dumps(answer(result)), f"{name} was not compared")
+            require(changes[name] in json.dumps(result), f"{name} was not compared")
+        each_alone.append(alone)
+    for field in COUNTS:
+        require(whole[field] == sum(alone[field] for alone in each_alone), f"`{field}` is not the sum")
 
     events = set()
     not_read = set(whole.get("not_read", []))
-    not_compared = json.dumps([it.get("not_compared") for it in results.values()])
+    not_compared = json.dumps(whole.get("not_compared"))
     require(not_read <= foreign.keys() & changes.keys(), f"some site reads one of {not_read}")
     for path in foreign.keys() & changes.keys():
         if foreign[path] in EXEMPT:

@@ -50,8 +50,6 @@ pub struct DiffRequest<'r> {
 /// The diff of one site, ready to be shown.
 #[non_exhaustive]
 pub struct SiteDiff {
-    /// The name in [`Self::about`].
-    pub kind: &'static str,
     /// Describes the kind of the site.
     pub about: &'static About,
     /// See [`Workspace::label`].
@@ -119,7 +117,6 @@ impl SiteDiff {
 
     pub(crate) const fn new(about: &'static About, diff: Diff, names: Vec<String>) -> Self {
         Self {
-            kind: about.name,
             about,
             label: None,
             diff,

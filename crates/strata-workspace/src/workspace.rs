@@ -32,6 +32,8 @@ pub struct Workspace {
     pub(crate) options: Options,
     /// See [`Self::label`].
     pub(crate) label: Option<String>,
+    /// Whether a site of another kind has the same label.
+    pub(crate) shares_label: bool,
     /// Whether one note has said what was guessed for all sites.
     is_guess_told: bool,
     /// Whether the last attempt to read the site file again has failed.
@@ -101,7 +103,12 @@ impl Workspace {
             self.options.clone(),
             self.version.clone(),
         );
-        Self { hosts: self.hosts.clone(), label: self.label.clone(), ..unread }
+        Self {
+            hosts: self.hosts.clone(),
+            label: self.label.clone(),
+            shares_label: self.shares_label,
+            ..unread
+        }
     }
 
     fn unread(settings: Settings, given: Options, options: Options, version: Version) -> Self {
@@ -110,6 +117,7 @@ impl Workspace {
             given,
             settings,
             label: None,
+            shares_label: false,
             is_guess_told: false,
             has_old_settings: false,
             version,

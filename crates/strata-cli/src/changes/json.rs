@@ -5,10 +5,11 @@
 use std::io::{self, Write};
 
 use strata_site::diff::{Change, Diff, Group, Kind, Role};
-use strata_site::records::{self, json, list, number, record};
+use strata_site::records::{self, Field, json, list, number, record};
 use strata_value::Value;
 
 use super::{FormatOptions, PrintableDiff};
+use crate::output::sites::JoinedFields;
 
 /// Says which changes of a group to write. Files that are assembled from fragments have a field of their own.
 #[derive(Clone, Copy)]
@@ -30,138 +31,104 @@ impl Selection {
     }
 }
 
-/// Writes one object for the first site. It has the `further` sites of the repository as fields.
+/// Writes one object for all diffs. Counts are sums, and each object in a list names its site.
 pub(super) fn write(
-    changes: &PrintableDiff<'_>,
-    further: &[PrintableDiff<'_>],
+    diffs: &[PrintableDiff<'_>],
     options: FormatOptions,
     out: &mut dyn Write,
 ) -> io::Result<()> {
-    write!(out, "{{")?;
-    write_summary(changes, out)?;
-    if !further.is_empty() {
-        write_sites(changes, further, FormatOptions { repeats_resources: false, ..options }, out)?;
+    let mut fields = JoinedFields::default();
+    for diff in diffs {
+        fields.add(diff.site, summary(diff));
+        if options.stat {
+            fields.add(diff.site, counts(&diff.diff));
+        }
     }
+    let summary = json(&fields.into_record());
     if options.stat {
-        write_counts(&changes.diff, options, out)?;
-    } else {
-        write_changes(changes, options, out)?;
+        return write!(out, "{summary}");
+    }
+    write!(out, "{}", summary.strip_suffix('}').unwrap_or_default())?;
+    write_groups("groups", diffs, |diff| &diff.groups, Selection::Ordinary, out)?;
+    if diffs.iter().any(|diff| diff.diff.has_catalogs) {
+        write_groups("resources", diffs, |diff| &diff.resources, Selection::Ordinary, out)?;
+        write_groups("no_effect", diffs, |diff| &diff.no_effect, Selection::Ordinary, out)?;
+    }
+    let mut resources = diffs.iter().flat_map(|diff| &diff.diff.resources);
+    if resources.any(|group| Selection::Assembled.has_some_of(group)) {
+        write_groups("assembled", diffs, |diff| &diff.resources, Selection::Assembled, out)?;
     }
     write!(out, "}}")
 }
 
-/// Writes the numbers of hosts, and all that was not compared. Each field ends with a comma.
-fn write_summary(changes: &PrintableDiff<'_>, out: &mut dyn Write) -> io::Result<()> {
-    let diff = &*changes.diff;
-    let Diff { hosts, changed, unknown, .. } = diff;
-    let unknown = json(&list(unknown.iter().map(Value::string)));
-    write!(out, r#""hosts":{hosts},"changed":{changed},"unknown":{unknown},"#)?;
-    let fields = [records::omissions(diff), records::of_samples(diff, changes.names)].concat();
-    for (name, value) in fields {
-        write!(out, r#""{name}":{},"#, json(&value))?;
-    }
+/// Returns the numbers of hosts, and all that was not compared.
+fn summary(PrintableDiff { diff, names, site, .. }: &PrintableDiff<'_>) -> Vec<Field> {
+    let mut fields = vec![
+        ("hosts", number(diff.hosts)),
+        ("changed", number(diff.changed)),
+        ("unknown", list(diff.unknown.iter().map(Value::string))),
+    ];
+    fields.extend(records::omissions(diff));
+    fields.extend(records::of_samples(diff, names));
     if diff.has_catalogs || diff.has_samples {
-        write!(out, r#""may_change":{},"#, diff.may_change)?;
+        fields.push(("may_change", number(diff.may_change)));
     }
-    Ok(())
+    if let Some(site) = site {
+        fields.push(("sites", list([site.record()])));
+    }
+    fields
 }
 
-/// Writes the field `sites`, which has the result of every site. Each field ends with a comma.
-///
-/// Before it, the first further site of each kind without facts gets a field with the name of that kind.
-/// Those fields are released, so scripts may read them.
-fn write_sites(
-    first: &PrintableDiff<'_>,
-    further: &[PrintableDiff<'_>],
-    options: FormatOptions,
-    out: &mut dyn Write,
-) -> io::Result<()> {
-    let mut entries = Vec::new();
-    let mut kinds_with_field = Vec::new();
-    for changes in std::iter::once(first).chain(further) {
-        let Some(site) = changes.site else { continue };
-        let mut result = Vec::new();
-        write(changes, &[], options, &mut result)?;
-        let result = String::from_utf8_lossy(&result);
-        let kind = site.kind;
-        let is_further = !entries.is_empty();
-        if is_further && !site.about.has_facts && !kinds_with_field.contains(&kind) {
-            write!(out, r#""{kind}":{result},"#)?;
-            kinds_with_field.push(kind);
-        }
-        let directory = json(&site.label.as_ref().map_or(Value::NULL, Value::string));
-        entries.push(format!(r#"{{"kind":"{kind}","directory":{directory},"result":{result}}}"#));
-    }
-    write!(out, r#""sites":[{}],"#, entries.join(","))
-}
-
-/// Writes the last fields for `--stat`: how many hosts each resource and each key changes for.
-fn write_counts(diff: &Diff, options: FormatOptions, out: &mut dyn Write) -> io::Result<()> {
+/// Returns the fields for `--stat`: how many hosts each resource and each key changes for.
+fn counts(diff: &Diff) -> Vec<Field> {
+    let mut fields = Vec::new();
     if diff.has_catalogs {
-        write!(out, r#""changed_resources":{},"#, counts(diff.by_resource()))?;
+        fields.push(("changed_resources", count_records(diff.by_resource())));
     }
-    let mut keys = diff.by_key();
-    if options.repeats_resources {
-        keys.extend(diff.by_resource());
-    }
-    write!(out, r#""keys":{}"#, counts(keys))
+    fields.push(("keys", count_records(diff.by_key())));
+    fields
 }
 
-fn counts(rows: Vec<(&str, Kind, usize)>) -> String {
-    let records = rows.into_iter().map(|(key, kind, hosts)| {
+fn count_records(rows: Vec<(&str, Kind, usize)>) -> Value {
+    list(rows.into_iter().map(|(key, kind, hosts)| {
         record([
             ("key", Value::string(key)),
             ("change", records::kind(kind)),
             ("hosts", number(hosts)),
         ])
-    });
-    json(&list(records))
+    }))
 }
 
-/// Writes the last fields: the groups of changed keys, and of changed resources.
-fn write_changes(
-    changes: &PrintableDiff<'_>,
-    options: FormatOptions,
-    out: &mut dyn Write,
-) -> io::Result<()> {
-    let diff = &*changes.diff;
-    let names: Vec<_> = changes.names.iter().map(|name| json(&Value::string(*name))).collect();
-    let repeated = if options.repeats_resources { &diff.resources[..] } else { &[] };
-    write_groups("groups", diff.groups.iter().chain(repeated), Selection::Ordinary, &names, out)?;
-    if !diff.has_catalogs {
-        return Ok(());
-    }
-    write!(out, ",")?;
-    write_groups("resources", &diff.resources, Selection::Ordinary, &names, out)?;
-    write!(out, ",")?;
-    write_groups("no_effect", &diff.no_effect, Selection::Ordinary, &names, out)?;
-    if diff.resources.iter().any(|group| Selection::Assembled.has_some_of(group)) {
-        write!(out, ",")?;
-        write_groups("assembled", &diff.resources, Selection::Assembled, &names, out)?;
-    }
-    Ok(())
-}
-
-/// Writes a field with the groups that have selected changes. `json_names` has the name of each host, as JSON.
-fn write_groups<'g>(
+/// Writes a comma, and a field with the groups that have selected changes.
+fn write_groups(
     field: &str,
-    groups: impl IntoIterator<Item = &'g Group>,
+    diffs: &[PrintableDiff<'_>],
+    groups_of: fn(&Diff) -> &Vec<Group>,
     selection: Selection,
-    json_names: &[String],
     out: &mut dyn Write,
 ) -> io::Result<()> {
-    write!(out, r#""{field}":["#)?;
+    write!(out, r#","{field}":["#)?;
     let mut separator = "";
-    for group in groups {
-        if selection.has_some_of(group) {
-            write!(out, "{separator}")?;
-            write_group(group, selection, json_names, out)?;
+    for diff in diffs {
+        let groups = groups_of(&diff.diff);
+        if groups.is_empty() {
+            continue;
+        }
+        let names: Vec<_> = diff.names.iter().map(|name| json(&Value::string(*name))).collect();
+        for group in groups.iter().filter(|group| selection.has_some_of(group)) {
+            write!(out, "{separator}{{")?;
+            write_group(group, selection, &names, out)?;
+            if let Some(site) = diff.site {
+                write!(out, r#","site":{}"#, json(&Value::string(site.name())))?;
+            }
+            write!(out, "}}")?;
             separator = ",";
         }
     }
     write!(out, "]")
 }
 
+/// Writes the fields of a group. `json_names` has the name of each host, as JSON.
 fn write_group(
     group: &Group,
     selection: Selection,
@@ -170,7 +137,7 @@ fn write_group(
 ) -> io::Result<()> {
     let hosts: Vec<_> =
         group.hosts.iter().map(|host| json_names[*host as usize].as_str()).collect();
-    write!(out, r#"{{"hosts":[{}],"#, hosts.join(","))?;
+    write!(out, r#""hosts":[{}],"#, hosts.join(","))?;
     if group.changes.iter().any(|change| change.edit.is_of_resource()) {
         write!(out, r#""certain":{},"#, group.is_certain())?;
     }
@@ -180,5 +147,5 @@ fn write_group(
     }
     let selected = group.changes.iter().filter(|change| selection.includes(change));
     let changes = json(&list(selected.map(records::change).map(record)));
-    write!(out, r#""changes":{changes}}}"#)
+    write!(out, r#""changes":{changes}"#)
 }

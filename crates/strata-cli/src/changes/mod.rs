@@ -12,12 +12,12 @@ mod text;
 use std::io::{self, Write};
 
 use clap::ValueEnum;
-use strata_diagnostics::{Diagnostic, Diagnostics, SourceMap};
+use strata_diagnostics::{Diagnostic, Diagnostics};
 use strata_site::diff::layout::{Extent, Layout, LayoutOptions};
 use strata_site::diff::outline::Note;
 use strata_site::diff::{Diff, Verdict};
 use strata_site::secrets::{Audience, HiddenDiff};
-use strata_workspace::SiteDiff;
+use strata_workspace::{SiteDiff, Workspace};
 
 use crate::global::Global;
 use crate::output::brief::{Brief, count, width};
@@ -45,9 +45,6 @@ pub(crate) struct FormatOptions {
     /// Show the values that only look like secrets; declared ones stay hidden
     #[arg(long)]
     pub(crate) reveal: bool,
-    /// Whether JSON has the changes of resources under `groups` and `keys` too, for the scripts of an earlier release.
-    #[arg(skip)]
-    pub(crate) repeats_resources: bool,
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, ValueEnum)]
@@ -64,7 +61,7 @@ enum Format {
 /// The diff of one site or of two bundles, with all that is needed to print it.
 pub(crate) struct PrintableDiff<'a> {
     /// `None` for bundles.
-    pub(crate) site: Option<&'a SiteDiff>,
+    pub(crate) site: Option<&'a Workspace>,
     /// The number of further sites that are clear, and so not shown.
     pub(crate) clear_sites: usize,
     pub(crate) diff: HiddenDiff<'a>,
@@ -119,45 +116,47 @@ impl FormatOptions {
 
 /// Prints the diffs of one or more sites. `is_between` says that two hosts are compared, with `--between`.
 pub(crate) fn print_sites(
-    sites: &[SiteDiff],
+    sites: &[&Workspace],
+    results: &[SiteDiff],
     is_between: bool,
     options: FormatOptions,
     global: Global,
     report: &Report,
 ) -> Result<Status, Failure> {
     let mut names_by_site: Vec<Vec<&str>> = Vec::new();
-    for site in sites {
-        names_by_site.push(site.names.iter().map(String::as_str).collect());
+    for result in results {
+        names_by_site.push(result.names.iter().map(String::as_str).collect());
     }
     let mut all = Vec::new();
-    for (site, names) in sites.iter().zip(&names_by_site) {
-        all.push(PrintableDiff::of_site(site, names, is_between, options));
+    for ((site, result), names) in sites.iter().zip(results).zip(&names_by_site) {
+        all.push(PrintableDiff::of_site(site, result, names, is_between, options));
+    }
+    if options.is_json() && !all.is_empty() {
+        return print_as_json(&all, options, global, report);
     }
     let [first, further @ ..] = &mut all[..] else { return Ok(Status::Success) };
     first.clear_sites = further.iter().filter(|site| site.is_clear()).count();
-    if options.is_json() {
-        print_sites_as_json(first, further, options, global, report)
-    } else {
-        print_sites_for_people(first, further, options, global, report)
-    }
+    print_sites_for_people(first, further, options, global, report)
 }
 
-/// Prints one object, which has the further sites as fields.
-fn print_sites_as_json(
-    first: &PrintableDiff<'_>,
-    further: &[PrintableDiff<'_>],
+/// Prints one object for all diffs.
+fn print_as_json(
+    diffs: &[PrintableDiff<'_>],
     options: FormatOptions,
     global: Global,
     report: &Report,
 ) -> Result<Status, Failure> {
-    let mut status = Status::Success;
-    for site in further {
-        for note in site.diff.notes() {
-            report.show(&note.into(), &SourceMap::default());
-        }
-        status = status.joined(site.status());
+    let verdict = diffs.iter().fold(Status::Success, |status, diff| status.joined(diff.status()));
+    let status = terminal::show(verdict, global, Lines::Verbatim, |out| {
+        json::write(diffs, options, out)?;
+        writeln!(out)
+    })?;
+    for diff in diffs {
+        let mut notes = diff.notes_of_command();
+        notes.extend(diff.diff.closing_notes());
+        ClosingNotes::whole(notes, diff.warnings).show_messages(report);
     }
-    Ok(status.joined(first.print_json(further, options, global, report)?))
+    Ok(status)
 }
 
 /// Prints the first site, and each further site that is not clear, with empty lines between them.
@@ -189,19 +188,20 @@ fn print_sites_for_people(
 
 impl<'a> PrintableDiff<'a> {
     fn of_site(
-        site: &'a SiteDiff,
+        site: &'a Workspace,
+        result: &'a SiteDiff,
         names: &'a [&'a str],
         is_between: bool,
         options: FormatOptions,
     ) -> Self {
-        let SiteDiff { notes, warnings, .. } = site;
-        let diff = options.hidden(&site.diff);
-        let mut layout = LayoutOptions::of_kind(site.about);
-        layout.pair = site.pair.as_ref().map(|[old, new]| [old.as_str(), new.as_str()]);
-        layout.are_peers = is_between && site.pair.is_some();
+        let SiteDiff { notes, warnings, .. } = result;
+        let diff = options.hidden(&result.diff);
+        let mut layout = LayoutOptions::of_kind(result.about);
+        layout.pair = result.pair.as_ref().map(|[old, new]| [old.as_str(), new.as_str()]);
+        layout.are_peers = is_between && result.pair.is_some();
         if layout.are_peers {
             // The two hosts that are compared are the first two of the fleet.
-            layout.facts = site.fleets.first().map(|fleet| (&**fleet, [0, 1]));
+            layout.facts = result.fleets.first().map(|fleet| (&**fleet, [0, 1]));
         }
         Self { site: Some(site), clear_sites: 0, diff, names, layout, notes, warnings }
     }
@@ -214,7 +214,7 @@ impl<'a> PrintableDiff<'a> {
         report: &Report,
     ) -> Result<Status, Failure> {
         if options.is_json() {
-            self.print_json(&[], options, global, report)
+            print_as_json(std::slice::from_ref(self), options, global, report)
         } else {
             self.print_for_people(options, global, report)
         }
@@ -236,23 +236,6 @@ impl<'a> PrintableDiff<'a> {
         self.notes.iter().cloned().map(Note::from).collect()
     }
 
-    fn print_json(
-        &self,
-        further: &[PrintableDiff<'_>],
-        options: FormatOptions,
-        global: Global,
-        report: &Report,
-    ) -> Result<Status, Failure> {
-        let mut notes = self.notes_of_command();
-        notes.extend(self.diff.closing_notes());
-        let status = terminal::show(self.status(), global, Lines::Verbatim, |out| {
-            json::write(self, further, options, out)?;
-            writeln!(out)
-        })?;
-        ClosingNotes::whole(notes, self.warnings).show_messages(report);
-        Ok(status)
-    }
-
     /// Prints the diff as text or as Markdown.
     fn print_for_people(
         &self,
@@ -262,7 +245,7 @@ impl<'a> PrintableDiff<'a> {
     ) -> Result<Status, Failure> {
         // A diff without resources has only changed keys, which are never cut.
         let has_resources =
-            self.diff.has_catalogs || self.site.is_none_or(|site| site.about.has_plans);
+            self.diff.has_catalogs || self.site.is_none_or(|site| site.about().has_plans);
         let max_lines = if has_resources { MAX_LINES } else { usize::MAX };
         let layout = self.lay_out(options, global, max_lines);
 
@@ -299,7 +282,7 @@ impl<'a> PrintableDiff<'a> {
         }
         let mut layout = self.diff.layout(&layout_options);
         if let Some(site) = self.site
-            && let Some(label) = &site.label
+            && let Some(label) = site.label()
         {
             layout.headline = format!("{}: {}", one_line(label), layout.headline);
         }

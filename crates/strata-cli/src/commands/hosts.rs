@@ -12,6 +12,7 @@ use strata_workspace::Settings;
 use crate::fleet::{self, FleetOptions};
 use crate::global::Global;
 use crate::output::brief::{Brief, aligned, painted};
+use crate::output::sites::with_site;
 use crate::report::{Failure, Report, Status, one_line};
 use crate::{output, terminal};
 
@@ -34,7 +35,7 @@ enum Format {
     Text,
     /// Only the names
     Names,
-    /// A list of objects with `name`, `environment` and `facts`
+    /// A list of objects with `name`, `environment`, `facts` and `site`
     Json,
 }
 
@@ -46,10 +47,11 @@ pub(crate) fn run(
 ) -> Result<Status, Failure> {
     let mut sites = &args.fleet.sites(site)?.selected[..];
     // A script passes each name of such a list to commands for one kind of site.
-    if args.format != Format::Text {
+    if args.format == Format::Names {
         sites = fleet::only_first(sites, report);
     }
     let mut status = Status::Success;
+    let mut records = None;
     for (position, site) in sites.iter().enumerate() {
         let Some(fleet) = fleet::open(site, position > 0, &mut status, report) else { continue };
         let table =
@@ -61,11 +63,17 @@ pub(crate) fn run(
                     table.names.iter().map(|it| one_line(label(it)) + "\n").collect();
                 terminal::show_text(&lines.concat(), global)?;
             }
-            Format::Json => output::print(&table.records(), output::Format::Json, global)?,
+            Format::Json => {
+                let own = table.records().into_iter().map(|host| with_site(&host, site));
+                records.get_or_insert_with(Vec::new).extend(own);
+            }
         }
         if site.leaves_out_hosts() {
             status = status.joined(Status::Operational);
         }
+    }
+    if let Some(records) = records {
+        output::print(&list(records), output::Format::Json, global)?;
     }
     Ok(status)
 }
@@ -123,8 +131,8 @@ impl Table<'_> {
         facts
     }
 
-    fn records(&self) -> Value {
-        list((0..).zip(&self.names).map(|(host, name)| {
+    fn records(&self) -> Vec<Value> {
+        Vec::from_iter((0..).zip(&self.names).map(|(host, name)| {
             let fact = |variable: &&str| {
                 let value = self.fleet.variable(host, variable);
                 (Key::new(variable), value.as_ref().map_or(Value::NULL, records::writable))

@@ -16,6 +16,7 @@ use strata_workspace::Settings;
 use crate::fleet::{self, FleetOptions};
 use crate::global::Global;
 use crate::output::brief::{Brief, aligned, count, first_of, painted};
+use crate::output::sites::JoinedFields;
 use crate::report::{Failure, Report, Status, one_line};
 use crate::{output, terminal};
 
@@ -62,38 +63,26 @@ pub(crate) fn run(
     report: &Report,
 ) -> Result<Status, Failure> {
     let mut status = Status::NotFound;
-    let mut fields = Vec::new();
+    let mut fields = JoinedFields::default();
     let words = Words::new(&args.words.join(" "));
     let sites = &args.fleet.sites(site)?.selected;
-    let mut further = Vec::new();
     for (position, site) in sites.iter().enumerate() {
         let Some(fleet) = fleet::open(site, position > 0, &mut status, report) else { continue };
         let index = report.while_asking(site, "searching", || ValueIndex::new(fleet));
         let matches = Matches::new(fleet, &index, &words);
         if args.format == Format::Text {
             terminal::show_text(&matches.text(global), global)?;
-        } else if fields.is_empty() {
-            fields.extend(matches.fields());
         } else {
-            // Released output has a field for each further kind.
-            if !site.about().has_facts && fields.iter().all(|(name, _)| *name != site.about().name)
-            {
-                fields.push((site.about().name, record(matches.fields())));
-            }
-            let directory = site.label().map_or(Value::NULL, Value::string);
-            let head = [("kind", Value::string(site.about().name)), ("directory", directory)];
-            further.push(record(head.into_iter().chain(matches.fields())));
+            fields.add(Some(site), matches.fields());
+            fields.add(Some(site), [("sites", list([site.record()]))]);
         }
         report.show(&not_searched(&index), &SourceMap::default());
         if !(matches.keys.is_empty() && matches.values.is_empty() && matches.hosts.is_empty()) {
             status = status.joined(Status::Success);
         }
     }
-    if !further.is_empty() {
-        fields.push(("further_sites", list(further)));
-    }
     if !fields.is_empty() {
-        output::print(&record(fields), output::Format::Json, global)?;
+        output::print(&fields.into_record(), output::Format::Json, global)?;
     }
     if status == Status::NotFound {
         let message = format!(

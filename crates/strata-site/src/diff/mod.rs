@@ -102,6 +102,8 @@ pub struct Diff {
     ///
     /// It leaves out the [incidental](FileClass::Incidental) ones.
     pub not_read: BTreeSet<String>,
+    /// The files in `unread` that no level can name. They are among those not read, unless another site has them.
+    pub strays: BTreeSet<String>,
     /// The files in `not_read` that may reach a host all the same. They rule out an all-clear.
     pub unread_data: BTreeSet<String>,
     /// The parts of the change that no host shows.

@@ -309,7 +309,7 @@ pub fn omissions(diff: &Diff) -> Vec<Field> {
     if !diff.remainders.is_empty() {
         fields.push(("remainders", list(diff.remainders.iter().map(remainder))));
     }
-    fields.extend(unless_empty("unread", &diff.unread));
+    fields.extend(unless_empty("unread", &(&diff.unread - &diff.strays)));
     fields.extend(unless_empty("not_read", &diff.not_read));
     fields
 }

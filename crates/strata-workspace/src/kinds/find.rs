@@ -3,7 +3,7 @@
 //! Each kind looks for its site around the user, or in the user's site file. Each site file further down then gets
 //! the same search for its own directory, which the outer guesses leave alone.
 //!
-//! Released output has room for one site, so the order is a promise: the user's project, then the other kinds
+//! The order of the list is the user's project, then the other kinds
 //! as in [`KINDS`], and last the projects of inner site files.
 
 use std::path::{Path, PathBuf};
@@ -13,6 +13,8 @@ use strata_files::path::{PathExt as _, clean};
 use strata_kind_settings::ABOUT as ABOUT_SETTINGS;
 use strata_kind_terraform::ABOUT as ABOUT_STACKS;
 use strata_site::About;
+use strata_site::records::record;
+use strata_value::Value;
 
 use super::{KINDS, Kind, Listing, SiteKind};
 use crate::compare::Wanted;
@@ -180,7 +182,9 @@ impl Finder<'_> {
                     vec![broken.open(&Settings::without_file(&directory), Options::default())]
                 }
             };
+            let shares_label = sites.len() > 1;
             for mut site in sites {
+                site.shares_label = shares_label;
                 site.label = Some(clean(&directory.slashed()));
                 all.push(site);
             }
@@ -269,6 +273,25 @@ impl Workspace {
     /// The directory of its site file, if a search from further up has found that.
     pub fn label(&self) -> Option<&str> {
         self.label.as_deref()
+    }
+
+    /// Tells it from the other sites of the repository, by its [label](Self::label) or else by its kind.
+    pub fn name(&self) -> String {
+        let kind = self.about().name;
+        match &self.label {
+            Some(label) if self.shares_label => format!("{label}:{kind}"),
+            Some(label) => label.clone(),
+            None => kind.to_owned(),
+        }
+    }
+
+    /// Describes it for the field `sites` of JSON.
+    pub fn record(&self) -> Value {
+        record([
+            ("site", Value::string(self.name())),
+            ("kind", Value::string(self.about().name)),
+            ("directory", self.label().map_or(Value::NULL, Value::string)),
+        ])
     }
 
     /// Whether it is of the chosen kind, and has taken the options.

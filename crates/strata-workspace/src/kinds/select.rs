@@ -186,6 +186,7 @@ impl Workspace {
         given.tree.kind = Some(self.about().name);
         let mut site = Self::with_settings(self.settings.clone(), given)?;
         site.label.clone_from(&self.label);
+        site.shares_label = self.shares_label;
         Ok(site)
     }
 

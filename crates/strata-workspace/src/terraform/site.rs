@@ -259,10 +259,3 @@ impl Workspace {
 pub(super) fn is_code(path: &Path) -> bool {
     path.file_name().is_some_and(|name| Listing::is_code(&name.to_string_lossy()))
 }
-
-impl Workspace {
-    /// The repository, if the site has stacks.
-    pub fn stack_repository(&self) -> Option<&Repository> {
-        Some(&self.stack_site().ok()?.repository)
-    }
-}

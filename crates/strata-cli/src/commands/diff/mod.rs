@@ -94,7 +94,7 @@ pub(crate) fn run(
     }
     let mut results = ManuallyDrop::new(Vec::new());
     let mut failures = Vec::new();
-    let mut format = args.format;
+    let mut compared = Vec::new();
     let keys = KeyFilter::new(&args.key, &args.path);
     let mut lacking_keys = Vec::new();
     for (at, site) in sites.selected.iter().enumerate() {
@@ -112,10 +112,9 @@ pub(crate) fn run(
                 }
                 result.notes.extend(unknown_keys(&result));
                 result.notes.extend(keys.widened_in(&result));
-                format.repeats_resources |= at == 0 && module::is_around_user(site);
                 results.push(result);
+                compared.push(site);
             }
-            // In JSON, the other sites are fields of the first.
             Err(errors) if at == 0 && site.label().is_none() => {
                 return Ok(report.errors(&errors, site.sources()));
             }
@@ -134,8 +133,14 @@ pub(crate) fn run(
     if status == Status::Success {
         keys.require_matches(&results.iter().chain(&lacking_keys).collect::<Vec<_>>())?;
     }
-    let of_changes =
-        changes::print_sites(&results, !args.between.is_empty(), format, global, report)?;
+    let of_changes = changes::print_sites(
+        &compared,
+        &results,
+        !args.between.is_empty(),
+        args.format,
+        global,
+        report,
+    )?;
     Ok(status.joined(match args.fail_on {
         FailOn::Changes => of_changes,
         FailOn::Errors if results.iter().any(|it| it.diff.has_new_errors()) => Status::Found,

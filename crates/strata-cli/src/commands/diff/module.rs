@@ -8,7 +8,7 @@ use strata_edit::convert::Dialect;
 use strata_files::Disk;
 use strata_terraform::has_module;
 use strata_workspace::terraform::Stack;
-use strata_workspace::{Settings, Sites, Workspace, real};
+use strata_workspace::{Settings, Sites, Workspace};
 
 use super::Args;
 
@@ -36,17 +36,6 @@ pub(super) fn sites(args: &Args, settings: &Settings) -> Result<Sites, Diagnosti
         *site = open(args, settings)?;
     }
     Ok(sites)
-}
-
-/// Whether the user is in a module below the top of the repository, and nothing asks for its stacks.
-///
-/// The release f9231bda compared just that module there, and so its JSON had all changes under `groups`.
-pub(super) fn is_around_user(site: &Workspace) -> bool {
-    let Some(repository) = site.stack_repository() else { return false };
-    repository.has_guessed_stacks
-        && !site.options().tree.stacks
-        && real(&repository.top) != real(".")
-        && has_module(&Disk::unconfined(), ".")
 }
 
 fn open(args: &Args, settings: &Settings) -> Result<Workspace, Diagnostics> {

@@ -6,7 +6,7 @@ use std::sync::Arc;
 
 use strata_diagnostics::{Diagnostic, Diagnostics, SourceMap};
 use strata_hiera::{Explanation, LookupKey, Query};
-use strata_site::records::{self, list, number, record};
+use strata_site::records::{self, Field, list, number, record};
 use strata_site::{AnyFleet, Row, State};
 use strata_value::{Marks, Value};
 use strata_workspace::Workspace;
@@ -15,6 +15,7 @@ use super::explain::Explainer;
 use super::{Args, not_found, variables, with_unread_levels};
 use crate::global::Global;
 use crate::output::brief::{Brief, aligned, count, first_of, painted};
+use crate::output::sites::JoinedFields;
 use crate::report::{Failure, Report, Status, one_line};
 use crate::{fleet, output, terminal};
 
@@ -29,7 +30,7 @@ struct KeyRows<'a> {
 
 pub(super) fn run(
     args: &Args,
-    workspace: &Workspace,
+    sites: &[Workspace],
     global: Global,
     report: &Report,
 ) -> Result<Status, Failure> {
@@ -39,6 +40,25 @@ pub(super) fn run(
             error.hint("look up one key, or select one host with `--node`").into(),
         ));
     }
+    let mut status = Status::NotFound;
+    let mut fields = JoinedFields::default();
+    for site in sites {
+        status = status.joined(ask(args, site, &mut fields, global, report)?);
+    }
+    if !fields.is_empty() {
+        output::print(&fields.into_record(), args.format(), global)?;
+    }
+    Ok(status)
+}
+
+/// Prints the rows of one site as text, or adds them to the `fields` of the data.
+fn ask(
+    args: &Args,
+    workspace: &Workspace,
+    fields: &mut JoinedFields,
+    global: Global,
+    report: &Report,
+) -> Result<Status, Failure> {
     let sources = workspace.sources();
     let found = match report.while_asking(workspace, "looking up", || KeyRows::new(args, workspace))
     {
@@ -59,7 +79,8 @@ pub(super) fn run(
         args.merge.is_some(),
     ));
     if args.wants_data() {
-        output::print(&found.record(), args.format(), global)?;
+        fields.add(Some(workspace), found.fields());
+        fields.add(Some(workspace), [("sites", list([workspace.record()]))]);
     } else {
         terminal::show_text(&found.text(global), global)?;
     }
@@ -168,7 +189,7 @@ impl<'a> KeyRows<'a> {
         out
     }
 
-    fn record(&self) -> Value {
+    fn fields(&self) -> Vec<Field> {
         let names = self.fleet.names();
         let row = |row: &Row| {
             let mut fields = records::state(&row.state);
@@ -196,7 +217,7 @@ impl<'a> KeyRows<'a> {
         if self.fleet.has_samples() {
             fields.push(("samples", Value::bool(true)));
         }
-        record(fields)
+        fields
     }
 
     /// Explains the value of a row's first host.

@@ -40,22 +40,14 @@ pub(crate) fn run(
     report: &Report,
 ) -> Result<Status, Failure> {
     // Freeing a large site takes time, and the program is about to end.
-    let mut sites = &*args.sites(site)?.leak();
+    let sites = &*args.sites(site)?.leak();
     if args.wants_table() {
         return table::run(args, sites, global, report);
     }
-    // Only text has room for the answers of several sites.
-    if !args.wants_hosts(&sites[0]) || args.wants_data() {
-        sites = fleet::only_first(sites, report);
+    if args.wants_hosts(&sites[0]) {
+        return hosts::run(args, sites, global, report);
     }
-    let workspace = &sites[0];
-    if args.wants_hosts(workspace) {
-        let mut status = Status::NotFound;
-        for site in sites {
-            status = status.joined(hosts::run(args, site, global, report)?);
-        }
-        return Ok(status);
-    }
+    let workspace = &fleet::only_first(sites, report)[0];
     let failed = |errors: Diagnostics| {
         report.show(&errors, workspace.sources());
         Ok(status_of(&errors))

@@ -81,7 +81,8 @@ pub(crate) fn run(
         report.show(unchecked, sources);
         status = status.joined(status_of(verdicts));
         results.push(Results {
-            site: (all.len() > 1).then(|| site.label().unwrap_or(site.about().name)),
+            site: site.name(),
+            is_one_of_several: all.len() > 1,
             unchecked,
             all: tests.iter().zip(verdicts).collect(),
             hosts: *selected,

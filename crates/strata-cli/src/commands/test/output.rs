@@ -39,8 +39,10 @@ impl Format {
 
 /// The results of one site.
 pub(super) struct Results<'a> {
-    /// Its name, if several sites have tests.
-    pub(super) site: Option<&'a str>,
+    /// Its name.
+    pub(super) site: String,
+    /// Whether the text must name the site.
+    pub(super) is_one_of_several: bool,
     pub(super) all: Vec<(&'a Test, &'a Verdict)>,
     /// What the tests could not see, or which files did not run.
     pub(super) unchecked: &'a strata_diagnostics::Diagnostics,
@@ -130,7 +132,11 @@ pub(super) fn render(sites: &[Results<'_>], format: Format, color: bool) -> Stri
 impl Results<'_> {
     /// Adds the site to a text, if there are several.
     fn with_site(&self, text: &str) -> String {
-        one_line(&self.site.map_or_else(|| text.to_owned(), |site| format!("{text} ({site})")))
+        if self.is_one_of_several {
+            one_line(&format!("{text} ({})", self.site))
+        } else {
+            one_line(text)
+        }
     }
 
     fn summary(&self) -> String {
@@ -208,7 +214,7 @@ impl Results<'_> {
             ("hosts", number(verdict.hosts)),
             ("failures", list(failures)),
         ];
-        record(fields.into_iter().chain(self.site.map(|site| ("site", Value::string(site)))))
+        record(fields.into_iter().chain([("site", Value::string(&self.site))]))
     }
 
     fn details(&self, verdict: &Verdict) -> String {

@@ -61,6 +61,7 @@ impl Ledger<'_> {
             unknown: found.unknown,
             gaps: found.gaps,
             unread: BTreeSet::new(),
+            strays: BTreeSet::new(),
             not_read: BTreeSet::new(),
             unread_data: BTreeSet::new(),
             is_filtered: false,
@@ -178,6 +179,9 @@ impl Ledger<'_> {
                     false
                 }
                 Some(Evidence::Unread) => {
+                    if entry.is_foreign {
+                        diff.strays.insert(entry.name.clone());
+                    }
                     diff.unread.insert(entry.name);
                     entry.is_foreign
                 }

@@ -7,16 +7,17 @@ use strata_site::table::ValueTable;
 use strata_value::Value;
 
 use super::SiteTables;
+use crate::output::sites::with_site;
 
 pub(super) fn of_sites(all: &[SiteTables<'_>]) -> Value {
     let mut tables = Vec::new();
     let mut left_out = Vec::new();
     for site in all {
-        tables.extend(site.tables.iter().map(|table| of_table(site, table)));
+        tables.extend(site.tables.iter().map(|table| with_site(&of_table(site, table), site.site)));
         for &host in site.families.alone.iter().chain(&site.families.failing) {
             let mut fields = vec![("host", Value::string(site.names[host as usize]))];
             fields.extend(site.fleet.failure(host).map(|error| ("error", records::error(&error))));
-            left_out.push(record(fields));
+            left_out.push(with_site(&record(fields), site.site));
         }
     }
     record([("tables", list(tables)), ("left_out", list(left_out))])
