@@ -1,6 +1,5 @@
 //! Describes how a file's content changes.
 
-use std::fmt::Write as _;
 use std::io::{self, Read};
 
 use sha2::{Digest, Sha256};
@@ -30,21 +29,13 @@ pub(crate) fn sha256(mut reader: impl Read) -> io::Result<(String, u64)> {
     let (mut hasher, mut size, mut buffer) = (Sha256::new(), 0, vec![0; 1 << 16]);
     loop {
         match reader.read(&mut buffer)? {
-            0 => return Ok((hex(&hasher.finalize()), size)),
+            0 => return Ok((hex::encode(hasher.finalize()), size)),
             read => {
                 hasher.update(&buffer[..read]);
                 size += read as u64;
             }
         }
     }
-}
-
-pub(crate) fn hex(bytes: &[u8]) -> String {
-    bytes.iter().fold(String::new(), |mut text, byte| {
-        // Writing to a `String` cannot fail.
-        let _ = write!(text, "{byte:02x}");
-        text
-    })
 }
 
 fn text(bytes: &[u8]) -> Option<&str> {

@@ -16,12 +16,12 @@ mod plain;
 pub mod vault;
 mod workers;
 
-use std::fmt::Write as _;
 use std::io;
 use std::path::Path;
 
-pub use cache::{Cache, CachedHost, CachedHosts, CachedModule};
 use strata_diagnostics::{Code, Diagnostic};
+
+pub use cache::{Cache, CachedHost, CachedHosts, CachedModule};
 
 /// The code of all errors.
 pub const FETCH: Code = "fetch";
@@ -36,12 +36,4 @@ fn failure(message: impl Into<String>, help: impl Into<String>) -> Box<Diagnosti
 fn cannot_write(path: &Path, error: &io::Error) -> Box<Diagnostic> {
     let message = format!("cannot write to `{}`: {error}", path.display());
     failure(message, "check the permissions and the free space")
-}
-
-fn hex(bytes: &[u8]) -> String {
-    let mut text = String::with_capacity(2 * bytes.len());
-    for byte in bytes {
-        let _ = write!(text, "{byte:02x}");
-    }
-    text
 }

@@ -1,6 +1,5 @@
 //! One state of a site, for a server that answers from several threads.
 
-use std::fmt::Write as _;
 use std::path::{Path, PathBuf};
 use std::sync::{Arc, OnceLock};
 use std::time::SystemTime;
@@ -34,7 +33,6 @@ type Open = dyn Fn(Option<&str>, Arc<dyn Files>) -> Result<Tree, Report> + Send 
 /// One state of a workspace: the hosts of its site, and the way to open its trees.
 ///
 /// It can make its fleet, its findings and its comparisons on any thread.
-#[non_exhaustive]
 pub struct Checkout {
     /// Tells this site from others, so that a client can recognize its server.
     pub id: String,
@@ -272,11 +270,7 @@ impl Workspace {
         let parts =
             (paths, select, options.dialect(), &options.environment, &options.assume_missing);
         let digest = Sha256::digest(format!("{parts:?}"));
-        let mut id = String::new();
-        for byte in &digest[..16] {
-            let _ = write!(id, "{byte:02x}");
-        }
-        Ok(id)
+        Ok(hex::encode(&digest[..16]))
     }
 
     fn read_checkout(&self) -> Result<Checkout, Diagnostics> {

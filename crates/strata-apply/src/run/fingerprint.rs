@@ -52,7 +52,7 @@ impl Run<'_> {
                 }
             }
         }
-        diff::hex(&sum.hasher.finalize())
+        hex::encode(sum.hasher.finalize())
     }
 }
 

@@ -8,7 +8,6 @@ use super::Desired;
 use super::claims::{Claims, Declared, Thing};
 use super::download::{REQUEST, Remote, read_checksum};
 use super::path::{Access, Content};
-use crate::diff;
 use crate::properties::{Properties, one_of};
 use crate::secret::Text;
 
@@ -188,7 +187,7 @@ impl Source {
                 p.invalid(name, message, "remove one of them");
             }
         }
-        let digest = diff::hex(&Sha256::digest(&content.bytes));
+        let digest = hex::encode(Sha256::digest(&content.bytes));
         if checksum.is_some_and(|checksum| checksum.reveal() != digest) && !p.is_unfetched("source")
         {
             p.invalid("checksum", "`checksum` does not match `source`", "update it or remove it");

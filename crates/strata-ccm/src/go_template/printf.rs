@@ -188,7 +188,7 @@ impl Verb {
             (_, 'x' | 'X') if !self.has('#') && !self.has(' ') => {
                 let bytes = string_bytes(value)?;
                 let length = self.precision.map_or(bytes.len(), |most| most.min(bytes.len()));
-                self.in_case(hexadecimal(&bytes[..length]))
+                self.in_case(hex::encode(&bytes[..length]))
             }
             _ => return None,
         };
@@ -260,14 +260,6 @@ impl Verb {
             [&" ".repeat(missing), sign, text].concat()
         }
     }
-}
-
-pub(super) fn hexadecimal(bytes: &[u8]) -> String {
-    let mut out = String::with_capacity(2 * bytes.len());
-    for byte in bytes {
-        _ = write!(out, "{byte:02x}");
-    }
-    out
 }
 
 /// Returns the mantissa, rounded to `places`, and the exponent.

@@ -16,12 +16,12 @@ use std::fs;
 use std::io::{self, Write as _};
 use std::path::{Path, PathBuf};
 
+use sha2::{Digest as _, Sha256};
+
+use crate::{Result, cannot_write};
 pub use hosts::{CachedHost, CachedHosts};
 pub(crate) use hosts::{Header, Row};
 pub use modules::CachedModule;
-use sha2::{Digest as _, Sha256};
-
-use crate::{Result, cannot_write, hex};
 
 /// A directory that only its owner can read.
 #[derive(Clone, Debug)]
@@ -37,7 +37,7 @@ impl Cache {
 }
 
 fn key(parts: &[&str]) -> String {
-    hex(&Sha256::digest(parts.join("\0")))
+    hex::encode(Sha256::digest(parts.join("\0")))
 }
 
 /// Tells one checkout from the others.

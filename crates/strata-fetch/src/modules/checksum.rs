@@ -5,7 +5,7 @@ use percent_encoding::percent_decode_str;
 use sha1::Sha1;
 use sha2::{Digest as _, Sha256, Sha512};
 
-use crate::{Result, failure, hex};
+use crate::{Result, failure};
 
 /// Returns the address for the server, which must not get the parameter, and the checksum.
 pub(super) fn split_off(url: &str) -> (String, Option<String>) {
@@ -28,10 +28,10 @@ pub(super) fn split_off(url: &str) -> (String, Option<String>) {
 pub(super) fn verify(bytes: &[u8], checksum: &str) -> Result<()> {
     let (algorithm, expected) = checksum.split_once(':').unwrap_or(("", checksum));
     let actual = match (algorithm, expected.len()) {
-        ("md5", _) | ("", 32) => hex(&Md5::digest(bytes)),
-        ("sha1", _) | ("", 40) => hex(&Sha1::digest(bytes)),
-        ("sha256", _) | ("", 64) => hex(&Sha256::digest(bytes)),
-        ("sha512", _) | ("", 128) => hex(&Sha512::digest(bytes)),
+        ("md5", _) | ("", 32) => hex::encode(Md5::digest(bytes)),
+        ("sha1", _) | ("", 40) => hex::encode(Sha1::digest(bytes)),
+        ("sha256", _) | ("", 64) => hex::encode(Sha256::digest(bytes)),
+        ("sha512", _) | ("", 128) => hex::encode(Sha512::digest(bytes)),
         _ => {
             let message = "Strata cannot verify this kind of `checksum`";
             return Err(failure(message, "write it as `sha256:` and its hexadecimal digits"));

@@ -11,7 +11,7 @@ use strata_sources::{Address, Download, DownloadError};
 
 use super::{Job, Resolved, archive};
 use crate::bounded::Bounded;
-use crate::{Result, failure, hex};
+use crate::{Result, failure};
 
 const PUBLIC_FORGE: &str = "https://forgeapi.puppet.com";
 
@@ -104,10 +104,10 @@ impl Forge<'_> {
             return Ok(id.clone());
         }
         let bytes = self.get(&release.file_uri)?;
-        let id = hex(&Sha256::digest(&bytes));
+        let id = hex::encode(Sha256::digest(&bytes));
         let is_intact = match (stated, release.md5) {
             (Some(sha256), _) => sha256 == id,
-            (None, Some(md5)) => md5.eq_ignore_ascii_case(&hex(&Md5::digest(&bytes))),
+            (None, Some(md5)) => md5.eq_ignore_ascii_case(&hex::encode(Md5::digest(&bytes))),
             (None, None) => {
                 return Err(failure("the Forge gives no checksum", "tell its administrator"));
             }

@@ -8,10 +8,10 @@ use strata_files::path;
 use strata_terraform::{Package, RemoteSource};
 
 use super::git::{Remote, Target};
-use super::registry::Location;
+use super::registry::{self, Location};
 use super::web::{self, Credentials};
-use super::{Fetched, Resolved, Servers, archive, checksum, page, registry};
-use crate::{Cache, Result, failure, hex, workers};
+use super::{Fetched, Resolved, Servers, archive, checksum, page};
+use crate::{Cache, Result, failure, workers};
 
 /// Fetches packages side by side. Git runs in `home`. The results have the order of the packages.
 pub fn fetch_packages(
@@ -135,7 +135,7 @@ impl Job<'_> {
     }
 
     fn unpack(self, bytes: &[u8], format: &str) -> Result<Resolved> {
-        let tree = hex(&Sha256::digest([b"whole\0", bytes].concat()));
+        let tree = hex::encode(Sha256::digest([b"whole\0", bytes].concat()));
         if self.cache.tree(&tree).is_none() {
             let scratch = self.cache.scratch()?;
             self.cache.add_tree(&tree, &archive::unpack_whole(bytes, format, scratch.path())?)?;

@@ -8,7 +8,6 @@ use super::Effect::ReadsFacts;
 use super::Flow::{Reads, Writes};
 use super::collections::{dig, like_subject, variable_along};
 use super::iteration::items;
-use super::strings::hexadecimal;
 use super::{Builtin, Call, MANY, builtin};
 use crate::eval::budget::check_count;
 use crate::eval::stop::{Outcome, Stop};
@@ -114,6 +113,6 @@ fn fqdn_uuid(call: &mut Call<'_, '_>) -> Outcome<Value> {
     bytes[6] = bytes[6] & 0x0f | 0x50;
     bytes[8] = bytes[8] & 0x3f | 0x80;
     Ok(Value::string(
-        [0..4, 4..6, 6..8, 8..10, 10..16].map(|range| hexadecimal(&bytes[range])).join("-"),
+        [0..4, 4..6, 6..8, 8..10, 10..16].map(|range| hex::encode(&bytes[range])).join("-"),
     ))
 }

@@ -1,7 +1,5 @@
 //! Puppet's functions of strings.
 
-use std::fmt::Write as _;
-
 use md5::Md5;
 use sha1::Sha1;
 use sha2::{Digest, Sha256};
@@ -110,13 +108,5 @@ pub(super) fn escaped(text: &str, is_special: impl Fn(char) -> bool) -> String {
 }
 
 fn digest<D: Digest>(call: &mut Call<'_, '_>) -> Outcome<Value> {
-    Ok(Value::string(hexadecimal(&D::digest(call.string(0)?))))
-}
-
-pub(super) fn hexadecimal(bytes: &[u8]) -> String {
-    let mut text = String::new();
-    for byte in bytes {
-        let _ = write!(text, "{byte:02x}");
-    }
-    text
+    Ok(Value::string(hex::encode(D::digest(call.string(0)?))))
 }

@@ -4,7 +4,6 @@
 //! query. The first line is JSON with the entity tag, and the document follows. A malformed file is
 //! a cache miss.
 
-use std::fmt::Write as _;
 use std::fs;
 use std::io::{self, Write as _};
 use std::path::{Path, PathBuf};
@@ -68,12 +67,7 @@ impl<'a> Cache<'a> {
     }
 
     fn path(&self, key: &str) -> PathBuf {
-        let digest = Sha256::digest(key.as_bytes());
-        let mut name = String::with_capacity(digest.len() * 2);
-        for byte in digest {
-            let _ = write!(name, "{byte:02x}");
-        }
-        self.directory.join(name)
+        self.directory.join(hex::encode(Sha256::digest(key.as_bytes())))
     }
 }
 

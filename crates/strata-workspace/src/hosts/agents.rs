@@ -62,13 +62,10 @@ fn in_file(path: &Path) -> Option<String> {
     }
     let mut input = FactsInput::open(path).ok()?;
     input.fill(MAX_BYTES).ok()?;
-    let mut bytes = input.buffer;
-    if bytes.starts_with(b"\xff\xfe") || bytes.starts_with(b"\xfe\xff") {
-        // This leaves the ASCII of UTF-16.
-        bytes.retain(|it| *it != 0);
-    }
+    let (text, ..) = encoding_rs::UTF_8.decode(&input.buffer);
+    let bytes = text.as_bytes();
     let ends = VERSIONS.iter().flat_map(|name| {
-        let starts = memmem::find_iter(&bytes, name);
+        let starts = memmem::find_iter(bytes, name);
         let is_whole = |at: &usize| !bytes[..*at].last().is_some_and(|it| is_word(*it));
         starts.filter(is_whole).map(|at| at + name.len())
     });

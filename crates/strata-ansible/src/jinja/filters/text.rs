@@ -117,11 +117,7 @@ fn hash(algorithm: &str, text: &str) -> Option<Value> {
         "sha512" => sha2::Sha512::digest(text).to_vec(),
         _ => return None,
     };
-    let mut digits = String::new();
-    for byte in digest {
-        write!(digits, "{byte:02x}").ok()?;
-    }
-    Some(Value::string(digits))
+    Some(Value::string(hex::encode(digest)))
 }
 
 fn quote(text: &str) -> Value {

@@ -3,7 +3,6 @@
 use serde_json::{Value as Json, json};
 use sha2::{Digest as _, Sha256};
 
-use crate::diff;
 use crate::schema::download::Remote;
 use crate::secret::Text;
 
@@ -61,5 +60,5 @@ impl Version {
 }
 
 pub(in crate::types) fn digest(bytes: impl AsRef<[u8]>) -> String {
-    diff::hex(&Sha256::digest(bytes))
+    hex::encode(Sha256::digest(bytes))
 }

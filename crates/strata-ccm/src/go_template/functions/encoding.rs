@@ -10,7 +10,7 @@ use strata_value::{Kind, Value};
 
 use super::builtin::print;
 use super::{Call, Function, MANY, function};
-use crate::go_template::{Result, printf};
+use crate::go_template::Result;
 use crate::jet::Writer;
 
 pub(super) static TABLE: &[Function] = &[
@@ -23,7 +23,7 @@ pub(super) static TABLE: &[Function] = &[
         bytes.map(string_of_bytes).map_err(|_| call.error("got a string that is not base64"))
     }),
     function("sha256sum", 1..=1, |call| {
-        Ok(Value::string(printf::hexadecimal(&Sha256::digest(call.bytes(0)?))))
+        Ok(Value::string(hex::encode(Sha256::digest(call.bytes(0)?))))
     }),
     function("toJson", 1..=1, |call| to_json(call, None).map(Value::string)),
     function("toPrettyJson", 1..=1, |call| to_json(call, Some(2)).map(Value::string)),

@@ -13,7 +13,6 @@
 //! A record outlives its server, and any user's program may take the port afterwards. So a token is
 //! sent only after the program at the address has shown that it knows the token.
 
-use std::fmt::Write as _;
 use std::fs;
 use std::io::{self, Read as _, Write as _};
 use std::net::{SocketAddr, TcpStream};
@@ -94,11 +93,7 @@ impl Record {
 pub(super) fn random_word() -> io::Result<String> {
     let mut bytes = [0; 32];
     getrandom::fill(&mut bytes).map_err(|error| io::Error::other(error.to_string()))?;
-    let mut word = String::new();
-    for byte in bytes {
-        let _ = write!(word, "{byte:02x}");
-    }
-    Ok(word)
+    Ok(hex::encode(bytes))
 }
 
 /// Asks for a proof, so that a stranger on the port never sees the token.

@@ -55,8 +55,7 @@ impl AssetCache {
 
     fn address_path(&self, asset: &RemoteAsset) -> PathBuf {
         let digest = Sha256::digest(without_login(asset.address()));
-        let name: Vec<_> = digest.iter().map(|byte| format!("{byte:02x}")).collect();
-        self.addresses_path(asset).join(name.concat())
+        self.addresses_path(asset).join(hex::encode(digest))
     }
 }
 

@@ -16,8 +16,7 @@ fn issues(findings: &Findings<'_>) -> Vec<Value> {
         let Some(place) = findings.some_place(finding) else { continue };
         // GitLab compares fingerprints between branches, so they must not depend on the line.
         let digest = Sha256::digest(format!("{}\n{name}", finding.code));
-        let fingerprint: String =
-            digest.iter().map(|byte| format!("{byte:02x}")).collect::<Vec<_>>().concat();
+        let fingerprint = hex::encode(digest);
         let severity = match finding.severity {
             Severity::Error => "major",
             Severity::Warning => "minor",
