@@ -5,7 +5,7 @@ use std::sync::Arc;
 
 use strata_diagnostics::{Code, Diagnostic, Diagnostics, SourceFile, SourceMap, count};
 use strata_files::DecryptSops;
-use strata_kind_settings::merge_settings;
+use strata_kind_settings::{Utf16, merge_settings};
 use strata_value::Value;
 use strata_workspace::compile;
 
@@ -24,8 +24,10 @@ pub(crate) fn read(
     let mut files = Vec::new();
     let mut errors = Diagnostics::new();
     for path in paths {
-        match input::source(path, sources) {
-            Ok(file) => files.push(file),
+        let name = input::name(path);
+        let bytes = input::bytes(path).map_err(|error| Diagnostics::from(*error));
+        match bytes.and_then(|bytes| Utf16::of_plain_file(&name).decode(&name, bytes)) {
+            Ok(text) => files.push(sources.add(name, text)),
             Err(more) => errors.extend(more),
         }
     }

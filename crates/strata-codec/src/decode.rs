@@ -8,8 +8,8 @@ const UTF8_BOM: &[u8] = &[0xEF, 0xBB, 0xBF];
 
 /// Decodes a file as UTF-8, dropping a leading byte order mark.
 ///
-/// Other encodings fail with the code `encoding`. The message gives `name` and either the detected
-/// encoding or the line and byte offset.
+/// Other encodings fail with the code `encoding`. The message gives `name` and either UTF-16,
+/// if the mark says so, or the line and byte offset.
 #[expect(clippy::result_large_err, reason = "there is at most one error per file")]
 pub fn decode(name: &str, mut bytes: Vec<u8>) -> Result<Arc<str>, Diagnostic> {
     if is_utf16(&bytes) {
@@ -33,18 +33,8 @@ pub fn as_text<'b>(name: &str, bytes: &'b [u8]) -> Result<&'b str, Diagnostic> {
     std::str::from_utf8(bytes).map_err(|error| not_utf8(name, bytes, error.valid_up_to()))
 }
 
-/// Detects UTF-16 by its byte order mark or by zero bytes.
-///
-/// UTF-8 text has no zero bytes, while every other byte of ASCII in UTF-16 is zero.
 fn is_utf16(bytes: &[u8]) -> bool {
-    const SAMPLE_LEN: usize = 64;
-    if bytes.starts_with(&[0xFE, 0xFF]) || bytes.starts_with(&[0xFF, 0xFE]) {
-        return true;
-    }
-    let (units, _) = bytes[..bytes.len().min(SAMPLE_LEN)].as_chunks::<2>();
-    let zeros = |byte: usize| units.iter().filter(|unit| unit[byte] == 0).count();
-    let (first, second) = (zeros(0), zeros(1));
-    first.min(second) == 0 && first.max(second) * 2 > units.len()
+    bytes.starts_with(&[0xFE, 0xFF]) || bytes.starts_with(&[0xFF, 0xFE])
 }
 
 #[cold]
@@ -83,11 +73,11 @@ mod tests {
     }
 
     #[test]
-    fn utf_16_is_named_with_and_without_a_mark() {
+    fn utf_16_is_named_by_its_mark() {
         let utf16 = |text: &str, bytes: fn(u16) -> [u8; 2]| -> Vec<u8> {
             text.encode_utf16().flat_map(bytes).collect()
         };
-        for text in ["\u{feff}a: ü\r\n", "a: Zürich\r\n", "\u{feff}", "{}"] {
+        for text in ["\u{feff}a: ü\r\n", "\u{feff}"] {
             for bytes in [utf16(text, u16::to_le_bytes), utf16(text, u16::to_be_bytes)] {
                 let error = as_text("a.yaml", &bytes).expect_err("UTF-16");
                 assert_eq!(error.message, "a.yaml is UTF-16, not UTF-8", "{text:?}");

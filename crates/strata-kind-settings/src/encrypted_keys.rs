@@ -18,7 +18,7 @@ pub(crate) fn find(fleet: &LayeredFleet) -> EncryptedKeys {
         if !fleet.by_file.contains_key(path)
             && let Ok(Some(contents)) = fleet.files.read(path, strata_codec::Limits::BYTES as u64)
         {
-            keys.add_file(path, &String::from_utf8_lossy(&contents));
+            keys.add_file(path, &encoding_rs::UTF_8.decode(&contents).0);
         }
     }
     if !keys.is_empty() {

@@ -2,6 +2,7 @@
 
 use std::sync::Arc;
 
+use encoding_rs::UTF_8;
 use strata_codec::{Document, Limits, json, yaml};
 use strata_diagnostics::{Diagnostic, Diagnostics, SourceFile, count};
 use strata_files::{DecryptSops, Files};
@@ -10,10 +11,37 @@ use strata_site::layers::of_hcl;
 use strata_site::model::marks::replace_leaves;
 use strata_value::{Entry, Key, Kind, Map, Marks, Value};
 
-pub(super) fn text(path: &str, files: &dyn Files) -> Result<Arc<str>, Diagnostics> {
+use crate::spelling::is_named_for_helm;
+
+/// Whether the program that takes a file honors a byte order mark for UTF-16.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub enum Utf16 {
+    Read,
+    Refused,
+}
+
+impl Utf16 {
+    /// The rule for a file without a convention: yq reads such YAML, but Helm does not.
+    pub fn of_plain_file(path: &str) -> Self {
+        let is_yaml = matches!(path.rsplit('.').next(), Some("yaml" | "yml"));
+        if is_yaml && !is_named_for_helm(path) { Self::Read } else { Self::Refused }
+    }
+
+    /// Returns the text of a file.
+    pub fn decode(self, name: &str, bytes: Vec<u8>) -> Result<Arc<str>, Diagnostics> {
+        if let (Self::Read, (text, encoding, false)) = (self, UTF_8.decode(&bytes))
+            && encoding != UTF_8
+        {
+            return Ok(text.into());
+        }
+        Ok(strata_codec::decode(name, bytes)?)
+    }
+}
+
+pub(super) fn text(path: &str, files: &dyn Files, utf16: Utf16) -> Result<Arc<str>, Diagnostics> {
     let cannot_read = |why: &str| Diagnostic::error("io", format!("cannot read `{path}`: {why}"));
     match files.read(path, Limits::BYTES as u64) {
-        Ok(Some(contents)) => Ok(strata_codec::decode(path, contents.into_vec())?),
+        Ok(Some(contents)) => utf16.decode(path, contents.into_vec()),
         Ok(None) => Err(cannot_read("it does not exist")
             .hint("create it, or correct the link or the site file that names it")
             .into()),

@@ -26,7 +26,7 @@ use crate::conventions::{LayerBuilder, LooseKeys, convention_of, convention_of_l
 use crate::diff::edits_of_spelling;
 use crate::explain::reports_on_plain_files;
 use crate::lint::fix::of_other_readers;
-use crate::{Convention, file};
+use crate::{Convention, Utf16, file};
 
 const FILES: &str = "files";
 
@@ -245,7 +245,9 @@ fn layer(path: &str, level: usize, reading: &Reading) -> (Layer, Diagnostics) {
         is_secret: reading.files.is_secret(path),
     };
     let read = || -> Result<_, Diagnostics> {
-        let source = reading.sources.add(path, file::text(path, &*reading.files)?);
+        let source = reading
+            .sources
+            .add(path, file::text(path, &*reading.files, Utf16::of_plain_file(path))?);
         Ok((file::read(&source, reading.sops.as_deref())?, source))
     };
     match read() {

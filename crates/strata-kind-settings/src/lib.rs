@@ -14,5 +14,6 @@ mod spelling;
 
 pub use conventions::{Convention, SpringEnvironment, spring_environments};
 pub use diff::diff;
+pub use file::Utf16;
 pub use fleet::{ABOUT, files_of_environment, fleet_of, host_of_environment, merge_settings};
 pub use lint::lint;

@@ -23,7 +23,11 @@ pub(crate) enum Difference {
 }
 
 pub(crate) fn is_for_helm(file: &SourceFile) -> bool {
-    file.name().rsplit('/').next().is_some_and(|it| it.starts_with("values"))
+    is_named_for_helm(file.name())
+}
+
+pub(crate) fn is_named_for_helm(path: &str) -> bool {
+    path.rsplit('/').next().is_some_and(|name| name.starts_with("values"))
 }
 
 /// Warns of the numbers that are probably meant as text, such as `mode: 0644` and `tag: 1.10`.

@@ -120,17 +120,16 @@ impl CodeFile {
     }
 }
 
-/// Decodes what it can. That includes the ASCII characters in UTF-16.
+/// Decodes what it can, by the byte order mark. Puppet refuses such code, but its words still count as uses.
 pub(super) fn lossy(bytes: &[u8]) -> String {
-    String::from_utf8_lossy(bytes).replace(['\0', '\u{feff}', char::REPLACEMENT_CHARACTER], "")
+    encoding_rs::UTF_8.decode(bytes).0.replace(char::REPLACEMENT_CHARACTER, "")
 }
 
-/// Returns the text to search for words. In UTF-16, a zero is next to each letter.
+/// Returns the text to search for words.
 fn legible(file: &ParsedFile) -> Cow<'_, str> {
-    if memchr::memchr(0, file.bytes()).is_some() {
-        lossy(file.bytes()).into()
-    } else {
-        file.text().into()
+    match encoding_rs::Encoding::for_bom(file.bytes()) {
+        Some(_) => lossy(file.bytes()).into(),
+        None => file.text().into(),
     }
 }
 

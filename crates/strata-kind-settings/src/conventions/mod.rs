@@ -20,7 +20,7 @@ use strata_site::layers::{Layer, LayerId, Reading};
 use strata_site::model::source::span;
 use strata_value::{Key, Map, Value};
 
-use crate::{file, files_of_environment};
+use crate::{Utf16, file, files_of_environment};
 pub(crate) use lookup::{LooseKeys, convention_of, convention_of_layer, key_in};
 pub use spring::{SpringEnvironment, spring_environments};
 use tree::{Property, Spellings};
@@ -136,7 +136,7 @@ impl<'r> SectionCache<'r> {
 }
 
 fn read_appsettings(path: &str, reader: FileReader<'_>) -> Result<Vec<Section>, Diagnostics> {
-    let source = reader.sources.add(path, file::text(path, reader.files)?);
+    let source = reader.sources.add(path, file::text(path, reader.files, Utf16::Read)?);
     let (values, warnings) = file::read(&source, reader.sops)?;
     let properties = tree::flatten(&values, Convention::AspNet);
     Ok(vec![Section { source: Some(source), properties, warnings, ..Section::default() }])

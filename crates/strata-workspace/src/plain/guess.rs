@@ -379,7 +379,7 @@ pub(super) fn root_keys(files: &dyn Files, top: &str, paths: &[String]) -> BTree
 pub(super) fn source(files: &dyn Files, top: &str, file: &str) -> Option<Arc<SourceFile>> {
     let limit = strata_codec::Limits::BYTES as u64;
     let bytes = files.read(&path::join(top, file), limit).ok()??;
-    let text = String::from_utf8_lossy(&bytes).replace(['\0', '\u{feff}', '\u{fffd}'], "");
+    let text = encoding_rs::UTF_8.decode(&bytes).0.replace(char::REPLACEMENT_CHARACTER, "");
     Some(Arc::new(SourceFile::without_place(file, text.into())))
 }
 

@@ -8,7 +8,7 @@ use std::sync::Arc;
 
 use strata_diagnostics::{Diagnostic, SourceFile, one_line};
 use strata_files::{Files, path};
-use strata_kind_settings::merge_settings;
+use strata_kind_settings::{Utf16, merge_settings};
 use strata_value::{Map, Value};
 
 use super::listed::FilesByBinding;
@@ -81,7 +81,7 @@ fn are_separate_services(first: &Leaves, second: &Leaves) -> bool {
 /// Returns `None` for a broken file. Its environment reports the error.
 fn read_leaves(file: &str, files: &dyn Files) -> Option<Leaves> {
     let bytes = files.read(file, strata_codec::Limits::BYTES as u64).ok()??;
-    let text = strata_codec::decode(file, bytes.into_vec()).ok()?;
+    let text = Utf16::of_plain_file(file).decode(file, bytes.into_vec()).ok()?;
     let (values, _) =
         merge_settings(&[Arc::new(SourceFile::without_place(file, text))], None).ok()?;
     let mut leaves = Leaves::new();

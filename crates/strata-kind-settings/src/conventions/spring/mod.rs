@@ -18,7 +18,7 @@ use strata_value::Value;
 
 use super::tree::Property;
 use super::{Convention, FileReader, PlacedSection, Section, SectionCache};
-use crate::file;
+use crate::{Utf16, file};
 pub(super) use condition::Condition;
 use order::Run;
 
@@ -125,11 +125,15 @@ pub(super) fn read(path: &str, reader: FileReader<'_>) -> Result<Vec<Section>, D
     let is_properties = path.ends_with(".properties");
     let mut is_latin_1 = false;
     let text = match reader.files.read(path, Limits::BYTES as u64) {
-        Ok(Some(bytes)) if is_properties && str::from_utf8(&bytes).is_err() => {
+        Ok(Some(bytes)) if is_properties && is_latin_1_text(&bytes) => {
             is_latin_1 = true;
             bytes.iter().map(|byte| char::from(*byte)).collect::<String>().into()
         }
-        _ => file::text(path, reader.files)?,
+        _ => file::text(
+            path,
+            reader.files,
+            if is_properties { Utf16::Refused } else { Utf16::Read },
+        )?,
     };
     let source = reader.sources.add(path, text);
     source.hide_values();
@@ -188,4 +192,9 @@ fn names_in(value: &Value) -> Vec<String> {
     let number = value.as_int().map(|number| number.to_string());
     let text = value.as_str().or(number.as_deref()).unwrap_or_default();
     text.split(',').map(str::trim).filter(|name| !name.is_empty()).map(str::to_owned).collect()
+}
+
+/// Spring reads properties as Latin-1. It would take UTF-16 for that too, and find none of its keys.
+fn is_latin_1_text(bytes: &[u8]) -> bool {
+    str::from_utf8(bytes).is_err() && encoding_rs::Encoding::for_bom(bytes).is_none()
 }
