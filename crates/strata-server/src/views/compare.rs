@@ -6,6 +6,7 @@ use std::sync::Arc;
 use maud::html;
 use strata_site::HostId;
 use strata_site::diff::{Change, Diff, Edit, Group, WHOLE_HOST};
+use strata_site::model::spreadsheet::Cell;
 use strata_site::records::{self, list, number, record};
 use strata_site::search::Words;
 use strata_value::Value;
@@ -15,7 +16,7 @@ use super::compare_page::ComparisonPage;
 use super::paging::{ITEMS, Paging};
 use super::selection::HostSet;
 use super::{Context, View};
-use crate::csv::{Cell, Table};
+use crate::csv::{Table, cell_of_fact};
 use crate::html::Page;
 use crate::problem::Problem;
 use crate::{Address, Route};
@@ -194,14 +195,14 @@ impl View for Comparison<'_> {
                     (None, _) if self.unmanages(edit) => "no longer managed".to_owned(),
                     (None, _) => String::new(),
                 };
-                let kind = Cell::fact(Some(&records::kind(edit.kind)));
+                let kind = cell_of_fact(Some(&records::kind(edit.kind)));
                 let [old, new] = [&edit.old, &edit.new].map(Cell::from);
                 table.push([
                     edit.path.as_str().into(),
                     kind,
                     old,
                     new,
-                    Cell::Text(remark),
+                    Cell::from(remark.as_str()),
                     hosts.as_str().into(),
                 ]);
             }

@@ -5,12 +5,13 @@ use std::collections::BTreeMap;
 use maud::{Markup, html};
 use strata_diagnostics::Severity;
 use strata_site::lint::Rule;
+use strata_site::model::spreadsheet::Cell;
 use strata_site::records::{list, record};
 use strata_value::Value;
 
 use super::paging::Paging;
 use super::{Context, View};
-use crate::csv::{Cell, Table};
+use crate::csv::Table;
 use crate::findings::Finding;
 use crate::html::{self, Page, count, thousands};
 use crate::problem::Problem;

@@ -11,7 +11,7 @@ use super::facts::{fact, fact_name, host_fields};
 use super::paging::{ITEMS, Paging};
 use super::selection::{by_name_and_facts, filter};
 use super::{Context, View, environments};
-use crate::csv::{Cell, Table};
+use crate::csv::{Table, cell_of_fact};
 use crate::html::{self, Page, count, thousands};
 use crate::problem::Problem;
 use crate::{Address, Route};
@@ -137,7 +137,7 @@ impl View for HostList<'_> {
         let mut table = Table::new("hosts", headings);
         for &host in &self.shown {
             let facts =
-                variables.iter().map(|it| Cell::fact(site.fleet.variable(host, it).as_ref()));
+                variables.iter().map(|it| cell_of_fact(site.fleet.variable(host, it).as_ref()));
             table.push(
                 [site.name(host).into(), site.environment(host).into()].into_iter().chain(facts),
             );

@@ -2,6 +2,7 @@
 
 use maud::{Markup, html};
 use strata_site::AnyFile;
+use strata_site::model::spreadsheet::Cell;
 use strata_site::records::{list, number, record};
 use strata_value::Value;
 
@@ -9,7 +10,7 @@ use super::levels::layer_name;
 use super::paging::{ITEMS, Paging};
 use super::{Context, View};
 use crate::Route;
-use crate::csv::{Cell, Table};
+use crate::csv::Table;
 use crate::html::{self, Page, count, thousands};
 use crate::problem::Problem;
 
@@ -147,7 +148,7 @@ impl View for FileList<'_> {
     fn table(&self) -> Option<Table> {
         let mut table = Table::new("files", ["file", "level", "keys", "hosts"]);
         for file in self.rows() {
-            let [keys, hosts] = [file.keys().len(), file.readers().len()].map(Cell::Count);
+            let [keys, hosts] = [file.keys().len(), file.readers().len()].map(Cell::count);
             table.push([file.path().into(), file.level().name.into(), keys, hosts]);
         }
         Some(table)

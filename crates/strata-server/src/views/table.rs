@@ -242,7 +242,7 @@ impl View for TableView<'_> {
         let mut text = Vec::new();
         ValueTable::write_csv(&[(&self.table, &names)], |row| words.matches(&row.path), &mut text)
             .ok()?;
-        Some(Table::of_text("table", &String::from_utf8_lossy(&text)))
+        Some(Table::of_csv("table", &text))
     }
 }
 

@@ -5,6 +5,7 @@ use std::collections::HashMap;
 use std::sync::Arc;
 
 use maud::{Markup, html};
+use strata_site::model::spreadsheet::Cell;
 use strata_site::records::{self, list, number, record};
 use strata_site::{Call, HostId, Parameter, Row, State};
 use strata_value::Value;
@@ -13,7 +14,7 @@ use super::paging::Paging;
 use super::selection::{FILTERS, HostSet, by_name_and_facts, filter};
 use super::{Context, View, history, parameter};
 use crate::Route;
-use crate::csv::{Cell, Table};
+use crate::csv::Table;
 use crate::html::{self, Page, count, thousands};
 use crate::problem::Problem;
 

@@ -12,6 +12,7 @@ mod row;
 mod secret_inputs;
 pub mod select;
 pub mod source;
+pub mod spreadsheet;
 pub mod state;
 pub mod text;
 

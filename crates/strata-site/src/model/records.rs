@@ -223,27 +223,6 @@ pub fn json(value: &Value) -> String {
     json::printable(&text).into_owned()
 }
 
-/// Keeps a spreadsheet from running a cell such as `=A1`, and from turning `0755` or `1-2` into a number or a date.
-///
-/// It takes a cell as text after an apostrophe. So text gets one unless its first character already rules that out.
-pub fn as_spreadsheet_text(text: &str) -> String {
-    let mut guarded = String::with_capacity(text.len() + 1);
-    if text.starts_with(|first: char| !first.is_alphabetic() && !"\"[{/_".contains(first)) {
-        guarded.push('\'');
-    }
-    // Where the separator is a semicolon or a tab, a further cell starts after one.
-    let mut may_start_cell = false;
-    for character in text.chars() {
-        if may_start_cell && "=+-@".contains(character) {
-            guarded.push('\'');
-        }
-        guarded.push(character);
-        may_start_cell =
-            ";\t\r\n".contains(character) || may_start_cell && " \"".contains(character);
-    }
-    guarded
-}
-
 /// Redacts secrets. A value that JSON cannot hold becomes a description, so that its record stays whole.
 pub fn writable(value: &Value) -> Value {
     match to_json(value) {

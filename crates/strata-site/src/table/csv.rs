@@ -1,10 +1,10 @@
 //! Writes tables as CSV (RFC 4180).
 
 use std::io::{self, Write};
+use std::iter::repeat_n;
 
 use super::{TableRow, ValueTable};
-use crate::model::State;
-use crate::model::records::{SENSITIVE, as_spreadsheet_text, json};
+use crate::model::spreadsheet::{Cell, CsvWriter};
 
 impl ValueTable {
     /// Writes some tables as one, in which each has its own columns. Each comes with the names of all hosts of its fleet.
@@ -13,55 +13,30 @@ impl ValueTable {
         is_wanted: impl Fn(&TableRow) -> bool,
         out: &mut dyn Write,
     ) -> io::Result<()> {
-        write!(out, "path")?;
+        let mut writer = CsvWriter::new(out);
+        let mut headings = vec![Cell::from("path")];
         for (table, names) in tables {
             for column in &table.columns {
-                let hosts: Vec<_> = column.iter().map(|host| names[*host as usize]).collect();
-                write!(out, ",{}", text_field(&hosts.join(", ")))?;
+                headings.push(Cell::joined(column.iter().map(|host| names[*host as usize])));
             }
         }
-        writeln!(out)?;
+        writer.write_row(headings)?;
 
         let mut columns_before = 0;
         let mut columns_after: usize = tables.iter().map(|(table, _)| table.columns.len()).sum();
         for (table, _) in tables {
             columns_after -= table.columns.len();
             for row in table.rows.iter().filter(|row| is_wanted(row)) {
-                write!(out, "{}{}", text_field(&row.path), ",".repeat(columns_before))?;
-                for cell in table.cells_by_column(row) {
-                    write!(out, ",{}", state_field(&cell.state))?;
-                }
-                writeln!(out, "{}", ",".repeat(columns_after))?;
+                let mut cells = vec![Cell::from(row.path.as_str())];
+                cells.extend(repeat_n(Cell::default(), columns_before));
+                cells.extend(
+                    table.cells_by_column(row).into_iter().map(|cell| Cell::from(&cell.state)),
+                );
+                cells.extend(repeat_n(Cell::default(), columns_after));
+                writer.write_row(cells)?;
             }
             columns_before += table.columns.len();
         }
-        Ok(())
+        writer.finish()
     }
-}
-
-/// A value is JSON, but a string needs no quotes if it cannot be taken for anything else.
-fn state_field(state: &State) -> String {
-    let value = match state {
-        State::Value(value) if value.marks().is_empty() => value,
-        State::Value(_) => return SENSITIVE.to_owned(),
-        State::Missing => return String::new(),
-        State::Unknown => return "(unknown)".to_owned(),
-        State::Failed(_) => return "(fails)".to_owned(),
-    };
-    match value.as_str() {
-        Some(text) if is_plain_text(text) => text_field(text),
-        _ if value.as_number().is_some() => json(value),
-        _ => text_field(&json(value)),
-    }
-}
-
-fn is_plain_text(text: &str) -> bool {
-    text.starts_with(|first: char| first.is_alphabetic() || first == '/')
-        && strata_diagnostics::one_line(text) == text
-        && !["true", "false", "null"].iter().any(|word| text.eq_ignore_ascii_case(word))
-}
-
-fn text_field(text: &str) -> String {
-    let text = as_spreadsheet_text(&strata_diagnostics::one_line(text));
-    if text.contains([',', '"']) { format!("\"{}\"", text.replace('"', "\"\"")) } else { text }
 }
