@@ -19,6 +19,20 @@ const NOT_LOOSE: [&str; 5] = ["ansible_collections", "node_modules", "roles", "v
 /// The usual names of a directory that has one inventory for each entry.
 pub const OF_INVENTORIES: &[&str] = &["inventories", "inventory", "environments", "envs", "hosts"];
 
+/// The files that a project has read as inventories and as playbooks.
+#[derive(Clone, Debug, Default)]
+pub struct Inputs {
+    pub(crate) inventories: Vec<String>,
+    pub(crate) playbooks: Vec<String>,
+}
+
+impl Inputs {
+    /// Whether there is no file.
+    pub const fn is_empty(&self) -> bool {
+        self.inventories.is_empty() && self.playbooks.is_empty()
+    }
+}
+
 /// The files at and below a directory that may be playbooks or inventories.
 pub(crate) struct Candidates<'s> {
     store: &'s Store,
@@ -39,18 +53,29 @@ impl<'s> Candidates<'s> {
         Self { store, directory, files: files_below(store, directory, &enters) }
     }
 
-    pub(crate) fn playbooks(&self) -> Vec<String> {
+    /// Lists the files that look like playbooks, or that are `known` to be.
+    pub(crate) fn playbooks(&self, known: &Inputs) -> Vec<String> {
         let mut playbooks = self.files.clone();
-        playbooks
-            .retain(|file| is_yaml(file) && self.text(file).is_some_and(|text| has_plays(&text)));
+        playbooks.retain(|file| known.playbooks.contains(file) || self.is_playbook(file));
         playbooks
     }
 
+    fn is_playbook(&self, file: &str) -> bool {
+        is_yaml(file) && self.text(file).is_some_and(|text| has_plays(&text))
+    }
+
     /// Lists the inventories with their names, except for those at or below `taken`.
-    pub(crate) fn inventories(&self, taken: &[String]) -> Vec<(String, Vec<String>)> {
+    pub(crate) fn inventories(
+        &self,
+        known: &Inputs,
+        taken: &[String],
+    ) -> Vec<(String, Vec<String>)> {
         let mut inventories: Vec<(String, Vec<String>)> = Vec::new();
         for file in &self.files {
-            if taken.iter().any(|source| is_inside(file, source)) || !self.is_inventory(file) {
+            if taken.iter().any(|source| is_inside(file, source)) {
+                continue;
+            }
+            if !known.inventories.contains(file) && !self.is_inventory(file) {
                 continue;
             }
             // The files in `inventories/live` belong together, but those in `inventories` do not.

@@ -44,7 +44,7 @@ mod reach;
 mod shared;
 
 pub use changes::KeyChange;
-pub use discover::{OF_INVENTORIES, is_installed};
+pub use discover::{Inputs, OF_INVENTORIES, is_installed};
 pub use layers::{Layer, Level};
 pub use lint::Findings;
 pub use plays::ScopeId;

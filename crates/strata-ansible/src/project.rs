@@ -9,7 +9,7 @@ use strata_files::{Entries, Files, path};
 use strata_value::{Key, Value};
 
 use crate::config::Config;
-use crate::discover::{Candidates, is_inside, name_of};
+use crate::discover::{Candidates, Inputs, is_inside, name_of};
 use crate::inventory::{GroupId, Inventory, Section, terms_of};
 use crate::layers::{Layers, Segment, owner_of};
 use crate::lookups::Lookups;
@@ -23,7 +23,6 @@ const PLUGIN_FOLDERS: [&str; 4] =
 
 /// Says where a project is. Its paths are those of the [`Files`].
 #[derive(Clone, Debug, Default)]
-#[non_exhaustive]
 pub struct Layout {
     /// Where Ansible runs, and so where `ansible.cfg` is.
     pub directory: String,
@@ -31,6 +30,8 @@ pub struct Layout {
     pub inventories: Vec<(String, Vec<String>)>,
     /// Globs for the playbooks. By default, they are all files that look like one.
     pub playbooks: Option<Vec<String>>,
+    /// A guess takes these files, whatever they look like.
+    pub known: Inputs,
 }
 
 /// One state of a repository with Ansible's files.
@@ -71,7 +72,6 @@ pub(crate) struct Fleet {
 type GroupsAndDirectory = (Vec<GroupId>, Option<usize>);
 
 /// A host of an inventory, or a stand-in for the hosts of a group.
-#[non_exhaustive]
 pub struct Host {
     /// With several inventories, it starts with that of its own, as in `live:web1`.
     pub name: String,
@@ -129,7 +129,7 @@ impl Project {
         let candidates = Candidates::new(&layers.store, directory, &config.roles_path);
         let playbooks = match &layout.playbooks {
             Some(globs) => matches_of(globs, &layers.store, &mut errors),
-            None => candidates.playbooks(),
+            None => candidates.playbooks(&layout.known),
         };
         let inventories = inventories_of(layout, &config, &candidates, &layers.store);
         let plays = plays::read(&layers, &config, directory, &playbooks);
@@ -190,6 +190,24 @@ impl Project {
         let inventories =
             self.fleets.iter().map(|fleet| (fleet.name.clone(), fleet.sources.clone()));
         Layout { inventories: inventories.collect(), ..Layout::new(&self.directory) }
+    }
+
+    /// Lists the inputs of an `earlier` revision that are still there, but that this one has not read.
+    pub fn inputs_lost_since(&self, earlier: &Self) -> Inputs {
+        let store = &self.layers.store;
+        let mut lost = Inputs::default();
+        for source in earlier.guessed_sources() {
+            let is_read = self.fleets.iter().any(|fleet| fleet.sources.contains(source));
+            if !is_read && store.is_file(source) {
+                lost.inventories.push(source.clone());
+            }
+        }
+        for playbook in earlier.plays.by_playbook.keys() {
+            if !self.plays.files.contains(playbook) && store.is_file(playbook) {
+                lost.playbooks.push(playbook.clone());
+            }
+        }
+        lost
     }
 
     /// Lists the sources of a host's inventory, unless `ansible.cfg` names them.
@@ -516,7 +534,7 @@ fn inventories_of(
     if let Some(first) = named.first() {
         inventories.push((name_of(first, &layout.directory), named.clone()));
     }
-    for (mut name, sources) in candidates.inventories(&named) {
+    for (mut name, sources) in candidates.inventories(&layout.known, &named) {
         if inventories.iter().any(|(other, _)| *other == name) {
             let first = &sources[0];
             let inside = first

@@ -187,6 +187,20 @@ fn the_gate_stops_only_new_errors() {
 }
 
 #[test]
+fn a_file_that_a_change_breaks_stays_an_input() {
+    let script = r"mkdir inventories; printf 'web:\n  hosts:\n    edge1:\n' >inventories/edge.yml
+        printf -- '- hosts: db\n  tasks: []\n' >backup.yml";
+    let Some(site) = ansible(&[], script) else { return };
+    for (change, wanted) in [
+        ("echo '  - [' >>inventories/edge.yml", "inventories/edge.yml:4"),
+        ("sed -i s/hosts:/hsots:/ backup.yml", "backup.yml:1"),
+    ] {
+        site.says(4, &format!("git restore .; {change}; strata diff --fail-on errors"), wanted);
+    }
+    site.diff_of("git rm -q inventories/edge.yml", 4, "retired");
+}
+
+#[test]
 fn groups_stand_in_for_the_hosts_of_a_script() {
     let script = "printf '#!/bin/sh\\necho --list >ran\\n' >hosts.ini; chmod +x hosts.ini";
     let Some(site) = ansible(&[], script) else { return };

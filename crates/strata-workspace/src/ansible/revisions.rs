@@ -30,8 +30,15 @@ impl AnsibleSite {
             .map(|reading| (self.layout_in(site, &*reading.files), reading));
         let mut projects =
             parallel::map_deep(&layouts, |(layout, reading)| read_project(layout, reading));
-        let new = projects.remove(1);
+        let mut new = projects.remove(1);
         let old = projects.remove(0);
+        // A broken file may no longer look like an inventory or a playbook. It must still fail.
+        let lost = new.inputs_lost_since(&old);
+        if !lost.is_empty() {
+            let [_, (mut layout, reading)] = layouts;
+            layout.known = lost;
+            new = read_project(&layout, reading);
+        }
 
         let all = hosts_of_both(&old, &new);
         if all.is_empty() && new.errors().has_errors() {
