@@ -174,7 +174,7 @@ class Lab:
         """)
 
     def publish(self, store: Word, *words: Word) -> Result:
-        return self.strata("publish", "--to", store, "--key", self.key, *words)
+        return self.strata("publish", "--to", store, "--signing-key", self.key, *words)
 
     def standings(self, store: Word, *words: Word) -> dict[str, str]:
         result = self.strata("status", "--from", store, "--format", "json", *words)

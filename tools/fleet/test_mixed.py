@@ -35,7 +35,7 @@ def share(lab: Lab, store: Word, first: Word, second: Word) -> None:
 
     def publish(program: Word, version: int, *words: Word) -> None:
         lab.configure(version, MORE)
-        lab.run(program, "publish", "--to", store, "--key", lab.key, *words).exits(0)
+        lab.run(program, "publish", "--to", store, "--signing-key", lab.key, *words).exits(0)
         assert run_all(lab, store) == [version, version]
         for reader in [first, second]:
             lab.run(reader, "status", "--from", store, "--signers", "signers").exits(0)

@@ -16,7 +16,7 @@ def release(lab: Lab, *versions: int) -> None:
 
 
 def publisher(lab: Lab, *words: Word) -> list[Word]:
-    return [lab.program, "publish", "--to", lab.store, "--key", lab.key, *words]
+    return [lab.program, "publish", "--to", lab.store, "--signing-key", lab.key, *words]
 
 
 def names(lab: Lab, directory: str) -> set[str]:

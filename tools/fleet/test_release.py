@@ -61,7 +61,7 @@ def killed_at_random(lab: Lab, store: str) -> None:
     for step in itertools.count(1):
         lab.configure(10 + step)
         before = lab.hosts[0].version()
-        publisher = lab.start("publish", lab.program, "publish", "--to", store, "--key", lab.key)
+        publisher = lab.start("publish", lab.program, "publish", "--to", store, "--signing-key", lab.key)
         time.sleep(0.02 * 1.3**step)
         publisher.kill()
         for host in lab.hosts:
@@ -152,7 +152,7 @@ def test_an_ssh_agent_signs(lab: Lab) -> None:
     lab.start("ssh-agent", "ssh-agent", "-D", "-a", lab.work / "agent")
     soon("the SSH agent", lambda: lab.run("ssh-add", lab.key).status == 0)
     lab.key.unlink()
-    lab.strata("publish", "--to", lab.store, "--key", f"{lab.key}.pub").exits(0)
+    lab.strata("publish", "--to", lab.store, "--signing-key", f"{lab.key}.pub").exits(0)
     one.once(lab.store).exits(0)
 
 
@@ -203,7 +203,7 @@ def test_a_publisher_is_killed_at_each_step(lab: Lab) -> None:
     for call in ["write", "fsync", "renameat"]:
         for step in itertools.count(1):
             lab.configure(version + 1)
-            result = lab.run(*killer(call, step), lab.program, "publish", "--to", lab.store, "--key", lab.key)
+            result = lab.run(*killer(call, step), lab.program, "publish", "--to", lab.store, "--signing-key", lab.key)
             versions = run_all(lab, lab.store)
             assert versions == [version + 1] * 2 or versions == [version] * 2 and result.status != 0
             version = versions[0] or 0
@@ -223,8 +223,8 @@ def test_a_host_refuses_what_a_store_has_changed(lab: Lab) -> None:
     one.once(lab.store).exits(0)
     lab.configure(3)
     stranger = lab.new_key(lab.work / "stranger")
-    lab.strata("publish", "--to", lab.store, "--key", stranger).exits(1).says("unknown key")
-    lab.strata("publish", "--to", lab.work / "other", "--key", stranger, "--sequence", "9").exits(0)
+    lab.strata("publish", "--to", lab.store, "--signing-key", stranger).exits(1).says("unknown key")
+    lab.strata("publish", "--to", lab.work / "other", "--signing-key", stranger, "--sequence", "9").exits(0)
     lab.publish(lab.store).exits(0)
     good, own = index.read_bytes(), bundle_of(lab, "web1")
 

@@ -90,7 +90,7 @@ class Fleet:
         (self.lab.work / "known").write_text("".join(map(public, self.every_key)))
 
     def publisher(self, person: Administrator, *words: Word) -> list[Word]:
-        store: list[Word] = ["--to", self.lab.store, "--key", person.key, "--signers", self.lab.work / "known"]
+        store: list[Word] = ["--to", self.lab.store, "--signing-key", person.key, "--signers", self.lab.work / "known"]
         return [self.lab.program, "publish", person.checkout, "--facts", "facts", *store, *words]
 
     def deployer(self, person: Administrator, *words: Word) -> list[Word]:

@@ -56,7 +56,7 @@ pub(super) fn contents(target: Target, profile: Option<&File>) -> Result<Content
         executable(cargo("build").args(["--profile", "quick", "--package", "strata-cli"]), &[])?
     };
     let pages = tempfile::tempdir()?;
-    output(Command::new(&strata).args(["man", "--out"]).arg(pages.path()))?;
+    output(Command::new(&strata).args(["man", "--out-dir"]).arg(pages.path()))?;
     let mut shared = Vec::new();
     for page in list(pages.path())? {
         shared.push(File::new(name(&page), read(&page)?).below("share/man/man1"));

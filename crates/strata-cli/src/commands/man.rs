@@ -20,7 +20,7 @@ pub(crate) struct Args {
     #[arg(add = candidates::commands())]
     command: Vec<String>,
     /// Write every page into this directory; it replaces earlier versions
-    #[arg(long = "out-dir", alias = "out", value_name = "DIR", conflicts_with = "command")]
+    #[arg(long = "out-dir", value_name = "DIR", conflicts_with = "command")]
     out: Option<PathBuf>,
 }
 

@@ -35,7 +35,7 @@ pub(crate) struct Args {
     files: Vec<PathBuf>,
     /// Keep the matches for which an HCL expression is true, for example `count > 1`. Its names are the
     /// attributes of the match, or null. `self` is the value, and `match` the whole record
-    #[arg(long = "if", alias = "where", value_name = "CONDITION")]
+    #[arg(long = "if", value_name = "CONDITION")]
     condition: Option<String>,
     #[command(flatten)]
     selection: FileOptions,

@@ -208,14 +208,9 @@ fn former_spellings_still_parse() {
         "render motd.jet --data data.yaml -E",
         "plan web1.bundle --diff all --data data.yaml",
         "deploy --diff none",
-        "publish --to store --key release",
-        "query a --where true",
-        "edit main.tf get a --where true",
-        "eval 1 --type --vars vars.yaml",
+        "eval 1 --vars vars.yaml",
         "console --vars vars.yaml",
-        "convert main.tf --to json --dialect terraform",
         "lint --log-format json",
-        "man --out pages",
         "fetch hosts --out facts",
     ] {
         let parsed =

@@ -45,7 +45,7 @@ pub(crate) struct Args {
     #[arg(long, value_name = "TYPE[=LABELS]", value_delimiter = ',', value_parser = block)]
     blocks: Vec<(String, usize)>,
     /// The program that reads the file [default: from the file name]
-    #[arg(long = "for", alias = "dialect", value_enum, value_name = "PROGRAM")]
+    #[arg(long = "for", value_enum, value_name = "PROGRAM")]
     dialect: Option<Program>,
     /// The output of `tofu providers schema -json`, which names the blocks of each resource
     #[arg(long, value_name = "FILE")]

@@ -48,7 +48,7 @@ pub(crate) struct Args {
     existing: bool,
     /// Act only where an HCL expression is true of the part that the last wildcard selects, or else of
     /// the document, for example `instance_type == "t3.micro"`
-    #[arg(long = "if", alias = "where", value_name = "CONDITION")]
+    #[arg(long = "if", value_name = "CONDITION")]
     condition: Option<String>,
     #[command(flatten)]
     pub(super) selection: FileOptions,

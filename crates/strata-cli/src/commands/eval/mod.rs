@@ -60,7 +60,7 @@ pub(crate) struct Args {
     #[command(flatten)]
     module: ModuleOptions,
     /// Print the type instead of the value
-    #[arg(long, alias = "type", conflicts_with_all = ["format", "reveal"], help_heading = "Result")]
+    #[arg(long, conflicts_with_all = ["format", "reveal"], help_heading = "Result")]
     show_type: bool,
     /// Show where the value comes from: its locals and variables, and which setting of each variable won
     #[arg(long, conflicts_with = "show_type", help_heading = "Result")]

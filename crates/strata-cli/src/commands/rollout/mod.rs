@@ -115,7 +115,7 @@ pub(crate) struct PublishArgs {
     #[arg(long, value_name = "URL", help_heading = "Release")]
     to: String,
     /// The SSH key that signs: a private one, or the public one of a key in your SSH agent
-    #[arg(long = "signing-key", alias = "key", value_name = "FILE", help_heading = "Release")]
+    #[arg(long = "signing-key", value_name = "FILE", help_heading = "Release")]
     key: PathBuf,
     /// Other public keys that may have signed earlier releases
     #[arg(long, value_name = "FILE", help_heading = "Release")]
