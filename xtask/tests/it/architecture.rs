@@ -54,6 +54,19 @@ fn hiera_needs_no_language() {
 }
 
 #[test]
+fn a_site_needs_no_kind_and_a_kind_no_other() {
+    let engines = ["hiera", "puppet", "ruby", "terraform", "ansible", "ccm", "manifest", "kind-"];
+    for name in dependency_tree("strata-site") {
+        let name = name.strip_prefix("strata-").unwrap_or_default();
+        assert!(!engines.iter().any(|engine| name.starts_with(engine)), "strata-site needs {name}");
+    }
+    for (name, entry) in crate_map() {
+        let uses_kind = entry.uses.iter().any(|used| used.starts_with("kind-"));
+        assert!(!(name.starts_with("kind-") && uses_kind), "strata-{name} uses another kind");
+    }
+}
+
+#[test]
 fn dependency_counts_stay_within_budget() {
     for (package, budget) in [("strata-hiera", 45), ("strata-hcl", 35), ("strata-settings", 34)] {
         let crates = dependency_tree(package);
