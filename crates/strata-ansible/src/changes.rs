@@ -12,7 +12,6 @@ use crate::shared::{SharedChanges, may_be_named};
 use crate::values::{Answer, Values};
 
 /// One way in which a variable differs for a host.
-#[non_exhaustive]
 pub struct KeyChange {
     /// The name of the variable.
     pub key: Key,

@@ -18,7 +18,6 @@ use crate::tagged;
 const SOPS: &str = ".sops";
 
 /// One set of variables.
-#[non_exhaustive]
 pub struct Layer {
     /// The file that has it.
     pub file: String,
@@ -69,7 +68,6 @@ pub(crate) enum Rank {
 
 /// A layer at its place in the order of precedence.
 #[derive(Clone)]
-#[non_exhaustive]
 pub struct Level {
     /// Its group, role or play, such as `group web`.
     pub owner: Arc<str>,

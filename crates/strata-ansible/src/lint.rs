@@ -20,7 +20,6 @@ use crate::values::Values;
 
 /// What is wrong with a project, by kind.
 #[derive(Default)]
-#[non_exhaustive]
 pub struct Findings {
     /// Files and templates that Ansible cannot parse.
     pub errors: Vec<Diagnostic>,

@@ -15,7 +15,6 @@ pub(crate) const HOSTS_OF_PLAY: [&str; 4] =
 
 /// What differs for any host of an inventory, and so for a template that reads `hostvars` or `groups`.
 #[derive(Default)]
-#[non_exhaustive]
 pub struct SharedChanges {
     /// The variables that differ, and the facts that tasks may now set differently.
     pub(crate) keys: BTreeSet<String>,

@@ -23,7 +23,6 @@ use crate::tagged;
 
 /// Chooses among the plays and the roles of a host. The default is all of them.
 #[derive(Clone, Debug, Default)]
-#[non_exhaustive]
 pub struct Selection {
     /// A playbook, perhaps followed by `:` and the line of a play or a role. `none` leaves only the inventory.
     pub play: Option<String>,
@@ -33,7 +32,6 @@ pub struct Selection {
 
 /// The variables of one host.
 #[derive(Default)]
-#[non_exhaustive]
 pub struct Values {
     /// The levels of all its scopes, weakest first.
     pub levels: Vec<Level>,
@@ -55,7 +53,6 @@ pub(crate) struct Frame {
 
 /// A value in one scope.
 #[derive(Clone, Debug)]
-#[non_exhaustive]
 pub struct Answer {
     /// A string with a flaw stays as it is written.
     pub value: Value,
@@ -67,7 +64,6 @@ pub struct Answer {
 
 /// A part of a value that Strata does not know, or for which Ansible fails.
 #[derive(Clone, Debug)]
-#[non_exhaustive]
 pub struct Flaw {
     /// The way to it in the value.
     pub path: Path,
@@ -86,7 +82,6 @@ pub struct Flaw {
 }
 
 /// One of the different values that a variable has for a host.
-#[non_exhaustive]
 pub struct Variant {
     /// The value.
     pub answer: Answer,

@@ -13,7 +13,6 @@ pub(crate) const MAX_FOUND: usize = 100;
 
 /// A range in any file.
 #[derive(Clone, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct Place {
     /// Where the disk has the file. See [`path_in_module`](crate::path_in_module).
     pub path: PathBuf,
@@ -25,7 +24,6 @@ pub struct Place {
 
 /// An error or a warning in a file.
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct Finding {
     /// It is empty at the end of the file, or at the start if it concerns the whole.
     pub range: Range<usize>,
@@ -41,7 +39,6 @@ pub struct Finding {
 
 /// Replaces a range of the file that was asked about.
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct TextEdit {
     /// The old text.
     pub range: Range<usize>,
@@ -51,7 +48,6 @@ pub struct TextEdit {
 
 /// A change that removes a finding.
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct Fix {
     /// Says what it does.
     pub title: String,
@@ -63,7 +59,6 @@ pub struct Fix {
 
 /// What there is to say about a name. All parts are plain text, and may be empty.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct Hover {
     /// That of the name.
     pub range: Range<usize>,
@@ -79,7 +74,6 @@ pub struct Hover {
 
 /// The candidates at an offset.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct Completions {
     /// What was typed so far. A candidate replaces it.
     pub range: Range<usize>,
@@ -90,7 +84,6 @@ pub struct Completions {
 
 /// One candidate.
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct Completion {
     /// The name.
     pub label: String,
@@ -104,7 +97,6 @@ pub struct Completion {
 
 /// A short text to show at an offset.
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct Hint {
     /// The end of a line.
     pub offset: usize,
@@ -114,7 +106,6 @@ pub struct Hint {
 
 /// An entry in the outline of a file.
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct Symbol {
     /// As people call it.
     pub name: String,
@@ -130,7 +121,6 @@ pub struct Symbol {
 
 /// Chooses the icon of a name.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 #[expect(missing_docs, reason = "the names say it")]
 pub enum SymbolKind {
     Block,

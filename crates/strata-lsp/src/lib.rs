@@ -34,7 +34,6 @@ use strata_workspace::Options;
 
 /// What the server cannot learn from the editor.
 #[derive(Clone, Debug, Default)]
-#[non_exhaustive]
 pub struct Config {
     /// Each site is opened with these.
     pub options: Options,

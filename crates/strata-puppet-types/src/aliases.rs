@@ -33,7 +33,6 @@ pub struct Aliases {
 
 /// The result of [`Aliases::check`].
 #[derive(Clone, Debug, Default, PartialEq)]
-#[non_exhaustive]
 pub struct Verdict {
     /// The mismatches that are certain, up to [`MAX_PROBLEMS`](super::MAX_PROBLEMS).
     pub problems: Vec<Problem>,
@@ -46,7 +45,6 @@ pub struct Verdict {
 
 /// A mismatch and its location.
 #[derive(Clone, Debug, PartialEq)]
-#[non_exhaustive]
 pub struct Problem {
     /// The description. Its path ends at a Sensitive, whose keys are secret.
     pub mismatch: Mismatch,

@@ -117,15 +117,15 @@ impl Format {
 
     /// The part that Ruby knows.
     pub(super) fn layout(&self) -> Layout {
-        let mut layout = Layout::default();
-        layout.alt = self.alt;
-        layout.plus = self.plus;
-        layout.left = self.left;
-        layout.zero = self.zero;
-        layout.width = self.width;
-        layout.precision = self.precision;
-        layout.letter = self.letter;
-        layout
+        Layout {
+            alt: self.alt,
+            plus: self.plus,
+            left: self.left,
+            zero: self.zero,
+            width: self.width,
+            precision: self.precision,
+            letter: self.letter,
+        }
     }
 
     pub(super) fn pad(&self, text: &str) -> String {

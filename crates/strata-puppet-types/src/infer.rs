@@ -9,7 +9,6 @@ use super::{Field, Range, Type};
 
 /// How much the type of a value says. The examples are for `[1, 2]`.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub enum Inference {
     /// `Tuple[Integer[1, 1], Integer[2, 2]]`
     Detailed,

@@ -134,7 +134,6 @@ pub struct Found {
     /// For an opaque value, a list of all that it may be chosen or merged from, if that is known.
     pub bound: Option<Value>,
     /// The number of elements that the host has merged or searched for this result. They count as steps.
-    #[doc(hidden)]
     pub elements_read: usize,
 }
 

@@ -66,7 +66,6 @@ pub use agent::{Machine, RunReport};
 pub use catalog::Catalog;
 pub use concealed::{ConcealedCode, SecretPlaces};
 pub use environment::{Body, Declared, Environment, GlobalVariable, Layout, Passage};
-#[doc(hidden)]
 pub use environment::{NameOperand, NameTest};
 pub use eval::hazards::Hazard;
 pub use flows::{Inputs, Lead, Tie, Tracer};

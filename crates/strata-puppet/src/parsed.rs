@@ -91,7 +91,6 @@ impl ParsedFiles {
     }
 
     /// Like [`Self::without`], and asks whether to keep each path with its content.
-    #[doc(hidden)]
     #[must_use]
     pub fn keeping(&self, is_current: impl Fn(&str, &[u8]) -> bool) -> Self {
         let mut slots = lock(&self.slots).clone();

@@ -17,7 +17,6 @@ const GRACE_SECONDS: i64 = 60;
 
 /// The latest word of one agent.
 #[derive(Clone, Debug, Serialize, Deserialize)]
-#[non_exhaustive]
 pub struct Report {
     format: String,
     /// As in RFC 3339.
@@ -43,7 +42,6 @@ pub struct Report {
 
 /// The hosts of a store.
 #[derive(Debug)]
-#[non_exhaustive]
 pub struct FleetStatus {
     /// The current release.
     pub release: Release,
@@ -55,7 +53,6 @@ pub struct FleetStatus {
 
 /// One host of a [`FleetStatus`].
 #[derive(Debug, Serialize)]
-#[non_exhaustive]
 pub struct FleetHost {
     /// As in the release.
     pub name: String,
@@ -73,7 +70,6 @@ pub struct FleetHost {
 /// The first of these that is true of a host.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize)]
 #[serde(rename_all = "snake_case")]
-#[non_exhaustive]
 pub enum Standing {
     /// It reports, but the release has no bundle for it.
     Unlisted,

@@ -21,7 +21,6 @@ pub type Item<S> = Vec<(S, String)>;
 
 /// The items that exactly these hosts have.
 #[derive(Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct Group<'h, S> {
     /// In the order in which they were given.
     pub hosts: Vec<&'h str>,

@@ -15,7 +15,6 @@ pub(crate) const FORMAT: &str = "strata-run/1";
 
 /// What one run did to a host. It has no secret, no content of a file and no output of a program.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
-#[non_exhaustive]
 pub struct Record {
     pub(crate) format: String,
     /// It is empty for an image without a name.
@@ -51,7 +50,6 @@ pub struct Record {
 
 /// One state of a store.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
-#[non_exhaustive]
 pub struct Release {
     /// It grows with each release.
     pub sequence: u64,
@@ -62,7 +60,6 @@ pub struct Release {
 /// The command that starts a run.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "lowercase")]
-#[non_exhaustive]
 pub enum Trigger {
     /// `strata apply`
     #[default]
@@ -75,7 +72,6 @@ pub enum Trigger {
 
 /// As in the summary of `strata apply --format json`.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
-#[non_exhaustive]
 #[expect(missing_docs, reason = "the others are those of `Outcome`")]
 pub struct Counts {
     /// All that changed the host, including those that then failed.
@@ -91,7 +87,6 @@ pub struct Counts {
 
 /// A resource that changed or failed.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[non_exhaustive]
 pub struct RecordedResource {
     /// Such as `file.motd`.
     pub id: String,

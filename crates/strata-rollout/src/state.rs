@@ -25,7 +25,6 @@ pub struct HostState {
 
 /// Somebody is at work on the host. Neither its agent nor a deployment changes it.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
-#[non_exhaustive]
 pub struct Pause {
     /// As that person has given it.
     pub reason: String,

@@ -14,6 +14,5 @@ pub use inspect::{
     dump, inspect_binary, inspect_broken, inspect_symbol, is_printable, ruby_float, ruby_inspect,
 };
 pub use pattern::{BadPattern, Fidelity, Groups, Pattern, Search};
-#[doc(hidden)]
 pub use pattern::{Need, Sieve};
 pub use selector::{Selector, squeeze};

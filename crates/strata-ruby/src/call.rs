@@ -6,7 +6,6 @@ use crate::Value;
 
 /// One call of a method.
 #[derive(Clone, Copy)]
-#[non_exhaustive]
 pub struct Call<'a> {
     /// The receiver.
     pub this: Value,

@@ -70,13 +70,11 @@ pub trait Host {
 
 /// The host that offers nothing.
 #[derive(Default)]
-#[non_exhaustive]
 pub struct Alone;
 
 impl Host for Alone {}
 
 /// A computation that Strata cannot finish, and that changes no object.
-#[non_exhaustive]
 pub struct Skipped<'a> {
     /// What has stopped it.
     pub obstacle: &'a Obstacle,
@@ -88,7 +86,6 @@ pub struct Skipped<'a> {
 }
 
 /// A parsed file.
-#[non_exhaustive]
 pub struct Program {
     /// The value of `__FILE__`.
     pub path: ArcStr,

@@ -46,7 +46,7 @@ mod library;
 pub mod limits;
 mod runtime;
 mod stop;
-#[doc(hidden)]
+#[expect(missing_docs, reason = "only other crates of Strata use the tree")]
 pub mod syntax;
 
 pub use call::Call;

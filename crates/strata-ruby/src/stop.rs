@@ -9,7 +9,6 @@ use crate::{Data, Value};
 pub type Result<T = Value> = std::result::Result<T, Stop>;
 
 /// Why Ruby has not returned a value. `rescue` sees only the first.
-#[non_exhaustive]
 pub enum Stop {
     /// An exception.
     Raise(Value),
@@ -25,7 +24,6 @@ pub enum Stop {
 
 /// Something that makes a result opaque.
 #[derive(Clone)]
-#[non_exhaustive]
 pub struct Obstacle {
     /// What it is.
     pub cause: Cause,
@@ -35,7 +33,6 @@ pub struct Obstacle {
 
 /// The kinds of [`Obstacle`]. A string names a construct, such as `` `File.read` ``, and never a value.
 #[derive(Clone)]
-#[non_exhaustive]
 pub enum Cause {
     /// The code has looked into this opaque value of the host.
     Input(Data),

@@ -19,7 +19,6 @@ use crate::{Expression, Module, digest};
 
 /// Something that only a plan, or a value from the user, would make known.
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct Cause {
     /// What kind of thing it is.
     pub source: Source,
@@ -31,7 +30,6 @@ pub struct Cause {
 
 /// The kind of a [`Cause`].
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub enum Source {
     /// A managed or ephemeral resource.
     Resource,

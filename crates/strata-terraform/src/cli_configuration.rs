@@ -12,9 +12,7 @@ use crate::remote::comparable_host;
 use crate::variable::constant;
 
 /// The settings of some files. It has tokens, so it has no `Debug`.
-#[doc(hidden)]
 #[derive(Default)]
-#[non_exhaustive]
 pub struct CliConfiguration {
     /// The tokens of the `credentials` blocks, by host.
     pub tokens: BTreeMap<String, String>,

@@ -16,7 +16,6 @@ use crate::variable::Variable;
 use crate::{Module, replace_unknown};
 
 /// The result of [`Module::data`]. It holds secrets in plain text, so it has no `Debug`.
-#[non_exhaustive]
 pub struct Data {
     /// The lowest first.
     pub files: Vec<VariableFile>,
@@ -32,7 +31,6 @@ pub struct Data {
 
 /// A file that sets variables, or that has their defaults.
 #[derive(Clone, Debug)]
-#[non_exhaustive]
 pub struct VariableFile {
     /// Its text.
     pub source: Arc<SourceFile>,
@@ -55,7 +53,6 @@ impl VariableFile {
 
 /// A variable of the root module.
 #[derive(Clone, Debug)]
-#[non_exhaustive]
 pub struct DeclaredVariable {
     /// Without `var.`.
     pub name: Key,
@@ -67,7 +64,6 @@ pub struct DeclaredVariable {
 
 /// A member of an object that the type of its variable lacks.
 #[derive(Clone, Debug)]
-#[non_exhaustive]
 pub struct DroppedMember {
     /// The variable.
     pub variable: Key,

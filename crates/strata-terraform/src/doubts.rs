@@ -13,7 +13,6 @@ use crate::causes::Origins;
 
 /// An unknown value that may differ.
 #[derive(Clone, Debug)]
-#[non_exhaustive]
 pub struct Doubt {
     /// The address of its item.
     pub address: String,

@@ -49,7 +49,6 @@ fn is_sops_provider(cause: &Cause) -> bool {
 
 impl Module {
     /// Whether a variable file is encrypted together with its keys, so that it may set any variable.
-    #[doc(hidden)]
     pub fn has_encrypted_names(&self) -> bool {
         let mut sources = self.configuration.variable_files.iter().map(|file| &file.source);
         sources.any(|source| is_stand_in(source.text()) && !source.name().ends_with(".tfvars.json"))
@@ -60,7 +59,6 @@ impl Item {
     /// Lists the paths of the unknown values that come from the provider `sops`, or that Terragrunt decrypts for its own settings.
     ///
     /// [`Checkout::sops_inputs`](crate::stacks::Checkout::sops_inputs) has those of variables.
-    #[doc(hidden)]
     pub fn paths_from_sops(&self) -> Vec<&[Step]> {
         let is_from_sops =
             if self.address == "terragrunt" { is_sops_function } else { is_sops_provider };

@@ -19,7 +19,6 @@ use crate::{Expression, Module, Source};
 
 /// A named value that an expression uses, directly or through others.
 #[derive(Clone, Debug)]
-#[non_exhaustive]
 pub struct Dependency {
     /// The number of values between it and the expression. It belongs to the last one with a lower depth.
     pub depth: usize,
@@ -35,7 +34,6 @@ pub struct Dependency {
 
 /// One place that sets a variable.
 #[derive(Clone, Debug)]
-#[non_exhaustive]
 pub struct Assignment {
     /// The kind of place, such as `default` or `-var-file`.
     pub kind: &'static str,

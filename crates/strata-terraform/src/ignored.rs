@@ -18,7 +18,6 @@ const COPIES: [&str; 3] = [".terraform", ".terragrunt-cache", ".terragrunt-stack
 const MAX_BYTES: u64 = 1 << 20;
 
 /// Whether a path is missing, and git would ignore it. The path and the repository's `top` are absolute.
-#[doc(hidden)]
 pub fn is_ignored_and_absent(files: &dyn Files, top: &str, absolute: &str) -> bool {
     let absolute = path::clean(absolute);
     let Some(from_top) = below(top, &absolute) else { return false };

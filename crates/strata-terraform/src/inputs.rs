@@ -23,7 +23,6 @@ use crate::{
 
 /// What the caller adds to the module's own files and the environment.
 #[derive(Clone, Debug, Default)]
-#[non_exhaustive]
 pub struct Inputs {
     /// The options of Terraform's command line, in order.
     pub options: Vec<Input>,
@@ -63,7 +62,6 @@ impl Inputs {
 
 /// Decides the form of [items](crate::Module::items).
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-#[non_exhaustive]
 pub enum Purpose {
     /// They are what a provider gets.
     #[default]

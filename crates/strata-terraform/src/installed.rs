@@ -14,7 +14,6 @@ const MAX_BYTES: u64 = 16 << 20;
 
 /// A module in `.terraform/modules`.
 #[derive(Clone, Debug)]
-#[non_exhaustive]
 pub struct InstalledModule {
     /// From the root module.
     pub directory: String,

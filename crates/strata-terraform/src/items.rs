@@ -20,7 +20,6 @@ use crate::{Cause, Expression, Module, Purpose, replace_unknown};
 
 /// A value of a module, or one instance of a block.
 #[derive(Clone, Debug)]
-#[non_exhaustive]
 pub struct Item {
     /// For example `var.zone` or `module.net.aws_subnet.all["a"]`. `[*]` stands for instances whose number is unknown.
     pub address: String,
@@ -43,7 +42,6 @@ pub struct Item {
 
 /// The kind of an [`Item`].
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub enum ItemKind {
     /// A variable, a local or an output of the root module.
     Value,
@@ -71,13 +69,11 @@ impl Item {
     }
 
     /// Whether the code behind the unknown value at a path may compare values, and so choose by an unknown one.
-    #[doc(hidden)]
     pub fn has_condition_behind(&self, path: &[Step]) -> bool {
         self.unknowns.iter().any(|(own, origins)| own == path && origins.may_compare())
     }
 
     /// Whether the code behind the unknown value at a path may put known text around it.
-    #[doc(hidden)]
     pub fn has_text_behind(&self, path: &[Step]) -> bool {
         self.unknowns.iter().any(|(own, origins)| own == path && origins.may_join_text())
     }
@@ -138,7 +134,6 @@ impl Module {
     ///
     /// `alter` changes each named value before anything reads it, and turns validations off. It needs a module that has
     /// evaluated nothing yet.
-    #[doc(hidden)]
     pub fn values_in(
         &mut self,
         is_wanted: impl Fn(&str) -> bool,
@@ -183,7 +178,6 @@ impl Module {
     /// Visits the variables and the locals that have been evaluated so far, in any order.
     ///
     /// `visit` gets the [directory](Self::directories) of the module, an address such as `var.zone`, and the value.
-    #[doc(hidden)]
     pub fn visit_known_values(&self, mut visit: impl FnMut(&str, String, &Value)) {
         let directories = self.directories();
         for (node, value) in &self.state.values {

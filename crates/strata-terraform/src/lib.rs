@@ -37,7 +37,6 @@
 
 mod arguments;
 mod blocks;
-#[doc(hidden)]
 pub mod boundary;
 mod causes;
 mod check;
@@ -97,7 +96,6 @@ pub use explain::{Assignment, Dependency};
 pub use expression::Expression;
 pub use functions::{altered_functions, functions};
 pub use host::Host;
-#[doc(hidden)]
 pub use ignored::is_ignored_and_absent;
 pub use inputs::{Input, Inputs, Purpose};
 pub use installed::{InstalledModule, called_directory, locked_versions};

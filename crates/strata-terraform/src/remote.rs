@@ -21,7 +21,6 @@ const GIT_HOSTS: [&str; 3] = ["github.com/", "gitlab.com/", "bitbucket.org/"];
 
 /// Where a module is. It may have a password, which `Display` and `Debug` leave out.
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord)]
-#[non_exhaustive]
 pub struct RemoteSource {
     /// What to download.
     pub package: Package,
@@ -31,7 +30,6 @@ pub struct RemoteSource {
 
 /// The files that come in one download.
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Hash)]
-#[non_exhaustive]
 pub enum Package {
     /// A commit.
     Git {
@@ -70,7 +68,6 @@ pub trait FetchedPackages: Send + Sync {
 
 /// The copy of a [`Package`].
 #[derive(Clone)]
-#[non_exhaustive]
 pub struct FetchedPackage {
     /// Their paths start at the top of the package.
     pub files: Arc<dyn Files>,
@@ -84,7 +81,6 @@ pub struct FetchedPackage {
 
 /// The call of a module that is neither local nor installed, or such a source of a unit.
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct RemoteCall {
     /// Where Terraform would put the package, from the root module. It is the same for all versions.
     pub place: String,
@@ -96,7 +92,6 @@ pub struct RemoteCall {
 
 impl RemoteCall {
     /// Whether Terragrunt downloads it, and not Terraform.
-    #[doc(hidden)]
     pub fn is_source_of_unit(&self) -> bool {
         self.place == PLACE_OF_SOURCE
     }

@@ -59,7 +59,6 @@ impl Module {
     }
 
     /// Evaluates the locals and the arguments of calls, with `alter` as in [`Self::values_in`].
-    #[doc(hidden)]
     pub fn settings_in_code(
         &mut self,
         scope: &Scope<'_>,

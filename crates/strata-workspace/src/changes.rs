@@ -34,7 +34,6 @@ const MAX_DROPPED_BYTES: usize = 1 << 31;
 
 /// Something that has happened to a site.
 #[derive(Clone, Debug)]
-#[non_exhaustive]
 pub enum Change {
     /// A data file or a file of code has this text, whatever the disk says. It need not exist there.
     Text(PathBuf, String),

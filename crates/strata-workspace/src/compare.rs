@@ -17,7 +17,6 @@ use crate::{Settings, Sides, Workspace};
 
 /// The arguments of `strata diff`.
 #[derive(Clone, Copy)]
-#[non_exhaustive]
 #[expect(clippy::struct_excessive_bools, reason = "the options are independent")]
 pub struct DiffRequest<'r> {
     /// Who reads the result.
@@ -48,7 +47,6 @@ pub struct DiffRequest<'r> {
 }
 
 /// The diff of one site, ready to be shown.
-#[non_exhaustive]
 pub struct SiteDiff {
     /// Describes the kind of the site.
     pub about: &'static About,
@@ -131,7 +129,6 @@ impl SiteDiff {
 }
 
 /// A diff with its two sides.
-#[non_exhaustive]
 pub struct Comparison<F: ?Sized = Fleet> {
     /// The differences.
     pub diff: Diff,

@@ -75,7 +75,6 @@ impl Workspace {
     }
 
     /// Returns the hosts or the stacks whose root module is a [real] directory, if it is one.
-    #[doc(hidden)]
     pub fn fleet_of_root(&self, directory: &str) -> Option<Arc<dyn AnyFleet>> {
         let roots = self.root_modules_of(directory.as_ref());
         roots.iter().find(|it| real(it).slashed() == directory)?;

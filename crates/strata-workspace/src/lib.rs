@@ -22,7 +22,7 @@ mod ansible;
 mod changes;
 mod checkout;
 mod compare;
-#[doc(hidden)]
+#[expect(missing_docs, reason = "only the editor uses it")]
 pub mod disclosure;
 mod editing;
 mod hiera;

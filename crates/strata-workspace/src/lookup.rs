@@ -15,7 +15,6 @@ use crate::{Workspace, only_for_hiera};
 
 /// The arguments of `strata lookup` that say how to open a host.
 #[derive(Default)]
-#[non_exhaustive]
 #[expect(clippy::struct_excessive_bools, reason = "the options are independent")]
 pub struct LookupOptions {
     /// The keys that will be asked for.

@@ -14,7 +14,6 @@ use crate::{Repository, Settings};
 pub(crate) const HEAD: &str = "HEAD";
 
 /// An old and a new version of a repository.
-#[non_exhaustive]
 pub struct Sides {
     /// What to call them, such as `HEAD` and `the working tree`.
     pub names: [String; 2],

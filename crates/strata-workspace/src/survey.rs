@@ -8,7 +8,6 @@ use crate::Workspace;
 
 /// The result of [`Workspace::survey`].
 #[derive(Debug)]
-#[non_exhaustive]
 pub struct Survey {
     /// The number of samples, if the site lacks hosts. A manifest or a document has none, and a module needs no hosts.
     pub samples: Option<usize>,

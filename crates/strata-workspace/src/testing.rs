@@ -17,7 +17,6 @@ use crate::{Options, Repository, Sites, Workspace};
 
 /// The arguments of `strata test`.
 #[derive(Clone, Debug, Default)]
-#[non_exhaustive]
 pub struct TestOptions {
     /// Files of tests, or directories of them. Without any, the site's own directory is read.
     pub files: Vec<PathBuf>,
@@ -28,7 +27,6 @@ pub struct TestOptions {
 }
 
 /// The result of [`Workspace::test`].
-#[non_exhaustive]
 pub struct Tested<F = Fleet> {
     /// The tests, in the order of their files.
     pub tests: Vec<Test>,

@@ -105,9 +105,10 @@ fn fleet(case: &Json) -> Result<LayeredFleet, String> {
         return Err(format!("{:?}", project.errors()));
     }
 
-    let mut selection = Selection::default();
-    selection.play = Some(last_play(case).unwrap_or_else(|| "none".to_owned()));
-    selection.role = case["role"].as_str().map(str::to_owned);
+    let selection = Selection {
+        play: Some(last_play(case).unwrap_or_else(|| "none".to_owned())),
+        role: case["role"].as_str().map(str::to_owned),
+    };
     let mut hosts = hosts_of(&project);
     hosts.retain(|host| case["host"] == host_name(host));
     if hosts.is_empty() {

@@ -90,7 +90,6 @@ pub(crate) struct Scope {
 
 /// One play, or one use of a role in it.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
-#[non_exhaustive]
 pub struct ScopeId {
     pub(crate) play: usize,
     pub(crate) scope: usize,

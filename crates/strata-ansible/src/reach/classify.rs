@@ -7,7 +7,6 @@ use crate::plays::Target;
 
 /// What a file is to Ansible.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
-#[non_exhaustive]
 pub enum FileRole {
     /// Nothing is known about it.
     Other,

@@ -21,7 +21,6 @@ pub use classify::FileRole;
 pub use users::FileReach;
 
 /// Finds the users of files in one state of a project.
-#[non_exhaustive]
 pub struct Reach<'p> {
     project: &'p Project,
     /// The values of the hosts in question.

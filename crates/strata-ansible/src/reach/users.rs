@@ -23,7 +23,6 @@ const IDLE_IN_ROLE: [&str; 4] = ["docs", "molecule", "test", "tests"];
 
 /// The hosts that a file reaches.
 #[derive(Default)]
-#[non_exhaustive]
 pub struct FileReach {
     /// By the position of the host, the scopes that use the file. There are none if only a value names it.
     pub hosts: BTreeMap<usize, BTreeSet<ScopeId>>,

@@ -132,19 +132,19 @@ impl Table<'_> {
     }
 
     fn records(&self) -> Vec<Value> {
-        Vec::from_iter((0..).zip(&self.names).map(|(host, name)| {
+        let mut records = Vec::new();
+        for (host, name) in (0..).zip(&self.names) {
             let fact = |variable: &&str| {
                 let value = self.fleet.variable(host, variable);
                 (Key::new(variable), value.as_ref().map_or(Value::NULL, records::writable))
             };
-            record([
+            let environment = self.fleet.host_environment(host);
+            records.push(record([
                 ("name", Value::string(label(name))),
-                (
-                    "environment",
-                    self.fleet.host_environment(host).map_or(Value::NULL, Value::string),
-                ),
+                ("environment", environment.map_or(Value::NULL, Value::string)),
                 ("facts", Value::map(self.variables.iter().map(fact).collect::<Map>())),
-            ])
-        }))
+            ]));
+        }
+        records
     }
 }

@@ -23,9 +23,8 @@ pub(crate) struct Args {
 
 pub(crate) fn run(report: &Report) -> Status {
     let cache = directories::cache();
-    let mut config = Config::default();
-    config.version = crate::VERSION;
-    config.directory = cache.as_ref().map(|cache| cache.join("editor"));
+    let directory = cache.as_ref().map(|cache| cache.join("editor"));
+    let mut config = Config { directory, version: crate::VERSION, ..Config::default() };
     config.options.tree.cache = cache.map(Cache::new);
     match strata_lsp::serve(io::stdin().lock(), io::stdout(), config) {
         Ok(()) => Status::Success,

@@ -215,12 +215,12 @@ impl HostArgs {
     }
 
     pub(crate) fn finder(&self) -> Result<HostFinder, Failure> {
-        let mut finder = HostFinder::default();
-        finder.select = self.select();
-        finder.site_facts.clone_from(&self.site_facts);
-        finder.environment_fact = self.environment_fact.clone();
-        finder.overrides = self.given.over(Map::default()).map_err(Failure::of_configuration)?;
-        Ok(finder)
+        Ok(HostFinder {
+            select: self.select(),
+            overrides: self.given.over(Map::default()).map_err(Failure::of_configuration)?,
+            site_facts: self.site_facts.clone(),
+            environment_fact: self.environment_fact.clone(),
+        })
     }
 
     pub(crate) fn one(&self, sources: &SourceMap) -> Result<ProjectHost, Failure> {

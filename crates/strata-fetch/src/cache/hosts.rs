@@ -58,7 +58,6 @@ pub struct CachedHosts {
 }
 
 /// One of the [`CachedHosts`].
-#[non_exhaustive]
 pub struct CachedHost {
     /// A fact that was not fetched is unknown.
     pub facts: Facts,

@@ -20,7 +20,6 @@ const ABANDONED_AFTER: Duration = Duration::from_secs(24 * 60 * 60);
 
 /// A module as it was at the last fetch.
 #[derive(Clone, Debug)]
-#[non_exhaustive]
 pub struct CachedModule {
     /// Where its files are.
     pub directory: PathBuf,
@@ -137,7 +136,7 @@ impl Cache {
             }
             Package::Archive { url, format } => key(&["terraform-archive", url, format]),
             Package::Page(url) => key(&["terraform-page", url]),
-            _ => key(&["terraform-other"]),
+            Package::Other(_) => key(&["terraform-other"]),
         })
     }
 

@@ -21,7 +21,6 @@ const ALWAYS: [&str; 3] = ["clientcert", "clientversion", "environment"];
 
 /// What to fetch.
 #[derive(Default)]
-#[non_exhaustive]
 pub struct Request {
     /// The top-level facts, and the classifier's parameters, that the site reads.
     pub variables: BTreeSet<String>,

@@ -23,7 +23,6 @@ const CONFDIRS: [&str; 3] =
 
 /// How to reach `PuppetDB`. It has no `Debug`, because of the token.
 #[derive(Clone, Default)]
-#[non_exhaustive]
 pub struct PuppetDb {
     /// The servers, in the order to try them.
     pub urls: Vec<String>,

@@ -23,7 +23,6 @@ use crate::{Cache, CachedModule, Result, failure, plain, workers};
 
 /// What the user, and not the checkout, says about servers.
 #[derive(Default)]
-#[non_exhaustive]
 pub struct Servers {
     /// Timeouts, proxies and certificates.
     pub http: Options,
@@ -41,7 +40,6 @@ pub struct Servers {
 
 /// A module that is now in the cache.
 #[derive(Debug)]
-#[non_exhaustive]
 pub struct Fetched {
     /// Its files and its version.
     pub module: CachedModule,

@@ -17,7 +17,6 @@ const DENIED_BY_POLICY: &str = "1 error occurred:\n\t* permission denied\n\n";
 
 /// The user's Vault. It has no `Debug`, because of the token.
 #[derive(Default)]
-#[non_exhaustive]
 pub struct Server {
     /// As in `VAULT_ADDR`.
     pub address: String,

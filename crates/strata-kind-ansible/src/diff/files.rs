@@ -82,7 +82,7 @@ impl Account<'_, '_> {
                 }
                 FileRole::Unfollowed => ledger.leave_open(path, Gap::OtherFile),
                 FileRole::Optional => ledger.close(path, Evidence::Unread),
-                _ => ledger.close(path, Evidence::NoInput),
+                FileRole::Other => ledger.close(path, Evidence::NoInput),
             }
         }
     }

@@ -125,13 +125,13 @@ impl Bridge {
 impl<'e> Evaluator<'e> {
     fn ruby(&mut self) -> Rc<Ruby> {
         Rc::clone(self.bridge.ruby.get_or_insert_with(|| {
-            let mut options = Options::default();
-            options.version =
-                if self.environment.layout.is_strict { Version::Ruby32 } else { Version::Ruby31 };
-            options.explains = self.provenance.is_kept();
-            options.identity = Some(crate::opaque::comparable);
-            options.classes = library::CLASSES;
-            Rc::new(Ruby::new(options))
+            let is_strict = self.environment.layout.is_strict;
+            Rc::new(Ruby::new(Options {
+                version: if is_strict { Version::Ruby32 } else { Version::Ruby31 },
+                explains: self.provenance.is_kept(),
+                identity: Some(crate::opaque::comparable),
+                classes: library::CLASSES,
+            }))
         }))
     }
 

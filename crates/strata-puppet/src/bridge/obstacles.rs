@@ -35,7 +35,7 @@ impl Session<'_, '_> {
             Cause::Unsupported(construct) => {
                 format!("Strata does not support {construct} at {place}")
             }
-            _ => format!("Strata cannot run {place}"),
+            Cause::Input(_) => format!("Strata cannot run {place}"),
         };
         match &obstacle.cause {
             Cause::Input(data) => data.clone(),

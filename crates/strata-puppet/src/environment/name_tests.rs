@@ -58,7 +58,6 @@ struct TestFinder {
 
 impl Environment {
     /// Lists the tests of the host's name in a manifest. A file with an error has none.
-    #[doc(hidden)]
     pub fn name_tests(&self, path: &str, module: Option<&str>) -> Vec<NameTest> {
         let Ok(Some(manifest)) = self.manifest(path, module.map(Key::new), &mut Reads::new())
         else {

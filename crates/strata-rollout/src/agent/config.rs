@@ -32,7 +32,6 @@ const NAMES: [&str; 14] = [
 
 /// The settings of an [`Agent`](super::Agent). The fields have the names of the file's keys.
 #[derive(Clone)]
-#[non_exhaustive]
 pub struct Config {
     /// The time between two runs.
     pub interval: Duration,
@@ -69,7 +68,6 @@ pub struct Config {
 
 /// The command line of an agent. It tells which settings the next start will have.
 #[derive(Clone, Default)]
-#[non_exhaustive]
 pub struct Invocation {
     /// The first of these that exists has the settings.
     pub files: Vec<PathBuf>,
@@ -86,13 +84,11 @@ pub struct Invocation {
     /// Sets [`Config::strict`].
     pub strict: bool,
     /// The `EnvironmentFile=` of its unit. The program must have the option `--check-sources`.
-    #[doc(hidden)]
     pub environment_file: Option<PathBuf>,
 }
 
 /// The weight of a line in the log.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
-#[non_exhaustive]
 pub enum Level {
     /// Each resource.
     Debug,
@@ -106,7 +102,6 @@ pub enum Level {
 
 /// Where registrations go.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub enum Registration {
     /// To whoever listens.
     Nats,

@@ -387,7 +387,6 @@ impl<'a> Agent<'a> {
 }
 
 /// Fails unless an agent with these settings can fetch its store, or else all its manifests.
-#[doc(hidden)]
 pub fn check_sources(config: &Config, options: &Options, state: &HostState) -> Result<()> {
     let wake: Wake = Arc::new(|| ());
     for worker in Worker::all(config, options, state)? {

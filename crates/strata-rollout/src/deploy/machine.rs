@@ -28,7 +28,6 @@ const NAME_FACTS: [&str; 6] = [
 
 /// The facts that tell one machine from another. Any of them may be missing.
 #[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
-#[non_exhaustive]
 pub struct MachineIdentity {
     name: Option<String>,
     id: Option<String>,

@@ -62,7 +62,6 @@ pub const HOST_COMMAND: &str = "deploy-host";
 
 /// The settings of a [`Deployment`].
 #[derive(Clone, Debug)]
-#[non_exhaustive]
 pub struct DeployOptions {
     /// What `strata --version` prints here. A host must have the same.
     pub version: String,

@@ -16,7 +16,6 @@ use super::{Batch, Deployment, Failure, Stage, Target};
 
 /// Hosts that are finished before those of the next group start.
 #[derive(Clone, Debug, Default)]
-#[non_exhaustive]
 pub struct HostGroup {
     /// Their names, selected or not.
     pub hosts: BTreeSet<String>,
@@ -30,7 +29,6 @@ pub struct HostGroup {
 
 /// A command for `sh`, which root runs. `STRATA_HOST` has the name of the host whose turn it is.
 #[derive(Clone, Debug, Default)]
-#[non_exhaustive]
 pub struct GroupStep {
     /// The text of the command.
     pub command: String,

@@ -9,7 +9,6 @@ use super::MachineIdentity;
 
 /// One host, with the result of the latest visit.
 #[expect(clippy::struct_excessive_bools, reason = "they are independent")]
-#[non_exhaustive]
 pub struct Target {
     /// As `ssh` gets it.
     pub name: String,
@@ -73,7 +72,6 @@ pub(super) enum Risk {
 
 /// How far a [`Target`] has come.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub enum Stage {
     /// Nothing has been tried.
     Waiting,
@@ -87,7 +85,6 @@ pub enum Stage {
 
 /// Why a visit has ended early.
 #[derive(Clone, Debug)]
-#[non_exhaustive]
 pub enum Failure {
     /// Strata did not get to run there.
     Unreachable(String),

@@ -19,7 +19,6 @@ use crate::{Release, ReleaseStore, Result, code, sha256, workers};
 
 /// The settings of a [`PendingRelease`].
 #[derive(Clone, Default)]
-#[non_exhaustive]
 pub struct PublishOptions {
     /// What to call the release, such as its commit.
     pub name: Option<String>,
@@ -51,7 +50,6 @@ pub struct PendingRelease<'s> {
 
 /// The result of a [`PendingRelease`].
 #[derive(Debug)]
-#[non_exhaustive]
 pub struct Published {
     /// The address, without credentials.
     pub store: String,

@@ -57,7 +57,6 @@ pub(super) struct Prune {
 
 /// What was deleted from a store.
 #[derive(Clone, Copy, Debug, Default)]
-#[non_exhaustive]
 pub struct Pruned {
     /// The number of earlier releases.
     pub releases: usize,

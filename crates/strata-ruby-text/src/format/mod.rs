@@ -11,7 +11,6 @@ pub use template::{Fault, Formatter, render};
 
 /// How to write one value: `%[flags][width][.precision]letter`.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct Layout {
     /// `#`: use the alternate form.
     pub alt: bool,
@@ -31,7 +30,6 @@ pub struct Layout {
 
 /// The prefix of a non-negative number.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-#[non_exhaustive]
 pub enum Plus {
     /// None.
     #[default]

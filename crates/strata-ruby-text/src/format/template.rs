@@ -7,7 +7,6 @@ const MAX_WIDTH: usize = 10_000;
 
 /// Why a format string has no result.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub enum Fault {
     /// Ruby raises an `ArgumentError`.
     Malformed,

@@ -129,7 +129,6 @@ impl Pattern {
     }
 
     /// Lists text that every match contains, for a [`Sieve`]. The list is empty if that is unknown.
-    #[doc(hidden)]
     pub fn needs(&self) -> &[Need] {
         self.traits().needs()
     }

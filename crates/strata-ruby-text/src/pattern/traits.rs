@@ -7,7 +7,6 @@ use super::syntax;
 
 /// Whether `fancy_regex` reads a pattern as Ruby does.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-#[non_exhaustive]
 pub enum Fidelity {
     /// It does, if the pattern compiles.
     #[default]

@@ -23,7 +23,7 @@ pub(crate) fn outcome_within(code: &str, steps: u64) -> serde_json::Value {
         Err(ParseError::Unsupported(construct)) => return json!(["opaque", construct]),
     };
     let ruby = Ruby::default();
-    let mut host = Alone::default();
+    let mut host = Alone;
     let vm = ruby.with(&mut host);
     let text = |value, method| vm.str(vm.send(value, method, &[])?).map(|it| it.to_string());
     let run = |()| vm.run(&program, vm.object(&OBJECT), &[]);
@@ -42,7 +42,7 @@ pub(crate) fn outcome_within(code: &str, steps: u64) -> serde_json::Value {
             Cause::Outside(construct) | Cause::Unsupported(construct) => {
                 json!(["opaque", construct])
             }
-            _ => json!(["opaque", "an input"]),
+            Cause::Input(_) => json!(["opaque", "an input"]),
         },
         Err(_) => json!(["opaque", "a jump out of the code"]),
     }

@@ -49,7 +49,6 @@ pub(super) enum Content {
 ///
 /// Changing an object while a view of it is alive copies the object.
 #[expect(missing_docs, reason = "they are the names of Ruby's classes")]
-#[non_exhaustive]
 pub enum View {
     Nil,
     Bool(bool),

@@ -45,7 +45,6 @@ use crate::{Builtin, Cause, Obstacle, Result, Stop};
 
 /// The release of Ruby to follow.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord)]
-#[non_exhaustive]
 pub enum Version {
     /// Ruby 3.1
     #[default]
@@ -56,7 +55,6 @@ pub enum Version {
 
 /// The settings of a run.
 #[derive(Clone, Default)]
-#[non_exhaustive]
 pub struct Options {
     /// The release to follow.
     pub version: Version,

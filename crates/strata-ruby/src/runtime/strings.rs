@@ -34,7 +34,6 @@ pub(super) struct Strand {
 }
 
 /// A part of a string.
-#[non_exhaustive]
 pub struct Piece {
     /// Its bytes. An opaque piece has none.
     pub range: Range<usize>,

@@ -11,7 +11,6 @@ const FIRST_CAPACITY: usize = 64;
 
 /// The encodings that Strata has. US-ASCII counts as UTF-8.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub enum Encoding {
     /// The bytes may still be invalid.
     Utf8,

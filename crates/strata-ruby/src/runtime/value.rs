@@ -28,7 +28,6 @@ pub(super) enum Repr {
 /// The kind of a value, which is not a secret.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[expect(missing_docs, reason = "they are the names of Ruby's classes")]
-#[non_exhaustive]
 pub enum Type {
     Nil,
     Bool,

@@ -63,7 +63,7 @@ fn a_change_behind_a_harmless_name_is_not_skipped() {
 #[test]
 fn a_method_that_changes_nothing_does_not_write() {
     let ruby = Ruby::default();
-    let mut host = Alone::default();
+    let mut host = Alone;
     let vm = ruby.with(&mut host);
     let this = vm.object(&OBJECT);
     let evaluate = |code| vm.run(&parse(code, Form::Ruby).unwrap(), this, &[]).ok().unwrap();

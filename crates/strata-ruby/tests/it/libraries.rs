@@ -39,9 +39,7 @@ impl Host for Site {
 /// Writes a run of secret pieces as `*`, an opaque piece as `?`, and one from `@port` in angle brackets.
 fn shown(code: &str) -> String {
     let program = Program::parse("a.rb".into(), code.into(), Form::Ruby, Origin::at(1)).unwrap();
-    let mut options = Options::default();
-    options.explains = true;
-    let ruby = Ruby::new(options);
+    let ruby = Ruby::new(Options { explains: true, ..Options::default() });
     let mut site = Site;
     let vm = ruby.with(&mut site);
     let result = vm.run(&Arc::new(program), vm.object(&OBJECT), &[]);

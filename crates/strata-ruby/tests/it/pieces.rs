@@ -11,7 +11,7 @@ fn masked(code: &str) -> Result<String> {
     let code = format!(r#"->(secret, unknown) {{ text = "a: 1\nb: #{{secret}}\n"; {code} }}"#);
     let program = Program::parse("(eval)".into(), code.into(), Form::Ruby, Origin::at(1));
     let ruby = Ruby::default();
-    let mut host = Alone::default();
+    let mut host = Alone;
     let vm = ruby.with(&mut host);
     let lambda = vm.run(&Arc::new(program.ok().unwrap()), vm.object(&OBJECT), &[])?;
     let inputs = [vm.string("x-y").secret(), vm.opaque(strata_value::Value::NULL)];

@@ -30,7 +30,7 @@ fn a_seed_ends_with_the_outermost_call() {
     let run = |code: &str| {
         let program =
             Program::parse("".into(), code.into(), Form::Ruby, Origin::NONE).ok().unwrap();
-        ruby.with(&mut Alone::default()).run(&Arc::new(program), ruby.object(&OBJECT), &[])
+        ruby.with(&mut Alone).run(&Arc::new(program), ruby.object(&OBJECT), &[])
     };
     assert!(run("srand(1); rand").is_ok());
     assert!(matches!(run("rand"), Err(Stop::Opaque(_))));

@@ -23,7 +23,6 @@ pub use reads::{OutputRead, OutputSource};
 pub use state::{Likeness, StateAddress};
 
 /// The boundary of one stack. It may hold secrets, so it has no `Debug`.
-#[non_exhaustive]
 pub struct Boundary {
     /// Where its state is.
     pub state: StateAddress,
@@ -43,7 +42,6 @@ pub struct Boundary {
 }
 
 /// A variable of a root module.
-#[non_exhaustive]
 pub struct RootVariable {
     /// Where it is declared.
     pub span: Span,
@@ -54,7 +52,6 @@ pub struct RootVariable {
 }
 
 /// A path that a stack names in vain.
-#[non_exhaustive]
 pub struct MissingPath {
     /// The address of the call, or `terragrunt`.
     pub address: String,
@@ -65,7 +62,6 @@ pub struct MissingPath {
 }
 
 /// A value that still has the name which its variable had in an older version of the module.
-#[non_exhaustive]
 pub struct StaleValue {
     /// The name of the value.
     pub old_name: String,
@@ -77,7 +73,6 @@ pub struct StaleValue {
 
 impl Module {
     /// Finds its boundary. `top` is the absolute path of the repository, and `unit` is what Terragrunt has read for it.
-    #[doc(hidden)]
     pub fn boundary(&mut self, scope: &Scope<'_>, top: &str, unit: Option<&Footprint>) -> Boundary {
         let mut missing = self.missing_modules();
         if let Some(unit) = unit
@@ -123,7 +118,6 @@ impl Module {
     /// Whether the resource at an address without keys, such as `module.db.aws_vpc.main`, has `prevent_destroy`.
     ///
     /// The resource needs no instance, and neither do the calls that lead to it.
-    #[doc(hidden)]
     pub fn prevents_destroy(&self, address: &str) -> Option<Span> {
         let modules = &self.configuration.modules;
         let mut module = &modules[0];

@@ -19,7 +19,6 @@ const REMOTE_STATE: &str = "terraform_remote_state";
 
 /// A reference to the outputs of another stack.
 #[derive(Clone)]
-#[non_exhaustive]
 pub struct OutputRead {
     /// The address of the block that names the other stack, such as `dependency.db`.
     pub address: String,
@@ -34,7 +33,6 @@ pub struct OutputRead {
 
 /// Identifies the stack that an output comes from.
 #[derive(Clone)]
-#[non_exhaustive]
 pub enum OutputSource {
     /// The absolute path of a unit's directory.
     Unit(String),

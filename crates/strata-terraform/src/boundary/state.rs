@@ -57,7 +57,6 @@ enum Workspace {
 
 /// The result of comparing two [states](StateAddress).
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub enum Likeness {
     /// They are one state.
     Same,

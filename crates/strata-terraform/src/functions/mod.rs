@@ -34,7 +34,6 @@ pub fn functions(host: Arc<dyn Host>, directory: &str, sources: Arc<SourceMap>) 
 }
 
 /// Like [`functions`], but `alter` may replace some. Templates call the replacements too.
-#[doc(hidden)]
 pub fn altered_functions(
     host: Arc<dyn Host>,
     directory: &str,

@@ -9,7 +9,6 @@ use crate::configuration::Configuration;
 
 /// A path in a module. Parts of it may be unknown.
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord)]
-#[non_exhaustive]
 pub struct Mention {
     /// What the module does with it.
     pub kind: MentionKind,
@@ -22,7 +21,6 @@ pub struct Mention {
 
 /// The kind of a [`Mention`].
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
-#[non_exhaustive]
 pub enum MentionKind {
     /// A function such as `file` reads it, for a result that is unknown.
     Function,

@@ -51,7 +51,6 @@ pub(crate) use wording::{Calls, Wording};
 
 /// All that decides the plan of a module. It holds secrets in plain text, so it has no `Debug`.
 #[derive(Default)]
-#[non_exhaustive]
 pub struct Review {
     /// The paths that a plan or a run may read, beyond those whose contents went into known values.
     pub mentions: BTreeSet<Mention>,
@@ -68,7 +67,6 @@ pub struct Review {
 
 /// A statement that differs between two reviews.
 #[derive(Clone, Debug)]
-#[non_exhaustive]
 pub struct Concern {
     /// The address of its block or value without the keys of instances, such as `module.net.var.zone`.
     pub address: String,
@@ -84,7 +82,6 @@ pub struct Concern {
 
 /// The kind of a [`Concern`].
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub enum ConcernKind {
     /// It starts to fail.
     Fails(Diagnostics),

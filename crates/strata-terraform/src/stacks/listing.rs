@@ -14,7 +14,6 @@ const SKIPPED_DIRECTORIES: [&str; 3] = ["node_modules", "site-packages", "vendor
 
 /// The files of a repository that may belong to stacks. All paths start at its top, and are sorted.
 #[derive(Clone, Debug, Default)]
-#[non_exhaustive]
 pub struct Listing {
     /// The directories with code.
     pub modules: Vec<String>,

@@ -64,7 +64,6 @@ pub const ATLANTIS_FILE: &str = "atlantis.yaml";
 
 /// A stack. Its paths start at the top of the repository.
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct StackDefinition {
     /// For example `envs/live`, or `app:live` if the root module has several.
     pub name: String,

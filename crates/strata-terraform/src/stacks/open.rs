@@ -34,7 +34,6 @@ struct ModuleSearch {
 
 /// One version of the files of a repository.
 #[derive(Clone)]
-#[non_exhaustive]
 pub struct Checkout {
     /// The files.
     pub files: Arc<dyn Files>,
@@ -50,7 +49,6 @@ pub struct Checkout {
 
 /// The arguments of [`Module::load`](crate::Module::load) for a stack.
 #[derive(Clone)]
-#[non_exhaustive]
 pub struct OpenStack {
     /// The host, which has the files that Terraform would see, and the environment of the stack.
     pub host: Arc<dyn Host>,
@@ -61,7 +59,6 @@ pub struct OpenStack {
     /// The files that Terragrunt has read, if the stack is a unit.
     pub unit: Option<Footprint>,
     /// The [places](RemoteCall::place) of the `generate` blocks of a unit whose code is unknown.
-    #[doc(hidden)]
     pub unknown_code: BTreeSet<String>,
     checkout: Checkout,
     stack: StackDefinition,
@@ -91,7 +88,6 @@ impl Checkout {
     }
 
     /// Opens a unit that fails, with an unknown value for each error and for each unset environment variable.
-    #[doc(hidden)]
     pub fn open_despite_errors(&self, stack: &StackDefinition) -> Result<OpenStack, Diagnostics> {
         self.open_with(stack, EnvFallback::Tolerant, BTreeSet::new())
     }

@@ -10,7 +10,6 @@ use crate::Mention;
 
 /// The files that a stack can read, as far as the text of its own files shows.
 #[derive(Debug, Default)]
-#[non_exhaustive]
 #[expect(clippy::struct_excessive_bools, reason = "they are independent")]
 pub struct Reach {
     /// The directories of its root module and its local modules.

@@ -13,7 +13,6 @@ use crate::Host;
 /// Turns the paths of stacks, which start at the top of their repository, into the paths that the
 /// user would write.
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct Repository {
     /// The top, from the working directory.
     pub top: String,
@@ -60,7 +59,6 @@ impl Repository {
     }
 
     /// Whether a file is missing because git ignores it. Its path starts at the top.
-    #[doc(hidden)]
     pub fn ignores(&self, files: &dyn Files, path: &str) -> bool {
         let top = path::join(&path::join("/", &files.identity(".")), &files.identity(&self.top));
         crate::is_ignored_and_absent(files, &top, &path::join(&top, path))

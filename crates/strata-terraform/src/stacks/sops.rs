@@ -12,9 +12,7 @@ use crate::terragrunt::{EnvFallback, UNIT_FILE};
 use crate::{Mention, replace_unknown};
 
 /// The places where `sops` may set variables. It has the text of variable files, so it has no `Debug`.
-#[doc(hidden)]
 #[derive(Default)]
-#[non_exhaustive]
 pub struct SopsInputs {
     /// The name and the text of each file whose root keys are variables. Not all of them are encrypted.
     pub files: Vec<(String, String)>,
@@ -24,7 +22,6 @@ pub struct SopsInputs {
 
 impl Checkout {
     /// Lists where `sops` may set the variables of some stacks. It evaluates those that are units.
-    #[doc(hidden)]
     pub fn sops_inputs(&self, stacks: &[StackDefinition]) -> SopsInputs {
         let mut inputs = SopsInputs::default();
         let mut files = BTreeSet::new();
@@ -53,7 +50,6 @@ impl Checkout {
     }
 
     /// Whether a file of Terragrunt or a variable file has the word `sops`. That is much quicker than evaluating all units.
-    #[doc(hidden)]
     pub fn mentions_sops(&self) -> bool {
         let Ok(listing) = Listing::read(&*self.files, &self.repository) else { return true };
         let mut files = listing.variable_files;

@@ -20,7 +20,6 @@ use crate::{Mention, MentionKind, RemoteCall};
 
 /// Says how `terragrunt.stack.hcl` generates a unit.
 #[derive(Clone, Debug)]
-#[non_exhaustive]
 pub struct Generation {
     /// The directory of the outermost stack file, from the top of the repository.
     pub stack_directory: String,

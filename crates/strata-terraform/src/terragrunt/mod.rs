@@ -76,7 +76,6 @@ pub(crate) enum EnvFallback {
 
 /// Everything that a unit of Terragrunt has read, apart from its module. The paths are absolute.
 #[derive(Clone, Default)]
-#[non_exhaustive]
 pub struct Footprint {
     /// The directory of the unit.
     pub directory: String,

@@ -30,7 +30,6 @@ pub struct Disclosure<'w> {
 
 /// What a hover may say about a parameter or a variable.
 #[derive(Default)]
-#[non_exhaustive]
 pub struct ShownVariable {
     pub ty: Option<String>,
     pub default: Option<String>,

@@ -20,7 +20,6 @@ pub struct PuppetScope<'f> {
 }
 
 /// What a hover may say about a class, a defined type or a function.
-#[non_exhaustive]
 pub struct ShownDefinition {
     /// One for each parameter. It is empty if that has no type.
     pub types: Vec<String>,

@@ -11,7 +11,6 @@ use crate::real;
 
 /// The facts file of one host.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
-#[non_exhaustive]
 pub struct HostFile {
     /// The name of the file without its extension.
     pub name: String,

@@ -8,7 +8,6 @@ use strata_value::{Key, Map, Value};
 
 /// Describes a host that is not among those of a site.
 #[derive(Clone, Debug, Default)]
-#[non_exhaustive]
 pub struct NewHost {
     /// Its name. The default is `web1-new.example.com` for one like `web1.example.com`.
     pub name: Option<String>,

@@ -24,7 +24,6 @@ use crate::{
 };
 
 /// The sites of a repository that a command covers.
-#[non_exhaustive]
 pub struct Sites {
     /// Those that the options select. There is at least one.
     pub selected: Vec<Workspace>,

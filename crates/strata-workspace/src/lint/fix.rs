@@ -27,7 +27,6 @@ const MAX_ROUNDS: usize = 100;
 
 /// The fixes of one run.
 #[derive(Default)]
-#[non_exhaustive]
 pub struct Fixes {
     /// The files that change.
     pub files: Vec<Fixed>,
@@ -41,7 +40,6 @@ pub struct Fixes {
 
 /// A file before and after its fixes.
 #[derive(Clone)]
-#[non_exhaustive]
 pub struct Fixed {
     /// The path.
     pub name: String,

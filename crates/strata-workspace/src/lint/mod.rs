@@ -31,7 +31,6 @@ use since::Baseline;
 
 /// Each field is the argument of `strata lint` with the same name.
 #[derive(Clone, Debug, Default)]
-#[non_exhaustive]
 #[expect(missing_docs, reason = "the manual describes the options")]
 #[expect(clippy::struct_excessive_bools, reason = "the options are independent")]
 pub struct LintOptions {
@@ -52,7 +51,6 @@ pub struct LintOptions {
 }
 
 /// The result of [`Workspace::lint`].
-#[non_exhaustive]
 pub struct Linted<S = Site> {
     /// The site after the fixes. Locations refer to its sources.
     pub site: S,

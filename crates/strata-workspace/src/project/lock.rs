@@ -18,7 +18,6 @@ use super::compile::OnDisk;
 use super::outside::Outside;
 
 /// Brings the modules of one root module into the cache, and keeps its lock file.
-#[non_exhaustive]
 pub struct ModuleLocker<'l> {
     /// Whether each name gets its present commit, instead of the pinned one.
     pub updates: bool,
@@ -31,7 +30,6 @@ pub struct ModuleLocker<'l> {
 
 /// The result of [`ModuleLocker::update`].
 #[derive(Default)]
-#[non_exhaustive]
 pub struct LockUpdate {
     /// The commit of each repository, and whether it is new in the cache or in the lock file.
     pub commits: BTreeMap<GitSource, (String, bool)>,

@@ -29,7 +29,6 @@ const HEAD: &str = "\
 ";
 
 /// A site file for some patterns of plain settings, and what they find.
-#[non_exhaustive]
 pub struct PatternDraft {
     /// The text of the site file.
     pub text: String,

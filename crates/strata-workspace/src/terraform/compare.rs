@@ -164,10 +164,10 @@ impl StackComparer<'_> {
                 let change = doubt("its code differs, and its block fails on both sides");
                 found.code_doubts.push(CodeDoubt { change, expressions });
             }
-            _ if is_wanted_by_name => {
+            ConcernKind::Other if is_wanted_by_name => {
                 found.fallback.push(doubt("its code, its inputs or its type differ"));
             }
-            _ => {}
+            ConcernKind::Other => {}
         }
     }
 

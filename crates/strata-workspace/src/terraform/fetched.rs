@@ -67,7 +67,6 @@ impl Workspace {
     }
 
     /// Lists the hosts of the registries that units name in their `source`. A revision that cannot be read has none.
-    #[doc(hidden)]
     pub fn registries_of_units(&self, revision: Option<&str>) -> BTreeSet<String> {
         let mut hosts = BTreeSet::new();
         for (_, call) in self.remote_calls(revision).unwrap_or_default() {

@@ -97,7 +97,6 @@ pub struct Stack {
 
 /// An option of Terraform that sets variables.
 #[derive(Clone, Debug)]
-#[non_exhaustive]
 pub enum VariableOption {
     /// `-var-file=FILE`
     File(PathBuf),
@@ -107,7 +106,6 @@ pub enum VariableOption {
 
 /// The differences between two states of a [`Stack`].
 #[derive(Debug)]
-#[non_exhaustive]
 pub struct StackComparison {
     /// The differences, without secrets. Its only host is the stack.
     pub diff: Diff,

@@ -122,7 +122,6 @@ impl BetweenStacks<'_> {
                     }
                 }
             }
-            _ => {}
         }
         sources
     }

@@ -41,7 +41,6 @@ use crate::{DiffRequest, Sides};
 
 /// The differences between two revisions of a Terraform repository.
 #[derive(Debug)]
-#[non_exhaustive]
 pub struct StacksComparison {
     /// The differences, without secrets. Its hosts are the stacks.
     pub diff: Diff,

@@ -14,7 +14,6 @@ const HASHICORP_PROVIDER: &str = "provider \"registry.terraform.io/";
 
 /// The program that plans a stack.
 #[derive(Clone, Debug)]
-#[non_exhaustive]
 pub struct PlanTool {
     /// `tofu`, `terraform` or `terragrunt`.
     pub program: &'static str,

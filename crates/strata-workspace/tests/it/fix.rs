@@ -80,8 +80,7 @@ fn fix(top: &Path, environment: Option<&str>) -> usize {
     let mut options = Options::default();
     options.tree.environment = environment.map(str::to_owned);
     let workspace = Workspace::open(top, options).expect("a site");
-    let mut options = LintOptions::default();
-    options.fix = true;
+    let options = LintOptions { fix: true, ..LintOptions::default() };
     let fixes = workspace.check(&options).expect("a report").fixes;
     for file in &fixes.files {
         fs::write(&file.name, &file.new).expect("a file");

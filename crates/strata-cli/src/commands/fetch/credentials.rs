@@ -53,11 +53,13 @@ impl<'c> Credentials<'c> {
                 configuration.set_token(&host.replace("__", "-").replace('_', "."), token);
             }
         }
-        let mut servers = Servers::default();
-        servers.http = context.http();
-        servers.registry_tokens = configuration.tokens;
-        servers.registry_addresses = configuration.addresses;
-        servers.logins = logins();
+        let servers = Servers {
+            http: context.http(),
+            registry_tokens: configuration.tokens,
+            registry_addresses: configuration.addresses,
+            logins: logins(),
+            ..Servers::default()
+        };
         let helper = configuration.helper;
         Self { servers, context, helper, asked: BTreeSet::new(), of_terragrunt: None }
     }

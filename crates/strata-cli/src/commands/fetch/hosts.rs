@@ -124,19 +124,18 @@ impl Args {
         let path = |own: &Option<PathBuf>, name| {
             own.clone().or_else(|| of_environment(name).map(PathBuf::from))
         };
-        let mut server = PuppetDb::default();
-        server.urls = PuppetDb::urls_in(&self.puppetdb_url.join(","));
-        if server.urls.is_empty() {
+        let mut urls = PuppetDb::urls_in(&self.puppetdb_url.join(","));
+        if urls.is_empty() {
             let list = ["URL", "URLS", "SERVER_URLS"].into_iter().find_map(of_environment);
-            server.urls = PuppetDb::urls_in(&list.unwrap_or_default());
+            urls = PuppetDb::urls_in(&list.unwrap_or_default());
         }
-        server.cacert = path(&self.puppetdb_cacert, "CACERT");
-        server.cert = path(&self.puppetdb_cert, "CERT");
-        server.key = path(&self.puppetdb_key, "KEY");
-        server.token_file = path(&self.puppetdb_token_file, "TOKEN_FILE");
-        if self.puppetdb_token_file.is_none() {
-            server.token = of_environment("TOKEN");
+        PuppetDb {
+            urls,
+            cacert: path(&self.puppetdb_cacert, "CACERT"),
+            cert: path(&self.puppetdb_cert, "CERT"),
+            key: path(&self.puppetdb_key, "KEY"),
+            token: of_environment("TOKEN").filter(|_| self.puppetdb_token_file.is_none()),
+            token_file: path(&self.puppetdb_token_file, "TOKEN_FILE"),
         }
-        server
     }
 }

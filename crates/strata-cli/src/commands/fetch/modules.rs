@@ -263,10 +263,12 @@ impl Asker {
 
 fn servers(context: &Context<'_>) -> Servers {
     let args = &context.args.modules;
-    let mut servers = Servers::default();
-    servers.http = context.http();
-    servers.http.ca_file.clone_from(&args.forge_cacert);
-    servers.forge = args.forge.clone().or_else(|| variable("STRATA_FORGE_URL"));
-    servers.forge_authorization = variable("STRATA_FORGE_AUTHORIZATION");
-    servers
+    let mut http = context.http();
+    http.ca_file.clone_from(&args.forge_cacert);
+    Servers {
+        http,
+        forge: args.forge.clone().or_else(|| variable("STRATA_FORGE_URL")),
+        forge_authorization: variable("STRATA_FORGE_AUTHORIZATION"),
+        ..Servers::default()
+    }
 }

@@ -36,8 +36,7 @@ pub(super) fn fetch(context: &Context<'_>, root_module: &Path) -> Result<Status,
     if context.out().is_some() {
         return Err(strata_workspace::only_for_hiera("`--out-dir`").into());
     }
-    let mut servers = Servers::default();
-    servers.http = context.http();
+    let servers = Servers { http: context.http(), ..Servers::default() };
     let mut locker = ModuleLocker::new(root_module, &context.cache, &servers);
     locker.updates = args.modules.update;
     locker.may_write = !args.modules.locked;

@@ -19,14 +19,14 @@ pub(super) fn open(is_wanted: bool) -> Result<Option<Vault>, Diagnostics> {
     }
     let missing = |message: &str, hint: &str| Diagnostic::error("usage", message).hint(hint);
     let saved = || fs::read_to_string(directories::home()?.join(".vault-token")).ok();
-    let mut server = Server::default();
-    server.address = variable("VAULT_ADDR").ok_or_else(|| {
+    let address = variable("VAULT_ADDR").ok_or_else(|| {
         missing("`--vault` needs `VAULT_ADDR`", "set it; the address in hiera.yaml gets no token")
     })?;
-    server.token = token.or_else(saved).ok_or_else(|| {
+    let token = token.or_else(saved).ok_or_else(|| {
         missing("`--vault` needs a token", "run `vault login`, or set `VAULT_TOKEN`")
     })?;
-    server.namespace = variable("VAULT_NAMESPACE");
+    let namespace = variable("VAULT_NAMESPACE");
+    let mut server = Server { address, token, namespace, ..Server::default() };
     server.http.ca_file = variable("VAULT_CACERT").map(Into::into);
     server.http.cert_file = variable("VAULT_CLIENT_CERT").map(Into::into);
     server.http.key_file = variable("VAULT_CLIENT_KEY").map(Into::into);

@@ -140,20 +140,18 @@ impl AgentArgs {
     fn invocation(&self, global: Global) -> Invocation {
         let defaults =
             Config::FILES.iter().map(|path| Config::default_path(path, self.root.as_deref()));
-        let mut invocation = Invocation::default();
-        invocation.files =
-            self.config.clone().map_or_else(|| defaults.collect(), |path| vec![path]);
-        invocation.needs_file = self.config.is_some();
-        invocation.store.clone_from(&self.from);
-        invocation.signers.clone_from(&self.signers);
-        invocation.node.clone_from(&self.node);
-        invocation.identity.clone_from(&self.identity);
-        invocation.strict = global.strict;
         // systemd sets this for the processes of a unit.
-        if self.root.is_none() && variable("INVOCATION_ID").is_some() {
-            invocation.environment_file = Some("/etc/strata/agent.env".into());
+        let is_service = self.root.is_none() && variable("INVOCATION_ID").is_some();
+        Invocation {
+            files: self.config.clone().map_or_else(|| defaults.collect(), |path| vec![path]),
+            needs_file: self.config.is_some(),
+            store: self.from.clone(),
+            signers: self.signers.clone(),
+            node: self.node.clone(),
+            identity: self.identity.clone(),
+            strict: global.strict,
+            environment_file: is_service.then(|| "/etc/strata/agent.env".into()),
         }
-        invocation
     }
 }
 
@@ -181,7 +179,7 @@ impl Surroundings for Process {
             Level::Error => ("error", 3),
             Level::Warn => ("warn", 4),
             Level::Info => ("info", 6),
-            _ => ("debug", 7),
+            Level::Debug => ("debug", 7),
         };
         let time = format!("{:.0}", jiff::Timestamp::now());
         let line = match self {

@@ -105,7 +105,6 @@ fn reason_of(stop: &Stop) -> String {
             Cause::Input(data) => {
                 format!("it depends on {}", opaque::reason(data).unwrap_or_default())
             }
-            _ => "Strata cannot run it".to_owned(),
         },
         Stop::Limit(name, _) => format!("it passes `{name}`"),
         _ => "its file raises an error here".to_owned(),
@@ -165,11 +164,8 @@ impl Interpreter {
         let (Ok(model), Ok(program)) = (&*MODEL, ty.file.program(Language::Ruby)) else {
             return Err("Strata cannot parse it".to_owned());
         };
-        let mut options = Options::default();
-        options.version =
-            if environment.layout.is_strict { Version::Ruby32 } else { Version::Ruby31 };
-        options.classes = CLASSES;
-        let ruby = Ruby::new(options);
+        let version = if environment.layout.is_strict { Version::Ruby32 } else { Version::Ruby31 };
+        let ruby = Ruby::new(Options { version, classes: CLASSES, ..Options::default() });
         let mut files = LoadedFiles {
             helpers: Vec::new(),
             define_defaults_by_hand: may_define_default(&program),

@@ -55,9 +55,7 @@ pub(crate) fn parse(code: &str, form: Form) -> Option<Arc<Program>> {
 
 pub(crate) fn run(program: &Arc<Program>, inputs: Inputs, variant: usize) -> Shape {
     // Keeping origins must not change a result, so the variants differ in that too.
-    let mut options = Options::default();
-    options.explains = variant == 0;
-    let ruby = Ruby::new(options);
+    let ruby = Ruby::new(Options { explains: variant == 0, ..Options::default() });
     let mut host = Skipping;
     let vm = ruby.with(&mut host);
     Shape::of_result(

@@ -16,7 +16,6 @@ pub(super) const LEFT_OUT: &str = "site-layers";
 
 /// The result of [`Settings::find_project`].
 #[derive(Clone, Debug, Default)]
-#[non_exhaustive]
 pub struct FoundProject {
     /// The directory of the root module.
     pub root_module: PathBuf,

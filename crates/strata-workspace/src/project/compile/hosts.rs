@@ -19,7 +19,6 @@ const NAME_FACTS: [&str; 4] = ["networking.fqdn", "fqdn", "networking.hostname",
 
 /// Finds hosts in a facts file or a directory. The default selects all of them.
 #[derive(Clone, Debug, Default)]
-#[non_exhaustive]
 pub struct HostFinder {
     /// The hosts to find.
     pub select: Select,
@@ -32,7 +31,6 @@ pub struct HostFinder {
 }
 
 /// A host to compile.
-#[non_exhaustive]
 pub struct ProjectHost {
     /// Empty for a plain facts file without `--node`.
     pub name: String,

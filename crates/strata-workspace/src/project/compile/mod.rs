@@ -47,7 +47,6 @@ pub use targets::SelectedNames;
 
 /// The settings of a [`ProjectCompiler`].
 #[derive(Clone, Debug, Default)]
-#[non_exhaustive]
 pub struct CompileOptions {
     /// The directory of the root module.
     pub directory: PathBuf,
@@ -82,7 +81,6 @@ impl Settings {
 }
 
 /// A project, read once for all hosts.
-#[non_exhaustive]
 pub struct ProjectCompiler<'s> {
     configuration: Configuration,
     inputs: Inputs<'s>,

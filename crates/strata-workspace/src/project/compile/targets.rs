@@ -16,7 +16,6 @@ use super::hosts::{HostFacts, HostFinder, ProjectHost, failure, is_file_name, re
 use crate::hosts::is_one_host;
 
 /// The result of [`HostFinder::among`].
-#[non_exhaustive]
 pub struct SelectedNames {
     /// The positions of the selected names, in ascending order.
     pub positions: Vec<usize>,

@@ -94,8 +94,8 @@ fn of_run(run: &Record, is_running: bool) -> Vec<Line> {
     let command = match run.by {
         Trigger::Agent => "agent",
         Trigger::Deploy => "deploy",
-        _ if run.partial => "apply --only",
-        _ => "apply",
+        Trigger::Apply if run.partial => "apply --only",
+        Trigger::Apply => "apply",
     };
     let source = match &run.release {
         Some(release) => format!(", {release} of {}", run.source),
