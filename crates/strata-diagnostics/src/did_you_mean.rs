@@ -32,7 +32,7 @@ pub fn did_you_mean<'a>(
         } else if unmatched_letters(&wanted, &letters) > limit {
             continue;
         } else {
-            distance(&wanted, &letters)
+            strsim::osa_distance(&String::from_iter(&wanted), &String::from_iter(&letters))
         };
         let close = distance <= limit && distance < wanted.len();
         if close && best.is_none_or(|(least, _)| distance < least) {
@@ -46,7 +46,7 @@ fn without_separators(letters: &[char]) -> impl Iterator<Item = &char> {
     letters.iter().filter(|c| !matches!(c, '_' | '-'))
 }
 
-/// Returns a lower bound of [`distance`] in linear time: the letters of one name that the other lacks.
+/// Returns a lower bound of the edit distance in linear time: the letters of one name that the other lacks.
 fn unmatched_letters(a: &[char], b: &[char]) -> usize {
     // Letters that share a counter only lower the bound.
     let mut unused = [0_usize; 64];
@@ -65,28 +65,6 @@ fn unmatched_letters(a: &[char], b: &[char]) -> usize {
 
 fn letters_of(name: &str) -> impl Iterator<Item = char> {
     name.chars().flat_map(char::to_lowercase)
-}
-
-/// Computes the restricted Damerau–Levenshtein distance, in which no character is edited twice.
-fn distance(a: &[char], b: &[char]) -> usize {
-    // Only the last three rows of the table are needed.
-    let mut before = vec![0; b.len() + 1];
-    let mut last: Vec<usize> = (0..=b.len()).collect();
-    let mut row = vec![0; b.len() + 1];
-    for (i, x) in a.iter().enumerate() {
-        row[0] = i + 1;
-        for (j, y) in b.iter().enumerate() {
-            let replaced = last[j] + usize::from(x != y);
-            let mut cost = replaced.min(last[j + 1] + 1).min(row[j] + 1);
-            if i > 0 && j > 0 && *x == b[j - 1] && a[i - 1] == *y {
-                cost = cost.min(before[j - 1] + 1);
-            }
-            row[j + 1] = cost;
-        }
-        std::mem::swap(&mut before, &mut last);
-        std::mem::swap(&mut last, &mut row);
-    }
-    last[b.len()]
 }
 
 #[cfg(test)]
@@ -119,16 +97,6 @@ mod tests {
         assert_eq!(did_you_mean("hash", ["dash", "hasg"]), Some("dash"));
         assert_eq!(did_you_mean("deep_merge", ["deep-merg", "deep-merge"]), Some("deep-merge"));
         assert_eq!(did_you_mean("größe", ["grösse", "grüße"]), Some("grüße"));
-    }
-
-    #[test]
-    fn distances_match_the_definition() {
-        let letters = |name| letters_of(name).collect::<Vec<_>>();
-        let of = |a, b| distance(&letters(a), &letters(b));
-        assert_eq!(of("", "abc"), 3);
-        assert_eq!(of("ca", "abc"), 3);
-        assert_eq!(of("ab", "ba"), 1);
-        assert_eq!(of("kitten", "sitting"), 3);
     }
 
     #[test]

@@ -72,29 +72,11 @@ pub fn nearest(name: &str) -> Option<&'static str> {
     let limit = (wanted.len() / 3).clamp(1, 3);
     DATA_TYPES
         .iter()
-        .map(|known| (distance(&wanted, &known.to_ascii_lowercase(), limit), *known))
+        .filter(|known| known.len().abs_diff(wanted.len()) <= limit)
+        .map(|known| (strsim::levenshtein(&wanted, &known.to_ascii_lowercase()), *known))
         .filter(|(distance, _)| *distance <= limit)
         .min_by_key(|(distance, _)| *distance)
         .map(|(_, known)| known)
-}
-
-/// The edit distance. Returns early with more than `limit` if the lengths differ too much.
-fn distance(a: &str, b: &str, limit: usize) -> usize {
-    let (a, b) = (a.as_bytes(), b.as_bytes());
-    if a.len().abs_diff(b.len()) > limit {
-        return limit + 1;
-    }
-    let mut row: Vec<usize> = (0..=b.len()).collect();
-    for (i, x) in a.iter().enumerate() {
-        let mut corner = row[0];
-        row[0] = i + 1;
-        for (j, y) in b.iter().enumerate() {
-            let changed = corner + usize::from(x != y);
-            corner = row[j + 1];
-            row[j + 1] = changed.min(row[j] + 1).min(corner + 1);
-        }
-    }
-    row[b.len()]
 }
 
 #[cfg(test)]
