@@ -16,6 +16,7 @@ mod did_you_mean;
 mod json;
 mod redact;
 mod report;
+pub mod shell;
 mod short_name;
 mod source;
 #[cfg(feature = "terminal")]

@@ -2,6 +2,7 @@
 
 use std::fmt::Write as _;
 
+use strata_diagnostics::shell::single_quoted;
 use strata_diagnostics::{Diagnostic, Diagnostics};
 use strata_expr::value::json;
 use strata_value::{Kind, Value};
@@ -72,7 +73,7 @@ fn line(prefix: &str, key: &str, text: &str, quoting: Quoting) -> Result<String,
             } else {
                 format!("{prefix}_{key}")
             });
-            let _never_fails = writeln!(out, "{name}='{}'", text.replace('\'', r"'\''"));
+            let _never_fails = writeln!(out, "{name}={}", single_quoted(&text));
         }
     }
     Ok(out)

@@ -6,6 +6,7 @@
 use std::collections::HashMap;
 use std::fmt::Write as _;
 
+use strata_diagnostics::shell::single_quoted;
 use strata_diagnostics::{Diagnostic, Diagnostics, Span, one_line};
 use strata_value::{Entry, Map, Value};
 
@@ -107,7 +108,7 @@ fn write(all: &[Variable<'_>]) -> Result<String, Diagnostics> {
         } else if text.contains('\0') {
             return Err(variable.error(&format!("the value of `{name}` has a zero byte")));
         }
-        let _ = writeln!(out, "{name}='{}'", text.replace('\'', r"'\''"));
+        let _ = writeln!(out, "{name}={}", single_quoted(&text));
     }
     Ok(out)
 }

@@ -6,7 +6,7 @@
 use std::sync::OnceLock;
 
 use fancy_regex::Regex;
-use strata_diagnostics::{Code, Diagnostic, Diagnostics, Severity};
+use strata_diagnostics::{Code, Diagnostic, Diagnostics, Severity, shell};
 use strata_files::escape_glob;
 use strata_lookup::{Layer, LookupKey};
 use strata_value::{Key, Map, Origin};
@@ -231,10 +231,5 @@ fn options_unknown(entry: &Entry) -> Diagnostic {
 }
 
 pub(crate) fn flag(level: &str) -> String {
-    let is_plain = |c: char| c.is_ascii_alphanumeric() || matches!(c, '_' | '-' | '.' | '/' | ':');
-    if level.chars().all(is_plain) {
-        format!("--assume-missing {level}")
-    } else {
-        format!("--assume-missing '{}'", level.replace('\'', r"'\''"))
-    }
+    format!("--assume-missing {}", shell::word(level))
 }

@@ -1,5 +1,6 @@
 //! `shellquote`, which makes any string one word of a command (POSIX, "Single-Quotes").
 
+use strata_diagnostics::shell::single_quoted;
 use strata_eval::{Accepts, Custom, FunctionError, OwnedParameter};
 use strata_value::{Type, Value};
 
@@ -21,7 +22,7 @@ pub(super) fn quote() -> Custom {
             if word.contains('\0') {
                 return Err(FunctionError::argument(0, "no command can have a NUL character"));
             }
-            Ok(Value::string(format!("'{}'", word.replace('\'', r"'\''"))))
+            Ok(Value::string(single_quoted(word)))
         }),
     }
 }

@@ -3,7 +3,7 @@
 use std::collections::BTreeSet;
 use std::fmt::Write as _;
 
-use strata_diagnostics::{Diagnostic, Diagnostics, SourceMap, first_of};
+use strata_diagnostics::{Diagnostic, Diagnostics, SourceMap, first_of, shell};
 use strata_kind_ansible::{ABOUT, PlaybookRun};
 use strata_site::records::{list as list_of, record};
 use strata_terraform::stacks::from_directory;
@@ -11,7 +11,7 @@ use strata_value::Value;
 use strata_workspace::{Options, Settings, Sites};
 
 use super::Args;
-use super::to_plan::{change_to, quoted};
+use super::to_plan::change_to;
 use crate::global::Global;
 use crate::report::{Failure, Report, Status, one_line};
 use crate::{output, terminal};
@@ -91,14 +91,14 @@ pub(super) fn list(
 }
 
 fn command_of(run: &PlaybookRun) -> String {
-    let mut command = format!("ansible-playbook {}", quoted(&path_in(run, &run.playbook)));
+    let mut command = format!("ansible-playbook {}", shell::word(&path_in(run, &run.playbook)));
     for source in &run.inventory {
-        let _ = write!(command, " -i {}", quoted(&path_in(run, source)));
+        let _ = write!(command, " -i {}", shell::word(&path_in(run, source)));
     }
     if let Some(variable) = &run.extra_variable {
-        let _ = write!(command, " -e {}", quoted(variable));
+        let _ = write!(command, " -e {}", shell::word(variable));
     }
-    let limit: Vec<_> = run.limit.iter().map(|name| quoted(name)).collect();
+    let limit: Vec<_> = run.limit.iter().map(|name| shell::word(name)).collect();
     let _ = write!(command, " --check --diff --limit {}", limit.join(","));
     if run.directory == "." {
         command

@@ -4,12 +4,11 @@ use std::collections::BTreeSet;
 use std::fmt::Write as _;
 use std::path::Path;
 
-use strata_diagnostics::{Diagnostic, SourceMap, first_of};
+use strata_diagnostics::{Diagnostic, SourceMap, first_of, shell};
 use strata_site::diff::Gap;
 use strata_site::records::{list as list_of, record};
 use strata_terraform::stacks::{Repository, StackDefinition, from_directory};
 use strata_value::{Key, Map, Value};
-
 use strata_workspace::terraform::{PlanTool, StacksComparison};
 use strata_workspace::{Settings, Sites};
 
@@ -126,9 +125,10 @@ impl<'p> Plan<'p> {
 
     /// Returns the options of `tofu plan`, quoted for a shell.
     fn options(&self) -> String {
-        let files = self.var_files.iter().map(|it| format!("-var-file={}", quoted(it)));
+        let files = self.var_files.iter().map(|it| format!("-var-file={}", shell::word(it)));
         let known = self.stack.vars.iter().filter(|it| it.contains('='));
-        let options: Vec<_> = files.chain(known.map(|it| format!("-var {}", quoted(it)))).collect();
+        let options: Vec<_> =
+            files.chain(known.map(|it| format!("-var {}", shell::word(it)))).collect();
         options.join(" ")
     }
 
@@ -149,12 +149,16 @@ impl<'p> Plan<'p> {
     /// Returns the name of the program, after the variables that it needs.
     fn program(&self) -> String {
         let mut words = Vec::new();
-        words.extend(self.stack.workspace.iter().map(|it| format!("TF_WORKSPACE={}", quoted(it))));
+        words.extend(
+            self.stack.workspace.iter().map(|it| format!("TF_WORKSPACE={}", shell::word(it))),
+        );
         if !self.stack.environment.is_empty() {
             // Unlike a shell, `env` takes any name.
             words.push("env --".to_owned());
             let all = self.stack.environment.iter();
-            words.extend(all.map(|(name, value)| format!("{}={}", quoted(name), quoted(value))));
+            words.extend(
+                all.map(|(name, value)| format!("{}={}", shell::word(name), shell::word(value))),
+            );
         }
         words.push(self.tool.program.to_owned());
         words.join(" ")
@@ -179,13 +183,5 @@ impl<'p> Plan<'p> {
 
 pub(super) fn change_to(directory: &str) -> String {
     let start = if directory.starts_with('-') { "./" } else { "" };
-    format!("cd {start}{}", quoted(directory))
-}
-
-/// The names come from a pull request, and a shell must take them as text.
-pub(super) fn quoted(word: &str) -> String {
-    if word.bytes().all(|it| it.is_ascii_alphanumeric() || b"-_./".contains(&it)) {
-        return word.to_owned();
-    }
-    format!("'{}'", word.replace('\'', r"'\''"))
+    format!("cd {start}{}", shell::word(directory))
 }
