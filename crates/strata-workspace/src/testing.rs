@@ -2,7 +2,6 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::{Path, PathBuf};
-use std::sync::Arc;
 
 use strata_diagnostics::{Diagnostic, Diagnostics, Report, one_line};
 use strata_hiera::{Facts, UnknownFact};
@@ -26,14 +25,14 @@ pub struct TestOptions {
     pub audience: Audience,
 }
 
-/// The result of [`Workspace::test`].
-pub struct Tested<F = Fleet> {
+/// The result of [`Sites::test`], for one site.
+pub struct Tested {
     /// The tests, in the order of their files.
     pub tests: Vec<Test>,
     /// For each test.
     pub verdicts: Vec<Verdict>,
     /// It has all hosts, because the `where` of a test must match one of them.
-    pub fleet: F,
+    pub fleet: Box<dyn AnyFleet>,
     /// The number of hosts that were tested.
     pub selected: usize,
     /// Notes about the files that did not run, and about what the tests could not see.
@@ -43,37 +42,31 @@ pub struct Tested<F = Fleet> {
 }
 
 /// A site with the tests that may be for it.
-struct Run<'s, F> {
+struct Run<'s> {
     site: &'s Workspace,
     selected: Vec<HostId>,
-    tested: Tested<F>,
+    tested: Tested,
 }
 
 /// Each site with its results.
-type Results<'s, F = Box<dyn AnyFleet>> = Vec<(&'s Workspace, Tested<F>)>;
+type Results<'s> = Vec<(&'s Workspace, Tested)>;
 
 impl Sites {
     /// Runs each test for the sites that it is about. The result has each site with a test, or else the first.
     pub fn test(&self, options: &TestOptions) -> Result<Results<'_>, Report> {
         let sites: Vec<_> = self.selected.iter().chain(&self.left_out).collect();
-        run(&sites, self.selected.len(), options, any_fleet, |fleet| &**fleet)
+        run(&sites, self.selected.len(), options)
     }
 }
 
-fn any_fleet(site: &Workspace, hosts: &Arc<[Facts]>) -> Result<Box<dyn AnyFleet>, Diagnostics> {
-    site.kind().fleet(site, hosts)
-}
-
 /// Only the first `selected` sites have selected hosts. The tests of the others are skipped.
-fn run<'s, F>(
+fn run<'s>(
     sites: &[&'s Workspace],
     selected: usize,
     options: &TestOptions,
-    open: fn(&Workspace, &Arc<[Facts]>) -> Result<F, Diagnostics>,
-    as_any: fn(&F) -> &dyn AnyFleet,
-) -> Result<Results<'s, F>, Report> {
+) -> Result<Results<'s>, Report> {
     let Suite { by_site, owners, mut notes } = Suite::read(sites, options)?;
-    let mut runs: Vec<Run<'s, F>> = Vec::new();
+    let mut runs: Vec<Run<'s>> = Vec::new();
     for (at, (site, tests)) in sites.iter().zip(by_site).enumerate() {
         if tests.is_empty() && (at > 0 || !owners.is_empty()) {
             continue;
@@ -82,7 +75,7 @@ fn run<'s, F>(
         let is_named = site.label.is_none() && site.settings.names(site.about());
         let is_spare =
             at > 0 && !is_named && tests.iter().all(|test| runs.iter().any(|run| run.has(test)));
-        match Run::open(site, at < selected, tests, open) {
+        match Run::open(site, at < selected, tests) {
             Ok(run) => runs.push(run),
             Err(_) if is_spare => {
                 notes.push(not_checked("the errors in", site.label().unwrap_or(site.about().name)));
@@ -92,12 +85,12 @@ fn run<'s, F>(
     }
 
     for run in &mut runs {
-        run.tested.verdicts = as_any(&run.tested.fleet).test(&run.tested.tests, &run.selected);
+        run.tested.verdicts = run.tested.fleet.test(&run.tested.tests, &run.selected);
     }
     // A test is for the sites with most of its keys and facts, then with its hosts, and then with its site file.
     keep_best(&mut runs, |run, at| {
         let test = &run.tested.tests[at];
-        let fleet = as_any(&run.tested.fleet);
+        let fleet = &*run.tested.fleet;
         let owner = owners[&id(test)];
         let is_own = owner.label == run.site.label;
         let met = test.needs_met_by(fleet);
@@ -109,7 +102,7 @@ fn run<'s, F>(
         (met, met != Some(0) && !run.tested.verdicts[at].misses_the_site(), is_preferred)
     });
     for run in &mut runs {
-        run.finish(options.audience, as_any);
+        run.finish(options.audience);
     }
 
     runs.retain(|run| !run.tested.tests.is_empty() || owners.is_empty());
@@ -119,7 +112,7 @@ fn run<'s, F>(
 }
 
 /// Leaves each test only to the runs that rank highest for it.
-fn keep_best<F, R: Ord + Copy>(runs: &mut [Run<'_, F>], rank: impl Fn(&Run<'_, F>, usize) -> R) {
+fn keep_best<R: Ord + Copy>(runs: &mut [Run<'_>], rank: impl Fn(&Run<'_>, usize) -> R) {
     if runs.len() == 1 {
         return;
     }
@@ -140,13 +133,8 @@ fn keep_best<F, R: Ord + Copy>(runs: &mut [Run<'_, F>], rank: impl Fn(&Run<'_, F
     }
 }
 
-impl<'s, F> Run<'s, F> {
-    fn open(
-        site: &'s Workspace,
-        is_selected: bool,
-        tests: Vec<Test>,
-        open: fn(&Workspace, &Arc<[Facts]>) -> Result<F, Diagnostics>,
-    ) -> Result<Self, Diagnostics> {
+impl<'s> Run<'s> {
+    fn open(site: &'s Workspace, is_selected: bool, tests: Vec<Test>) -> Result<Self, Diagnostics> {
         let SiteHosts { all, samples, new, missing_environments, .. } = site.hosts()?.clone();
         let (hosts, selected) = match new {
             Some(new) if new.is_sample() => ([new].into(), vec![0]),
@@ -170,7 +158,7 @@ impl<'s, F> Run<'s, F> {
         }
         let repository = site.repository()?;
         unchecked.extend(repository.sparse_notice(&[site.home()?]));
-        let fleet = open(site, &hosts)?;
+        let fleet = site.kind().fleet(site, &hosts)?;
         let tested = Tested {
             tests,
             verdicts: Vec::new(),
@@ -187,9 +175,9 @@ impl<'s, F> Run<'s, F> {
     }
 
     /// Hides the secrets in the verdicts, and notes what the tests could not see.
-    fn finish(&mut self, audience: Audience, as_any: fn(&F) -> &dyn AnyFleet) {
+    fn finish(&mut self, audience: Audience) {
         let Tested { tests, verdicts, fleet, unchecked, .. } = &mut self.tested;
-        let fleet = as_any(fleet);
+        let fleet = &**fleet;
         if audience == Audience::Published && verdicts.iter().any(|it| !it.failures.is_empty()) {
             let mut filter = PublishingFilter::new(self.site.settings.secret_names());
             fleet.add_secrets(&mut filter);
@@ -201,19 +189,6 @@ impl<'s, F> Run<'s, F> {
 }
 
 impl Workspace {
-    /// Runs tests for the selected hosts of a Hiera tree.
-    pub fn test(&self, options: &TestOptions) -> Result<Tested, Diagnostics> {
-        only(run(&[self], 1, options, Self::noted_fleet, |fleet| fleet))
-    }
-
-    /// Like [`Self::test`], for any kind of site.
-    pub fn run_tests(
-        &self,
-        options: &TestOptions,
-    ) -> Result<Tested<Box<dyn AnyFleet>>, Diagnostics> {
-        only(run(&[self], 1, options, any_fleet, |fleet| &**fleet))
-    }
-
     /// Returns the path and the text of a first test for the site in `directory`, unless it has tests.
     ///
     /// A broken site gets one too. Its errors are left to the commands that use it.
@@ -227,10 +202,6 @@ impl Workspace {
         let about = fleet.as_deref().map_or(Fleet::ABOUT, AnyFleet::about);
         Some((tests.join("site.yaml"), test::first(about, fleet.as_deref())))
     }
-}
-
-fn only<F>(results: Result<Results<'_, F>, Report>) -> Result<Tested<F>, Diagnostics> {
-    Ok(results.map_err(Report::into_diagnostics)?.swap_remove(0).1)
 }
 
 /// Names the facts of conditions that `strata fetch` has not asked for. They are the same for all hosts.

@@ -91,7 +91,7 @@ impl SiteKind for Hiera {
         site: &Workspace,
         options: &LintOptions,
     ) -> Result<Linted<LintedSite>, Diagnostics> {
-        site.lint(options).map(Linted::into_any)
+        site.lint_tree(options).map(Linted::into_any)
     }
 
     fn look_up(

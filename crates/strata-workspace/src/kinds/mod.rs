@@ -272,8 +272,8 @@ impl Workspace {
         self.kind().inputs().first().is_some_and(|main| real(main) == real(file))
     }
 
-    /// Like [`Self::lint`], for any kind of site.
-    pub fn check(&self, options: &LintOptions) -> Result<Linted<LintedSite>, Diagnostics> {
+    /// Checks the site's data against its code and its hosts.
+    pub fn lint(&self, options: &LintOptions) -> Result<Linted<LintedSite>, Diagnostics> {
         self.settings.clone().for_lint()?;
         self.kind().lint(self, options)
     }

@@ -142,7 +142,7 @@ struct Checked {
 
 impl Workspace {
     /// Checks one environment against its Puppet code and its hosts.
-    pub fn lint(&self, options: &LintOptions) -> Result<Linted, Diagnostics> {
+    pub(crate) fn lint_tree(&self, options: &LintOptions) -> Result<Linted, Diagnostics> {
         let linter = Linter::new(self, options)?;
         let (fixes, Checked { site, report, older }) = if linter.is_fixing() {
             fix::plan(&linter)?

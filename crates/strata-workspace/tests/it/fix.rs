@@ -81,7 +81,7 @@ fn fix(top: &Path, environment: Option<&str>) -> usize {
     options.tree.environment = environment.map(str::to_owned);
     let workspace = Workspace::open(top, options).expect("a site");
     let options = LintOptions { fix: true, ..LintOptions::default() };
-    let fixes = workspace.check(&options).expect("a report").fixes;
+    let fixes = workspace.lint(&options).expect("a report").fixes;
     for file in &fixes.files {
         fs::write(&file.name, &file.new).expect("a file");
     }

@@ -67,7 +67,7 @@ fn lint(
     global: Global,
     report: &Report,
 ) -> Result<Linted<LintedSite>, Diagnostics> {
-    let linted = report.while_asking(workspace, "checking", || workspace.check(&args.plain()))?;
+    let linted = report.while_asking(workspace, "checking", || workspace.lint(&args.plain()))?;
     let sources = linted.site.sources();
     for notice in &linted.report.notices {
         report.show(&output::for_people(notice).into(), sources);

@@ -13,7 +13,7 @@ mod two_hosts;
 
 use std::collections::BTreeMap;
 
-use strata_files::{Changes, DiffSide, OldAndNew};
+use strata_files::{DiffSide, OldAndNew};
 use strata_hiera::LookupKey;
 use strata_site::diff::{Diff, DiffPaths, Ledger};
 use strata_site::model::HostId;
@@ -107,16 +107,6 @@ impl Fleet {
             ledger.close_host(host);
         }
         with_texts_filtered(ledger.settle(found), [self, new])
-    }
-
-    /// Like [`Self::diff`], for two revisions. It also accounts for each file that differs.
-    pub fn diff_revisions(
-        &self,
-        new: &Self,
-        changes: &Changes,
-        is_wanted: impl Fn(&str) -> bool,
-    ) -> Diff {
-        self.diff_in(new, Ledger::of_changes(changes, &new.names()), Some(&is_wanted))
     }
 
     /// Compares two hosts, for the wanted root keys. The result has one host, whose id is 0.
