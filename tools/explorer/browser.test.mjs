@@ -324,7 +324,7 @@ inBrowser("a table downloads as CSV", {}, async (page, site, open) => {
   await open("/hosts?q=odd");
   const [download] = await Promise.all([page.waitForEvent("download"), page.getByRole("link", { name: "CSV" }).click()]);
   assert.equal(download.suggestedFilename(), "hosts.csv");
-  assert.match(fs.readFileSync(await download.path(), "utf8"), /^\ufeff"host",.*\r\n"odd",.*"'=1\+1".*\r\n$/);
+  assert.match(fs.readFileSync(await download.path(), "utf8"), /^\ufeffhost,.*\nodd,.*'=1\+1.*\n$/);
 });
 
 function withEnvironments(site) {

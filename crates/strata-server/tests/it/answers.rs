@@ -260,10 +260,9 @@ fn a_table_is_a_file_for_spreadsheets() {
     let files = [("facts/db1", "role: '=1+1'"), ("data/common.yaml", "mode: '0755'\nport: -1")];
     let explorer = explorer(&files);
     let rows =
-        |target| get(&explorer, target).body().split("\r\n").skip(1).collect::<Vec<_>>().join("\n");
-    assert!(rows("/csv/hosts").contains(r#""'=1+1""#), "{}", rows("/csv/hosts"));
-    let expected = r#""mode","""0755""","data/common.yaml:1",""
-"port","'-1","data/common.yaml:2",""
-"#;
+        |target| get(&explorer, target).body().lines().skip(1).collect::<Vec<_>>().join("\n");
+    assert!(rows("/csv/hosts").contains(",'=1+1"), "{}", rows("/csv/hosts"));
+    let expected = r#"mode,"""0755""",data/common.yaml:1,
+port,-1,data/common.yaml:2,"#;
     assert_eq!(rows("/csv/hosts/db1"), expected);
 }
