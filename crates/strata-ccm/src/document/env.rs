@@ -73,7 +73,7 @@ fn line(prefix: &str, key: &str, text: &str, quoting: Quoting) -> Result<String,
             } else {
                 format!("{prefix}_{key}")
             });
-            let _never_fails = writeln!(out, "{name}={}", single_quoted(&text));
+            let _never_fails = writeln!(out, "{name}={}", single_quoted(text));
         }
     }
     Ok(out)
