@@ -225,7 +225,7 @@ fn it_works_beside_terraform() {
     let Some(site) = ansible(&[], script) else { return };
     site.says(0, "strata lookup proxy_port --hosts", "ansible/group_vars/live.yml:3");
     site.diff_of("echo a >>ansible/roles/proxy/templates/site.conf.j2", 4, "3 of 5 hosts change");
-    site.says(4, "strata diff --format json", r#""ansible":{"#);
+    site.says(4, "strata diff --format json", r#""site":"ansible"}"#);
     site.says(0, "strata diff --to-plan --ansible", "(cd ansible && ansible-playbook web.yml");
     site.says(0, "strata init; git add .; strata hosts --ansible", "web1");
 }

@@ -269,7 +269,9 @@ fn whatever_is_not_compared_is_named_in_every_format() {
     ] {
         let Some(site) = Scratch::with(&["git"]) else { return };
         site.run(&format!("{before}; commit; {change}"));
-        let json = format!(r#""not_compared":[{{"reason":"{reason}","items":["{item}"]}}]"#);
+        let json = format!(
+            r#""not_compared":[{{"reason":"{reason}","items":["{item}"],"site":"hiera"}}]"#
+        );
         site.says(1, "strata diff --data-only --quiet --format json", &json);
         site.says(1, "strata diff --data-only --quiet --format markdown", &format!("`{item}`"));
         let text = site.expect(1, "strata diff --data-only");
@@ -283,7 +285,7 @@ fn whatever_is_not_compared_is_named_in_every_format() {
             site.run(&format!("{COMPILES}; {before}; commit; {change}"));
             let text = site.run("strata diff --format json || true");
             assert!(
-                text.contains(&format!(r#"{{"reason":"{reason}","items":["{item}"]}}"#)),
+                text.contains(&format!(r#"{{"reason":"{reason}","items":["{item}"],"#)),
                 "{text}"
             );
         }

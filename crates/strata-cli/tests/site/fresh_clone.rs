@@ -103,7 +103,7 @@ fn a_diff_has_the_samples_of_both_sides() {
     let query = "strata diff --quiet --format json | jq -c '[.samples, .may_change, .possible]'";
     assert_eq!(
         scratch.run(query),
-        "[true,1,[{\"key\":\"profile::port\",\"hosts\":[\"any host\"]}]]\n"
+        "[true,1,[{\"key\":\"profile::port\",\"hosts\":[\"any host\"],\"site\":\"hiera\"}]]\n"
     );
 }
 

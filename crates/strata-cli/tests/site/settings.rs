@@ -102,7 +102,7 @@ fn beside_a_puppet_site() {
     site.says(4, "strata diff", "~ replicas  3 → 5");
     let json = site.expect(4, "strata diff --quiet --format json");
     let json: serde_json::Value = serde_json::from_str(&json).unwrap();
-    assert_eq!((&json["changed"], &json["settings"]["changed"]), (&0.into(), &1.into()));
+    assert_eq!((&json["changed"], &json["groups"][0]["site"]), (&1.into(), &"settings".into()));
     site.says(0, "strata lookup replicas --settings --environment live", "5");
 }
 

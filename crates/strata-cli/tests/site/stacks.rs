@@ -343,14 +343,14 @@ fn puppet_and_terraform_share_a_repository() {
     has(&site.diff_after(1, "rm -r dns modules shop"), "dns/");
     let both = format!("{change}; sed -i s/443/8443/ data/roles/web.yaml");
     has(&site.diff_after(4, &both), "1 of 2 hosts changes");
-    site.says(4, &format!("{both}; strata diff --json"), r#""stacks":{"hosts":5,"changed":1,"#);
+    site.says(4, &format!("{both}; strata diff --json"), r#"{"hosts":7,"changed":2,"#);
     let by_keys = site.expect(4, "strata diff --key 'profile::*' --key var.size");
     has(&by_keys, "8443");
     has(&by_keys, "m6.large");
     site.says(
         0,
         "strata search m6.large --format json | tr -d ' \n'",
-        r#""stacks":{"keys":[],"values":[{"#,
+        r#""value":"m6.large","readers":1,"hosts":1,"site":"stacks"}"#,
     );
 
     site.run(

@@ -81,7 +81,7 @@ pub(crate) fn run(
         report.show(unchecked, sources);
         status = status.joined(status_of(verdicts));
         results.push(Results {
-            site: site.name(),
+            site,
             is_one_of_several: all.len() > 1,
             unchecked,
             all: tests.iter().zip(verdicts).collect(),

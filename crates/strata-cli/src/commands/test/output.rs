@@ -8,7 +8,7 @@ use strata_site::records::{self, list, number, record};
 use strata_site::secrets::Audience;
 use strata_site::test::{Failure, Test, Verdict};
 use strata_value::Value;
-use strata_workspace::Repository;
+use strata_workspace::{Repository, Workspace};
 
 use super::problem::{self, problems};
 use crate::output::brief::{Brief, count, painted};
@@ -39,8 +39,7 @@ impl Format {
 
 /// The results of one site.
 pub(super) struct Results<'a> {
-    /// Its name.
-    pub(super) site: String,
+    pub(super) site: &'a Workspace,
     /// Whether the text must name the site.
     pub(super) is_one_of_several: bool,
     pub(super) all: Vec<(&'a Test, &'a Verdict)>,
@@ -112,6 +111,7 @@ pub(super) fn render(sites: &[Results<'_>], format: Format, color: bool) -> Stri
             if sites.iter().any(|site| site.has_samples) {
                 fields.push(("samples", Value::bool(true)));
             }
+            fields.push(("sites", list(sites.iter().map(|results| results.site.record()))));
             fields.push(("tests", list(each.map(|(site, test, it)| site.record(test, it)))));
             let notes: Vec<_> = unchecked
                 .map(|it| {
@@ -133,7 +133,7 @@ impl Results<'_> {
     /// Adds the site to a text, if there are several.
     fn with_site(&self, text: &str) -> String {
         if self.is_one_of_several {
-            one_line(&format!("{text} ({})", self.site))
+            one_line(&format!("{text} ({})", self.site.name()))
         } else {
             one_line(text)
         }
@@ -214,7 +214,7 @@ impl Results<'_> {
             ("hosts", number(verdict.hosts)),
             ("failures", list(failures)),
         ];
-        record(fields.into_iter().chain([("site", Value::string(&self.site))]))
+        record(fields.into_iter().chain([("site", Value::string(self.site.name()))]))
     }
 
     fn details(&self, verdict: &Verdict) -> String {
