@@ -33,6 +33,7 @@ pub mod limits;
 mod memory;
 mod old_and_new;
 pub mod path;
+pub mod walk;
 
 pub use changes::Changes;
 pub use decrypt::{Decrypt, DecryptError, DecryptSops};

@@ -100,6 +100,31 @@ mod windows {
     }
 }
 
+/// Returns the part of a path below a directory, or `None` if the path is outside it. Both must be clean.
+///
+/// For the directory itself, that part is empty.
+pub fn below<'p>(directory: &str, path: &'p str) -> Option<&'p str> {
+    if directory == "." {
+        return Some(if path == "." { "" } else { path });
+    }
+    let rest = path.strip_prefix(directory.trim_end_matches('/'))?;
+    if rest.is_empty() { Some(rest) } else { rest.strip_prefix('/') }
+}
+
+/// Returns the relative path from a directory to a path. Both must be clean, and start at the same place.
+pub fn from_directory(directory: &str, path: &str) -> String {
+    let mut up = String::new();
+    let mut start = directory;
+    loop {
+        match below(start, path) {
+            Some(rest) => return join(".", &format!("{up}{rest}")),
+            None if parent(start) == start => return path.to_owned(),
+            None => up.push_str("../"),
+        }
+        start = parent(start);
+    }
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;

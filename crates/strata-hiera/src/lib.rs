@@ -26,7 +26,6 @@ pub use backends::functions::{
     Call, DataDig, DataHash, FunctionError, Functions, LookupKeyFunction,
 };
 pub use backends::interpreted::{Interpreter, Reply, Request};
-pub use backends::unknown::UnknownLevel;
 pub use config::DataProvider;
 pub use environment::{EnvironmentConf, Settings, environment_name};
 pub use error::{Kind, code};
@@ -36,6 +35,7 @@ pub use scope::{MapScope, Scope};
 pub use secret::reveal_decrypted;
 pub use session::{Searched, Session};
 pub use store::Store;
+pub use strata_lookup::UnknownLevel;
 pub use tree::{Layout, Tree};
 
 pub use strata_diagnostics as diagnostics;

@@ -1,47 +1,6 @@
 //! The facts that Facter 4 calls legacy, and that agents no longer send since Puppet 8.
 
-/// Those that a typical machine has, each with the structured one that has the same value.
-pub(crate) const OF_MACHINE: [(&str, &str); 39] = [
-    ("osfamily", "os.family"),
-    ("operatingsystem", "os.name"),
-    ("operatingsystemmajrelease", "os.release.major"),
-    ("operatingsystemrelease", "os.release.full"),
-    ("lsbdistcodename", "os.distro.codename"),
-    ("architecture", "os.architecture"),
-    ("hardwaremodel", "os.hardware"),
-    ("lsbdistid", "os.distro.id"),
-    ("lsbdistdescription", "os.distro.description"),
-    ("lsbdistrelease", "os.distro.release.full"),
-    ("lsbmajdistrelease", "os.distro.release.major"),
-    ("macosx_productversion", "os.macosx.version.full"),
-    ("macosx_productversion_major", "os.macosx.version.major"),
-    ("selinux", "os.selinux.enabled"),
-    ("selinux_enforced", "os.selinux.enforced"),
-    ("system32", "os.windows.system32"),
-    ("ipaddress", "networking.ip"),
-    ("ipaddress6", "networking.ip6"),
-    ("netmask", "networking.netmask"),
-    ("netmask6", "networking.netmask6"),
-    ("network", "networking.network"),
-    ("macaddress", "networking.mac"),
-    ("processorcount", "processors.count"),
-    ("physicalprocessorcount", "processors.physicalcount"),
-    ("hardwareisa", "processors.isa"),
-    ("memorysize", "memory.system.total"),
-    ("swapsize", "memory.swap.total"),
-    ("manufacturer", "dmi.manufacturer"),
-    ("productname", "dmi.product.name"),
-    ("serialnumber", "dmi.product.serial_number"),
-    ("boardmanufacturer", "dmi.board.manufacturer"),
-    ("uuid", "dmi.product.uuid"),
-    ("id", "identity.user"),
-    ("gid", "identity.group"),
-    ("rubyversion", "ruby.version"),
-    ("rubysitedir", "ruby.sitedir"),
-    ("augeasversion", "augeas.version"),
-    ("uptime_seconds", "system_uptime.seconds"),
-    ("uptime_days", "system_uptime.days"),
-];
+use strata_site::model::sample::systems::OF_MACHINE;
 
 const OTHERS: [(&str, &str); 35] = [
     ("fqdn", "networking.fqdn"),

@@ -55,7 +55,7 @@ pub use strata_hiera::index::Outcome;
 pub use builder::Builder;
 pub use code::puppetfile::{missing_modules, missing_modules_warning};
 pub use code::{CodeIndex, CodePlace, has_code, is_own_module, module_directories};
-pub use fleet::{File, Fleet, HostLevel, merging_call};
+pub use fleet::{File, Fleet, HostLevel, notes};
 pub use site::{Answer, Site};
 
 /// Reads the type aliases in a tree's module path, without its data. Broken files define none.

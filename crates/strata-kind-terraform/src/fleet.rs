@@ -21,7 +21,8 @@ use strata_site::test::catalog::Expectation;
 use strata_site::test::expression::Truth;
 use strata_terraform::stacks::{Checkout, OpenStack, Repository, StackDefinition};
 use strata_terraform::{
-    Data, DroppedMember, Module, VariableFile, altered_functions, placeholder, replace_unknown,
+    Cause, Data, DroppedMember, Module, VariableFile, altered_functions, placeholder,
+    replace_unknown,
 };
 use strata_value::{Key, Map, Path, Value};
 
@@ -265,6 +266,10 @@ impl Stacks {
 }
 
 impl Form for Stacks {
+    fn has_placeholder(&self, value: &Value) -> bool {
+        Cause::has_placeholder_in(value)
+    }
+
     fn as_data(&self, value: &Value) -> Value {
         of_hcl(value)
     }

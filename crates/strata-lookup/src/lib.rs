@@ -10,6 +10,7 @@ mod fact_source;
 pub mod facts;
 mod layer;
 mod query;
+mod unknown_level;
 
 pub use dialect::Dialect;
 pub use dotted_key::{LookupKey, Segment};
@@ -21,3 +22,4 @@ pub use fact_source::{FactSource, UnknownFact};
 pub use facts::Facts;
 pub use layer::Layer;
 pub use query::{Answer, DECRYPTED, FoundIn, Query};
+pub use unknown_level::UnknownLevel;

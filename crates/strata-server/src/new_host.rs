@@ -8,9 +8,8 @@ use std::borrow::Cow;
 use std::sync::Arc;
 
 use strata_hiera::Facts;
-use strata_kind_puppet::samples;
 use strata_merge::{Lists, NoLog, Strategy};
-use strata_site::HostId;
+use strata_site::{HostId, host_label};
 use strata_value::{Key, Value};
 use strata_workspace::NewHost;
 
@@ -36,7 +35,7 @@ pub(crate) fn name_in_form(address: &Address) -> Option<String> {
 }
 
 fn like(model: &str) -> String {
-    format!("{LIKE}{}", samples::label(model).replace(' ', FIXED_SPACE))
+    format!("{LIKE}{}", host_label(model).replace(' ', FIXED_SPACE))
 }
 
 /// Turns the address of a catalog with `facts` into that of a new host, which has them besides the old one's.
@@ -46,7 +45,7 @@ pub(crate) fn with_added_facts(site: &Snapshot, address: &Address) -> Address {
     };
     let (name, environment) =
         moved(site, name).map_or((name.as_str(), None), |(name, to)| (name, Some(to)));
-    let mut description = match site.meant_host(name).map(|host| samples::label(site.name(host))) {
+    let mut description = match site.meant_host(name).map(|host| host_label(site.name(host))) {
         // With its name, it keeps its node definition and its own data.
         Some(own) if plain(own).is_ok() => format!("{own} {} {facts}", like(own)),
         Some(own) => format!("{} {facts}", like(own)),
@@ -123,7 +122,7 @@ fn moved<'n>(site: &Snapshot, name: &'n str) -> Option<(&'n str, &'n str)> {
 
 /// Returns the name that a host has in an environment.
 pub(crate) fn name_in(site: &Snapshot, host: HostId, environment: &str) -> String {
-    let name = samples::label(site.name(host));
+    let name = host_label(site.name(host));
     let own = moved(site, name).map_or(name, |(own, _)| own);
     match site.meant_host(own) {
         Some(host) if site.environment(host) == environment => own.to_owned(),

@@ -5,9 +5,9 @@ use std::sync::{Arc, Mutex};
 
 use strata_diagnostics::{Report, count, did_you_mean, full_name, is_short_for};
 use strata_hiera::{Layer, LookupKey, Terms};
-use strata_kind_puppet::{Fleet, samples};
+use strata_kind_puppet::Fleet;
 use strata_site::search::similar_key;
-use strata_site::{AnyFile, AnyFleet, Call, DEFAULT_ENVIRONMENT, HostId, host_name};
+use strata_site::{AnyFile, AnyFleet, Call, DEFAULT_ENVIRONMENT, HostId, host_label, host_name};
 use strata_sources::History;
 use strata_value::written_path::{WrittenPath, WrittenStep};
 use strata_value::{Key, Value};
@@ -133,7 +133,7 @@ impl Snapshot {
     }
 
     pub(crate) fn find_host(&self, name: &str) -> Option<HostId> {
-        let as_sample = || self.host_names.iter().position(|it| samples::label(it) == name);
+        let as_sample = || self.host_names.iter().position(|it| host_label(it) == name);
         let found = self.host_ids.get(name).copied();
         found.or_else(|| Some(self.fleet.has_samples().then(as_sample)?? as HostId))
     }

@@ -6,10 +6,10 @@
 use std::sync::{Arc, OnceLock};
 
 use globset::{GlobBuilder, GlobMatcher};
-use strata_files::{Files, path};
+use strata_files::Files;
+use strata_files::path::{self, below};
 
 use crate::recent::RecentResults;
-use crate::stacks::below;
 
 /// The directories with copies of modules. Git ignores them, but a file that such a copy lacks is really missing.
 const COPIES: [&str; 3] = [".terraform", ".terragrunt-cache", ".terragrunt-stack"];

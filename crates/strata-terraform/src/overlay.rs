@@ -7,11 +7,11 @@ use std::collections::BTreeMap;
 use std::fmt;
 use std::sync::{Arc, Mutex, OnceLock, PoisonError};
 
-use strata_files::{Contents, Entries, FileError, Files, path};
+use strata_files::path::{self, below};
+use strata_files::{Contents, Entries, FileError, Files};
 
 use crate::declarations::has_module;
 use crate::parsed::ModuleKey;
-use crate::stacks::below;
 use crate::terragrunt::Copies;
 use crate::{FetchedPackage, FetchedPackages, RemoteCall, RemoteSource, digest};
 

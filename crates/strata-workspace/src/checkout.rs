@@ -8,12 +8,11 @@ use sha2::{Digest as _, Sha256};
 use strata_diagnostics::{Diagnostics, Report, SourceMap};
 use strata_files::Files;
 use strata_hiera::{Facts, Tree};
-use strata_kind_puppet::samples::Sample;
 use strata_kind_puppet::{Fleet, Site};
 use strata_site::diff::{Diff, DiffPaths};
 use strata_site::layers::LayeredFleet;
 use strata_site::secrets::Audience;
-use strata_site::{AnyFleet, lint};
+use strata_site::{AnyFleet, Sample, lint};
 use strata_sources::RevisionError;
 use strata_value::Value;
 

@@ -6,10 +6,10 @@ use strata_diagnostics::{Diagnostic, Diagnostics, Report, SourceMap};
 use strata_files::OldAndNew;
 use strata_hiera::Facts;
 use strata_kind_ansible::PlaybookRun;
-use strata_kind_puppet::{Fleet, samples};
+use strata_kind_puppet::Fleet;
 use strata_site::diff::{Diff, DiffPaths};
 use strata_site::secrets::{Audience, PublishingFilter};
-use strata_site::{About, AnyFleet, DEFAULT_ENVIRONMENT, Selection, host_name};
+use strata_site::{About, AnyFleet, DEFAULT_ENVIRONMENT, Selection, host_label, host_name};
 
 use crate::hosts::environment_of;
 use crate::sides::versions;
@@ -251,7 +251,7 @@ impl Workspace {
         // A host may have facts in several environments.
         let preferred = self.environment().unwrap_or(DEFAULT_ENVIRONMENT);
         let label = label_among(hosts, name);
-        let found = hosts.iter().filter(|host| Some(samples::label(host_name(host))) == label);
+        let found = hosts.iter().filter(|host| Some(host_label(host_name(host))) == label);
         found.min_by_key(|host| environment_of(host) != preferred).cloned().ok_or_else(|| {
             let names: Vec<_> = hosts.iter().map(host_name).collect();
             let error = self.with_noun(Selection::default()).unmatched(name, &names);
@@ -265,8 +265,8 @@ impl Workspace {
 
 /// Returns the whole name of the host that a user means.
 pub(crate) fn label_among<'h>(hosts: &'h [Facts], name: &str) -> Option<&'h str> {
-    let labels = hosts.iter().map(|host| samples::label(host_name(host)));
-    strata_diagnostics::full_name(samples::label(name), labels)
+    let labels = hosts.iter().map(|host| host_label(host_name(host)));
+    strata_diagnostics::full_name(host_label(name), labels)
 }
 
 /// For errors that are about options or about git, and so quote no file.

@@ -6,9 +6,8 @@ use strata_diagnostics::{Diagnostic, Diagnostics, SourceMap};
 use strata_fetch::vault::Vault;
 use strata_files::DecryptSops;
 use strata_hiera::{Answer, Dialect, Explanation, Facts, FoundIn, LookupKey, Query, UnknownLevel};
+use strata_site::AnyFleet;
 use strata_site::layers::LayeredFleet;
-use strata_site::{AnyFleet, HostId};
-use strata_terraform::Cause;
 use strata_value::Value;
 
 use crate::{Workspace, only_for_hiera};
@@ -48,17 +47,6 @@ impl Workspace {
         let mut answer = None;
         self.kind().look_up(self, host, options, &mut |host| answer = Some(ask(host)))?;
         Ok(answer.expect("each kind asks once"))
-    }
-
-    /// Like [`HostLookup::unread_levels`], for some hosts of a fleet. Without a `key`, it is about all keys.
-    pub fn unread_levels(
-        &self,
-        fleet: &dyn AnyFleet,
-        hosts: &[HostId],
-        key: Option<&LookupKey>,
-        query: &Query<'_>,
-    ) -> Diagnostics {
-        self.kind().unread_levels(fleet, hosts, key, query)
     }
 }
 
@@ -193,9 +181,7 @@ impl HostLookup for LayeredFleet {
     }
 
     fn is_unknown(&self, key: &LookupKey, value: &Value) -> bool {
-        let is_of_terraform = (self as &dyn AnyFleet).about().has_plans;
-        !self.errors_of_doubts(0, key).is_empty()
-            || is_of_terraform && Cause::has_placeholder_in(value)
+        !self.errors_of_doubts(0, key).is_empty() || self.has_placeholder(value)
     }
 
     fn unlisted_keys(&self) -> Option<Diagnostic> {

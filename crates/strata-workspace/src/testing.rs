@@ -184,7 +184,11 @@ impl<'s> Run<'s> {
             filter.hide_in_verdicts(verdicts);
         }
         unchecked.extend(unfetched_facts(tests, &fleet.hosts()[0]));
-        unchecked.extend(self.site.kind().unseen_by_tests(fleet, tests));
+        let keys: Vec<_> = tests.iter().flat_map(Test::keys).cloned().collect();
+        unchecked.extend(fleet.missing_modules_warning(&keys));
+        for file in fleet.files_without_keys() {
+            unchecked.push(not_checked("the data in", file));
+        }
     }
 }
 

@@ -3,9 +3,9 @@
 use std::io;
 
 use clap::ValueEnum;
-use strata_kind_puppet::samples::{label, short_name};
+use strata_site::model::hosts::short_name;
 use strata_site::records::{self, list, record};
-use strata_site::{AnyFleet, DEFAULT_ENVIRONMENT, HostId};
+use strata_site::{AnyFleet, DEFAULT_ENVIRONMENT, HostId, host_label};
 use strata_value::{Key, Map, Value};
 use strata_workspace::Settings;
 
@@ -60,7 +60,7 @@ pub(crate) fn run(
             Format::Text => terminal::show_text(&table.text(global), global)?,
             Format::Names => {
                 let lines: Vec<_> =
-                    table.names.iter().map(|it| one_line(label(it)) + "\n").collect();
+                    table.names.iter().map(|it| one_line(host_label(it)) + "\n").collect();
                 terminal::show_text(&lines.concat(), global)?;
             }
             Format::Json => {
@@ -91,7 +91,7 @@ impl Table<'_> {
         let brief = Brief { names: &[], is_verbose: global.verbose };
         let color = global.colors(&io::stdout());
         let rows = (0..).zip(&self.names).map(|(host, name)| {
-            [one_line(label(name)), self.facts(host, label(name), brief).join("  ")]
+            [one_line(host_label(name)), self.facts(host, host_label(name), brief).join("  ")]
         });
         let mut text = String::new();
         for [name, facts] in aligned(rows.collect()) {
@@ -140,7 +140,7 @@ impl Table<'_> {
             };
             let environment = self.fleet.host_environment(host);
             records.push(record([
-                ("name", Value::string(label(name))),
+                ("name", Value::string(host_label(name))),
                 ("environment", environment.map_or(Value::NULL, Value::string)),
                 ("facts", Value::map(self.variables.iter().map(fact).collect::<Map>())),
             ]));

@@ -5,10 +5,9 @@ use std::io;
 
 use clap::ValueEnum;
 use strata_diagnostics::{Diagnostic, Diagnostics, SourceMap};
-use strata_kind_puppet::samples::label;
-use strata_site::AnyFleet;
 use strata_site::records::{self, list, number, record};
 use strata_site::search::{FoundValue, ValueIndex, ValueReach, Words};
+use strata_site::{AnyFleet, host_label};
 use strata_value::Value;
 use strata_value::written_path::WrittenPath;
 use strata_workspace::Settings;
@@ -138,7 +137,7 @@ impl<'f> Matches<'f> {
             words,
             keys,
             values: index.find(words, usize::MAX).1,
-            hosts: names(words.best(fleet.names().into_iter().map(label))),
+            hosts: names(words.best(fleet.names().into_iter().map(host_label))),
         }
     }
 

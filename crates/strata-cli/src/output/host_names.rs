@@ -11,7 +11,7 @@
 
 use std::collections::HashMap;
 
-use strata_site::HostId;
+use strata_site::{HostId, host_label};
 
 use crate::output::brief::Brief;
 use crate::report::one_line;
@@ -94,7 +94,7 @@ impl<'n> HostNames<'n> {
             return name;
         }
         // The headline already says if the hosts are samples, so the label is enough.
-        let text = strata_kind_puppet::samples::label(self.brief.names[host]);
+        let text = host_label(self.brief.names[host]);
         let start_length = text.rfind(['=', ':']).map_or(0, |separator| separator + 1);
         let (start, after_start) = text.split_at(start_length);
         let domain = domain_of(text);

@@ -6,10 +6,10 @@
 use std::sync::OnceLock;
 
 use fancy_regex::Regex;
-use strata_diagnostics::{Code, Diagnostic, Diagnostics, Severity, shell};
+use strata_diagnostics::{Diagnostic, Diagnostics, Severity};
 use strata_files::escape_glob;
-use strata_lookup::{Layer, LookupKey};
-use strata_value::{Key, Map, Origin};
+use strata_lookup::{Layer, LookupKey, UnknownLevel};
+use strata_value::{Key, Map};
 
 use crate::backends::Source;
 use crate::backends::functions::Backend;
@@ -20,31 +20,6 @@ use crate::host::Host;
 use crate::lookup::invocation::Invocation;
 use crate::lookup_options::LOOKUP_OPTIONS;
 use crate::tree::Tree;
-
-/// A level whose data is unknown because Strata cannot run its function.
-#[derive(Clone, Debug, PartialEq, Eq)]
-pub struct UnknownLevel {
-    /// The layer that contains the level.
-    pub layer: Layer,
-    /// The name of the level.
-    pub name: String,
-    /// The name of the function.
-    pub function: String,
-    /// The location of the function name in `hiera.yaml`.
-    pub origin: Origin,
-    /// An error, if the function name looks like a typo.
-    pub mistake: Option<Diagnostic>,
-}
-
-impl UnknownLevel {
-    /// The diagnostic code for unknown levels.
-    pub const CODE: Code = "hiera-unknown-level";
-
-    /// Returns the shell-quoted `strata lookup` option that treats this level as empty.
-    pub fn flag(&self) -> String {
-        flag(&self.name)
-    }
-}
 
 fn not_run(entry: &Entry) -> String {
     format!("Strata cannot run `{}`", entry.function.name.text)
@@ -189,7 +164,10 @@ impl Host<'_> {
             return Ok(());
         }
         if let Some(typo) = &unknown.typo {
-            let note = format!("if this is a custom function, add `{}`", flag(&entry.name.text));
+            let note = format!(
+                "if this is a custom function, add `{}`",
+                UnknownLevel::flag_for(&entry.name.text)
+            );
             return Err(typo.clone().note(note).into());
         }
         let with_reason = |message| reason.into_iter().fold(message, Diagnostic::note);
@@ -218,7 +196,9 @@ impl Host<'_> {
         let levels = if level.is_default { &provider.default_levels } else { &provider.levels };
         let next = levels.iter().filter(|other| other.at >= level.at);
         let next = next.filter(|level| self.unknown_in(level).is_some());
-        next.map(|level| flag(&provider.entry(level).name.text)).collect::<Vec<_>>().join(" ")
+        next.map(|level| UnknownLevel::flag_for(&provider.entry(level).name.text))
+            .collect::<Vec<_>>()
+            .join(" ")
     }
 }
 
@@ -227,9 +207,5 @@ fn options_unknown(entry: &Entry) -> Diagnostic {
     Diagnostic::warning(UnknownLevel::CODE, message)
         .at(span(entry.function.name.origin), not_run(entry))
         .note("any merges and conversions set there are not applied")
-        .hint(format!("if there are none, add `{}`", flag(&entry.name.text)))
-}
-
-pub(crate) fn flag(level: &str) -> String {
-    format!("--assume-missing {}", shell::word(level))
+        .hint(format!("if there are none, add `{}`", UnknownLevel::flag_for(&entry.name.text)))
 }

@@ -7,10 +7,9 @@ use arcstr::ArcStr;
 use strata_diagnostics::{Code, Diagnostic, Diagnostics};
 use strata_files::Entries;
 use strata_files::path::{is_absolute, join, parent};
-use strata_lookup::Layer;
+use strata_lookup::{Layer, UnknownLevel};
 use strata_value::Origin;
 
-use crate::backends::unknown::flag;
 use crate::config::{Config, Entry, Locations, Template};
 use crate::error::span;
 use crate::host::Host;
@@ -221,7 +220,8 @@ impl Host<'_> {
             return "check `datadir`: the levels that use it are empty".to_owned();
         }
         if config.main_datadir().as_ref() != Some(&entries[0].datadir.text) {
-            let flags: Vec<_> = entries.iter().map(|entry| flag(&entry.name.text)).collect();
+            let flags: Vec<_> =
+                entries.iter().map(|entry| UnknownLevel::flag_for(&entry.name.text)).collect();
             return format!("check it out, or treat it as empty with `{}`", flags.join(" "));
         }
         let names = path.rsplit('/').filter(|name| !name.is_empty());

@@ -4,12 +4,12 @@ use std::sync::Arc;
 
 use strata_codec::Document;
 use strata_diagnostics::{Diagnostics, SourceFile, Span};
-use strata_lookup::Layer;
+use strata_lookup::{Layer, UnknownLevel};
 use strata_value::Value;
 
 use super::{AnyHost, Tokens, Use};
 use crate::backends::functions::{Backend, Format};
-use crate::backends::{data_file, invalid_entry, unknown};
+use crate::backends::{data_file, invalid_entry};
 use crate::config::{Config, Entry, Locations};
 use crate::error::span;
 use crate::hierarchy::locations::{GAP, MAX_FILES, Target, resolve, too_many_files};
@@ -221,7 +221,7 @@ impl Level {
 
     /// Returns the shell-quoted option that treats this level as empty.
     pub fn flag(&self) -> String {
-        unknown::flag(self.name())
+        UnknownLevel::flag_for(self.name())
     }
 
     /// Whether the level is asked for a root key. Modules and `confine_to_keys` limit the keys.

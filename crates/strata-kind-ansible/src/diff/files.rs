@@ -4,7 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::path::Path;
 
 use strata_ansible::{FileReach, FileRole, ScopeId, SharedChanges};
-use strata_files::path::PathExt as _;
+use strata_files::path::{PathExt as _, from_directory};
 use strata_files::{Changes, DiffSide, OldAndNew};
 use strata_site::diff::change::host_fails;
 use strata_site::diff::ledger::from_root;
@@ -14,7 +14,6 @@ use strata_site::diff::{
 };
 use strata_site::model::state::is_among;
 use strata_site::model::{HostId, parallel};
-use strata_terraform::stacks::from_directory;
 use strata_value::Value;
 
 use super::{HostChanges, Side, named_change};

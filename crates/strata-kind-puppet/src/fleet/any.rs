@@ -20,7 +20,7 @@ use strata_site::test::catalog::Expectation;
 use strata_site::test::expression::Truth;
 use strata_site::{
     AnyFile, AnyFleet, Call, DEFAULT_ENVIRONMENT, Fate, LevelName, LevelOfHost, Line, Parameter,
-    Place,
+    Place, Row,
 };
 use strata_value::{Origin, Value};
 
@@ -227,6 +227,27 @@ impl AnyFleet for Fleet {
 
     fn missing_modules_warning(&self, keys: &[LookupKey]) -> Option<Diagnostic> {
         missing_modules_warning(&self.missing_modules(keys))
+    }
+
+    fn unread_levels(
+        &self,
+        hosts: &[HostId],
+        key: Option<&LookupKey>,
+        query: &Query<'_>,
+    ) -> Diagnostics {
+        self.absent_datadirs(hosts, key, query)
+    }
+
+    fn notes_on_rows(&self, key: &LookupKey, rows: &[Row], has_own_merge: bool) -> Vec<Diagnostic> {
+        let mut notes = Vec::from_iter(missing_modules_warning(&self.missing_modules([key])));
+        if !has_own_merge {
+            notes.extend(self.note_of_merge(key, rows));
+        }
+        notes
+    }
+
+    fn files_without_keys(&self) -> Vec<&str> {
+        self.files_without_keys().collect()
     }
 
     fn unknown_level_flags(&self) -> BTreeSet<String> {

@@ -28,7 +28,7 @@ impl Fleet {
 }
 
 /// Like [`Fleet::merging_call`], but parses only the files that have the last segment of the key.
-pub fn merging_call(tree: &Tree, key: &LookupKey) -> Option<Call> {
+pub(super) fn merging_call(tree: &Tree, key: &LookupKey) -> Option<Call> {
     let root = key.root().to_string();
     let word = root.rsplit("::").next()?.to_ascii_lowercase();
     let code = Code::read(&LazyCode::of(tree), |text| text.to_ascii_lowercase().contains(&word));

@@ -6,6 +6,7 @@ mod fate;
 mod file;
 mod host;
 mod new_hosts;
+pub mod notes;
 mod rows;
 mod warnings;
 
@@ -21,7 +22,7 @@ use strata_site::model::HostId;
 use super::question::Question;
 use super::samples::{System, TypicalHost};
 use super::{Builder, Site};
-pub use calls::merging_call;
+use calls::merging_call;
 pub use file::File;
 pub use host::HostLevel;
 

@@ -20,7 +20,6 @@
 //! such a variable as opaque, unless it is a version. A variable is assumed to name one file:
 //! `roles/%{role}.yaml` does not lead to another level's file through `..`.
 
-mod known;
 mod onceover;
 mod paths;
 mod roles;
@@ -28,47 +27,24 @@ mod systems;
 mod typical;
 
 use std::collections::BTreeMap;
-use std::sync::Arc;
 
 use hashbrown::HashSet;
 use strata_files::path;
-use strata_hiera::{Facts, Tree};
+use strata_hiera::Tree;
 use strata_puppet::{Environment, NodeMatch};
+use strata_site::Sample;
+use strata_site::model::DEFAULT_ENVIRONMENT;
+pub(crate) use strata_site::model::hosts::short_name;
+use strata_site::model::sample::systems::modern_name;
+use strata_site::model::sample::{DOMAINS, FULL_NAMES, SHORT_NAMES, known};
 use strata_value::{Key, Map, Value};
 
-use known::KnownFacts;
 pub(crate) use roles::is_role;
-use strata_site::model::DEFAULT_ENVIRONMENT;
-use strata_site::model::hosts::SUFFIX;
-pub use strata_site::model::hosts::{label, short_name};
 pub(crate) use typical::TypicalHost;
 pub use typical::{Assumption, System};
 
 /// The name of the file in which a team lists its hosts. They replace the samples from the names in the repository.
 pub const HOST_LIST: &str = "strata-hosts.yaml";
-
-/// The variables that hold a host's whole name, and those that hold its first part.
-const FULL_NAMES: [&str; 4] = ["trusted.certname", "clientcert", "fqdn", "networking.fqdn"];
-const SHORT_NAMES: [&str; 3] = ["trusted.hostname", "hostname", "networking.hostname"];
-const DOMAINS: [&str; 3] = ["trusted.domain", "domain", "networking.domain"];
-
-/// What is known about some hosts.
-#[derive(Clone, Default)]
-pub struct Sample {
-    label: String,
-    /// Whether the label looks like the name of a real host.
-    needs_suffix: bool,
-    certname: Option<String>,
-    /// What chooses the node definition, if the name does not.
-    node: Option<String>,
-    /// The role class that it is named for.
-    role: Option<String>,
-    environment: Option<String>,
-    facts: KnownFacts,
-    /// The variables that are not facts, because code sets them.
-    variables: Map,
-    classes: Map,
-}
 
 /// Makes the samples of some versions of one tree, sorted by their labels.
 pub fn of_trees(trees: &[Tree]) -> Vec<Sample> {
@@ -79,11 +55,11 @@ pub fn of_trees(trees: &[Tree]) -> Vec<Sample> {
         let code = lazy_code.environment();
         let mut samples = of_nodes(code);
         let files = paths::matches(&tree);
-        samples.extend(files.values().map(|it| Sample::of_variables(it, code)));
+        samples.extend(files.values().map(|it| of_variables(it, code)));
         samples.extend(of_roles(&tree, code, files.values().flatten()));
         samples.extend(of_fact_sets(&tree, &code.layout().directory));
         let systems = systems::supported(&tree, &code.layout().directory);
-        samples.extend(systems.iter().map(|it| Sample::of_variables(it, code)));
+        samples.extend(systems.iter().map(|it| of_variables(it, code)));
         let classes = main_class(&tree, code);
         for mut sample in samples {
             sample.classes = classes.clone();
@@ -108,173 +84,57 @@ pub fn has_node_definition(tree: &Tree, name: &str) -> bool {
     node.is_some_and(|node| *node != NodeMatch::Default)
 }
 
-/// Lists the facts that a name implies if Puppet has its default settings, as dotted names with their values.
-pub fn facts_of_name(name: &str) -> Vec<(&'static str, &str)> {
-    let mut facts = Vec::new();
-    let Some((first, domain)) = name.split_once('.') else {
-        facts.extend(FULL_NAMES[..2].iter().chain(&SHORT_NAMES).map(|it| (*it, name)));
-        return facts;
+fn of_variables(variables: &[paths::Assignment], code: &Environment) -> Sample {
+    let text_of = |names: &[&str]| {
+        let found = variables.iter().find(|it| names.contains(&short_name(&it.variable)));
+        found.map(|it| it.text.as_str())
     };
-    facts.extend(FULL_NAMES.map(|it| (it, name)));
-    facts.extend(SHORT_NAMES.map(|it| (it, first)));
-    facts.extend(DOMAINS.map(|it| (it, domain)));
-    facts
+    let mut sample = Sample::default();
+    let name = match (text_of(&FULL_NAMES), text_of(&SHORT_NAMES), text_of(&DOMAINS)) {
+        (Some(name), ..) => Some(name.to_owned()),
+        (None, Some(first), Some(domain)) => Some(format!("{first}.{domain}")),
+        _ => None,
+    };
+    let mut parts = Vec::new();
+    if let Some(name) = &name {
+        sample.set_name(name);
+        parts.push(name.clone());
+    } else if let Some(first) = text_of(&SHORT_NAMES) {
+        sample.needs_suffix = true;
+        for variable in SHORT_NAMES {
+            sample.facts.set(variable, Value::string(first));
+        }
+        parts.push(first.to_owned());
+    }
+    for assignment in variables {
+        let short = modern_name(short_name(&assignment.variable));
+        let is_in_name = FULL_NAMES.contains(&short)
+            || SHORT_NAMES.contains(&short)
+            || name.is_some() && DOMAINS.contains(&short);
+        // All samples read the files of the default environment.
+        let is_usual = is_environment(short) && assignment.text == DEFAULT_ENVIRONMENT;
+        if !is_in_name && !is_usual {
+            let shown =
+                short.trim_start_matches("trusted.extensions.").trim_start_matches("server_facts.");
+            parts.push(format!("{shown}={}", assignment.text));
+        }
+        assign(&mut sample, assignment, code);
+    }
+    Sample { label: parts.join(","), ..sample }
 }
 
-impl Sample {
-    /// Makes the sample of a host of which only the name is known.
-    pub fn named(name: &str) -> Self {
-        let mut sample = Self { label: name.to_owned(), ..Self::default() };
-        sample.set_name(name);
-        sample
-    }
-
-    /// Makes the sample of a host in the [`HOST_LIST`]. The fact `environment` also chooses its environment.
-    pub fn listed(name: &str, facts: &Map) -> Self {
-        let environment = facts.get(Key::new("environment")).and_then(Value::as_str);
-        Self { environment: environment.map(str::to_owned), ..Self::named(name).with_facts(facts) }
-    }
-
-    /// Gives it another name. That chooses its node definition, unless it `keeps_node`.
-    #[must_use]
-    pub fn renamed(mut self, name: &str, keeps_node: bool) -> Self {
-        if let Some(role) = self.role.take() {
-            self.classes = known::with_value(&self.classes, &[Key::new(&role)], Value::NULL);
-        }
-        name.clone_into(&mut self.label);
-        self.node = self.node.or(self.certname.take()).filter(|_| keeps_node);
-        self.set_name(name);
-        self
-    }
-
-    /// Adds facts. A map adds its entries, and leaves the others unknown.
-    #[must_use]
-    pub fn with_facts(mut self, facts: &Map) -> Self {
-        self.add_facts("", facts);
-        self.variables = Map::new(
-            self.variables.iter().filter(|it| facts.get(it.key).is_none()).cloned().collect(),
-        );
-        self
-    }
-
-    /// Whether it has another value for one of these facts, so that no host with them fits it.
-    pub fn contradicts(&self, facts: &Map) -> bool {
-        known::differ(&self.facts.values, facts) || known::differ(&self.variables, facts)
-    }
-
-    /// Puts it into one of several environments.
-    #[must_use]
-    pub fn in_environment(mut self, name: &str) -> Self {
-        if name != DEFAULT_ENVIRONMENT {
-            self.label = format!("{}@{name}", self.label);
-        }
-        self.environment = Some(name.to_owned());
-        self
-    }
-
-    /// The name by which users choose it.
-    pub fn label(&self) -> &str {
-        &self.label
-    }
-
-    /// The name of its hosts, if it has one.
-    pub fn certname(&self) -> Option<&str> {
-        self.certname.as_deref()
-    }
-
-    /// Returns a host whose other variables are unknown.
-    pub fn host(&self) -> Facts {
-        let suffix = if self.needs_suffix { SUFFIX } else { "" };
-        let mut host = Facts::default()
-            .with_name(format!("{}{suffix}", self.label))
-            .with_variables(&self.variables)
-            .with_classification(Map::default(), self.classes.clone());
-        host.environment.clone_from(&self.environment);
-        host.trusted = self.facts.values.get(Key::new("trusted")).and_then(Value::as_map).cloned();
-        if let Some(node) = &self.node {
-            host = host.with_node(node);
-        }
-        // The source of a sample is not read at once, so this cannot fail.
-        host.with_source(Arc::new(self.facts.clone())).unwrap_or_default()
-    }
-
-    fn of_variables(variables: &[paths::Assignment], code: &Environment) -> Self {
-        let text_of = |names: &[&str]| {
-            let found = variables.iter().find(|it| names.contains(&short_name(&it.variable)));
-            found.map(|it| it.text.as_str())
-        };
-        let mut sample = Self::default();
-        let name = match (text_of(&FULL_NAMES), text_of(&SHORT_NAMES), text_of(&DOMAINS)) {
-            (Some(name), ..) => Some(name.to_owned()),
-            (None, Some(first), Some(domain)) => Some(format!("{first}.{domain}")),
-            _ => None,
-        };
-        let mut parts = Vec::new();
-        if let Some(name) = &name {
-            sample.set_name(name);
-            parts.push(name.clone());
-        } else if let Some(first) = text_of(&SHORT_NAMES) {
-            sample.needs_suffix = true;
-            for variable in SHORT_NAMES {
-                sample.facts.set(variable, Value::string(first));
-            }
-            parts.push(first.to_owned());
-        }
-        for assignment in variables {
-            let short = systems::modern_name(short_name(&assignment.variable));
-            let is_in_name = FULL_NAMES.contains(&short)
-                || SHORT_NAMES.contains(&short)
-                || name.is_some() && DOMAINS.contains(&short);
-            // All samples read the files of the default environment.
-            let is_usual = is_environment(short) && assignment.text == DEFAULT_ENVIRONMENT;
-            if !is_in_name && !is_usual {
-                let shown = short
-                    .trim_start_matches("trusted.extensions.")
-                    .trim_start_matches("server_facts.");
-                parts.push(format!("{shown}={}", assignment.text));
-            }
-            sample.set(assignment, code);
-        }
-        Self { label: parts.join(","), ..sample }
-    }
-
-    fn set(&mut self, assignment: &paths::Assignment, code: &Environment) {
-        let written = assignment.variable.trim_start_matches("::");
-        let root = written.split('.').next().unwrap_or(written);
-        if is_environment(written) {
-            self.environment = Some(assignment.text.clone());
-        } else if root.contains("::")
-            || root != "facts" && root != "trusted" && code.may_set(Key::new(root))
-        {
-            self.variables =
-                known::with_value(&self.variables, &known::steps(written), assignment.value());
-        } else {
-            self.set_fact(short_name(written), assignment.value());
-        }
-    }
-
-    fn set_fact(&mut self, name: &str, value: Value) {
-        for (name, value) in systems::implied(name, value) {
-            self.facts.set(name, value);
-        }
-    }
-
-    fn add_facts(&mut self, prefix: &str, facts: &Map) {
-        for entry in facts {
-            let name = format!("{prefix}{}", entry.key);
-            match entry.value.as_map() {
-                Some(inner) => self.add_facts(&format!("{name}."), inner),
-                None => self.set_fact(&name, entry.value.clone()),
-            }
-        }
-    }
-
-    fn set_name(&mut self, name: &str) {
-        self.certname = Some(name.to_owned());
-        self.needs_suffix = true;
-        for (fact, text) in facts_of_name(name) {
-            self.facts.set(fact, Value::string(text));
-        }
+fn assign(sample: &mut Sample, assignment: &paths::Assignment, code: &Environment) {
+    let written = assignment.variable.trim_start_matches("::");
+    let root = written.split('.').next().unwrap_or(written);
+    if is_environment(written) {
+        sample.environment = Some(assignment.text.clone());
+    } else if root.contains("::")
+        || root != "facts" && root != "trusted" && code.may_set(Key::new(root))
+    {
+        sample.variables =
+            known::with_value(&sample.variables, &known::steps(written), assignment.value());
+    } else {
+        sample.set_fact(short_name(written), assignment.value());
     }
 }
 

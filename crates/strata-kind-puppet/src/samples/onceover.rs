@@ -8,7 +8,7 @@ use strata_hiera::index::Reader;
 use strata_hiera::{Facts, Tree};
 use strata_value::{Key, Map, Value, json};
 
-use super::known::{steps, value_at, with_value};
+use strata_site::model::sample::known::{steps, value_at, with_value};
 
 const MAX_BYTES: u64 = 4 << 20;
 

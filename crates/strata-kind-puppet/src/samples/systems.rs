@@ -1,74 +1,13 @@
-//! What the name of an operating system implies, and which ones a `metadata.json` lists.
+//! The operating systems that the names of files and a `metadata.json` tell of.
 
 use strata_diagnostics::SourceFile;
 use strata_files::path::join;
 use strata_hiera::Tree;
 use strata_hiera::index::Reader;
+use strata_site::model::sample::systems::{FAMILIES, modern_name};
 use strata_value::{Key, Value};
 
 use super::paths::Assignment;
-use crate::legacy_facts::OF_MACHINE;
-
-/// The first legacy facts are about the system. A sample has both spellings of these, and is named by the modern one.
-const OF_SYSTEM: usize = 5;
-
-/// Each `os.family` with its `kernel` and its values of `os.name`, as Facter reports them.
-const FAMILIES: [(&str, &str, &[&str]); 11] = [
-    ("Debian", "Linux", &["Debian", "Ubuntu", "Raspbian"]),
-    (
-        "RedHat",
-        "Linux",
-        &[
-            "RedHat",
-            "CentOS",
-            "Rocky",
-            "AlmaLinux",
-            "Fedora",
-            "OracleLinux",
-            "Scientific",
-            "Amazon",
-        ],
-    ),
-    ("Suse", "Linux", &["SLES", "SLED", "OpenSuSE", "openSUSE"]),
-    ("Archlinux", "Linux", &["Archlinux"]),
-    ("Gentoo", "Linux", &["Gentoo"]),
-    ("FreeBSD", "FreeBSD", &["FreeBSD"]),
-    ("OpenBSD", "OpenBSD", &["OpenBSD"]),
-    ("Darwin", "Darwin", &["Darwin"]),
-    ("Solaris", "SunOS", &["Solaris"]),
-    ("AIX", "AIX", &["AIX"]),
-    ("windows", "windows", &["windows"]),
-];
-
-pub(super) fn modern_name(fact: &str) -> &str {
-    OF_MACHINE[..OF_SYSTEM]
-        .iter()
-        .find(|(legacy, _)| *legacy == fact)
-        .map_or(fact, |(_, modern)| modern)
-}
-
-/// Returns the family and the kernel for a value of `os.name`.
-pub(super) fn family_of(name: &str) -> Option<(&'static str, &'static str)> {
-    FAMILIES.iter().find(|it| it.2.contains(&name)).map(|&(family, kernel, _)| (family, kernel))
-}
-
-/// Lists a fact, and those that follow from it.
-pub(super) fn implied(fact: &str, value: Value) -> Vec<(&str, Value)> {
-    let fact = modern_name(fact);
-    let text = value.as_str().unwrap_or_default();
-    let mut all = Vec::new();
-    for (family, kernel, names) in FAMILIES {
-        if fact == "os.name" && names.contains(&text) || fact == "os.family" && family == text {
-            all.extend([("os.family", Value::string(family)), ("kernel", Value::string(kernel))]);
-        }
-    }
-    all.push((fact, value));
-    for &(legacy, modern) in &OF_MACHINE[..OF_SYSTEM] {
-        let value = all.iter().find(|(name, _)| *name == modern).map(|(_, value)| value.clone());
-        all.extend(value.map(|value| (legacy, value)));
-    }
-    all
-}
 
 /// Tells `Ubuntu.yaml` from `Suse.yaml` if a hierarchy has both `%{os.name}.yaml` and `%{os.family}.yaml`.
 pub(super) fn is_plausible(fact: &str, text: &str) -> bool {

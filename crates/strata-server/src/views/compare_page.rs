@@ -1,10 +1,10 @@
 //! Draws the layout of a comparison.
 
 use maud::{Markup, html};
-use strata_site::HostId;
 use strata_site::diff::layout::{Block, Extent, Layout, LayoutOptions, Line, Piece, Style};
 use strata_site::diff::outline::{FittedNotes, Note};
 use strata_site::diff::{Change, Diff};
+use strata_site::{HostId, host_label};
 
 use super::Context;
 use super::compare::{host_sets, list_of_set, matches};
@@ -70,7 +70,7 @@ impl ComparisonPage<'_> {
             options.extent = Extent::Whole;
         }
         if let Some(hosts) = self.hosts {
-            options.pair = Some(self.names.map(strata_kind_puppet::samples::label));
+            options.pair = Some(self.names.map(host_label));
             options.are_peers = true;
             options.columns = WIDE_COLUMNS;
             options.facts = Some((&*self.context.site().fleet, hosts));

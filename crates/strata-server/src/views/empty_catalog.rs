@@ -4,8 +4,8 @@ use std::collections::BTreeSet;
 
 use maud::{Markup, html};
 use strata_kind_puppet::catalog::{HostCatalog, reason_of};
-use strata_kind_puppet::samples::short_name;
 use strata_site::HostId;
+use strata_site::model::hosts::short_name;
 
 use super::Context;
 use super::new_host_form::known_values;

@@ -2,7 +2,7 @@
 
 use maud::{Markup, html};
 use strata_kind_puppet::catalog::Source;
-pub(super) use strata_kind_puppet::samples::short_name as fact_name;
+pub(super) use strata_site::model::hosts::short_name as fact_name;
 use strata_site::{HostId, records};
 use strata_value::{Key, Map, Value};
 

@@ -5,10 +5,9 @@ use std::sync::Arc;
 
 use maud::{Markup, html};
 use strata_hiera::Layer;
-use strata_kind_puppet::samples::label;
 use strata_site::model::spreadsheet::Cell;
 use strata_site::records::{self, list, number, record};
-use strata_site::{Error, HostId, LevelOfHost, Location, Place, State};
+use strata_site::{Error, HostId, LevelOfHost, Location, Place, State, host_label};
 use strata_value::Value;
 
 use super::facts::{fact, fact_name, host_fields};
@@ -242,7 +241,7 @@ impl View for HostView<'_> {
                 (count(tree.leaf_count, "value")) @if site.fleet.about().has_classes { " in " (site.environment(self.id)) } " · "
                 @if site.fleet.has_catalogs() { a href=(Route::Catalog(name.into())) { @if site.fleet.about().has_classes { "classes and " } "resources" } " · " }
                 a href=(Route::CompareHosts.with("a", name)) { "compare with another " (site.noun()) }
-                @if site.fleet.about().has_facts && !is_description(name) && name != NO_FACTS && !label(name).contains(' ') { " · " a href=(Route::NewHost.with("model", label(name))) { "a new host like this" } }
+                @if site.fleet.about().has_facts && !is_description(name) && name != NO_FACTS && !host_label(name).contains(' ') { " · " a href=(Route::NewHost.with("model", host_label(name))) { "a new host like this" } }
                 " · " (self.context.csv_link())
             }
             (environments::choice(self.context, self.id, Route::Host))

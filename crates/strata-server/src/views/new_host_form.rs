@@ -4,7 +4,8 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use maud::html;
 use strata_diagnostics::is_short_for;
-use strata_kind_puppet::samples::{label, short_name};
+use strata_site::host_label;
+use strata_site::model::hosts::short_name;
 use strata_value::Value;
 
 use super::host::HostView;
@@ -82,7 +83,7 @@ pub(super) fn known_values(site: &Snapshot) -> BTreeMap<&str, BTreeSet<String>> 
     for variable in site.fleet.variables() {
         let mut values = BTreeSet::new();
         for host in site.hosts() {
-            let name = label(site.name(host));
+            let name = host_label(site.name(host));
             let is_of_name = |text: &str| text == name || is_short_for(text, name);
             let value = site.fleet.variable(host, variable);
             let text = value.as_ref().and_then(Value::as_str).filter(|it| plain(it).is_ok());

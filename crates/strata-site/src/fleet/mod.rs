@@ -19,7 +19,7 @@ use strata_value::{Origin, Value};
 
 use crate::diff::Diff;
 use crate::layers::diff::WantedKeys;
-use crate::model::{About, Error, HostId, Location, SecretInputs, State, host_name};
+use crate::model::{About, Error, HostId, Location, Row, SecretInputs, State, host_name};
 use crate::secrets::{PublishingFilter, place_of};
 use crate::test::catalog::Expectation;
 use crate::test::expression::Truth;
@@ -184,6 +184,31 @@ pub trait AnyFleet: Any + Send + Sync {
     /// Warns of the modules that may have data for some keys, but are not installed.
     fn missing_modules_warning(&self, _keys: &[LookupKey]) -> Option<Diagnostic> {
         None
+    }
+
+    /// Returns an error for the data that lookups of some hosts must go past. Without a `key`, it is about all keys.
+    fn unread_levels(
+        &self,
+        _hosts: &[HostId],
+        _key: Option<&LookupKey>,
+        _query: &Query<'_>,
+    ) -> Diagnostics {
+        Diagnostics::new()
+    }
+
+    /// Lists the reasons why the real hosts of some rows may get something else.
+    fn notes_on_rows(
+        &self,
+        _key: &LookupKey,
+        _rows: &[Row],
+        _has_own_merge: bool,
+    ) -> Vec<Diagnostic> {
+        Vec::new()
+    }
+
+    /// Lists the data files whose keys are unknown.
+    fn files_without_keys(&self) -> Vec<&str> {
+        Vec::new()
     }
 
     /// Lists the options that would let Strata go past the levels that it cannot read.

@@ -91,6 +91,11 @@ pub trait Form: Any + Send + Sync {
         false
     }
 
+    /// Whether a part of a value only stands for what a run will give.
+    fn has_placeholder(&self, _value: &Value) -> bool {
+        false
+    }
+
     // Files.
 
     /// The file that lists the layers or has them, such as a manifest.

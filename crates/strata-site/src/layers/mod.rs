@@ -252,6 +252,11 @@ impl LayeredFleet {
         unread.chain(strays).map(String::as_str).collect()
     }
 
+    /// Whether a part of a value only stands for what a run will give.
+    pub fn has_placeholder(&self, value: &Value) -> bool {
+        self.table.form.has_placeholder(value)
+    }
+
     /// Returns the form, if it is of this type.
     pub fn form<F: Form>(&self) -> Option<&F> {
         (&*self.table.form as &dyn Any).downcast_ref()

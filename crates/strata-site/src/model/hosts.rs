@@ -37,7 +37,7 @@ pub fn short_name(variable: &str) -> &str {
 }
 
 /// Returns a host's name without the mark of a sample.
-pub fn label(name: &str) -> &str {
+pub fn host_label(name: &str) -> &str {
     name.strip_suffix(SUFFIX).unwrap_or(name)
 }
 

@@ -9,6 +9,7 @@ pub mod paths;
 pub mod reason;
 pub mod records;
 mod row;
+pub mod sample;
 mod secret_inputs;
 pub mod select;
 pub mod source;
@@ -18,9 +19,10 @@ pub mod text;
 
 pub use about::About;
 pub use assumption::Assumption;
-pub use hosts::HostId;
+pub use hosts::{HostId, host_label};
 pub use marks::Ciphertext;
 pub use row::Row;
+pub use sample::Sample;
 pub use secret_inputs::SecretInputs;
 pub use select::{
     DEFAULT_ENVIRONMENT, Selection, facts_changed, host_name, host_noun, unknown_fact,

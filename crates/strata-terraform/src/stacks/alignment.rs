@@ -5,7 +5,9 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use super::{StackDefinition, Survey, below};
+use strata_files::path::below;
+
+use super::{StackDefinition, Survey};
 use crate::terragrunt::EnvFallback;
 
 impl Survey<'_> {

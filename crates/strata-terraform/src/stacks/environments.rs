@@ -11,7 +11,9 @@
 
 use std::collections::BTreeSet;
 
-use super::{StackDefinition, Survey, below, workspaces};
+use strata_files::path::below;
+
+use super::{StackDefinition, Survey, workspaces};
 use crate::limits::MAX_VARIANTS;
 use crate::terragrunt::{EnvFallback, FoundValues, Unit};
 

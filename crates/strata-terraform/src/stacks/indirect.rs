@@ -7,10 +7,11 @@
 
 use std::collections::BTreeSet;
 
-use strata_files::{Entries, path};
+use strata_files::Entries;
+use strata_files::path::{self, below};
 
 use super::outlook::{Exits, ModuleTextScan};
-use super::{Reach, StackDefinition, Survey, below};
+use super::{Reach, StackDefinition, Survey};
 
 /// The most entries to read below a hidden or linked directory. If it has more, assume that its
 /// files name any path.

@@ -1,16 +1,14 @@
 //! Walks a repository for the files of Terraform and its tools.
 
 use strata_diagnostics::{Diagnostic, Diagnostics};
-use strata_files::{Entries, Files, path};
+use strata_files::path::{self, below};
+use strata_files::{Entries, Files, walk};
 
+use super::Repository;
 use super::tfvars::is_automatic;
-use super::{Repository, below};
 use crate::declarations::{names, stem, unreadable};
 use crate::limits::MAX_DIRECTORIES;
 use crate::terragrunt::{STACK_FILE, UNIT_FILE};
-
-/// Directories that hold the files of other people. A module there counts only through its calls.
-const SKIPPED_DIRECTORIES: [&str; 3] = ["node_modules", "site-packages", "vendor"];
 
 /// The files of a repository that may belong to stacks. All paths start at its top, and are sorted.
 #[derive(Clone, Debug, Default)]
@@ -30,9 +28,6 @@ pub struct Listing {
 }
 
 impl Listing {
-    /// A directory with this file has the results of a build, as `target` of Cargo does.
-    pub const CACHE_TAG: &str = "CACHEDIR.TAG";
-
     /// Walks the whole repository. It follows no links, and leaves out hidden directories.
     pub fn read(files: &dyn Files, repository: &Repository) -> Result<Self, Diagnostics> {
         let mut listing = Self::default();
@@ -47,13 +42,13 @@ impl Listing {
             };
             let full = repository.locate(&directory);
             let names = names(files, &full)?;
-            if names.iter().any(|name| name == Self::CACHE_TAG) {
+            if names.iter().any(|name| name == walk::CACHE_TAG) {
                 continue;
             }
             listing.add(&directory, &names);
             let children = files.list(&full, Entries::Directories).map_err(unreadable)?;
             for name in children.iter().flatten() {
-                if Self::enters(name) {
+                if walk::enters(name) {
                     pending.push(path::join(&directory, name));
                 } else if name != ".terraform" {
                     listing.other_files.push(path::join(&directory, name));
@@ -99,11 +94,6 @@ impl Listing {
         let directory = path::parent(file);
         is_automatic(file)
             && self.modules.binary_search_by(|module| module.as_str().cmp(directory)).is_ok()
-    }
-
-    /// Whether the walk goes into a directory with this name.
-    pub fn enters(name: &str) -> bool {
-        !name.starts_with('.') && !SKIPPED_DIRECTORIES.contains(&name)
     }
 
     /// Whether a file with this name makes its directory a module or a unit.

@@ -43,21 +43,22 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use strata_diagnostics::{Diagnostics, SourceMap};
-use strata_files::{Files, path};
+use strata_files::Files;
+use strata_files::path;
+pub(crate) use strata_files::path::from_directory;
 use strata_value::{Key, Map, Value};
 
+use crate::inputs::WorkspaceChoice;
+use crate::variable_files::variable_file;
+use crate::{Input, Inputs, ParsedModules};
 pub use listing::Listing;
 pub(crate) use open::PLACE_OF_SOURCE;
 pub use open::{Checkout, OpenStack};
 pub(crate) use outlook::ModuleTextScan;
 pub use reach::Reach;
-pub use repository::{Repository, RepositoryHost, below, from_directory};
+pub use repository::{Repository, RepositoryHost};
 pub use sops::SopsInputs;
 pub use survey::Survey;
-
-use crate::inputs::WorkspaceChoice;
-use crate::variable_files::variable_file;
-use crate::{Input, Inputs, ParsedModules};
 
 /// The file that lists the projects of Atlantis, at the top of a repository.
 pub const ATLANTIS_FILE: &str = "atlantis.yaml";

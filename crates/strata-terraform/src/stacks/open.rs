@@ -7,10 +7,11 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
 use strata_diagnostics::{Diagnostics, SourceMap};
-use strata_files::{Files, path};
+use strata_files::Files;
+use strata_files::path::{self, below};
 use strata_value::{Map, Value};
 
-use super::{Repository, RepositoryHost, StackDefinition, below};
+use super::{Repository, RepositoryHost, StackDefinition};
 use crate::declarations::has_module;
 use crate::overlay::Overlay;
 use crate::terragrunt::{

@@ -9,8 +9,10 @@
 
 use std::collections::BTreeSet;
 
+use strata_files::path::below;
+
 use super::survey::SurveyedModule;
-use super::{StackDefinition, Survey, below};
+use super::{StackDefinition, Survey};
 use crate::terragrunt::EnvFallback;
 
 /// A module below a directory with one of these names is for the readers or the tests of the repository.

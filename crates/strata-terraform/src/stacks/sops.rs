@@ -2,11 +2,12 @@
 
 use std::collections::BTreeSet;
 
-use strata_files::{Entries, path};
+use strata_files::Entries;
+use strata_files::path::{self, below};
 use strata_value::{Step, Value};
 
 use super::tfvars::is_automatic;
-use super::{Checkout, Listing, RepositoryHost, StackDefinition, below};
+use super::{Checkout, Listing, RepositoryHost, StackDefinition};
 use crate::encrypted::is_sops_function;
 use crate::terragrunt::{EnvFallback, UNIT_FILE};
 use crate::{Mention, replace_unknown};

@@ -4,12 +4,13 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::sync::{Arc, OnceLock};
 
 use strata_diagnostics::{Diagnostics, SourceMap};
-use strata_files::{Files, path};
+use strata_files::Files;
+use strata_files::path::{self, below};
 
 use super::outlook::{Exits, ModuleTextScan};
 use super::tfvars::TfvarsFile;
 use super::variants::{self, StacksOfRoot};
-use super::{Checkout, Listing, Repository, StackDefinition, atlantis, below, workspaces};
+use super::{Checkout, Listing, Repository, StackDefinition, atlantis, workspaces};
 use crate::declarations::Declarations;
 use crate::{FetchedPackages, ParsedModules};
 

@@ -6,10 +6,10 @@
 use std::collections::BTreeSet;
 use std::sync::Arc;
 
-use strata_files::path;
+use strata_files::path::{self, below};
 
 use super::survey::SurveyedModule;
-use super::{Reach, RepositoryHost, StackDefinition, Survey, below};
+use super::{Reach, RepositoryHost, StackDefinition, Survey};
 use crate::terragrunt::{
     Component, EnvFallback, Expansion, Footprint, Generation, ModuleOfUnit, STACK_DIRECTORY,
     UNIT_FILE,

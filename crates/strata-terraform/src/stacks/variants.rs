@@ -9,8 +9,10 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use strata_files::path::below;
+
 use super::tfvars::TfvarsFile;
-use super::{StackDefinition, Survey, below, labels};
+use super::{StackDefinition, Survey, labels};
 
 /// The stacks that one root module seems to have.
 pub(super) struct StacksOfRoot<'r> {

@@ -5,12 +5,12 @@
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
-use strata_files::{Contents, Entries, FileError, Files, path};
+use strata_files::path::{self, below};
+use strata_files::{Contents, Entries, FileError, Files};
 use strata_value::Value;
 
 use super::resolved;
 use super::stack_file::STACK_DIRECTORY;
-use crate::stacks::below;
 
 /// The files of a repository, together with the copies that one stack file makes.
 #[derive(Clone)]

@@ -7,7 +7,8 @@ use std::sync::Arc;
 
 use strata_diagnostics::Diagnostics;
 use strata_eval::{Accepts, Custom, Function, FunctionError, Functions, OwnedParameter};
-use strata_files::{Files as _, path};
+use strata_files::Files as _;
+use strata_files::path::{self, below, from_directory};
 use strata_value::{Type, Value, convert};
 
 use super::code::READ_CONFIG;
@@ -17,7 +18,6 @@ use super::tracer::FunctionEvent;
 use super::{EnvFallback, STACK_FILE, UNIT_FILE, evaluate, probe, resolved};
 use crate::limits::MAX_READ_CONFIGS;
 use crate::review::ANY;
-use crate::stacks::{below, from_directory};
 use crate::versions::allows_all;
 use crate::{Host as _, MentionKind};
 

@@ -6,7 +6,8 @@
 use std::sync::Arc;
 
 use strata_diagnostics::Diagnostics;
-use strata_files::{Files as _, path};
+use strata_files::Files as _;
+use strata_files::path::{self, below};
 
 use super::evaluate::{self, Config};
 use super::merge::{Merger, PartialObject, Strategy};
@@ -15,7 +16,7 @@ use super::session::Session;
 use super::stack_file::{Component, ComponentState, Expansion};
 use super::{ModuleOfUnit, Unit, resolved};
 use crate::review::ANY;
-use crate::stacks::{Checkout, below};
+use crate::stacks::Checkout;
 use crate::{Mention, MentionKind, RemoteCall};
 
 /// Says how `terragrunt.stack.hcl` generates a unit.

@@ -13,7 +13,8 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use strata_diagnostics::SourceFile;
-use strata_files::{Entries, path};
+use strata_files::Entries;
+use strata_files::path::{self, below};
 use strata_syntax::ast::{self, BinaryOperator};
 use strata_syntax::{Parsed, schema};
 use strata_value::{Map, Value};
@@ -21,7 +22,7 @@ use strata_value::{Map, Value};
 use super::session::Session;
 use super::stack_file::STACK_FILE;
 use super::{Footprint, UNIT_FILE, resolved};
-use crate::stacks::{Listing, below};
+use crate::stacks::Listing;
 use crate::{Expression, digest};
 
 /// A marker is digits between two of these, so functions such as `lower` leave it as it is.

@@ -7,7 +7,8 @@ use std::collections::{BTreeMap, BTreeSet, HashMap};
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 
 use strata_diagnostics::Diagnostics;
-use strata_files::{Contents, Entries, FileError, Files, path};
+use strata_files::path::{self, below};
+use strata_files::{Contents, Entries, FileError, Files};
 use strata_value::{Map, Value};
 
 use super::file::TerragruntFile;
@@ -17,7 +18,7 @@ use super::tracer::FunctionEvent;
 use super::{Copies, EnvFallback, Footprint, resolved};
 use crate::declarations::unreadable;
 use crate::review::ANY;
-use crate::stacks::{Checkout, RepositoryHost, below};
+use crate::stacks::{Checkout, RepositoryHost};
 use crate::traces::Traces;
 use crate::{Host, Mention, MentionKind, digest};
 

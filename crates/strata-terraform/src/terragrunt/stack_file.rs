@@ -15,7 +15,7 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use strata_diagnostics::Diagnostics;
-use strata_files::path;
+use strata_files::path::{self, below};
 use strata_value::{Key, Map, Value};
 
 use super::copies::{Copies, Original, OriginalPackage};
@@ -26,7 +26,7 @@ use super::parsed::UnitKey;
 use super::session::{Session, SessionNotes};
 use super::{EnvFallback, UNIT_FILE, bool_member, member, resolved};
 use crate::limits::{MAX_COMPONENTS, MAX_STACK_DEPTH};
-use crate::stacks::{Checkout, below};
+use crate::stacks::Checkout;
 use crate::{RemoteCall, RemoteSource, digest};
 
 pub(crate) const STACK_FILE: &str = "terragrunt.stack.hcl";

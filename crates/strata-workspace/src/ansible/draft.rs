@@ -4,8 +4,7 @@ use std::fmt::Write as _;
 use std::path::Path;
 
 use strata_ansible::Layout;
-use strata_files::path::{self, PathExt as _};
-use strata_terraform::stacks::from_directory;
+use strata_files::path::{self, PathExt as _, from_directory};
 
 use crate::kinds::Draft;
 use crate::settings::quoted;

@@ -13,16 +13,14 @@ use std::sync::Arc;
 
 use strata_diagnostics::{Diagnostic, Diagnostics};
 use strata_files::path::PathExt as _;
-use strata_hiera::{Facts, LookupKey, Query};
+use strata_hiera::Facts;
 use strata_kind_puppet::Fleet;
-use strata_site::test::Test;
-use strata_site::{About, AnyFleet, HostId};
+use strata_site::{About, AnyFleet};
 
 use crate::compare::Wanted;
 use crate::kinds::{Draft, Kind, SiteKind};
 use crate::lint::{LintOptions, Linted, LintedSite};
 use crate::lookup::{HostLookup, LookupOptions};
-use crate::testing::not_checked;
 use crate::{DiffRequest, SiteDiff, TreeOptions, Workspace, real};
 pub(crate) use dialect::GuessedDialect;
 pub(crate) use revisions::{BothSides, TreeRevisions};
@@ -103,41 +101,6 @@ impl SiteKind for Hiera {
     ) -> Result<(), Diagnostics> {
         ask(&lookup::HieraSite::open(site, host, options)?.host(host.clone()));
         Ok(())
-    }
-
-    fn unread_levels(
-        &self,
-        fleet: &dyn AnyFleet,
-        hosts: &[HostId],
-        key: Option<&LookupKey>,
-        query: &Query<'_>,
-    ) -> Diagnostics {
-        let mut errors = Diagnostics::new();
-        let Some(fleet) = fleet.downcast::<Fleet>() else { return errors };
-        for &id in hosts {
-            let Some(facts) = fleet.hosts().get(id as usize) else { continue };
-            let tree = fleet.tree(id);
-            if tree.levels_without_datadir().is_empty() {
-                continue;
-            }
-            // The fleet has the results and their errors. This only finds the levels that they pass.
-            let host = tree.host(facts.clone());
-            match key {
-                Some(key) => drop(host.query_key(key, query)),
-                None => drop(host.keys()),
-            }
-            for error in lookup::absent_datadirs(tree, &host) {
-                errors.push_once(error);
-            }
-        }
-        errors
-    }
-
-    fn unseen_by_tests(&self, fleet: &dyn AnyFleet, tests: &[Test]) -> Vec<Diagnostic> {
-        let Some(fleet) = fleet.downcast::<Fleet>() else { return Vec::new() };
-        let modules = fleet.missing_modules(tests.iter().flat_map(Test::keys));
-        let files = fleet.files_without_keys().map(|it| not_checked("the data in", it));
-        strata_kind_puppet::missing_modules_warning(&modules).into_iter().chain(files).collect()
     }
 
     /// A tree reads the files that some level can name, and all in its environments and its modules.

@@ -8,8 +8,7 @@ use strata_diagnostics::{Diagnostic, Diagnostics, count};
 use strata_facts::Classification;
 use strata_files::path::PathExt as _;
 use strata_hiera::{FactSource, Facts, UnknownFact};
-use strata_kind_puppet::samples;
-use strata_site::{host_name, parallel};
+use strata_site::{host_label, host_name, parallel};
 use strata_value::{Key, Map, Value};
 
 use super::{HostFile, Reader, directory};
@@ -78,7 +77,7 @@ pub(super) fn classify(
     })?;
     let by_name: HashMap<_, _> = files.iter().map(|file| (file.name.as_str(), file)).collect();
     let results = parallel::map(&hosts, |host| {
-        let file = by_name.get(samples::label(host_name(host)))?;
+        let file = by_name.get(host_label(host_name(host)))?;
         let quietly = read(reader.without_locations(), file);
         Some(quietly.or_else(|_| read(reader, file)))
     });

@@ -13,7 +13,8 @@ use std::sync::Arc;
 use strata_codec::yaml::Flavor;
 use strata_diagnostics::{Code, Diagnostic, Diagnostics, Severity, SourceFile, Span, one_line};
 use strata_files::path::PathExt as _;
-use strata_kind_puppet::samples::{HOST_LIST, Sample};
+use strata_kind_puppet::samples::HOST_LIST;
+use strata_site::Sample;
 use strata_value::{Entry, Key, Map, Origin, Value};
 
 use super::fleet::belongs;

@@ -2,8 +2,8 @@
 
 use strata_diagnostics::{Diagnostic, Diagnostics, full_name};
 use strata_hiera::Facts;
-use strata_kind_puppet::samples::{self, Sample};
-use strata_site::{Selection, host_name};
+use strata_site::model::sample::facts_of_name;
+use strata_site::{Sample, Selection, host_label, host_name};
 use strata_value::{Key, Map, Value};
 
 /// Describes a host that is not among those of a site.
@@ -59,7 +59,7 @@ impl NewHost {
             .map(|it| Map::new(it.iter().filter(|it| !is_of_name(it.key)).cloned().collect()));
 
         let mut own = Map::default();
-        for (fact, text) in samples::facts_of_name(&name) {
+        for (fact, text) in facts_of_name(&name) {
             let root = Key::new(fact.split('.').next().unwrap_or(fact));
             let is_there = host.along(&[vec![root]]).is_ok_and(|facts| facts.get(root).is_some());
             if !fact.starts_with("trusted.") && (is_there || host.parameters().get(root).is_some())
@@ -78,7 +78,7 @@ impl NewHost {
 
 /// Finds a name, or the only one whose first part it is.
 fn position(wanted: &str, names: &[&str]) -> Result<usize, Diagnostics> {
-    let full = full_name(samples::label(wanted), names.iter().copied());
+    let full = full_name(host_label(wanted), names.iter().copied());
     let found = names.iter().position(|name| Some(*name) == full);
     found.ok_or_else(|| Selection::no_match(wanted, names).into())
 }

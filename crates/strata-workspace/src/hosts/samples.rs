@@ -4,7 +4,8 @@ use std::sync::Arc;
 
 use strata_diagnostics::Diagnostics;
 use strata_hiera::Facts;
-use strata_kind_puppet::samples::{self, Sample};
+use strata_kind_puppet::samples;
+use strata_site::{Sample, host_label};
 use strata_value::Map;
 
 use super::list::ListedHost;
@@ -69,11 +70,12 @@ impl Workspace {
             self.warn(warnings);
             return Ok(hosts);
         }
-        let is_for_new =
-            self.options.like.is_some()
-                || self.options.select.name().is_some_and(|name| {
-                    samples.iter().all(|it| it.label() != samples::label(name))
-                });
+        let is_for_new = self.options.like.is_some()
+            || self
+                .options
+                .select
+                .name()
+                .is_some_and(|name| samples.iter().all(|it| it.label() != host_label(name)));
         let overrides = if is_for_new { &Map::default() } else { &self.options.overrides };
         // With `--fact role=db`, `role=web` would have a wrong name.
         let fits =

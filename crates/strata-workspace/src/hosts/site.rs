@@ -12,9 +12,9 @@ use strata_facts::Classification;
 use strata_files::path::PathExt as _;
 use strata_hiera::{Facts, Kind, code};
 use strata_kind_puppet::Fleet;
-use strata_kind_puppet::samples::{self, HOST_LIST, Sample};
+use strata_kind_puppet::samples::HOST_LIST;
 use strata_site::fleet::variable::{Source, Variable};
-use strata_site::{About, DEFAULT_ENVIRONMENT, Selection, host_name, parallel};
+use strata_site::{About, DEFAULT_ENVIRONMENT, Sample, Selection, host_label, host_name, parallel};
 use strata_value::{Key, Map, Value};
 
 use super::classifier::{self, classify};
@@ -133,7 +133,7 @@ impl Workspace {
                 fetched
             } else if let Some(sample) = self.sample_named(name)? {
                 // Without facts, the short name could be a host too.
-                if sample.label() != samples::label(name) && !self.has_host_list() {
+                if sample.label() != host_label(name) && !self.has_host_list() {
                     let (name, full) = (one_line(name), one_line(sample.label()));
                     let message = format!("`{name}` stands for `{full}`, which the data names");
                     warnings.push(Diagnostic::info(NO_FACTS, message));
@@ -582,7 +582,7 @@ impl Workspace {
 }
 
 pub(super) fn sample_named<'s>(all: &'s [Sample], name: &str) -> Option<&'s Sample> {
-    let label = full_name(samples::label(name), all.iter().map(Sample::label))?;
+    let label = full_name(host_label(name), all.iter().map(Sample::label))?;
     all.iter().find(|sample| sample.label() == label)
 }
 

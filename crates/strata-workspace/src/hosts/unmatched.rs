@@ -6,8 +6,8 @@ use std::collections::BTreeSet;
 
 use strata_diagnostics::{Diagnostic, did_you_mean, one_line};
 use strata_hiera::Facts;
-use strata_kind_puppet::samples::{self, Sample};
-use strata_site::{AnyFleet, DEFAULT_ENVIRONMENT};
+use strata_kind_puppet::samples;
+use strata_site::{AnyFleet, DEFAULT_ENVIRONMENT, Sample};
 
 use super::site::SELECTION;
 use super::{environment_of, has_host, host_names, samples_of};

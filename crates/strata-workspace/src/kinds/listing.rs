@@ -8,9 +8,8 @@ use std::sync::{Arc, Mutex, PoisonError};
 
 use strata_diagnostics::Diagnostic;
 use strata_files::path::{self, PathExt as _};
-use strata_files::{Contents, Disk, Entries, FileError, Files};
+use strata_files::{Contents, Disk, Entries, FileError, Files, walk};
 use strata_site::diff::FileClass;
-use strata_terraform::stacks::Listing as Rules;
 
 use crate::Settings;
 
@@ -70,7 +69,7 @@ impl Listing {
                 walk.inner_sites.push(path);
                 continue;
             }
-            let children = directory.children.iter().filter(|name| Rules::enters(name));
+            let children = directory.children.iter().filter(|name| walk::enters(name));
             pending.extend(children.rev().map(|name| inside.join(name)));
             walk.directories.push((path, directory));
             if walk.directories.len() > MAX_DIRECTORIES {
@@ -107,7 +106,7 @@ impl Directory {
 
     /// Whether it is the result of a build, or a module of Puppet, whose files are for hosts.
     fn is_foreign(&self, path: &Path) -> bool {
-        self.has(Rules::CACHE_TAG)
+        self.has(walk::CACHE_TAG)
             || self.has("manifests") && path.join("manifests/init.pp").exists()
     }
 }

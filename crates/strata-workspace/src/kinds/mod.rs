@@ -18,12 +18,11 @@ use std::sync::Arc;
 
 use strata_diagnostics::{Diagnostic, Diagnostics};
 use strata_files::Entries;
-use strata_hiera::{Facts, LookupKey, Query};
+use strata_hiera::Facts;
 use strata_kind_project::Project;
 use strata_manifest::outline::is_module_file;
 use strata_site::layers::{LayeredFleet, Reading};
-use strata_site::test::Test;
-use strata_site::{About, AnyFleet, HostId, lint};
+use strata_site::{About, AnyFleet, lint};
 
 use crate::compare::Wanted;
 use crate::lint::{LintOptions, Linted, LintedSite};
@@ -145,22 +144,6 @@ pub(crate) trait SiteKind: Any + Debug + RefUnwindSafe + Send + Sync {
     /// Returns the fact that gives a host its environment, if this kind has one.
     fn environment_fact<'s>(&self, _settings: &'s Settings) -> Option<&'s EnvironmentFact> {
         None
-    }
-
-    /// See [`Workspace::unread_levels`].
-    fn unread_levels(
-        &self,
-        _fleet: &dyn AnyFleet,
-        _hosts: &[HostId],
-        _key: Option<&LookupKey>,
-        _query: &Query<'_>,
-    ) -> Diagnostics {
-        Diagnostics::new()
-    }
-
-    /// Says what some tests could not see.
-    fn unseen_by_tests(&self, _fleet: &dyn AnyFleet, _tests: &[Test]) -> Vec<Diagnostic> {
-        Vec::new()
     }
 
     /// Selects the [real] paths that the site may read. No later kind is guessed from them.

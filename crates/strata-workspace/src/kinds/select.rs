@@ -5,8 +5,7 @@
 
 use strata_diagnostics::{Diagnostic, Diagnostics, ambiguous_name, full_name};
 use strata_hiera::Facts;
-use strata_kind_puppet::samples::{Sample, label};
-use strata_site::{Selection, host_name};
+use strata_site::{Sample, Selection, host_label, host_name};
 
 use super::Sites;
 use crate::compare::label_among;
@@ -105,12 +104,14 @@ impl Sites {
         wanted: &[String],
         hosts: &[Vec<Facts>],
     ) -> Result<Vec<Vec<String>>, Diagnostics> {
-        let labels: Vec<Vec<&str>> =
-            hosts.iter().map(|all| all.iter().map(|it| label(host_name(it))).collect()).collect();
+        let labels: Vec<Vec<&str>> = hosts
+            .iter()
+            .map(|all| all.iter().map(|it| host_label(host_name(it))).collect())
+            .collect();
         let all_labels = labels.concat();
         let mut by_site = vec![Vec::new(); hosts.len()];
         for name in wanted {
-            let mut full = full_name(label(name), all_labels.iter().copied());
+            let mut full = full_name(host_label(name), all_labels.iter().copied());
             if self.selected[0].about().has_facts {
                 // `db` is `db.example.com`, even beside a stack `infra/db`.
                 full = full.or_else(|| full_name(name, labels[0].iter().copied()));

@@ -18,9 +18,8 @@ use std::ops::ControlFlow;
 use std::sync::Arc;
 
 use strata_diagnostics::{Diagnostic, Diagnostics, SourceFile};
-use strata_files::{Entries, Files, path};
+use strata_files::{Entries, Files, path, walk};
 use strata_kind_settings::{Convention, merge_settings};
-use strata_terraform::stacks::Listing;
 
 use super::conventions::{self, Directory};
 use super::encrypted::add_sops_files;
@@ -179,8 +178,7 @@ impl BaseSearch<'_> {
             if directory != "." && self.should_skip(&directory, &names, &children) {
                 continue;
             }
-            children
-                .retain(|name| Listing::enters(name) && name != "fixtures" && name != "testdata");
+            children.retain(|name| walk::enters(name) && name != "fixtures" && name != "testdata");
 
             self.find_values(&directory, &names, &children);
             self.find_settings(&directory, &names, &children);
@@ -197,7 +195,7 @@ impl BaseSearch<'_> {
 
     /// Whether a directory is the result of a build, or a module of Puppet, whose files are for hosts.
     fn should_skip(&self, directory: &str, names: &[String], children: &[String]) -> bool {
-        if has_name(names, Listing::CACHE_TAG) {
+        if has_name(names, walk::CACHE_TAG) {
             return true;
         }
         has_name(children, "manifests")

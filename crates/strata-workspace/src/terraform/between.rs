@@ -7,12 +7,12 @@ use std::collections::BTreeSet;
 use std::sync::{Arc, OnceLock};
 
 use strata_diagnostics::Diagnostic;
-use strata_files::{DiffSide, OldAndNew, path};
-use strata_site::State;
+use strata_files::path::{self, below};
+use strata_files::{DiffSide, OldAndNew};
 use strata_site::diff::Change;
-use strata_site::parallel;
+use strata_site::{State, parallel};
 use strata_terraform::boundary::{Likeness, MissingPath};
-use strata_terraform::stacks::{StackDefinition, below};
+use strata_terraform::stacks::StackDefinition;
 use strata_terraform::{Footprint, is_ignored_and_absent};
 
 use super::boundaries::StackBoundary;

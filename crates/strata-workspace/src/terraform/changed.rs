@@ -7,9 +7,9 @@ use std::collections::BTreeSet;
 use std::path::Path;
 
 use strata_files::OldAndNew;
-use strata_files::path::{self, PathExt as _};
+use strata_files::path::{self, PathExt as _, below};
 use strata_site::parallel;
-use strata_terraform::stacks::{Reach, StackDefinition, Survey, below};
+use strata_terraform::stacks::{Reach, StackDefinition, Survey};
 
 use super::pairing::{PairedStack, ReachBySide};
 use super::paths::{aliases, defines_units, is_in_any, is_incidental, is_terraform_file};

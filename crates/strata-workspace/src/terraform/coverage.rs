@@ -7,10 +7,11 @@
 use std::collections::BTreeSet;
 use std::path::Path;
 
-use strata_files::{OldAndNew, path};
+use strata_files::OldAndNew;
+use strata_files::path::{self, below};
 use strata_site::diff::{Evidence, Gap, Ledger};
 use strata_terraform::Mention;
-use strata_terraform::stacks::{Listing, below};
+use strata_terraform::stacks::Listing;
 
 use super::changed::{ChangedPath, ChangedPaths};
 use super::hidden_directories;

@@ -7,11 +7,11 @@ use std::path::Path;
 use std::sync::Arc;
 
 use strata_diagnostics::{Diagnostic, Diagnostics};
-use strata_files::path::{self, PathExt as _};
+use strata_files::path::{self, PathExt as _, below};
 use strata_hiera::Facts;
 use strata_kind_terraform::stack_of_host;
 use strata_site::{AnyFleet, parallel};
-use strata_terraform::stacks::{Listing, Repository, below};
+use strata_terraform::stacks::{Listing, Repository};
 
 use crate::Workspace;
 use crate::version::Version;

@@ -4,8 +4,9 @@
 
 use std::path::Path;
 
+use strata_files::path::below;
 use strata_site::diff::Gap;
-use strata_terraform::stacks::{Listing, Repository, below};
+use strata_terraform::stacks::{Listing, Repository};
 
 use super::pair::DiffContext;
 use super::paths::{has_extension, is_in_any, is_incidental, is_terraform_file};

@@ -9,12 +9,12 @@ use std::path::Path;
 use std::sync::Arc;
 
 use strata_diagnostics::{Diagnostics, SourceMap, first_of};
-use strata_files::path::{self, PathExt as _};
+use strata_files::path::{self, PathExt as _, below};
 use strata_files::{Contents, DiffSide, Files, OldAndNew};
 use strata_kind_terraform::StackChanges;
 use strata_site::State;
 use strata_site::diff::{Change, Diff, DiffPaths, Evidence, Gap, Kind, Role, WHOLE_HOST};
-use strata_terraform::stacks::{Checkout, StackDefinition, below};
+use strata_terraform::stacks::{Checkout, StackDefinition};
 use strata_terraform::{Footprint, is_same_code, locked_versions};
 use strata_value::Value;
 

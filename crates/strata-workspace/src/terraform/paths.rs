@@ -3,9 +3,8 @@
 use std::path::{Path, PathBuf};
 
 use strata_files::Changes;
-use strata_files::path::PathExt as _;
+use strata_files::path::{PathExt as _, below};
 use strata_site::diff::is_document;
-use strata_terraform::stacks::below;
 
 use crate::Settings;
 

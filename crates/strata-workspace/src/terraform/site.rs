@@ -8,11 +8,11 @@ use std::sync::Arc;
 
 use strata_diagnostics::{Diagnostic, Diagnostics, SourceMap, count, one_line};
 use strata_fetch::Cache;
-use strata_files::path::{self, PathExt as _};
+use strata_files::path::{self, PathExt as _, below};
 use strata_files::{Entries, Files};
 use strata_site::parallel;
 use strata_terraform::ParsedModules;
-use strata_terraform::stacks::{Checkout, Listing, Repository, StackDefinition, Survey, below};
+use strata_terraform::stacks::{Checkout, Listing, Repository, StackDefinition, Survey};
 
 use super::CachedPackages;
 use super::paths::is_in_any;

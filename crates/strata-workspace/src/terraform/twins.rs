@@ -6,7 +6,7 @@
 //! so `live.tfvars` is taken to be for the twin alone. A unit without a twin, such as `shared/iam`, may read it.
 
 use strata_files::OldAndNew;
-use strata_terraform::stacks::below;
+use strata_files::path::below;
 
 use super::pair::StackPair;
 use super::side::{EvaluatedSide, all_units};

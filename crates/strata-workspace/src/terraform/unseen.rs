@@ -11,8 +11,9 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::Path;
 
+use strata_files::path::below;
 use strata_files::{DiffSide, OldAndNew};
-use strata_terraform::stacks::{StackDefinition, Survey, below};
+use strata_terraform::stacks::{StackDefinition, Survey};
 use strata_terraform::{Footprint, Mention, MentionKind, changed_names};
 
 use super::changed::ChangedPaths;

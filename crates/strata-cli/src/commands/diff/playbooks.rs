@@ -4,9 +4,9 @@ use std::collections::BTreeSet;
 use std::fmt::Write as _;
 
 use strata_diagnostics::{Diagnostic, Diagnostics, SourceMap, first_of, shell};
+use strata_files::path::from_directory;
 use strata_kind_ansible::{ABOUT, PlaybookRun};
 use strata_site::records::{list as list_of, record};
-use strata_terraform::stacks::from_directory;
 use strata_value::Value;
 use strata_workspace::{Options, Settings, Sites};
 

@@ -5,9 +5,10 @@ use std::fmt::Write as _;
 use std::path::Path;
 
 use strata_diagnostics::{Diagnostic, SourceMap, first_of, shell};
+use strata_files::path::from_directory;
 use strata_site::diff::Gap;
 use strata_site::records::{list as list_of, record};
-use strata_terraform::stacks::{Repository, StackDefinition, from_directory};
+use strata_terraform::stacks::{Repository, StackDefinition};
 use strata_value::{Key, Map, Value};
 use strata_workspace::terraform::{PlanTool, StacksComparison};
 use strata_workspace::{Settings, Sites};

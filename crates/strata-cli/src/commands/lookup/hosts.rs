@@ -72,12 +72,7 @@ fn ask(
     }
     status = with_unread_levels(status, &unread);
     messages.extend(unread);
-    messages.extend(Workspace::notes_on_rows(
-        &*found.fleet,
-        &found.key,
-        &found.rows,
-        args.merge.is_some(),
-    ));
+    messages.extend(found.fleet.notes_on_rows(&found.key, &found.rows, args.merge.is_some()));
     if args.wants_data() {
         fields.add(Some(workspace), found.fields());
         fields.add(Some(workspace), [("sites", list([workspace.record()]))]);
@@ -137,7 +132,7 @@ impl<'a> KeyRows<'a> {
     fn unread_levels(&self) -> Diagnostics {
         let hosts: Vec<_> = self.rows.iter().map(|row| row.hosts[0]).collect();
         let query = Query { merge: self.merge.as_ref(), ..Query::default() };
-        self.workspace.unread_levels(&*self.fleet, &hosts, Some(&self.key), &query)
+        self.fleet.unread_levels(&hosts, Some(&self.key), &query)
     }
 
     fn not_found(&self) -> Diagnostic {

@@ -8,16 +8,17 @@ use strata_hiera::index::Level;
 use strata_puppet::catalog::forms;
 use strata_site::model::host_name;
 use strata_site::model::hosts::short_name;
+use strata_site::model::sample::known::{merged, value_at};
+use strata_site::model::sample::{FULL_NAMES, SHORT_NAMES};
 use strata_value::{Key, Map, Value};
 
 use super::machine::{self, Agent};
 use super::names::HostNames;
 use super::{System, TypicalHost, votes};
-use crate::samples::known::{merged, value_at};
 use crate::samples::onceover::{self, FactSet};
 use crate::samples::paths::{self, Assignment};
 use crate::samples::roles::{self, Role};
-use crate::samples::{FULL_NAMES, SHORT_NAMES, is_environment, is_of_name};
+use crate::samples::{is_environment, is_of_name};
 use crate::{Site, legacy_facts};
 
 pub(super) struct Conventions<'s> {
@@ -110,7 +111,7 @@ impl<'s> Conventions<'s> {
         host.system = self.system_of(host, &tested);
 
         let own =
-            self.fact_sets.get_key_value(strata_site::model::hosts::label(host_name(&host.sample)));
+            self.fact_sets.get_key_value(strata_site::model::host_label(host_name(&host.sample)));
         let paired = tested.iter().find_map(|it| self.fact_sets.get_key_value(*it));
         let usual = self.fact_sets.iter().find(|(_, set)| {
             is_free && tested.is_empty() && host.system.as_ref().is_some_and(|it| runs(set, it))

@@ -4,11 +4,12 @@ use std::collections::BTreeSet;
 use std::sync::{Arc, LazyLock};
 
 use strata_hiera::{FactSource, Facts, UnknownFact};
+use strata_site::model::sample::systems::OF_MACHINE;
 use strata_value::{Key, Map, Value};
 
 use super::System;
-use crate::legacy_facts::{OF_MACHINE, is_legacy};
-use crate::samples::known::{merged, steps, value_at, with_value};
+use crate::legacy_facts::is_legacy;
+use strata_site::model::sample::known::{merged, steps, value_at, with_value};
 
 /// A test makes sure that the file parses.
 static MACHINES: LazyLock<Map> =

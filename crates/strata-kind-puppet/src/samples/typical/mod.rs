@@ -23,11 +23,12 @@ use std::sync::Arc;
 
 use strata_hiera::{Facts, Scope as _};
 pub use strata_site::model::Assumption;
+use strata_site::model::sample::facts_of_name;
+use strata_site::model::sample::known::{merged, steps, value_at, with_value};
 use strata_site::model::{HostId, parallel};
 use strata_value::{Key, Map, Value};
 
-use super::known::{merged, steps, value_at, with_value};
-use super::{facts_of_name, is_of_name, short_name};
+use super::{is_of_name, short_name};
 use crate::hierarchy::Reach;
 use crate::hosts::Assume;
 use crate::{Fleet, Site};

@@ -15,13 +15,14 @@ use std::sync::Arc;
 
 use strata_hiera::{Facts, Scope as _};
 use strata_puppet::Owner;
-use strata_site::model::hosts::{label, short_name};
+use strata_site::host_label;
+use strata_site::model::hosts::short_name;
+use strata_site::model::sample::known::{steps, value_at, with_value};
 use strata_site::model::{HostId, host_name};
 use strata_value::{Key, Map, Value};
 
 use super::conventions::{Conventions, lists_classes};
 use super::{Assumption, RoleEvidence, TypicalHost, shown_name};
-use crate::samples::known::{steps, value_at, with_value};
 use crate::samples::roles::{self, Role, is_same_name};
 
 /// The usual names of a role for hosts that have no other.
@@ -131,7 +132,7 @@ impl Conventions<'_> {
 
     /// Returns the role that a sample is made for, or that its variables, its data or Onceover give it.
     fn stated_role(&self, host: &TypicalHost, data: &[Map]) -> Option<String> {
-        let own = label(host_name(&host.sample)).split('@').next()?;
+        let own = host_label(host_name(&host.sample)).split('@').next()?;
         let variables = self.choices.keys().filter(|it| roles::is_variable(it));
         let of_class = self.roles.iter().find(|it| it.class == own).map(|it| &*it.name);
         let of_variable = variables.chain(&self.role_variables).find_map(|it| host.text(it));

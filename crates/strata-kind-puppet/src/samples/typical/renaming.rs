@@ -2,12 +2,12 @@
 
 use strata_puppet::Environment;
 use strata_ruby_text::Pattern;
+use strata_site::model::sample::facts_of_name;
+use strata_site::model::sample::known::{steps, with_value};
 use strata_value::Value;
 
 use super::TypicalHost;
 use super::names::{examples, first_part};
-use crate::samples::facts_of_name;
-use crate::samples::known::{steps, with_value};
 
 /// The examples of a node definition that are joined with those of a test.
 const MAX_NODE_EXAMPLES: usize = 2;

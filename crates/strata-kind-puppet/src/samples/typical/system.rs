@@ -2,7 +2,7 @@
 
 use std::fmt;
 
-use crate::samples::systems::family_of;
+use strata_site::model::sample::systems::family_of;
 
 /// An operating system with its release.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]

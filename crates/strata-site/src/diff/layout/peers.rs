@@ -9,7 +9,8 @@ use super::sign::Sign;
 use super::{Block, LayoutOptions};
 use crate::diff::Diff;
 use crate::diff::outline::Weight;
-use crate::model::hosts::{label, short_name};
+use crate::host_label;
+use crate::model::hosts::short_name;
 
 /// Divides the nodes of two hosts into two trees.
 ///
@@ -51,7 +52,7 @@ fn differing_facts(diff: &Diff, options: &LayoutOptions<'_>) -> Vec<Node> {
         return Vec::new();
     }
     let hosts = OldAndNew::from(hosts);
-    let first_host_name = label(fleet.names()[hosts.old as usize]);
+    let first_host_name = host_label(fleet.names()[hosts.old as usize]);
     let missing_text = if diff.has_samples { "unknown" } else { "unset" };
 
     let mut nodes = Vec::new();

@@ -8,7 +8,7 @@ use strata_lookup::{Facts, UnknownFact};
 use strata_value::{Key, Kind, Map, Value};
 
 use super::host_name;
-use crate::model::hosts;
+use crate::host_label;
 
 /// The environment of a host of Puppet that names none.
 pub const DEFAULT_ENVIRONMENT: &str = "production";
@@ -108,7 +108,7 @@ pub(crate) fn variables(
     let variables = [
         ("facts", Value::map(host.along(fact_paths)?)),
         ("trusted", host.trusted_variable().unwrap_or_else(|| Value::map(Map::default()))),
-        ("name", Value::string(hosts::label(name))),
+        ("name", Value::string(host_label(name))),
         ("environment", environment.map_or(Value::NULL, Value::string)),
     ];
     Ok(variables.into_iter().map(|(name, value)| (Key::new(name), value)).collect())

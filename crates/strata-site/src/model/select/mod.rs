@@ -12,12 +12,12 @@ use strata_diagnostics::{
 use strata_expr::ExprError;
 use strata_lookup::Facts;
 
-use super::{hosts, parallel};
+use super::parallel;
+use crate::host_label;
 pub use condition::DEFAULT_ENVIRONMENT;
 pub(crate) use condition::{Condition, OPTIONAL_FACTS, variables};
-pub use facts::fact_names;
 pub(crate) use facts::have_fact;
-pub use facts::{facts_changed, host_name, unknown_fact};
+pub use facts::{fact_names, facts_changed, host_name, unknown_fact};
 use facts::{may_have_fact, similar_fact};
 
 const CODE: Code = "site-selection";
@@ -211,7 +211,7 @@ impl Selection {
     pub fn unmatched(&self, wanted: &str, names: &[&str]) -> Diagnostic {
         let noun = self.noun.unwrap_or("host");
         let error = Diagnostic::error(CODE, format!("no {noun} matches `{wanted}`"));
-        let labels: Vec<_> = names.iter().copied().map(hosts::label).collect();
+        let labels: Vec<_> = names.iter().copied().map(host_label).collect();
         if let Some(ambiguous) = ambiguous_name(CODE, wanted, &labels) {
             ambiguous
         } else if let Some(close) = did_you_mean(wanted, labels.iter().copied()) {
@@ -234,9 +234,9 @@ impl Selection {
         for NamePattern { text, glob } in &self.patterns {
             let mut has_match = false;
             // The text may be short for one name, as `web1` is for `web1.example.com`.
-            let completed = full_name(text, names.iter().copied().map(hosts::label));
+            let completed = full_name(text, names.iter().copied().map(host_label));
             for (position, &name) in names.iter().enumerate() {
-                let label = hosts::label(name);
+                let label = host_label(name);
                 let matches_glob = glob.as_ref().is_some_and(|glob| glob.is_match(label));
                 let is_variant = self.noun.is_some()
                     && name.strip_prefix(text).is_some_and(|rest| rest.starts_with(':'))

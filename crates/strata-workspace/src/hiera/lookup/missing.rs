@@ -6,7 +6,7 @@ use std::collections::BTreeSet;
 use strata_diagnostics::{Code, Diagnostic, Diagnostics, first_of};
 use strata_hiera::{Host, Kind, code};
 use strata_kind_puppet::Fleet;
-use strata_kind_puppet::samples::short_name;
+use strata_site::model::hosts::short_name;
 
 const UNDEFINED: Code = code(Kind::UndefinedVariable);
 const DATADIR: Code = "hiera-datadir";

@@ -1,6 +1,5 @@
 //! One host of a Hiera tree.
 
-mod merge_in_code;
 mod missing;
 mod options;
 
@@ -14,6 +13,7 @@ use strata_hiera::{
     Answer, Dialect, Explanation, Facts, Host, LookupKey, Query, Tree, UnknownLevel,
 };
 use strata_kind_puppet::Fleet;
+use strata_kind_puppet::notes::{absent_datadirs, note_of_merge};
 use strata_secrets::HieraEyaml;
 use strata_site::{AnyFleet, Ciphertext};
 use strata_value::Value;
@@ -182,18 +182,10 @@ impl HostLookup for HieraHost<'_> {
             notes.extend(strata_kind_puppet::missing_modules_warning(&site.missing_modules()));
         }
         if let (Some(key), false) = (found, site.has_own_merge) {
-            notes.extend(merge_in_code::note(&site.tree, &self.host, key));
+            notes.extend(note_of_merge(&site.tree, &self.host, key));
         }
         notes.into_iter().map(Diagnostics::from).collect()
     }
-}
-
-pub(super) fn absent_datadirs(tree: &Tree, host: &Host<'_>) -> Diagnostics {
-    // The template of a module has a `hiera.yaml`, whether or not it will have data.
-    if tree.levels_without_datadir().is_empty() || strata_kind_puppet::is_own_module(tree) {
-        return Diagnostics::new();
-    }
-    host.absent_datadirs()
 }
 
 /// Lists the paths that Puppet reads for some keys if Vault has none of them. `tree` is not in use yet.

@@ -1,8 +1,7 @@
 //! The words of a table, which its text and its Markdown share.
 
-use strata_kind_puppet::samples::label;
 use strata_site::table::{TableCell, TableRow, ValueTable};
-use strata_site::{HostId, State};
+use strata_site::{HostId, State, host_label};
 
 use super::SiteTables;
 use crate::output::brief::{self, count};
@@ -33,7 +32,7 @@ pub(super) struct Headings {
 
 impl Headings {
     pub(super) fn new(site: &SiteTables<'_>, table: &ValueTable) -> Self {
-        let name = |host: &HostId| label(site.names[*host as usize]);
+        let name = |host: &HostId| host_label(site.names[*host as usize]);
         let start = shared(table.hosts.iter().map(|host| Some(name(host).rsplit_once(':')?.0)));
         let domain = shared(table.hosts.iter().map(|host| Some(name(host).split_once('.')?.1)));
         let short_name = |host: &HostId| match (start, domain) {

@@ -62,7 +62,7 @@ pub(super) fn run(
     for of_site in all {
         let messages = of_site.messages(args, global);
         report.show(&messages, of_site.site.sources());
-        let unread = of_site.site.unread_levels(of_site.fleet, &[0], None, &Query::default());
+        let unread = of_site.fleet.unread_levels(&[0], None, &Query::default());
         report.show(&unread, of_site.site.sources());
         status = status.joined(super::with_unread_levels(of_site.status(), &unread));
         if global.verbose {

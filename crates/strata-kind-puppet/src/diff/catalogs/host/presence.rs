@@ -18,6 +18,7 @@ use strata_files::{DiffSide, OldAndNew};
 use strata_puppet::Catalog;
 use strata_site::diff::change::edit_without_values;
 use strata_site::diff::{Kind, WHOLE_HOST};
+use strata_site::host_label;
 use strata_site::model::HostId;
 use strata_site::model::hosts::SUFFIX;
 use strata_site::model::records::{list, record};
@@ -104,7 +105,7 @@ fn only_side_with_node_definition(
     if is_broken || has_other_pattern || has_no_definitions {
         return None;
     }
-    let name = samples::label(fleets[side].names()[host as usize]);
+    let name = host_label(fleets[side].names()[host as usize]);
     (is_among(name, own_labels) && !is_among(name, other_labels)).then_some(side)
 }
 

@@ -14,7 +14,7 @@ use strata_files::OldAndNew;
 use strata_site::diff::{
     Change, Differences, Group, Kind, Remainder, RemainderKind, Role, WHOLE_HOST,
 };
-use strata_site::model::hosts::label;
+use strata_site::host_label;
 use strata_site::model::parallel;
 
 use super::TypicalComparison;
@@ -67,7 +67,7 @@ impl TypicalComparison<'_> {
         let mut renamed = Vec::new();
         for RenamedSample { sample, host } in self.rename_samples(found) {
             let title = format!("with the name `{}`", host.name());
-            let subject = label(self.fleets.new.names()[sample as usize]).to_owned();
+            let subject = host_label(self.fleets.new.names()[sample as usize]).to_owned();
             renamed.push(Trial { host, title, subject, files: Vec::new(), is_renamed: true });
         }
         // They come first, because they may reach the lines of the others.
@@ -161,7 +161,7 @@ impl TypicalComparison<'_> {
 
         // Try a sample that has one of the owners on other systems.
         if let Some(id) = owners.iter().find_map(|owner| self.first_host(owner)) {
-            let name = label(fleet.names()[id as usize]);
+            let name = host_label(fleet.names()[id as usize]);
             let sample = &fleet.typical_hosts[id as usize];
             for (host, system) in on_other_systems(sample, fleet, &named_systems) {
                 add(host, format!("on {system}"), name.to_owned());

@@ -7,8 +7,8 @@ use strata_hiera::files::Memory;
 use strata_hiera::{Dialect, Facts, LookupKey, Scope as _, Tree};
 use strata_kind_puppet::catalog::main_manifest;
 use strata_kind_puppet::{Fleet, samples};
-use strata_site::HostId;
 use strata_site::diff::{Diff, Edit, Group, Kind, Ledger, Verdict};
+use strata_site::{HostId, Sample};
 
 const HIERA: &str = "
 version: 5
@@ -171,8 +171,7 @@ fn named(diff: &Diff) -> BTreeSet<HostId> {
 /// Each certain change of a sample is one of every host that fits. If a sample is not named, no such host changes.
 pub(crate) fn diffs_hold_for_all_that_fit(choices: &[u8]) {
     let change = Change::new(choices);
-    let samples: Vec<_> =
-        samples::of_trees(&change.trees()).iter().map(samples::Sample::host).collect();
+    let samples: Vec<_> = samples::of_trees(&change.trees()).iter().map(Sample::host).collect();
     let [old, new] = change.fleets(&samples);
     let of_keys = old.diff(&new, |_| true);
     let of_catalogs = old.diff_catalogs(&new, None);

@@ -1,11 +1,11 @@
 //! The few facts that a sample knows.
 
-use strata_hiera::{FactSource, UnknownFact};
+use strata_lookup::{FactSource, UnknownFact};
 use strata_value::{Key, Map, Value};
 
 /// Facts of which only some parts are known. With `os.family`, both `os.name` and `os` as a whole are unknown.
 #[derive(Clone, Default)]
-pub(super) struct KnownFacts {
+pub struct KnownFacts {
     pub values: Map,
     /// The paths whose whole values are known.
     paths: Vec<Vec<Key>>,
@@ -13,11 +13,11 @@ pub(super) struct KnownFacts {
 
 impl KnownFacts {
     /// `name` may have dots.
-    pub(super) fn set(&mut self, name: &str, value: Value) {
+    pub fn set(&mut self, name: &str, value: Value) {
         self.set_at(&steps(name), value);
     }
 
-    pub(super) fn set_at(&mut self, path: &[Key], value: Value) {
+    pub fn set_at(&mut self, path: &[Key], value: Value) {
         self.values = with_value(&self.values, path, value);
         self.paths.push(path.to_vec());
     }
@@ -47,7 +47,7 @@ impl FactSource for KnownFacts {
 }
 
 /// Splits `os.family` or `ec2.'a.b'` into its keys.
-pub(super) fn steps(name: &str) -> Vec<Key> {
+pub fn steps(name: &str) -> Vec<Key> {
     let mut is_quoted = false;
     let parts = name.split(|c| {
         is_quoted ^= c == '\'' || c == '"';
@@ -57,7 +57,7 @@ pub(super) fn steps(name: &str) -> Vec<Key> {
 }
 
 /// Returns a map that has a value at a path, and maps on the way there.
-pub(super) fn with_value(map: &Map, path: &[Key], value: Value) -> Map {
+pub fn with_value(map: &Map, path: &[Key], value: Value) -> Map {
     let Some((first, rest)) = path.split_first() else { return map.clone() };
     let value = if rest.is_empty() {
         value
@@ -69,13 +69,13 @@ pub(super) fn with_value(map: &Map, path: &[Key], value: Value) -> Map {
 }
 
 /// Follows a name with dots.
-pub(super) fn value_at<'m>(map: &'m Map, name: &str) -> Option<&'m Value> {
+pub fn value_at<'m>(map: &'m Map, name: &str) -> Option<&'m Value> {
     let path = steps(name);
     path[1..].iter().try_fold(map.get(path[0])?, |outer, key| outer.as_map()?.get(*key))
 }
 
 /// Merges two maps at all depths. `top` wins.
-pub(super) fn merged(base: &Map, top: &Map) -> Map {
+pub fn merged(base: &Map, top: &Map) -> Map {
     let top = top.map_values(|_, entry| {
         match (base.get(entry.key).and_then(Value::as_map), entry.value.as_map()) {
             (Some(base), Some(top)) => Value::map(merged(base, top)),
@@ -86,7 +86,7 @@ pub(super) fn merged(base: &Map, top: &Map) -> Map {
 }
 
 /// Whether two maps have different values at a path that both have.
-pub(super) fn differ(one: &Map, other: &Map) -> bool {
+pub fn differ(one: &Map, other: &Map) -> bool {
     one.iter().any(|entry| {
         other.get(entry.key).is_some_and(|it| match (entry.value.as_map(), it.as_map()) {
             (Some(one), Some(other)) => differ(one, other),

@@ -1,0 +1,95 @@
+//! Says why a real host may get another value than a lookup: its code asks for a merge, or a level has no data here.
+//!
+//! Finding the call reads the code. So a lookup does that only if its list or map shadows another value.
+
+use strata_diagnostics::{Diagnostic, Diagnostics};
+use strata_hiera::{Explanation, Host, LookupKey, Outcome, Query, Tree};
+use strata_site::{Call, HostId, Row};
+use strata_value::Value;
+
+use super::{Fleet, merging_call};
+use crate::is_own_module;
+
+/// Names a call that would get another value than this lookup.
+pub fn note_of_merge(tree: &Tree, host: &Host<'_>, key: &str) -> Option<Diagnostic> {
+    let key = LookupKey::parse_typed(key, host.dialect(), |_| false).ok()?;
+    let root = LookupKey::root_only(&key.root().to_string());
+    let answer = host.query_key(&root, &Query::default()).ok()??;
+    if !is_collection(&answer.value) {
+        return None;
+    }
+    note_for(&host.explain(&root, &Query::default()), || merging_call(tree, &key))
+}
+
+/// Returns an error for each absent `datadir` that the lookups of a host have gone past.
+pub fn absent_datadirs(tree: &Tree, host: &Host<'_>) -> Diagnostics {
+    // The template of a module has a `hiera.yaml`, whether or not it will have data.
+    if tree.levels_without_datadir().is_empty() || is_own_module(tree) {
+        return Diagnostics::new();
+    }
+    host.absent_datadirs()
+}
+
+impl Fleet {
+    /// Names a call that would get another value than one of the first rows.
+    pub(super) fn note_of_merge(&self, key: &LookupKey, rows: &[Row]) -> Option<Diagnostic> {
+        const MAX_ROWS: usize = 20;
+        let collections = rows.iter().filter(|row| row.state.value().is_some_and(is_collection));
+        for row in collections.take(MAX_ROWS) {
+            let explanation = self.explain(row.hosts[0], key, &Query::default());
+            if let Some(note) = note_for(&explanation, || self.merging_call(key)) {
+                return Some(note);
+            }
+        }
+        None
+    }
+
+    pub(super) fn absent_datadirs(
+        &self,
+        hosts: &[HostId],
+        key: Option<&LookupKey>,
+        query: &Query<'_>,
+    ) -> Diagnostics {
+        let mut errors = Diagnostics::new();
+        for &id in hosts {
+            let Some(facts) = self.hosts().get(id as usize) else { continue };
+            let tree = self.tree(id);
+            if tree.levels_without_datadir().is_empty() {
+                continue;
+            }
+            // The fleet has the results and their errors. This only finds the levels that they pass.
+            let host = tree.host(facts.clone());
+            match key {
+                Some(key) => drop(host.query_key(key, query)),
+                None => drop(host.keys()),
+            }
+            for error in absent_datadirs(tree, &host) {
+                errors.push_once(error);
+            }
+        }
+        errors
+    }
+}
+
+fn is_collection(value: &Value) -> bool {
+    let plain = value.unmark().0;
+    plain.as_seq().is_some() || plain.as_map().is_some()
+}
+
+fn note_for(explanation: &Explanation, find: impl FnOnce() -> Option<Call>) -> Option<Diagnostic> {
+    if !explanation
+        .levels
+        .iter()
+        .any(|level| matches!(level.outcome, Outcome::Shadowed(_) | Outcome::Merged(_)))
+    {
+        return None;
+    }
+    let call = find()?;
+    let strategy = call.strategy().filter(|it| *it != explanation.strategy)?;
+    let message =
+        format!("`{}` in {} merges this key with `{strategy}`", call.function, call.location);
+    Some(
+        Diagnostic::info("lookup-merged-by-code", message)
+            .hint("pass `--merge code` to get that value"),
+    )
+}
