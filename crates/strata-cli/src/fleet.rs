@@ -5,8 +5,9 @@ use std::path::PathBuf;
 
 use strata_diagnostics::{Diagnostic, Diagnostics, SourceMap};
 use strata_hiera::UnknownLevel;
+use strata_repository::Settings;
 use strata_site::AnyFleet;
-use strata_workspace::{Options, Settings, Sites, Workspace};
+use strata_workspace::{Options, Sites, Workspace};
 
 use crate::hosts::{NewHostOptions, SelectOptions, VariableOptions};
 use crate::report::{Report, Status, one_line};
@@ -30,28 +31,17 @@ pub(crate) struct FleetOptions {
 
 impl FleetOptions {
     pub(crate) fn plain(&self) -> Result<Options, Diagnostics> {
-        let mut options = Options::default();
+        let mut options = self.tree.plain();
         options.facts.clone_from(&self.facts);
         options.select = self.select.plain();
         self.variables.add_to(&mut options);
         self.new_host.add_to(&mut options)?;
-        options.tree = self.tree.plain();
         Ok(options)
     }
 
     /// Freeing a large site takes time, and the program is about to end. So the sites are never dropped.
     pub(crate) fn sites(&self, settings: &Settings) -> Result<&'static Sites, Diagnostics> {
         Ok(Box::leak(Box::new(Sites::find(settings, &self.plain()?)?)))
-    }
-
-    /// Returns the options for all hosts and environments, unless they are for those already.
-    pub(crate) fn without_selection(&self) -> Option<Self> {
-        if !self.select.plain().is_given() && self.tree.environment.is_none() {
-            return None;
-        }
-        let mut all = Self { select: SelectOptions::default(), ..self.clone() };
-        all.tree.environment = None;
-        Some(all)
     }
 }
 
@@ -75,7 +65,7 @@ pub(crate) fn open(
     status: &mut Status,
     report: &Report,
 ) -> Option<&'static dyn AnyFleet> {
-    match report.while_asking(site, "reading the site", || site.any_fleet()) {
+    match report.while_asking(site, "reading the site", || site.fleet()) {
         Ok(fleet) => return Some(&**Box::leak(Box::new(fleet))),
         Err(errors) => *status = status.joined(show_failure(site, is_further, &errors, report)),
     }
@@ -113,7 +103,7 @@ pub(crate) fn only_first<'s>(sites: &'s [Workspace], report: &Report) -> &'s [Wo
 
 /// Tells a site from the others in a message.
 pub(crate) fn title(site: &Workspace) -> String {
-    match site.label() {
+    match site.label.as_deref() {
         Some(label) => format!("{} in `{}`", site.about().title, one_line(label)),
         None => format!("{} of the repository", site.about().title),
     }
@@ -121,7 +111,7 @@ pub(crate) fn title(site: &Workspace) -> String {
 
 /// Returns the option that selects a site.
 pub(crate) fn option_for(site: &Workspace) -> String {
-    match site.label() {
+    match site.label.as_deref() {
         Some(label) if site.about().has_facts => format!("-C {}", one_line(label)),
         Some(label) => format!("-C {} --{}", one_line(label), site.about().name),
         None => format!("--{}", site.about().name),

@@ -4,8 +4,9 @@ use std::path::PathBuf;
 
 use strata_diagnostics::{Diagnostic, Diagnostics};
 use strata_facts::merged;
+use strata_repository::Select;
 use strata_value::{Key, Map, Value};
-use strata_workspace::{Options, Select};
+use strata_workspace::Options;
 
 use crate::commands::completions::candidates;
 

@@ -4,10 +4,10 @@ use std::path::Path;
 
 use clap::ValueEnum;
 use strata_diagnostics::{Diagnostic, Diagnostics, SourceFile};
-use strata_syntax::Tree;
-pub(crate) use strata_workspace::input::{
+pub(crate) use strata_repository::input::{
     CHECK_PATH, MAX_BYTES, ReadError, at_most, bytes, file, files_in, name, read, source,
 };
+use strata_syntax::Tree;
 
 /// Returns the syntax errors of an HCL file, and says if they come from its version.
 pub(crate) fn syntax_errors(tree: &Tree, file: &SourceFile) -> Diagnostics {

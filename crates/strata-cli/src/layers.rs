@@ -5,9 +5,9 @@ use std::sync::Arc;
 
 use strata_diagnostics::{Code, Diagnostic, Diagnostics, SourceFile, SourceMap, count};
 use strata_files::DecryptSops;
+use strata_kind_project::compile;
 use strata_kind_settings::{Utf16, merge_settings};
 use strata_value::Value;
-use strata_workspace::compile;
 
 use crate::{input, interrupt};
 

@@ -6,8 +6,8 @@ use std::process::ExitCode;
 
 pub(crate) use strata_diagnostics::one_line;
 use strata_diagnostics::{Code, Diagnostic, Diagnostics, Format, Look, Severity, SourceMap};
+use strata_repository::input::ReadError;
 use strata_workspace::Workspace;
-use strata_workspace::input::ReadError;
 
 use crate::global::{Global, MessageFormat};
 use crate::progress::Progress;

@@ -4,7 +4,8 @@ use std::path::{Path, PathBuf};
 
 use strata_diagnostics::{Diagnostic, Diagnostics, SourceMap};
 use strata_kind_project::Project;
-use strata_workspace::{Settings, real};
+use strata_repository::{Settings, real};
+use strata_workspace::load_settings;
 
 use crate::{Command, input};
 
@@ -18,7 +19,7 @@ pub(crate) fn load(command: &Command, sources: &SourceMap) -> Result<Settings, D
     if let Some(manifest) = manifest_of_layers(command)
         && !has_layers(&settings)
     {
-        let of_manifest = Settings::load_for(manifest, sources)?;
+        let of_manifest = for_path(manifest, sources)?;
         if has_layers(&of_manifest) {
             settings = of_manifest;
         }
@@ -32,11 +33,11 @@ pub(crate) fn load(command: &Command, sources: &SourceMap) -> Result<Settings, D
 /// Fails if the paths are in several sites, because a command would check only one of them.
 fn of_paths(paths: &[PathBuf], sources: &SourceMap) -> Result<Settings, Diagnostics> {
     let Some((first, others)) = paths.split_first() else {
-        return Settings::load(Path::new(""), sources);
+        return load_settings(Path::new(""), sources);
     };
-    let settings = Settings::load_for(first, sources)?;
+    let settings = for_path(first, sources)?;
     for other in others {
-        if Settings::load_for(other, sources)?.file().map(real) != settings.file().map(real) {
+        if for_path(other, sources)?.file().map(real) != settings.file().map(real) {
             let message = format!(
                 "`{}` and `{}` are in different sites",
                 input::name(first),
@@ -50,8 +51,12 @@ fn of_paths(paths: &[PathBuf], sources: &SourceMap) -> Result<Settings, Diagnost
     Ok(settings)
 }
 
+fn for_path(path: &Path, sources: &SourceMap) -> Result<Settings, Diagnostics> {
+    load_settings(Path::new(""), sources)?.for_path(path, sources)
+}
+
 fn has_layers(settings: &Settings) -> bool {
-    matches!(settings.project(), Some(Project::Manifest { .. }))
+    matches!(Project::named_in(settings), Some(Project::Manifest { .. }))
 }
 
 fn needs_site(command: &Command) -> bool {

@@ -4,6 +4,7 @@ use std::path::PathBuf;
 
 use clap::ValueEnum;
 use strata_hiera::Dialect;
+use strata_repository::Options;
 
 use crate::commands::completions::candidates;
 
@@ -52,7 +53,7 @@ pub(crate) struct TreeOptions {
     pub(crate) data_hierarchy: Option<PathBuf>,
     /// Use only the Terraform stacks of a repository that has another kind of site too
     #[arg(long, help_heading = "Tree")]
-    stacks: bool,
+    pub(crate) stacks: bool,
     /// Likewise, use only its plain settings
     #[arg(long, conflicts_with = "stacks", help_heading = "Tree")]
     settings: bool,
@@ -84,31 +85,35 @@ enum DialectName {
 }
 
 impl TreeOptions {
-    pub(crate) fn plain(&self) -> strata_workspace::TreeOptions {
+    /// Returns the options of a site, without any for its hosts.
+    pub(crate) fn plain(&self) -> Options {
         let given = self.clone();
-        let mut options = strata_workspace::TreeOptions::default();
-        options.config = given.config;
-        options.global_config = given.global_config;
-        options.environmentpath = given.environmentpath;
-        options.modulepath = given.modulepath;
-        options.basemodulepath = given.basemodulepath;
-        options.datadir = given.datadir;
-        options.manifest = given.manifest;
-        options.assume_missing = given.assume_missing;
-        options.environment = given.environment;
-        options.confdir = given.confdir;
-        options.codedir = given.codedir;
-        options.data_hierarchy = given.data_hierarchy;
-        options.stacks = given.stacks;
-        options.kind = given.settings.then_some("settings").or(given.ansible.then_some("ansible"));
-        options.play = given.play;
-        options.role = given.role;
-        options.cache = crate::directories::cache().map(strata_fetch::Cache::new);
-        options.dialect = given.dialect.map(|name| match name {
-            DialectName::Hiera => Dialect::Hiera,
-            DialectName::Puppet => Dialect::Puppet8,
-            DialectName::Puppet7 => Dialect::Puppet7,
-        });
-        options
+        let kinds =
+            [("settings", given.settings), ("ansible", given.ansible), ("stacks", given.stacks)];
+        let tree = strata_repository::TreeOptions {
+            config: given.config,
+            global_config: given.global_config,
+            environmentpath: given.environmentpath,
+            modulepath: given.modulepath,
+            basemodulepath: given.basemodulepath,
+            datadir: given.datadir,
+            manifest: given.manifest,
+            assume_missing: given.assume_missing,
+            environment: given.environment,
+            confdir: given.confdir,
+            codedir: given.codedir,
+            data_hierarchy: given.data_hierarchy,
+            play: given.play,
+            role: given.role,
+            kind: kinds.into_iter().find_map(|(name, is_chosen)| is_chosen.then_some(name)),
+            may_lack_hierarchy: false,
+            cache: crate::directories::cache(),
+            dialect: given.dialect.map(|name| match name {
+                DialectName::Hiera => Dialect::Hiera,
+                DialectName::Puppet => Dialect::Puppet8,
+                DialectName::Puppet7 => Dialect::Puppet7,
+            }),
+        };
+        Options { tree, ..Options::default() }
     }
 }

@@ -13,3 +13,9 @@ pub fn word(text: &str) -> String {
     }
     single_quoted(text)
 }
+
+/// Returns the command that changes to a directory, also to one that looks like an option.
+pub fn change_to(directory: &str) -> String {
+    let start = if directory.starts_with('-') { "./" } else { "" };
+    format!("cd {start}{}", word(directory))
+}

@@ -6,12 +6,13 @@ use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
 use strata_files::path::PathExt as _;
-use strata_workspace::{Change, Options, Workspace, real};
+use strata_repository::real;
+use strata_workspace::{Change, Options, Workspace};
 
 use crate::kind::FileKind;
 use crate::repair::{Repair, Syntax};
 use crate::request::Request;
-use crate::sites::{SiteId, Sites};
+use crate::sites::{SiteId, Sites, inputs_of};
 use crate::{
     Completions, Finding, Fix, Hint, Hover, Place, Rendering, SymbolKind, findings, hcl, puppet,
     settings, values,
@@ -73,7 +74,7 @@ impl Analysis {
                 |path: &Path| self.documents.get(path).is_some_and(|it| it.site == Some(id));
             let closed = paths.iter().filter(|path| !is_open(&real(path)));
             self.sites.apply(id, closed.map(|path| Change::Saved((*path).clone())).collect());
-            let inputs = self.sites.workspaces[id].inputs_with_modules();
+            let inputs = inputs_of(&self.sites.workspaces[id]);
             self.sites.paths_to_watch.extend(inputs);
         }
         // A file may belong to another site now, or to one at all.
@@ -195,7 +196,7 @@ impl Analysis {
 
     /// Returns the top directory of a file's site.
     pub fn site_of(&mut self, path: &Path) -> Option<PathBuf> {
-        self.ask(path, |request| Some(request.workspace?.settings().directory().to_owned()))
+        self.ask(path, |request| Some(request.workspace?.settings.directory.clone()))
     }
 
     fn ask<T: Default>(&mut self, path: &Path, question: impl FnOnce(&Request<'_>) -> T) -> T {
@@ -212,7 +213,7 @@ impl Analysis {
         };
         let answer = question(&request);
         // They are about guesses and missing facts, which the commands explain.
-        request.workspace.map(Workspace::take_warnings);
+        request.workspace.map(|workspace| workspace.take_warnings());
         answer
     }
 
@@ -257,7 +258,7 @@ enum Names {
 
 impl Names {
     fn of(request: &Request<'_>) -> Self {
-        match request.workspace.map(Workspace::about) {
+        match request.workspace.map(|workspace| workspace.about()) {
             _ if request.kind.is_hcl() => Self::Hcl,
             Some(about) if about.is_plain() => Self::Settings,
             Some(about) if !about.has_classes => Self::Hcl,

@@ -4,7 +4,7 @@ use std::path::{Path, PathBuf};
 
 use strata_edit::format::EXTENSIONS;
 use strata_puppet::Language;
-use strata_workspace::real;
+use strata_repository::real;
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum FileKind {

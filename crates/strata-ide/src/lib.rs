@@ -8,7 +8,7 @@
 //! use strata_ide::Analysis;
 //!
 //! # let site = std::path::Path::new(env!("CARGO_MANIFEST_DIR")).join("../../examples/puppet");
-//! let path = strata_workspace::real(site.join("manifests/site.pp"));
+//! let path = strata_repository::real(site.join("manifests/site.pp"));
 //! let mut analysis = Analysis::new(Default::default());
 //! analysis.set_text(&path, "include profile::web\nfile { 'half".into());
 //!
@@ -19,6 +19,7 @@
 mod analysis;
 mod answers;
 mod data;
+mod disclosure;
 mod findings;
 mod hcl;
 mod kind;

@@ -16,11 +16,11 @@ use std::ops::Range;
 use std::path::Path;
 use std::sync::Arc;
 
+use crate::disclosure::SetAside;
 use strata_codec::Limits;
 use strata_codec::yaml::{self, Flavor};
 use strata_diagnostics::{Diagnostic, SourceFile, SourceMap};
 use strata_syntax::Parsed;
-use strata_workspace::disclosure::SetAside;
 
 use crate::kind::{FileKind, is_json, is_yaml};
 

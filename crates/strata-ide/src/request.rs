@@ -1,15 +1,17 @@
 //! What each question starts from.
 
 use std::ops::Range;
-use std::path::Path;
+use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
 use strata_diagnostics::{SourceMap, Span};
 use strata_files::path::PathExt as _;
+use strata_kind_puppet::repository::PuppetSite;
+use strata_repository::real;
 use strata_workspace::Workspace;
-use strata_workspace::disclosure::Disclosure;
 
 use crate::Place;
+use crate::disclosure::Disclosure;
 use crate::kind::{FileKind, path_in_module};
 use crate::repair::Repair;
 
@@ -44,8 +46,8 @@ impl<'r> Request<'r> {
     }
 
     /// The workspace, if it is that of a Hiera tree.
-    pub(crate) fn tree(&self) -> Option<&'r Workspace> {
-        self.workspace.filter(|it| it.about().has_classes)
+    pub(crate) fn tree(&self) -> Option<PuppetSite<'r>> {
+        PuppetSite::of(self.workspace?).ok()
     }
 
     /// The workspace, if it is that of a layered project, a document or Terraform.
@@ -53,15 +55,18 @@ impl<'r> Request<'r> {
         self.workspace.filter(|it| !it.about().has_classes)
     }
 
+    /// Returns the real path at which the editor finds a file of the workspace.
+    fn on_disk(&self, path: &str) -> PathBuf {
+        self.tree().map_or_else(|| real(path), |tree| tree.on_disk(path))
+    }
+
     /// `path` is one for the files of the workspace.
     pub(crate) fn place(&self, path: &str, text: &Arc<str>, range: Range<usize>) -> Place {
         let path = match (self.workspace, path.rsplit_once('/')) {
-            (Some(workspace), Some((directory, name))) if FileKind::of(name.as_ref()).is_hcl() => {
-                workspace.on_disk(directory).join(name)
+            (Some(_), Some((directory, name))) if FileKind::of(name.as_ref()).is_hcl() => {
+                self.on_disk(directory).join(name)
             }
-            (Some(workspace), _) if !FileKind::of(path.as_ref()).is_hcl() => {
-                workspace.on_disk(path)
-            }
+            (Some(_), _) if !FileKind::of(path.as_ref()).is_hcl() => self.on_disk(path),
             _ => path_in_module(path.as_ref()),
         };
         // The reader of Puppet code keeps a byte order mark, but editors do not count it.

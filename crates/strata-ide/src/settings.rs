@@ -50,7 +50,7 @@ pub(crate) fn completions(request: &Request<'_>, offset: usize) -> Option<Comple
     let parents = parents_by_indent(&request.text[..offset - typed.len()]);
     let suffix = if line_after(request.text, offset).trim().is_empty() { ": " } else { "" };
     let mut names = std::collections::BTreeSet::new();
-    for file in files(request).iter().filter(|it| strata_workspace::real(&it.path) != request.path)
+    for file in files(request).iter().filter(|it| strata_repository::real(&it.path) != request.path)
     {
         names.extend(file.keys_below(&parents).map(|(_, name)| name));
     }

@@ -4,8 +4,10 @@ use std::collections::HashMap;
 use std::path::{Path, PathBuf};
 
 use strata_diagnostics::{Report, SourceMap};
+use strata_kind_puppet::repository::PuppetSite;
 use strata_kind_terraform::ABOUT as ABOUT_STACKS;
-use strata_workspace::{Change, Options, Settings, Workspace, real};
+use strata_repository::{Settings, real};
+use strata_workspace::{Change, KINDS, Options, Workspace, load_settings};
 
 use crate::kind::FileKind;
 
@@ -41,7 +43,7 @@ enum Reading {
     Environment(String),
     /// Puppet code that has no hierarchy.
     Code,
-    /// The site of this [kind](strata_workspace::TreeOptions::kind).
+    /// The site of this [kind](strata_repository::TreeOptions::kind).
     Kind(&'static str),
 }
 
@@ -88,7 +90,8 @@ impl Sites {
 
     /// Opens the site of plain data that has a file, if there is one.
     fn open_plain(&mut self, root: &Path, file: &Path) -> Option<SiteId> {
-        let mut kinds = strata_workspace::Sites::kinds().filter(|about| about.is_plain());
+        let mut kinds =
+            KINDS.iter().map(|kind| kind.usage().about).filter(|about| about.is_plain());
         kinds.find_map(|about| {
             self.open(root, Reading::Kind(about.name)).filter(|id| self.workspaces[*id].reads(file))
         })
@@ -96,7 +99,7 @@ impl Sites {
 
     /// Takes note that an answer about a file of a site has led to another file.
     pub(crate) fn visit(&mut self, id: SiteId, from: &Path, file: &Path) {
-        if !file.starts_with(self.workspaces[id].settings().directory()) {
+        if !file.starts_with(&self.workspaces[id].settings.directory) {
             let start = self.visited.get(from).map_or_else(|| from.to_owned(), Clone::clone);
             self.visited.insert(file.to_owned(), start);
         }
@@ -128,7 +131,7 @@ impl Sites {
         if !changes.is_empty()
             && let Err(report) = workspace.apply(changes)
         {
-            self.failures.insert(workspace.settings().directory().to_owned(), report);
+            self.failures.insert(workspace.settings.directory.clone(), report);
         }
     }
 
@@ -143,7 +146,7 @@ impl Sites {
 
     /// Each environment has its own code, so it needs its own workspace.
     fn in_environment(&mut self, id: SiteId, root: &Path, file: &Path) -> Option<SiteId> {
-        let base = self.workspaces[id].options().tree.environmentpath.as_ref().map(real);
+        let base = self.workspaces[id].options.tree.environmentpath.as_ref().map(real);
         match base.as_ref().and_then(|base| file.parent()?.strip_prefix(base).ok()?.iter().next()) {
             Some(name) => {
                 self.open(root, Reading::Environment(name.to_string_lossy().into_owned()))
@@ -169,7 +172,7 @@ impl Sites {
                 if workspace.has_site()
                     && (matches!(key.1, Reading::Kind(_)) || !workspace.about().has_plans) =>
             {
-                self.paths_to_watch.extend(workspace.inputs_with_modules());
+                self.paths_to_watch.extend(inputs_of(&workspace));
                 self.workspaces.push(workspace);
                 Some(self.workspaces.len() - 1)
             }
@@ -177,7 +180,7 @@ impl Sites {
             Err(report) => {
                 // Otherwise it only says that the directory has no site of this kind yet.
                 let is_of_site_file =
-                    key.1 == Reading::Usual || Settings::load(root, &SourceMap::default()).is_err();
+                    key.1 == Reading::Usual || load_settings(root, &SourceMap::default()).is_err();
                 if is_of_site_file && root.join(Settings::FILE_NAME).exists() {
                     self.failures.insert(root.to_owned(), report);
                 }
@@ -190,4 +193,13 @@ impl Sites {
         self.known.insert(key, id);
         id
     }
+}
+
+/// Lists the paths whose changes matter to a site, with the modules that are installed elsewhere or may be fetched.
+pub(crate) fn inputs_of(workspace: &Workspace) -> Vec<PathBuf> {
+    let mut paths = workspace.inputs();
+    if let Ok(tree) = PuppetSite::of(workspace) {
+        paths.extend(tree.module_inputs());
+    }
+    paths
 }

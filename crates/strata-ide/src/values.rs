@@ -3,12 +3,12 @@
 use std::ops::Range;
 use std::path::Path;
 
+use crate::disclosure::{ShownRows, ShownValues};
 use strata_diagnostics::{count, one_line};
 use strata_files::path::PathExt as _;
 use strata_site::records::json;
 use strata_site::{AnyFleet, Fate, Location, Row, State};
 use strata_workspace::Workspace;
-use strata_workspace::disclosure::{ShownRows, ShownValues};
 
 use crate::Hint;
 use crate::kind::FileKind;
@@ -80,7 +80,7 @@ fn origins(workspace: &Workspace, row: &Row) -> String {
     let mut parts = Vec::new();
     if let Some(Location { file, line, .. }) = all.first() {
         let file =
-            Path::new(file).strip_prefix(workspace.settings().directory()).unwrap_or(file.as_ref());
+            Path::new(file).strip_prefix(&workspace.settings.directory).unwrap_or(file.as_ref());
         parts.push(one_line(&format!("{}:{line}", strata_files::path::clean(&file.slashed()))));
     }
     if all.len() > 1 {
@@ -144,7 +144,7 @@ fn wording(fate: &Fate, noun: &str) -> Option<String> {
 /// Whether a level of the site can name the file.
 pub(crate) fn is_data(request: &Request<'_>) -> bool {
     if let Some(workspace) = request.tree() {
-        return workspace.site().is_ok_and(|it| it.code_index().is_data(&request.identity()));
+        return workspace.index().is_ok_and(|it| it.code_index().is_data(&request.identity()));
     }
     let fleet = request.workspace.and_then(|it| it.fleet_around(request.path).ok());
     fleet.is_some_and(|fleet| request.disclosure().file_in(&*fleet).is_some())

@@ -3,9 +3,13 @@
 #![allow(missing_docs, reason = "only other crates of Strata use most items")]
 
 mod diff;
+mod find;
 mod fleet;
 mod lint;
+mod settings;
+mod site;
 
-pub use diff::{AnsibleDiff, PlaybookRun, diff};
-pub use fleet::{ABOUT, fleet_of, hosts_of, listed_hosts_of, position_of, read_project};
+pub use find::AnsibleKind;
+use fleet::{ABOUT, listed_hosts_of, position_of};
+pub use fleet::{fleet_of, hosts_of, read_project};
 pub use lint::lint;

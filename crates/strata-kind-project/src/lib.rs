@@ -26,18 +26,28 @@
 #![allow(missing_docs, reason = "only other crates of Strata use most items")]
 
 pub mod catalog;
+pub mod compile;
 mod credentials;
 mod diff;
 mod directory;
 mod document;
+mod editor;
+mod find;
 mod links;
 pub mod lint;
+mod lock;
 mod manifest;
 mod open;
+mod outside;
 mod project;
+mod settings;
+mod site;
 mod test;
 
 pub use diff::diff;
+pub use find::ProjectKind;
+pub use lock::{LockUpdate, ModuleLocker};
 pub use manifest::ABOUT;
 pub use open::{OpenProject, OutsideFiles, ProjectFiles, ProjectReading};
 pub use project::{Project, has_ccm_resources, lists_hosts};
+pub use settings::{EnvironmentFact, find_facts};

@@ -44,6 +44,8 @@ mod keys;
 mod legacy_facts;
 pub mod lint;
 mod question;
+#[cfg(feature = "repository")]
+pub mod repository;
 pub mod samples;
 pub mod secrets;
 mod site;

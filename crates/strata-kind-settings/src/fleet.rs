@@ -31,7 +31,7 @@ use crate::{Convention, Utf16, file};
 const FILES: &str = "files";
 
 /// Describes plain settings.
-pub const ABOUT: &About = &About {
+pub(crate) const ABOUT: &About = &About {
     name: "settings",
     title: "the plain settings",
     noun: "environment",
@@ -157,7 +157,7 @@ pub fn merge_settings(
 }
 
 /// Returns an environment of plain settings as a host. The last file wins.
-pub fn host_of_environment(name: &str, files: &[String]) -> Facts {
+pub(crate) fn host_of_environment(name: &str, files: &[String]) -> Facts {
     let files: Vec<_> = files.iter().map(Value::string).collect();
     let mut host = Facts::from(Map::from_iter([(Key::new(FILES), Value::list(files))]));
     // In `charts/api:live`, the directory only tells the environments of several bases apart.
@@ -172,7 +172,7 @@ pub fn files_of_environment(host: &Facts) -> Vec<&str> {
 }
 
 /// Merges the files of each environment. The hosts come from [`host_of_environment`].
-pub fn fleet_of(reading: &Reading, hosts: &Arc<[Facts]>) -> LayeredFleet {
+pub(crate) fn fleet_of(reading: &Reading, hosts: &Arc<[Facts]>) -> LayeredFleet {
     LayeredFleet::new(ABOUT, read(reading, hosts), reading, hosts)
 }
 

@@ -5,15 +5,22 @@
 mod conventions;
 mod diff;
 mod encrypted_keys;
+mod environments;
 mod explain;
 mod file;
+mod find;
 mod fleet;
 mod helm;
 mod lint;
+mod settings;
+mod site;
 mod spelling;
 
-pub use conventions::{Convention, SpringEnvironment, spring_environments};
-pub use diff::diff;
+use conventions::{Convention, spring_environments};
+pub use environments::table_of_patterns;
 pub use file::Utf16;
-pub use fleet::{ABOUT, files_of_environment, fleet_of, host_of_environment, merge_settings};
-pub use lint::lint;
+pub use find::SettingsKind;
+use fleet::{ABOUT, fleet_of, host_of_environment};
+pub use fleet::{files_of_environment, merge_settings};
+use lint::lint;
+pub use settings::EnvironmentTables;

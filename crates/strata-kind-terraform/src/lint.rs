@@ -19,7 +19,7 @@ use strata_terraform::{DroppedMember, repeated_keys};
 use crate::fleet::Stacks;
 
 /// Checks the variable files of all stacks.
-pub fn lint(fleet: &LayeredFleet, settings: &Settings) -> Report {
+pub(crate) fn lint(fleet: &LayeredFleet, settings: &Settings) -> Report {
     let mut lint = LayerLint::of_hosts(fleet, settings, None);
     lint.add_unread_layers();
     lint.add_dead_values();

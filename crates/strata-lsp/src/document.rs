@@ -5,7 +5,7 @@ use std::sync::Arc;
 
 use gen_lsp_types::{TextDocumentContentChangeEvent as Change, TextDocumentItem, Uri};
 use strata_ide::path_in_module;
-use strata_workspace::real;
+use strata_repository::real;
 
 use crate::lines::{Lines, without_mark};
 use crate::uris;

@@ -15,7 +15,7 @@ use gen_lsp_types::{
 use lsp_server::{ErrorCode, Request, RequestId, Response};
 use strata_diagnostics::{Diagnostics, SourceMap};
 use strata_ide::{Analysis, interruptible};
-use strata_workspace::Watcher;
+use strata_repository::Watcher;
 
 use crate::Config;
 use crate::capabilities::Abilities;

@@ -74,7 +74,7 @@ impl Explorer {
 
     /// Like [`Self::reload`], but runs git only if its references are among the `changed` paths.
     ///
-    /// They must be all that a [`Watcher`](strata_workspace::Watcher) of [`Self::paths`] reported since the last call.
+    /// They must be all that a [`Watcher`](strata_repository::Watcher) of [`Self::paths`] reported since the last call.
     pub fn reload_after(&self, changed: &BTreeSet<PathBuf>, checkout: Result<Checkout, Report>) {
         self.reload_site(0, changed, checkout);
     }

@@ -24,13 +24,12 @@ pub(crate) struct Finding {
 
 /// Lints each tree with its own hosts. Errors come first.
 pub(crate) fn lint(snapshot: &Snapshot) -> Vec<Finding> {
-    let reports = match snapshot.checkout.findings() {
+    let reports = match snapshot.checkout.findings(&*snapshot.fleet) {
         Ok(reports) => reports,
         Err(errors) => return Finding::of_report(&errors),
     };
     let mut all = Vec::new();
-    for (mut report, sources) in reports {
-        strata_kind_puppet::lint::join_variables(&mut report.findings);
+    for (report, sources) in reports {
         let found = report.findings.iter().chain(report.notices.iter());
         all.extend(found.map(|it| Finding::new(it, &sources)));
     }

@@ -11,17 +11,15 @@
 //! pages wait for that, and load themselves again.
 //!
 //! ```
-//! use std::sync::Arc;
-//! use strata_hiera::{Facts, Tree, files::Memory};
 //! use strata_server::{Access, Checkout, Explorer};
+//! use strata_workspace::{Options, Workspace};
 //!
-//! let files = Memory::from_iter([("hiera.yaml", "version: 5"), ("data/common.yaml", "port: 443")]);
-//! let hosts = [Facts::default().with_name("web1")].into();
-//! let checkout = Checkout::new(hosts, Arc::new(files), |_, files| Tree::open_in(".", files));
+//! # let site = std::path::Path::new(env!("CARGO_MANIFEST_DIR")).join("../../examples/site");
+//! let checkout = Checkout::of(&*Workspace::open(&site, Options::default())?)?;
 //! let explorer = Explorer::new(checkout, Access::loopback())?;
 //!
-//! let response = explorer.respond(b"GET /api/hosts/web1/keys/port HTTP/1.1\r\nHost: localhost\r\n\r\n");
-//! assert!(response.body().contains(r#""value":443"#));
+//! let response = explorer.respond(b"GET /api/hosts HTTP/1.1\r\nHost: localhost\r\n\r\n");
+//! assert!(response.body().contains("web01"));
 //! # Ok::<(), strata_hiera::Report>(())
 //! ```
 
@@ -29,6 +27,7 @@ mod access;
 mod address;
 mod assets;
 mod background;
+mod checkout;
 mod connection;
 mod csv;
 mod explorer;
@@ -51,11 +50,11 @@ mod watched;
 
 pub use access::Access;
 pub use address::{Address, Route};
+pub use checkout::Checkout;
 pub use connection::listen;
 pub use explorer::Explorer;
 pub use peer::can_identify_clients;
 pub use response::Response;
-pub use strata_workspace::Checkout;
 
 /// As much as a main thread has on Linux, which the nesting limits assume.
 const STACK_BYTES: usize = 8 << 20;

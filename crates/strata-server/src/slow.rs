@@ -70,7 +70,12 @@ impl Snapshot {
         let question = Revisions { from: from.to_owned(), to: to.map(str::to_owned) };
         let Revisions { from, to } = question.clone();
         let site = Arc::clone(self);
-        let work = move || Ok(Arc::new(site.checkout.compare(&from, to.as_deref())?));
+        let work = move || {
+            let mut diff = site.checkout.compare(&from, to.as_deref())?;
+            // An earlier revision may have in plain text what is a secret today.
+            site.fleet.hide_secrets_in(&mut diff);
+            Ok(Arc::new(diff))
+        };
         let result = self.slow.comparisons.poll(question, work);
         result.unwrap_or_else(|| Err(Problem::pending("Strata is comparing the revisions")))
     }

@@ -16,8 +16,6 @@ use crate::problem::Problem;
 use crate::slow::SlowResults;
 use crate::{Checkout, Route};
 
-/// The name of the only host of a site without facts.
-pub(crate) const NO_FACTS: &str = "(no facts)";
 const RECENT_COMMITS: usize = 15;
 
 /// The fleet of a [`Checkout`], with its hosts, keys and files by name.
@@ -49,7 +47,7 @@ impl Snapshot {
     ///
     /// Without a `history` that is known to be current, it runs git.
     pub(crate) fn new(checkout: Checkout, history: Option<History>) -> Result<Self, Report> {
-        let fleet = checkout.any_fleet()?;
+        let fleet = checkout.fleet()?;
         for tree in fleet.downcast::<Fleet>().into_iter().flat_map(Fleet::trees) {
             for layer in [Layer::Global, Layer::Environment] {
                 tree.levels(&layer).map_err(|errors| Report::new(errors, tree.sources()))?;
@@ -80,7 +78,7 @@ impl Snapshot {
         })
     }
 
-    /// Without facts, one host stands in for all, and says little about the real ones.
+    /// Without facts, the hosts are samples, which say little about the real ones.
     pub(crate) fn has_facts(&self) -> bool {
         !self.checkout.all_hosts.is_empty()
     }
@@ -100,7 +98,10 @@ impl Snapshot {
     /// Tells the site from the others of its repository.
     pub(crate) fn title(&self) -> String {
         let hosts = count(self.host_names.len(), self.fleet.noun());
-        format!("{} ({hosts})", self.checkout.label().unwrap_or(self.fleet.about().name))
+        format!(
+            "{} ({hosts})",
+            self.checkout.site.label.as_deref().unwrap_or(self.fleet.about().name)
+        )
     }
 
     /// What pages call a host.
@@ -273,9 +274,6 @@ impl Snapshot {
 
 /// A host may have facts in several environments. Outside `production`, it is then `NAME@ENVIRONMENT`.
 fn host_names(checkout: &Checkout) -> Vec<String> {
-    if checkout.hosts.is_empty() {
-        return vec![NO_FACTS.to_owned()];
-    }
     let mut counts: HashMap<_, usize> = HashMap::new();
     for host in checkout.hosts.iter() {
         *counts.entry(host_name(host)).or_default() += 1;

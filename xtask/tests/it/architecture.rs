@@ -56,9 +56,14 @@ fn hiera_needs_no_language() {
 #[test]
 fn a_site_needs_no_kind_and_a_kind_no_other() {
     let engines = ["hiera", "puppet", "ruby", "terraform", "ansible", "ccm", "manifest", "kind-"];
-    for name in dependency_tree("strata-site") {
+    for name in dependency_tree("strata-repository") {
         let name = name.strip_prefix("strata-").unwrap_or_default();
-        assert!(!engines.iter().any(|engine| name.starts_with(engine)), "strata-site needs {name}");
+        assert!(!engines.iter().any(|engine| name.starts_with(engine)), "all kinds need {name}");
+    }
+    for name in dependency_tree("strata-kind-puppet") {
+        let is_of_other_kind =
+            name.starts_with("strata-terraform ") || name.starts_with("strata-ansible ");
+        assert!(!is_of_other_kind, "a program for Puppet builds {name}");
     }
     for (name, entry) in crate_map() {
         let uses_kind = entry.uses.iter().any(|used| used.starts_with("kind-"));

@@ -13,11 +13,12 @@ use std::io::{self, Write};
 
 use clap::ValueEnum;
 use strata_diagnostics::{Diagnostic, Diagnostics};
+use strata_repository::SiteDiff;
 use strata_site::diff::layout::{Extent, Layout, LayoutOptions};
 use strata_site::diff::outline::Note;
 use strata_site::diff::{Diff, Verdict};
 use strata_site::secrets::{Audience, HiddenDiff};
-use strata_workspace::{SiteDiff, Workspace};
+use strata_workspace::Workspace;
 
 use crate::global::Global;
 use crate::output::brief::{Brief, count, width};
@@ -116,19 +117,18 @@ impl FormatOptions {
 
 /// Prints the diffs of one or more sites. `is_between` says that two hosts are compared, with `--between`.
 pub(crate) fn print_sites(
-    sites: &[&Workspace],
-    results: &[SiteDiff],
+    results: &[(&Workspace, SiteDiff)],
     is_between: bool,
     options: FormatOptions,
     global: Global,
     report: &Report,
 ) -> Result<Status, Failure> {
     let mut names_by_site: Vec<Vec<&str>> = Vec::new();
-    for result in results {
+    for (_, result) in results {
         names_by_site.push(result.names.iter().map(String::as_str).collect());
     }
     let mut all = Vec::new();
-    for ((site, result), names) in sites.iter().zip(results).zip(&names_by_site) {
+    for ((site, result), names) in results.iter().zip(&names_by_site) {
         all.push(PrintableDiff::of_site(site, result, names, is_between, options));
     }
     if options.is_json() && !all.is_empty() {
@@ -137,6 +137,14 @@ pub(crate) fn print_sites(
     let [first, further @ ..] = &mut all[..] else { return Ok(Status::Success) };
     first.clear_sites = further.iter().filter(|site| site.is_clear()).count();
     print_sites_for_people(first, further, options, global, report)
+}
+
+pub(crate) const fn status_of(verdict: Verdict) -> Status {
+    match verdict {
+        Verdict::Clear => Status::Success,
+        Verdict::Incomplete => Status::Operational,
+        Verdict::Differs => Status::Found,
+    }
 }
 
 /// Prints one object for all diffs.
@@ -196,12 +204,12 @@ impl<'a> PrintableDiff<'a> {
     ) -> Self {
         let SiteDiff { notes, warnings, .. } = result;
         let diff = options.hidden(&result.diff);
-        let mut layout = LayoutOptions::of_kind(result.about);
-        layout.pair = result.pair.as_ref().map(|[old, new]| [old.as_str(), new.as_str()]);
+        let mut layout = LayoutOptions::of_kind(site.about());
+        layout.pair = result.pair.as_ref().map(|pair| [pair.old.as_str(), pair.new.as_str()]);
         layout.are_peers = is_between && result.pair.is_some();
         if layout.are_peers {
             // The two hosts that are compared are the first two of the fleet.
-            layout.facts = result.fleets.first().map(|fleet| (&**fleet, [0, 1]));
+            layout.facts = result.fleets.as_ref().map(|fleets| (&*fleets.new, [0, 1]));
         }
         Self { site: Some(site), clear_sites: 0, diff, names, layout, notes, warnings }
     }
@@ -221,11 +229,7 @@ impl<'a> PrintableDiff<'a> {
     }
 
     fn status(&self) -> Status {
-        match self.diff.verdict() {
-            Verdict::Clear => Status::Success,
-            Verdict::Incomplete => Status::Operational,
-            Verdict::Differs => Status::Found,
-        }
+        status_of(self.diff.verdict())
     }
 
     fn is_clear(&self) -> bool {
@@ -282,7 +286,7 @@ impl<'a> PrintableDiff<'a> {
         }
         let mut layout = self.diff.layout(&layout_options);
         if let Some(site) = self.site
-            && let Some(label) = site.label()
+            && let Some(label) = site.label.as_deref()
         {
             layout.headline = format!("{}: {}", one_line(label), layout.headline);
         }

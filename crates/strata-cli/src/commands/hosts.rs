@@ -3,11 +3,11 @@
 use std::io;
 
 use clap::ValueEnum;
+use strata_repository::Settings;
 use strata_site::model::hosts::short_name;
 use strata_site::records::{self, list, record};
 use strata_site::{AnyFleet, DEFAULT_ENVIRONMENT, HostId, host_label};
 use strata_value::{Key, Map, Value};
-use strata_workspace::Settings;
 
 use crate::fleet::{self, FleetOptions};
 use crate::global::Global;
@@ -54,8 +54,12 @@ pub(crate) fn run(
     let mut records = None;
     for (position, site) in sites.iter().enumerate() {
         let Some(fleet) = fleet::open(site, position > 0, &mut status, report) else { continue };
-        let table =
-            Table { fleet, site: site.label(), names: fleet.names(), variables: fleet.variables() };
+        let table = Table {
+            fleet,
+            site: site.label.as_deref(),
+            names: fleet.names(),
+            variables: fleet.variables(),
+        };
         match args.format {
             Format::Text => terminal::show_text(&table.text(global), global)?,
             Format::Names => {

@@ -3,14 +3,18 @@
 use std::fs;
 use std::io::{self, Write as _};
 use std::path::Path;
+use std::sync::Arc;
 
 use strata_diagnostics::{Diagnostic, SourceMap};
 use strata_files::path::PathExt as _;
 use strata_hiera::Facts;
-use strata_kind_settings::files_of_environment;
+use strata_kind_puppet::repository::Survey;
+use strata_kind_settings::{files_of_environment, table_of_patterns};
+use strata_repository::Settings;
 use strata_site::host_name;
 use strata_sources::publish::PublishError;
-use strata_workspace::{Options, Settings, Sites, Survey, Workspace};
+use strata_workspace::draft::{SiteFile, first_files};
+use strata_workspace::{Sites, Workspace, load_settings};
 
 use crate::files;
 use crate::global::Global;
@@ -50,23 +54,24 @@ pub(crate) fn run(args: &Args, global: Global, report: &Report) -> Result<Status
         Ok(Status::Success)
     };
     let here = Path::new("");
-    let mut options = Options::default();
-    options.tree = TreeOptions::default().plain();
-    let (found, text) = if args.patterns.is_empty() {
-        for (path, text) in Settings::first_files(here) {
+    let options = TreeOptions::default().plain();
+    let (found, draft) = if args.patterns.is_empty() {
+        for (path, text) in first_files(here) {
             let status = write(&path, text)?;
             if status != Status::Success {
                 return Ok(status);
             }
         }
-        (Settings::describe_draft(here)?, Settings::draft_with(here, options.clone())?)
+        let draft = SiteFile::draft(here, &options, None)?;
+        let advice = if draft.lists_hosts { "; correct them in the file" } else { "" };
+        (format!("{}{advice}", draft.description), draft)
     } else {
-        let draft = Settings::draft_for_patterns(here, &options, &args.patterns)?;
-        report.show(&draft.warnings, &SourceMap::default());
-        (draft.description + &listing(&draft.environments), draft.text)
+        let (tables, environments, warnings) = table_of_patterns(here, &args.patterns)?;
+        let draft = SiteFile::draft(here, &options, Some(Arc::new(tables)))?;
+        report.show(&warnings, &SourceMap::default());
+        (format!("{}{}", draft.description, listing(&environments)), draft)
     };
-    let unread = Settings::unread_data(here, &text, &options);
-    let text = Settings::suggest_ignoring(&text, &unread);
+    let SiteFile { text, unread, .. } = draft;
     let mut status = write(Path::new(Settings::FILE_NAME), &text)?;
     // A pattern such as `{app}/{stage}.yaml` would take the test for an environment.
     if status == Status::Success
@@ -77,10 +82,10 @@ pub(crate) fn run(args: &Args, global: Global, report: &Report) -> Result<Status
     }
     if status == Status::Success && !global.quiet {
         // A broken site gets its site file too. Its errors are left to the commands that use it.
-        let sites = Settings::load(here, &SourceMap::default())
+        let sites = load_settings(here, &SourceMap::default())
             .and_then(|it| Sites::find(&it, &options))
             .ok();
-        let survey = sites.as_ref().and_then(|it| it.selected[0].survey().ok());
+        let survey = sites.as_ref().and_then(|it| Survey::of(&it.selected[0]).ok());
         let mut out = io::stdout().lock();
         writeln!(out, "\nfound {found}")?;
         if !unread.is_empty() {

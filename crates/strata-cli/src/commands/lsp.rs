@@ -3,7 +3,6 @@
 use std::io;
 
 use strata_diagnostics::SourceMap;
-use strata_fetch::Cache;
 use strata_lsp::Config;
 
 use crate::directories;
@@ -25,7 +24,7 @@ pub(crate) fn run(report: &Report) -> Status {
     let cache = directories::cache();
     let directory = cache.as_ref().map(|cache| cache.join("editor"));
     let mut config = Config { directory, version: crate::VERSION, ..Config::default() };
-    config.options.tree.cache = cache.map(Cache::new);
+    config.options.tree.cache = cache;
     match strata_lsp::serve(io::stdin().lock(), io::stdout(), config) {
         Ok(()) => Status::Success,
         Err(error) => report.errors(&error.into(), &SourceMap::default()),

@@ -5,12 +5,12 @@ use std::io;
 
 use clap::ValueEnum;
 use strata_diagnostics::{Diagnostic, Diagnostics, SourceMap};
+use strata_repository::Settings;
 use strata_site::records::{self, list, number, record};
 use strata_site::search::{FoundValue, ValueIndex, ValueReach, Words};
 use strata_site::{AnyFleet, host_label};
 use strata_value::Value;
 use strata_value::written_path::WrittenPath;
-use strata_workspace::Settings;
 
 use crate::fleet::{self, FleetOptions};
 use crate::global::Global;

@@ -6,18 +6,18 @@ use std::sync::Arc;
 use clap::ValueEnum;
 use strata_diagnostics::{Diagnostics, SourceMap};
 use strata_hiera::{PlaceRow, Standing};
-use strata_manifest::{self as manifest, Explanation};
-use strata_workspace::Settings;
-use strata_workspace::compile::ProjectCompiler;
-use strata_workspace::hosts::is_fleet;
+use strata_kind_project::compile::ProjectCompiler;
+use strata_manifest as manifest;
+use strata_manifest::Explanation;
+use strata_repository::Settings;
+use strata_repository::hosts::is_fleet;
 
 use crate::compiling::{HostArgs, HostBatch, ProjectArgs, show};
 use crate::global::Global;
-use crate::interrupt;
 use crate::output::brief::painted;
 use crate::output::{self, Format};
 use crate::report::{Failure, Report, Status, one_line};
-use crate::terminal;
+use crate::{interrupt, terminal};
 
 /// Check a configuration and its layers for one or more hosts
 ///

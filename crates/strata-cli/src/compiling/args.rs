@@ -4,19 +4,22 @@ use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
 use strata_diagnostics::{Diagnostic, Diagnostics, SourceMap};
-use strata_manifest::Failure;
-use strata_value::Map;
-#[cfg(unix)]
-use strata_workspace::compile::SelectedNames;
-use strata_workspace::compile::{
+use strata_kind_project::compile::{
     CompileOptions, FoundProject, HostFinder, ProjectCompiler, ProjectHost, UnusedLayers,
+    find_project, unused_layers, with_layers_of,
 };
-use strata_workspace::hosts::{is_fleet, is_one_host, new_host_note, skipped_files};
-use strata_workspace::{EnvironmentFact, Select, Settings};
+use strata_kind_project::{EnvironmentFact, find_facts};
+use strata_manifest::Failure;
+use strata_repository::hosts::{is_fleet, is_one_host, new_host_note, skipped_files};
+use strata_repository::{Select, Settings};
+use strata_value::Map;
 
 use crate::hosts::{FactOptions, SelectOptions};
 use crate::report::Report;
 use crate::{directories, interrupt};
+
+#[cfg(unix)]
+use strata_kind_project::compile::SelectedNames;
 
 #[derive(clap::Args, Debug)]
 pub(crate) struct ProjectArgs {
@@ -44,10 +47,10 @@ pub(crate) struct ProjectArgs {
 impl ProjectArgs {
     /// Finds the project in its site. Returns the settings in which to find the selected hosts.
     pub(crate) fn find_in(&mut self, site: &Settings, hosts: &HostArgs) -> Settings {
-        self.found = site.find_project(self.directory.as_deref(), self.data_hierarchy.as_deref());
-        let with_layers = site.clone().with_layers_of(&self.found);
+        self.found = find_project(site, self.directory.as_deref(), self.data_hierarchy.as_deref());
+        let with_layers = with_layers_of(site.clone(), &self.found);
         // If they are missing, the command says so when it needs them.
-        self.site_facts = with_layers.find_facts().ok().flatten();
+        self.site_facts = find_facts(&with_layers).ok().flatten();
         // Only a site file lets a command without a selection or facts take all hosts.
         if hosts.is_selected() || hosts.from.facts.is_some() { with_layers } else { site.clone() }
     }
@@ -62,7 +65,7 @@ impl ProjectArgs {
     pub(crate) fn require_all_layers(&mut self, site: &Settings, hosts: &HostArgs) {
         if self.data_hierarchy.is_none() {
             let facts = hosts.from.hosts.as_ref().or(hosts.from.facts.as_ref());
-            self.unused_layers = site.unused_layers(&self.found, facts.map(PathBuf::as_path));
+            self.unused_layers = unused_layers(site, &self.found, facts.map(PathBuf::as_path));
             self.found.left_out = None;
         }
     }
@@ -154,7 +157,7 @@ impl HostArgs {
     ) -> Result<Self, Diagnostics> {
         self.note_facts_of(site);
         if self.from.facts.is_none() && self.from.hosts.is_none() {
-            let facts = site.find_facts()?.ok_or_else(|| {
+            let facts = find_facts(site)?.ok_or_else(|| {
                 Diagnostic::error("usage", "no facts given")
                     .note("`strata facts` prints the facts of the host that it runs on")
                     .hint("add `--facts PATH`, or set `facts` in strata.toml")
@@ -181,8 +184,8 @@ impl HostArgs {
 
     /// Takes what the site says about facts: their directory, whose files name their hosts, and the fact for `environment`.
     pub(crate) fn note_facts_of(&mut self, site: &Settings) {
-        self.site_facts = site.find_facts().ok().flatten();
-        self.environment_fact = site.environment_fact().clone();
+        self.site_facts = find_facts(site).ok().flatten();
+        self.environment_fact = EnvironmentFact::of(site);
     }
 
     /// Whether `--fact` is all that there is to know about the only host.
@@ -193,7 +196,7 @@ impl HostArgs {
         }
         let facts = match &self.from.facts {
             Some(given) => Some(given.clone()),
-            None => site.find_facts()?,
+            None => find_facts(site)?,
         };
         let Some(facts) = facts else { return Ok(true) };
         let Some(note) = select.name().and_then(|name| new_host_note(&facts, name)) else {
@@ -244,7 +247,7 @@ impl HostArgs {
     /// Returns `--hosts`, `--facts` or the site's facts.
     pub(crate) fn path(&self, site: &Settings) -> Result<Option<PathBuf>, Diagnostics> {
         let given = self.from.hosts.clone().or_else(|| self.from.facts.clone());
-        if given.is_some() { Ok(given) } else { site.find_facts() }
+        if given.is_some() { Ok(given) } else { find_facts(site) }
     }
 
     pub(crate) fn has_condition(&self) -> bool {

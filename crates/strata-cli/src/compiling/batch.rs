@@ -4,10 +4,10 @@ use std::sync::atomic::{AtomicUsize, Ordering};
 use std::sync::{Mutex, PoisonError};
 
 use strata_diagnostics::{Diagnostic, Diagnostics, SourceMap};
+use strata_kind_project::compile::{ProjectCompiler, ProjectHost};
 use strata_manifest::{Cause, Failure};
 use strata_site::parallel;
 use strata_value::Value;
-use strata_workspace::compile::{ProjectCompiler, ProjectHost};
 
 use super::failures::Failures;
 use crate::global::Global;

@@ -6,9 +6,9 @@ use std::sync::{Arc, OnceLock};
 use strata_diagnostics::{Diagnostics, SourceMap};
 use strata_eval::{Functions, Scope};
 use strata_files::path::PathExt as _;
+use strata_kind_terraform::no_module;
 use strata_terraform::{Cause, Dependency, Expression, Host as _, Inputs, Module, has_module};
 use strata_value::{Key, Map, Step, Value};
-use strata_workspace::terraform::no_module;
 
 use super::system::System;
 use super::{ModuleOptions, Variables};

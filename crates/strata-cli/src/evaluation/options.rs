@@ -7,8 +7,8 @@ use clap::{ArgMatches, Command, Error, FromArgMatches};
 use strata_diagnostics::{Diagnostic, Diagnostics, SourceMap};
 use strata_files::Disk;
 use strata_files::path::PathExt as _;
+use strata_kind_terraform::{Stack, VariableOption};
 use strata_terraform::Input;
-use strata_workspace::terraform::{Stack, VariableOption};
 
 use super::system::System;
 use crate::input;

@@ -1,9 +1,9 @@
 //! Lists the names that are valid at an offset. Only the tokens of its own top-level block decide where that is.
 
+use crate::disclosure::shown_hcl_type;
 use strata_syntax::SyntaxKind as Kind;
 use strata_syntax::ast::{Expression, Object, ObjectItem};
 use strata_syntax::{lex, parse_expression};
-use strata_workspace::disclosure::shown_hcl_type;
 
 use super::hover::functions;
 use super::modules::{Module, Modules, address_of};

@@ -2,9 +2,9 @@
 
 use std::sync::{Arc, LazyLock};
 
+use crate::disclosure::{HclVariable, ShownRows, ShownValues, shown_description};
 use strata_eval::Functions;
 use strata_files::{Files, Memory};
-use strata_workspace::disclosure::{HclVariable, ShownRows, ShownValues, shown_description};
 
 use super::Subject;
 use super::modules::{Modules, Target};

@@ -7,7 +7,7 @@ use std::rc::Rc;
 use std::sync::Arc;
 
 use strata_files::path::{PathExt as _, parent};
-use strata_workspace::real;
+use strata_repository::real;
 
 use super::file::{Declaration, HclFile};
 use crate::Place;
@@ -93,7 +93,7 @@ impl<'r> Modules<'r> {
 
     /// Lists all modules of the site.
     pub(super) fn all(&self, is_cancelled: &dyn Fn() -> bool) -> Vec<Rc<Module>> {
-        let first = self.request.with_layers().map(strata_workspace::Workspace::first_modules);
+        let first = self.request.with_layers().map(|site| site.first_modules());
         let mut all: Vec<Rc<Module>> = self.own().map(|(module, _)| module).into_iter().collect();
         let add = |all: &mut Vec<Rc<Module>>, module| {
             if !all.iter().any(|it| Rc::ptr_eq(it, &module)) {
@@ -127,8 +127,9 @@ impl<'r> Modules<'r> {
     pub(super) fn called(&self, module: &Module, call: &str) -> Option<Rc<Module>> {
         let (file, declaration) = module.declaration(&format!("module.{call}"))?;
         let source = file.string_of(declaration, "source")?;
+        let site = self.request.workspace?;
         let directory =
-            self.request.with_layers()?.called_directory(&module.directory, call, &source)?;
+            site.kind().modules()?.called_directory(site, &module.directory, call, &source)?;
         Some(self.load(&directory))
     }
 

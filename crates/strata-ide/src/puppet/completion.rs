@@ -5,12 +5,12 @@
 
 use std::rc::Rc;
 
+use crate::disclosure::shown_puppet_type;
 use strata_files::Entries;
 use strata_files::path::join;
 use strata_kind_puppet::CodeIndex;
 use strata_puppet::Language;
 use strata_puppet::symbols::{BuiltIn, BuiltInKind, Name, stdlib_functions};
-use strata_workspace::disclosure::shown_puppet_type;
 
 use super::choices;
 use super::hover::text_of;
@@ -100,7 +100,7 @@ pub(crate) fn completions(request: &Request<'_>, offset: usize) -> Option<Comple
 }
 
 fn in_data(request: &Request<'_>, offset: usize) -> Option<Completions> {
-    let index = request.tree()?.site().ok()?.code_index();
+    let index = request.tree()?.index().ok()?.code_index();
     let (role, typed) = data::typed_at(request.text, offset)?;
     let mut all = Completions::new(typed, offset);
     match role {

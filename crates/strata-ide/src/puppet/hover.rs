@@ -2,9 +2,9 @@
 
 use std::ops::Range;
 
+use crate::disclosure::PuppetScope;
 use strata_kind_puppet::CodeIndex;
 use strata_puppet::symbols::{BuiltIn, BuiltInKind, Name};
-use strata_workspace::disclosure::PuppetScope;
 
 use super::navigator::{CodeText, Navigator, Target};
 use crate::request::excerpt;

@@ -59,7 +59,7 @@ impl<'r> Navigator<'r> {
 
     /// Takes another text for the open file.
     pub(super) fn with_text(request: &'r Request<'r>, text: Arc<str>) -> Self {
-        let index = request.tree().and_then(|it| it.site().ok()).map(|it| it.code_index());
+        let index = request.tree().and_then(|it| it.index().ok()).map(|it| it.code_index());
         let mut navigator = Self {
             request,
             index,

@@ -3,14 +3,16 @@
 use std::collections::BTreeMap;
 use std::fs;
 use std::path::{Path, PathBuf};
-use std::sync::atomic::{AtomicUsize, Ordering::Relaxed};
+use std::sync::atomic::AtomicUsize;
+use std::sync::atomic::Ordering::Relaxed;
 
 use proptest::collection::vec;
 use proptest::prelude::*;
 use proptest::sample::{Index, select};
 use strata_ide::{Analysis, interruptible};
+use strata_repository::real;
 use strata_testing::needs;
-use strata_workspace::{Options, real};
+use strata_workspace::Options;
 
 /// An example, and what people might type into it. A snippet with a line break is inserted before a line.
 struct Example {

@@ -1,10 +1,11 @@
 //! Compares two revisions of an Ansible project.
 //!
-//! A host changes if one of its values does, if it joins or leaves a group or a role, or if a changed file reaches it.
+//! `revisions` reads both sides and pairs their hosts. A host changes if one of its values does, if it joins or leaves a group or a role, or if a changed file reaches it.
 //! `hosts` finds the first two, and `files` the third. Both evaluate all hosts, because one may read another's values.
 
 mod files;
 mod hosts;
+mod revisions;
 mod runs;
 
 use std::collections::{BTreeMap, BTreeSet};
@@ -12,6 +13,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use hashbrown::HashMap;
 use strata_ansible::{Reach, ScopeId, SharedChanges, Values};
 use strata_files::OldAndNew;
+use strata_repository::DiffRequest;
 use strata_site::diff::hiding::moved_in_layers;
 use strata_site::diff::tally::{ChangeOfHosts, Tally};
 use strata_site::diff::{
@@ -26,15 +28,7 @@ use strata_value::Key;
 use crate::fleet::AnsibleForm;
 use crate::{ABOUT, hosts_of, position_of};
 use hosts::HostComparison;
-pub use runs::PlaybookRun;
-
-/// The diff of an Ansible project.
-pub struct AnsibleDiff {
-    /// The differences.
-    pub diff: Diff,
-    /// If they were asked for, the runs that show the changes on the hosts.
-    pub runs: Vec<PlaybookRun>,
-}
+use runs::PlaybookRun;
 
 /// What has changed for one host.
 #[derive(Default)]
@@ -59,16 +53,16 @@ struct Side<'f> {
 
 /// Compares two fleets with the same hosts, and accounts for the changed files.
 ///
-/// With `is_wanted`, it compares only those variables.
-pub fn diff(
+/// If the request wants plans, it also returns the runs that show the changes on the hosts.
+fn diff(
     fleets: OldAndNew<&LayeredFleet>,
     mut ledger: Ledger<'_>,
-    is_wanted: Option<&dyn Fn(&str) -> bool>,
-    wants_runs: bool,
-) -> AnsibleDiff {
+    request: &DiffRequest<'_>,
+) -> (Diff, Vec<PlaybookRun>) {
+    let is_wanted = request.wanted_keys();
     let (Some(old), Some(new)) = (Side::of(fleets.old), Side::of(fleets.new)) else {
         // An inventory is broken, so all hosts fail on that side.
-        return AnsibleDiff { diff: diff_data_files(fleets, ledger, is_wanted), runs: Vec::new() };
+        return (diff_data_files(fleets, ledger, is_wanted), Vec::new());
     };
     let sides = OldAndNew { old, new };
     let paths = ledger.value_paths;
@@ -96,7 +90,7 @@ pub fn diff(
     if let Some(changes) = ledger.changes() {
         add_untracked(fleets.new, changes, &mut ledger);
     }
-    let runs = if wants_runs { runs::runs_for(&sides.new, &of_hosts) } else { Vec::new() };
+    let runs = if request.wants_plans { runs::runs_for(&sides.new, &of_hosts) } else { Vec::new() };
 
     let groups = GroupCollector::default();
     groups.add(fold::fold(tally_of(of_hosts), 2, |host| name_variables(&sides.new, host)));
@@ -106,7 +100,7 @@ pub fn diff(
     for host in ledger.host_ids() {
         ledger.close_host(host);
     }
-    AnsibleDiff { diff: Diff { about: ABOUT, ..ledger.settle(found) }, runs }
+    (Diff { about: ABOUT, ..ledger.settle(found) }, runs)
 }
 
 /// Compares two hosts.

@@ -1,25 +1,31 @@
 //! Chooses the playbooks that show a diff on the real hosts.
 
 use std::collections::{BTreeMap, BTreeSet};
+use std::fmt::Write as _;
 
 use hashbrown::HashMap;
 use strata_ansible::ScopeId;
+use strata_diagnostics::shell;
+use strata_files::path::from_directory;
+use strata_repository::diff::PlanCommand;
+use strata_site::records::{list as list_of, record};
+use strata_value::Value;
 
 use super::{HostChanges, Side};
 
 /// One run of `ansible-playbook`. Its paths are those of the project's files.
 #[derive(Debug)]
-pub struct PlaybookRun {
+pub(super) struct PlaybookRun {
     /// Where Ansible runs.
-    pub directory: String,
+    directory: String,
     /// The playbook.
-    pub playbook: String,
+    playbook: String,
     /// The sources for `-i`. There are none if `ansible.cfg` names them.
-    pub inventory: Vec<String>,
+    inventory: Vec<String>,
     /// The `NAME=VALUE` for `-e`, if a pattern needs one to have the hosts.
-    pub extra_variable: Option<String>,
+    extra_variable: Option<String>,
     /// The hosts and groups for `--limit`.
-    pub limit: BTreeSet<String>,
+    limit: BTreeSet<String>,
 }
 
 /// A changed variable needs the playbooks whose tasks or templates name it. If none does, it needs all of its host.
@@ -68,4 +74,47 @@ pub(super) fn runs_for(side: &Side<'_>, of_hosts: &[HostChanges]) -> Vec<Playboo
         });
     }
     runs
+}
+
+impl PlaybookRun {
+    pub(super) fn command(&self) -> PlanCommand {
+        PlanCommand { line: self.line(), record: self.record() }
+    }
+
+    fn line(&self) -> String {
+        let mut command =
+            format!("ansible-playbook {}", shell::word(&self.path_in(&self.playbook)));
+        for source in &self.inventory {
+            let _ = write!(command, " -i {}", shell::word(&self.path_in(source)));
+        }
+        if let Some(variable) = &self.extra_variable {
+            let _ = write!(command, " -e {}", shell::word(variable));
+        }
+        let limit: Vec<_> = self.limit.iter().map(|name| shell::word(name)).collect();
+        let _ = write!(command, " --check --diff --limit {}", limit.join(","));
+        if self.directory == "." {
+            command
+        } else {
+            format!("({} && {command})", shell::change_to(&self.directory))
+        }
+    }
+
+    /// Writes a path as Ansible finds it from its directory, and so that it is no option.
+    fn path_in(&self, path: &str) -> String {
+        let path = from_directory(&self.directory, path);
+        if path.starts_with('-') { format!("./{path}") } else { path }
+    }
+
+    fn record(&self) -> Value {
+        record([
+            ("directory", Value::string(&self.directory)),
+            ("playbook", Value::string(self.path_in(&self.playbook))),
+            (
+                "inventory",
+                list_of(self.inventory.iter().map(|source| Value::string(self.path_in(source)))),
+            ),
+            ("extra_variable", self.extra_variable.as_ref().map_or(Value::NULL, Value::string)),
+            ("limit", list_of(self.limit.iter().map(Value::string))),
+        ])
+    }
 }

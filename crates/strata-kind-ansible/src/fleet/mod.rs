@@ -24,7 +24,7 @@ use strata_value::{Entry, Key, Map, Value};
 pub(crate) use answers::error_of;
 
 /// Describes Ansible.
-pub const ABOUT: &About = &About {
+pub(crate) const ABOUT: &About = &About {
     name: "ansible",
     title: "the Ansible inventory",
     decrypts: false,
@@ -65,13 +65,13 @@ pub fn hosts_of(project: &Project) -> Vec<Facts> {
 }
 
 /// Like [`hosts_of`], without the `localhost` that only a play names.
-pub fn listed_hosts_of(project: &Project) -> Vec<Facts> {
+pub(crate) fn listed_hosts_of(project: &Project) -> Vec<Facts> {
     let hosts = hosts_of(project).into_iter().zip(project.hosts());
     hosts.filter(|(_, host)| !host.is_implicit).map(|(facts, _)| facts).collect()
 }
 
 /// Finds one of the [hosts](hosts_of) of any revision. A second inventory turns `web1` into `live:web1`.
-pub fn position_of(project: &Project, host: &Facts) -> Option<usize> {
+pub(crate) fn position_of(project: &Project, host: &Facts) -> Option<usize> {
     let name = host_name(host);
     if let Some(position) = project.host(name) {
         return Some(position);

@@ -7,6 +7,8 @@ mod catalog_pair;
 mod files;
 mod misnamed;
 mod resources;
+mod revisions;
+mod saved;
 mod subscriptions;
 
 use std::sync::Arc;

@@ -1,5 +1,7 @@
 //! The rules of lint for a layered project or a CCM document.
 
+mod ccm;
+pub(crate) mod refusals;
 mod resources;
 
 use strata_diagnostics::{Diagnostic, Diagnostics, Severity, Span, did_you_mean};

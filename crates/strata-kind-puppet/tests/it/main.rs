@@ -13,6 +13,7 @@ mod laws;
 mod levels;
 mod missing_value;
 mod one_file;
+mod reads;
 mod secrets_in_findings;
 mod sensitive;
 mod shared_work;

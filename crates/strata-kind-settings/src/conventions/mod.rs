@@ -22,14 +22,14 @@ use strata_value::{Key, Map, Value};
 
 use crate::{Utf16, file, files_of_environment};
 pub(crate) use lookup::{LooseKeys, convention_of, convention_of_layer, key_in};
-pub use spring::{SpringEnvironment, spring_environments};
+pub(crate) use spring::spring_environments;
 use tree::{Property, Spellings};
 
 const FACT: &str = "convention";
 
 /// A framework whose rules say which files an environment has, and how they merge.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
-pub enum Convention {
+pub(crate) enum Convention {
     /// Spring Boot's `application-PROFILE.yml` and `.properties`.
     Spring,
     /// ASP.NET's `appsettings.NAME.json`.
@@ -40,12 +40,12 @@ pub enum Convention {
 
 impl Convention {
     /// Finds a convention by its [name](Self::name).
-    pub fn named(name: &str) -> Option<Self> {
+    pub(crate) fn named(name: &str) -> Option<Self> {
         [Self::Spring, Self::AspNet, Self::NodeConfig].into_iter().find(|one| one.name() == name)
     }
 
     /// Returns its name in the site file.
-    pub const fn name(self) -> &'static str {
+    pub(crate) const fn name(self) -> &'static str {
         match self {
             Self::Spring => "spring",
             Self::AspNet => "aspnet",
@@ -54,12 +54,12 @@ impl Convention {
     }
 
     /// Returns the convention by which an environment merges its files.
-    pub fn of_host(host: &Facts) -> Option<Self> {
+    pub(crate) fn of_host(host: &Facts) -> Option<Self> {
         Self::named(host.values.get(Key::new(FACT))?.as_str()?)
     }
 
     /// Makes an environment merge its files by this convention.
-    pub fn apply_to(self, host: &mut Facts) {
+    pub(crate) fn apply_to(self, host: &mut Facts) {
         // node-config merges by the rule of plain settings.
         if self != Self::NodeConfig {
             let fact = Map::from_iter([(Key::new(FACT), Value::string(self.name()))]);

@@ -1,6 +1,9 @@
 //! Compares two states of plain settings.
 
+mod account;
+pub(crate) mod pairing;
 mod respelled;
+pub(crate) mod revisions;
 
 use hashbrown::HashMap;
 use strata_files::OldAndNew;
@@ -16,7 +19,7 @@ pub(crate) use respelled::edits_of_spelling;
 /// Compares the values of each environment. The caller has accounted for all files.
 ///
 /// `one_sided` lists the environments that are [new](Kind::Added) or [retired](Kind::Removed).
-pub fn diff(
+fn diff(
     fleets: OldAndNew<&LayeredFleet>,
     one_sided: &[(HostId, Kind)],
     mut ledger: Ledger<'_>,

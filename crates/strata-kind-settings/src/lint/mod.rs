@@ -23,7 +23,7 @@ use crate::fleet::SettingsForm;
 use misspelled::{MAX_KEYS, Mentions};
 
 /// Checks the files of all environments.
-pub fn lint(fleet: &LayeredFleet, settings: &Settings) -> Report {
+pub(crate) fn lint(fleet: &LayeredFleet, settings: &Settings) -> Report {
     let mut lint = LayerLint::of_hosts(fleet, settings, None);
     lint.add_unread_layers();
     if let Some(SettingsForm { warnings, .. }) = fleet.form() {

@@ -1,3 +1,58 @@
-//! Compares two states of a Terraform repository.
+//! Compares two states of Terraform code.
+//!
+//! The two *sides* of a comparison are two revisions, two variable files or two stacks. A *doubt* is a change that may
+//! happen, with the reason why it is not certain.
+//!
+//! For all stacks of a repository, `revisions` leads through the steps, and names the file for each. For one stack:
+//!
+//! * `plan` evaluates one state, and `side` evaluates two so that they can be compared.
+//! * `compare` finds the differences. `any_workspace`, `block_settings`, `fates` and `illustrate` refine them.
+//! * `account` decides whether the differences cover each changed file, and `verdicts` holds its answers.
+//! * `hiding` removes the secrets.
 
+pub(crate) mod account;
+mod addresses;
+mod any_workspace;
+mod between;
+mod block_settings;
+mod boundaries;
+mod changed;
+pub(crate) mod compare;
+mod continuity;
+mod coverage;
+mod defaults;
+mod failing;
+mod fates;
+mod hidden_directories;
+pub(crate) mod hiding;
+mod illustrate;
 pub(crate) mod join;
+mod known_keys;
+mod known_text;
+mod moved;
+mod outcome;
+mod pair;
+pub(crate) mod pairing;
+pub(crate) mod paths;
+pub(crate) mod plan;
+mod readers;
+mod revisions;
+pub(crate) mod side;
+mod tools;
+mod twins;
+mod unseen;
+mod verdicts;
+mod wrappers;
+
+use strata_diagnostics::Diagnostics;
+use strata_files::OldAndNew;
+
+/// The code of a note that says what a result rests on.
+pub(crate) const ASSUMED: &str = "diff-assumed";
+
+/// Returns the values of both sides, or else the errors of the first side that has failed.
+pub(crate) fn both_ok<T>(
+    results: OldAndNew<Result<T, Diagnostics>>,
+) -> Result<OldAndNew<T>, Diagnostics> {
+    Ok(OldAndNew { old: results.old?, new: results.new? })
+}

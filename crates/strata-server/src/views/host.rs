@@ -20,7 +20,6 @@ use crate::csv::Table;
 use crate::html::{self, Page, count, thousands};
 use crate::new_host::is_description;
 use crate::problem::Problem;
-use crate::snapshot::NO_FACTS;
 
 /// The lines of the tree on one page.
 const TREE_LINES: usize = 300;
@@ -241,7 +240,7 @@ impl View for HostView<'_> {
                 (count(tree.leaf_count, "value")) @if site.fleet.about().has_classes { " in " (site.environment(self.id)) } " · "
                 @if site.fleet.has_catalogs() { a href=(Route::Catalog(name.into())) { @if site.fleet.about().has_classes { "classes and " } "resources" } " · " }
                 a href=(Route::CompareHosts.with("a", name)) { "compare with another " (site.noun()) }
-                @if site.fleet.about().has_facts && !is_description(name) && name != NO_FACTS && !host_label(name).contains(' ') { " · " a href=(Route::NewHost.with("model", host_label(name))) { "a new host like this" } }
+                @if site.fleet.about().has_facts && !is_description(name) && !host_label(name).contains(' ') { " · " a href=(Route::NewHost.with("model", host_label(name))) { "a new host like this" } }
                 " · " (self.context.csv_link())
             }
             (environments::choice(self.context, self.id, Route::Host))

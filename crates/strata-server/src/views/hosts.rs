@@ -1,10 +1,10 @@
 //! The list of hosts. Every count of hosts on another page links here.
 
 use maud::{Markup, html};
+use strata_kind_puppet::repository::age_in_words;
 use strata_site::HostId;
 use strata_site::records::{list, record};
 use strata_value::Value;
-use strata_workspace::hosts::age_in_words;
 
 use super::compare::Part;
 use super::facts::{fact, fact_name, host_fields};

@@ -32,7 +32,7 @@ fn a_key_has_its_levels_as_written() {
     assert_eq!(answer["value"], 443);
     assert_eq!(each(&answer["levels"], "outcome"), json!(["no-file", "won", "shadowed"]));
     assert_eq!(each(&answer["levels"], "written"), json!([null, 443, 80]));
-    assert_eq!(each(&answer["others"], "value"), json!([8443, 443, 80]));
+    assert_eq!(each(&answer["others"], "value"), json!([80, 8443, 443]));
 }
 
 #[test]
@@ -86,7 +86,7 @@ fn without_facts_no_page_calls_a_file_unread() {
     for target in ["/files", "/files/data/roles/web.yaml"] {
         let page = get(&without, target);
         assert!(page.body().contains("This site has no facts"), "{target}");
-        assert!(page.body().contains("unknown hosts") && !page.body().contains("no host"));
+        assert!(!page.body().contains("no host"), "{target}");
     }
     assert!(get(&without, "/files/data/common.yaml").body().contains("wins without facts"));
     assert_eq!(api(&without, 200, "/site")["has_facts"], false);
@@ -98,7 +98,7 @@ fn without_facts_no_page_calls_a_file_unread() {
 #[test]
 fn a_location_links_to_the_page_with_its_line() {
     let explorer = explorer(&[("data/common.yaml", &("\n".repeat(700) + "port: 80"))]);
-    let page = get(&explorer, &Route::Key("(no facts)".into(), "port".into()).to_string());
+    let page = get(&explorer, &Route::Key("any host".into(), "port".into()).to_string());
     assert!(
         page.body().contains(r#"href="/files/data/common.yaml?page=2#L701""#),
         "{}",

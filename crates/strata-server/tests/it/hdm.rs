@@ -1,11 +1,12 @@
 //! The API of HDM. The shapes are those of its OpenAPI document.
 
+use std::fs;
+use std::path::Path;
 use std::sync::Arc;
 
 use serde_json::json;
-use strata_hiera::files::Memory;
-use strata_hiera::{Facts, Tree};
 use strata_server::{Access, Checkout, Explorer};
+use strata_workspace::{Options, Workspace};
 
 use crate::api;
 
@@ -16,8 +17,8 @@ hierarchy:
   - {name: Common, datadir: shared/data/, glob: '*.yaml'}
 ";
 
-fn explorer() -> Arc<Explorer> {
-    let files = Memory::from_iter([
+fn explorer(top: &Path) -> Arc<Explorer> {
+    let files = [
         ("environments/production/hiera.yaml", HIERA),
         (
             "environments/production/data/roles/web.yaml",
@@ -26,18 +27,21 @@ fn explorer() -> Arc<Explorer> {
         ("environments/production/shared/data/common.yaml", "a::tls: '%{role}'\na.b: 0"),
         ("environments/staging/hiera.yaml", HIERA),
         ("environments/staging/shared/data/common.yaml", "a::next: 1"),
-    ]);
-    let hosts = [Facts::from([("role", "web")]).with_name("web1.example.com")].into();
-    let mut checkout = Checkout::new(hosts, Arc::new(files), |name, files| {
-        Tree::open_in(format!("environments/{}", name.unwrap()), files)
-    });
-    checkout.environments = vec!["production".to_owned(), "staging".to_owned()];
+        ("environments/production/facts/web1.example.com.yaml", "role: web"),
+    ];
+    for (name, text) in files {
+        fs::create_dir_all(top.join(name).parent().unwrap()).unwrap();
+        fs::write(top.join(name), text).unwrap();
+    }
+    let checkout = Checkout::of(&Workspace::open(top, Options::default()).unwrap()).unwrap();
     Explorer::new(checkout, Access::loopback()).unwrap()
 }
 
 #[test]
 fn environments_and_nodes_are_listed() {
-    let (explorer, production) = (explorer(), json!({"name": "production", "in_use": true}));
+    let top = tempfile::tempdir().unwrap();
+    let (explorer, production) =
+        (explorer(top.path()), json!({"name": "production", "in_use": true}));
     assert_eq!(
         api(&explorer, 200, "/v1/environments"),
         json!([production, {"name": "staging", "in_use": false}])
@@ -50,7 +54,8 @@ fn environments_and_nodes_are_listed() {
 
 #[test]
 fn keys_start_with_lookup_options() {
-    let explorer = explorer();
+    let top = tempfile::tempdir().unwrap();
+    let explorer = explorer(top.path());
     let keys = json!([{"name": "lookup_options"}, {"name": "a.b"}, {"name": "a::ports"}, {"name": "a::tls"}]);
     assert_eq!(api(&explorer, 200, "/v1/nodes/web1.example.com/keys"), keys);
     assert_eq!(
@@ -61,7 +66,8 @@ fn keys_start_with_lookup_options() {
 
 #[test]
 fn values_are_strings_as_written() {
-    let explorer = explorer();
+    let top = tempfile::tempdir().unwrap();
+    let explorer = explorer(top.path());
     let key = |name| api(&explorer, 200, &format!("/v1/nodes/web1.example.com/keys/{name}"));
     let levels = json!([
         {"hierarchy_name": "Per node", "files": [
@@ -78,7 +84,8 @@ fn values_are_strings_as_written() {
 
 #[test]
 fn a_node_can_be_tried_in_another_environment() {
-    let explorer = explorer();
+    let top = tempfile::tempdir().unwrap();
+    let explorer = explorer(top.path());
     assert_eq!(
         api(&explorer, 200, "/v1/environments/staging/nodes/web1.example.com/keys"),
         json!([{"name": "a::next"}])

@@ -1,10 +1,12 @@
 //! A site with secrets and hostile names, and the law that the fuzz target `serve` shares.
 
+use std::fmt::Write as _;
+use std::fs;
 use std::sync::{Arc, LazyLock};
 
-use strata_hiera::files::Memory;
-use strata_hiera::{Facts, Tree};
+use strata_hiera::Dialect;
 use strata_server::{Access, Checkout, Explorer, Response, Route};
+use strata_workspace::{Change, Options, Workspace};
 
 /// Every secret in [`SITE`] contains this.
 pub(crate) const PLANTED: &str = "hunter2";
@@ -149,11 +151,38 @@ const WORDS: [&str; 40] = [
 ];
 
 /// Opens a site that has [`HIERA`] unless `files` has its own. Its hosts are the files `facts/HOST`.
+///
+/// The files are unsaved texts in an empty working directory, so that their paths are short.
 pub(crate) fn checkout(files: &[(&str, &str)]) -> Checkout {
-    let hosts = files.iter().filter_map(|(path, text)| Some((path.strip_prefix("facts/")?, text)));
-    let hosts = hosts.map(|(name, text)| Facts::parse(text).unwrap().with_name(name));
-    let memory: Memory = [("hiera.yaml", HIERA)].iter().chain(files).copied().collect();
-    Checkout::new(hosts.collect(), Arc::new(memory), |_, files| Tree::open_in("hiera.yaml", files))
+    static EMPTY: LazyLock<()> = LazyLock::new(|| {
+        let empty = std::env::temp_dir().join("strata-empty");
+        fs::create_dir_all(&empty).unwrap();
+        std::env::set_current_dir(empty).unwrap();
+    });
+    LazyLock::force(&EMPTY);
+
+    let mut texts = Vec::new();
+    let mut inventory = String::new();
+    for (path, text) in [("hiera.yaml", HIERA)].iter().chain(files) {
+        match path.strip_prefix("facts/") {
+            Some(name) => writeln!(
+                inventory,
+                "- certname: '{name}'\n  facts:\n    {}",
+                text.replace('\n', "\n    ")
+            )
+            .unwrap(),
+            None => texts.push(Change::Text(path.into(), (*text).to_owned())),
+        }
+    }
+    let facts = tempfile::Builder::new().suffix(".yaml").tempfile().unwrap();
+    fs::write(&facts, &inventory).unwrap();
+    let mut options = Options::default();
+    options.tree.may_lack_hierarchy = true;
+    options.facts = (!inventory.is_empty()).then(|| facts.path().to_owned());
+    options.tree.dialect = Some(Dialect::Hiera);
+    let mut site = Workspace::open("".as_ref(), options).unwrap();
+    site.apply(texts).unwrap();
+    Checkout::of(&site).unwrap()
 }
 
 pub(crate) fn get(explorer: &Explorer, target: &str) -> Response {

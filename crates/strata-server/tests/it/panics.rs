@@ -3,25 +3,36 @@
 use std::io::{self, Write as _};
 use std::net::{TcpListener, TcpStream};
 use std::sync::Arc;
-use std::sync::atomic::{AtomicBool, Ordering};
 
-use strata_files::Memory;
-use strata_hiera::{Facts, Tree};
-use strata_server::{Access, Checkout, Explorer};
+use strata_hiera::{FactSource, Facts, UnknownFact};
+use strata_server::{Access, Explorer};
+use strata_value::{Key, Map, Value};
 
-use crate::api;
+use crate::{api, checkout};
 
-/// Only the snapshot can open a tree. `lint` panics, and so does a request for `staging`.
+/// Facts that panic when they are read.
+struct Buggy;
+
+impl FactSource for Buggy {
+    fn fact(&self, name: Key, _: &[Key]) -> Result<Option<Value>, UnknownFact> {
+        assert!(name != Key::new("role"), "hunter2");
+        Ok(None)
+    }
+
+    fn all(&self) -> Result<Map, UnknownFact> {
+        Ok(Map::default())
+    }
+
+    fn names(&self) -> Vec<&str> {
+        Vec::new()
+    }
+}
+
+/// It does not show the host `buggy`. But `lint` reads its facts, and so does a new host like it.
 fn buggy() -> Arc<Explorer> {
-    let files =
-        Memory::from_iter([("hiera.yaml", "version: 5"), ("data/common.yaml", "port: 443")]);
-    let hosts = [Facts::default().with_name("web1")].into();
-    let was_opened = AtomicBool::new(false);
-    let mut checkout = Checkout::new(hosts, Arc::new(files), move |_, files| {
-        assert!(!was_opened.swap(true, Ordering::Relaxed), "hunter2");
-        Tree::open_in(".", files)
-    });
-    checkout.environments = vec!["production".to_owned(), "staging".to_owned()];
+    let mut checkout = checkout(&[("facts/web1", "{}"), ("data/common.yaml", "port: 443")]);
+    let buggy = Facts::default().with_name("buggy").with_source(Arc::new(Buggy)).unwrap();
+    checkout.all_hosts = [checkout.hosts[0].clone(), buggy].into();
     Explorer::new(checkout, Access::loopback()).unwrap()
 }
 
@@ -38,7 +49,7 @@ fn a_panic_gives_status_500() {
     };
     // More often than there are threads that compute responses.
     for _ in 0..=strata_server::limits::COMPUTED {
-        let response = get("/api/v1/environments/staging/nodes/web1/keys");
+        let response = get("/api/hosts/like:buggy/keys/port");
         assert!(response.starts_with("HTTP/1.1 500 "), "{response}");
         assert!(
             response.contains(r#""code":"internal""#) && !response.contains("hunter2"),

@@ -4,8 +4,8 @@ use std::fs;
 use std::sync::Arc;
 
 use strata_diagnostics::SourceMap;
-use strata_server::{Access, Explorer};
-use strata_workspace::{Options, Settings, Sites};
+use strata_server::{Access, Checkout, Explorer};
+use strata_workspace::{Options, Sites, load_settings};
 
 use super::{api, get};
 
@@ -24,10 +24,13 @@ fn mixed(top: &std::path::Path) -> Arc<Explorer> {
 }
 
 fn explorer_of(top: &std::path::Path) -> Arc<Explorer> {
-    let settings = Settings::load(top, &SourceMap::default()).unwrap();
+    let settings = load_settings(top, &SourceMap::default()).unwrap();
     let sites = Sites::find(&settings, &Options::default()).unwrap().selected;
-    Explorer::of_sites(sites.iter().map(|it| it.checkout().unwrap()).collect(), Access::loopback())
-        .unwrap()
+    Explorer::of_sites(
+        sites.iter().map(|it| Checkout::of(it).unwrap()).collect(),
+        Access::loopback(),
+    )
+    .unwrap()
 }
 
 #[test]

@@ -13,6 +13,8 @@ use strata_hiera::LookupKey;
 use strata_workspace::{Change, Options, Workspace};
 use tempfile::TempDir;
 
+use crate::puppet_fleet;
+
 const CONFIGS: [&str; 2] = [
     "{version: 5, hierarchy: [{name: N, path: 'nodes/%{trusted.certname}.yaml'},
         {name: R, path: 'roles/%{facts.role}.yaml'}, {name: C, path: common.yaml}]}",
@@ -112,7 +114,7 @@ fn site() -> TempDir {
 
 /// Describes every row of every key, the errors of a catalog, and the findings in every data file.
 fn describe(workspace: &Workspace, root: &Path) -> String {
-    let fleet = workspace.fleet().unwrap();
+    let fleet = puppet_fleet(workspace).unwrap();
     let mut text = format!("{:?}\n", fleet.names());
     for key in ["m::a", "b", "c"] {
         for row in fleet.rows(&LookupKey::root_only(key), None, None).unwrap() {
@@ -180,7 +182,7 @@ fn an_edit_of_code_parses_one_file() {
         let before = next_address(&workspace) + 1;
         workspace.apply([Change::Text(site.path().join(ALIAS_FILE), alias.to_owned())]).unwrap();
         describe(&workspace, site.path());
-        assert_eq!(workspace.fleet().unwrap().catalog(0).is_ok(), compiles, "{alias}");
+        assert_eq!(puppet_fleet(&workspace).unwrap().catalog(0).is_ok(), compiles, "{alias}");
         // Each parsed text takes its length in addresses, and one more.
         assert_eq!(next_address(&workspace) - before, alias.len() + 1);
     }
@@ -214,7 +216,7 @@ fn old_versions_do_not_pile_up() {
     let first_sources = Arc::clone(workspace.sources());
     for number in 0..20 {
         workspace.apply([Change::Text(file.clone(), format!("b: {number}\n{comment}"))]).unwrap();
-        workspace.fleet().unwrap();
+        puppet_fleet(&workspace).unwrap();
         assert!(workspace.sources().size() < 4 << 20);
     }
     assert!(Arc::ptr_eq(&first_sources, workspace.sources()), "typing has read the site again");
@@ -222,7 +224,7 @@ fn old_versions_do_not_pile_up() {
     for number in 0..20 {
         fs::write(&file, format!("b: {number}\n{comment}")).unwrap();
         workspace.apply([Change::Saved(file.clone())]).unwrap();
-        workspace.fleet().unwrap();
+        puppet_fleet(&workspace).unwrap();
         assert!(workspace.sources().size() < 9 << 20);
     }
 }
@@ -233,16 +235,16 @@ fn an_edited_list_of_hosts_counts_at_once() {
     fs::write(directory.path().join("hiera.yaml"), CONFIGS[0]).unwrap();
     let list = directory.path().join("strata-hosts.yaml");
     let mut workspace = Workspace::open(directory.path(), Options::default()).unwrap();
-    assert_eq!(workspace.fleet().unwrap().names(), ["any host"]);
+    assert_eq!(puppet_fleet(&workspace).unwrap().names(), ["any host"]);
 
     workspace.apply([Change::Text(list.clone(), "web1: {role: web}".into())]).unwrap();
-    assert_eq!(workspace.fleet().unwrap().names(), ["web1 (sample)"]);
+    assert_eq!(puppet_fleet(&workspace).unwrap().names(), ["web1 (sample)"]);
     assert!(workspace.findings_in(&list).unwrap().is_empty());
 
     workspace.apply([Change::Text(list.clone(), "web1: web".into())]).unwrap();
-    assert!(workspace.fleet().is_err());
+    assert!(puppet_fleet(&workspace).is_err());
     assert_eq!(workspace.findings_in(&list).unwrap()[0].code, "site-host-list");
 
     workspace.apply([Change::Removed(list)]).unwrap();
-    assert_eq!(workspace.fleet().unwrap().names(), ["any host"]);
+    assert_eq!(puppet_fleet(&workspace).unwrap().names(), ["any host"]);
 }

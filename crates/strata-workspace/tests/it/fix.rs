@@ -10,8 +10,8 @@ use proptest::sample::select;
 use proptest::test_runner::{Config, RngSeed, TestRunner};
 use strata_diagnostics::SourceMap;
 use strata_kind_settings::merge_settings;
+use strata_repository::lint::LintOptions;
 use strata_value::Map;
-use strata_workspace::lint::LintOptions;
 use strata_workspace::{Options, Workspace};
 
 const FILES: [&str; 5] = ["base.yaml", "middle.yaml", "a.yaml", "b.yaml", "top.yaml"];

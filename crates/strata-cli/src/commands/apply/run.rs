@@ -5,8 +5,8 @@ use std::time::Duration;
 
 use strata_apply::{Diffs, Mode, Options, Resources, Run};
 use strata_diagnostics::{Diagnostic, Severity, SourceMap};
+use strata_repository::Settings;
 use strata_rollout::{HostState, Record, RecordedResource, Recorder, Trigger};
-use strata_workspace::Settings;
 
 use super::print::Printer;
 use super::{ApplyArgs, PlanArgs};

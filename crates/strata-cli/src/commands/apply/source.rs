@@ -7,9 +7,9 @@ use strata_apply::{ManifestSource, Options, Resources};
 use strata_ccm::{Document, Manifest};
 use strata_diagnostics::{Diagnostic, Diagnostics, SourceFile, SourceMap};
 use strata_manifest::bundle::Bundle;
+use strata_repository::Settings;
 use strata_rollout::Record;
 use strata_sources::Fetcher;
-use strata_workspace::Settings;
 
 use super::SourceArgs;
 use crate::commands::render::{Outside, Purpose};

@@ -8,13 +8,13 @@ use strata_diagnostics::{Diagnostic, Diagnostics, SourceMap};
 use strata_files::path::PathExt as _;
 use strata_manifest::bundle::Digest;
 use strata_manifest::{Catalog, Resource};
+use strata_repository::hosts::natural_order;
 use strata_site::diff::Diff;
 use strata_site::diff::layout::{Compared, LayoutOptions};
 use strata_site::records::list;
 use strata_site::secrets::{Audience, PublishingFilter};
 use strata_value::{Key, Map, Value};
-use strata_workspace::Settings;
-use strata_workspace::hosts::natural_order;
+use strata_workspace::load_settings;
 
 use super::{Failed, bytes, decode, unreadable};
 use crate::changes::{FormatOptions, PrintableDiff};
@@ -84,7 +84,7 @@ fn compare(
 }
 
 fn compare_for_publishing(hosts: &[(String, Paths)], sources: &SourceMap) -> Result<Diff, Failed> {
-    let settings = Settings::load(Path::new(""), sources).map_err(|errors| {
+    let settings = load_settings(Path::new(""), sources).map_err(|errors| {
         let status = Status::of_errors(&errors, &["io"]);
         (errors, status)
     })?;

@@ -16,10 +16,12 @@ use strata_diagnostics::{Diagnostic, Diagnostics};
 use strata_kind_puppet::Fleet;
 use strata_kind_puppet::catalog::forms::Secrets;
 use strata_kind_puppet::catalog::{Catalog, HostCatalog, Resource, reason_of};
+use strata_kind_puppet::repository::PuppetSite;
+use strata_repository::Settings;
 use strata_site::records::{self, record};
 use strata_site::{AnyFleet, HostId, Location, parallel};
 use strata_value::Value;
-use strata_workspace::{Settings, Sites, Workspace};
+use strata_workspace::{Sites, Workspace};
 
 use crate::fleet::FleetOptions;
 use crate::global::Global;
@@ -110,7 +112,7 @@ fn show_site(
         };
     let fleet = ManuallyDrop::new(fleet);
     report.show(&warnings, workspace.sources());
-    let is_summary = workspace.options().select.is_broad();
+    let is_summary = workspace.options.select.is_broad();
     let command = Command { args, global, fleet: &**fleet, names: fleet.names(), is_summary };
     if let Some(fleet) = fleet.downcast::<Fleet>() {
         fleet.prepare_typical_catalogs();
@@ -147,20 +149,20 @@ fn show_site(
 }
 
 fn open(workspace: &Workspace) -> Result<(Arc<dyn AnyFleet>, Diagnostics), Diagnostics> {
-    if workspace.options().select.is_broad() {
-        return Ok((workspace.any_fleet()?, Diagnostics::new()));
+    if workspace.options.select.is_broad() {
+        return Ok((workspace.fleet()?, Diagnostics::new()));
     }
-    if !workspace.about().has_samples {
+    let Ok(tree) = PuppetSite::of(workspace) else {
         let (host, warnings) = workspace.one_host("--node")?;
-        return Ok((Arc::new(workspace.project_of_one(host, None)?), warnings));
-    }
-    let (host, mut warnings) = workspace.one_host_or_sample("--node")?;
+        return Ok((Arc::new(workspace.layers_of_one(host, None)?), warnings));
+    };
+    let (host, mut warnings) = tree.one_host_or_sample("--node")?;
     if host.is_sample() {
         let note = Diagnostic::info(
             "site-no-facts",
             "the host is a sample, so it has typical facts, and custom ones are opaque",
         );
-        warnings.push(note.hint(if workspace.is_own_module() {
+        warnings.push(note.hint(if tree.is_own_module() {
             "pass the output of `puppet facts` with `--facts`"
         } else {
             "describe it in `strata-hosts.yaml`, run `strata fetch hosts`, or pass `--facts`"
@@ -174,7 +176,7 @@ fn open(workspace: &Workspace) -> Result<(Arc<dyn AnyFleet>, Diagnostics), Diagn
         warnings.push(warning.hint("pass the output of `puppet facts` with `--facts`"));
     }
     let name = host.name.clone().unwrap_or_else(|| strata_site::host_name(&host).to_owned());
-    Ok((Arc::new(workspace.fleet_for_catalog(&host.with_name(name))?), warnings))
+    Ok((Arc::new(tree.fleet_for_catalog(&host.with_name(name))?), warnings))
 }
 
 struct Command<'a> {

@@ -8,17 +8,17 @@ use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
 use strata_diagnostics::{Diagnostic, Diagnostics, SourceMap};
+use strata_kind_project::compile::{ProjectCompiler, ProjectHost};
+use strata_manifest as manifest;
+use strata_manifest::Cause;
 use strata_manifest::bundle::{self, Encoded};
-use strata_manifest::{self as manifest, Cause};
+use strata_repository::Settings;
 use strata_value::Value;
-use strata_workspace::Settings;
-use strata_workspace::compile::{ProjectCompiler, ProjectHost};
 
 use crate::compiling::{HostArgs, HostBatch, ProjectArgs, show};
 use crate::global::Global;
 use crate::report::{Failure, Report, Status};
 use crate::{interrupt, remote};
-
 use store::BundleDirectory;
 
 /// Compile a configuration and its layers into bundles

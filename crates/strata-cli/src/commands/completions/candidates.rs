@@ -11,11 +11,12 @@ use clap::{ArgMatches, CommandFactory as _, Parser};
 use clap_complete::{ArgValueCandidates, CompletionCandidate};
 use strata_diagnostics::{Diagnostics, SourceMap, messages};
 use strata_hiera::LookupKey;
+use strata_kind_puppet::repository::PuppetSite;
 use strata_site::AnyFleet;
 use strata_site::lint::Rule;
 use strata_site::paths::parts_of;
 use strata_value::Value;
-use strata_workspace::{Settings, Sites, Workspace};
+use strata_workspace::{Sites, Workspace, load_settings};
 
 use crate::directories;
 use crate::fleet::FleetOptions;
@@ -95,19 +96,19 @@ fn is_inside(word: &str, path: &str) -> bool {
 }
 
 fn fleet_of(workspace: &Workspace) -> Result<Arc<dyn AnyFleet>, Diagnostics> {
-    if workspace.about().has_samples {
-        Ok(workspace.fleet_or_stand_in()?)
+    if let Ok(tree) = PuppetSite::of(workspace) {
+        Ok(tree.fleet_or_stand_in()?)
     } else {
-        workspace.any_fleet()
+        workspace.fleet()
     }
 }
 
 pub(crate) fn hosts() -> ArgValueCandidates {
-    from_site(Workspace::host_names)
+    from_site(|workspace| workspace.host_names())
 }
 
 pub(crate) fn environments() -> ArgValueCandidates {
-    from_site(|workspace| Ok(workspace.environments()))
+    from_site(|workspace| Ok(workspace.kind().environments(workspace)))
 }
 
 pub(crate) fn strategies() -> ArgValueCandidates {
@@ -167,7 +168,7 @@ fn sites() -> Option<Sites> {
         }
     }
     let options = Typed::try_parse_from(words).ok()?.options;
-    Sites::find(&Settings::load(Path::new(""), &SourceMap::default()).ok()?, &options.plain().ok()?)
+    Sites::find(&load_settings(Path::new(""), &SourceMap::default()).ok()?, &options.plain().ok()?)
         .ok()
 }
 

@@ -1,18 +1,18 @@
 //! `strata diff`: what a change does, and to which hosts.
 
-mod keys;
 mod module;
-mod playbooks;
 mod to_plan;
 
 use std::mem::ManuallyDrop;
 use std::path::PathBuf;
 
-use globset::GlobMatcher;
-use strata_diagnostics::{Diagnostic, Diagnostics};
-use strata_site::diff::{DiffPaths, Gap, Progress};
+use globset::{Glob, GlobMatcher};
+use strata_diagnostics::Diagnostic;
+use strata_files::OldAndNew;
+use strata_repository::{DiffRequest, Settings, SiteDiff};
+use strata_site::diff::DiffPaths;
 use strata_value::written_path::WrittenPath;
-use strata_workspace::{DiffRequest, Settings, SiteDiff, Workspace};
+use strata_workspace::diff::Keys;
 
 use crate::changes::{self, FormatOptions};
 use crate::commands::completions::candidates;
@@ -21,7 +21,6 @@ use crate::fleet::{self, FleetOptions};
 use crate::global::Global;
 use crate::output::brief::count;
 use crate::report::{Failure, Report, Status};
-use keys::KeyFilter;
 
 /// Show what a change does, and to which hosts
 ///
@@ -47,7 +46,7 @@ pub(crate) struct Args {
     #[arg(long)]
     data_only: bool,
     /// Compare only the root keys that match, for example `'profile::web::*'`; repeatable; implies `--data-only`
-    #[arg(long, value_name = "GLOB", value_parser = keys::glob, add = candidates::keys())]
+    #[arg(long, value_name = "GLOB", value_parser = glob, add = candidates::keys())]
     key: Vec<GlobMatcher>,
     /// Compare only the value at this path, for example `web.image.tag`; repeatable; implies `--data-only`
     #[arg(long, value_name = "PATH", value_parser = WrittenPath::to_one_value, conflicts_with = "key", add = candidates::paths())]
@@ -89,66 +88,39 @@ pub(crate) fn run(
     }
     // Freeing a large site takes time, and the program is about to end.
     let sites = Box::leak(Box::new(module::sites(args, site)?));
-    if args.format.reveal {
-        sites.selected.iter_mut().for_each(Workspace::stop_guessing_secrets);
+    for site in &mut sites.selected {
+        site.settings.shows_guesses = args.format.reveal;
     }
-    let mut results = ManuallyDrop::new(Vec::new());
-    let mut failures = Vec::new();
-    let mut compared = Vec::new();
-    let keys = KeyFilter::new(&args.key, &args.path);
-    let mut lacking_keys = Vec::new();
-    for (at, site) in sites.selected.iter().enumerate() {
-        let progress = Progress::default();
-        let mut request = args.request();
-        request.progress = Some(&progress);
-        // The option is for the other sites, and stacks would refuse it.
-        request.is_data_only &= at == 0 || !site.about().has_plans;
-        match report.while_comparing(site, &progress, || args.review(site, request, &keys)) {
-            Ok((result, false)) => lacking_keys.push(result),
-            Ok((mut result, true)) => {
-                if global.verbose {
-                    let of_sides = result.fleets.iter().flat_map(|it| it.source_maps());
-                    report.list_sorted(of_sides.chain([&**site.sources()]));
-                }
-                result.notes.extend(unknown_keys(&result));
-                result.notes.extend(keys.widened_in(&result));
-                results.push(result);
-                compared.push(site);
-            }
-            Err(errors) if at == 0 && site.label().is_none() => {
-                return Ok(report.errors(&errors, site.sources()));
-            }
-            Err(errors) => failures.push((site, errors)),
-        }
-    }
-    let diffs = results.iter_mut().chain(&mut lacking_keys).map(|result| &mut result.diff);
-    sites.join_accounts(diffs, &args.request());
+    let keys = Keys { globs: &args.key, paths: &args.path };
+    let mut review =
+        ManuallyDrop::new(sites.diff(args.request(), keys, &|site, progress, compare| {
+            report.while_comparing(site, progress, compare);
+        }));
 
-    let mut status = Status::Success;
-    for (site, errors) in failures {
-        if !results.first().is_some_and(|it| site.is_untouched_in(&it.diff)) {
-            status = status.joined(report.errors(&errors, site.sources()));
+    for (site, result) in &mut review.diffs {
+        result.notes.extend(unknown_keys(result));
+        if global.verbose {
+            let of_sides = result.fleets.iter().flatten().flat_map(|fleet| fleet.source_maps());
+            report.list_sorted(of_sides.chain([&**site.sources()]));
         }
     }
-    if status == Status::Success {
-        keys.require_matches(&results.iter().chain(&lacking_keys).collect::<Vec<_>>())?;
+    let mut status = Status::Success;
+    for (site, errors) in &review.failures {
+        status = status.joined(report.errors(errors, site.sources()));
     }
-    let of_changes = changes::print_sites(
-        &compared,
-        &results,
-        !args.between.is_empty(),
-        args.format,
-        global,
-        report,
-    )?;
+    if !review.unmatched_keys.is_empty() {
+        return Err(review.unmatched_keys.clone().into());
+    }
+    let of_changes =
+        changes::print_sites(&review.diffs, !args.between.is_empty(), args.format, global, report)?;
     Ok(status.joined(match args.fail_on {
         FailOn::Changes => of_changes,
-        FailOn::Errors if results.iter().any(|it| it.diff.has_new_errors()) => Status::Found,
-        FailOn::Errors if results.iter().any(|site| site.diff.gaps.contains_key(&Gap::Limit)) => {
-            Status::Operational
-        }
-        FailOn::Errors => Status::Success,
+        FailOn::Errors => changes::status_of(review.verdict_of_gate()),
     }))
+}
+
+fn glob(text: &str) -> Result<GlobMatcher, String> {
+    Glob::new(text).map(|glob| glob.compile_matcher()).map_err(|error| error.kind().to_string())
 }
 
 impl Args {
@@ -160,37 +132,15 @@ impl Args {
         request.is_gate = matches!(self.fail_on, FailOn::Errors);
         request.paths = DiffPaths::new(&self.path);
         if let [old, new] = &self.between[..] {
-            request.between = Some([old, new]);
+            request.between = Some(OldAndNew { old, new });
         }
         request
-    }
-
-    /// Compares one site, and says whether it has one of the keys. It adds those that it has to `all_keys`.
-    fn review(
-        &self,
-        site: &Workspace,
-        request: DiffRequest<'_>,
-        all_keys: &KeyFilter<'_>,
-    ) -> Result<(SiteDiff, bool), Diagnostics> {
-        let keys = KeyFilter::new(&self.key, &self.path);
-        let result = keys.review(request, site)?;
-        // A key that only unselected hosts have is not misspelled, so one job can guard it for each environment.
-        if keys.has_unmatched()
-            && let Some(options) = self.fleet.without_selection()
-        {
-            let all = options.sites(site.settings()).into_iter().flat_map(|it| &it.selected);
-            if let Some(whole) = all.into_iter().find(|it| it.about().name == site.about().name) {
-                // An error concerns hosts that the user has not asked about. The key then counts as missing.
-                let _ = keys.review(request, whole);
-            }
-        }
-        Ok((result, all_keys.add_matches_of(&keys)))
     }
 }
 
 /// Says why the diff shows less than the user expects, if a key cannot be compared.
 fn unknown_keys(SiteDiff { diff, fleets, .. }: &SiteDiff) -> Option<Diagnostic> {
-    let [old, new] = &fleets[..] else { return None };
+    let OldAndNew { old, new } = fleets.as_ref()?;
     if diff.unknown.is_empty() {
         return None;
     }

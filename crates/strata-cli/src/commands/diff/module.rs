@@ -5,10 +5,12 @@ use std::sync::Arc;
 
 use strata_diagnostics::Diagnostics;
 use strata_edit::convert::Dialect;
+use strata_fetch::Cache;
 use strata_files::Disk;
+use strata_kind_terraform::{Stack, is_one_module};
+use strata_repository::Settings;
 use strata_terraform::has_module;
-use strata_workspace::terraform::Stack;
-use strata_workspace::{Settings, Sites, Workspace};
+use strata_workspace::{Sites, Workspace};
 
 use super::Args;
 
@@ -23,16 +25,14 @@ pub(super) fn sites(args: &Args, settings: &Settings) -> Result<Sites, Diagnosti
     }
     let found = match &args.between[..] {
         [] => Sites::find(settings, &args.fleet.plain()?),
-        names => {
-            Workspace::with_hosts(settings.clone(), args.fleet.plain()?, names).map(Sites::from)
-        }
+        names => Workspace::with_hosts(settings, &args.fleet.plain()?, names).map(Sites::from),
     };
     if !has_module(&Disk::unconfined(), ".") {
         return found;
     }
     let Ok(mut sites) = found else { return open(args, settings).map(Sites::from) };
     let site = &mut sites.selected[0];
-    if !site.has_site() || site.is_in_one_module(&args.revisions, args.staged) {
+    if !site.has_site() || !args.fleet.tree.stacks && is_one_module(site, &args.request()) {
         *site = open(args, settings)?;
     }
     Ok(sites)
@@ -44,5 +44,5 @@ fn open(args: &Args, settings: &Settings) -> Result<Workspace, Diagnostics> {
     let stack = args
         .module_options
         .stack(args.module.as_deref().unwrap_or(Path::new(".")), &Arc::default())?;
-    Ok(stack.with_cache(options.tree.cache).into_site(settings.clone()))
+    Ok(Workspace(stack.with_cache(options.tree.cache.map(Cache::new)).into_site(settings.clone())))
 }

@@ -7,8 +7,8 @@ use std::path::PathBuf;
 use strata_diagnostics::{Diagnostic, Diagnostics, SourceMap};
 use strata_facts::built_in_facts;
 use strata_merge::{Lists, NoLog, Strategy};
+use strata_repository::Settings;
 use strata_value::{Key, Map, Value};
-use strata_workspace::Settings;
 
 use super::host::{FactsFile, HostArgs, Subject};
 use crate::commands::render::Purpose;

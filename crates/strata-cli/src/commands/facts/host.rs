@@ -4,17 +4,19 @@
 
 use std::path::{Path, PathBuf};
 
-#[cfg(unix)]
-use strata_apply::is_same_host;
 use strata_codec::yaml::Flavor;
 use strata_diagnostics::{Diagnostic, Diagnostics, Severity, SourceMap, full_name, one_line};
 use strata_facts::{Gathered, Image, Manager, Options};
 use strata_files::path::PathExt as _;
+use strata_kind_project::find_facts;
+use strata_repository::Settings;
+use strata_repository::hosts::{Reader, host_names, is_fleet, new_host_note};
 use strata_value::{Map, Value};
-use strata_workspace::Settings;
-use strata_workspace::hosts::{Reader, host_names, is_fleet, new_host_note};
 
 use crate::commands::completions::candidates;
+
+#[cfg(unix)]
+use strata_apply::is_same_host;
 
 const VARIABLE: &str = "STRATA_HOST_FACTS";
 
@@ -101,7 +103,7 @@ impl HostArgs {
         if self.is_given() {
             Ok(None)
         } else if self.node.is_some() {
-            site.find_facts()
+            find_facts(site)
         } else {
             Ok(site.existing_facts()?.filter(|facts| !is_fleet(facts)))
         }

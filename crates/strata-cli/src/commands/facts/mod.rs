@@ -6,14 +6,13 @@ mod query;
 
 use strata_diagnostics::{Diagnostics, SourceMap};
 use strata_facts::with_facter_names;
+use strata_repository::Settings;
 use strata_value::Value;
-use strata_workspace::Settings;
 
 use crate::global::Global;
 use crate::hosts::FactOptions;
 use crate::output::{self, Format};
 use crate::report::{Failure, Report, Status};
-
 pub(super) use given::{FactArgs, FactSources, Gathering, HostFacts};
 pub(super) use host::HostArgs;
 use query::{found, sorted};

@@ -6,6 +6,7 @@ use std::sync::{Mutex, PoisonError};
 use strata_diagnostics::{Diagnostic, count};
 use strata_fetch::FETCH;
 use strata_fetch::hosts::{self, PuppetDb};
+use strata_kind_puppet::repository::PuppetSite;
 use strata_workspace::Workspace;
 
 use super::{Context, Ending};
@@ -54,7 +55,7 @@ pub(super) fn fetch(context: &Context<'_>) -> Result<Ending, Failure> {
         return Ok(Ending::NothingToAsk(error.hint(hint).into()));
     }
     let workspace = context.workspace()?;
-    let read = || workspace.hosts_request();
+    let read = || PuppetSite::of(&workspace)?.hosts_request();
     let mut request = match context.report.while_asking(&workspace, "reading the site", read) {
         Ok(request) => request,
         Err(errors) => {

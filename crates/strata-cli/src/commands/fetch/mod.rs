@@ -13,8 +13,10 @@ use std::time::Duration;
 use clap::ValueEnum;
 use strata_diagnostics::{Diagnostic, Diagnostics, SourceMap};
 use strata_fetch::{Cache, FETCH};
+use strata_kind_project::Project;
 use strata_puppet::dependencies::FILES;
-use strata_workspace::{Options, Settings, Sites, Workspace};
+use strata_repository::Settings;
+use strata_workspace::{Sites, Workspace};
 
 use crate::global::Global;
 use crate::report::{Failure, Report, Status};
@@ -91,7 +93,7 @@ pub(crate) fn run(
     let has_own_stacks = own_kind.is_some_and(|kind| kind.has_plans);
     let if_any = args.modules.if_any && args.part != Some(Part::Hosts);
     // Without a site file, the HCL in a directory may be for any program.
-    let may_be_project = !has_own_stacks && (site.project().is_some() || !if_any);
+    let may_be_project = !has_own_stacks && (Project::named_in(site).is_some() || !if_any);
     if let Some(root_module) = project::root_module(site).filter(|_| may_be_project) {
         let status = project::fetch(&context, &root_module)?;
         if if_any {
@@ -152,9 +154,8 @@ pub(crate) fn run(
 impl Context<'_> {
     /// Opens the site if its own files define its hosts, as with Terraform and Ansible.
     fn site_without_facts(&self) -> Option<Workspace> {
-        let mut options = Options::default();
-        options.tree = self.args.tree.plain();
-        let site = Workspace::with_settings(self.site.clone(), options).ok()?;
+        let options = self.args.tree.plain();
+        let site = Workspace::find(self.site, &options).ok()?;
         if site.about().has_facts { None } else { Some(site) }
     }
 
@@ -165,8 +166,7 @@ impl Context<'_> {
 
     /// Fetches the modules of each site of stacks. Returns `None` if there is none.
     fn fetch_for_stacks(&self, is_main: bool) -> Result<Option<Status>, Failure> {
-        let mut options = Options::default();
-        options.tree = self.args.tree.plain();
+        let options = self.args.tree.plain();
         let mut status = None;
         for site in Sites::find(self.site, &options).into_iter().flat_map(|it| it.selected) {
             if site.about().has_plans {
@@ -179,9 +179,8 @@ impl Context<'_> {
     }
 
     fn workspace(&self) -> Result<Workspace, Diagnostics> {
-        let mut options = Options::default();
-        options.tree = self.args.tree.plain();
-        if self.site.project().is_some() {
+        let mut options = self.args.tree.plain();
+        if Project::named_in(self.site).is_some() {
             let error = Diagnostic::error(
                 "usage",
                 "`strata fetch` is only for a Hiera tree or a layered project",
@@ -191,7 +190,7 @@ impl Context<'_> {
         // The site file may name a directory of facts that only this command will write.
         options.facts = Some(PathBuf::new());
         options.classified = Some(PathBuf::new());
-        Workspace::with_settings(self.site.clone(), options)
+        Workspace::find(self.site, &options)
     }
 
     fn http(&self) -> strata_sources::Options {

@@ -10,6 +10,7 @@ use strata_diagnostics::{Diagnostic, Diagnostics, Severity, count};
 use strata_fetch::FETCH;
 use strata_fetch::modules::{self, Fetched, Servers};
 use strata_files::path::{PathExt as _, clean};
+use strata_kind_puppet::repository::PuppetSite;
 use strata_puppet::dependencies::{
     Dependencies, FILES, Module, PUPPETFILE, Source, puppetfile_error,
 };
@@ -68,7 +69,10 @@ struct Tally {
 
 pub(super) fn fetch(context: &Context<'_>) -> Result<Ending, Failure> {
     let mut homes = Vec::new();
-    for home in context.workspace()?.module_homes() {
+    let site = context.workspace()?;
+    let candidates =
+        PuppetSite::of(&site).map_or_else(|_| vec![PathBuf::new()], |tree| tree.module_homes());
+    for home in candidates {
         homes.extend(read(&home)?.map(|listed| (home, listed)));
     }
     if homes.is_empty() {

@@ -6,10 +6,10 @@ use std::sync::Arc;
 
 use strata_diagnostics::{Diagnostic, Diagnostics, Severity, SourceMap, count};
 use strata_fetch::modules::{Servers, usual_revisions};
-use strata_kind_project::Project;
+use strata_kind_project::{ModuleLocker, Project};
 use strata_manifest::{Lock, outline};
 use strata_puppet::dependencies::FILES;
-use strata_workspace::{ModuleLocker, Settings};
+use strata_repository::Settings;
 
 use super::{Context, Part};
 use crate::compiling::show;
@@ -20,7 +20,7 @@ pub(super) fn root_module(site: &Settings) -> Option<PathBuf> {
     let mut entries = fs::read_dir(".").into_iter().flatten().flatten();
     let has_code = entries.any(|it| outline::is_module_file(&it.file_name().to_string_lossy()));
     let is_puppet = ["hiera.yaml"].iter().chain(&FILES).any(|it| Path::new(it).exists());
-    match site.project() {
+    match Project::named_in(site) {
         Some(Project::Manifest { configuration, .. }) => Some(configuration.into()),
         _ => (has_code && !is_puppet).then(|| ".".into()),
     }
@@ -34,7 +34,7 @@ pub(super) fn fetch(context: &Context<'_>, root_module: &Path) -> Result<Status,
         return Err(Diagnostics::from(error).into());
     }
     if context.out().is_some() {
-        return Err(strata_workspace::only_for_hiera("`--out-dir`").into());
+        return Err(strata_repository::only_for_hiera("`--out-dir`").into());
     }
     let servers = Servers { http: context.http(), ..Servers::default() };
     let mut locker = ModuleLocker::new(root_module, &context.cache, &servers);

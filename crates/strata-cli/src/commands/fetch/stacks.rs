@@ -5,6 +5,7 @@ use std::path::Path;
 
 use strata_diagnostics::{Diagnostic, Severity, count};
 use strata_fetch::modules::{Fetched, Servers, fetch_packages, usual_revisions};
+use strata_kind_terraform::{registries_of_units, remote_packages};
 use strata_terraform::Package;
 use strata_workspace::Workspace;
 
@@ -27,18 +28,18 @@ pub(super) fn fetch(
     is_only_site: bool,
 ) -> Result<Status, Failure> {
     if context.args.part == Some(Part::Hosts) {
-        return Err(strata_workspace::only_for_hiera("`strata fetch hosts`").into());
+        return Err(strata_repository::only_for_hiera("`strata fetch hosts`").into());
     }
     if context.out().is_some() {
-        return Err(strata_workspace::only_for_hiera("`--out-dir`").into());
+        return Err(strata_repository::only_for_hiera("`--out-dir`").into());
     }
     let named = &context.args.modules.revision;
     let revisions = if named.is_empty() { usual_revisions(Path::new(".")) } else { named.clone() };
     let mut credentials = Credentials::read(context);
     credentials.place_token_of_terragrunt(|| {
-        let mut hosts = site.registries_of_units(None);
+        let mut hosts = registries_of_units(site, None);
         for revision in &revisions {
-            hosts.extend(site.registries_of_units(Some(revision)));
+            hosts.extend(registries_of_units(site, Some(revision)));
         }
         hosts
     });
@@ -48,7 +49,7 @@ pub(super) fn fetch(
         let is_required = is_only_site && (revision.is_none() || !named.is_empty());
         // Each round may bring modules that call further ones.
         loop {
-            let mut wanted = match site.remote_packages(revision) {
+            let mut wanted = match remote_packages(site, revision) {
                 Err(errors) if is_required => return Err(errors.into()),
                 other => other.unwrap_or_default(),
             };

@@ -3,9 +3,9 @@
 use std::path::PathBuf;
 
 use strata_diagnostics::{Diagnostic, Severity};
+use strata_repository::lint::LintOptions;
+use strata_repository::settings::rule_named;
 use strata_site::lint::Rule;
-use strata_workspace::lint::LintOptions;
-use strata_workspace::rule_named;
 
 use super::output::Format;
 use crate::commands::completions::candidates;

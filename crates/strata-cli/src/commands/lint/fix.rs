@@ -1,7 +1,7 @@
 //! Writes and shows the fixes: `--fix` and `--diff`.
 
 use strata_diagnostics::{Code, Diagnostic, Diagnostics, count};
-use strata_workspace::lint::{Fixed, Fixes, Linted, LintedSite};
+use strata_repository::lint::{Fixed, Fixes, Linted};
 
 use crate::{diff, files};
 
@@ -28,7 +28,7 @@ pub(super) fn diff(fixes: &Fixes, color: bool) -> String {
     fixes.files.iter().map(of_file).collect()
 }
 
-pub(super) fn summary(verb: &str, Linted { fixes, report, .. }: &Linted<LintedSite>) -> Diagnostic {
+pub(super) fn summary(verb: &str, Linted { fixes, report, .. }: &Linted) -> Diagnostic {
     let (findings, files) = (count(fixes.findings, "finding"), count(fixes.files.len(), "file"));
     let left = report.findings.len();
     Diagnostic::info("site-fixed", format!("{verb} {findings} in {files}, leaving {left}"))

@@ -8,14 +8,14 @@ use std::io;
 use std::mem::ManuallyDrop;
 
 use strata_diagnostics::Diagnostics;
-use strata_workspace::lint::{Linted, LintedSite};
-use strata_workspace::{Settings, Workspace};
-
-pub(crate) use args::Args;
+use strata_repository::Settings;
+use strata_repository::lint::Linted;
+use strata_workspace::Workspace;
 
 use crate::global::Global;
 use crate::report::{Failure, Report, Status};
 use crate::terminal::{self, Lines};
+pub(crate) use args::Args;
 
 pub(crate) fn run(
     args: &Args,
@@ -35,7 +35,7 @@ pub(crate) fn run(
         match lint(args, workspace, global, report) {
             Ok(linted) => {
                 results.push(linted);
-                secret_names.push(workspace.settings().secret_names());
+                secret_names.push(workspace.settings.secret_names());
             }
             Err(errors) => {
                 report.show(&errors, workspace.sources());
@@ -66,9 +66,9 @@ fn lint(
     workspace: &Workspace,
     global: Global,
     report: &Report,
-) -> Result<Linted<LintedSite>, Diagnostics> {
+) -> Result<Linted, Diagnostics> {
     let linted = report.while_asking(workspace, "checking", || workspace.lint(&args.plain()))?;
-    let sources = linted.site.sources();
+    let sources = &linted.sources;
     for notice in &linted.report.notices {
         report.show(&output::for_people(notice).into(), sources);
     }

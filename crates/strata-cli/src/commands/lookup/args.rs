@@ -6,10 +6,12 @@ use std::sync::Arc;
 use clap::ValueEnum;
 use strata_diagnostics::{Diagnostic, Diagnostics};
 use strata_hiera::Detail;
+use strata_kind_project::compile;
+use strata_repository::lookup::LookupOptions;
+use strata_repository::{Settings, only_for_hiera};
 use strata_site::AnyFleet;
 use strata_value::{Key, Map, Value};
-use strata_workspace::lookup::LookupOptions;
-use strata_workspace::{Options, Settings, Sites, Workspace, compile, only_for_hiera};
+use strata_workspace::{Options, Sites, Workspace};
 
 use super::format::LookupFormat;
 use crate::commands::completions::candidates;
@@ -140,8 +142,7 @@ enum RenderAs {
 
 impl Args {
     pub(crate) fn plain(&self) -> Result<Options, Diagnostics> {
-        let mut options = Options::default();
-        options.tree = self.tree.plain();
+        let mut options = self.tree.plain();
         options.facts.clone_from(&self.facts);
         options.select = self.select.plain();
         self.variables.add_to(&mut options);
@@ -160,7 +161,7 @@ impl Args {
             }
         }
         if !self.hosts {
-            sites.iter_mut().try_for_each(Workspace::prefer_one_host)?;
+            sites.iter_mut().try_for_each(|site| site.prefer_one_host())?;
         }
         Ok(sites)
     }
@@ -207,13 +208,15 @@ impl Args {
         }
         options.sums_up_warnings =
             !global.strict && !global.verbose && global.message_format == MessageFormat::Full;
-        options.vault = super::vault::open(self.vault)?;
+        if let Some(vault) = super::vault::open(self.vault)? {
+            options.server = Some(Box::new(vault));
+        }
         Ok(options)
     }
 
     /// Whether to answer for all selected hosts.
     pub(crate) fn wants_hosts(&self, workspace: &Workspace) -> bool {
-        self.hosts || workspace.options().select.is_broad() && self.single_host_option().is_none()
+        self.hosts || workspace.options.select.is_broad() && self.single_host_option().is_none()
     }
 
     /// Returns an option that has a meaning only for one host.

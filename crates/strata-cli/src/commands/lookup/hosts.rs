@@ -88,7 +88,7 @@ fn ask(
 
 impl<'a> KeyRows<'a> {
     fn new(args: &'a Args, workspace: &'a Workspace) -> Result<Self, Diagnostics> {
-        let fleet = workspace.any_fleet()?;
+        let fleet = workspace.fleet()?;
         let key = fleet.typed_key(&args.keys[0]).map_err(|error| *error)?;
         let merge = args.merge_option(Some(&*fleet))?;
         let default = args.default.as_deref().map(Value::string);

@@ -17,21 +17,22 @@ use strata_diagnostics::{Diagnostic, Diagnostics};
 use strata_hiera::{
     DECRYPTED, Detail, Explanation, Facts, Kind, LookupKey, Query, Terms, UnknownLevel, code,
 };
+use strata_kind_puppet::repository::PuppetSite;
+use strata_repository::Settings;
+use strata_repository::lookup::HostLookup;
 use strata_site::AnyFleet;
 use strata_site::records::{SENSITIVE, redacted_as};
 use strata_site::search::similar_key;
 use strata_value::{Key, Marks, Value};
-use strata_workspace::lookup::HostLookup;
-use strata_workspace::{Settings, Workspace};
-
-pub(crate) use args::Args;
-use explain::Explainer;
+use strata_workspace::Workspace;
 
 use crate::global::Global;
-use crate::output::Format;
+use crate::output::{self, Format};
 use crate::report::{Failure, Report, Status};
-use crate::terminal::{Lines, Screen};
-use crate::{fleet, layers, output, terminal};
+use crate::terminal::{self, Lines, Screen};
+use crate::{fleet, layers};
+pub(crate) use args::Args;
+use explain::Explainer;
 
 pub(crate) fn run(
     args: &Args,
@@ -172,7 +173,7 @@ impl Command<'_> {
         if let Some(fleet) = self.host.fleet() {
             return not_found::with_reasons(error, fleet, 0, &key, merge);
         }
-        match self.workspace.fleet_of_one(self.facts) {
+        match PuppetSite::of(self.workspace).and_then(|tree| tree.fleet_of_one(self.facts)) {
             Ok(fleet) => not_found::with_reasons(error, &fleet, 0, &key, merge),
             Err(_) => error,
         }

@@ -123,11 +123,11 @@ pub(super) fn with_other_sites(
     workspace: &Workspace,
     keys: &[String],
 ) -> Diagnostic {
-    let all = Sites::find(workspace.settings(), &Options::default())
+    let all = Sites::find(&workspace.settings, &Options::default())
         .map(|it| it.selected)
         .unwrap_or_default();
     for site in all.iter().skip(1) {
-        if (site.label().is_some() || site.about().name != workspace.about().name)
+        if (site.label.as_deref().is_some() || site.about().name != workspace.about().name)
             && site.has_one_of(keys)
         {
             error = error.note(format!(

@@ -3,9 +3,10 @@
 use std::io::{self, Write as _};
 
 use strata_diagnostics::{Diagnostic, Diagnostics, SourceMap};
-use strata_server::{Address, Route};
-use strata_workspace::hosts::{is_fleet, is_stream};
-use strata_workspace::{Select, Settings, Workspace};
+use strata_repository::hosts::{is_fleet, is_stream};
+use strata_repository::{Select, Settings};
+use strata_server::{Address, Checkout, Route};
+use strata_workspace::Workspace;
 
 use super::Args;
 use crate::browser;
@@ -15,20 +16,20 @@ use crate::report::{Failure, Report, Status, one_line};
 
 pub(crate) fn run(args: &Args, site: &Settings, report: &Report) -> Result<Status, Failure> {
     let workspace = args.sites(site)?.swap_remove(0);
-    let site = workspace.settings();
+    let site = &workspace.settings;
     check(args, &workspace)?;
     // One server answers for all hosts of a fleet.
     let mut options = args.plain()?;
     if !workspace.about().has_facts {
         options.tree.kind = Some(workspace.about().name);
     }
-    if is_fleet(&workspace.facts_path()?) || workspace.options().select.is_broad() {
+    if is_fleet(&workspace.facts_path()?) || workspace.options.select.is_broad() {
         options.select = Select::default();
     }
     if background::is_server() {
         return background::run(site, &options, report);
     }
-    let site_id = Workspace::with_settings(site.clone(), options)?.id()?;
+    let site_id = Checkout::id_of(&*Workspace::find(site, &options)?)?;
     let server = match Record::find(&site_id) {
         Some(running) => running,
         None => match background::start(report) {
@@ -52,7 +53,7 @@ pub(crate) fn run(args: &Args, site: &Settings, report: &Report) -> Result<Statu
 fn check(args: &Args, workspace: &Workspace) -> Result<(), Diagnostics> {
     let (message, hint) = if args.keys.len() > 1 {
         ("`--open` shows one key", "remove the others")
-    } else if workspace.options().facts.as_deref().is_some_and(is_stream) {
+    } else if workspace.options.facts.as_deref().is_some_and(is_stream) {
         ("`--open` cannot read facts from a pipe", "save them in a file, or use `strata serve`")
     } else {
         return Ok(());
@@ -62,7 +63,7 @@ fn check(args: &Args, workspace: &Workspace) -> Result<(), Diagnostics> {
 
 /// Chooses the page that shows what the same lookup would print.
 fn address(args: &Args, workspace: &Workspace, server: &Record) -> Address {
-    let selected = &workspace.options().select;
+    let selected = &workspace.options.select;
     let host = if args.wants_hosts(workspace) || selected.is_broad() {
         None
     } else {

@@ -5,9 +5,9 @@ use std::path::{Path, PathBuf};
 use strata_ccm::document::{Document, read_checked_data};
 use strata_ccm::manifest::Inputs;
 use strata_diagnostics::{Diagnostic, Diagnostics, SourceMap, one_line};
+use strata_repository::Settings;
 use strata_sources::Fetcher;
 use strata_value::{Entry, Key, Kind, Map, Value};
-use strata_workspace::Settings;
 
 use super::world::STREAM;
 use super::{Outside, environ};

@@ -18,15 +18,14 @@ use strata_ccm::environment::Environment;
 use strata_ccm::manifest::Manifest;
 use strata_diagnostics::{Diagnostics, SourceFile, SourceMap};
 use strata_merge::NoLog;
+use strata_repository::Settings;
 use strata_value::{Marks, Value};
-use strata_workspace::Settings;
 
 use super::now;
 use crate::global::Global;
 use crate::output::{self, Format, as_data};
 use crate::remote;
 use crate::report::{Failure, Report, Status};
-
 use context::Context;
 pub(super) use context::{ContextArgs, Purpose};
 use template::Engine;

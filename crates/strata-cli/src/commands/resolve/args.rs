@@ -3,7 +3,7 @@
 use std::path::PathBuf;
 
 use strata_diagnostics::{Diagnostic, Diagnostics};
-use strata_workspace::Settings;
+use strata_repository::Settings;
 
 use crate::commands::facts::HostArgs;
 use crate::hosts::FactOptions;

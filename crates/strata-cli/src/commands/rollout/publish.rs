@@ -4,9 +4,9 @@ use std::sync::{Arc, OnceLock};
 
 use strata_diagnostics::{Diagnostic, Diagnostics, SourceMap, count};
 use strata_manifest as manifest;
+use strata_repository::Settings;
 use strata_rollout::ReleaseStore;
 use strata_rollout::release::{PendingRelease, PublishOptions, Published, Signers, SigningKey};
-use strata_workspace::Settings;
 
 use super::{PublishArgs, groups, status_of};
 use crate::commands::apply::lines::shown;

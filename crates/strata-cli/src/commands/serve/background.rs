@@ -7,8 +7,9 @@ use std::time::Duration;
 use std::{env, thread};
 
 use strata_diagnostics::{Diagnostic, SourceMap};
+use strata_repository::Settings;
 use strata_server::Access;
-use strata_workspace::{Options, Settings};
+use strata_workspace::Options;
 
 use super::Server;
 use super::access::DEFAULT_ADDRESS;

@@ -12,8 +12,9 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use strata_diagnostics::{Diagnostic, Diagnostics, SourceMap};
-use strata_server::{Access, Explorer};
-use strata_workspace::{Change, Checkout, Options, Settings, Sites, Watcher, Workspace};
+use strata_repository::{Settings, Watcher};
+use strata_server::{Access, Checkout, Explorer};
+use strata_workspace::{Change, Options, Sites, Workspace, load_settings};
 
 use crate::browser;
 use crate::fleet::{self, FleetOptions};
@@ -107,18 +108,18 @@ impl<'r> Server<'r> {
         let address = reachable(listener.local_addr().map_err(refused)?);
         let mut watcher = Watcher::new().map_err(|warning| show(&warning)).ok();
         if let Some(watcher) = &mut watcher {
-            show(&watcher.add([Settings::path_in(site.directory())]));
+            show(&watcher.add([Settings::path_in(&site.directory)]));
         }
         // The site file may have changed before it was watched.
         let sources = SourceMap::default();
         let found =
-            Settings::load(site.directory(), &sources).and_then(|it| Sites::find(&it, options));
+            load_settings(&site.directory, &sources).and_then(|it| Sites::find(&it, options));
         let found = found.map_err(|errors| report.errors(&errors, &sources))?;
         let mut sites = Vec::new();
         let mut checkouts = Vec::new();
         for site in found.selected {
             let read =
-                || read(&site, watcher.as_mut(), report).and_then(|it| it.any_fleet().map(|_| it));
+                || read(&site, watcher.as_mut(), report).and_then(|it| it.fleet().map(|_| it));
             match report.while_asking(&site, "reading the site", read) {
                 Ok(checkout) => checkouts.push(checkout),
                 Err(errors) if sites.is_empty() => return Err(invalid(errors)),
@@ -187,7 +188,7 @@ fn read(
     if let Some(watcher) = watcher {
         report.show(&watcher.add(workspace.inputs()), &SourceMap::default());
     }
-    workspace.checkout()
+    Checkout::of(workspace)
 }
 
 /// A browser cannot connect to `0.0.0.0`.

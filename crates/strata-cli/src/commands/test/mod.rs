@@ -7,9 +7,10 @@ use std::io;
 use std::path::PathBuf;
 
 use strata_diagnostics::Diagnostic;
+use strata_repository::Settings;
 use strata_site::AnyFleet;
 use strata_site::test::{Test, Verdict};
-use strata_workspace::{Settings, TestOptions, Tested};
+use strata_workspace::{TestOptions, Tested};
 
 use crate::fleet::{self, FleetOptions};
 use crate::global::Global;

@@ -3,12 +3,13 @@
 use std::collections::BTreeSet;
 
 use clap::ValueEnum;
+use strata_repository::Repository;
 use strata_site::Location;
 use strata_site::records::{self, list, number, record};
 use strata_site::secrets::Audience;
 use strata_site::test::{Failure, Test, Verdict};
 use strata_value::Value;
-use strata_workspace::{Repository, Workspace};
+use strata_workspace::Workspace;
 
 use super::problem::{self, problems};
 use crate::output::brief::{Brief, count, painted};

@@ -6,7 +6,7 @@ use libtest_mimic::Trial;
 use proptest::prelude::*;
 use proptest::sample::{select, subsequence};
 use proptest::test_runner::{Config, TestCaseError, TestRunner};
-use strata_server::{Access, Explorer};
+use strata_server::{Access, Checkout, Explorer};
 use strata_testing::needs;
 use strata_workspace::{Options, Workspace};
 
@@ -214,7 +214,7 @@ fn check(site: &Site) -> Result<(), TestCaseError> {
     }
     if !is_published {
         let workspace = Workspace::open(tree.path(), Options::default())?;
-        let explorer = Explorer::new(workspace.checkout()?, Access::loopback())?;
+        let explorer = Explorer::new(Checkout::of(&workspace)?, Access::loopback())?;
         let page = explorer.respond(b"GET /hosts/web1/catalog HTTP/1.1\r\nHost: localhost\r\n\r\n");
         outputs.push(page.body().to_owned());
     }

@@ -7,7 +7,7 @@ use libtest_mimic::Trial;
 use proptest::prelude::*;
 use proptest::sample::select;
 use proptest::test_runner::{Config, TestCaseError, TestRunner};
-use strata_server::{Access, Explorer};
+use strata_server::{Access, Checkout, Explorer};
 use strata_testing::needs;
 use strata_workspace::{Options, Workspace};
 
@@ -203,7 +203,7 @@ fn check(site: &Site) -> Result<(), TestCaseError> {
 
 fn crawl(tree: &Tree) -> Result<(), TestCaseError> {
     let workspace = Workspace::open(tree.path(), Options::default())?;
-    let explorer = Explorer::new(workspace.checkout()?, Access::loopback())?;
+    let explorer = Explorer::new(Checkout::of(&workspace)?, Access::loopback())?;
     let mut pending = vec!["/".to_owned()];
     let mut seen = BTreeSet::new();
     while let Some(address) = pending.pop() {

@@ -29,7 +29,7 @@ const EXTENSIONS: [&str; 3] = ["yaml", "yml", "properties"];
 
 /// A set of profiles, with the files that Spring reads for it.
 #[derive(Clone, Debug)]
-pub struct SpringEnvironment {
+pub(crate) struct SpringEnvironment {
     /// The profiles, joined by `+`.
     pub name: String,
     /// The files, lowest first.
@@ -42,7 +42,7 @@ pub struct SpringEnvironment {
 ///
 /// There is one for each profile that a file, a section or a group names. A section that needs several profiles at once
 /// adds one for these, so that each section is part of some environment.
-pub fn spring_environments(files: &dyn Files, directory: &str) -> Vec<SpringEnvironment> {
+pub(crate) fn spring_environments(files: &dyn Files, directory: &str) -> Vec<SpringEnvironment> {
     let mut names = BTreeSet::from([DEFAULT.to_owned()]);
     for location in order::locations(directory) {
         for name in files.list(&location, Entries::Files).ok().flatten().unwrap_or_default() {

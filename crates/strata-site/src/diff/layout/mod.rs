@@ -28,7 +28,7 @@ mod grouping;
 mod headline;
 mod line_writer;
 mod names;
-mod node;
+pub mod node;
 mod notes;
 mod omitted;
 mod order;

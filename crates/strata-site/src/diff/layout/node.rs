@@ -20,7 +20,7 @@ use crate::diff::outline::Weight;
 pub(super) const ALWAYS_CUT: usize = usize::MAX;
 
 /// A block whose lines are still nodes.
-pub(super) struct Tree {
+pub struct Tree {
     /// The block, without its lines.
     pub heading: Block,
     pub nodes: Vec<Node>,
@@ -28,7 +28,7 @@ pub(super) struct Tree {
 
 /// One item of the output, with the items below it.
 #[derive(Clone)]
-pub(super) struct Node {
+pub struct Node {
     pub kind: NodeKind,
     pub sign: Sign,
     pub name: String,
@@ -55,7 +55,7 @@ pub(super) struct Node {
 }
 
 #[derive(Clone, Copy, PartialEq, Eq, Hash)]
-pub(super) enum NodeKind {
+pub enum NodeKind {
     /// A root key, or a path into it.
     Key,
     Resource,
@@ -71,7 +71,7 @@ pub(super) enum NodeKind {
 
 /// The words or values after the name of a node.
 #[derive(Clone, PartialEq, Eq, Hash)]
-pub(super) enum Detail {
+pub enum Detail {
     /// Prose, which may wrap.
     Words(String),
     /// The old and the new value.
@@ -86,7 +86,7 @@ pub(super) enum Detail {
 
 /// Items to write with commas between them.
 #[derive(Clone, PartialEq, Eq, Hash)]
-pub(super) struct ItemList {
+pub struct ItemList {
     /// The text before the first item.
     pub start: String,
     pub items: Vec<String>,

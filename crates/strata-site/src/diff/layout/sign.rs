@@ -3,7 +3,7 @@
 use crate::diff::edit::Kind;
 
 #[derive(Clone, Copy, PartialEq, Eq, Hash)]
-pub(super) enum Sign {
+pub enum Sign {
     Added,
     Removed,
     /// A value is replaced. In a text, it marks a line in which only a secret or opaque piece changes.

@@ -8,7 +8,7 @@ use crate::diff::subject::{block_of_setting, type_of};
 
 /// How much a change matters to a reviewer. The most important weight is first, so it is the *minimum*.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
-pub(crate) enum Weight {
+pub enum Weight {
     /// A host or a lookup starts, stops or keeps failing.
     Failure,
     /// Something is taken off a host, or destroyed.

@@ -8,8 +8,8 @@ use std::io;
 
 use clap::ValueEnum;
 use strata_diagnostics::{Code, Diagnostic, Diagnostics, Label, Look, Severity, SourceMap};
+use strata_repository::lint::Linted;
 use strata_site::secrets::Names;
-use strata_workspace::lint::{Linted, LintedSite};
 
 use super::Args;
 use crate::global::Global;
@@ -38,12 +38,7 @@ pub(super) enum Format {
 }
 
 /// Takes the result of each site.
-pub(super) fn render(
-    args: &Args,
-    results: &[Linted<LintedSite>],
-    names: &[&Names],
-    global: Global,
-) -> String {
+pub(super) fn render(args: &Args, results: &[Linted], names: &[&Names], global: Global) -> String {
     use strata_diagnostics::Format::{Concise, Json};
     let mut sites = Vec::new();
     for linted in results {
@@ -51,7 +46,7 @@ pub(super) fn render(
         sites.push(Findings {
             all: &report.findings,
             notices: &report.notices,
-            sources: linted.site.sources(),
+            sources: &linted.sources,
             args,
             linted,
         });
@@ -82,10 +77,10 @@ fn test_report(sites: &[Findings<'_>], global: Global) -> String {
 }
 
 /// Says how much of the data has a type, and how to check more.
-fn coverage(result: &Linted<LintedSite>) -> String {
+fn coverage(result: &Linted) -> String {
     let report = &result.report;
     // Terraform checks the type of every value.
-    if report.values == 0 || result.site.about().has_plans {
+    if report.values == 0 || result.about.has_plans {
         return String::new();
     }
     let percent = 100 * report.typed_values / report.values;
@@ -115,7 +110,7 @@ fn coverage(result: &Linted<LintedSite>) -> String {
 }
 
 /// Lists the hosts by what an upgrade does to them.
-fn verdicts(result: &Linted<LintedSite>, global: Global) -> String {
+fn verdicts(result: &Linted, global: Global) -> String {
     const SHOWN: usize = 12;
     let mut text = String::new();
     for (verdict, hosts) in &result.report.hosts_by_verdict {
@@ -168,7 +163,7 @@ struct Findings<'a> {
     notices: &'a Diagnostics,
     sources: &'a SourceMap,
     args: &'a Args,
-    linted: &'a Linted<LintedSite>,
+    linted: &'a Linted,
 }
 
 impl Findings<'_> {
@@ -188,7 +183,7 @@ impl Findings<'_> {
         look.width = crate::terminal::columns();
         let (shown, folded) = in_reading_order(self.all, global.verbose);
         let render = |finding: &Diagnostic| {
-            look.shows_values = self.linted.site.has_ordinary_values(finding, names);
+            look.shows_values = (self.linted.is_ordinary)(finding, names);
             let text = for_people(finding).for_terminal(self.sources, look);
             format!("{}\n", text.trim_end_matches('\n'))
         };
@@ -211,10 +206,10 @@ impl Findings<'_> {
         self.all.iter().map(render).collect()
     }
 
-    fn summary(&self, result: &Linted<LintedSite>) -> String {
+    fn summary(&self, result: &Linted) -> String {
         let files = count(result.report.files, "data file");
         let partly = if self.notices.is_empty() { "" } else { "partly " };
-        let noun = result.site.noun();
+        let noun = result.about.noun;
         let checked = match result.hosts {
             0 => format!("{partly}checked {files} without facts"),
             hosts => format!("{partly}checked {files} for {}", count(hosts, noun)),

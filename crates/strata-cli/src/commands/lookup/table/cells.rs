@@ -56,7 +56,7 @@ impl Headings {
             }
         }
         let summary = table.summary(site.fleet.noun());
-        let mut parts: Vec<&str> = site.site.label().into_iter().chain(start).collect();
+        let mut parts: Vec<&str> = site.site.label.as_deref().into_iter().chain(start).collect();
         parts.push(&summary);
         Self { headline: one_line(&parts.join(": ")), columns, counted }
     }

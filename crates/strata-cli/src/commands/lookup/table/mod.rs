@@ -113,7 +113,7 @@ impl<'s> SiteTables<'s> {
         for text in &args.keys {
             paths.push(fleet.typed_key(text).map_err(|error| *error)?);
         }
-        let families = if site.options().select.is_given() {
+        let families = if site.options.select.is_given() {
             HostFamilies::of_selection(fleet, 0..fleet.hosts().len() as HostId)
         } else {
             HostFamilies::of_fleet(fleet)
@@ -127,7 +127,7 @@ impl<'s> SiteTables<'s> {
             ..TableOptions::default()
         };
         if args.format == Some(LookupFormat::Markdown) {
-            options.secret_names = Some(site.settings().secret_names());
+            options.secret_names = Some(site.settings.secret_names());
         }
         let mut tables = ValueTable::of_hosts(fleet, &families.families, options)?;
         if !paths.is_empty() {

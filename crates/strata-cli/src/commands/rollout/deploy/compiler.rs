@@ -5,10 +5,10 @@ use std::path::Path;
 use std::sync::{Mutex, PoisonError};
 
 use strata_diagnostics::{Diagnostic, SourceMap};
+use strata_kind_project::compile::{ProjectCompiler, ProjectHost};
 use strata_manifest::Catalog;
 use strata_rollout::deploy::{Failure, Target};
 use strata_value::Map;
-use strata_workspace::compile::{ProjectCompiler, ProjectHost};
 
 use crate::compiling::Failures;
 use crate::report::{Report, Status};

@@ -13,10 +13,10 @@ use std::time::Duration;
 
 use strata_apply::{Mode, Options, is_same_host};
 use strata_diagnostics::{Diagnostic, Diagnostics, SourceMap, count};
+use strata_kind_project::compile::ProjectHost;
+use strata_repository::Settings;
 use strata_rollout::deploy::{self, Batch, DeployOptions, Deployment, Stage, Target};
 use strata_sources::workers;
-use strata_workspace::Settings;
-use strata_workspace::compile::ProjectHost;
 
 use super::DeployArgs;
 use crate::compiling::show;

@@ -7,10 +7,10 @@ use std::time::{Duration, Instant};
 
 use serde_json::{Value as Json, json};
 use strata_diagnostics::{Diagnostics, SourceMap, count};
+use strata_repository::Settings;
 use strata_rollout::ReleaseStore;
 use strata_rollout::fleet::{FleetHost, FleetStatus, Standing};
 use strata_rollout::release::Signers;
-use strata_workspace::Settings;
 
 use super::State;
 use crate::commands::apply::lines::{GREEN, RED, YELLOW, shown};

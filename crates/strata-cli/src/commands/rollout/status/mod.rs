@@ -7,7 +7,7 @@ use std::io::{self, Write};
 
 use serde_json::Value as Json;
 use strata_diagnostics::{Diagnostic, SourceMap};
-use strata_workspace::Settings;
+use strata_repository::Settings;
 
 use super::{Format, StatusArgs, status_of};
 use crate::global::Global;

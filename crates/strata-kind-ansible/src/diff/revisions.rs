@@ -1,0 +1,90 @@
+//! Compares two revisions of an Ansible project. Each has its own inventories, and so its own hosts.
+
+use std::sync::Arc;
+
+use strata_ansible::Project;
+use strata_diagnostics::Diagnostics;
+use strata_files::{DiffSide, OldAndNew};
+use strata_lookup::Facts;
+use strata_repository::diff::Plans;
+use strata_repository::{DiffRequest, OpenSite, Sides, SiteDiff, with_notes};
+use strata_site::diff::Gap;
+use strata_site::layers::Reading;
+use strata_site::{host_name, parallel};
+
+use super::runs::PlaybookRun;
+use crate::settings::AnsibleSettings;
+use crate::site::{AnsibleSite, in_inventory, note_of_guess};
+use crate::{fleet_of, hosts_of, position_of, read_project};
+
+impl AnsibleSite {
+    pub(crate) fn compare(
+        &self,
+        site: &OpenSite,
+        sides: &Sides,
+        request: &DiffRequest<'_>,
+    ) -> Result<SiteDiff, Diagnostics> {
+        let readings = sides.files().map(|files| Reading::new(files, Arc::default()));
+        // A revision follows its own site file, if that has the table.
+        let layouts = DiffSide::BOTH.map(|side| {
+            let own = sides.settings[side].as_ref().and_then(AnsibleSettings::layout_in);
+            (own.unwrap_or_else(|| self.layout.clone()), &readings[side])
+        });
+        let mut projects =
+            parallel::map_deep(&layouts, |(layout, reading)| read_project(layout, reading));
+        let mut new = projects.remove(1);
+        let old = projects.remove(0);
+        // A broken file may no longer look like an inventory or a playbook. It must still fail.
+        let lost = new.inputs_lost_since(&old);
+        if !lost.is_empty() {
+            let [_, (mut layout, reading)] = layouts;
+            layout.known = lost;
+            new = read_project(&layout, reading);
+        }
+
+        let all = hosts_of_both(&old, &new);
+        if all.is_empty() && new.errors().has_errors() {
+            return Err(with_notes(new.errors().clone(), &readings.new.sources));
+        }
+        if !new.errors().has_errors() {
+            self.check_selection(&new).or_else(|_| self.check_selection(&old))?;
+        }
+        let hosts = match request.hosts {
+            Some(chosen) => Arc::clone(chosen),
+            None => site.selected(&in_inventory(all.clone(), site.environment())?.into())?,
+        };
+        let names: Vec<_> = hosts.iter().map(host_name).collect();
+        let mut ledger = sides.ledger(&names, request);
+        if request.hosts.is_some() {
+            // The caller has chosen from the working tree's inventories, so it could not choose these.
+            for host in &all {
+                match position_of(&new, host) {
+                    None => ledger.add_gap(Gap::NewHost, host_name(host)),
+                    Some(position) if new.hosts()[position].is_implicit => {
+                        ledger.add_gap(Gap::OtherHost, host_name(host));
+                    }
+                    Some(_) => {}
+                }
+            }
+        }
+        site.warn(note_of_guess(site, &new));
+
+        let fleets = OldAndNew {
+            old: Arc::new(fleet_of(old, &self.selection, &readings.old, &hosts)),
+            new: Arc::new(fleet_of(new, &self.selection, &readings.new, &hosts)),
+        };
+        let (diff, runs) = super::diff(fleets.as_ref().map(Arc::as_ref), ledger, request);
+        // The assumptions matter only to a result that rests on them.
+        let notes = if diff.is_empty() { Vec::new() } else { fleets.new.notes() };
+        let plans =
+            Plans { commands: runs.iter().map(PlaybookRun::command).collect(), ..Plans::default() };
+        Ok(SiteDiff { notes, plans, ..SiteDiff::of_fleets(diff, fleets) })
+    }
+}
+
+/// Lists the hosts of the new side, and then the retired ones.
+fn hosts_of_both(old: &Project, new: &Project) -> Vec<Facts> {
+    let mut hosts = hosts_of(new);
+    hosts.extend(hosts_of(old).into_iter().filter(|host| position_of(new, host).is_none()));
+    hosts
+}

@@ -1,0 +1,116 @@
+//! Sorts the hosts of a deployment into the groups of the site file. Only saved facts count.
+
+use std::collections::BTreeSet;
+use std::path::Path;
+
+use strata_diagnostics::{Diagnostic, Diagnostics, SourceMap};
+use strata_manifest::Failure;
+use strata_repository::Settings;
+use strata_rollout::deploy::{GroupStep, HostGroup};
+use strata_site::Selection;
+
+use super::hosts::{HostFinder, ProjectHost, failure};
+use crate::settings::ProjectSettings;
+use crate::settings::groups::{GroupSettings, StepSettings};
+
+impl HostFinder {
+    /// Returns the groups in their order, each with the hosts in `from` and those of `selected` that fit no earlier one.
+    pub fn groups(
+        &self,
+        site: &Settings,
+        selected: &[ProjectHost],
+        from: Option<&Path>,
+        sources: &SourceMap,
+    ) -> Result<Vec<HostGroup>, Failure> {
+        let listed = site.of_kind::<ProjectSettings>().map_or(&[][..], |own| &own.groups);
+        if listed.is_empty() {
+            return Ok(Vec::new());
+        }
+        // `--fact` is only for the selected hosts.
+        let known = Self { select: self.select.clone(), ..Self::default() }.known(from, sources)?;
+        let names: BTreeSet<_> = selected.iter().map(|it| &it.name).collect();
+        let others = known.iter().filter(|it| !names.contains(&it.name));
+        let all: Vec<_> = selected.iter().chain(others).collect();
+        let mut left = all.clone();
+        let mut members = Vec::new();
+        for group in listed {
+            let hosts = self
+                .matching(group, &left, &all, sources)
+                .map_err(|errors| in_group(errors, group))?;
+            left.retain(|it| !hosts.contains(&it.name));
+            members.push(hosts);
+        }
+        if let Some(host) = left.iter().find(|it| names.contains(&it.name)) {
+            let error =
+                Diagnostic::error("site-setting", format!("`{}` is in no group", host.name));
+            let hint =
+                "give it the facts of one, or end the site file with a `[[group]]` without `where`";
+            return Err(Failure::of_configuration(error.hint(hint)));
+        }
+        let mut groups = Vec::new();
+        for (group, hosts) in listed.iter().zip(&members) {
+            let whole = with_steps(group, hosts, listed, &members);
+            groups.push(whole.map_err(|errors| in_group(errors, group))?);
+        }
+        Ok(groups)
+    }
+
+    /// Returns those of `left` that fit a group. `all` has the hosts of earlier groups too.
+    fn matching(
+        &self,
+        group: &GroupSettings,
+        left: &[&ProjectHost],
+        all: &[&ProjectHost],
+        sources: &SourceMap,
+    ) -> Result<BTreeSet<String>, Diagnostics> {
+        let selection = Selection::new(&[], group.condition.as_deref(), sources)?;
+        selection
+            .require_environment(all.len(), |at| self.facts_for_condition(all[at], sources))?;
+        let names: Vec<_> = left.iter().map(|host| host.name.as_str()).collect();
+        let facts = |at: usize| self.facts_for_condition(left[at], sources);
+        let found = selection.any_of_names(&names, None, facts)?;
+        Ok(found.into_iter().map(|at| names[at].to_owned()).collect())
+    }
+}
+
+/// `members` has the hosts of each of `all`.
+fn with_steps(
+    group: &GroupSettings,
+    hosts: &BTreeSet<String>,
+    all: &[GroupSettings],
+    members: &[BTreeSet<String>],
+) -> Result<HostGroup, Diagnostics> {
+    let step = |settings: &StepSettings| -> Result<_, Diagnostics> {
+        let mut step = GroupStep::default();
+        step.command.clone_from(&settings.command);
+        step.is_once = settings.is_once;
+        let Some(name) = &settings.group else { return Ok(step) };
+        let runners = all.iter().zip(members).find(|(it, _)| it.name == *name);
+        step.hosts.extend(runners.into_iter().flat_map(|(_, hosts)| hosts.iter().cloned()));
+        if step.hosts.is_empty() {
+            let message = format!("the group `{name}` has no host to run a step on");
+            let error = Diagnostic::error("site-setting", message);
+            return Err(error.hint("check its `where`, and save the facts of its hosts").into());
+        }
+        Ok(step)
+    };
+    let mut whole = HostGroup::default();
+    whole.hosts.clone_from(hosts);
+    let batch = group.batch.as_deref().map(str::parse).transpose();
+    whole.batch = batch.map_err(|hint: &str| {
+        Diagnostic::error("site-setting", "`batch` is not valid").hint(hint)
+    })?;
+    for (own, settings) in [(&mut whole.before, &group.before), (&mut whole.after, &group.after)] {
+        for settings in settings {
+            own.push(step(settings)?);
+        }
+    }
+    Ok(whole)
+}
+
+fn in_group(errors: Diagnostics, group: &GroupSettings) -> Failure {
+    let note = format!("in the group `{}` of `{}`", group.name, Settings::FILE_NAME);
+    let mut all = Diagnostics::new();
+    all.extend(errors.into_iter().map(|it| it.note(note.clone())));
+    failure(all)
+}

@@ -1,0 +1,70 @@
+//! Reads the saved facts of all hosts, for a configuration that lists them.
+
+use std::path::Path;
+
+use strata_diagnostics::SourceMap;
+use strata_lookup::Facts;
+use strata_manifest::{Failure, Inventory, SavedHost};
+use strata_site::parallel;
+use strata_value::Value;
+
+use super::hosts::{HostFinder, ProjectHost, failure, reader};
+use strata_repository::hosts::{Place, hiera_facts};
+
+impl HostFinder {
+    /// Fails if the facts of any host are broken, because a list without that host would look right.
+    pub(crate) fn inventory(
+        &self,
+        from: &Path,
+        place: Place<'_>,
+        sources: &SourceMap,
+    ) -> Result<Inventory, Failure> {
+        let hosts = self.listed_in(from, place, sources)?;
+        let reader = reader(sources).in_place(place);
+        let all_facts =
+            parallel::map(&hosts, |host| host.facts_by(reader.without_locations()).ok());
+        let mut saved = Vec::with_capacity(hosts.len());
+        for (host, facts) in hosts.iter().zip(all_facts) {
+            let facts = match facts {
+                Some(facts) => facts,
+                // This time, the error has a location.
+                None => host.facts_by(reader).map_err(needed_by_lists)?,
+            };
+            saved.push(SavedHost::new(host.name.clone(), host.file().into_owned(), facts));
+        }
+        Ok(Inventory::new(saved))
+    }
+
+    /// Reads some hosts as a workspace has them.
+    pub(crate) fn facts_of(
+        &self,
+        is_wanted: impl Fn(&str) -> bool,
+        from: &Path,
+        place: Place<'_>,
+        sources: &SourceMap,
+    ) -> Result<Vec<Facts>, Failure> {
+        let reader = reader(sources).in_place(place).without_locations();
+        let mut found = Vec::new();
+        for host in self.listed_in(from, place, sources)?.iter().filter(|it| is_wanted(&it.name)) {
+            found.push(hiera_facts(host.read(reader).map_err(failure)?.1));
+        }
+        Ok(found)
+    }
+}
+
+impl ProjectHost {
+    /// Returns its facts from the inventory, if they are the same there.
+    pub(super) fn facts_in(&self, inventory: &Inventory) -> Option<Value> {
+        let saved = inventory.get(&self.name)?;
+        (self.overrides.is_empty() && saved.file == self.file()).then(|| saved.facts.clone())
+    }
+}
+
+fn needed_by_lists(mut failure: Failure) -> Failure {
+    for error in &mut failure.diagnostics {
+        error
+            .notes
+            .push("the configuration calls `hosts`, which reads the facts of all".to_owned());
+    }
+    failure
+}

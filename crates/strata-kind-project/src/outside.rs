@@ -1,0 +1,100 @@
+//! What a layered project reads outside its own directories: shared modules, and the saved facts of all hosts.
+//!
+//! A shared module is above the root module, or in the cache at the commit that `strata.lock` pins. Only a
+//! configuration that calls `hosts(…)` gets the facts.
+
+use std::path::{Path, PathBuf};
+use std::sync::{Arc, OnceLock};
+
+use strata_diagnostics::SourceMap;
+use strata_fetch::Cache;
+use strata_files::Files;
+use strata_manifest::{Failure, Inventory};
+use strata_repository::hosts::{Place, is_fleet};
+use strata_repository::{OpenSite, Settings, real, settings, shortened};
+use strata_site::layers::Reading;
+use strata_sources::ConfigurationFiles;
+
+use crate::compile::{HostFinder, cannot_open};
+use crate::{OutsideFiles, ProjectReading};
+
+#[derive(Default)]
+pub(crate) struct Outside {
+    pub cache: Option<Cache>,
+    /// The argument of `--facts`. It counts only if it has more than one host.
+    given_facts: Option<PathBuf>,
+    site_facts: Option<PathBuf>,
+    /// The revision that has the facts. Without one, they are on the disk.
+    version: Option<Arc<dyn Files>>,
+    inventory: OnceLock<Arc<Inventory>>,
+}
+
+impl Outside {
+    pub(crate) fn new(
+        cache: Option<Cache>,
+        given_facts: Option<PathBuf>,
+        site_facts: Option<PathBuf>,
+    ) -> Self {
+        Self { cache, given_facts, site_facts, ..Self::default() }
+    }
+
+    pub(crate) fn of(site: &OpenSite) -> Arc<Self> {
+        let beside = site.kind().beside("facts").ok();
+        let of_site = site.settings.facts.clone().or(beside).filter(|path| path.exists());
+        let cache = site.options.tree.cache.clone().map(Cache::new);
+        Arc::new(Self::new(cache, site.given.facts.clone(), of_site))
+    }
+
+    /// Returns the same with the facts of a revision.
+    pub(crate) fn in_version(&self, files: &Arc<dyn Files>) -> Self {
+        let version = Some(Arc::clone(files));
+        Self { version, ..Self::new(self.cache.clone(), None, self.facts().map(Path::to_owned)) }
+    }
+
+    /// Where the facts of all hosts are.
+    pub(crate) fn facts(&self) -> Option<&Path> {
+        let given = self.given_facts.as_deref();
+        given
+            .filter(|it| given == self.site_facts.as_deref() || is_fleet(it))
+            .or(self.site_facts.as_deref())
+    }
+
+    pub(crate) fn place(&self) -> Place<'_> {
+        self.version.as_deref().map_or(Place::Disk, Place::Version)
+    }
+}
+
+/// Adds to a reading what a layered project may read outside its directories.
+pub(crate) fn project_reading(site: &OpenSite, reading: Reading) -> ProjectReading {
+    ProjectReading { site: reading, outside: Some(Outside::of(site)) }
+}
+
+impl OutsideFiles for Outside {
+    fn above(&self, root_module: &Path, levels: usize) -> Option<PathBuf> {
+        let top = settings::find(root_module, ".git");
+        let top = top.or_else(|| settings::find(root_module, Settings::FILE_NAME))?;
+        if !real(root_module).ancestors().nth(levels)?.starts_with(real(&top)) {
+            return None;
+        }
+        let mut written = root_module.to_owned();
+        written.extend(std::iter::repeat_n("..", levels));
+        Some(shortened(&written))
+    }
+
+    fn commit(&self, id: &str) -> Result<Option<Arc<dyn Files>>, Failure> {
+        let Some(tree) = self.cache.as_ref().and_then(|cache| cache.tree(id)) else {
+            return Ok(None);
+        };
+        let files = ConfigurationFiles::open(&tree).map_err(|error| cannot_open(&tree, &error))?;
+        Ok(Some(Arc::new(files)))
+    }
+
+    fn inventory(&self, sources: &SourceMap) -> Result<Option<Arc<Inventory>>, Failure> {
+        if let Some(known) = self.inventory.get() {
+            return Ok(Some(Arc::clone(known)));
+        }
+        let Some(facts) = self.facts() else { return Ok(None) };
+        let inventory = HostFinder::default().inventory(facts, self.place(), sources)?;
+        Ok(Some(Arc::clone(self.inventory.get_or_init(|| Arc::new(inventory)))))
+    }
+}

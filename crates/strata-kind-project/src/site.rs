@@ -1,0 +1,166 @@
+//! A layered manifest or a CCM document as a site.
+
+use std::collections::BTreeSet;
+use std::path::{Path, PathBuf};
+use std::sync::Arc;
+
+use strata_diagnostics::Diagnostics;
+use strata_files::path::{self, PathExt as _};
+use strata_lookup::Facts;
+use strata_repository::lint::{LintOptions, Linted, layers};
+use strata_repository::settings::{quoted, site_table};
+use strata_repository::{
+    DiffRequest, Draft, Follower, HostSource, OpenSite, Sides, SiteDiff, SiteKind, literals, real,
+};
+use strata_site::layers::{LayeredFleet, Reading};
+use strata_site::{About, AnyFleet, parallel};
+
+use crate::lint::refusals::{Refusals, listing_errors};
+use crate::lint::{Depth, lint};
+use crate::outside::project_reading;
+use crate::{EnvironmentFact, Project};
+
+pub(crate) struct ProjectSite {
+    pub project: Project,
+    /// The directory of its site file.
+    pub home: PathBuf,
+}
+
+impl ProjectSite {
+    /// The directory of the root module, unless it is a document.
+    pub(crate) fn configuration(&self) -> Option<&str> {
+        if let Project::Manifest { configuration, .. } = &self.project {
+            Some(configuration)
+        } else {
+            None
+        }
+    }
+}
+
+impl SiteKind for ProjectSite {
+    fn about(&self) -> &'static About {
+        self.project.about()
+    }
+
+    fn home(&self) -> Result<PathBuf, Diagnostics> {
+        Ok(self.home.clone())
+    }
+
+    fn compare_revisions(
+        &self,
+        site: &OpenSite,
+        sides: &Sides,
+        request: &DiffRequest<'_>,
+    ) -> Result<SiteDiff, Diagnostics> {
+        self.compare(site, sides, request)
+    }
+
+    fn layers(
+        &self,
+        site: &OpenSite,
+        reading: &Reading,
+        hosts: &Arc<[Facts]>,
+    ) -> Result<LayeredFleet, Diagnostics> {
+        Ok(self.project.fleet(&project_reading(site, reading.clone()), hosts))
+    }
+
+    fn lint_layers(
+        &self,
+        fleet: &LayeredFleet,
+        settings: &strata_site::lint::Settings,
+    ) -> strata_site::lint::Report {
+        lint(fleet, settings, Depth::Values)
+    }
+
+    fn lint(&self, site: &OpenSite, options: &LintOptions) -> Result<Linted, Diagnostics> {
+        let is_for_all = !site.options.selects_hosts();
+        let mut of_listing = Diagnostics::new();
+        if options.catalogs && is_for_all && self.configuration().is_some() {
+            of_listing = listing_errors(
+                &site.facts_path()?,
+                &site.read_hosts_quietly(None)?.0,
+                &site.settings,
+            );
+        }
+        layers::lint(site, options, &|reading, fleet, settings| {
+            let refusals = Refusals { reading, of_listing: &of_listing };
+            lint(
+                fleet,
+                settings,
+                if options.catalogs { Depth::Run(&refusals) } else { Depth::Values },
+            )
+        })
+    }
+
+    fn reads(&self, site: &OpenSite, paths: &[PathBuf]) -> Vec<PathBuf> {
+        let mut own = BTreeSet::from([real(self.project.file())]);
+        // Without hosts, a fleet still has all files that some level can name.
+        if let Ok(fleet) = self.layers(site, &site.reading(), &Arc::default()) {
+            own.extend(fleet.source_map().names().into_iter().map(real));
+            own.extend(fleet.files().into_iter().map(real));
+        }
+        let layers = paths.iter().filter(|path| own.contains(*path)).cloned();
+        layers.chain(literals::named_in_modules(site, paths)).collect()
+    }
+
+    fn inputs(&self) -> Vec<PathBuf> {
+        let file = Path::new(self.project.file());
+        let mut paths = vec![file.to_owned()];
+        if let Some(configuration) = self.configuration() {
+            paths.extend([configuration.into(), file.with_file_name(".")]);
+        }
+        paths
+    }
+
+    fn draft(&self, site: &OpenSite) -> Result<Option<Draft>, Diagnostics> {
+        let directory = &site.settings.directory;
+        let relative = |path: &str| {
+            path::join(
+                ".",
+                &Path::new(path).strip_prefix(directory).unwrap_or(path.as_ref()).slashed(),
+            )
+        };
+        let file = relative(self.project.file());
+        let (description, settings) = match self.configuration().map(relative) {
+            Some(configuration) => (
+                format!("the layers of `{file}`, for the configuration in `{configuration}`"),
+                format!(
+                    "# The manifest that lists the layers.\ndata-hierarchy = {}\n\n\
+                     # The directory of the root module.\nconfiguration = {}",
+                    quoted(&file),
+                    quoted(&configuration)
+                ),
+            ),
+            None => (
+                format!("the CCM document `{file}`"),
+                format!("# The CCM document.\ndocument = {}", quoted(&file)),
+            ),
+        };
+        Ok(Some(Draft {
+            description,
+            tables: site_table(&settings, directory, "legacy_*"),
+            is_main: true,
+        }))
+    }
+}
+
+impl HostSource for ProjectSite {
+    fn read_hosts(
+        &self,
+        site: &OpenSite,
+        environment: Option<&str>,
+    ) -> Result<(Vec<Facts>, Diagnostics), Diagnostics> {
+        site.saved_hosts(environment)
+    }
+
+    fn hint_for_hosts(&self, site: &OpenSite) -> Result<String, Diagnostics> {
+        site.hint_for_facts("save `strata facts`")
+    }
+
+    fn assign_environments(&self, site: &OpenSite, hosts: &mut Vec<Facts>) {
+        let fact = EnvironmentFact::of(&site.settings);
+        *hosts = parallel::map(hosts, |host| fact.applied_to(host.clone()));
+    }
+}
+
+impl Follower for ProjectSite {}

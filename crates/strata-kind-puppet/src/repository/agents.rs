@@ -1,0 +1,94 @@
+//! Finds the version of Puppet in the facts of a few hosts. Each command asks, so it parses no file.
+
+use std::path::Path;
+
+use memchr::memmem;
+use strata_hiera::Scope as _;
+use strata_repository::disk;
+use strata_repository::hosts::input::FactsInput;
+use strata_repository::hosts::{directory, is_stream};
+
+use super::{PuppetSite, layout};
+
+/// The facts that have the version of the agent.
+const VERSIONS: [&str; 3] = ["puppetversion", "clientversion", "aio_agent_version"];
+
+/// The hosts whose facts decide the dialect. Of a larger fleet, evenly spaced ones are read.
+pub(crate) const MAX_HOSTS: usize = 16;
+
+/// How much of a file is searched. An inventory has dozens of hosts within that.
+const MAX_BYTES: usize = 4 << 20;
+
+impl PuppetSite<'_> {
+    /// Returns a version such as `8.10.0`, if an agent has that or a later one.
+    ///
+    /// The site's own hosts count even if `--facts` names others.
+    pub(crate) fn agent_of_puppet_8(&self) -> Option<String> {
+        let beside = || layout::beside_tree(self.setup, "facts").ok();
+        let own = self.settings.facts.clone().or_else(beside);
+        let given = self.given.facts.iter().filter(|it| !is_stream(it));
+        let of_files = own.iter().chain(given).find_map(|path| in_path(path));
+        of_files.or_else(|| self.fetched_agent())
+    }
+
+    fn fetched_agent(&self) -> Option<String> {
+        self.fetched_hosts_path()?;
+        let cached = self.setup.cache()?.hosts(&self.home().ok()?).ok()??;
+        let tree = strata_hiera::Tree::from_layout(strata_hiera::Layout::default(), disk());
+        spread(cached.count()).find_map(|at| {
+            let scope = tree.scope(&cached.host(at).ok()?.facts);
+            let versions = VERSIONS.iter().filter_map(|it| scope.lookup(&format!("facts.{it}")));
+            versions.filter_map(|it| it.as_str().map(str::to_owned)).find(|it| is_8_or_later(it))
+        })
+    }
+}
+
+/// Lists some evenly spaced positions.
+fn spread(count: usize) -> impl Iterator<Item = usize> {
+    (0..count).step_by(count.div_ceil(MAX_HOSTS).max(1))
+}
+
+fn in_path(path: &Path) -> Option<String> {
+    if !path.is_dir() {
+        return in_file(path);
+    }
+    let files = directory::listed(path).ok()?;
+    spread(files.len()).find_map(|at| in_file(&files[at].path))
+}
+
+/// The command reports a file that cannot be read.
+fn in_file(path: &Path) -> Option<String> {
+    if !path.is_file() {
+        return None;
+    }
+    let mut input = FactsInput::open(path).ok()?;
+    input.fill(MAX_BYTES).ok()?;
+    let (text, ..) = encoding_rs::UTF_8.decode(&input.buffer);
+    let bytes = text.as_bytes();
+    let ends = VERSIONS.iter().flat_map(|name| {
+        let starts = memmem::find_iter(bytes, name);
+        let is_whole = |at: &usize| !bytes[..*at].last().is_some_and(|it| is_word(*it));
+        starts.filter(is_whole).map(|at| at + name.len())
+    });
+    ends.filter_map(|end| value_after_name(&bytes[end..])).find(|it| is_8_or_later(it))
+}
+
+/// Reads `8.1` from `": "8.1"` in JSON, `: 8.1` in YAML, or `", "value": "8.1"` in a record of `PuppetDB`.
+fn value_after_name(rest: &[u8]) -> Option<String> {
+    const MAX_LENGTH: usize = 80;
+    let rest = String::from_utf8_lossy(&rest[..rest.len().min(MAX_LENGTH)]);
+    let is_filler = |it: char| it.is_whitespace() || "\"'\\:,=>".contains(it);
+    let rest = rest.trim_start_matches(is_filler);
+    let rest = rest.strip_prefix("value").unwrap_or(rest).trim_start_matches(is_filler);
+    let version = rest.split(|it: char| !it.is_ascii_digit() && it != '.').next()?;
+    Some(version.to_owned())
+}
+
+fn is_8_or_later(version: &str) -> bool {
+    let major = version.split_once('.').and_then(|(major, _)| major.parse::<u32>().ok());
+    major.is_some_and(|it| (8..100).contains(&it))
+}
+
+const fn is_word(byte: u8) -> bool {
+    byte.is_ascii_alphanumeric() || byte == b'_'
+}

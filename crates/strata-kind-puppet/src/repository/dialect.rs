@@ -1,0 +1,88 @@
+//! Chooses the dialect of a site that has Puppet code and sets none.
+//!
+//! It is Puppet 8 if an agent has that version, because a server is at least as new as its agents. It is also
+//! Puppet 8 if a module runs on nothing older. Otherwise it is Puppet 7, which refuses less.
+//!
+//! An agent's version is its fact `puppetversion`, `clientversion` or `aio_agent_version`. Facts
+//! from a pipe do not count. With several environments, the modules of `production` decide for all.
+
+use strata_diagnostics::one_line;
+use strata_files::path::join;
+use strata_hiera::{Dialect, Tree};
+use strata_puppet::dependencies::needs_puppet_8;
+use strata_site::DEFAULT_ENVIRONMENT;
+
+use super::{PuppetSite, layout};
+use crate::repository::agents::MAX_HOSTS;
+
+/// The size of a module's `metadata.json`. A larger one does not count for the dialect.
+const MAX_METADATA_BYTES: u64 = 1 << 20;
+
+/// A dialect that the user has not chosen.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub(crate) struct GuessedDialect {
+    pub dialect: Dialect,
+    /// It goes on after "because".
+    pub cause: String,
+}
+
+impl GuessedDialect {
+    /// Returns the sentence for the hint of an error.
+    pub(crate) fn reason(&self) -> String {
+        let (version, other) =
+            if self.dialect == Dialect::Puppet8 { (8, "puppet7") } else { (7, "hiera") };
+        format!(
+            "Strata follows Puppet {version} because {}; to change that, set `dialect = \"{other}\"` in strata.toml",
+            self.cause
+        )
+    }
+}
+
+impl PuppetSite<'_> {
+    /// Returns `None` if there is nothing to guess.
+    pub(crate) fn guess_dialect(&self) -> Option<GuessedDialect> {
+        if self.setup.dialect.is_some() {
+            return None;
+        }
+        let tree = self.usual_tree().filter(crate::has_code)?;
+        let of_agent = self.agent_of_puppet_8().map(|it| format!("an agent has version {it}"));
+        let of_module = || {
+            let name = module_for_puppet_8(&tree)?;
+            Some(format!("`{}` requires it", one_line(&name)))
+        };
+        Some(match of_agent.or_else(of_module) {
+            Some(cause) => GuessedDialect { dialect: Dialect::Puppet8, cause },
+            None => GuessedDialect {
+                dialect: Dialect::Puppet7,
+                cause: format!(
+                    "the site has Puppet code, and neither a module nor a sample of up to {MAX_HOSTS} agents shows version 8"
+                ),
+            },
+        })
+    }
+
+    /// One environment decides for all, so that `--environment` does not change the rules.
+    fn usual_tree(&self) -> Option<Tree> {
+        let mut options = self.setup.clone();
+        if let Some(base) = options.environments() {
+            options.environment = if base.join(DEFAULT_ENVIRONMENT).is_dir() {
+                None
+            } else {
+                layout::environments(&options).ok()?.into_iter().next()
+            };
+        }
+        // The command reports a tree that does not open.
+        layout::open(&options, None, self.version.files.clone()).ok()
+    }
+}
+
+/// Returns the path of the first `metadata.json` that rules out Puppet 7.
+fn module_for_puppet_8(tree: &Tree) -> Option<String> {
+    let files = tree.files();
+    let own = tree.layout().environment_directory(files);
+    let directories = [own].into_iter().chain(crate::module_directories(tree).into_values());
+    directories.map(|it| join(&it, "metadata.json")).find(|path| {
+        let text = files.read(path, MAX_METADATA_BYTES).ok().flatten();
+        text.is_some_and(|it| needs_puppet_8(&String::from_utf8_lossy(&it)))
+    })
+}

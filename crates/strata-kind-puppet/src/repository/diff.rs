@@ -1,0 +1,183 @@
+//! Compares revisions, environments or hosts of a Hiera tree.
+
+use std::sync::Arc;
+
+use strata_diagnostics::{Diagnostic, Diagnostics};
+use strata_files::OldAndNew;
+use strata_files::path::PathExt as _;
+use strata_hiera::Facts;
+use strata_repository::diff::label_among;
+use strata_repository::hosts::environment_of;
+use strata_repository::{DiffRequest, Sides, SiteDiff, real};
+use strata_site::diff::{Gap, Ledger};
+use strata_site::{DEFAULT_ENVIRONMENT, HostId};
+use strata_value::Map;
+
+use super::hosts::{ListPair, samples_of};
+use super::modules::{Modules, on_control_branch};
+use super::{PuppetSite, Version, layout, moved};
+use crate::Fleet;
+
+/// The hosts of two revisions, in the same order.
+struct PairedHosts {
+    hosts: OldAndNew<Arc<[Facts]>>,
+    /// It is set if each side has the hosts of its own list.
+    lists: Option<ListPair>,
+}
+
+impl PuppetSite<'_> {
+    pub(super) fn compare_revisions(
+        &self,
+        sides: &Sides,
+        request: &DiffRequest<'_>,
+    ) -> Result<SiteDiff, Diagnostics> {
+        // Each side gets the modules of its own Puppetfile, and their files are among the changes.
+        let mut changes = sides.changes.clone();
+        let versions =
+            Modules::new(self.setup).beside_both(&sides.revisions, &mut changes).map(Version::of);
+        let PairedHosts { hosts, lists } = self.pair_hosts(versions.as_ref(), request)?;
+        let fleets = OldAndNew {
+            old: versions.old.fleet(&versions.old.own_options(self.setup), &hosts.old)?,
+            new: versions.new.fleet(&versions.new.own_options(self.setup), &hosts.new)?,
+        };
+
+        let mut ledger = Ledger::of_changes(&changes, &fleets.new.names())
+            .only_at(request.paths)
+            .for_gate(request.is_gate)
+            .with_progress(request.progress);
+        self.account_for_hosts(hosts.new.len(), lists, &mut ledger)?;
+        self.account_for_host_files(sides, self.host_list_path(), &mut ledger)?;
+        for (old, new) in fleets.old.trees().zip(fleets.new.trees()) {
+            for item in moved::between(versions.as_ref(), OldAndNew { old, new }, self.setup) {
+                ledger.add_gap(Gap::Layout, item);
+            }
+        }
+        // Both sides have the modules of the current branch, but r10k would give each its own.
+        if sides.may_be_other_branch() {
+            for line in fleets.iter().flat_map(Fleet::trees).flat_map(on_control_branch) {
+                ledger.add_gap(Gap::Puppetfile, line);
+            }
+        }
+
+        let mut diff = fleets.old.review(&fleets.new, ledger, request.wanted_keys());
+        if self.options.select.is_given() || self.hosts()?.new.is_some() {
+            // They are probably for the other hosts.
+            diff.unread.clear();
+        }
+        self.check_sides(fleets.as_ref())?;
+        Ok(SiteDiff::of_fleets(diff, fleets.map(Arc::new)))
+    }
+
+    /// Compares two hosts, or else the selected hosts in two environments.
+    pub(super) fn compare_between(
+        &self,
+        names: OldAndNew<&str>,
+        request: &DiffRequest<'_>,
+    ) -> Result<SiteDiff, Diagnostics> {
+        let mut hosts: Arc<[_]> = self.read_hosts(self.own_environment())?.into();
+        let samples = if hosts.is_empty() { self.samples()? } else { Vec::new() };
+        let new_host = self.new_host(&hosts, &samples)?;
+        if hosts.is_empty() {
+            hosts = self.hosts_of_samples(&samples)?;
+        }
+        let hosts: Arc<[_]> = new_host.iter().chain(&*hosts).cloned().collect();
+        if names.iter().all(|name| label_among(&hosts, name).is_none()) {
+            let selected = match &new_host {
+                Some(host) => [host.clone()].into(),
+                None => self.selected(&hosts)?,
+            };
+            let OldAndNew { old, new } =
+                names.map(|name| self.in_environment(name, &hosts, &selected));
+            if old.is_ok() || new.is_ok() {
+                let fleets = OldAndNew { old: old?, new: new? };
+                let ledger = Ledger::of_hosts(&fleets.new.names()).only_at(request.paths);
+                let diff = fleets.old.diff_in(&fleets.new, ledger, request.wanted_keys());
+                self.check_sides(fleets.as_ref())?;
+                return Ok(SiteDiff::of_fleets(diff, fleets.map(Arc::new)));
+            }
+        }
+        let fleet =
+            self.version.fleet(self.setup, &self.pair(names, &hosts, new_host.is_some())?)?;
+        let diff = match request.wanted_keys() {
+            Some(is_wanted) => fleet.diff_hosts_at([0, 1], is_wanted, request.paths),
+            None => fleet.diff_catalogs_of_hosts([0, 1]),
+        };
+        self.check_sides(OldAndNew { old: &fleet, new: &fleet })?;
+        Ok(SiteDiff::of_pair(diff, Arc::new(fleet), names))
+    }
+
+    fn pair_hosts(
+        &self,
+        versions: OldAndNew<&Version>,
+        request: &DiffRequest<'_>,
+    ) -> Result<PairedHosts, Diagnostics> {
+        let site = self.hosts()?;
+        let hosts = if let Some(chosen) = request.hosts {
+            Arc::clone(chosen)
+        } else if !site.all.is_empty() || site.new.is_some() {
+            self.selected_hosts()?
+        } else if let Some(lists) = self.list_pair(versions)? {
+            return Ok(PairedHosts { hosts: lists.hosts.clone(), lists: Some(lists) });
+        } else {
+            // The samples come from both sides, because a file that is gone has hosts too.
+            self.selected_samples(&samples_of(&versions.into_array(), self.setup)?)?
+        };
+        Ok(PairedHosts { hosts: OldAndNew { old: Arc::clone(&hosts), new: hosts }, lists: None })
+    }
+
+    /// Tells a ledger with this many hosts whether the site has more, and what the lists say about them.
+    fn account_for_hosts(
+        &self,
+        count: usize,
+        lists: Option<ListPair>,
+        ledger: &mut Ledger<'_>,
+    ) -> Result<(), Diagnostics> {
+        let all = &self.hosts()?.all;
+        if count < all.len() {
+            ledger.leave_out_hosts();
+        }
+        if let Some(lists) = lists {
+            lists.enter_in(ledger);
+            // Those entries cover all that the file changes.
+            if let Some(path) = self.host_list_path() {
+                ledger.close_harmless(&real(path).slashed());
+            }
+        } else if all.is_empty() && self.has_host_list() {
+            // The caller has chosen the hosts, from the list of the working tree.
+            for id in 0..count as HostId {
+                ledger.set_listed_facts(id, OldAndNew::from_fn(|_| Some(Map::default())));
+            }
+        }
+        Ok(())
+    }
+
+    /// Checks the options against both sides, and takes the warnings of the new one.
+    fn check_sides(&self, fleets: OldAndNew<&Fleet>) -> Result<(), Diagnostics> {
+        layout::check_assumed(self.setup, fleets.old.trees().chain(fleets.new.trees()))?;
+        self.add_warnings(fleets.new.warnings());
+        if fleets.new.has_samples() {
+            self.note_samples(fleets.new)?;
+        }
+        Ok(())
+    }
+
+    /// Puts the selected hosts into one environment. With one tree, the facts or the data must know it.
+    fn in_environment(
+        &self,
+        name: &str,
+        all: &[Facts],
+        selected: &Arc<[Facts]>,
+    ) -> Result<Fleet, Diagnostics> {
+        let options = self.setup.in_environment(Some(name));
+        let fleet = self.version.fleet(&options, selected)?;
+        let is_of_hosts =
+            name == DEFAULT_ENVIRONMENT || all.iter().any(|host| environment_of(host) == name);
+        if options.has_environments() || is_of_hosts || fleet.has_environment_data() {
+            return Ok(fleet);
+        }
+        let message = format!("the environment `{name}` has neither hosts nor data");
+        let hint =
+            "set `--environmentpath`; if environments are git branches, compare them as revisions";
+        Err(Diagnostic::error("site-selection", message).hint(hint).into())
+    }
+}

@@ -1,0 +1,129 @@
+//! Finds the data and the modules of a checkout, if its own files name only their places on a server.
+
+use std::collections::BTreeSet;
+use std::fs;
+use std::path::{Path, PathBuf};
+
+use strata_files::path::{PathExt as _, clean, is_absolute, join};
+use strata_files::{Files, escape_glob};
+use strata_hiera::{EnvironmentConf, Layer, Tree};
+use strata_puppet::dependencies::{Dependencies, PUPPETFILE};
+use strata_repository::real;
+
+use super::{Found, candidates};
+use crate::repository::{TreeSetup, layout};
+
+/// A directory of modules shows that within so many entries.
+const MAX_ENTRIES: usize = 50;
+
+pub(super) fn complete(found: &mut Found, directory: &Path) {
+    let mut options = TreeSetup { directory: directory.to_owned(), ..TreeSetup::default() };
+    found.add_to(&mut options);
+    // The command that opens the tree reports the error.
+    let Ok(tree) = layout::open(&options, None, layout::disk()) else { return };
+    if found.environmentpath.is_some() {
+        return;
+    }
+    let root = PathBuf::from(tree.layout().environment_directory(tree.files()));
+    found.datadir = datadir(&tree, &root);
+    if found.is_named && found.datadir.is_none() {
+        return;
+    }
+
+    let usual = &tree.layout().module_path;
+    let is_own = |path: &String| !is_absolute(path) || real(path).starts_with(real(&root));
+    if root.join("environment.conf").is_file() && usual.iter().any(is_own) && has_modulepath(&root)
+        || candidates::is_module(&real(&root))
+    {
+        return;
+    }
+    found.more_modules = module_directories(&root);
+    found.unconfigured = Some(root.clone());
+    found.more_modules.retain(|it| usual.iter().all(|other| real(other) != real(it)));
+    if !found.more_modules.is_empty() {
+        let existing = usual.iter().filter(|it| is_own(it) || Path::new(it).is_dir());
+        found.modulepath = existing.map(|it| clean(it)).chain(found.more_modules.clone()).collect();
+    }
+}
+
+fn has_modulepath(root: &Path) -> bool {
+    let text = fs::read(root.join("environment.conf")).unwrap_or_default();
+    EnvironmentConf::parse(&String::from_utf8_lossy(&text)).get("modulepath").is_some()
+}
+
+/// If no level has its `datadir`, returns the directory of the checkout that the longest end of one names.
+///
+/// So `/etc/puppet/environments/%{environment}/hieradata` gives `hieradata`. With some data in place, a
+/// missing `datadir` is another repository, such as one of secrets.
+fn datadir(tree: &Tree, root: &Path) -> Option<PathBuf> {
+    let layer =
+        if tree.layout().environment.is_some() { Layer::Environment } else { Layer::Global };
+    let (levels, _) = tree.levels(&layer).ok()?;
+    let with_files = levels.iter().filter(|it| it.reader().is_some());
+    let written: Vec<_> = with_files.map(|level| level.datadir().0).collect();
+    if written.iter().any(|it| layout::fixed_directory(it).is_dir() && !has_inner_token(it)) {
+        return None;
+    }
+    let main =
+        written.iter().rev().max_by_key(|own| written.iter().filter(|it| it == own).count())?;
+    let names: Vec<_> = main.split('/').filter(|name| !name.is_empty()).collect();
+    let ends =
+        (0..names.len()).filter(|at| !names[*at].contains("%{") && !names[*at].starts_with('.'));
+    let mut ends = ends.map(|at| names[at..].join("/")).filter(|end| !has_inner_token(end));
+    let is_there = |end: &String| layout::fixed_directory(&root.join(end).slashed()).is_dir();
+    let end = ends.find(is_there)?;
+    Some(clean(&root.join(end).slashed()).into()).filter(|it: &PathBuf| real(it) != real(main))
+}
+
+/// Whether a variable chooses a directory above the data, as in `environments/%{environment}/data`, and there is none.
+fn has_inner_token(datadir: &str) -> bool {
+    let Some((_, after)) = datadir.rsplit_once('}') else { return false };
+    let below = after.trim_matches('/');
+    let parents = fs::read_dir(layout::fixed_directory(datadir)).into_iter().flatten().flatten();
+    !below.is_empty() && !parents.into_iter().any(|it| it.path().join(below).is_dir())
+}
+
+/// Lists the directories that have modules, or will once the Puppetfile is installed.
+fn module_directories(root: &Path) -> Vec<String> {
+    let mut all = vec![root.to_owned(), root.join("vendor/modules")];
+    all.extend(subdirectories(root, usize::MAX));
+    all.retain(|it| {
+        !candidates::has_test_word(it.strip_prefix(root).unwrap_or(it))
+            && subdirectories(it, MAX_ENTRIES).iter().any(|module| {
+                module.join("manifests").is_dir()
+                    && !super::is_environment(module)
+                    && !candidates::has_test_word(Path::new(module.file_name().unwrap_or_default()))
+            })
+    });
+    let puppetfile = fs::read_to_string(root.join(PUPPETFILE)).unwrap_or_default();
+    all.extend(
+        Dependencies::of_puppetfile(&puppetfile).modules.iter().map(|it| root.join(&it.directory)),
+    );
+    let mut names: Vec<_> = all.iter().map(|it| clean(&it.slashed())).collect();
+    names.sort();
+    names.dedup();
+    names
+}
+
+/// Lists the directories that have modules in a revision, and none in the working tree.
+pub(super) fn vanished_module_directories(root: &Path, files: &dyn Files) -> BTreeSet<String> {
+    let root = root.slashed();
+    let manifests =
+        files.glob(&join(&escape_glob(&root), "*/*/manifests/**/*.pp")).unwrap_or_default();
+    let directory = |path: &String| {
+        let (module, _) = path.rsplit_once("/manifests/")?;
+        Some(clean(module.rsplit_once('/')?.0))
+    };
+    let mut all: BTreeSet<_> = manifests.iter().filter_map(directory).collect();
+    all.retain(|it| subdirectories(Path::new(it), MAX_ENTRIES).is_empty());
+    all
+}
+
+fn subdirectories(directory: &Path, most: usize) -> Vec<PathBuf> {
+    let entries = fs::read_dir(directory).into_iter().flatten().flatten().take(most);
+    let visible = entries.filter(|it| !it.file_name().as_encoded_bytes().starts_with(b"."));
+    visible
+        .filter(|it| it.file_type().is_ok_and(|kind| kind.is_dir()))
+        .map(|it| it.path())
+        .collect()
+}

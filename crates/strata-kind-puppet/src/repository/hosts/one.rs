@@ -1,0 +1,118 @@
+//! Finds the one host that has no file of facts: a fetched one, a sample, or only a name.
+
+use strata_diagnostics::{Diagnostic, Diagnostics, one_line};
+use strata_hiera::Facts;
+use strata_repository::hosts::{NO_FACTS, OneHost, sample_named};
+use strata_site::fleet::variable::{Source, Variable};
+use strata_site::{AnyFleet, DEFAULT_ENVIRONMENT, Sample, host_label};
+use strata_value::Key;
+
+use crate::repository::PuppetSite;
+use crate::samples;
+
+impl PuppetSite<'_> {
+    /// Returns the one host that the options describe. If it has only a name and the facts of `--fact`, it is a sample.
+    pub fn one_host_or_sample(&self, option: &str) -> Result<OneHost, Diagnostics> {
+        match self.host_with_facts(option)? {
+            Some(found) => Ok(found),
+            None => self.host_by_name(self.options.select.name().map(Sample::named)),
+        }
+    }
+
+    /// Whether the one host has no facts but those of the command line or of a sample.
+    pub(in crate::repository) fn lacks_facts(&self) -> bool {
+        match self.known_hosts() {
+            Some(hosts) => hosts.all.is_empty() || hosts.new.as_ref().is_some_and(Facts::is_sample),
+            None => self.options.facts.is_none() && self.fetched_hosts_path().is_none(),
+        }
+    }
+
+    /// `unlisted` stands for a name that has neither facts nor a sample.
+    pub(super) fn host_by_name(&self, unlisted: Option<Sample>) -> Result<OneHost, Diagnostics> {
+        let mut warnings = Diagnostics::new();
+        let Some(name) = self.options.select.name() else {
+            let mut host = Facts::default();
+            if self.setup.is_found_in_checkout() {
+                host.environment = Some(DEFAULT_ENVIRONMENT.to_owned());
+            }
+            return self.completed_one(host, warnings);
+        };
+        if let Some(fetched) = self.fetched_host(name, &mut warnings)? {
+            return self.completed_one(fetched, warnings);
+        }
+        if let Some(sample) = self.sample_named(name)? {
+            // Without facts, the short name could be a host too.
+            if sample.label() != host_label(name) && !self.has_host_list() {
+                let (name, full) = (one_line(name), one_line(sample.label()));
+                let message = format!("`{name}` stands for `{full}`, which the data names");
+                warnings.push(Diagnostic::info(NO_FACTS, message));
+            }
+            return self.host_of_sample(sample, warnings);
+        }
+        self.check_name(name)?;
+        match unlisted {
+            Some(sample) => self.host_of_sample(sample, warnings),
+            None => self.completed_one(Facts::default().with_name(name), warnings),
+        }
+    }
+
+    fn sample_named(&self, name: &str) -> Result<Option<Sample>, Diagnostics> {
+        match self.samples() {
+            Ok(samples) => Ok(sample_named(&samples, name).cloned()),
+            Err(errors) if self.has_host_list() => Err(errors),
+            // The command opens the tree again, and reports its errors.
+            Err(_) => Ok(None),
+        }
+    }
+
+    fn host_of_sample(
+        &self,
+        sample: Sample,
+        mut warnings: Diagnostics,
+    ) -> Result<OneHost, Diagnostics> {
+        let hosts = vec![sample.with_facts(&self.options.overrides).host()];
+        Ok((self.classified(hosts, &mut warnings)?.swap_remove(0), warnings))
+    }
+
+    /// Keeps the variables that the main manifest computes only for a sample.
+    ///
+    /// A sample from `nodes/%{::short_name}.yaml` has that variable, but not the certname that it comes from. Code
+    /// that takes the role from `$short_name` still works for it, but fails for a host without a certname.
+    pub(super) fn without_unknowns(&self, sample: Facts) -> Facts {
+        if !sample.is_sample() {
+            return sample.without_unknowns();
+        }
+        let host = sample.clone().without_unknowns();
+        // The command opens the tree again, and reports its errors.
+        let (Ok(of_sample), Ok(of_host)) = (self.fleet_of_one(&sample), self.fleet_of_one(&host))
+        else {
+            return host;
+        };
+        let mut lost = Vec::new();
+        for Variable { name, value, source, .. } in of_sample.variables_of(0) {
+            if let (Source::Code(_), Some(value)) = (source, value)
+                && !name.contains('.')
+                && of_host.variable(0, &name).as_ref() != Some(&value)
+            {
+                lost.push((Key::new(name.trim_start_matches("::")), value));
+            }
+        }
+        host.with_variables(&lost.into_iter().collect())
+    }
+
+    /// Whether a host gets a node definition or a data file by its name.
+    ///
+    /// The file of a domain does not count, because a misspelled host has that too.
+    pub(super) fn is_told_apart_by(&self, name: &str) -> bool {
+        let Ok(tree) = self.version.tree(self.setup, None) else { return true };
+        let files = |host: Facts| {
+            let fleet = self.version.builder.fleet_of_one(tree.twin().in_checkout(), host);
+            let levels = (&fleet as &dyn AnyFleet).levels(0).into_iter();
+            levels.flat_map(|it| it.places).filter_map(|it| it.file).collect::<Vec<_>>()
+        };
+        let domain = name.find('.').map_or("", |at| &name[at..]);
+        let stranger = Facts::default().with_name(format!("no-such-host{domain}"));
+        samples::has_node_definition(&tree, name)
+            || files(Facts::default().with_name(name)) != files(stranger)
+    }
+}

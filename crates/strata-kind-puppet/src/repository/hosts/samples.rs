@@ -1,0 +1,138 @@
+//! Makes sample hosts for a site without facts.
+
+use std::sync::Arc;
+
+use strata_diagnostics::{Diagnostic, Diagnostics};
+use strata_files::path::PathExt as _;
+use strata_hiera::Facts;
+use strata_repository::hosts::{NO_FACTS, SiteHosts, natural_order, sample_named};
+use strata_site::{DEFAULT_ENVIRONMENT, Sample, host_label};
+use strata_value::Map;
+
+use super::list::ListedHost;
+use crate::Fleet;
+use crate::repository::{PuppetSite, TreeSetup, Version, layout};
+use crate::samples::{self, HOST_LIST};
+
+/// Makes the samples that any of the versions names.
+pub(crate) fn samples_of(
+    versions: &[&Version],
+    options: &TreeSetup,
+) -> Result<Vec<Sample>, Diagnostics> {
+    let in_environment = |name: Option<&str>| {
+        let trees = versions.iter().map(|version| version.tree(options, name));
+        Ok::<_, Diagnostics>(samples::of_trees(&trees.collect::<Result<Vec<_>, _>>()?))
+    };
+    let mut all = Vec::new();
+    if options.has_several_trees() {
+        for name in layout::environments(options)? {
+            all.extend(in_environment(Some(&name))?.into_iter().map(|it| it.in_environment(&name)));
+        }
+    } else {
+        all = in_environment(None)?;
+    }
+    all.sort_by_cached_key(|sample| natural_order(sample.label()));
+    Ok(all)
+}
+
+impl PuppetSite<'_> {
+    /// Makes the samples of the working tree: the hosts of its list, or else those that its files name.
+    pub(crate) fn samples(&self) -> Result<Vec<Sample>, Diagnostics> {
+        match self.host_list(self.version)? {
+            Some(list) => Ok(list.iter().map(ListedHost::sample).collect()),
+            None => samples_of(&[self.version], self.setup),
+        }
+    }
+
+    /// Returns listed hosts. As for hosts with facts, the classifier and the command line apply to each.
+    pub(crate) fn hosts_of_list(
+        &self,
+        samples: &[Sample],
+        warnings: &mut Diagnostics,
+    ) -> Result<Arc<[Facts]>, Diagnostics> {
+        let name = self.options.select.name();
+        let is_for_new = self.options.like.is_some()
+            || name.is_some_and(|name| sample_named(samples, name).is_none());
+        let overrides = if is_for_new { &Map::default() } else { &self.options.overrides };
+        let hosts = samples.iter().map(|sample| sample.clone().with_facts(overrides).host());
+        Ok(self.classified(hosts.collect(), warnings)?.into())
+    }
+
+    /// Returns the hosts of some samples, with what the command line adds.
+    pub(crate) fn hosts_of_samples(&self, samples: &[Sample]) -> Result<Arc<[Facts]>, Diagnostics> {
+        if self.has_host_list() {
+            let mut warnings = Diagnostics::new();
+            let hosts = self.hosts_of_list(samples, &mut warnings)?;
+            self.warn(warnings);
+            return Ok(hosts);
+        }
+        let is_for_new = self.options.like.is_some()
+            || self
+                .options
+                .select
+                .name()
+                .is_some_and(|name| samples.iter().all(|it| it.label() != host_label(name)));
+        let overrides = if is_for_new { &Map::default() } else { &self.options.overrides };
+        // With `--fact role=db`, `role=web` would have a wrong name.
+        let fits =
+            |it: &&Sample| self.options.select.name().is_some() || !it.contradicts(overrides);
+        let hosts =
+            samples.iter().filter(fits).map(|it| it.clone().with_facts(overrides).host()).collect();
+        let mut warnings = Diagnostics::new();
+        let hosts = self.with_scope(hosts, &mut warnings)?;
+        self.warn(warnings);
+        Ok(hosts.into())
+    }
+
+    pub(crate) fn selected_samples(&self, samples: &[Sample]) -> Result<Arc<[Facts]>, Diagnostics> {
+        let selected = self.selected(&self.hosts_of_samples(samples)?);
+        selected.map_err(|errors| {
+            let note = if self.has_host_list() {
+                format!("the hosts are those of `{HOST_LIST}`")
+            } else {
+                "there are no facts, so the hosts are samples".to_owned()
+            };
+            let mut explained = Diagnostics::new();
+            explained.extend(errors.into_iter().map(|error| error.note(&note)));
+            explained
+        })
+    }
+
+    /// Returns a note that the hosts are samples. `message` says so for a site without a list of hosts.
+    pub(crate) fn samples_note(&self, message: &str) -> Result<Diagnostic, Diagnostics> {
+        let path = self.host_list_path().unwrap_or_default();
+        let path = path.slashed();
+        if self.has_host_list() {
+            let message = format!(
+                "the hosts are those of `{path}`, and their other facts are typical or unknown"
+            );
+            let hint = "add the facts that matter to that file, or run `strata fetch hosts`";
+            return Ok(Diagnostic::info(NO_FACTS, message).hint(hint));
+        }
+        if self.is_own_module() {
+            return self.no_facts_note(message.to_owned());
+        }
+        let hint = format!("list your hosts in `{path}`, or run `strata fetch hosts`");
+        Ok(Diagnostic::info(NO_FACTS, message).hint(hint))
+    }
+
+    /// Says how to get from samples to real hosts.
+    pub(crate) fn note_samples(&self, fleet: &Fleet) -> Result<(), Diagnostics> {
+        let SiteHosts { all, new, .. } = self.hosts()?;
+        if all.is_empty() && new.is_none() {
+            let message =
+                "there are no facts, so the hosts are samples from the names in the repository";
+            let mut note = self.samples_note(message)?;
+            if self.environment().is_none()
+                && !self.has_host_list()
+                && fleet.chooses_files_by_environment()
+            {
+                note = note.note(format!(
+                    "they are in `{DEFAULT_ENVIRONMENT}` unless their name has an environment; for another, pass `--environment`"
+                ));
+            }
+            self.warn(note.into());
+        }
+        Ok(())
+    }
+}

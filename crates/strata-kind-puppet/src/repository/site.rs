@@ -1,0 +1,117 @@
+//! Answers the questions of all kinds for a Hiera tree.
+
+use std::path::PathBuf;
+use std::sync::Arc;
+
+use strata_diagnostics::Diagnostics;
+use strata_files::OldAndNew;
+use strata_files::path::PathExt as _;
+use strata_hiera::{Dialect, Facts};
+use strata_repository::lint::{LintOptions, Linted};
+use strata_repository::lookup::{HostLookup, LookupOptions};
+use strata_repository::{DiffRequest, Draft, OpenSite, Sides, SiteDiff, SiteKind, real};
+use strata_site::{About, AnyFleet};
+
+use super::lookup::OpenTree;
+use super::{HieraSite, draft, layout, lint};
+use crate::Fleet;
+
+impl SiteKind for HieraSite {
+    fn about(&self) -> &'static About {
+        Fleet::ABOUT
+    }
+
+    fn home(&self) -> Result<PathBuf, Diagnostics> {
+        layout::home(&self.setup)
+    }
+
+    fn beside(&self, name: &str) -> Result<PathBuf, Diagnostics> {
+        layout::beside_tree(&self.setup, name)
+    }
+
+    fn installed(&self, site: &OpenSite) -> Vec<String> {
+        let mut environments = vec![None];
+        if self.setup.has_several_trees() {
+            environments =
+                self.within(site).environments_with_hosts().into_iter().map(Some).collect();
+        }
+        let mut directories = Vec::new();
+        for name in environments {
+            // The command opens the tree again, and reports its errors.
+            if let Ok(tree) = self.version.tree(&self.setup, name.as_deref()) {
+                directories.extend_from_slice(&tree.layout().module_path);
+            }
+        }
+        directories
+    }
+
+    /// A tree reads the files that some level can name, and all in its environments and its modules.
+    fn reads(&self, site: &OpenSite, paths: &[PathBuf]) -> Vec<PathBuf> {
+        let mut own = Vec::from_iter(self.setup.environments().map(real));
+        if let Ok(tree) = self.version.tree(&self.setup, None) {
+            own.extend(crate::module_directories(&tree).into_values().map(real));
+            own.extend(tree.layout().environment.iter().chain(&tree.layout().global).map(real));
+        }
+        let is_read = |path: &&PathBuf| {
+            own.iter().any(|it| path.starts_with(it))
+                || self
+                    .within(site)
+                    .index()
+                    .is_ok_and(|it| !it.paths_of(&path.slashed()).is_empty())
+        };
+        paths.iter().filter(is_read).cloned().collect()
+    }
+
+    fn draft(&self, site: &OpenSite) -> Result<Option<Draft>, Diagnostics> {
+        draft::of(self.within(site))
+    }
+
+    fn fleet_of(
+        &self,
+        site: &OpenSite,
+        hosts: &Arc<[Facts]>,
+    ) -> Result<Arc<dyn AnyFleet>, Diagnostics> {
+        Ok(Arc::new(self.within(site).noted_fleet(hosts)?))
+    }
+
+    fn fleet(&self, site: &OpenSite) -> Result<Arc<dyn AnyFleet>, Diagnostics> {
+        Ok(self.within(site).fleet()?)
+    }
+
+    fn look_up(
+        &self,
+        site: &OpenSite,
+        host: &Facts,
+        options: LookupOptions,
+        ask: &mut dyn FnMut(&dyn HostLookup),
+    ) -> Result<(), Diagnostics> {
+        ask(&OpenTree::open(self.within(site), host, options)?.host(host.clone()));
+        Ok(())
+    }
+
+    fn dialect(&self) -> Dialect {
+        self.setup.dialect()
+    }
+
+    fn compare_revisions(
+        &self,
+        site: &OpenSite,
+        sides: &Sides,
+        request: &DiffRequest<'_>,
+    ) -> Result<SiteDiff, Diagnostics> {
+        self.within(site).compare_revisions(sides, request)
+    }
+
+    fn compare_hosts(
+        &self,
+        site: &OpenSite,
+        names: OldAndNew<&str>,
+        request: &DiffRequest<'_>,
+    ) -> Result<SiteDiff, Diagnostics> {
+        self.within(site).compare_between(names, request)
+    }
+
+    fn lint(&self, site: &OpenSite, options: &LintOptions) -> Result<Linted, Diagnostics> {
+        lint::lint(self.within(site), options)
+    }
+}

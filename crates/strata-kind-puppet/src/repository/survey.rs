@@ -1,0 +1,44 @@
+//! What a site lacks for exact answers.
+
+use std::collections::BTreeSet;
+
+use strata_diagnostics::Diagnostics;
+use strata_repository::OpenSite;
+
+use super::PuppetSite;
+
+/// The parts that a site lacks.
+#[derive(Debug)]
+pub struct Survey {
+    /// The number of samples, if the site lacks hosts. A manifest or a document has none, and a module needs no hosts.
+    pub samples: Option<usize>,
+    /// The modules that the Puppetfile lists, and that are neither installed nor fetched.
+    pub missing_modules: BTreeSet<String>,
+    /// The variables of levels that neither a host nor the code sets. Without hosts, Facter's own facts do not count.
+    pub missing_variables: BTreeSet<String>,
+}
+
+impl Survey {
+    /// Finds out which hosts, modules and variables are missing. Only a Hiera tree can lack more than hosts.
+    pub fn of(site: &OpenSite) -> Result<Self, Diagnostics> {
+        let Ok(site) = PuppetSite::of(site) else {
+            let samples = site.hosts()?.all.is_empty().then_some(0);
+            return Ok(Self {
+                samples,
+                missing_modules: BTreeSet::new(),
+                missing_variables: BTreeSet::new(),
+            });
+        };
+        let fleet = site.fleet()?;
+        Ok(Self {
+            samples: (fleet.has_samples() && !fleet.is_of_module() && !site.has_host_list())
+                .then(|| fleet.hosts().len()),
+            missing_modules: fleet.trees().flat_map(crate::missing_modules).collect(),
+            missing_variables: if fleet.is_of_module() {
+                BTreeSet::new()
+            } else {
+                fleet.missing_variables()
+            },
+        })
+    }
+}

@@ -1,0 +1,185 @@
+//! Compares two revisions of plain settings. Each revision has its own environments.
+//!
+//! A new environment is compared with its files that existed before, which is usually just its base. So the
+//! diff shows what it overrides. For a removed environment, the diff shows only the name.
+
+use std::path::Path;
+use std::sync::Arc;
+
+use strata_diagnostics::Diagnostics;
+use strata_files::{Changes, DiffSide, Files, OldAndNew};
+use strata_lookup::Facts;
+use strata_repository::{DiffRequest, Settings, Sides, SiteDiff};
+use strata_site::diff::{Gap, Kind};
+use strata_site::layers::{LayeredFleet, Reading};
+use strata_site::{HostId, host_name};
+
+use super::account::ChangedFiles;
+use super::pairing::{EnvironmentIndex, EnvironmentPair, layers_of, pair_environments};
+use crate::environments::PlainSite;
+use crate::settings::EnvironmentTables;
+use crate::{files_of_environment, host_of_environment};
+
+/// Says which environments to compare.
+#[derive(Clone, Copy)]
+pub(crate) enum EnvironmentChoice<'c> {
+    /// The `chosen` among `all` environments of the working tree, in this order.
+    Exactly { chosen: &'c [Facts], all: &'c [Facts] },
+    /// The environments that this function selects from both revisions.
+    By(&'c dyn Fn(Vec<Facts>) -> Result<Vec<Facts>, Diagnostics>),
+}
+
+/// The chosen environments, ready to be compared.
+#[derive(Default)]
+struct ComparedHosts {
+    /// Each environment with the layers that it has on each side. Both lists have the same order.
+    hosts: OldAndNew<Vec<Facts>>,
+    /// The environments that were added or removed.
+    one_sided: Vec<(HostId, Kind)>,
+}
+
+impl PlainSite {
+    /// Compares the chosen environments.
+    pub(crate) fn compare(
+        &self,
+        settings: &Settings,
+        sides: &Sides,
+        choice: EnvironmentChoice<'_>,
+        request: &DiffRequest<'_>,
+    ) -> Result<SiteDiff, Diagnostics> {
+        let files = sides.files();
+        let old_hosts = self.hosts_in_revision(sides, DiffSide::Old)?;
+        let new_hosts = self.hosts_in_revision(sides, DiffSide::New)?;
+        let mut pairs = pair_environments(&old_hosts, &new_hosts, &files);
+        let environment_count = pairs.len();
+        pairs.extend(self.changed_bases(&pairs, &files)?);
+        let chosen = match choice {
+            EnvironmentChoice::Exactly { chosen, .. } => chosen.to_vec(),
+            EnvironmentChoice::By(select) => {
+                select(pairs.iter().map(|pair| pair.host.clone()).collect())?
+            }
+        };
+
+        let compared = ComparedHosts::new(&chosen, &pairs, &*files.old);
+        let old = fleet(&files.old, &compared.hosts.old, &old_hosts);
+        let new = fleet(&files.new, &compared.hosts.new, &new_hosts);
+
+        let names: Vec<_> = chosen.iter().map(host_name).collect();
+        let mut ledger = sides.ledger(&names, request);
+        ChangedFiles::new(&pairs, &files, &sides.changes).account_for_all(
+            self,
+            settings,
+            &mut ledger,
+        );
+        if let EnvironmentChoice::Exactly { all, .. } = choice {
+            // The caller has chosen from the working tree, so it could not choose these environments.
+            let (environments, bases) = pairs.split_at(environment_count);
+            let current = EnvironmentIndex::of(all.iter());
+            for pair in environments {
+                if current.find(&pair.host).is_none() && pair.lacks_file_on_disk() {
+                    ledger.add_gap(Gap::NewHost, host_name(&pair.host));
+                }
+            }
+            for pair in bases {
+                ledger.add_gap(Gap::OtherHost, host_name(&pair.host));
+            }
+        }
+        let fleets = OldAndNew { old: &*old, new: &*new };
+        let diff = super::diff(fleets, &compared.one_sided, ledger, request.wanted_keys());
+        Ok(SiteDiff::of_fleets(diff, OldAndNew { old, new }))
+    }
+
+    /// Finds the environments of a revision. If its own site file lists any, it uses that list.
+    fn hosts_in_revision(&self, sides: &Sides, side: DiffSide) -> Result<Vec<Facts>, Diagnostics> {
+        let revisions = &sides.files();
+        let files = &*revisions[side];
+        let tables = sides.settings[side].as_ref().map(EnvironmentTables::of).unwrap_or_default();
+        if !tables.is_empty() {
+            let (hosts, _) = Self { tables, ..self.clone() }.hosts(files)?;
+            return Ok(hosts);
+        }
+        let (mut hosts, _) = self.hosts(files)?;
+        // The last layer is the environment's own file. In a table, it may be shared and ignored by git.
+        hosts.retain(|host| match files_of_environment(host).last() {
+            Some(own_file) if self.tables.is_empty() => {
+                is_in_revision(own_file, files, &sides.changes)
+            }
+            Some(own_file) => files.exists(own_file) || !is_in_either(own_file, revisions),
+            None => false,
+        });
+        // The tables were not written for this revision, so a file that only the other one has is no error.
+        for host in &mut hosts {
+            let mut layers = layers_of(host);
+            let count = layers.len();
+            layers.retain(|layer| files.exists(layer) || !is_in_either(layer, revisions));
+            if layers.len() < count {
+                *host = with_layers(host, &layers);
+            }
+        }
+        Ok(hosts)
+    }
+}
+
+fn is_in_either(file: &str, revisions: &OldAndNew<Arc<dyn Files>>) -> bool {
+    revisions.old.exists(file) || revisions.new.exists(file)
+}
+
+/// Returns an environment with other files, and with the same name and variables.
+fn with_layers(host: &Facts, layers: &[String]) -> Facts {
+    let files = host_of_environment(host_name(host), layers).values;
+    let mut facts = Vec::new();
+    for entry in &host.values {
+        facts.push((entry.key, files.get(entry.key).unwrap_or(&entry.value).clone()));
+    }
+    let mut changed = host.clone();
+    changed.values = facts.into_iter().collect();
+    changed
+}
+
+/// Whether a file belongs to a revision.
+///
+/// It is not enough that it exists. Both revisions take the files that git ignores from the disk, such as a
+/// developer's `config/local.json`.
+fn is_in_revision(file: &str, files: &dyn Files, changes: &Changes) -> bool {
+    let contains_file =
+        |untracked: &String| Path::new(&files.identity(file)).starts_with(untracked);
+    files.exists(file) && !changes.untracked.iter().any(contains_file)
+}
+
+impl ComparedHosts {
+    fn new(chosen: &[Facts], pairs: &[EnvironmentPair], old_files: &dyn Files) -> Self {
+        let index = EnvironmentIndex::of(pairs.iter().map(|pair| &pair.host));
+        let mut compared = Self::default();
+        for (id, host) in (0..).zip(chosen) {
+            let Some(position) = index.find(host) else {
+                compared.push(host, &[], &[]);
+                continue;
+            };
+            match &pairs[position].layers {
+                OldAndNew { old: Some(old), new: Some(new) } => compared.push(host, old, new),
+                OldAndNew { old: None, new: Some(new) } => {
+                    compared.one_sided.push((id, Kind::Added));
+                    let existing: Vec<_> =
+                        new.iter().filter(|file| old_files.exists(file)).cloned().collect();
+                    compared.push(host, &existing, new);
+                }
+                OldAndNew { new: None, .. } => {
+                    compared.one_sided.push((id, Kind::Removed));
+                    compared.push(host, &[], &[]);
+                }
+            }
+        }
+        compared
+    }
+
+    fn push(&mut self, host: &Facts, old_layers: &[String], new_layers: &[String]) {
+        self.hosts.old.push(with_layers(host, old_layers));
+        self.hosts.new.push(with_layers(host, new_layers));
+    }
+}
+
+fn fleet(files: &Arc<dyn Files>, hosts: &[Facts], all: &[Facts]) -> Arc<LayeredFleet> {
+    let mut reading = Reading::new(Arc::clone(files), Arc::default());
+    reading.site_hosts = all.into();
+    Arc::new(crate::fleet_of(&reading, &hosts.into()))
+}

@@ -1,0 +1,102 @@
+//! Shows the change of a guessed base by itself.
+//!
+//! Production often runs on `values.yaml` alone, and no file's name tells of it. So if a base has
+//! changed, a diff gets one more environment, `(base)`, which stands for whatever has no file of its
+//! own. It is not among the hosts of the site, because nothing may run that way.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::sync::Arc;
+
+use strata_diagnostics::Diagnostics;
+use strata_files::{DiffSide, Files, OldAndNew};
+use strata_lookup::Facts;
+
+use super::PlainSite;
+use crate::diff::pairing::EnvironmentPair;
+use crate::{files_of_environment, host_of_environment};
+
+const NAME: &str = "(base)";
+
+impl PlainSite {
+    /// Lists the bases alone, if `--environment` has a name that a diff gives to one.
+    pub(crate) fn bases_named(
+        &self,
+        name: Option<&str>,
+        files: &dyn Files,
+    ) -> Result<Vec<Facts>, Diagnostics> {
+        if name.is_some_and(|name| name.ends_with(NAME)) {
+            self.bases_alone(files)
+        } else {
+            Ok(Vec::new())
+        }
+    }
+
+    /// Returns each guessed base as an environment. A site file lists all environments, and so gives none.
+    fn bases_alone(&self, files: &dyn Files) -> Result<Vec<Facts>, Diagnostics> {
+        let mut hosts = Vec::new();
+        if self.tables.is_empty() {
+            let bases = self.bases(files)?;
+            for base in bases.iter().filter(|base| base.is_complete()) {
+                let layers: Vec<_> = base.files.iter().map(|file| self.locate(file)).collect();
+                let mut host = host_of_environment(&(base.prefix_among(&bases) + NAME), &layers);
+                if let Some(convention) = base.convention {
+                    convention.apply_to(&mut host);
+                }
+                hosts.push(host);
+            }
+        }
+        Ok(hosts)
+    }
+
+    /// Lists the guessed bases that differ between two revisions, each as an environment.
+    pub(crate) fn changed_bases(
+        &self,
+        pairs: &[EnvironmentPair],
+        files: &OldAndNew<Arc<dyn Files>>,
+    ) -> Result<Vec<EnvironmentPair>, Diagnostics> {
+        // The name of a base may differ between the revisions, and the new one wins.
+        let mut by_directory: BTreeMap<String, (Facts, BTreeSet<String>)> = BTreeMap::new();
+        for side in [DiffSide::New, DiffSide::Old] {
+            for host in self.bases_alone(&*files[side])? {
+                let paths: Vec<_> =
+                    files_of_environment(&host).into_iter().map(String::from).collect();
+                let directory = strata_files::path::parent(&paths[0]).to_owned();
+                by_directory.entry(directory).or_insert((host, BTreeSet::new())).1.extend(paths);
+            }
+        }
+
+        let mut changed = Vec::new();
+        for (host, paths) in by_directory.into_values() {
+            if paths.iter().all(|path| contents(path, &*files.old) == contents(path, &*files.new)) {
+                continue;
+            }
+            let old = existing(&paths, &*files.old);
+            let new = existing(&paths, &*files.new);
+            // A base that comes or goes with all its environments is shown by them.
+            let is_lasting = !old.is_empty() && !new.is_empty()
+                || pairs.iter().any(|pair| reads_and_lasts(pair, &paths));
+            let layers = OldAndNew { old: Some(old), new: Some(new) };
+            let has_environment = pairs
+                .iter()
+                .any(|pair| pair.layers.old == layers.old && pair.layers.new == layers.new);
+            if is_lasting && !has_environment {
+                changed.push(EnvironmentPair { host, layers });
+            }
+        }
+        Ok(changed)
+    }
+}
+
+/// Whether an environment is in both revisions, and has one of the paths in either.
+fn reads_and_lasts(pair: &EnvironmentPair, paths: &BTreeSet<String>) -> bool {
+    let OldAndNew { old: Some(old), new: Some(new) } = &pair.layers else { return false };
+    old.iter().chain(new).any(|layer| paths.contains(layer))
+}
+
+fn existing(paths: &BTreeSet<String>, files: &dyn Files) -> Vec<String> {
+    paths.iter().filter(|path| files.exists(path)).cloned().collect()
+}
+
+fn contents(path: &str, files: &dyn Files) -> Option<Vec<u8>> {
+    Some(files.read(path, strata_codec::Limits::BYTES as u64).ok()??.into_vec())
+}

@@ -1,0 +1,392 @@
+//! Finds the environments of the frameworks that have a [`Convention`] for their files.
+//!
+//! The guess asks [`recognize`] about each directory. A `[[settings]]` table with a `convention` names the directory
+//! instead. Both get their environments from [`base_in`].
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use crate::{Convention, spring_environments};
+use strata_diagnostics::{Diagnostic, one_line};
+use strata_files::{Entries, Files, path};
+use strata_value::{Key, Value};
+
+use super::Environment;
+use super::guess::{self, Base};
+use super::listed::{PLACEHOLDER, WrittenTable};
+use super::pattern::TableError;
+
+const SPRING_FORMATS: [&str; 3] = ["yaml", "yml", "properties"];
+
+/// The extensions that node-config loads, lowest first.
+const NODE_FORMATS: [&str; 15] = [
+    "js",
+    "cjs",
+    "mjs",
+    "ts",
+    "json",
+    "json5",
+    "hjson",
+    "toml",
+    "coffee",
+    "iced",
+    "yaml",
+    "yml",
+    "cson",
+    "properties",
+    "xml",
+];
+const READABLE_NODE_FORMATS: [&str; 4] = ["json", "toml", "yaml", "yml"];
+
+/// A file with one of these names is an environment, whatever it sets. `config` often has unrelated files too.
+const USUAL_NODE_ENVIRONMENTS: [&str; 8] =
+    ["dev", "development", "prod", "production", "qa", "stage", "staging", "test"];
+
+/// ASP.NET runs in this environment unless it is given another.
+const PRODUCTION: &str = "Production";
+
+/// A directory of a site, with the names of its files.
+pub(super) struct Directory<'d> {
+    pub files: &'d dyn Files,
+    /// The directory of the site.
+    pub top: &'d str,
+    /// Its path from `top`.
+    pub path: &'d str,
+    pub names: &'d [String],
+}
+
+/// Returns the convention that the files of a directory follow.
+pub(super) fn recognize(directory: &Directory<'_>) -> Option<Convention> {
+    if directory.is_for_spring() {
+        Some(Convention::Spring)
+    } else if directory.is_for_aspnet() {
+        Some(Convention::AspNet)
+    } else {
+        directory.is_for_node_config().then_some(Convention::NodeConfig)
+    }
+}
+
+/// Lists the environments of a directory. There may be none.
+pub(super) fn base_in(directory: &Directory<'_>, convention: Convention) -> Base {
+    let mut base = Base {
+        directory: directory.path.to_owned(),
+        convention: Some(convention),
+        ..Base::default()
+    };
+    let environments = match convention {
+        Convention::Spring => directory.spring_environments(&mut base.warnings),
+        Convention::AspNet => directory.aspnet_environments(),
+        Convention::NodeConfig => directory.node_environments(&mut base.warnings),
+    };
+    // The base has the files with which all environments start, up to the first that is named after one.
+    let first = environments.values().next().into_iter().flatten();
+    base.files = first.take_while(|file| !is_of_environment(file, convention)).cloned().collect();
+    for files in environments.values() {
+        let shared = base.files.iter().zip(files).take_while(|(one, other)| one == other).count();
+        base.files.truncate(shared);
+    }
+    for (name, files) in environments {
+        base.environments.insert(name, files[base.files.len()..].to_vec());
+    }
+    base
+}
+
+fn is_of_environment(file: &str, convention: Convention) -> bool {
+    let name = file.rsplit('/').next().unwrap_or(file);
+    match convention {
+        Convention::Spring => name.starts_with("application-"),
+        Convention::AspNet => aspnet_environment(name) != Some(""),
+        Convention::NodeConfig => !name.starts_with("default."),
+    }
+}
+
+/// The files of each environment, lowest first, by its name.
+type EnvironmentFiles = BTreeMap<String, Vec<String>>;
+
+impl Directory<'_> {
+    /// Argo CD, Quarkus and others have an `application.yaml` too, so the name is not enough.
+    fn is_for_spring(&self) -> bool {
+        let mut candidates = spring_files(self.path, self.names);
+        let may_be_resources = self.path == "." || self.path.ends_with("resources");
+        if may_be_resources && self.real_path().ends_with("/resources") {
+            let inner = path::join(self.path, "config");
+            let names = self.files.list(&path::join(self.top, &inner), Entries::Files);
+            candidates.extend(spring_files(&inner, &names.ok().flatten().unwrap_or_default()));
+        }
+        if candidates.is_empty() || self.is_build_output_or_test() {
+            return false;
+        }
+        let mut has_spring_key = false;
+        for file in &candidates {
+            for line in self.text(file).lines() {
+                match line.split([':', '.', '=']).next() {
+                    Some("apiVersion" | "quarkus" | "micronaut" | "ktor") => return false,
+                    Some("spring") => has_spring_key = true,
+                    _ => {}
+                }
+            }
+        }
+        has_spring_key || self.real_path().ends_with("/src/main/resources")
+    }
+
+    fn is_for_aspnet(&self) -> bool {
+        self.names.iter().any(|name| aspnet_environment(name).is_some())
+            && !self.is_build_output_or_test()
+    }
+
+    fn is_for_node_config(&self) -> bool {
+        let has_default = |name: &String| guess::stem(name, &NODE_FORMATS) == Some("default");
+        if !self.names.iter().any(has_default) || !self.real_path().ends_with("/config") {
+            return false;
+        }
+        let parent = if self.path == "." { ".." } else { path::parent(self.path) };
+        let Some(package) = self.values(&path::join(parent, "package.json")) else { return false };
+        ["dependencies", "devDependencies", "peerDependencies"].iter().any(|kind| {
+            let dependencies = package.get(Key::new(kind)).and_then(Value::as_map);
+            dependencies.is_some_and(|names| names.get(Key::new("config")).is_some())
+        })
+    }
+
+    /// Builds copy the files, and git may not be there to say so. The resources of tests only work together with the main ones.
+    fn is_build_output_or_test(&self) -> bool {
+        const PLACES: [&str; 8] = [
+            "/target/classes/",
+            "/target/test-classes/",
+            "/build/resources/",
+            "/bin/main/",
+            "/bin/Debug/",
+            "/bin/Release/",
+            "/obj/",
+            "/src/test/resources/",
+        ];
+        let own = format!("/{}/", self.path);
+        PLACES.iter().any(|place| own.contains(place))
+    }
+
+    fn spring_environments(&self, warnings: &mut Vec<Diagnostic>) -> EnvironmentFiles {
+        let located = path::join(self.top, self.path);
+        let prefix = path::join(&located, "x");
+        let prefix = prefix.strip_suffix('x').unwrap_or_default();
+        let mut environments = EnvironmentFiles::new();
+        let mut unknown: BTreeMap<String, Vec<String>> = BTreeMap::new();
+        for environment in spring_environments(self.files, &located) {
+            let mut files = Vec::new();
+            for file in &environment.files {
+                files.push(path::join(self.path, file.strip_prefix(prefix).unwrap_or(file)));
+            }
+            for source in BTreeSet::from_iter(environment.unknown) {
+                unknown.entry(source).or_default().push(environment.name.clone());
+            }
+            environments.insert(environment.name, files);
+        }
+        for (source, names) in unknown {
+            let readers = match &names[..] {
+                [only] => format!("`{}`", one_line(only)),
+                _ => format!("{} environments", names.len()),
+            };
+            let message = format!(
+                "{source} may set further values for {readers} in `{}`",
+                one_line(&located)
+            );
+            warnings
+                .push(unknown_source(message, "the results have only the files that Strata reads"));
+        }
+        environments
+    }
+
+    fn aspnet_environments(&self) -> EnvironmentFiles {
+        let mut shared = Vec::new();
+        let mut environments = EnvironmentFiles::new();
+        for name in self.names {
+            match aspnet_environment(name) {
+                Some("") => shared.push(path::join(self.path, name)),
+                Some(own) => environments
+                    .entry(own.to_owned())
+                    .or_default()
+                    .push(path::join(self.path, name)),
+                None => {}
+            }
+        }
+        if !shared.is_empty()
+            && !environments.keys().any(|name| name.eq_ignore_ascii_case(PRODUCTION))
+        {
+            environments.insert(PRODUCTION.to_owned(), Vec::new());
+        }
+        for files in environments.values_mut() {
+            files.splice(..0, shared.iter().cloned());
+        }
+        environments
+    }
+
+    /// An environment with a script is left out, because any of its values may come from there.
+    fn node_environments(&self, warnings: &mut Vec<Diagnostic>) -> EnvironmentFiles {
+        let mut environments = EnvironmentFiles::new();
+        let mut scripts = BTreeSet::new();
+        for name in self.node_environment_names() {
+            let mut files = Vec::new();
+            for stem in ["default", &name, "local", &format!("local-{name}")] {
+                files.extend(self.node_files(stem));
+            }
+            match files.iter().find(|file| guess::stem(file, &READABLE_NODE_FORMATS).is_none()) {
+                Some(script) => scripts.extend([script.clone()]),
+                None if files.is_empty() => {}
+                None => environments.extend([(name, files)]),
+            }
+        }
+        for script in scripts {
+            let script = one_line(&path::join(self.top, &script));
+            let message =
+                format!("the environments that load `{script}` are unknown, and left out");
+            warnings.push(unknown_source(
+                message,
+                "Strata reads only JSON, YAML and TOML, and runs no script",
+            ));
+        }
+        environments
+    }
+
+    fn node_environment_names(&self) -> BTreeSet<String> {
+        let base = guess::root_keys(self.files, self.top, &self.node_files("default"));
+        let mut names = BTreeSet::new();
+        for file in self.names {
+            let Some(stem) = guess::stem(file, &NODE_FORMATS) else { continue };
+            let name = stem.strip_prefix("local-").unwrap_or(stem);
+            if ["default", "local", "custom-environment-variables"].contains(&name)
+                || file.starts_with('.')
+            {
+                continue;
+            }
+            let is_readable = guess::stem(file, &READABLE_NODE_FORMATS).is_some();
+            if USUAL_NODE_ENVIRONMENTS.contains(&name)
+                || is_readable
+                    && guess::may_override(
+                        self.files,
+                        self.top,
+                        &path::join(self.path, file),
+                        &base,
+                    )
+            {
+                names.insert(name.to_owned());
+            }
+        }
+        if names.is_empty() {
+            // node-config uses this one unless it is given another.
+            names.insert("development".to_owned());
+        }
+        names
+    }
+
+    fn node_files(&self, stem: &str) -> Vec<String> {
+        let mut files = Vec::new();
+        for extension in NODE_FORMATS {
+            let name = format!("{stem}.{extension}");
+            if self.names.contains(&name) {
+                files.push(path::join(self.path, &name));
+            }
+        }
+        files
+    }
+
+    /// Returns the whole path, in which even the top of the search has its name.
+    fn real_path(&self) -> String {
+        format!("/{}", path::join(&self.files.identity(self.top), self.path).trim_end_matches("/."))
+    }
+
+    fn text(&self, file: &str) -> String {
+        let source = guess::source(self.files, self.top, file);
+        source.map(|source| source.text().to_string()).unwrap_or_default()
+    }
+
+    fn values(&self, file: &str) -> Option<strata_value::Map> {
+        let source = guess::source(self.files, self.top, file)?;
+        let (values, _) = crate::merge_settings(&[source], None).ok()?;
+        Some(values)
+    }
+}
+
+fn spring_files(directory: &str, names: &[String]) -> Vec<String> {
+    let mut files = Vec::new();
+    for name in names {
+        if let Some(stem) = guess::stem(name, &SPRING_FORMATS)
+            && (stem == "application" || stem.starts_with("application-"))
+        {
+            files.push(path::join(directory, name));
+        }
+    }
+    files
+}
+
+/// Returns `Staging` for `appsettings.Staging.json`, and an empty name for the base.
+fn aspnet_environment(file: &str) -> Option<&str> {
+    let (start, rest) = guess::stem(file, &["json"])?.split_at_checked("appsettings".len())?;
+    let name = if rest.is_empty() { rest } else { rest.strip_prefix('.')? };
+    (start.eq_ignore_ascii_case("appsettings") && name != "schema").then_some(name)
+}
+
+fn unknown_source(message: String, note: &str) -> Diagnostic {
+    Diagnostic::warning("settings-unknown", message).note(note)
+}
+
+/// The part of a `[[settings]]` table that names a convention.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub(crate) struct ConventionTable {
+    pub(super) convention: Convention,
+    /// The directory of the files, from that of the site file.
+    pub(super) directory: String,
+    /// The environments that exist even without a file of their own.
+    always: Vec<String>,
+}
+
+impl ConventionTable {
+    /// Checks the settings of a table that has a `convention` or a `directory`.
+    pub(super) fn new(written: &WrittenTable) -> Result<Self, TableError> {
+        let Some(convention) = written.convention.as_deref().and_then(Convention::named) else {
+            let hint = "set `convention` to `spring`, `aspnet` or `node-config`";
+            return Err(TableError::new("the table has no known `convention`", hint));
+        };
+        let has_patterns = !(written.files.is_empty()
+            && written.exclude.is_empty()
+            && written.only.is_empty()
+            && written.always.keys().all(|variable| variable == "environment"));
+        let (Some(directory), false) = (&written.directory, has_patterns) else {
+            let hint =
+                "give it a `directory`, and besides that only a `name` and `always.environment`";
+            return Err(TableError::new("a table with a `convention` finds its own files", hint));
+        };
+        // Spring takes the profiles from the end of the name.
+        let prefix =
+            written.name.as_deref().map_or(Some(""), |name| name.strip_suffix(PLACEHOLDER));
+        if !prefix.is_some_and(|prefix| prefix.is_empty() || prefix.ends_with(':')) {
+            let hint = "write a `name` such as `api:{environment}`";
+            return Err(TableError::new("the `name` does not end in `:{environment}`", hint));
+        }
+        let directory = path::join(".", directory.trim_end_matches('/'));
+        let always = written.always.values().flatten().cloned().collect();
+        Ok(Self { convention, directory, always })
+    }
+
+    /// Lists the environments and the warnings. `name` has a [`PLACEHOLDER`] for the name of each.
+    pub(super) fn environments(
+        &self,
+        name: &str,
+        files: &dyn Files,
+        top: &str,
+    ) -> (Vec<Environment>, Vec<Diagnostic>) {
+        let visible = super::ignored::WithoutIgnored::new(files, top);
+        let names = visible.list(&path::join(top, &self.directory), Entries::Files);
+        let names = names.ok().flatten().unwrap_or_default();
+        let directory = Directory { files: &visible, top, path: &self.directory, names: &names };
+        let mut base = base_in(&directory, self.convention);
+        let on_top = match self.convention {
+            Convention::NodeConfig => directory.node_files("local"),
+            _ => Vec::new(),
+        };
+        for name in &self.always {
+            base.environments.entry(name.clone()).or_insert_with(|| on_top.clone());
+        }
+        let mut environments = guess::environments(std::slice::from_ref(&base));
+        for environment in &mut environments {
+            environment.name = name.replace(PLACEHOLDER, &environment.name);
+        }
+        (environments, base.warnings)
+    }
+}

@@ -1,0 +1,431 @@
+//! Guesses the environments from the names of files.
+//!
+//! A *base* is a file with shared values, and the file of each environment overrides some of them:
+//!
+//! | base | environment `live` |
+//! | --- | --- |
+//! | `values.yaml` | `values-live.yaml` or `values.live.yaml`, beside it or beside its directory |
+//! | `settings.yml` | `settings/live.yml` |
+//! | `config/default.yaml`, `base` or `common` | `config/live.yaml`, if that sets some key of the base |
+//!
+//! The files of some frameworks have [conventions] of their own.
+//!
+//! A directory has at most one base, which is the first of these that has an environment. So the
+//! directory is enough to tell the environments of several bases apart.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::ops::ControlFlow;
+use std::sync::Arc;
+
+use crate::{Convention, merge_settings};
+use strata_diagnostics::{Diagnostic, Diagnostics, SourceFile};
+use strata_files::{Entries, Files, path, walk};
+
+use super::conventions::{self, Directory};
+use super::encrypted::add_sops_files;
+use super::ignored::WithoutIgnored;
+use super::listed::PLACEHOLDER;
+use super::{Environment, incomplete};
+
+/// The most directories to search for settings. More are an error, which ends the search in a
+/// directory that is not a repository, such as a home directory.
+const MAX_DIRECTORIES: usize = 100_000;
+
+const YAML: [&str; 2] = ["yaml", "yml"];
+pub(super) const ANY_FORMAT: [&str; 4] = ["json", "toml", "yaml", "yml"];
+
+/// A base with its environments. All paths start at the top of the search.
+#[derive(Default)]
+pub(crate) struct Base {
+    pub directory: String,
+    /// The files of the base: one for each format that it is written in.
+    pub files: Vec<String>,
+    /// The files on top of the base, by the name of their environment.
+    pub environments: BTreeMap<String, Vec<String>>,
+    /// The paths of the files on top, each with a [`PLACEHOLDER`] for the name.
+    pub patterns: BTreeSet<String>,
+    /// The same for the `sops` files on top of these.
+    pub sops_patterns: Vec<String>,
+    /// With a convention, there are no patterns.
+    pub convention: Option<Convention>,
+    /// They say what the framework reads and Strata cannot.
+    pub warnings: Vec<Diagnostic>,
+}
+
+/// Says which base keeps the short names of its environments, on which scripts rely.
+#[derive(PartialEq, Eq, PartialOrd, Ord)]
+enum Rank {
+    /// The guess of commit 224b265e finds this layout too.
+    Released,
+    /// Spring, ASP.NET or TOML.
+    Later,
+    /// It lacks a base, or files on top of it.
+    Incomplete,
+}
+
+/// The file of an environment.
+struct EnvironmentFile {
+    environment: String,
+    /// The path, with a [`PLACEHOLDER`] for the name.
+    pattern: String,
+}
+
+/// A walk that collects the bases at `top` and below.
+struct BaseSearch<'s> {
+    files: &'s dyn Files,
+    top: &'s str,
+    /// The bases found so far, by directory.
+    bases: BTreeMap<String, Base>,
+    /// The layouts without a base or without environments. They get the files that the others leave.
+    incomplete: Vec<Base>,
+}
+
+/// Lists the bases at `top` and below, in the order of their directories. It leaves out the files that git ignores.
+pub(super) fn bases(files: &dyn Files, top: &str) -> Result<Vec<Base>, Diagnostics> {
+    // Most sites of other kinds have no base, and need not wait for git.
+    let mut found = search_bases(files, top)?;
+    if found.is_empty() {
+        return Ok(found);
+    }
+    let visible = WithoutIgnored::new(files, top);
+    if !visible.hides_nothing() {
+        found = search_bases(&visible, top)?;
+    }
+    // Scripts may leave node-config without any known environment.
+    found.retain(|base| !base.environments.is_empty());
+    Ok(found)
+}
+
+fn search_bases(files: &dyn Files, top: &str) -> Result<Vec<Base>, Diagnostics> {
+    let mut search = BaseSearch { files, top, bases: BTreeMap::new(), incomplete: Vec::new() };
+    if search.walk().is_break() {
+        let message =
+            format!("there are more than {MAX_DIRECTORIES} directories to search for settings");
+        let hint = "run Strata in the directory of the settings, or list them in `strata.toml`";
+        return Err(Diagnostic::error("site-setting", message).hint(hint).into());
+    }
+    incomplete::add_unclaimed(&mut search.bases, search.incomplete);
+    for base in search.bases.values_mut() {
+        add_sops_files(base, files, top);
+    }
+    Ok(search.bases.into_values().collect())
+}
+
+/// Names the environments. If there are several bases, each name starts with the directory of its base.
+pub(super) fn environments(bases: &[Base]) -> Vec<Environment> {
+    let mut all = Vec::new();
+    for base in bases {
+        for (name, files) in &base.environments {
+            let name = base.prefix_among(bases) + name;
+            let environment = Environment::new(name, [&base.files[..], files].concat());
+            all.push(Environment { convention: base.convention, ..environment });
+        }
+    }
+    all
+}
+
+impl Base {
+    /// Returns the start of the names of its environments, such as `config:`. It is empty if
+    /// every other base has a later rank.
+    pub(super) fn prefix_among(&self, bases: &[Self]) -> String {
+        let rivals = bases.iter().filter(|base| base.rank() <= self.rank());
+        if rivals.count() > 1 { format!("{}:", self.directory) } else { String::new() }
+    }
+
+    fn rank(&self) -> Rank {
+        let is_toml = self.files.iter().all(|file| stem(file, &["toml"]).is_some());
+        if !self.is_complete() {
+            Rank::Incomplete
+        } else if is_toml
+            || matches!(self.convention, Some(Convention::Spring | Convention::AspNet))
+        {
+            Rank::Later
+        } else {
+            Rank::Released
+        }
+    }
+
+    pub(super) fn all_files(&self) -> impl Iterator<Item = &String> {
+        self.files.iter().chain(self.environments.values().flatten())
+    }
+}
+
+impl EnvironmentFile {
+    /// Recognizes a file whose name is `prefix`, the name of an environment, and one of the extensions.
+    fn of(directory: &str, file: &str, prefix: &str, extensions: &[&str]) -> Option<Self> {
+        let stem = stem(file, extensions)?;
+        let environment = stem.strip_prefix(prefix)?;
+        if file.starts_with('.')
+            || environment.is_empty()
+            || file == strata_repository::Settings::FILE_NAME
+        {
+            return None;
+        }
+        let pattern = format!("{prefix}{PLACEHOLDER}{}", &file[stem.len()..]);
+        Some(Self { environment: environment.to_owned(), pattern: path::join(directory, &pattern) })
+    }
+
+    fn path(&self) -> String {
+        self.pattern.replace(PLACEHOLDER, &self.environment)
+    }
+}
+
+impl BaseSearch<'_> {
+    /// Visits the directories without following links. Returns `Break` if there are too many.
+    fn walk(&mut self) -> ControlFlow<()> {
+        let mut pending = vec![".".to_owned()];
+        for _ in 0..MAX_DIRECTORIES {
+            let Some(directory) = pending.pop() else { return ControlFlow::Continue(()) };
+            let names = self.list(&directory, Entries::Files);
+            let mut children = self.list(&directory, Entries::Directories);
+            if directory != "." && self.should_skip(&directory, &names, &children) {
+                continue;
+            }
+            children.retain(|name| walk::enters(name) && name != "fixtures" && name != "testdata");
+
+            self.find_values(&directory, &names, &children);
+            self.find_settings(&directory, &names, &children);
+            if self.find_convention(&directory, &names) != Some(Convention::NodeConfig) {
+                self.find_defaults(&directory, &names);
+            }
+            self.incomplete.extend(incomplete::candidate(self.files, self.top, &directory, &names));
+            for child in &children {
+                pending.push(path::join(&directory, child));
+            }
+        }
+        ControlFlow::Break(())
+    }
+
+    /// Whether a directory is the result of a build, or a module of Puppet, whose files are for hosts.
+    fn should_skip(&self, directory: &str, names: &[String], children: &[String]) -> bool {
+        if has_name(names, walk::CACHE_TAG) {
+            return true;
+        }
+        has_name(children, "manifests")
+            && self.files.exists(&self.locate(&path::join(directory, "manifests/init.pp")))
+    }
+
+    /// Looks for Helm's layout: `values.yaml` with `values-live.yaml` or `values.live.yaml`.
+    fn find_values(&mut self, directory: &str, names: &[String], children: &[String]) {
+        let mut overrides = Vec::new();
+        for name in names {
+            if let Some(file) = EnvironmentFile::of(directory, name, "values-", &YAML) {
+                overrides.push(file);
+            } else if let Some(file) = EnvironmentFile::of(directory, name, "values.", &YAML)
+                && file.environment != "schema"
+            {
+                overrides.push(file);
+            }
+        }
+        if overrides.is_empty() {
+            return;
+        }
+        let base = paths_with_stem(directory, names, "values", &YAML);
+        if !base.is_empty() {
+            return self.add(&base, overrides);
+        }
+
+        // The base may be in a chart one level down.
+        let mut charts = Vec::new();
+        for child in children {
+            let child = path::join(directory, child);
+            let base = paths_with_stem(&child, &self.list(&child, Entries::Files), "values", &YAML);
+            if !base.is_empty() {
+                charts.push(base);
+            }
+        }
+        if charts.len() > 1 {
+            // The files are for the chart that has most of their keys. The first one wins a tie.
+            let keys = self.keys(&overrides.iter().map(EnvironmentFile::path).collect::<Vec<_>>());
+            charts.sort_by_cached_key(|base| keys.difference(&self.keys(base)).count());
+        }
+        if let Some(base) = charts.first() {
+            self.add(base, overrides);
+        }
+    }
+
+    /// Looks for `settings.yml` with `settings/live.yml`.
+    fn find_settings(&mut self, directory: &str, names: &[String], children: &[String]) {
+        let base = paths_with_stem(directory, names, "settings", &YAML);
+        if base.is_empty() || !has_name(children, "settings") {
+            return;
+        }
+        let inner = path::join(directory, "settings");
+        let mut overrides = Vec::new();
+        for name in self.list(&inner, Entries::Files) {
+            overrides.extend(EnvironmentFile::of(&inner, &name, "", &YAML));
+        }
+        self.add(&base, overrides);
+    }
+
+    /// Looks for `config/default.yaml` with `config/live.yaml`.
+    fn find_defaults(&mut self, directory: &str, names: &[String]) {
+        for &stem in self.stems_of_defaults(directory) {
+            let base = paths_with_stem(directory, names, stem, &ANY_FORMAT);
+            if base.is_empty() {
+                continue;
+            }
+            let keys = self.keys(&base);
+            let mut overrides = Vec::new();
+            for name in names {
+                let Some(file) = EnvironmentFile::of(directory, name, "", &ANY_FORMAT) else {
+                    continue;
+                };
+                // In node-config, the values in this file are the names of environment variables.
+                let maps_variables = file.environment == "custom-environment-variables";
+                if file.environment != stem
+                    && !maps_variables
+                    && may_override(self.files, self.top, &file.path(), &keys)
+                {
+                    overrides.push(file);
+                }
+            }
+            return self.add(&base, overrides);
+        }
+    }
+
+    /// Lists the stems that a base such as `default.yaml` may have in a directory. The first one
+    /// that exists wins.
+    fn stems_of_defaults(&self, directory: &str) -> &'static [&'static str] {
+        let is_top = directory == ".";
+        let path = if is_top { self.files.identity(self.top) } else { directory.to_owned() };
+        match path.rsplit('/').next() {
+            Some("config") => &["default", "base", "common"],
+            // The user is in the directory of the files, whatever its name is.
+            _ if is_top => &["default"],
+            _ => &[],
+        }
+    }
+
+    /// Looks for the files of a framework. Returns its convention if the directory follows one.
+    fn find_convention(&mut self, directory: &str, names: &[String]) -> Option<Convention> {
+        let found = Directory { files: self.files, top: self.top, path: directory, names };
+        let convention = conventions::recognize(&found)?;
+        let outer = self.bases.get(path::parent(directory)).and_then(|base| base.convention);
+        // Spring reads `config` together with the directory above it.
+        if convention == Convention::Spring
+            && outer == Some(convention)
+            && directory.rsplit('/').next() == Some("config")
+        {
+            return Some(convention);
+        }
+        let base = conventions::base_in(&found, convention);
+        self.bases.entry(directory.to_owned()).or_insert(base);
+        Some(convention)
+    }
+
+    fn keys(&self, paths: &[String]) -> BTreeSet<String> {
+        root_keys(self.files, self.top, paths)
+    }
+
+    /// Records a base with the files of its environments, unless its directory already has another base.
+    fn add(&mut self, base_files: &[String], overrides: Vec<EnvironmentFile>) {
+        if overrides.is_empty() {
+            return;
+        }
+        let directory = path::parent(&base_files[0]).to_owned();
+        let base = self.bases.entry(directory.clone()).or_insert_with(|| Base {
+            directory,
+            files: base_files.to_vec(),
+            ..Base::default()
+        });
+        if base.files == base_files && base.convention.is_none() {
+            for file in overrides {
+                base.environments.entry(file.environment.clone()).or_default().push(file.path());
+                base.patterns.insert(file.pattern);
+            }
+        }
+    }
+
+    /// Lists a directory, and ignores errors.
+    ///
+    /// A directory that cannot be read, such as the volume of a database, has no settings that a
+    /// user could edit.
+    fn list(&self, directory: &str, entries: Entries) -> Vec<String> {
+        self.files.list(&self.locate(directory), entries).ok().flatten().unwrap_or_default()
+    }
+
+    fn locate(&self, file: &str) -> String {
+        path::join(self.top, file)
+    }
+}
+
+/// Whether a file sets one of the keys of its base. An empty file counts if the base has keys.
+pub(super) fn may_override(
+    files: &dyn Files,
+    top: &str,
+    file: &str,
+    keys: &BTreeSet<String>,
+) -> bool {
+    let Some(source) = source(files, top, file) else { return false };
+    match merge_settings(std::slice::from_ref(&source), None) {
+        Ok((values, _)) if values.is_empty() => !keys.is_empty(),
+        _ => !keys_of(&source).is_disjoint(keys),
+    }
+}
+
+/// Lists the root keys of some files.
+pub(super) fn root_keys(files: &dyn Files, top: &str, paths: &[String]) -> BTreeSet<String> {
+    let mut keys = BTreeSet::new();
+    for file in paths {
+        if let Some(source) = source(files, top, file) {
+            keys.extend(keys_of(&source));
+        }
+    }
+    keys
+}
+
+/// Reads a file, and tolerates a wrong encoding. The guess must keep such an environment, which
+/// then reports the error.
+pub(super) fn source(files: &dyn Files, top: &str, file: &str) -> Option<Arc<SourceFile>> {
+    let limit = strata_codec::Limits::BYTES as u64;
+    let bytes = files.read(&path::join(top, file), limit).ok()??;
+    let text = encoding_rs::UTF_8.decode(&bytes).0.replace(char::REPLACEMENT_CHARACTER, "");
+    Some(Arc::new(SourceFile::without_place(file, text.into())))
+}
+
+/// Lists the root keys of a file.
+///
+/// For a broken file, it lists everything that looks like a key, so that the user gets to see the error.
+fn keys_of(source: &Arc<SourceFile>) -> BTreeSet<String> {
+    match merge_settings(std::slice::from_ref(source), None) {
+        Ok((values, _)) => values.iter().map(|entry| entry.key.to_string()).collect(),
+        Err(_) => source.text().lines().filter_map(apparent_key).collect(),
+    }
+}
+
+/// Returns the root key that a line of YAML or JSON seems to set.
+fn apparent_key(line: &str) -> Option<String> {
+    // JSON indents its root keys.
+    let (key, _) = match line.trim_start_matches([' ', '\t', '{']).strip_prefix('"') {
+        Some(quoted) => quoted.split_once("\":")?,
+        None => line.split_once(':')?,
+    };
+    if key.starts_with([' ', '\t', '#', '-']) { None } else { Some(key.to_owned()) }
+}
+
+fn has_name(names: &[String], wanted: &str) -> bool {
+    names.iter().any(|name| name == wanted)
+}
+
+/// Lists the paths of the files in a directory that have this stem and one of the extensions.
+fn paths_with_stem(
+    directory: &str,
+    names: &[String],
+    wanted: &str,
+    extensions: &[&str],
+) -> Vec<String> {
+    let mut paths = Vec::new();
+    for name in names {
+        if stem(name, extensions) == Some(wanted) {
+            paths.push(path::join(directory, name));
+        }
+    }
+    paths
+}
+
+/// Returns the name of a file without its extension, or `None` if the extension is not one of these.
+pub(super) fn stem<'n>(name: &'n str, extensions: &[&str]) -> Option<&'n str> {
+    let (stem, extension) = name.rsplit_once('.')?;
+    extensions.contains(&extension).then_some(stem)
+}

@@ -1,0 +1,231 @@
+//! Finds the environments of plain settings.
+//!
+//! A *base*, such as `config/default.yaml`, has the shared values. Each *environment* adds a file on top of it,
+//! such as `config/live.yaml`. The rest of Strata sees an environment as a host, and its files as layers.
+//!
+//! The site file [lists](listed) the environments, or else Strata [guesses](guess) them from the
+//! names of files.
+
+mod base_alone;
+mod bindings;
+mod conventions;
+mod draft;
+mod encrypted;
+pub(crate) mod guess;
+mod ignored;
+mod incomplete;
+mod listed;
+mod pattern;
+mod services;
+
+use std::collections::BTreeSet;
+use std::path::{Path, PathBuf};
+
+use crate::{Convention, host_of_environment};
+use strata_diagnostics::{Diagnostic, Diagnostics, count, one_line};
+use strata_files::Files;
+use strata_files::path::{self, PathExt as _};
+use strata_lookup::Facts;
+use strata_site::Selection;
+use strata_value::{Key, Value};
+
+pub use draft::table_of_patterns;
+use guess::Base;
+pub(crate) use listed::{EnvironmentTable, WrittenTable};
+pub(crate) use pattern::ValueLists;
+use strata_repository::Search;
+use strata_repository::real;
+
+/// The word for a host of this kind in messages.
+pub(crate) const NOUN: &str = "environment";
+
+/// A site of plain settings. It knows how to find the environments.
+#[derive(Clone, Debug)]
+pub(crate) struct PlainSite {
+    pub(crate) directory: String,
+    /// The `[[settings]]` tables of the site file. Without any, the environments are guessed.
+    pub(crate) tables: Vec<EnvironmentTable>,
+    /// The directories of the bases that another site reads. They start at this site's directory.
+    pub(crate) foreign_bases: BTreeSet<String>,
+    /// The directories that have a site file of their own.
+    pub(crate) inner_sites: Vec<PathBuf>,
+}
+
+#[derive(Clone, Debug, PartialEq, Eq)]
+struct Environment {
+    name: String,
+    /// The files, lowest first. Their paths start at the directory of the site.
+    files: Vec<String>,
+    /// The variables of its patterns with their values, in the order of their first use.
+    variables: Vec<(String, String)>,
+    convention: Option<Convention>,
+}
+
+impl Environment {
+    const fn new(name: String, files: Vec<String>) -> Self {
+        Self { name, files, variables: Vec::new(), convention: None }
+    }
+}
+
+impl PlainSite {
+    pub(crate) fn new(directory: &Path, tables: Vec<EnvironmentTable>) -> Self {
+        let directory = path::join(".", &directory.slashed());
+        Self { directory, tables, foreign_bases: BTreeSet::new(), inner_sites: Vec::new() }
+    }
+
+    /// Returns the directory of the site file, or else the directory where the guess starts.
+    pub(crate) fn directory(&self) -> &str {
+        &self.directory
+    }
+
+    /// Guesses the bases, without the ones that belong to an earlier or an inner site.
+    ///
+    /// It remembers what it has left out, so that [`Self::bases`] leaves out the same.
+    pub(crate) fn claim_bases(&mut self, search: &Search<'_>) -> Result<Vec<Base>, Diagnostics> {
+        let inner_sites = search.listing.walk(self.directory().as_ref()).inner_sites;
+        self.inner_sites =
+            inner_sites.iter().map(|site| path::clean(&site.slashed()).into()).collect();
+        let bases = self.bases(search.listing)?;
+        if bases.is_empty() {
+            return Ok(bases);
+        }
+        let mut all_files = Vec::new();
+        for base in &bases {
+            all_files.extend(self.real_paths(base));
+        }
+        let mut read_by_others = BTreeSet::new();
+        for earlier in search.earlier {
+            read_by_others.extend(earlier.kind().reads(earlier, &all_files));
+        }
+        let mut own_bases = Vec::new();
+        let mut foreign_bases = BTreeSet::new();
+        for base in bases {
+            if self.real_paths(&base).iter().any(|file| read_by_others.contains(file)) {
+                foreign_bases.insert(base.directory);
+            } else {
+                own_bases.push(base);
+            }
+        }
+        self.foreign_bases = foreign_bases;
+        Ok(own_bases)
+    }
+
+    /// Lists the files of a base and of its environments, with links resolved.
+    fn real_paths(&self, base: &Base) -> Vec<PathBuf> {
+        base.all_files().map(|file| real(self.locate(file))).collect()
+    }
+
+    /// Returns the environments as hosts, and the messages about the guess or the patterns.
+    pub(crate) fn hosts(
+        &self,
+        files: &dyn Files,
+    ) -> Result<(Vec<Facts>, Diagnostics), Diagnostics> {
+        let (environments, notes) = if self.tables.is_empty() {
+            let bases = self.bases(files)?;
+            let mut notes = self.note(&bases).map(Diagnostics::from).unwrap_or_default();
+            notes.extend(bases.iter().flat_map(|base| base.warnings.clone()));
+            notes.extend(self.helmfile_warning(files));
+            (guess::environments(&bases), notes)
+        } else {
+            listed::environments(&self.tables, files, self.directory())?
+        };
+        let hosts = environments.iter().map(|environment| self.host(environment));
+        Ok((hosts.collect(), notes))
+    }
+
+    /// Like [`Self::hosts`], but fails if a table of the site file matches nothing.
+    pub(crate) fn current_hosts(
+        &self,
+        files: &dyn Files,
+    ) -> Result<(Vec<Facts>, Diagnostics), Diagnostics> {
+        let (hosts, messages) = self.hosts(files)?;
+        if messages.has_errors() { Err(messages) } else { Ok((hosts, messages)) }
+    }
+
+    /// Guesses the bases of this site.
+    fn bases(&self, files: &dyn Files) -> Result<Vec<Base>, Diagnostics> {
+        let mut bases = guess::bases(files, self.directory())?;
+        bases.retain(|base| {
+            let directory = PathBuf::from(path::clean(&self.locate(&base.directory)));
+            !self.foreign_bases.contains(&base.directory)
+                && !self.inner_sites.iter().any(|site| directory.starts_with(site))
+        });
+        Ok(bases)
+    }
+
+    fn note(&self, bases: &[Base]) -> Option<Diagnostic> {
+        let message = format!("guessed {}; `strata init` saves them", self.description(bases)?);
+        Some(Diagnostic::info("site-found", message))
+    }
+
+    /// A Helmfile adds its own files to the charts, so a guess beside one is rarely complete.
+    fn helmfile_warning(&self, files: &dyn Files) -> Option<Diagnostic> {
+        let names = ["helmfile.yaml", "helmfile.yml", "helmfile.yaml.gotmpl"];
+        let helmfile =
+            names.map(|name| self.locate(name)).into_iter().find(|path| files.exists(path))?;
+        let message = format!("the guess lacks the values that `{}` adds", one_line(&helmfile));
+        let hint =
+            "list the files of each release in `strata.toml`; the manual has a script for that";
+        Some(Diagnostic::warning("settings-unknown", message).hint(hint))
+    }
+
+    /// Describes a guess, for example as "2 environments on top of `config/default.yaml`".
+    pub(crate) fn description(&self, bases: &[Base]) -> Option<String> {
+        let environments = count(bases.iter().map(|base| base.environments.len()).sum(), NOUN);
+        let with_files: Vec<_> = bases.iter().filter_map(|base| base.files.first()).collect();
+        let Some(first) = with_files.first() else {
+            let example = one_line(&self.locate(bases.first()?.all_files().next()?));
+            return Some(format!("{environments} without a base, such as `{example}`"));
+        };
+        let first = one_line(&self.locate(first));
+        Some(match with_files.len() {
+            1 if bases.len() > 1 => format!("{environments}, some on top of `{first}`"),
+            1 => format!("{environments} on top of `{first}`"),
+            all if bases.len() > all => {
+                format!("{environments}, some on top of {all} files such as `{first}`")
+            }
+            all => format!("{environments} on top of {all} files such as `{first}`"),
+        })
+    }
+
+    fn host(&self, environment: &Environment) -> Facts {
+        let files: Vec<_> = environment.files.iter().map(|file| self.locate(file)).collect();
+        let mut host = host_of_environment(&environment.name, &files);
+        let mut facts = Vec::new();
+        for (variable, value) in &environment.variables {
+            facts.push((Key::new(variable), Value::string(value)));
+            // Among several variables, this one need not be the end of the name.
+            if variable == "environment" && environment.variables.len() > 1 {
+                host.environment = Some(value.clone());
+            }
+        }
+        facts.extend(host.values.iter().map(|entry| (entry.key, entry.value.clone())));
+        host.values = facts.into_iter().collect();
+        if let Some(convention) = environment.convention {
+            convention.apply_to(&mut host);
+        }
+        host
+    }
+
+    /// Turns a path from the site's directory into a path from the working directory.
+    fn locate(&self, file: &str) -> String {
+        path::join(self.directory(), file)
+    }
+}
+
+/// Keeps the hosts that `--environment` names. With several bases, a short name may match one host of each.
+pub(crate) fn in_environment(
+    mut hosts: Vec<Facts>,
+    name: Option<&str>,
+) -> Result<Vec<Facts>, Diagnostics> {
+    let Some(name) = name else { return Ok(hosts) };
+    let has_name = |host: &Facts| {
+        host.environment.as_deref() == Some(name) || host.name.as_deref() == Some(name)
+    };
+    if !hosts.iter().any(has_name) {
+        let names: Vec<_> = hosts.iter().filter_map(|host| host.environment.as_deref()).collect();
+        return Err(Selection::default().with_noun(NOUN).unmatched(name, &names).into());
+    }
+    hosts.retain(has_name);
+    Ok(hosts)
+}

@@ -1,0 +1,57 @@
+//! Reads the tables `[[settings]]` of a site file.
+
+use strata_repository::Settings;
+use strata_repository::settings::{KindSettings, SettingsReader, Toml};
+
+use crate::environments::{EnvironmentTable, ValueLists, WrittenTable};
+
+#[derive(Debug, Default)]
+pub struct EnvironmentTables(pub(crate) Vec<EnvironmentTable>);
+
+impl KindSettings for EnvironmentTables {}
+
+impl EnvironmentTables {
+    pub(crate) fn read(reader: &mut SettingsReader<'_>) -> Self {
+        let Some(value) = reader.table("settings") else { return Self::default() };
+        let tables = reader.tables(value, "start each with `[[settings]]`");
+        Self(tables.iter().filter_map(|table| read_table(reader, table)).collect())
+    }
+
+    pub(crate) fn of(settings: &Settings) -> Vec<EnvironmentTable> {
+        settings.of_kind::<Self>().map(|tables| tables.0.clone()).unwrap_or_default()
+    }
+}
+
+fn read_table(reader: &mut SettingsReader<'_>, table: &Toml<'_>) -> Option<EnvironmentTable> {
+    let mut written = WrittenTable::default();
+    for (key, value) in reader.entries(table) {
+        match &*key.name {
+            "name" => written.name = reader.string(value).map(str::to_owned),
+            "files" => written.files = reader.owned_strings(value),
+            "exclude" => written.exclude = reader.owned_strings(value),
+            "only" => written.only = value_lists(reader, value),
+            "always" => written.always = value_lists(reader, value),
+            "convention" => written.convention = reader.string(value).map(str::to_owned),
+            "directory" => written.directory = reader.string(value).map(str::to_owned),
+            _ => reader.unknown_setting(
+                key,
+                &["name", "files", "exclude", "only", "always", "convention", "directory"],
+            ),
+        }
+    }
+    let read = EnvironmentTable::new(written);
+    read.map_err(|error| reader.error(table.span, &error.message, error.hint)).ok()
+}
+
+fn value_lists(reader: &mut SettingsReader<'_>, table: &Toml<'_>) -> ValueLists {
+    let mut lists = ValueLists::new();
+    let Some(entries) = table.as_table() else {
+        let hint = "write `{ environment = [\"live\"] }`";
+        reader.error(table.span, "expected the values of variables", hint);
+        return lists;
+    };
+    for (variable, values) in entries {
+        lists.insert(variable.name.to_string(), reader.owned_strings(values));
+    }
+    lists
+}

@@ -1,0 +1,165 @@
+//! Plain settings as a site.
+//!
+//! Each environment is a host, and its files are its layers.
+
+use std::collections::BTreeSet;
+use std::path::{Path, PathBuf};
+use std::sync::Arc;
+
+use strata_diagnostics::Diagnostics;
+use strata_files::Files;
+use strata_files::path::{self, PathExt as _};
+use strata_lookup::Facts;
+use strata_repository::{
+    DiffRequest, Draft, Editor, Follower, HostSource, OpenSite, Sides, SiteDiff, SiteKind,
+};
+use strata_site::About;
+use strata_site::layers::{LayeredFleet, Reading};
+
+use crate::diff::revisions::EnvironmentChoice;
+use crate::environments::{PlainSite, in_environment};
+use crate::{ABOUT, files_of_environment};
+
+impl SiteKind for PlainSite {
+    fn about(&self) -> &'static About {
+        ABOUT
+    }
+
+    fn home(&self) -> Result<PathBuf, Diagnostics> {
+        Ok(if self.directory() == "." {
+            PathBuf::new()
+        } else {
+            path::clean(self.directory()).into()
+        })
+    }
+
+    fn compare_revisions(
+        &self,
+        site: &OpenSite,
+        sides: &Sides,
+        request: &DiffRequest<'_>,
+    ) -> Result<SiteDiff, Diagnostics> {
+        let select = |all| {
+            let hosts = in_environment(all, site.environment())?;
+            Ok(site.selected(&hosts.into())?.to_vec())
+        };
+        let (all, notes) = self.current_hosts(site.files())?;
+        let choice = match request.hosts {
+            Some(chosen) => EnvironmentChoice::Exactly { chosen, all: &all },
+            None => EnvironmentChoice::By(&select),
+        };
+        let result = self.compare(&site.settings, sides, choice, request)?;
+        site.warn(notes);
+        Ok(result)
+    }
+
+    fn layers(
+        &self,
+        _: &OpenSite,
+        reading: &Reading,
+        hosts: &Arc<[Facts]>,
+    ) -> Result<LayeredFleet, Diagnostics> {
+        Ok(crate::fleet_of(reading, hosts))
+    }
+
+    fn lint_layers(
+        &self,
+        fleet: &LayeredFleet,
+        settings: &strata_site::lint::Settings,
+    ) -> strata_site::lint::Report {
+        crate::lint(fleet, settings)
+    }
+
+    fn has_host_in(&self, site: &OpenSite, host: &Facts, files: &dyn Files) -> bool {
+        let own = files_of_environment(host).pop();
+        own.is_none_or(|file| files.exists(file) || !site.files().exists(file))
+    }
+
+    fn inputs(&self) -> Vec<PathBuf> {
+        vec![self.directory().into()]
+    }
+
+    fn reads(&self, site: &OpenSite, paths: &[PathBuf]) -> Vec<PathBuf> {
+        let mut read = Vec::new();
+        for path in paths {
+            if let Ok(Some(hosts)) = self.hosts_around(site, path)
+                && !hosts.is_empty()
+            {
+                read.push(path.clone());
+            }
+        }
+        read
+    }
+
+    fn draft(&self, _: &OpenSite) -> Result<Option<Draft>, Diagnostics> {
+        if self.tables.is_empty() { self.tables_of_guess() } else { self.given_tables().map(Some) }
+    }
+}
+
+impl HostSource for PlainSite {
+    fn read_hosts(
+        &self,
+        site: &OpenSite,
+        _: Option<&str>,
+    ) -> Result<(Vec<Facts>, Diagnostics), Diagnostics> {
+        let (mut hosts, notes) = self.current_hosts(site.files())?;
+        hosts.extend(self.bases_named(site.environment(), site.files())?);
+        let mut hosts = in_environment(hosts, site.environment())?;
+        // A whole name gives one environment, so that a lookup prints one value. A diff keeps all.
+        let has_whole_name = |host: &Facts| host.name.as_deref() == site.environment();
+        if hosts.iter().any(has_whole_name) {
+            hosts.retain(has_whole_name);
+        }
+        Ok((hosts, notes))
+    }
+
+    fn hosts_of_all_environments(
+        &self,
+        site: &OpenSite,
+    ) -> Result<Option<Vec<Facts>>, Diagnostics> {
+        if site.environment().is_none() {
+            return Ok(None);
+        }
+        let (hosts, _) = self.hosts(site.files())?;
+        Ok(Some(hosts))
+    }
+
+    fn hint_for_hosts(&self, _: &OpenSite) -> Result<String, Diagnostics> {
+        Ok("check the `files` under `[[settings]]` in `strata.toml`".to_owned())
+    }
+}
+
+impl Editor for PlainSite {
+    /// Lists the environments that share a base with an environment that reads the file.
+    fn hosts_around(
+        &self,
+        site: &OpenSite,
+        path: &Path,
+    ) -> Result<Option<Vec<Facts>>, Diagnostics> {
+        let identity = site.files().identity(&path.slashed());
+        let all = &site.hosts()?.all;
+        let name = Path::new(&identity).file_name();
+        // Compare the names first. Resolving a path is slow, and the site may have a thousand.
+        let is_same_file = |file: &&str| {
+            Path::new(file).file_name() == name && site.files().identity(file) == identity
+        };
+        let mut bases = BTreeSet::new();
+        for host in all.iter() {
+            let files = files_of_environment(host);
+            if files.iter().any(is_same_file) {
+                bases.extend(files.first().copied());
+            }
+        }
+        let mut around = Vec::new();
+        for host in all.iter() {
+            if let Some(base) = files_of_environment(host).first()
+                && bases.contains(base)
+            {
+                around.push(host.clone());
+            }
+        }
+        Ok(Some(around))
+    }
+}
+
+impl Follower for PlainSite {}

@@ -1,0 +1,492 @@
+//! Compares the two revisions of one stack of a repository.
+//!
+//! The result separates the *planned* changes, which `terraform plan` shows, from the changes of *inputs*: the
+//! variables and locals of the root module. Only a planned change means that the stack needs a plan.
+
+use std::collections::BTreeSet;
+use std::convert::Infallible;
+use std::path::Path;
+use std::sync::Arc;
+
+use strata_diagnostics::{Diagnostics, SourceMap, first_of};
+use strata_files::path::{self, PathExt as _, below};
+use strata_files::{Contents, DiffSide, Files, OldAndNew};
+use strata_repository::Sides;
+use strata_site::State;
+use strata_site::diff::{Change, Diff, DiffPaths, Evidence, Gap, Kind, Role, WHOLE_HOST};
+use strata_terraform::stacks::{Checkout, StackDefinition};
+use strata_terraform::{Footprint, is_same_code, locked_versions};
+use strata_value::Value;
+
+use super::account::{FileAccount, FoundChanges, StackPaths};
+use super::boundaries::Boundaries;
+use super::compare::{StackComparer, StackDifferences};
+use super::hiding::{self, SecretInputs};
+use super::moved::changes_of_move;
+use super::outcome::StackOutcome;
+use super::paths::{LOCK_FILE, aliases, has_extension};
+use super::plan::LoadRecipe;
+use super::side::{EvaluatedSide, SideRecipe, all_items, all_units, has_unread_code};
+use super::unseen::may_read_unseen;
+use super::verdicts::FileVerdicts;
+use crate::StackChanges;
+use crate::fetched::ModuleNotes;
+use crate::stacks::StackSite;
+
+/// The data that all stacks of one comparison share.
+pub(super) struct DiffContext<'r> {
+    pub site: &'r StackSite,
+    pub revisions: &'r Sides,
+    pub checkouts: &'r OldAndNew<Checkout>,
+    pub boundaries: &'r Boundaries<'r>,
+    /// The names of the stacks that had another name in the old revision.
+    pub moved_stacks: BTreeSet<String>,
+    pub stack_paths: StackPaths,
+    /// The stacks of the new revision.
+    pub new_stacks: &'r [StackDefinition],
+    /// Says whether the user asks for an address.
+    pub is_wanted: &'r (dyn Fn(&str) -> bool + Sync),
+    pub paths: DiffPaths<'r>,
+    pub secret_inputs: &'r SecretInputs<'r>,
+    pub sources: &'r Arc<SourceMap>,
+}
+
+impl DiffContext<'_> {
+    /// Whether a changed file is HCL, and has the same code in both revisions.
+    pub(super) fn differs_only_in_comments(&self, path: &str) -> bool {
+        if !has_extension(Path::new(path), &["tf", "tofu", "tfvars", "hcl"]) {
+            return false;
+        }
+        let texts = self.revisions.files().map(|files| {
+            let contents = files.read(path, u64::MAX).ok()??;
+            String::from_utf8(contents.into_vec()).ok()
+        });
+        let OldAndNew { old: Some(old), new: Some(new) } = texts else { return false };
+        is_same_code(&old, &new)
+    }
+}
+
+/// One stack in two revisions, ready to be compared.
+pub(super) struct StackPair<'p> {
+    pub context: &'p DiffContext<'p>,
+    /// The stack as each revision defines it.
+    pub stacks: OldAndNew<Option<&'p StackDefinition>>,
+}
+
+impl StackPair<'_> {
+    pub(super) fn compare(&self) -> StackOutcome {
+        let recipes = self.recipes();
+        let exists = recipes.as_ref().map(Option::is_some);
+        let failed = |errors: &Diagnostics| State::failed(errors, self.context.sources);
+        let evaluated = EvaluatedSide::evaluate_both(recipes, Some(self.context.revisions));
+        let sides = match (evaluated.old, evaluated.new) {
+            (Ok(_), Ok(_)) if exists.old && !exists.new => {
+                return StackOutcome::of_whole_stack(Kind::Removed, State::Missing, State::Missing);
+            }
+            (Ok(old), Ok(new)) => OldAndNew { old, new },
+            (Ok(old), Err(errors)) => {
+                let outcome =
+                    StackOutcome::of_whole_stack(Kind::Fails, State::Missing, failed(&errors));
+                return StackOutcome { has_failed_before: has_error(&old), ..outcome };
+            }
+            (Err(errors), Ok(_)) => {
+                let kind = if exists.new { Kind::Recovers } else { Kind::Removed };
+                return StackOutcome::of_whole_stack(kind, failed(&errors), State::Missing);
+            }
+            (Err(_), Err(errors)) => {
+                if let Some(outcome) = self.outcome_if_unreached() {
+                    return outcome;
+                }
+                let mut outcome = StackOutcome::default();
+                let sources = self.context.sources;
+                let doubt = doubt_about_failure("it loads on neither side", &errors, sources);
+                outcome.changes.planned.push(doubt);
+                return outcome;
+            }
+        };
+        let mut outcome = self.compare_sides(&sides, exists);
+        if let OldAndNew { old: Some(old), new: Some(new) } = self.stacks
+            && exists.old
+        {
+            outcome
+                .changes
+                .planned
+                .splice(..0, changes_of_move(OldAndNew { old, new }, self.context));
+        }
+        if self.stacks.old.is_none() {
+            outcome.has_failed_before = self.would_have_failed(&outcome);
+        }
+        if !outcome.needs_plan() {
+            self.add_other_environments(&mut outcome, &sides, exists);
+            self.add_blocks_that_defaults_turn_off(&mut outcome, &sides);
+        }
+        outcome
+    }
+
+    /// Whether a new stack with errors would have had one in the old revision too. Then only the guess is new.
+    fn would_have_failed(&self, outcome: &StackOutcome) -> bool {
+        let has_new_error =
+            outcome.changes.planned.iter().any(|change| change.edit.kind == Kind::Fails);
+        // A new workspace is really new, and the old code need not know it.
+        if !has_new_error || self.stacks.new.is_none_or(|stack| stack.workspace.is_some()) {
+            return false;
+        }
+        let stacks = OldAndNew { old: self.stacks.new, new: None };
+        let recipes = StackPair { context: self.context, stacks }.recipes();
+        let sides = EvaluatedSide::evaluate_both(recipes, Some(self.context.revisions));
+        sides.old.is_ok_and(|old| has_error(&old))
+    }
+
+    /// Lists the values that the stack uses as secrets. One that does not load on both sides has those of the other.
+    pub(super) fn secrets(&self) -> Vec<Value> {
+        let context = self.context;
+        let of = |stacks| {
+            let recipes = StackPair { context, stacks }.recipes();
+            let sides = EvaluatedSide::evaluate_both(recipes, Some(context.revisions));
+            let sides = OldAndNew { old: sides.old.ok()?, new: sides.new.ok()? };
+            Some(hiding::secrets_of(&sides, &context.site.settings, context.secret_inputs))
+        };
+        let OldAndNew { old, new } = self.stacks;
+        of(self.stacks)
+            .or_else(|| of(OldAndNew { old, new: None }))
+            .or_else(|| of(OldAndNew { old: None, new }))
+            .unwrap_or_default()
+    }
+
+    /// Passes each address of each side that loads to `is_wanted`, and compares nothing.
+    ///
+    /// This lets a caller check that the keys which it asks for exist.
+    pub(super) fn offer_addresses(&self) {
+        let sides = EvaluatedSide::evaluate_both(self.recipes(), Some(self.context.revisions));
+        for side in sides.into_iter().flatten() {
+            for item in &side.plan.items {
+                (self.context.is_wanted)(&item.address);
+            }
+        }
+    }
+
+    /// Compares a unit again without the defaults of `get_env`, and adds the differences as doubts.
+    ///
+    /// Such a default is an assumption. With another value, the unit may take a branch that has changed.
+    fn add_other_environments(
+        &self,
+        outcome: &mut StackOutcome,
+        sides: &OldAndNew<EvaluatedSide>,
+        exists: OldAndNew<bool>,
+    ) {
+        let Some(other_sides) = EvaluatedSide::in_any_environment(sides) else { return };
+        let mut assumed = BTreeSet::new();
+        for unit in all_units(sides) {
+            assumed.extend(&unit.assumed);
+        }
+        let names = first_of(assumed);
+        let reason = format!("it depends on {names}; give the stack an `env` in `strata.toml`");
+        let OldAndNew { old: Ok(old), new: Ok(new) } = other_sides else {
+            outcome.add_doubt(&reason);
+            return;
+        };
+        let other = self.compare_sides(&OldAndNew { old, new }, exists);
+        outcome.verdicts.files.extend(other.verdicts.files);
+        for mut change in other.changes.planned {
+            if change.edit.key != WHOLE_HOST {
+                change.edit.doubt = Some(reason.clone());
+            }
+            change.edit.fate = None;
+            outcome.changes.planned.push(change);
+        }
+    }
+
+    /// Compares two sides that have loaded. `exists` says which revisions have the stack.
+    pub(super) fn compare_sides(
+        &self,
+        sides: &OldAndNew<EvaluatedSide>,
+        exists: OldAndNew<bool>,
+    ) -> StackOutcome {
+        let context = self.context;
+        let (changes, verdicts) = self.changes_and_verdicts(sides);
+
+        let mut diff = Diff::of_changes(changes);
+        hiding::hide(&mut diff, sides, &context.site.settings, context.secret_inputs);
+        let mut changes = separate_inputs(diff);
+        tidy(&mut changes);
+        for change in changes.planned.iter_mut().chain(&mut changes.inputs) {
+            for state in [&mut change.edit.old, &mut change.edit.new] {
+                shorten_paths(state, &context.revisions.changes.root);
+            }
+        }
+        if verdicts.has_compared_only_variable_files() {
+            name_single_cause(&mut changes);
+        }
+        changes.is_partial = !context.paths.is_empty()
+            || all_items(sides).any(|item| !(context.is_wanted)(&item.address));
+        if exists.new && !exists.old {
+            show_as_new_stack(&mut changes, &sides.new);
+        }
+
+        let has_unread_code = has_unread_code(sides);
+        let mut outcome = StackOutcome {
+            changes,
+            module_notes: ModuleNotes::of(sides),
+            verdicts,
+            has_unread_code,
+            has_failed_before: has_error(&sides.old),
+            files_of_twins: BTreeSet::new(),
+            known_outputs: if has_unread_code {
+                output_addresses(&sides.new)
+            } else {
+                BTreeSet::new()
+            },
+        };
+        self.doubt_unseen_changes(&mut outcome, sides);
+        outcome
+    }
+
+    /// Finds all changes, still with their secrets, and judges the changed files.
+    fn changes_and_verdicts(
+        &self,
+        sides: &OldAndNew<EvaluatedSide>,
+    ) -> (Vec<Change>, FileVerdicts) {
+        let DiffContext { revisions, sources, stack_paths, .. } = self.context;
+        let account = FileAccount::new(sides, revisions).among(stack_paths);
+        let changed_reads = account.changed_reads();
+        let comparer = StackComparer {
+            changed_reads: Some(&changed_reads),
+            is_wanted: self.context.is_wanted,
+            paths: self.context.paths,
+            sources,
+            has_site: true,
+        };
+        let StackDifferences { mut changes, fallback, failing, .. } = comparer.compare(sides);
+        if has_unread_code(sides) {
+            // The item `inputs` shows the same changes.
+            changes.retain(|change| !is_input(change));
+        }
+
+        let found = if changes.is_empty() {
+            FoundChanges::None
+        } else if changes.iter().all(is_input) {
+            FoundChanges::OnlyInputs
+        } else {
+            FoundChanges::Planned
+        };
+        let mut verdicts = account.verdicts(found);
+        changes.extend(self.compare_lock_files(&mut verdicts));
+        if changes.iter().all(is_input) {
+            changes.extend(fallback.into_iter().map(as_planned));
+        }
+        // A value that fails on both sides may hide the effect of a changed file.
+        if let Some(errors) = failing.values().next()
+            && verdicts.has_compared_a_file()
+        {
+            if changes.iter().all(is_input) {
+                changes.push(doubt_about_failure("a value fails on both sides", errors, sources));
+            }
+            if let Some(stack) = self.stacks.new {
+                verdicts.add_gap(Gap::FailingStack, stack.name.clone());
+            }
+        }
+        (changes, verdicts)
+    }
+
+    /// Puts a unit in doubt if it may read a changed file without Strata seeing the effect.
+    fn doubt_unseen_changes(&self, outcome: &mut StackOutcome, sides: &OldAndNew<EvaluatedSide>) {
+        let changes = &self.context.revisions.changes;
+        for path in &changes.changed {
+            let may_be_read = all_units(sides).any(|unit| self.unit_may_read(unit, path));
+            if !may_be_read || self.context.differs_only_in_comments(path) {
+                continue;
+            }
+            let name = below(&changes.root, path).unwrap_or(path);
+            if self.is_file_of_twin(path, sides) {
+                outcome.files_of_twins.insert(name.to_owned());
+            } else {
+                outcome.add_doubt(&format!("it may read `{name}`, with a result that is unknown"));
+                return;
+            }
+        }
+    }
+
+    fn unit_may_read(&self, unit: &Footprint, path: &str) -> bool {
+        let changes = &self.context.revisions.changes;
+        let aliases = aliases(Path::new(path), changes);
+        aliases.iter().any(|alias| may_read_unseen(&unit.unseen, &alias.slashed(), &changes.root))
+    }
+
+    fn recipes(&self) -> OldAndNew<SideRecipe> {
+        OldAndNew::from_fn(|side| self.recipe(side))
+    }
+
+    /// Returns the recipe of one side, or `None` if that side lacks the stack.
+    fn recipe(&self, side: DiffSide) -> SideRecipe {
+        let stack = self.stacks[side]?;
+        let checkout = &self.context.checkouts[side];
+        if !checkout.has(stack) {
+            return None;
+        }
+        // The site file may be newer than the old revision, and list a variable file that did not exist yet.
+        let is_missing = |file: &String| {
+            let Checkout { files, repository, .. } = checkout;
+            !files.exists(&repository.locate(file)) && !repository.ignores(&**files, file)
+        };
+        if side == DiffSide::Old && stack.var_files.iter().any(is_missing) {
+            return None;
+        }
+        Some(LoadRecipe::of_stack(stack, checkout))
+    }
+
+    /// Compares the versions of providers in the lock file, if it has changed, and marks the file as compared.
+    ///
+    /// The rest of the file only verifies the downloads.
+    fn compare_lock_files(&self, verdicts: &mut FileVerdicts) -> Vec<Change> {
+        let DiffContext { site, revisions, sources, .. } = self.context;
+        let Some(stack) = self.stacks.new else { return Vec::new() };
+        let lock_files = self.stacks.map(|own| {
+            site.repository.locate(&path::join(&own.unwrap_or(stack).directory, LOCK_FILE))
+        });
+        let files = revisions.files();
+        let identities = DiffSide::BOTH.map(|side| files[side].identity(&lock_files[side]));
+        if !verdicts.files.iter().any(|file| identities.contains(&file.path)) {
+            return Vec::new();
+        }
+        let versions = DiffSide::BOTH
+            .map(|side| read_locked_versions(&*files[side], &lock_files[side], sources));
+        let [Some(old), Some(new)] = &versions else { return Vec::new() };
+        for verdict in &mut verdicts.files {
+            if identities.contains(&verdict.path) {
+                verdict.result = Ok(Evidence::Compared);
+            }
+        }
+        Change::between("locked_providers", [old, new], [sources; 2])
+    }
+}
+
+/// Reads the version of each provider. A missing lock file counts as empty, and an invalid one gives `None`.
+fn read_locked_versions(files: &dyn Files, lock_file: &str, sources: &SourceMap) -> Option<State> {
+    let contents = files.read(lock_file, u64::MAX).ok()?;
+    let text = String::from_utf8(contents.map_or_else(Vec::new, Contents::into_vec)).ok()?;
+    let versions = locked_versions(&sources.add(lock_file, text.into()))?;
+    Some(State::Value(Value::object(versions)))
+}
+
+/// Whether a change is in a variable or a local of the root module, which a plan does not show.
+fn is_input(change: &Change) -> bool {
+    (change.edit.key.starts_with("var.") || change.edit.key.starts_with("local."))
+        && !matches!(change.edit.kind, Kind::Fails | Kind::Recovers)
+}
+
+/// Turns a doubt about an input into one about the whole stack, because the type of an unset variable can fail a plan.
+fn as_planned(mut change: Change) -> Change {
+    if !is_input(&change) {
+        return change;
+    }
+    let reason = format!("`{}` may differ, or fail", change.edit.path);
+    Change::doubtful(WHOLE_HOST, WHOLE_HOST, &reason, change.new_locations.pop_first())
+}
+
+/// Returns a doubt about the whole stack, with the message and the place of the first error.
+fn doubt_about_failure(summary: &str, errors: &Diagnostics, sources: &SourceMap) -> Change {
+    let reason = format!("{summary}: {}", first_message(errors));
+    let location = State::failed(errors, sources).error().and_then(|error| error.location.clone());
+    Change::doubtful(WHOLE_HOST, WHOLE_HOST, &reason, location)
+}
+
+fn has_error(side: &EvaluatedSide) -> bool {
+    side.plan.items.iter().any(|item| item.value.is_err())
+}
+
+fn first_message(errors: &Diagnostics) -> &str {
+    match errors.iter().next() {
+        Some(error) => &error.message,
+        None => "",
+    }
+}
+
+fn output_addresses(side: &EvaluatedSide) -> BTreeSet<String> {
+    let mut addresses = BTreeSet::new();
+    for item in &side.plan.items {
+        if item.address.starts_with("output.") {
+            addresses.insert(item.address.clone());
+        }
+    }
+    addresses
+}
+
+/// Separates the planned changes from the inputs, and keeps each error only once.
+fn separate_inputs(diff: Diff) -> StackChanges {
+    let mut changes = StackChanges::default();
+    for group in diff.groups {
+        for change in group.changes {
+            let repeats_error = change.edit.kind == Kind::Fails
+                && changes.planned.iter().any(|earlier| earlier.edit.new == change.edit.new);
+            if is_input(&change) {
+                changes.inputs.push(change);
+            } else if !repeats_error {
+                changes.planned.push(change);
+            }
+        }
+    }
+    changes
+}
+
+/// Drops the changes that only repeat others, and puts the least interesting ones last.
+fn tidy(changes: &mut StackChanges) {
+    changes.planned.retain(|change| !is_repeated_setting(change));
+    // These blocks come last, because people remove them once they have had their effect.
+    changes
+        .planned
+        .sort_by_key(|change| matches!(&*change.edit.key, "import" | "moved" | "removed"));
+    // A local only passes a change on, so it is worth showing only if the planned changes say nothing definite.
+    if changes.planned.iter().any(is_certain_or_has_value) {
+        changes.inputs.retain(|change| change.edit.key.starts_with("var."));
+    }
+}
+
+/// Writes `(repository)` for the absolute path of the checkout, which is long and differs on each machine.
+fn shorten_paths(state: &mut State, top: &str) {
+    // A path as short as `/app` may as well be one in a container.
+    let (State::Value(value), true) = (state, top.matches('/').count() > 1) else { return };
+    let start = format!("{top}/");
+    let Ok(shortened) = value.replace_leaves::<Infallible>(&mut |_, leaf| {
+        let text = match leaf.as_str() {
+            Some(text) if text == top => "(repository)".to_owned(),
+            Some(text) if text.contains(&start) => text.replace(&start, "(repository)/"),
+            _ => return Ok(None),
+        };
+        Ok(Some(Value::string(text).at(leaf.origin())))
+    });
+    *value = shortened;
+}
+
+fn is_repeated_setting(change: &Change) -> bool {
+    change.edit.role == Role::Repeated && change.edit.block_of_setting().is_some()
+}
+
+fn is_certain_or_has_value(change: &Change) -> bool {
+    change.edit.doubt.is_none() || change.edit.new.value().is_some()
+}
+
+/// If exactly one input changes, names it as the cause of all planned changes.
+fn name_single_cause(changes: &mut StackChanges) {
+    let Some(first) = changes.inputs.first() else { return };
+    let key = &first.edit.key;
+    if changes.inputs.iter().all(|input| input.edit.key == *key) {
+        for change in &mut changes.planned {
+            change.edit.cause = Some(key.clone());
+        }
+    }
+}
+
+/// Reduces the changes of a new stack to its resources and errors. Everything is new, and the resources say what that is.
+fn show_as_new_stack(changes: &mut StackChanges, new_side: &EvaluatedSide) {
+    changes.inputs.clear();
+    changes.planned.retain(|change| {
+        change.edit.kind == Kind::Fails || is_resource(&change.edit.key, new_side)
+    });
+    changes.planned.insert(0, Change::of_host(Kind::Added, State::Missing, State::Missing));
+}
+
+/// Whether an address stands for resources. `inputs` does, for a unit whose module was not read.
+fn is_resource(address: &str, side: &EvaluatedSide) -> bool {
+    address == "inputs"
+        || side.plan.items.iter().any(|item| item.address == address && item.has_objects)
+}

@@ -1,0 +1,218 @@
+//! Finds the stacks of two revisions, pairs them by name, and picks the ones that the user asks for.
+//!
+//! The stacks of a revision are either *listed* in `strata.toml`, or *guessed* from its files by a survey.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use strata_diagnostics::{Diagnostic, Diagnostics, SourceMap, first_of};
+use strata_files::{DiffSide, OldAndNew};
+use strata_repository::{Select, Settings, Sides};
+use strata_terraform::Footprint;
+use strata_terraform::stacks::{
+    ATLANTIS_FILE, Listing, Reach, Repository, StackDefinition, Survey,
+};
+
+use super::changed::ChangedPaths;
+use super::continuity::align_guesses;
+use super::{ASSUMED, both_ok};
+use crate::host_of_stack;
+use crate::stacks::{FoundStacks, StackSite};
+
+/// The definitions that the two revisions have for one name.
+#[derive(Clone, Copy)]
+pub(super) struct PairedStack<'p> {
+    pub name: &'p str,
+    pub stacks: OldAndNew<Option<&'p StackDefinition>>,
+}
+
+/// The paths that one stack can read, on each side that has the stack.
+pub(super) type ReachBySide = OldAndNew<Option<Reach>>;
+
+/// Says which stacks are the hosts of a diff.
+#[derive(Clone, Copy)]
+pub(crate) enum StackChoice<'c> {
+    /// The stacks that the options select, or all if there are no such options.
+    Selected(&'c Select),
+    /// The stacks with these names, in this order. Any other stack that may change is a gap.
+    Exactly(&'c [&'c str]),
+}
+
+impl StackSite {
+    /// Finds the stacks of each revision.
+    pub(super) fn stacks_of_both(
+        &self,
+        sides: &Sides,
+        surveys: &OldAndNew<Survey<'_>>,
+        changed: &ChangedPaths<'_>,
+    ) -> Result<OldAndNew<FoundStacks>, Diagnostics> {
+        let old = self.stacks_in(sides.settings.old.as_ref(), &surveys.old);
+        let new = self.stacks_in(sides.settings.new.as_ref(), &surveys.new);
+        let mut found = both_ok(OldAndNew { old, new })?;
+        // An edit of `atlantis.yaml` may really add or remove a stack.
+        if found.new.is_guessed && !changed.contains(ATLANTIS_FILE) {
+            align_guesses(&mut found, surveys, &sides.files(), &self.repository);
+        }
+        Ok(found)
+    }
+
+    /// Finds the stacks of one revision. A revision from before the site file gets the stacks that are listed today.
+    fn stacks_in(
+        &self,
+        settings: Option<&Settings>,
+        survey: &Survey<'_>,
+    ) -> Result<FoundStacks, Diagnostics> {
+        let Some(listed_today) = self.listed(&self.settings) else { return self.guessed(survey) };
+        let listed_then = settings.and_then(|settings| self.listed(settings));
+        Ok(FoundStacks::listed(listed_then.unwrap_or(listed_today)))
+    }
+
+    /// Adds to both sides the stacks that the change may reach, and that the site file or the guess has left out.
+    ///
+    /// `survey` and `listing` are for the new side. Returns a note if the site file lacks a stack.
+    pub(super) fn add_missing_stacks(
+        &self,
+        found: &mut OldAndNew<FoundStacks>,
+        survey: &Survey<'_>,
+        listing: &Listing,
+        changed: &ChangedPaths<'_>,
+    ) -> Result<Option<Diagnostic>, Diagnostics> {
+        let known = &found.new.stacks;
+        let is_listed = !found.new.is_guessed;
+        let mut missing = Vec::new();
+        if is_listed {
+            missing = self.guessed(survey)?.stacks;
+            missing.retain(|guess| is_changed_and_unlisted(guess, known, survey, changed));
+        }
+        // The guess never takes a module among examples or tests for a root, even if it has a backend.
+        for directory in &listing.modules {
+            let is_changed_root = changed.has_file_in(directory)
+                && survey.has_backend(directory)
+                && self.is_in_scope(directory);
+            if !is_changed_root {
+                continue;
+            }
+            let mut stacks = known.iter().chain(&missing);
+            if !stacks.any(|stack| survey.reach(stack).directories.contains(directory)) {
+                let mut stack = StackDefinition::new(directory);
+                stack.name_from(&self.repository.scope);
+                missing.push(stack);
+            }
+        }
+        let is_name_taken = |name: &str| known.iter().any(|stack| stack.name == name);
+        missing.retain(|stack| !is_name_taken(&stack.name));
+
+        found.old.stacks.extend_from_slice(&missing);
+        found.new.stacks.extend_from_slice(&missing);
+        if !is_listed || missing.is_empty() {
+            return Ok(None);
+        }
+        let names: BTreeSet<_> = missing.iter().map(|stack| &stack.name).collect();
+        let message = format!("`strata.toml` lacks {}, so this is a guess", first_of(names));
+        Ok(Some(Diagnostic::info(ASSUMED, message).hint("add a `[[stack]]` for each")))
+    }
+}
+
+/// Whether the change touches a guessed stack in a way that none of the `listed` stacks covers.
+fn is_changed_and_unlisted(
+    guess: &StackDefinition,
+    listed: &[StackDefinition],
+    survey: &Survey<'_>,
+    changed: &ChangedPaths<'_>,
+) -> bool {
+    let is_root_listed = listed.iter().any(|stack| stack.directory == guess.directory);
+    if !is_root_listed {
+        return changed.touches(guess, &survey.reach(guess));
+    }
+    // A new file may give a variable of `get_env` a value that no listed variant has.
+    let is_same_variant = |stack: &StackDefinition| {
+        stack.directory == guess.directory
+            && (stack.environment.is_empty() || stack.environment == guess.environment)
+    };
+    if !guess.environment.is_empty() && !listed.iter().any(is_same_variant) {
+        let mut own_files = survey.reach(guess).files;
+        for stack in listed.iter().filter(|stack| stack.directory == guess.directory) {
+            own_files = &own_files - &survey.reach(stack).files;
+        }
+        return own_files.iter().any(|file| changed.contains(file));
+    }
+    // The listed stacks cover the code, so only a variable file that none of them gets is missing.
+    for file in &guess.var_files {
+        if changed.contains(file) && !listed.iter().any(|stack| stack.var_files.contains(file)) {
+            return true;
+        }
+    }
+    false
+}
+
+/// Pairs the stacks of both revisions, in the natural order of their names.
+pub(super) fn pair_by_name(found: &OldAndNew<FoundStacks>) -> Vec<PairedStack<'_>> {
+    let mut by_name = BTreeMap::new();
+    for side in DiffSide::BOTH {
+        for stack in &found[side].stacks {
+            let name = stack.name.as_str();
+            let paired = by_name.entry(name).or_insert(PairedStack::undefined(name));
+            paired.stacks[side] = Some(stack);
+        }
+    }
+    let mut all: Vec<_> = by_name.into_values().collect();
+    all.sort_by_cached_key(|paired| strata_repository::hosts::natural_order(paired.name));
+    all
+}
+
+impl<'p> PairedStack<'p> {
+    /// Returns a stack that neither revision defines.
+    const fn undefined(name: &'p str) -> Self {
+        Self { name, stacks: OldAndNew { old: None, new: None } }
+    }
+
+    pub(super) fn reach(&self, surveys: &OldAndNew<Survey<'_>>) -> ReachBySide {
+        OldAndNew::from_fn(|side| Some(surveys[side].reach(self.stacks[side]?)))
+    }
+
+    /// Returns what Terragrunt has read for the stack, if it is a unit on the new side.
+    pub(super) fn new_footprint(&self, new_survey: &Survey<'_>) -> Option<Footprint> {
+        new_survey.footprint(self.stacks.new?)
+    }
+
+    /// Returns the new definition, or else the old one, or else a bare one.
+    pub(super) fn newest(&self) -> StackDefinition {
+        match self.stacks.new.or(self.stacks.old) {
+            Some(stack) => stack.clone(),
+            None => StackDefinition::new(self.name),
+        }
+    }
+}
+
+impl<'c> StackChoice<'c> {
+    /// Whether the user's options select only some stacks.
+    pub(super) fn is_partial(self) -> bool {
+        matches!(self, Self::Selected(select) if select.is_given())
+    }
+
+    /// Returns the chosen stacks among `all`.
+    pub(super) fn among(
+        self,
+        all: &[PairedStack<'c>],
+        repository: &Repository,
+        sources: &SourceMap,
+    ) -> Result<Vec<PairedStack<'c>>, Diagnostics> {
+        let mut chosen = Vec::new();
+        match self {
+            Self::Exactly(names) => {
+                for &name in names {
+                    let found = all.iter().find(|paired| paired.name == name);
+                    chosen.push(found.copied().unwrap_or(PairedStack::undefined(name)));
+                }
+            }
+            Self::Selected(select) if select.is_given() => {
+                let hosts: Vec<_> =
+                    all.iter().map(|paired| host_of_stack(&paired.newest(), repository)).collect();
+                for position in select.compile(sources)?.with_noun("stack").of(&hosts, None)? {
+                    chosen.push(all[position]);
+                }
+            }
+            Self::Selected(_) => chosen.extend_from_slice(all),
+        }
+        Ok(chosen)
+    }
+}

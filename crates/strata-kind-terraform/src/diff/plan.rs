@@ -1,0 +1,323 @@
+//! Evaluates one state of a stack, and records the files that this takes.
+//!
+//! A [`LoadRecipe`] says where the code and the variables are. Loading it gives a [`LoadedModule`], and evaluating
+//! that gives a [`Plan`]. A comparison keeps the recipe, because it evaluates a side again with other options.
+
+use std::collections::BTreeSet;
+use std::path::PathBuf;
+use std::sync::{Arc, Mutex, OnceLock, PoisonError};
+
+use strata_diagnostics::{Diagnostics, SourceMap};
+use strata_eval::{Functions, Scope};
+use strata_files::{Files, path};
+use strata_repository::real;
+use strata_terraform::boundary::Boundary;
+use strata_terraform::stacks::{Checkout, OpenStack, StackDefinition};
+use strata_terraform::{
+    Footprint, Host, Inputs, InstalledModule, Item, Module, Moves, RemoteCall, Review, has_module,
+    is_ignored_and_absent,
+};
+use strata_value::Value;
+
+use crate::no_module;
+
+/// Everything that is needed to load one state of a stack.
+#[derive(Clone)]
+pub(crate) struct LoadRecipe {
+    /// The stack of a repository that the recipe was made from. A single module has none.
+    pub stack: Option<OpenStack>,
+    /// The directory of the root module.
+    pub directory: String,
+    pub machine: Arc<dyn Host>,
+    /// The files to read instead of the machine's own.
+    pub revision: Option<Arc<dyn Files>>,
+    /// The absolute paths of the git submodules whose files are unknown.
+    pub absent_submodules: Vec<String>,
+    /// The absolute path of the repository, if only the revision and not the machine knows what git ignores.
+    pub top: Option<String>,
+    pub inputs: Inputs,
+    pub sources: Arc<SourceMap>,
+}
+
+/// The values that `terraform plan` would start from, without a provider or a state, and the files that they come from.
+///
+/// Each set of paths has absolute paths, both as written and with links resolved.
+#[derive(Default)]
+pub(crate) struct Plan {
+    pub items: Vec<Item>,
+    pub review: Review,
+    pub moves: Moves,
+    pub warnings: Diagnostics,
+    /// The paths of the directory of the root module.
+    pub root_directory: BTreeSet<PathBuf>,
+    /// The directories of the root module and its local modules.
+    pub directories: BTreeSet<PathBuf>,
+    /// The files of code and variables.
+    pub loaded: BTreeSet<PathBuf>,
+    /// The files and directories that functions have looked at.
+    pub looked_at: BTreeSet<PathBuf>,
+    /// The calls of modules from git or a registry.
+    pub remote_calls: Vec<RemoteCall>,
+    /// The files and variables that Terragrunt has read, if the stack is one of its units.
+    pub unit: Option<Footprint>,
+    /// Whether the stack is a unit with code that Strata has not read, such as a module that was not fetched.
+    pub has_unread_code: bool,
+    /// Whether a variable file is encrypted together with its keys.
+    pub has_encrypted_names: bool,
+}
+
+/// A module that is ready to be evaluated.
+pub(crate) struct LoadedModule {
+    pub module: Module,
+    pub host: Arc<PlanHost>,
+    functions: Arc<Functions>,
+}
+
+/// The machine as the functions of a plan see it: it has the files of a revision, and time and chance are unknown.
+pub(crate) struct PlanHost {
+    machine: Arc<dyn Host>,
+    revision: Option<Arc<dyn Files>>,
+    absent_submodules: Vec<String>,
+    top: Option<String>,
+    /// The directories of all modules, once they are loaded. Functions may always read there.
+    module_directories: OnceLock<Vec<String>>,
+    /// The paths that functions were allowed to read.
+    looked_at: Mutex<BTreeSet<String>>,
+}
+
+impl LoadRecipe {
+    pub(crate) fn of_stack(
+        stack: &StackDefinition,
+        checkout: &Checkout,
+    ) -> Result<Self, Diagnostics> {
+        Ok(Self::of_open_stack(checkout.open(stack)?, checkout))
+    }
+
+    pub(super) fn of_open_stack(stack: OpenStack, checkout: &Checkout) -> Self {
+        Self {
+            directory: stack.directory.clone(),
+            machine: Arc::clone(&stack.host),
+            revision: None,
+            absent_submodules: Vec::new(),
+            top: None,
+            inputs: stack.inputs.clone(),
+            sources: Arc::clone(&checkout.sources),
+            stack: Some(stack),
+        }
+    }
+
+    /// Makes the files unknown that git ignores in the repository at the absolute path `top`.
+    pub(crate) fn in_repository(self, top: &str) -> Self {
+        Self { top: Some(top.to_owned()), ..self }
+    }
+
+    /// Returns the recipe for the variant of its stack that `reopen` makes. The recipe of a single module stays the same.
+    pub(super) fn reopened(
+        &self,
+        reopen: impl FnOnce(&OpenStack) -> Result<OpenStack, Diagnostics>,
+    ) -> Result<Self, Diagnostics> {
+        let Some(stack) = &self.stack else { return Ok(self.clone()) };
+        let stack = reopen(stack)?;
+        let mut inputs = stack.inputs.clone();
+        inputs.installed.clone_from(&self.inputs.installed);
+        inputs.purpose = self.inputs.purpose;
+        Ok(Self {
+            directory: stack.directory.clone(),
+            machine: Arc::clone(&stack.host),
+            stack: Some(stack),
+            inputs,
+            ..self.clone()
+        })
+    }
+
+    /// Lists the calls of modules from git or a registry. There are none if the stack does not load.
+    pub(crate) fn remote_calls(&self) -> Vec<RemoteCall> {
+        let Ok(loaded) = self.load() else { return Vec::new() };
+        loaded.module.remote_calls().to_vec()
+    }
+
+    /// Lists the places of the modules that the stack cannot enter.
+    pub(super) fn unread_modules(&self) -> BTreeSet<String> {
+        let mut places = BTreeSet::new();
+        for call in self.remote_calls() {
+            if call.read.is_none() {
+                places.insert(call.place);
+            }
+        }
+        places.extend(self.inputs.opaque.iter().cloned());
+        if let Some(stack) = &self.stack {
+            places.extend(stack.unknown_code.iter().cloned());
+        }
+        places
+    }
+
+    /// Loads and evaluates the stack. The items of the blocks that the inputs skip are copied from `lender`.
+    pub(super) fn plan(&self, lender: Option<&Plan>) -> Result<Plan, Diagnostics> {
+        let mut plan = self.load()?.into_plan();
+        if let Some(stack) = &self.stack {
+            plan.has_unread_code = stack.has_unread_code();
+            plan.unit.clone_from(&stack.unit);
+        }
+        if let Some(unit) = &plan.unit {
+            plan.directories.insert(unit.directory.clone().into());
+            let template = unit.generation.as_ref().and_then(|found| found.template.as_ref());
+            plan.directories.extend(template.map(PathBuf::from));
+            plan.loaded.extend(unit.loaded.iter().map(PathBuf::from));
+            plan.looked_at.extend(unit.looked_at.difference(&unit.loaded).map(PathBuf::from));
+        }
+        if let Some(lender) = lender {
+            plan.items.extend(self.inputs.skipped.items_in(&lender.items));
+        }
+        Ok(plan)
+    }
+
+    pub(crate) fn load(&self) -> Result<LoadedModule, Diagnostics> {
+        let host = Arc::new(PlanHost {
+            machine: Arc::clone(&self.machine),
+            revision: self.revision.clone(),
+            absent_submodules: self.absent_submodules.clone(),
+            top: self.top.clone(),
+            module_directories: OnceLock::new(),
+            looked_at: Mutex::default(),
+        });
+        let directory = &self.directory;
+        let is_unit = self.stack.as_ref().is_some_and(|stack| stack.unit.is_some());
+        if !is_unit && !has_module(host.files(), directory) {
+            return Err(no_module(directory));
+        }
+        let module = Module::load(&*host, directory, &self.inputs, &self.sources)?;
+        let _ = host.module_directories.set(module.directories());
+        let functions =
+            strata_terraform::functions(host.clone(), directory, Arc::clone(&self.sources));
+        Ok(LoadedModule { module, host, functions })
+    }
+
+    /// Lists the modules that `terraform init` has installed, and that the stack's calls would enter.
+    pub(super) fn installed_modules(&self) -> Vec<InstalledModule> {
+        let mut trial = self.clone();
+        let files = self.revision.as_deref().unwrap_or_else(|| self.machine.files());
+        trial.inputs.installed = InstalledModule::list(files, &self.directory);
+        if trial.inputs.installed.is_empty() {
+            return Vec::new();
+        }
+        let Ok(loaded) = trial.load() else { return Vec::new() };
+        let entered = loaded.module.directories();
+        let mut modules = trial.inputs.installed;
+        modules.retain(|module| entered.contains(&path::join(&self.directory, &module.directory)));
+        modules
+    }
+}
+
+impl LoadedModule {
+    pub(crate) fn items(&mut self) -> Vec<Item> {
+        self.module.items(&Scope::new().with_functions(&self.functions).keeping_marks())
+    }
+
+    /// See [`Review::secrets`].
+    pub(super) fn declared_secrets(&mut self) -> Vec<Value> {
+        self.module.review(&Scope::new().with_functions(&self.functions).keeping_marks()).secrets
+    }
+
+    /// See [`Module::boundary`].
+    pub(super) fn boundary(&mut self, top: &str, unit: Option<&Footprint>) -> Boundary {
+        let scope = Scope::new().with_functions(&self.functions).keeping_marks();
+        self.module.boundary(&scope, top, unit)
+    }
+
+    fn into_plan(mut self) -> Plan {
+        let items = self.items();
+        let moves = self.module.moves();
+        let review =
+            self.module.review(&Scope::new().with_functions(&self.functions).keeping_marks());
+        let directories = self.module.directories();
+        let looked_at = self.host.looked_at.lock().unwrap_or_else(PoisonError::into_inner);
+        Plan {
+            items,
+            review,
+            moves,
+            warnings: self.module.warnings().clone(),
+            root_directory: self.host.absolute(directories.first()),
+            directories: self.host.absolute(&directories),
+            loaded: self.host.absolute(&self.module.files()),
+            looked_at: self.host.absolute(&*looked_at),
+            remote_calls: self.module.remote_calls().to_vec(),
+            unit: None,
+            has_unread_code: false,
+            has_encrypted_names: self.module.has_encrypted_names(),
+        }
+    }
+}
+
+impl PlanHost {
+    fn resolved(&self, path: &str) -> PathBuf {
+        real(self.files().identity(path))
+    }
+
+    /// Makes each path absolute twice: as it is written, and with its links resolved.
+    fn absolute<'p>(&self, paths: impl IntoIterator<Item = &'p String>) -> BTreeSet<PathBuf> {
+        let base = self.working_directory();
+        let mut all = BTreeSet::new();
+        for written in paths {
+            all.insert(path::join(&base, written).into());
+            all.insert(path::join(&base, &self.files().identity(written)).into());
+        }
+        all
+    }
+
+    fn is_in_a_module(&self, path: &str) -> bool {
+        let resolved = self.resolved(path);
+        let Some(directories) = self.module_directories.get() else { return false };
+        directories.iter().any(|directory| resolved.starts_with(self.resolved(directory)))
+    }
+}
+
+impl Host for PlanHost {
+    fn files(&self) -> &dyn Files {
+        self.revision.as_deref().unwrap_or_else(|| self.machine.files())
+    }
+
+    /// Checks a read, and records it if it is allowed.
+    fn may_read(&self, path: &str) -> bool {
+        let is_allowed = self.machine.may_read(path) || self.is_in_a_module(path);
+        if is_allowed {
+            self.looked_at.lock().unwrap_or_else(PoisonError::into_inner).insert(path.to_owned());
+        }
+        is_allowed
+    }
+
+    fn is_unavailable(&self, path: &str) -> bool {
+        let is_ignored = match &self.top {
+            Some(top) => is_ignored_and_absent(
+                self.files(),
+                top,
+                &path::join(&self.working_directory(), path),
+            ),
+            None => self.machine.is_unavailable(path),
+        };
+        is_ignored
+            || self
+                .absent_submodules
+                .iter()
+                .any(|submodule| self.resolved(path).starts_with(submodule))
+    }
+
+    fn is_repeatable(&self) -> bool {
+        true
+    }
+
+    fn working_directory(&self) -> String {
+        self.machine.working_directory()
+    }
+
+    fn home(&self) -> Option<String> {
+        self.machine.home()
+    }
+
+    fn environment(&self, name: &str) -> Option<String> {
+        self.machine.environment(name)
+    }
+
+    fn rsa_decrypt(&self, ciphertext: &[u8], key: &str) -> Result<Vec<u8>, String> {
+        self.machine.rsa_decrypt(ciphertext, key)
+    }
+}

@@ -1,0 +1,290 @@
+//! Evaluates the two sides of a comparison of one stack, so that their results can be compared.
+//!
+//! The sides are not independent:
+//!
+//! * Both enter only the installed or fetched modules that both have. Otherwise, all of a module would seem to come or go.
+//! * The new side is evaluated first. To save time, the old side borrows from it the items of the blocks that no
+//!   difference can reach.
+
+use std::collections::BTreeSet;
+use std::path::Path;
+use std::sync::{Arc, OnceLock};
+
+use strata_diagnostics::Diagnostics;
+use strata_eval::Scope;
+use strata_files::OldAndNew;
+use strata_repository::Sides;
+use strata_site::secrets::InputMarker;
+use strata_terraform::stacks::OpenStack;
+use strata_terraform::{Footprint, Item, ItemKind, Purpose, Unreached, altered_functions};
+use strata_value::Value;
+
+use super::paths::aliases;
+use super::plan::{LoadRecipe, LoadedModule, Plan};
+
+/// The recipe for one side, or the errors from making it. It is `None` if that side lacks the stack.
+pub(super) type SideRecipe = Option<Result<LoadRecipe, Diagnostics>>;
+
+/// One side of a comparison. The default is a side that lacks the stack.
+#[derive(Default)]
+pub(crate) struct EvaluatedSide {
+    /// The plan in the workspace that the user has chosen, or in `default`.
+    pub plan: Plan,
+    /// The plan with an unknown workspace, if the code uses the workspace and the user has not chosen one.
+    pub in_any_workspace: Option<Plan>,
+    /// The names of the sensitive variables in all its modules.
+    ///
+    /// They are listed only if a module is left out because one of the sides cannot enter it.
+    pub secret_variables: BTreeSet<String>,
+    recipe: Option<LoadRecipe>,
+    /// The [sketch](Self::sketch), once a comparison has needed it.
+    sketched: OnceLock<Sketch>,
+}
+
+/// An evaluation with stand-ins for the unknown values.
+#[derive(Default)]
+struct Sketch {
+    items: Vec<Item>,
+    /// The values that the code declares sensitive. Here, a partly unknown one has its known text.
+    secrets: Vec<Value>,
+}
+
+impl EvaluatedSide {
+    /// Evaluates both sides. Without `revisions`, they have the same files.
+    pub(crate) fn evaluate_both(
+        mut recipes: OldAndNew<SideRecipe>,
+        revisions: Option<&Sides>,
+    ) -> OldAndNew<Result<Self, Diagnostics>> {
+        let mut installed_in_both = Vec::new();
+        if let OldAndNew { old: Some(Ok(old)), new: Some(Ok(new)) } = &recipes {
+            let installed_in_old = old.installed_modules();
+            for module in new.installed_modules() {
+                if installed_in_old.iter().any(|other| other.directory == module.directory) {
+                    installed_in_both.push(module);
+                }
+            }
+        }
+        for recipe in [&mut recipes.old, &mut recipes.new] {
+            let Some(Ok(recipe)) = recipe else { continue };
+            recipe.inputs.installed.clone_from(&installed_in_both);
+            recipe.inputs.purpose = Purpose::Comparison;
+            recipe.absent_submodules = match revisions {
+                Some(revisions) => revisions.changes.absent.clone(),
+                None => Vec::new(),
+            };
+        }
+
+        let opaque = modules_to_leave_out(&recipes);
+        let new = Self::evaluate_without(recipes.new, opaque.as_ref(), None);
+        let lender = new.as_ref().ok().filter(|new| new.may_lend_items(revisions));
+        let old = Self::evaluate_without(recipes.old, opaque.as_ref(), lender);
+        OldAndNew { old, new }
+    }
+
+    /// Evaluates both sides again without the defaults of `get_env`. Returns `None` if they took no default.
+    pub(super) fn in_any_environment(
+        sides: &OldAndNew<Self>,
+    ) -> Option<OldAndNew<Result<Self, Diagnostics>>> {
+        if all_units(sides).all(|unit| unit.assumed.is_empty()) {
+            return None;
+        }
+        let recipes = sides.as_ref().map(Self::recipe_for_any_environment);
+        let opaque = modules_to_leave_out(&recipes);
+        let new = Self::evaluate_without(recipes.new, opaque.as_ref(), None);
+        let old = Self::evaluate_without(recipes.old, opaque.as_ref(), None);
+        Some(OldAndNew { old, new })
+    }
+
+    fn recipe_for_any_environment(&self) -> SideRecipe {
+        let recipe = self.recipe.as_ref()?;
+        Some(recipe.reopened(OpenStack::in_any_environment))
+    }
+
+    /// Evaluates one side without entering the `opaque` modules.
+    fn evaluate_without(
+        recipe: SideRecipe,
+        opaque: Option<&BTreeSet<String>>,
+        lender: Option<&Self>,
+    ) -> Result<Self, Diagnostics> {
+        let Some(recipe) = recipe.transpose()? else { return Ok(Self::default()) };
+        let Some(opaque) = opaque else { return Self::evaluate(recipe, lender) };
+        // Only the code of a module says which of its arguments are secrets, so ask before leaving it out.
+        let secrets_by_module = recipe.load()?.module.secret_variables();
+        let mut recipe = recipe.reopened(|stack| stack.without_modules(opaque.clone()))?;
+        recipe.inputs.opaque.clone_from(opaque);
+        let mut side = Self::evaluate(recipe, lender)?;
+        side.secret_variables = secrets_by_module.into_iter().flatten().collect();
+        Ok(side)
+    }
+
+    /// Evaluates one side. If there is a `lender`, it provides the blocks that no difference between the two can reach.
+    fn evaluate(mut recipe: LoadRecipe, lender: Option<&Self>) -> Result<Self, Diagnostics> {
+        if let Some(Self { recipe: Some(lender_recipe), .. }) = lender {
+            let newer = lender_recipe.load()?;
+            recipe.inputs.skipped = newer.module.unreached_since(&recipe.load()?.module);
+        }
+        let plan = recipe.plan(lender.map(|lender| &lender.plan))?;
+
+        let lender_has_open_workspace =
+            matches!(lender, Some(Self { in_any_workspace: Some(_), .. }));
+        let mut in_any_workspace = None;
+        if plan.review.has_open_workspace || lender_has_open_workspace {
+            recipe.inputs.is_any_workspace = true;
+            in_any_workspace = Some(recipe.plan(lender.map(Self::plan_for_any_workspace))?);
+            recipe.inputs.is_any_workspace = false;
+        }
+        Ok(Self { plan, in_any_workspace, recipe: Some(recipe), ..Self::default() })
+    }
+
+    /// Whether the old side may borrow items from this new side.
+    fn may_lend_items(&self, revisions: Option<&Sides>) -> bool {
+        // Past the limit on instances, an item fails because of other blocks.
+        if self.has_hit_instance_limit() {
+            return false;
+        }
+        match revisions {
+            Some(revisions) => !self.may_read_changed_file(revisions),
+            None => true,
+        }
+    }
+
+    fn has_hit_instance_limit(&self) -> bool {
+        for plan in self.plans() {
+            for item in &plan.items {
+                if let Err(errors) = &item.value
+                    && errors.iter().any(|error| error.code == "module-limit")
+                {
+                    return true;
+                }
+            }
+        }
+        false
+    }
+
+    /// Whether the functions of this new side may get other results from the files of the old revision.
+    fn may_read_changed_file(&self, revisions: &Sides) -> bool {
+        let old_files = revisions.files().old;
+        for path in &revisions.changes.changed {
+            for alias in aliases(Path::new(path), &revisions.changes) {
+                let is_on_both_sides = self.plan.loaded.contains(&alias) && old_files.exists(path);
+                for looked_at in self.plans().flat_map(|plan| &plan.looked_at) {
+                    // A function that lists a directory sees whether a file is there.
+                    let may_change_listing = !is_on_both_sides && alias.starts_with(looked_at);
+                    if may_change_listing || looked_at.starts_with(&alias) {
+                        return true;
+                    }
+                }
+            }
+        }
+        false
+    }
+
+    /// Yields the plan, and then the plan for an unknown workspace if there is one.
+    pub(super) fn plans(&self) -> impl Iterator<Item = &Plan> {
+        [&self.plan].into_iter().chain(&self.in_any_workspace)
+    }
+
+    /// Returns the plan for an unknown workspace, or the only plan if the workspace does not matter.
+    pub(super) fn plan_for_any_workspace(&self) -> &Plan {
+        self.in_any_workspace.as_ref().unwrap_or(&self.plan)
+    }
+
+    /// Evaluates the items again, with the secret inputs marked. Returns no values if there can be no such input.
+    pub(super) fn marked_values(&self, marker: &InputMarker) -> Vec<Value> {
+        // Any file that a function reads may have a secret.
+        if self.plan.looked_at.is_empty() && !self.has_input_to_mark(marker) {
+            return Vec::new();
+        }
+        let Some(mut recipe) = self.recipe.clone() else { return Vec::new() };
+        recipe.inputs.skipped = Unreached::default();
+        let Ok(LoadedModule { mut module, host, .. }) = recipe.load() else { return Vec::new() };
+        let functions = altered_functions(
+            host,
+            &recipe.directory,
+            Arc::clone(&recipe.sources),
+            InputMarker::mark_files,
+        );
+        let scope = Scope::new().with_functions(&functions).keeping_marks();
+        let items = module.altered_items(&scope, Some(&|value| marker.mark(value)));
+        let mut values = Vec::new();
+        for item in items {
+            if let Ok(value) = item.value {
+                values.push(value);
+            }
+        }
+        values
+    }
+
+    /// Whether `marker` finds an unmarked secret in a variable, a local, an output or an argument.
+    fn has_input_to_mark(&self, marker: &InputMarker) -> bool {
+        let gains_mark = |value: &Value| marker.mark(value).all_marks() != value.all_marks();
+        for item in &self.plan.items {
+            if item.kind == ItemKind::Value && item.value.as_ref().is_ok_and(gains_mark) {
+                return true;
+            }
+        }
+        self.plan.review.arguments.iter().any(|(_, value)| gains_mark(value))
+    }
+
+    /// Evaluates the items again, with stand-ins for the unknown values. Later calls reuse the result.
+    pub(super) fn sketch(&self) -> &[Item] {
+        let sketch = self.sketched.get_or_init(|| {
+            let Some(mut recipe) = self.recipe.clone() else { return Sketch::default() };
+            recipe.inputs.purpose = Purpose::Sketch;
+            let Ok(mut loaded) = recipe.load() else { return Sketch::default() };
+            let mut sketch = Sketch { items: loaded.items(), secrets: Vec::new() };
+            if !self.plan.review.secrets.is_empty() {
+                sketch.secrets = loaded.declared_secrets();
+            }
+            sketch
+        });
+        &sketch.items
+    }
+
+    /// Loads the module again, without evaluating it.
+    pub(super) fn module(&self) -> Option<strata_terraform::Module> {
+        Some(self.recipe.as_ref()?.load().ok()?.module)
+    }
+
+    /// Returns the sketch if a comparison has needed it, and no items otherwise.
+    pub(super) fn sketch_if_made(&self) -> &[Item] {
+        self.sketched.get().map_or(&[], |sketch| &sketch.items)
+    }
+
+    /// Returns the declared secrets of the sketch, if a comparison has needed it.
+    pub(super) fn sketched_secrets(&self) -> &[Value] {
+        self.sketched.get().map_or(&[], |sketch| &sketch.secrets)
+    }
+}
+
+/// Lists the modules that either side cannot enter. Returns `None` if the sides already agree on them.
+fn modules_to_leave_out(recipes: &OldAndNew<SideRecipe>) -> Option<BTreeSet<String>> {
+    let unread = recipes.as_ref().map(|recipe| match recipe {
+        Some(Ok(recipe)) => Some(recipe.unread_modules()),
+        _ => None,
+    });
+    match unread {
+        OldAndNew { old: Some(old), new: Some(new) } if old != new => Some(&old | &new),
+        _ => None,
+    }
+}
+
+/// Yields the plans of both sides, for all workspaces.
+pub(super) fn all_plans(sides: &OldAndNew<EvaluatedSide>) -> impl Iterator<Item = &Plan> {
+    sides.old.plans().chain(sides.new.plans())
+}
+
+/// Yields the items of both sides, in the chosen workspace.
+pub(super) fn all_items(sides: &OldAndNew<EvaluatedSide>) -> impl Iterator<Item = &Item> {
+    sides.old.plan.items.iter().chain(&sides.new.plan.items)
+}
+
+/// Yields what Terragrunt has read, for each side on which the stack is a unit.
+pub(super) fn all_units(sides: &OldAndNew<EvaluatedSide>) -> impl Iterator<Item = &Footprint> {
+    sides.old.plan.unit.iter().chain(&sides.new.plan.unit)
+}
+
+/// Whether either side is a unit with code that Strata has not read.
+pub(super) const fn has_unread_code(sides: &OldAndNew<EvaluatedSide>) -> bool {
+    sides.old.plan.has_unread_code || sides.new.plan.has_unread_code
+}

@@ -1,0 +1,173 @@
+//! A Terraform repository as a site.
+//!
+//! The hosts of the site are its stacks, and their variable files are the layers. Its diffs hide guessed secrets
+//! from any audience.
+
+use std::collections::BTreeSet;
+use std::path::{Path, PathBuf};
+use std::sync::Arc;
+
+use strata_diagnostics::{Diagnostic, Diagnostics, count};
+use strata_files::OldAndNew;
+use strata_lookup::Facts;
+use strata_repository::{
+    DiffRequest, Draft, Follower, HostSource, OpenSite, Reach, Sides, SiteDiff, SiteKind, literals,
+    real,
+};
+use strata_site::layers::{LayeredFleet, Reading};
+use strata_site::{About, host_name};
+use strata_terraform::stacks::Checkout;
+
+use crate::diff::pairing::StackChoice;
+use crate::diff::paths::is_terraform_or_terragrunt_file;
+use crate::fetched::CachedPackages;
+use crate::module::refuse_data_only;
+use crate::settings::stack_tables;
+use crate::stacks::{FoundStacks, StackSite};
+use crate::{ABOUT, fleet, host_of_stack};
+
+impl SiteKind for StackSite {
+    fn about(&self) -> &'static About {
+        ABOUT
+    }
+
+    fn home(&self) -> Result<PathBuf, Diagnostics> {
+        Ok(self.settings.home().to_owned())
+    }
+
+    fn compare_revisions(
+        &self,
+        site: &OpenSite,
+        sides: &Sides,
+        request: &DiffRequest<'_>,
+    ) -> Result<SiteDiff, Diagnostics> {
+        refuse_data_only(request)?;
+        let mut result = if let Some(hosts) = request.hosts {
+            // A server compares again and again, so the files must not pile up in its sources.
+            let names: Vec<_> = hosts.iter().map(host_name).collect();
+            self.compare(sides, StackChoice::Exactly(&names), request, &Arc::default())?
+        } else {
+            self.compare(
+                sides,
+                StackChoice::Selected(&site.options.select),
+                request,
+                site.sources(),
+            )?
+        };
+        result.notes.retain(|note| !site.has_told(note));
+        Ok(result)
+    }
+
+    fn compare_hosts(
+        &self,
+        site: &OpenSite,
+        names: OldAndNew<&str>,
+        request: &DiffRequest<'_>,
+    ) -> Result<SiteDiff, Diagnostics> {
+        refuse_data_only(request)?;
+        Ok(self.compare_stacks(site, names, request)?.into_diff(site.sources()))
+    }
+
+    fn layers(
+        &self,
+        site: &OpenSite,
+        reading: &Reading,
+        hosts: &Arc<[Facts]>,
+    ) -> Result<LayeredFleet, Diagnostics> {
+        Ok(self.fleet_of(site, reading, hosts))
+    }
+
+    fn lint_layers(
+        &self,
+        fleet: &LayeredFleet,
+        settings: &strata_site::lint::Settings,
+    ) -> strata_site::lint::Report {
+        crate::lint(fleet, settings)
+    }
+
+    fn inputs(&self) -> Vec<PathBuf> {
+        vec![PathBuf::from(&self.repository.top)]
+    }
+
+    fn reads(&self, site: &OpenSite, paths: &[PathBuf]) -> Vec<PathBuf> {
+        let own = paths.iter().filter(|path| is_terraform_or_terragrunt_file(path)).cloned();
+        own.chain(literals::named_in_modules(site, paths)).collect()
+    }
+
+    fn draft(&self, site: &OpenSite) -> Result<Option<Draft>, Diagnostics> {
+        let found = self.find(&site.working_tree(), &self.parsed, site.sources())?.stacks;
+        if found.is_empty() {
+            return Ok(None);
+        }
+        let stacks: Vec<_> =
+            found.into_iter().map(|stack| stack.seen_from(&self.repository.scope)).collect();
+        let description = format!("{} of Terraform", count(stacks.len(), "stack"));
+        Ok(Some(Draft { description, tables: stack_tables(&stacks), is_main: false }))
+    }
+}
+
+impl HostSource for StackSite {
+    fn read_hosts(
+        &self,
+        site: &OpenSite,
+        _: Option<&str>,
+    ) -> Result<(Vec<Facts>, Diagnostics), Diagnostics> {
+        let FoundStacks { stacks, note, .. } =
+            self.find(&site.working_tree(), &self.parsed, site.sources())?;
+        // Beside working stacks, such a stack just fails.
+        let errors = self.stacks_without_code(&[site.files()]);
+        if !errors.is_empty() && errors.len() == stacks.len() {
+            return Err(errors);
+        }
+        let hosts = stacks.iter().map(|stack| host_of_stack(stack, &self.repository)).collect();
+        Ok((hosts, note.map(Diagnostics::from).unwrap_or_default()))
+    }
+
+    fn hint_for_hosts(&self, _: &OpenSite) -> Result<String, Diagnostics> {
+        Ok("list the root modules and units as `[[stack]]` in `strata.toml`".to_owned())
+    }
+}
+
+impl Follower for StackSite {
+    fn after(&self, site: &OpenSite, reach: &mut Reach) -> Option<Arc<dyn SiteKind>> {
+        let mut next = Self { reaches: Arc::default(), ..self.clone() };
+        if reach.all_files {
+            next.parsed = Arc::default();
+        } else if !reach.files.is_empty() {
+            // A file also goes with its directory, or with the target of its link.
+            let has_changed =
+                |path: &str| reach.files.contains(&real(path)) || !site.files().exists(path);
+            let directories: BTreeSet<_> =
+                reach.files.iter().filter_map(|file| file.parent()).collect();
+            let others = self.parsed.without(|directory| directories.contains(&*real(directory)));
+            next.parsed = Arc::new(
+                others.without_files(|path| Path::new(path).is_symlink() && has_changed(path)),
+            );
+        }
+        Some(Arc::new(next))
+    }
+}
+
+impl StackSite {
+    /// Returns the stacks of a site, or else an error.
+    pub(crate) fn of(site: &OpenSite) -> Result<&Self, Diagnostics> {
+        let error = || Diagnostic::error("usage", "the site is not a Terraform repository").into();
+        site.of_kind().ok_or_else(error)
+    }
+
+    /// Evaluates the variables of some stacks.
+    pub(super) fn fleet_of(
+        &self,
+        site: &OpenSite,
+        reading: &Reading,
+        hosts: &Arc<[Facts]>,
+    ) -> LayeredFleet {
+        // The modules that were parsed before have their files among the sources of the site.
+        let is_working_tree = Arc::ptr_eq(&reading.sources, site.sources());
+        let modules = if is_working_tree { &self.parsed } else { &Arc::default() };
+        let mut checkout =
+            Checkout::new(&reading.files, &self.repository, modules, &reading.sources);
+        checkout.fetched = CachedPackages::of(self.cache.as_ref());
+        fleet::fleet_of(checkout, reading, hosts)
+    }
+}

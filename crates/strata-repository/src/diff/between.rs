@@ -1,0 +1,70 @@
+//! Compares two hosts, for `--between`.
+
+use std::sync::Arc;
+
+use strata_diagnostics::{Diagnostic, Diagnostics};
+use strata_files::OldAndNew;
+use strata_lookup::Facts;
+use strata_site::{DEFAULT_ENVIRONMENT, Selection, host_label, host_name};
+
+use crate::hosts::environment_of;
+use crate::{DiffRequest, OpenSite, SiteDiff};
+
+impl OpenSite {
+    /// Compares two hosts of a layered fleet.
+    pub(crate) fn compare_layers_of(
+        &self,
+        names: OldAndNew<&str>,
+        request: &DiffRequest<'_>,
+    ) -> Result<SiteDiff, Diagnostics> {
+        let site = self.hosts()?;
+        if site.all.is_empty() {
+            return Err(self.no_hosts()?.into());
+        }
+        let hosts: Vec<_> = site.new.iter().chain(&*site.all).cloned().collect();
+        let pair = self.pair(names, &hosts, site.new.is_some())?;
+        let fleet = self.checked_layers(&self.reading(), &pair)?;
+        let ids = OldAndNew { old: 0, new: 1 };
+        let diff = fleet.diff_hosts(ids, request.wanted_keys(), request.paths);
+        Ok(SiteDiff::of_pair(diff, Arc::new(fleet), names))
+    }
+
+    /// Picks the two hosts that the user has named.
+    pub fn pair(
+        &self,
+        names: OldAndNew<&str>,
+        hosts: &[Facts],
+        has_new_host: bool,
+    ) -> Result<Arc<[Facts]>, Diagnostics> {
+        let pair = [self.host_named(names.old, hosts)?, self.host_named(names.new, hosts)?].into();
+        if self.options.select.is_given() && !has_new_host {
+            let message = format!(
+                "`--between` with two {}s takes no `--node` or `--where`",
+                self.about().noun
+            );
+            return Err(Diagnostic::error("usage", message).hint("remove the selection").into());
+        }
+        Ok(pair)
+    }
+
+    fn host_named(&self, name: &str, hosts: &[Facts]) -> Result<Facts, Diagnostics> {
+        // A host may have facts in several environments.
+        let preferred = self.environment().unwrap_or(DEFAULT_ENVIRONMENT);
+        let label = label_among(hosts, name);
+        let found = hosts.iter().filter(|host| Some(host_label(host_name(host))) == label);
+        found.min_by_key(|host| environment_of(host) != preferred).cloned().ok_or_else(|| {
+            let names: Vec<_> = hosts.iter().map(host_name).collect();
+            let error = self.with_noun(Selection::default()).unmatched(name, &names);
+            if !self.about().has_facts {
+                return error.into();
+            }
+            error.note("`--between` takes two hosts or two environments").into()
+        })
+    }
+}
+
+/// Returns the whole name of the host that a user means.
+pub fn label_among<'h>(hosts: &'h [Facts], name: &str) -> Option<&'h str> {
+    let labels = hosts.iter().map(|host| host_label(host_name(host)));
+    strata_diagnostics::full_name(host_label(name), labels)
+}

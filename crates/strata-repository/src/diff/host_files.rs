@@ -1,0 +1,84 @@
+//! Accounts for the changed files that describe hosts. Both sides of a diff have those of the working tree.
+
+use std::cell::OnceCell;
+use std::path::{Path, PathBuf};
+
+use strata_diagnostics::Diagnostics;
+use strata_files::{Files as _, OldAndNew};
+use strata_site::diff::{Evidence, Gap, Ledger, is_document};
+use strata_sources::{Revision, Version as GitVersion};
+
+use crate::settings::SettingsChange;
+use crate::{OpenSite, Sides, real};
+
+impl OpenSite {
+    /// Accounts for the facts, the classifications and the site file. `list` is a further file that names hosts.
+    pub fn account_for_host_files(
+        &self,
+        sides: &Sides,
+        list: Option<PathBuf>,
+        ledger: &mut Ledger<'_>,
+    ) -> Result<(), Diagnostics> {
+        let hosts = self.hosts()?;
+        let facts = real(self.facts_path()?);
+        let list = list.map(real);
+        let mut inputs = vec![facts.clone()];
+        inputs.extend(list.clone());
+        inputs.extend(self.options.classified.iter().chain(&self.options.scope).map(real));
+        let site_file = self.settings.file().map(real);
+        let environments = self.options.tree.environments().map(real).unwrap_or_default();
+
+        // A fresh export of facts that was never added to git is not part of the change.
+        let index = OnceCell::new();
+        let is_export = |path: &str| {
+            let open = || Revision::at(Path::new(&sides.changes.root), GitVersion::Staged, &[]);
+            sides.changes.has_working_tree
+                && !sides.revisions.old.exists(path)
+                && index.get_or_init(open).as_ref().is_ok_and(|index| !index.exists(path))
+        };
+        for name in ledger.open_paths() {
+            let path = Path::new(name);
+            if is_document(path) {
+                continue;
+            }
+            let is_unused_list = !hosts.all.is_empty() && list.as_deref() == Some(path);
+            if is_unused_list || sides.is_reached(path, &facts) && is_export(name) {
+                ledger.close_harmless(name);
+            } else if inputs.iter().any(|input| sides.is_reached(path, input)) {
+                ledger.leave_open(name, Gap::Facts);
+            } else if site_file.as_deref() == Some(path) {
+                sides.account_for_site_file(name, ledger);
+            } else {
+                let mut missing = hosts.missing_environments.iter();
+                if let Some(name) = missing.find(|name| path.starts_with(environments.join(name))) {
+                    ledger.add_gap(Gap::Environment, name);
+                }
+            }
+        }
+        Ok(())
+    }
+}
+
+impl Sides {
+    /// Whether a path is in a directory, is behind a link in it, or is a link to it.
+    pub fn is_reached(&self, path: &Path, directory: &Path) -> bool {
+        path.starts_with(directory)
+            || self.changes.links.iter().any(|(link, target)| {
+                Path::new(link).starts_with(directory) && path.starts_with(target)
+                    || Path::new(link) == path && Path::new(target) == directory
+            })
+    }
+
+    fn account_for_site_file(&self, path: &str, ledger: &mut Ledger<'_>) {
+        let OldAndNew { old: Some(old), new: Some(new) } = &self.settings else {
+            // A new site file only describes the site that was there.
+            return ledger.close_harmless(path);
+        };
+        match old.change_to(new) {
+            SettingsChange::None => ledger.close_harmless(path),
+            SettingsChange::Compared => ledger.close(path, Evidence::Compared),
+            SettingsChange::Layout => ledger.leave_open(path, Gap::Layout),
+            SettingsChange::Facts => ledger.leave_open(path, Gap::Facts),
+        }
+    }
+}

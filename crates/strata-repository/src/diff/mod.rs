@@ -1,0 +1,128 @@
+//! Drives the diff of one site, of any kind.
+//!
+//! [`OpenSite::diff`] opens both revisions with their site files, and passes these [`Sides`] to the site's kind. That
+//! pairs the hosts, compares them, and says of each changed file whether the result covers it. The driver then
+//! checks that git has not failed meanwhile, and hides the secrets that the audience must not see.
+
+mod between;
+mod host_files;
+mod request;
+mod sides;
+
+use std::collections::BTreeSet;
+use std::sync::Arc;
+
+use strata_diagnostics::{Diagnostic, Diagnostics, Report};
+use strata_files::OldAndNew;
+use strata_site::AnyFleet;
+use strata_site::diff::Diff;
+use strata_site::secrets::Audience;
+use strata_value::Value;
+
+use crate::{OpenSite, Settings};
+pub use between::label_among;
+pub use request::DiffRequest;
+pub use sides::Sides;
+
+/// The diff of one site, ready to be shown.
+pub struct SiteDiff {
+    /// The differences, without the secrets that their audience must not see.
+    pub diff: Diff,
+    /// Those of its hosts.
+    pub names: Vec<String>,
+    /// The names of the two sides, if they are one pair rather than many hosts.
+    pub pair: Option<OldAndNew<String>>,
+    /// The two sides, if they are fleets. For two hosts, both are the same.
+    pub fleets: Option<OldAndNew<Arc<dyn AnyFleet>>>,
+    /// What there is to say besides the notes of the diff.
+    pub notes: Vec<Diagnostic>,
+    /// The messages from reading the inputs.
+    pub warnings: Vec<Report>,
+    pub plans: Plans,
+}
+
+/// How to see a change with the kind's own program, for `--to-plan`.
+#[derive(Default)]
+pub struct Plans {
+    pub commands: Vec<PlanCommand>,
+    /// The changed files and directories that may need a command, and for which the kind can name no host.
+    pub unplanned: BTreeSet<String>,
+    /// The help for those.
+    pub hint_for_unplanned: &'static str,
+    /// What the commands rest on.
+    pub notes: Diagnostics,
+}
+
+pub struct PlanCommand {
+    /// For a shell.
+    pub line: String,
+    /// Its parts, for JSON.
+    pub record: Value,
+}
+
+impl OpenSite {
+    /// Compares two revisions, or two hosts.
+    pub fn diff(&self, request: &DiffRequest<'_>) -> Result<SiteDiff, Diagnostics> {
+        let mut result = if let Some(names) = request.between {
+            self.kind.compare_hosts(self, names, request)?
+        } else {
+            let sides = Sides::open(self, request)?;
+            let result = self.kind.compare_revisions(self, &sides, request);
+            // If git has failed, files only seemed missing or broken.
+            sides.check()?;
+            result?
+        };
+        if request.audience == Audience::Published || self.settings.shows_guesses {
+            result.hide_for_publishing(&self.settings);
+        }
+        result.warnings.extend(self.take_warnings());
+        Ok(result)
+    }
+}
+
+impl SiteDiff {
+    pub fn new(diff: Diff, names: Vec<String>) -> Self {
+        Self {
+            diff,
+            names,
+            pair: None,
+            fleets: None,
+            notes: Vec::new(),
+            warnings: Vec::new(),
+            plans: Plans::default(),
+        }
+    }
+
+    /// For two fleets with the same hosts.
+    pub fn of_fleets<F: AnyFleet>(diff: Diff, fleets: OldAndNew<Arc<F>>) -> Self {
+        let fleets = fleets.map(|fleet| fleet as Arc<dyn AnyFleet>);
+        let names = fleets.new.names().into_iter().map(str::to_owned).collect();
+        Self { fleets: Some(fleets), ..Self::new(diff, names) }
+    }
+
+    /// For the two hosts of one fleet.
+    pub fn of_pair(diff: Diff, fleet: Arc<dyn AnyFleet>, names: OldAndNew<&str>) -> Self {
+        Self {
+            pair: Some(names.map(str::to_owned)),
+            fleets: Some(OldAndNew { old: Arc::clone(&fleet), new: fleet }),
+            ..Self::new(diff, vec![names.new.to_owned()])
+        }
+    }
+
+    /// Applies the stricter rule for secrets. A kind without fleets has done that itself.
+    fn hide_for_publishing(&mut self, settings: &Settings) {
+        let Some(fleets) = &self.fleets else { return };
+        if self.diff.is_empty() && self.diff.remainders.is_empty() {
+            return;
+        }
+        let mut filter = settings.publishing_filter();
+        for fleet in fleets {
+            fleet.add_secrets(&mut filter);
+            fleet.add_computed_secrets(&mut filter, &self.diff);
+        }
+        if settings.shows_guesses {
+            filter.forget_common_texts();
+        }
+        filter.hide(&mut self.diff);
+    }
+}

@@ -1,0 +1,73 @@
+//! [`DiffRequest`]: what to compare.
+
+use std::sync::Arc;
+
+use strata_files::OldAndNew;
+use strata_lookup::Facts;
+use strata_site::diff::DiffPaths;
+use strata_site::layers::diff::WantedKeys;
+use strata_site::secrets::Audience;
+
+/// The arguments of `strata diff`.
+#[derive(Clone, Copy)]
+#[expect(clippy::struct_excessive_bools, reason = "the options are independent")]
+pub struct DiffRequest<'r> {
+    /// Who reads the result.
+    pub audience: Audience,
+    /// As for git-diff(1): none, one revision, two, `A..B` or `A...B`.
+    pub revisions: &'r [String],
+    /// Whether the staged files take the place of the working tree.
+    pub is_staged: bool,
+    /// Two hosts or environments to compare instead of revisions.
+    pub between: Option<OldAndNew<&'r str>>,
+    /// Whether to evaluate no code.
+    pub is_data_only: bool,
+    /// Selects the root keys to compare.
+    pub keys: Option<&'r (dyn Fn(&str) -> bool + Sync)>,
+    /// Selects parts of the values of those keys.
+    pub paths: DiffPaths<'r>,
+    /// For a caller that checks whether its keys exist. A diff of stacks asks `keys` only about those that
+    /// the change reaches. While this returns true, it also asks about the addresses of the other stacks.
+    pub awaits_key: Option<&'r (dyn Fn() -> bool + Sync)>,
+    /// Whether the diff must find each new error. It then compiles every sample that the change reaches.
+    pub is_gate: bool,
+    /// Counts the hosts whose catalogs are compared.
+    pub progress: Option<&'r strata_site::diff::Progress>,
+    /// Whether to fill in [`SiteDiff::plans`].
+    pub wants_plans: bool,
+    /// The hosts to compare, in this order, instead of those that the options select.
+    pub hosts: Option<&'r Arc<[Facts]>>,
+}
+
+impl DiffRequest<'_> {
+    /// Asks for all that the working tree changes since the last commit.
+    pub const fn new(audience: Audience) -> Self {
+        Self {
+            audience,
+            revisions: &[],
+            is_staged: false,
+            between: None,
+            is_data_only: false,
+            keys: None,
+            paths: DiffPaths::new(&[]),
+            awaits_key: None,
+            is_gate: false,
+            progress: None,
+            wants_plans: false,
+            hosts: None,
+        }
+    }
+
+    /// Selects the root keys. With `None`, it is all of them, and the catalogs too.
+    pub fn wanted_keys(&self) -> WantedKeys<'_> {
+        match self.keys {
+            Some(is_wanted) => Some(is_wanted),
+            None if self.is_data_only => Some(&|_| true),
+            None => None,
+        }
+    }
+
+    pub fn wants(&self, key: &str) -> bool {
+        self.keys.is_none_or(|is_wanted| is_wanted(key))
+    }
+}

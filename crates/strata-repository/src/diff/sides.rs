@@ -1,0 +1,148 @@
+//! The two versions of the files that a diff compares.
+
+use std::collections::BTreeMap;
+use std::path::Path;
+use std::sync::Arc;
+
+use strata_diagnostics::{Diagnostic, Diagnostics};
+use strata_files::{Changes, Files, OldAndNew};
+use strata_site::diff::Ledger;
+use strata_sources::{Revision, Version as GitVersion, git};
+
+use crate::{DiffRequest, OpenSite, Settings, revision_error};
+
+const HEAD: &str = "HEAD";
+
+/// An old and a new version of a repository.
+pub struct Sides {
+    /// What to call them, such as `HEAD` and `the working tree`.
+    pub names: OldAndNew<String>,
+    pub revisions: OldAndNew<Arc<Revision>>,
+    /// The site file, in each revision that has a valid one.
+    pub settings: OldAndNew<Option<Settings>>,
+    /// The files that differ.
+    pub changes: Changes,
+    versions: [GitVersion; 2],
+}
+
+impl Sides {
+    /// Opens the two revisions of a request, in the repository of a site.
+    pub fn open(site: &OpenSite, request: &DiffRequest<'_>) -> Result<Self, Diagnostics> {
+        let root = site.repository()?.root;
+        let versions = versions(request.revisions, request.is_staged, &root)?;
+        let opened = Revision::compare(&root, &versions, &site.kind.installed(site));
+        let (revisions, changes) = opened.map_err(|error| revision_error(&error))?;
+        let revisions = OldAndNew::from(revisions).map(Arc::new);
+        Ok(Self {
+            names: versions.each_ref().map(name_of).into(),
+            settings: revisions.as_ref().map(|revision| site.settings.in_version(&**revision)),
+            revisions,
+            changes,
+            versions,
+        })
+    }
+
+    pub fn files(&self) -> OldAndNew<Arc<dyn Files>> {
+        self.revisions.clone().map(|revision| revision as Arc<dyn Files>)
+    }
+
+    /// Starts the account of the changed files, for the hosts with these names.
+    pub fn ledger<'l>(&'l self, names: &[&'l str], request: &DiffRequest<'l>) -> Ledger<'l> {
+        Ledger::of_changes(&self.changes, names).only_at(request.paths)
+    }
+
+    /// Whether a side is named by something other than `HEAD` or the id of a commit.
+    pub fn may_be_other_branch(&self) -> bool {
+        self.versions.iter().any(|version| {
+            let GitVersion::Commit(name) = version else { return false };
+            let start = name.split(['~', '^']).next().unwrap_or(name);
+            let is_id = start.len() >= 7 && start.bytes().all(|byte| byte.is_ascii_hexdigit());
+            start != HEAD && !is_id
+        })
+    }
+
+    /// Asks git for the new path of each renamed file. The paths start at the top of the repository.
+    pub fn renames(&self) -> BTreeMap<String, String> {
+        let mut arguments =
+            vec!["diff", "--find-renames", "--diff-filter=R", "--name-status", "-z"];
+        for version in &self.versions {
+            match version {
+                GitVersion::Commit(name) => arguments.push(name),
+                GitVersion::Staged => arguments.push("--cached"),
+                _ => {}
+            }
+        }
+        arguments.push("--");
+        // Git fails before the first commit, where nothing is renamed.
+        let output = git::run(Path::new(&self.changes.root), &arguments).unwrap_or_default();
+        let output = String::from_utf8_lossy(&output);
+        let fields: Vec<_> = output.split('\0').collect();
+        let mut renames = BTreeMap::new();
+        for [_status, old, new] in fields.as_chunks().0 {
+            renames.insert((*old).to_owned(), (*new).to_owned());
+        }
+        renames
+    }
+
+    /// Whether a new file may have a line that matches an extended regular expression. Markdown does not count.
+    pub fn may_contain(&self, pattern: &str) -> bool {
+        let [_, new] = &self.versions;
+        let version = match new {
+            GitVersion::Commit(name) => name,
+            GitVersion::Staged => "--cached",
+            _ => "--untracked",
+        };
+        let arguments = ["grep", "--quiet", "-I", "-E", "-e", pattern, version, "--", ":!*.md"];
+        let result = git::command(Path::new(&self.changes.root), &arguments).output();
+        // Git has status 1 if nothing matches.
+        !result.is_ok_and(|output| output.status.code() == Some(1))
+    }
+
+    /// Fails if git has failed during a read, so that files only seemed missing or broken.
+    pub(super) fn check(&self) -> Result<(), Diagnostics> {
+        let failure = self.revisions.iter().find_map(|revision| revision.failure());
+        failure.map_or(Ok(()), |error| Err(revision_error(error)))
+    }
+}
+
+fn name_of(version: &GitVersion) -> String {
+    match version {
+        GitVersion::Commit(name) => name.clone(),
+        GitVersion::Staged => "the staged files".to_owned(),
+        _ => "the working tree".to_owned(),
+    }
+}
+
+fn versions(
+    arguments: &[String],
+    is_staged: bool,
+    root: &Path,
+) -> Result<[GitVersion; 2], Diagnostics> {
+    let mut commits = revision_names(arguments, root)?.into_iter().map(GitVersion::Commit);
+    let old = commits.next().unwrap_or_else(|| GitVersion::Commit(HEAD.to_owned()));
+    match commits.next() {
+        Some(_) if is_staged => {
+            let error = Diagnostic::error("usage", "`--staged` takes at most one revision");
+            Err(error.hint("the staged files are the new side").into())
+        }
+        Some(new) => Ok([old, new]),
+        None => Ok([old, if is_staged { GitVersion::Staged } else { GitVersion::Working }]),
+    }
+}
+
+/// Returns the old revision, and the new one unless that is the working tree. See git-diff(1).
+fn revision_names(arguments: &[String], root: &Path) -> Result<Vec<String>, Diagnostics> {
+    let or_head = |name: &str| if name.is_empty() { HEAD } else { name }.to_owned();
+    let [range] = arguments else { return Ok(arguments.to_vec()) };
+    // This searches the messages of commits, which may have dots.
+    if range.starts_with(":/") {
+        return Ok(vec![range.clone()]);
+    }
+    if let Some((a, b)) = range.split_once("...") {
+        let base = Revision::merge_base(root, &or_head(a), &or_head(b));
+        return Ok(vec![base.map_err(|error| revision_error(&error))?, or_head(b)]);
+    }
+    Ok(range
+        .split_once("..")
+        .map_or_else(|| vec![range.clone()], |(a, b)| vec![or_head(a), or_head(b)]))
+}

@@ -1,0 +1,200 @@
+//! Finds the one host that the options describe.
+
+use strata_diagnostics::{Diagnostic, Diagnostics, ambiguous_name, did_you_mean, one_line};
+use strata_lookup::Facts;
+use strata_site::{Sample, Selection, host_name};
+
+use super::site::SELECTION;
+use super::{has_host, host_names, is_fleet, is_one_host, only_host};
+use crate::{OpenSite, Select};
+
+/// A host, with the warnings about its files.
+pub type OneHost = (Facts, Diagnostics);
+
+impl OpenSite {
+    /// Reads the options as those of a question about one host, as far as they allow that.
+    pub fn prefer_one_host(&mut self) -> Result<(), Diagnostics> {
+        if !self.about().has_facts {
+            if !self.options.select.is_given() && self.hosts()?.all.len() > 1 {
+                self.options.select.names.push("*".to_owned());
+            }
+            return Ok(());
+        }
+        if self.options.like.is_some() {
+            return Ok(());
+        }
+        if self.options.select.is_broad() {
+            // With no hosts to select from, `--node` names the only one.
+            self.options.select.is_literal = match &self.options.facts {
+                Some(facts) => is_one_host(facts),
+                None if self.facts_path()?.is_dir()
+                    || self.kind.fetched_hosts_path(self).is_some() =>
+                {
+                    false
+                }
+                None => self.selected_hosts().is_err(),
+            };
+        } else if self.given.facts.is_none() && !self.options.select.is_given() {
+            // `--fact` or `--scope` without `--node` describes a host that is not in the fleet.
+            let is_ad_hoc = self.options.has_overrides();
+            self.options.facts.take_if(|facts| is_ad_hoc && is_fleet(facts));
+            self.options.select.names.extend(self.options.facts.as_deref().and_then(only_host));
+        } else if let (None, Some(name)) = (&self.options.facts, self.options.select.name()) {
+            // A host of the default directory gets by its name what it gets by a glob.
+            self.options.facts = self.facts_path().ok().filter(|path| has_host(path, name));
+        }
+        Ok(())
+    }
+
+    /// After [`Self::prefer_one_host`], selects all hosts if nothing names or describes one.
+    pub fn fall_back_to_all_hosts(&mut self) {
+        let options = &mut self.options;
+        let has_host = options.select.is_given()
+            || options.like.is_some()
+            || options.has_overrides()
+            || options.facts.as_deref().is_some_and(|it| !is_fleet(it) || only_host(it).is_some());
+        if !has_host {
+            options.select.names.push("*".to_owned());
+        }
+    }
+
+    /// Returns the one host that the options describe. It is never a sample: a variable that it lacks is undefined.
+    ///
+    /// `option` is what needs a single host, for the error if several are selected.
+    pub fn one_host(&self, option: &str) -> Result<OneHost, Diagnostics> {
+        let (host, warnings) = match self.host_with_facts(option)? {
+            Some(found) => found,
+            None => self.kind.host_without_facts(self)?,
+        };
+        Ok((self.kind.without_unknowns(self, host), warnings))
+    }
+
+    /// Returns the one host of a selection or of `--facts`, or `None` if the options give at most a name.
+    pub fn host_with_facts(&self, option: &str) -> Result<Option<OneHost>, Diagnostics> {
+        let name = self.options.select.name();
+        let mut warnings = Diagnostics::new();
+        if self.options.select.is_broad() || self.needs_all_hosts() || !self.about().has_facts {
+            let mut hosts = self.selected_hosts()?.to_vec();
+            // The name of a unit of Terragrunt also selects its variants.
+            if hosts.iter().any(|host| Some(host_name(host)) == name) {
+                hosts.retain(|host| Some(host_name(host)) == name);
+            }
+            return Ok(Some((Select::the_only(hosts, option, self.about().noun)?, warnings)));
+        }
+        let Some(path) = &self.options.facts else { return Ok(None) };
+        let host = self.reader().one_for_hiera(path, name, &mut warnings)?;
+        self.completed_one(self.reader().completed(host), warnings).map(Some)
+    }
+
+    /// Adds what the classifier, `--scope` and `--fact` say about a host.
+    pub fn completed_one(
+        &self,
+        host: Facts,
+        mut warnings: Diagnostics,
+    ) -> Result<OneHost, Diagnostics> {
+        let host = self.completed(vec![host], &mut warnings)?.swap_remove(0);
+        Ok((host, warnings))
+    }
+
+    /// Fails for a name without facts that is probably a slip. It would silently get the defaults.
+    pub fn check_name(&self, name: &str) -> Result<(), Diagnostics> {
+        if name.contains('=') {
+            // No host has such a name, so it is meant as a sample's.
+            let names = self.host_names()?;
+            let names: Vec<_> = names.iter().map(String::as_str).collect();
+            return Err(self.selection()?.unmatched(name, &names).into());
+        }
+        match self.unclear_name(name).or_else(|| self.unmatched_node(name)) {
+            Some(error) => Err(error.into()),
+            None => Ok(()),
+        }
+    }
+
+    /// Whether the one host may be a new one, which only the others can tell.
+    fn needs_all_hosts(&self) -> bool {
+        let (Some(name), Some(facts)) = (self.options.select.name(), &self.options.facts) else {
+            return self.options.like.is_some();
+        };
+        let may_be_new =
+            !self.options.overrides.is_empty() && is_fleet(facts) && !has_host(facts, name);
+        self.options.like.is_some() || may_be_new
+    }
+
+    /// Returns an error for a glob that matches no sample, or a short name that fits several.
+    fn unclear_name(&self, name: &str) -> Option<Diagnostic> {
+        if Selection::is_glob(name) {
+            let error =
+                Diagnostic::error(SELECTION, format!("no host matches `{}`", one_line(name)));
+            return Some(error.hint("`strata hosts` lists the names"));
+        }
+        let samples = self.kind.samples(self).unwrap_or_default();
+        let labels: Vec<_> = samples.iter().map(Sample::label).collect();
+        ambiguous_name(SELECTION, name, &labels).filter(|_| !self.options.has_overrides())
+    }
+
+    /// Returns an error if nothing describes the host of `--node`, which has neither facts nor a sample.
+    fn unmatched_node(&self, name: &str) -> Option<Diagnostic> {
+        // With `--fact`, the user describes a new host.
+        let classified = self.options.classified.as_deref();
+        if !self.options.overrides.is_empty()
+            || classified.is_some_and(|files| has_host(files, name))
+        {
+            return None;
+        }
+        let (hosts, _) = self.read_hosts_quietly(None).ok()?;
+        // In a site without facts, `--scope` takes the place of a facts file.
+        if hosts.is_empty() && self.options.scope.is_some() {
+            return None;
+        }
+        let mut known: Vec<_> = hosts.into_iter().filter_map(|host| host.name).collect();
+        known.extend(classified.and_then(host_names).unwrap_or_default());
+        let samples = self.kind.samples(self).ok()?;
+        known.extend(
+            samples
+                .iter()
+                .map(Sample::label)
+                .filter(|it| !it.contains(['=', ' ', ':']))
+                .map(String::from),
+        );
+        if self.kind.answers_for(self, name, &known) {
+            return None;
+        }
+        let message =
+            format!("no facts, data file or node definition has the host `{}`", one_line(name));
+        let hint = if known.is_empty() {
+            "pass its facts with `--facts PATH` or `--fact NAME=VALUE`".to_owned()
+        } else {
+            nearest(name, &known)
+        };
+        let error = Diagnostic::error(SELECTION, message);
+        Some(
+            error
+                .note("to describe a new host, add `--fact NAME=VALUE` or `--like HOST`")
+                .hint(hint),
+        )
+    }
+}
+
+/// Returns the help for a name that is not among the known ones.
+pub fn nearest(name: &str, known: &[String]) -> String {
+    const MAX_LISTED: usize = 5;
+    let names = || known.iter().map(String::as_str);
+    // `wbe1` is near `web1.example.com` too.
+    let by_start = || {
+        let start = did_you_mean(name, names().filter_map(|it| it.split('.').next()))?;
+        names().find(|it| it.split('.').next() == Some(start))
+    };
+    // The data may name a host by its `hostname`, which only its facts have.
+    let short = names().find(|it| name.split('.').next() == Some(it));
+    let nearest = short
+        .or_else(|| did_you_mean(name, names()))
+        .or_else(by_start)
+        .or_else(|| names().find(|it| it.starts_with(name)));
+    match nearest {
+        Some(nearest) => format!("did you mean `{}`?", one_line(nearest)),
+        None if known.len() <= MAX_LISTED => {
+            one_line(&format!("the site has `{}`", known.join("`, `")))
+        }
+        None => "`strata hosts` lists the names".to_owned(),
+    }
+}

@@ -1,0 +1,78 @@
+//! Opens the fleet of any site but a Hiera tree.
+
+use std::sync::{Arc, LazyLock};
+use std::time::{SystemTime, UNIX_EPOCH};
+
+use crate::OpenSite;
+use strata_diagnostics::{Diagnostics, SourceMap};
+use strata_files::{DecryptSops, Files};
+use strata_lookup::Facts;
+use strata_site::layers::{LayeredFleet, Reading};
+
+/// Both sides of a diff must have the same time.
+static START: LazyLock<Option<i128>> = LazyLock::new(|| {
+    i128::try_from(SystemTime::now().duration_since(UNIX_EPOCH).ok()?.as_nanos()).ok()
+});
+
+impl OpenSite {
+    /// Resolves the layers of one host. Without `sops`, encrypted values are opaque.
+    pub fn layers_of_one(
+        &self,
+        host: Facts,
+        sops: Option<Arc<dyn DecryptSops>>,
+    ) -> Result<LayeredFleet, Diagnostics> {
+        let mut reading = self.reading();
+        reading.wants_all_files = false;
+        reading.sops = sops;
+        self.checked_layers(&reading, &[host].into())
+    }
+
+    /// Returns the selected hosts. Without any it fails.
+    pub fn real_hosts(&self) -> Result<Arc<[Facts]>, Diagnostics> {
+        let site = self.hosts()?;
+        if site.all.is_empty() && site.new.is_none() {
+            return Err(self.no_hosts()?.into());
+        }
+        self.selected_hosts()
+    }
+
+    /// Fails if the site cannot be read at all.
+    pub fn checked_layers(
+        &self,
+        reading: &Reading,
+        hosts: &Arc<[Facts]>,
+    ) -> Result<LayeredFleet, Diagnostics> {
+        let fleet = self.kind().layers(self, reading, hosts)?;
+        let mut messages = fleet.warnings();
+        messages.extend(fleet.notes());
+        self.warn(messages);
+        match fleet.errors() {
+            Some(errors) => Err(errors.clone()),
+            None => Ok(fleet),
+        }
+    }
+
+    /// Reads the working tree into [`Self::sources`].
+    pub fn reading(&self) -> Reading {
+        let mut reading = reading(&self.working_tree(), self.sources());
+        // A site with facts has no rule for `sops`, and may need this reading to find its hosts.
+        if !self.about().has_facts {
+            reading.site_hosts = self.site_hosts().unwrap_or_default();
+        }
+        reading
+    }
+
+    /// Lists all hosts, whatever the options select.
+    fn site_hosts(&self) -> Result<Arc<[Facts]>, Diagnostics> {
+        match self.kind().hosts_of_all_environments(self)? {
+            Some(hosts) => Ok(hosts.into()),
+            None => Ok(Arc::clone(&self.hosts()?.all)),
+        }
+    }
+}
+
+pub fn reading(files: &Arc<dyn Files>, sources: &Arc<SourceMap>) -> Reading {
+    let mut reading = Reading::new(Arc::clone(files), Arc::clone(sources));
+    reading.now = *START;
+    reading
+}

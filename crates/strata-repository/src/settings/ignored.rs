@@ -1,0 +1,56 @@
+//! `diff.ignore` in a site file: the files that no site reads, and that no host gets by other means either.
+
+use std::collections::BTreeSet;
+use std::path::Path;
+
+use crate::real;
+use globset::{GlobBuilder, GlobMatcher};
+use strata_files::path;
+use toml_span::Value;
+
+use super::Settings;
+use super::read::SettingsReader;
+
+impl SettingsReader<'_> {
+    /// Reads the table `[diff]`.
+    pub(super) fn ignored_files(&mut self, table: &Value<'_>) -> Vec<GlobMatcher> {
+        let mut globs = Vec::new();
+        for (key, value) in self.entries(table) {
+            if key.name != "ignore" {
+                self.unknown_setting(key, &["ignore"]);
+                continue;
+            }
+            for text in self.owned_strings(value) {
+                let clean = path::clean(text.trim_matches('/'));
+                match GlobBuilder::new(&clean).literal_separator(true).build() {
+                    Ok(glob) => globs.push(glob.compile_matcher()),
+                    Err(error) => {
+                        let message = format!("invalid glob: {}", error.kind());
+                        self.error(
+                            value.span,
+                            &message,
+                            "write a path, with `*` for any characters",
+                        );
+                    }
+                }
+            }
+        }
+        globs
+    }
+}
+
+impl Settings {
+    /// Removes the files that the site file ignores, or whose directory it ignores. Their `names` start at `root`.
+    pub fn remove_ignored(&self, names: &mut BTreeSet<String>, root: &Path) {
+        if self.ignored.is_empty() {
+            return;
+        }
+        let home = real(self.home());
+        let is_ignored = |path: &Path| self.ignored.iter().any(|glob| glob.is_match(path));
+        names.retain(|name| {
+            let path = root.join(name);
+            let Ok(inside) = path.strip_prefix(&home) else { return true };
+            !inside.ancestors().any(is_ignored)
+        });
+    }
+}
