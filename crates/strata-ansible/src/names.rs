@@ -2,6 +2,8 @@
 //!
 //! Each expression is a *hole* that stands for any text. So `conf/{{ item }}.j2` fits `conf/a.j2`.
 
+use strata_files::PathPattern;
+
 use crate::jinja::is_template;
 
 /// Lists the text around the holes. A string without Jinja is one piece.
@@ -24,14 +26,7 @@ pub(crate) fn pieces(text: &str) -> Vec<&str> {
 
 /// Whether a string may give exactly this name.
 pub(crate) fn fits(text: &str, name: &str) -> bool {
-    let pieces = pieces(text);
-    let [first, middle @ .., last] = &pieces[..] else { return pieces[0] == name };
-    let Some(mut rest) = name.strip_prefix(first) else { return false };
-    for piece in middle {
-        let Some((_, after)) = rest.split_once(piece) else { return false };
-        rest = after;
-    }
-    rest.ends_with(last)
+    PathPattern::of_pieces(pieces(text)).matches(name)
 }
 
 /// Whether a string says nothing about the last part of a path, as `{{ item }}` and `*` do.

@@ -33,6 +33,7 @@ pub mod limits;
 mod memory;
 mod old_and_new;
 pub mod path;
+mod path_pattern;
 pub mod walk;
 
 pub use changes::Changes;
@@ -44,3 +45,4 @@ pub use files::{Contents, Entries, Files, glob_by_listing};
 pub use glob::escape_glob;
 pub use memory::Memory;
 pub use old_and_new::{DiffSide, OldAndNew};
+pub use path_pattern::PathPattern;

@@ -43,6 +43,14 @@ impl DiffSide {
 }
 
 impl<T> OldAndNew<T> {
+    /// Has one value on both sides.
+    pub fn same(value: T) -> Self
+    where
+        T: Clone,
+    {
+        Self { old: value.clone(), new: value }
+    }
+
     /// Calls `make` for the old side, and then for the new one.
     pub fn from_fn(mut make: impl FnMut(DiffSide) -> T) -> Self {
         Self { old: make(DiffSide::Old), new: make(DiffSide::New) }

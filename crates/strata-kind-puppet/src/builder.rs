@@ -128,7 +128,7 @@ impl Builder {
     }
 
     /// Creates a fleet in which each host reads the tree of its environment, by default `production`.
-    pub fn fleet_of_environments<E>(
+    pub(crate) fn fleet_of_environments<E>(
         &self,
         hosts: &Arc<[Facts]>,
         mut open: impl FnMut(&str) -> Result<Tree, E>,

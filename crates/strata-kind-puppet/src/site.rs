@@ -101,7 +101,7 @@ impl Site {
     /// Returns the site with the code of a builder from [`Builder::after_edit`], unless its hosts may read other files now.
     ///
     /// `facts` are those that the site was made with.
-    pub fn with_code_of(
+    pub(crate) fn with_code_of(
         &self,
         builder: &Builder,
         facts: &[&Facts],

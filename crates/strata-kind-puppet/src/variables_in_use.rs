@@ -26,7 +26,7 @@ const BEFORE_FACTS: [&str; 12] = [
 
 impl Site {
     /// Lists the top-level facts and the variables from a classifier that the levels, the data or the code may read.
-    pub fn variables_in_use(&self) -> BTreeSet<String> {
+    pub(crate) fn variables_in_use(&self) -> BTreeSet<String> {
         let mut names = BTreeSet::new();
         let of_levels = self.hierarchy.levels.iter().flat_map(|level| &level.tokens().variables);
         let tokens = self.hierarchy.files.iter().flat_map(|file| file.tokens.iter());

@@ -4,6 +4,7 @@
 //! and `n` but no base 60. The others stand for Ruby's Psych and Python's `yaml`.
 
 use strata_diagnostics::{Diagnostic, SourceFile};
+use strata_files::OldAndNew;
 use strata_site::layers::Layer;
 use strata_site::model::source::{offset, span};
 use strata_value::{Path, Step, Value};
@@ -52,7 +53,7 @@ pub(super) fn lost_digits(file: &SourceFile, whole: &Value) -> Vec<Diagnostic> {
 /// Lists the values that are equal in two versions of a file, but that another reader would find changed.
 ///
 /// It leaves out the values that change for Helm, because a diff shows them as changes.
-pub(crate) fn respelled([old, new]: [&Layer; 2]) -> Vec<Value> {
+pub(crate) fn respelled(OldAndNew { old, new }: OldAndNew<&Layer>) -> Vec<Value> {
     let (Some(old_file), Some(new_file)) = (&old.source, &new.source) else { return Vec::new() };
     if old_file.text() == new_file.text() || !is_yaml(new_file) {
         return Vec::new();

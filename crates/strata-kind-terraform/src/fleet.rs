@@ -72,7 +72,7 @@ pub(crate) struct Stacks {
 
 /// Returns a stack as a host, whose facts are `directory`, `var_files`, `vars`, `workspace` and `env`. Their paths start at the
 /// scope of the repository.
-pub fn host_of_stack(stack: &StackDefinition, repository: &Repository) -> Facts {
+pub(crate) fn host_of_stack(stack: &StackDefinition, repository: &Repository) -> Facts {
     let stack = stack.clone().seen_from(&repository.scope);
     let mut facts = vec![(Key::new(DIRECTORY), Value::string(&stack.directory))];
     for (name, list) in [(VAR_FILES, &stack.var_files), (VARS, &stack.vars)] {
@@ -90,7 +90,7 @@ pub fn host_of_stack(stack: &StackDefinition, repository: &Repository) -> Facts 
 }
 
 /// The reverse of [`host_of_stack`]. The paths of the result start at the top of the repository.
-pub fn stack_of_host(host: &Facts, repository: &Repository) -> StackDefinition {
+pub(crate) fn stack_of_host(host: &Facts, repository: &Repository) -> StackDefinition {
     let fact = |name| host.values.get(Key::new(name));
     let text = |value: &Value| value.as_str().map(str::to_owned);
     let mut stack = StackDefinition::new(fact(DIRECTORY).and_then(Value::as_str).unwrap_or("."));
@@ -377,7 +377,7 @@ impl Form for Stacks {
 }
 
 /// Adds the variables that `sops` sets for any of some stacks.
-pub fn add_encrypted_inputs(
+pub(crate) fn add_encrypted_inputs(
     keys: &mut EncryptedKeys,
     stacks: &[StackDefinition],
     checkout: &Checkout,

@@ -11,8 +11,8 @@ use strata_diagnostics::{Diagnostic, Diagnostics, count};
 use strata_files::OldAndNew;
 use strata_lookup::Facts;
 use strata_repository::{
-    DiffRequest, Draft, Follower, HostSource, OpenSite, Reach, Sides, SiteDiff, SiteKind, literals,
-    real,
+    ChangeReach, DiffRequest, Draft, Follower, HostSource, OpenSite, Sides, SiteDiff, SiteKind,
+    literals, real,
 };
 use strata_site::layers::{LayeredFleet, Reading};
 use strata_site::{About, host_name};
@@ -129,7 +129,7 @@ impl HostSource for StackSite {
 }
 
 impl Follower for StackSite {
-    fn after(&self, site: &OpenSite, reach: &mut Reach) -> Option<Arc<dyn SiteKind>> {
+    fn after(&self, site: &OpenSite, reach: &mut ChangeReach) -> Option<Arc<dyn SiteKind>> {
         let mut next = Self { reaches: Arc::default(), ..self.clone() };
         if reach.all_files {
             next.parsed = Arc::default();

@@ -17,12 +17,12 @@ use crate::{Configuration, Lock};
 #[derive(Debug)]
 pub struct Footprint<'c> {
     configuration: &'c Configuration,
-    patterns: Vec<PathPattern>,
+    patterns: Vec<PathEnds>,
 }
 
 /// Matches the paths with this start and this end.
 #[derive(Debug, Default)]
-struct PathPattern {
+struct PathEnds {
     start: String,
     end: String,
 }
@@ -68,7 +68,7 @@ impl<'c> Footprint<'c> {
 
     /// Like [`Self::may_read`], but leaves out the calls that could read any file of their module.
     pub fn names(&self, path: &str) -> bool {
-        let is_whole_module = |pattern: &PathPattern| {
+        let is_whole_module = |pattern: &PathEnds| {
             let mut modules = self.configuration.modules.iter();
             pattern.end.is_empty() && modules.any(|it| pattern.start == joined(&it.directory, ""))
         };
@@ -99,28 +99,28 @@ impl<'c> Footprint<'c> {
         for file in &module.files {
             let Syntax::Native(tree) = &file.syntax else {
                 // In JSON, any string may be an expression.
-                return self.patterns.push(PathPattern::all_in(directory));
+                return self.patterns.push(PathEnds::all_in(directory));
             };
             for call in calls(tree).filter(reads_files) {
-                self.patterns.extend(PathPattern::of(call, directory));
+                self.patterns.extend(PathEnds::of(call, directory));
                 if call.name() == "templatefile" {
-                    templates.extend(PathPattern::of(call, directory));
+                    templates.extend(PathEnds::of(call, directory));
                 }
             }
         }
         // A template can read files too, but it cannot render another one.
         for pattern in templates {
             let Some(trees) = self.parse_templates(&pattern) else {
-                return self.patterns.push(PathPattern::all_in(directory));
+                return self.patterns.push(PathEnds::all_in(directory));
             };
             for call in trees.iter().flat_map(calls).filter(reads_files) {
-                self.patterns.extend(PathPattern::of(call, directory));
+                self.patterns.extend(PathEnds::of(call, directory));
             }
         }
     }
 
     /// Returns `None` if any file may be such a template, or if one cannot be read.
-    fn parse_templates(&self, pattern: &PathPattern) -> Option<Vec<Tree>> {
+    fn parse_templates(&self, pattern: &PathEnds) -> Option<Vec<Tree>> {
         if pattern.start.is_empty() {
             return None;
         }
@@ -135,7 +135,7 @@ impl<'c> Footprint<'c> {
     }
 }
 
-impl PathPattern {
+impl PathEnds {
     fn all_in(directory: &str) -> Self {
         Self { start: joined(directory, ""), end: String::new() }
     }

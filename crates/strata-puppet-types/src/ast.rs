@@ -130,7 +130,7 @@ impl Range<i64> {
     }
 
     /// Whether the number of elements or characters is in the range.
-    pub fn contains_len(&self, len: usize) -> bool {
+    pub(crate) fn contains_len(&self, len: usize) -> bool {
         self.contains(i64::try_from(len).unwrap_or(i64::MAX))
     }
 }

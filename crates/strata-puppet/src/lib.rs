@@ -53,7 +53,6 @@ mod quoting;
 mod ruby;
 mod signatures;
 mod slice;
-mod statements;
 pub mod symbols;
 mod texts;
 mod tree;
@@ -82,7 +81,6 @@ pub use signatures::{
     Alias, Assignment, Context, Declaration, Definition, Excerpt, Lookup, Merge, Node, NodeMatch,
     Owner, Parameter, Refusal, Signatures,
 };
-pub use statements::resource_statements;
 pub use value::SECRET;
 
 /// How deeply blocks, brackets and interpolations may nest. Deeper code is an error.

@@ -34,7 +34,7 @@ pub enum Change {
 /// How a kind keeps what it has parsed. With the defaults, it keeps nothing.
 pub trait Follower {
     /// Returns a copy of the site without what some changes reach. It may widen their `reach`.
-    fn after(&self, _site: &OpenSite, _reach: &mut Reach) -> Option<Arc<dyn SiteKind>> {
+    fn after(&self, _site: &OpenSite, _reach: &mut ChangeReach) -> Option<Arc<dyn SiteKind>> {
         None
     }
 
@@ -57,7 +57,7 @@ pub trait Follower {
 /// What some changes reach.
 #[derive(Default, PartialEq, Eq)]
 #[expect(clippy::struct_excessive_bools, reason = "changes can reach any of them together")]
-pub struct Reach {
+pub struct ChangeReach {
     /// The [real] paths that have changed.
     pub files: BTreeSet<PathBuf>,
     /// Whether anything but an unsaved text has changed.
@@ -79,7 +79,7 @@ pub(crate) struct OldTexts {
     dropped_bytes: usize,
 }
 
-impl Reach {
+impl ChangeReach {
     pub(crate) fn everything() -> Self {
         Self { disk: true, all_files: true, all_facts: true, ..Self::default() }
     }
@@ -94,12 +94,12 @@ impl OpenSite {
         changes: impl IntoIterator<Item = Change>,
         find: impl FnOnce(Settings, Options) -> Result<Self, Diagnostics>,
     ) -> Result<(), Report> {
-        let mut reach = Reach::default();
+        let mut reach = ChangeReach::default();
         for path in self.change_overlay(changes, &mut reach) {
             self.classify(&path, &mut reach);
         }
         if self.has_old_settings {
-            reach = Reach::everything();
+            reach = ChangeReach::everything();
         }
         if !reach.disk {
             self.old_texts.dropped_bytes += drop_old_texts(self.sources(), &reach.files);
@@ -119,7 +119,7 @@ impl OpenSite {
         self.guess = found.guess;
         self.kind = found.kind;
         self.has_old_settings = false;
-        self.forget(Reach::everything());
+        self.forget(ChangeReach::everything());
         Ok(())
     }
 
@@ -137,7 +137,7 @@ impl OpenSite {
     }
 
     /// Whether the hosts may differ after some changes.
-    pub fn has_new_hosts(&self, reach: &Reach) -> bool {
+    pub fn has_new_hosts(&self, reach: &ChangeReach) -> bool {
         // A pipe cannot be read again, so its hosts stay. Without facts, any file may make a host.
         let is_pipe = self.options.facts.as_deref().is_some_and(is_stream);
         !is_pipe && (reach.hosts || reach.all_facts || !self.about().has_facts)
@@ -147,7 +147,7 @@ impl OpenSite {
     fn change_overlay(
         &mut self,
         changes: impl IntoIterator<Item = Change>,
-        reach: &mut Reach,
+        reach: &mut ChangeReach,
     ) -> Vec<PathBuf> {
         let overlay = Arc::make_mut(&mut self.overlay);
         let mut paths = Vec::new();
@@ -167,7 +167,7 @@ impl OpenSite {
         paths
     }
 
-    fn classify(&mut self, given: &Path, reach: &mut Reach) {
+    fn classify(&mut self, given: &Path, reach: &mut ChangeReach) {
         let path = real(given);
         let is_related =
             |input: &Path| path.starts_with(real(input)) || real(input).starts_with(&path);
@@ -185,7 +185,7 @@ impl OpenSite {
         reach.files.insert(path);
     }
 
-    fn forget(&mut self, mut reach: Reach) {
+    fn forget(&mut self, mut reach: ChangeReach) {
         self.renew_kind(&mut reach);
         self.layered.take();
         if reach.all_files {
@@ -203,7 +203,7 @@ impl OpenSite {
         }
     }
 
-    pub(crate) fn renew_kind(&mut self, reach: &mut Reach) {
+    pub(crate) fn renew_kind(&mut self, reach: &mut ChangeReach) {
         if let Some(renewed) = self.kind.after(self, reach) {
             self.kind = renewed;
         }

@@ -37,7 +37,7 @@ impl OpenSite {
     }
 
     /// Fails if the site cannot be read at all.
-    pub fn checked_layers(
+    pub(crate) fn checked_layers(
         &self,
         reading: &Reading,
         hosts: &Arc<[Facts]>,

@@ -24,7 +24,7 @@ mod repository;
 pub mod settings;
 mod watch;
 
-pub use changes::{Change, Follower, Reach};
+pub use changes::{Change, ChangeReach, Follower};
 pub use diff::{DiffRequest, Sides, SiteDiff};
 pub use editing::{Editor, HclModules};
 pub use hosts::source::HostSource;

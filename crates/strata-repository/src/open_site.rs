@@ -15,7 +15,7 @@ use crate::changes::OldTexts;
 use crate::hosts::{FactsFiles, SiteHosts};
 use crate::lint::{LintOptions, Linted};
 use crate::overlay::Overlay;
-use crate::{FoundSite, Options, Reach, Repository, Select, Settings, SiteKind, real};
+use crate::{ChangeReach, FoundSite, Options, Repository, Select, Settings, SiteKind, real};
 
 /// A site on the disk.
 ///
@@ -54,7 +54,7 @@ impl OpenSite {
         let options = Options { tree: found.tree, ..hosts };
         let mut site = Self::unread(found.site, settings, given, options);
         site.guess = found.guess;
-        site.renew_kind(&mut Reach::everything());
+        site.renew_kind(&mut ChangeReach::everything());
         site.warn(found.warnings);
         site
     }
@@ -72,7 +72,7 @@ impl OpenSite {
             hosts: self.hosts.clone(),
             ..Self::unread(Arc::clone(kind), settings.clone(), given.clone(), options.clone())
         };
-        snapshot.renew_kind(&mut Reach::default());
+        snapshot.renew_kind(&mut ChangeReach::default());
         snapshot
     }
 

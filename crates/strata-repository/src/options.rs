@@ -143,7 +143,7 @@ impl Options {
     }
 
     /// Whether the command line adds to the facts.
-    pub fn has_overrides(&self) -> bool {
+    pub(crate) fn has_overrides(&self) -> bool {
         self.scope.is_some() || !self.overrides.is_empty()
     }
 }
@@ -205,7 +205,11 @@ impl Select {
         Self::the_only(hosts, option, "host")
     }
 
-    pub fn the_only<H>(mut hosts: Vec<H>, option: &str, noun: &str) -> Result<H, Diagnostics> {
+    pub(crate) fn the_only<H>(
+        mut hosts: Vec<H>,
+        option: &str,
+        noun: &str,
+    ) -> Result<H, Diagnostics> {
         if hosts.len() == 1 {
             return Ok(hosts.remove(0));
         }

@@ -39,6 +39,6 @@ pub fn is_exact(c: char) -> bool {
 }
 
 /// Whether ignoring case makes a character equal to several others, or to one of ASCII.
-pub fn folds_oddly(c: char) -> bool {
+pub(crate) fn folds_oddly(c: char) -> bool {
     !c.is_ascii() && (c.to_uppercase().len() > 1 || "İıſẞ\u{212a}".contains(c))
 }

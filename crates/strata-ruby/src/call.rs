@@ -43,7 +43,7 @@ impl<'a> Call<'a> {
     }
 
     /// Separates the hash of keywords from the other arguments.
-    pub fn split_keywords(&self) -> (&'a [Value], Option<Value>) {
+    pub(crate) fn split_keywords(&self) -> (&'a [Value], Option<Value>) {
         match self.arguments.split_last() {
             Some((last, others)) if self.has_keywords => (others, Some(*last)),
             _ => (self.arguments, None),

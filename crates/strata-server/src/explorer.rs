@@ -72,14 +72,9 @@ impl Explorer {
         self.sites[0].live.show(checkout.and_then(|checkout| Snapshot::new(checkout, None)));
     }
 
-    /// Like [`Self::reload`], but runs git only if its references are among the `changed` paths.
+    /// Reads the site at a position again, and runs git only if its references are among the `changed` paths.
     ///
     /// They must be all that a [`Watcher`](strata_repository::Watcher) of [`Self::paths`] reported since the last call.
-    pub fn reload_after(&self, changed: &BTreeSet<PathBuf>, checkout: Result<Checkout, Report>) {
-        self.reload_site(0, changed, checkout);
-    }
-
-    /// Like [`Self::reload_after`], for the site at a position.
     pub fn reload_site(
         &self,
         at: usize,

@@ -164,15 +164,6 @@ pub enum DownloadError {
 }
 
 impl DownloadError {
-    /// Whether the server has answered that it has no such file.
-    pub const fn is_not_found(&self) -> bool {
-        match self {
-            #[cfg(feature = "http")]
-            Self::Http(HttpFailure::NotFound) => true,
-            _ => false,
-        }
-    }
-
     fn describe(&self) -> (String, String) {
         let (message, help): (&str, &str) = match self {
             Self::Header => {

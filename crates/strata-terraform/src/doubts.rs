@@ -13,7 +13,7 @@ use crate::causes::Origins;
 
 /// An unknown value that may differ.
 #[derive(Clone, Debug)]
-pub struct Doubt {
+pub struct DoubtedValue {
     /// The address of its item.
     pub address: String,
     /// The path in that item's value.
@@ -28,7 +28,7 @@ pub struct Doubt {
 type Changed<'i> = BTreeMap<&'i str, BTreeSet<String>>;
 
 /// Compares the unknown values of two evaluations. `has_other_files` says whether functions read other contents.
-pub fn doubts(old: &[Item], new: &[Item], has_other_files: bool) -> Vec<Doubt> {
+pub fn doubts(old: &[Item], new: &[Item], has_other_files: bool) -> Vec<DoubtedValue> {
     let old_items: BTreeMap<_, _> = old.iter().map(|it| (it.address.as_str(), it)).collect();
     let mut changed = Changed::new();
     // The values that are unknown on both sides.
@@ -57,7 +57,7 @@ pub fn doubts(old: &[Item], new: &[Item], has_other_files: bool) -> Vec<Doubt> {
                 return true;
             };
             changed.entry(&item.block).or_default().extend(path.first().map(Step::to_string));
-            doubts.push(Doubt {
+            doubts.push(DoubtedValue {
                 address: item.address.clone(),
                 path: path.iter().copied().collect(),
                 reason,

@@ -3,9 +3,9 @@
 //! A clone lacks such a file, and the job that plans supplies it. The user's own patterns do not count, so that
 //! everybody gets the same result.
 
-use std::sync::{Arc, OnceLock};
+use std::sync::Arc;
 
-use globset::{GlobBuilder, GlobMatcher};
+use ignore::gitignore::{Gitignore, GitignoreBuilder};
 use strata_files::Files;
 use strata_files::path::{self, below};
 
@@ -30,14 +30,18 @@ pub fn is_ignored_and_absent(files: &dyn Files, top: &str, absolute: &str) -> bo
     let mut directory = top.to_owned();
     for (depth, name) in names.iter().enumerate() {
         ignore_files.push(match files.read(&path::join(&directory, ".gitignore"), MAX_BYTES) {
-            Ok(Some(contents)) => Patterns::of(&String::from_utf8_lossy(&contents)),
-            _ => Patterns::of(""),
+            Ok(Some(contents)) => patterns_of(&String::from_utf8_lossy(&contents)),
+            _ => patterns_of(""),
         });
         directory = path::join(&directory, name);
         let mut is_ignored = false;
         for (start, patterns) in ignore_files.iter().enumerate() {
             let relative = names[start..=depth].join("/");
-            is_ignored = patterns.last_verdict(&relative).unwrap_or(is_ignored);
+            // A path that is missing may be a directory.
+            let verdict = patterns.matched(relative, true);
+            if !verdict.is_none() {
+                is_ignored = verdict.is_ignore();
+            }
         }
         // No pattern brings back a file below an ignored directory.
         if is_ignored {
@@ -47,75 +51,17 @@ pub fn is_ignored_and_absent(files: &dyn Files, top: &str, absolute: &str) -> bo
     false
 }
 
-/// The patterns of one `.gitignore`, in order.
-struct Patterns(Vec<Pattern>);
-
-struct Pattern {
-    is_negated: bool,
-    /// Whether it describes the whole path, and not only its last name.
-    is_anchored: bool,
-    text: String,
-    /// The compiled text, once a path has needed it. It is `None` for a plain or invalid text.
-    glob: OnceLock<Option<GlobMatcher>>,
-}
-
-impl Patterns {
-    /// Reads a `.gitignore`. Compiling its globs is slow, so all stacks share the result.
-    fn of(text: &str) -> Arc<Self> {
-        static RECENT: RecentResults<Arc<Patterns>> = RecentResults::new();
-        RECENT.get_or_compute(text, || {
-            Arc::new(Self(text.lines().filter_map(Pattern::of_line).collect()))
-        })
-    }
-
-    /// Says whether the last pattern that matches a path ignores it. Returns `None` if none matches.
-    fn last_verdict(&self, relative: &str) -> Option<bool> {
-        let name = relative.rsplit('/').next().unwrap_or(relative);
-        for pattern in self.0.iter().rev() {
-            if pattern.matches(if pattern.is_anchored { relative } else { name }) {
-                return Some(!pattern.is_negated);
-            }
+/// Reads a `.gitignore`. Compiling its globs is slow, so all stacks share the result.
+fn patterns_of(text: &str) -> Arc<Gitignore> {
+    static RECENT: RecentResults<Arc<Gitignore>> = RecentResults::new();
+    RECENT.get_or_compute(text, || {
+        let mut builder = GitignoreBuilder::new(".");
+        for line in text.lines() {
+            // For git, an invalid pattern matches nothing.
+            let _ = builder.add_line(None, line);
         }
-        None
-    }
-}
-
-impl Pattern {
-    fn of_line(line: &str) -> Option<Self> {
-        let line = line.trim_end();
-        if line.is_empty() || line.starts_with('#') {
-            return None;
-        }
-        let negated = line.strip_prefix('!');
-        // A path that is missing may be a directory.
-        let text = negated.unwrap_or(line).trim_end_matches('/');
-        Some(Self {
-            is_negated: negated.is_some(),
-            is_anchored: text.contains('/'),
-            text: text.trim_start_matches('/').to_owned(),
-            glob: OnceLock::new(),
-        })
-    }
-
-    fn matches(&self, subject: &str) -> bool {
-        let glob = self.glob.get_or_init(|| {
-            if !self.has_wildcard() {
-                return None;
-            }
-            let text = self.text.replace('{', "\\{").replace('}', "\\}");
-            let glob =
-                GlobBuilder::new(&text).literal_separator(true).backslash_escape(true).build();
-            Some(glob.ok()?.compile_matcher())
-        });
-        match glob {
-            Some(glob) => glob.is_match(subject),
-            None => self.text == subject && !self.has_wildcard(),
-        }
-    }
-
-    fn has_wildcard(&self) -> bool {
-        self.text.contains(['*', '?', '[', '\\'])
-    }
+        Arc::new(builder.build().unwrap_or_else(|_| Gitignore::empty()))
+    })
 }
 
 #[cfg(test)]

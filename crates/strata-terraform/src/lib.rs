@@ -91,7 +91,7 @@ pub use cli_configuration::CliConfiguration;
 pub use data::{Data, DeclaredVariable, DroppedMember, VariableFile};
 pub use declarations::{declaring_files, has_module, module_files};
 pub use digest::{is_same_code, without_comments};
-pub use doubts::{Doubt, doubts};
+pub use doubts::{DoubtedValue, doubts};
 pub use explain::{Assignment, Dependency};
 pub use expression::Expression;
 pub use functions::{altered_functions, functions};

@@ -13,6 +13,7 @@ use std::io::{self, Write};
 
 use clap::ValueEnum;
 use strata_diagnostics::{Diagnostic, Diagnostics};
+use strata_files::OldAndNew;
 use strata_repository::SiteDiff;
 use strata_site::diff::layout::{Extent, Layout, LayoutOptions};
 use strata_site::diff::outline::Note;
@@ -205,11 +206,12 @@ impl<'a> PrintableDiff<'a> {
         let SiteDiff { notes, warnings, .. } = result;
         let diff = options.hidden(&result.diff);
         let mut layout = LayoutOptions::of_kind(site.about());
-        layout.pair = result.pair.as_ref().map(|pair| [pair.old.as_str(), pair.new.as_str()]);
+        layout.pair = result.pair.as_ref().map(|pair| pair.as_ref().map(String::as_str));
         layout.are_peers = is_between && result.pair.is_some();
         if layout.are_peers {
             // The two hosts that are compared are the first two of the fleet.
-            layout.facts = result.fleets.as_ref().map(|fleets| (&*fleets.new, [0, 1]));
+            layout.facts =
+                result.fleets.as_ref().map(|fleets| (&*fleets.new, OldAndNew { old: 0, new: 1 }));
         }
         Self { site: Some(site), clear_sites: 0, diff, names, layout, notes, warnings }
     }

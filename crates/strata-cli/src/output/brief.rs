@@ -1,6 +1,7 @@
 //! Short forms of hosts, values and locations, for reports that should fit a screen.
 
 pub(crate) use strata_diagnostics::{count, first_of};
+use strata_files::OldAndNew;
 use strata_site::diff::layout::shortened_pair;
 use strata_site::records::{SENSITIVE, json};
 use strata_site::{HostId, Location, State};
@@ -67,7 +68,7 @@ impl Brief<'_> {
     /// Shortens two values so that the place where they differ stays visible.
     pub(crate) fn pair(self, values: [&Value; 2]) -> [String; 2] {
         let [old, new] = values.map(text);
-        shortened_pair([&old, &new], self.at_most(value_width()))
+        shortened_pair(OldAndNew { old: &old, new: &new }, self.at_most(value_width())).into_array()
     }
 
     pub(crate) fn locations<'l>(self, all: impl IntoIterator<Item = &'l Location>) -> String {

@@ -149,8 +149,10 @@ impl HostComparison<'_> {
                 return vec![Change::doubtful(&name, &name, reason, location)];
             }
         }
-        let mut changes =
-            Change::located(edits, [&self.fleets.old.sources, &self.fleets.new.sources]);
+        let mut changes = Change::located(
+            edits,
+            OldAndNew { old: &self.fleets.old.sources, new: &self.fleets.new.sources },
+        );
         for own in &mut changes {
             own.scopes.extend(
                 change.scopes.iter().map(|scope| self.forms.new.project.describe(*scope, false)),

@@ -172,7 +172,7 @@ impl ProjectHost {
     }
 
     /// Returns the facts without keeping their source text.
-    pub fn facts_without_locations(&self, sources: &SourceMap) -> Result<Value, Failure> {
+    pub(crate) fn facts_without_locations(&self, sources: &SourceMap) -> Result<Value, Failure> {
         self.facts_by(reader(sources).without_locations())
     }
 

@@ -121,7 +121,7 @@ impl CatalogPair<'_> {
             if shown.old == shown.new && !is_opaque {
                 continue;
             }
-            let mut edits = attributes::edits(&new.id, name, shown.into_array(), FORMS);
+            let mut edits = attributes::edits(&new.id, name, shown, FORMS);
             if looks_equal {
                 for edit in &mut edits {
                     edit.doubt = Some("it is computed from an encrypted value".to_owned());

@@ -3,7 +3,7 @@
 use std::collections::BTreeSet;
 
 use strata_diagnostics::Diagnostic;
-use strata_files::Entries;
+use strata_files::{Entries, OldAndNew};
 use strata_hiera::Tree;
 use strata_puppet::dependencies::{Dependencies, PUPPETFILE, puppetfile_error};
 pub(crate) use strata_site::diff::gaps::INSTALL;
@@ -57,10 +57,10 @@ pub(crate) fn place_of(tree: &Tree, name: &str) -> Option<String> {
 ///
 /// It leaves out the modules in `compared`, whose files are compared instead. A change that r10k
 /// may refuse, or that Strata does not understand, always counts. One of comments or layout does not.
-pub(crate) fn changed_lines(trees: [&Tree; 2], compared: &[String]) -> Vec<String> {
+pub(crate) fn changed_lines(trees: OldAndNew<&Tree>, compared: &[String]) -> Vec<String> {
     // Stray bytes stay in the text, because Ruby fails at them.
     let decode = |bytes: &[u8]| String::from_utf8_lossy(bytes).into_owned();
-    let [(_, old), (path, new)] = trees.map(|tree| read_with(tree, decode));
+    let OldAndNew { old: (_, old), new: (path, new) } = trees.map(|tree| read_with(tree, decode));
     let mut lines = Vec::new();
     for module in &new.modules {
         let name = &module.name;
@@ -165,7 +165,7 @@ mod tests {
             let files = Memory::from_iter([("hiera.yaml", "version: 5"), (PUPPETFILE, text)]);
             Tree::open_in("hiera.yaml", Arc::new(files)).unwrap()
         });
-        changed_lines(trees.each_ref(), &["a".to_owned(), "b".to_owned()])
+        changed_lines(trees.each_ref().into(), &["a".to_owned(), "b".to_owned()])
     }
 
     #[test]

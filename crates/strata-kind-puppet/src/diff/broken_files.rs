@@ -117,7 +117,7 @@ fn add_unknown_types(files: &TreeChanges<'_>, found: &mut Differences) {
 }
 
 fn sites<'t>(files: &TreeChanges<'t>) -> impl Iterator<Item = OldAndNew<&'t Site>> + use<'t> {
-    let [old, new] = files.fleets;
+    let OldAndNew { old, new } = files.fleets;
     old.parts.iter().zip(&new.parts).map(|(old, new)| OldAndNew { old: &old.site, new: &new.site })
 }
 

@@ -27,7 +27,7 @@ mod names;
 mod remainder;
 mod review;
 mod side;
-mod sites;
+pub(crate) mod sites;
 mod tree_changes;
 mod unchanged;
 mod unevaluated;

@@ -88,7 +88,7 @@ pub(super) fn add_texts(
 }
 
 fn fleets_of<'t>(files: &TreeChanges<'t>) -> OldAndNew<&'t Fleet> {
-    OldAndNew::from(files.fleets)
+    files.fleets
 }
 
 /// Whether the catalogs only say that something may change, and not what.
@@ -123,7 +123,7 @@ fn listed_keys<'f>(found: &'f Differences, ledger: &Ledger<'_>) -> BTreeSet<&'f 
 ///
 /// If one side is invalid YAML, both are empty, because the keys of the other would all seem to differ.
 fn maps(files: &TreeChanges<'_>, path: &str, name: &str) -> OldAndNew<Map> {
-    let texts = OldAndNew::from(files.texts(path));
+    let texts = files.texts(path);
     let read = |side: DiffSide| {
         let Some(text) = texts[side].as_deref() else { return Some(Map::default()) };
         let file = fleets_of(files)[side].trees().next()?.sources().add_private(name, text.into());
@@ -151,7 +151,7 @@ pub(super) fn changed_keys(files: &TreeChanges<'_>, path: &str, name: &str) -> V
 /// Finds the root keys that leave one changed file and arrive in another with the same value.
 ///
 /// Each key has the names of its old file and of its new one.
-pub(super) fn moved_keys(files: &TreeChanges<'_>) -> BTreeMap<String, [String; 2]> {
+pub(super) fn moved_keys(files: &TreeChanges<'_>) -> BTreeMap<String, OldAndNew<String>> {
     let mut old_files = HashMap::new();
     let mut arrivals = Vec::new();
     for (path, name) in &files.data {
@@ -170,7 +170,9 @@ pub(super) fn moved_keys(files: &TreeChanges<'_>) -> BTreeMap<String, [String; 2
     let mut moved = BTreeMap::new();
     for (entry, new_file) in arrivals {
         if let Some(old_file) = old_files.get(&(entry.key, entry.value)) {
-            moved.entry(entry.key.to_string()).or_insert([(*old_file).clone(), new_file.clone()]);
+            moved
+                .entry(entry.key.to_string())
+                .or_insert(OldAndNew { old: (*old_file).clone(), new: new_file.clone() });
         }
     }
     moved
@@ -186,7 +188,7 @@ fn changed_values(
 ) -> Vec<Change> {
     let maps = maps(files, path, file_name);
     let sites = fleets_of(files).map(|fleet| &fleet.parts[0].site);
-    let sources = [&**sites.old.sources(), &**sites.new.sources()];
+    let sources = OldAndNew { old: &**sites.old.sources(), new: &**sites.new.sources() };
     let is_filtered = secrets.is_filtered(path);
     let mut changes = Vec::new();
     for key in keys_of_both(&maps.old, &maps.new) {
@@ -205,7 +207,7 @@ fn changed_values(
             }
             None => State::Missing,
         });
-        changes.extend(Change::between(&name, [&states.old, &states.new], sources));
+        changes.extend(Change::between(&name, states.as_ref(), sources));
     }
     changes
 }
@@ -245,7 +247,7 @@ fn changed_lines(
     };
     let whole = Edit::whole(name, kind, State::Missing, State::Missing);
     let mut change = Change::new(Edit { is_of_file: true, ..whole });
-    let texts = OldAndNew::from(files.texts(path));
+    let texts = files.texts(path);
     let texts = texts.as_ref().map(|text| text.as_deref().unwrap_or_default());
     if kind == Kind::Removed || texts.old.len().max(texts.new.len()) > MAX_BYTES {
         return change;
@@ -253,7 +255,7 @@ fn changed_lines(
     let Some(hidden) = secrets.lines_in(path, texts) else { return change };
 
     let edit = &mut change.edit;
-    edit.excerpt = Excerpt::of_strings(texts.into_array());
+    edit.excerpt = Excerpt::of_strings(texts);
     edit.excerpt.retain(|hunk| is_wanted(hunk.start));
     edit.excerpt.hide(|line, _| hidden.contains(line.trim()));
     edit.is_excerpt = !edit.excerpt.hunks.is_empty();
@@ -262,7 +264,7 @@ fn changed_lines(
 }
 
 /// Hides the copies of known secrets in the remainders that were not evaluated.
-pub(super) fn with_texts_filtered(mut diff: Diff, fleets: [&Fleet; 2]) -> Diff {
+pub(super) fn with_texts_filtered(mut diff: Diff, fleets: OldAndNew<&Fleet>) -> Diff {
     let mut written = Diff::of_changes(Vec::new());
     written.remainders.extend(diff.remainders.extract_if(.., |remainder| !remainder.is_trial()));
     if written.remainders.is_empty() {

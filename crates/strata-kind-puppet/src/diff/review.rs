@@ -19,7 +19,7 @@ use crate::Fleet;
 const EXPLAINING_GAPS: [Gap; 3] = [Gap::Unreached, Gap::Skipped, Gap::PrivateData];
 
 impl Fleet {
-    /// Like [`Self::diff_in`]. For samples, it shows typical hosts, and says what they [assume](strata_site::diff::Change::assumes).
+    /// Compares two revisions. For samples, it shows typical hosts, and says what they [assume](strata_site::diff::Change::assumes).
     ///
     /// The fleets keep those hosts. So neither may have had a review or a [typical catalog](Self::typical_catalog) before.
     pub fn review(
@@ -28,10 +28,9 @@ impl Fleet {
         ledger: Ledger<'_>,
         is_wanted: Option<&dyn Fn(&str) -> bool>,
     ) -> Diff {
-        let Some(typical) = Self::typical_pair([self, new]) else {
-            return self.diff_in(new, ledger, is_wanted);
+        let Some(typical) = Self::typical_pair(OldAndNew { old: self, new }) else {
+            return self.compare(new, ledger, is_wanted, None);
         };
-        let typical = OldAndNew::from(typical);
         let compares_catalogs =
             is_wanted.is_none() && (typical.old.has_catalogs() || typical.new.has_catalogs());
         let merges = if compares_catalogs { MergeSource::OfCode } else { MergeSource::OfOptions };
@@ -60,7 +59,7 @@ impl Fleet {
             return typical_diff;
         }
 
-        let mut sample_diff = self.diff_in(new, ledger, is_wanted);
+        let mut sample_diff = self.compare(new, ledger, is_wanted, None);
         drop_blind_spots(&mut sample_diff, &new.names());
         if sample_diff.verdict() != Verdict::Clear {
             sample_diff.remainders = typical_diff.remainders;

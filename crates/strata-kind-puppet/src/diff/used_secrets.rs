@@ -11,8 +11,7 @@ use strata_value::{Key, Value};
 use crate::Fleet;
 
 /// Finds the plain values that move while they become secret, or stop being secret, in a Hiera tree.
-pub(super) fn moved_in_trees(fleets: [&Fleet; 2]) -> SecretInputs {
-    let fleets = OldAndNew::from(fleets);
+pub(super) fn moved_in_trees(fleets: OldAndNew<&Fleet>) -> SecretInputs {
     let mut files = FilePairs::new();
     for side in DiffSide::BOTH {
         for part in &fleets[side].parts {
@@ -28,7 +27,7 @@ pub(super) fn moved_in_trees(fleets: [&Fleet; 2]) -> SecretInputs {
 }
 
 /// Finds the used secrets of the keys that differ, whether or not their hosts compile.
-pub(super) fn used_in_trees(fleets: [&Fleet; 2], found: &Differences) -> SecretInputs {
+pub(super) fn used_in_trees(fleets: OldAndNew<&Fleet>, found: &Differences) -> SecretInputs {
     let mut used = SecretInputs::default();
     for key in keys_with_texts(found) {
         let name = key.to_string();

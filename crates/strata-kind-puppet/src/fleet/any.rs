@@ -9,7 +9,7 @@ use strata_files::OldAndNew;
 use strata_hiera::index::Level;
 use strata_hiera::{Explanation, Facts, LookupKey, Query, Terms};
 use strata_lookup::Dialect;
-use strata_site::diff::Diff;
+use strata_site::diff::{Diff, DiffPaths};
 use strata_site::fleet::asked::{Asked, Merging};
 use strata_site::fleet::listing::Contents;
 use strata_site::fleet::variable::Variable;
@@ -25,6 +25,7 @@ use strata_site::{
 use strata_value::{Origin, Value};
 
 use super::{File, Fleet, HostLevel};
+use crate::diff::sites::MergeSource;
 use crate::missing_modules_warning;
 use crate::question::{FleetQuestion, Merge};
 use crate::secrets::published::{add_contents, add_fleet};
@@ -150,10 +151,7 @@ impl AnyFleet for Fleet {
     }
 
     fn compare_hosts(&self, hosts: OldAndNew<HostId>, is_wanted: WantedKeys<'_>) -> Diff {
-        match is_wanted {
-            None if self.has_catalogs() => self.diff_catalogs_of_hosts(hosts.into_array()),
-            _ => self.diff_hosts_as_code_merges(hosts.into_array(), is_wanted.unwrap_or(&|_| true)),
-        }
+        self.diff_hosts(hosts, is_wanted, DiffPaths::default(), MergeSource::OfCode)
     }
 
     fn has_catalogs(&self) -> bool {

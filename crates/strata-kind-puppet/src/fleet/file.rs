@@ -104,7 +104,7 @@ impl<'f> File<'f> {
     }
 
     /// Counts the root keys.
-    pub fn key_count(&self) -> usize {
+    pub(crate) fn key_count(&self) -> usize {
         self.data().entries().count()
     }
 

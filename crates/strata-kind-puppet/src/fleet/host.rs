@@ -117,7 +117,7 @@ impl Fleet {
     /// Marks the secrets that a lookup does not know, such as a `Sensitive` parameter.
     ///
     /// The lookup must use a tree that shares its [`Store`](strata_hiera::Store) with the fleet.
-    pub fn with_explanation_marked(
+    pub(crate) fn with_explanation_marked(
         &self,
         key: &LookupKey,
         explanation: Explanation,

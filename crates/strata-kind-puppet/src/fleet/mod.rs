@@ -43,7 +43,7 @@ pub use host::HostLevel;
 ///     Tree::open_in(".", Arc::new(files)).map(|tree| Fleet::new(tree, &hosts))
 /// };
 ///
-/// let diff = fleet("port: 80")?.diff(&fleet("port: 443")?, |_| true);
+/// let diff = fleet("port: 80")?.diff(&fleet("port: 443")?, None);
 /// assert_eq!(diff.groups[0].hosts, [0]);
 /// assert_eq!(diff.groups[0].changes[0].edit.path, "port");
 /// # Ok::<(), strata_hiera::Report>(())
@@ -100,7 +100,7 @@ impl Fleet {
     }
 
     /// See [`Site::with_code_of`].
-    pub fn with_code_of(&self, builder: &Builder, store: &Arc<Store>) -> Option<Self> {
+    pub(crate) fn with_code_of(&self, builder: &Builder, store: &Arc<Store>) -> Option<Self> {
         let mut sites = Vec::new();
         for Part { site, ids, .. } in &self.parts {
             let facts: Vec<_> = ids.iter().map(|id| &self.facts[*id as usize]).collect();
@@ -156,12 +156,12 @@ impl Fleet {
     }
 
     /// Whether some host reads a file that the name of its tree's environment leads to.
-    pub fn has_environment_data(&self) -> bool {
+    pub(crate) fn has_environment_data(&self) -> bool {
         self.parts.iter().any(Part::has_environment_data)
     }
 
     /// Whether the path of some level has the name of the environment.
-    pub fn chooses_files_by_environment(&self) -> bool {
+    pub(crate) fn chooses_files_by_environment(&self) -> bool {
         let mut paths =
             self.parts.iter().flat_map(|it| it.site.hierarchy.levels.iter()).flat_map(Level::paths);
         paths.any(|(path, _)| path.contains("environment}"))

@@ -11,7 +11,7 @@ use super::{Fleet, merging_call};
 use crate::is_own_module;
 
 /// Names a call that would get another value than this lookup.
-pub fn note_of_merge(tree: &Tree, host: &Host<'_>, key: &str) -> Option<Diagnostic> {
+pub(crate) fn note_of_merge(tree: &Tree, host: &Host<'_>, key: &str) -> Option<Diagnostic> {
     let key = LookupKey::parse_typed(key, host.dialect(), |_| false).ok()?;
     let root = LookupKey::root_only(&key.root().to_string());
     let answer = host.query_key(&root, &Query::default()).ok()??;

@@ -91,7 +91,7 @@ impl Fleet {
     /// Rewords the errors and warnings of a lookup that quote a part of a secret.
     ///
     /// The lookup must use a tree that shares its [`Store`](strata_hiera::Store) with the fleet.
-    pub fn with_tokens_hidden(&self, mut messages: Diagnostics) -> Diagnostics {
+    pub(crate) fn with_tokens_hidden(&self, mut messages: Diagnostics) -> Diagnostics {
         for part in &self.parts {
             messages = part.site.secrets().hide_tokens(messages);
         }

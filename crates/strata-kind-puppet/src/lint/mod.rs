@@ -31,6 +31,7 @@ mod upgrade;
 mod values;
 
 use strata_diagnostics::{Diagnostic, Severity};
+use strata_files::OldAndNew;
 use strata_files::path::clean;
 use strata_hiera::Layer;
 use strata_site::lint::{Report, Rule, Settings, location};
@@ -58,7 +59,7 @@ impl Site {
     }
 
     /// Finds what the hosts would lose or fail on with Puppet 8. The fleets have the dialects of Puppet 7 and 8.
-    pub fn lint_upgrade(&self, fleets: [&Fleet; 2], settings: &Settings) -> Report {
+    pub(crate) fn lint_upgrade(&self, fleets: OldAndNew<&Fleet>, settings: &Settings) -> Report {
         if !self.has_valid_hierarchy() {
             return self.lint(settings);
         }

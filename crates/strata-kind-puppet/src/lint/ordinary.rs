@@ -32,7 +32,7 @@ impl Site {
     }
 
     /// Whether the excerpts of one of its findings need no mask. `names` are those of the site file.
-    pub fn has_ordinary_values(&self, finding: &Diagnostic, names: &Names) -> bool {
+    pub(crate) fn has_ordinary_values(&self, finding: &Diagnostic, names: &Names) -> bool {
         if !RULES_ABOUT_VALUES.iter().any(|rule| rule.code() == finding.code) {
             return false;
         }

@@ -29,6 +29,7 @@ use std::collections::BTreeSet;
 use std::sync::OnceLock;
 
 use strata_diagnostics::{Diagnostic, Diagnostics, Report, SourceMap};
+use strata_files::OldAndNew;
 use strata_hiera::index::{MAX_TOKENS, OptionsEntry, Outcome, Resolution, merge_strategy};
 use strata_hiera::{Host, Kind, LookupKey, Query, Scope as _, UnknownLevel, code};
 use strata_merge::Strategy;
@@ -175,7 +176,7 @@ impl<'s> Question<'s> {
     pub(crate) fn differing_states(
         sides: [(&Self, HostId); 2],
         is_secret_elsewhere: impl Fn() -> bool,
-    ) -> Option<[State; 2]> {
+    ) -> Option<OldAndNew<State>> {
         let [(old, old_host), (new, new_host)] = sides;
         let old_state = old.state_to_compare(old_host);
         let new_state = new.state_to_compare(new_host);
@@ -192,7 +193,7 @@ impl<'s> Question<'s> {
         let marked = |question: &Self, state: &State| {
             state.map(|value| hidden_if(is_secret, &question.site.secrets().mark_leaves(value)))
         };
-        Some([marked(old, &old_state), marked(new, &new_state)])
+        Some(OldAndNew { old: marked(old, &old_state), new: marked(new, &new_state) })
     }
 
     /// A lookup fails on a fact that Strata cannot read. Puppet has that fact, so the value is unknown.

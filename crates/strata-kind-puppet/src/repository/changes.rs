@@ -19,7 +19,7 @@ use std::sync::{Arc, OnceLock};
 use strata_diagnostics::SourceMap;
 use strata_files::Files;
 use strata_files::path::PathExt as _;
-use strata_repository::{Follower, OpenSite, Reach, SiteKind, real};
+use strata_repository::{ChangeReach, Follower, OpenSite, SiteKind, real};
 
 use super::modules::Modules;
 use super::{HieraSite, Index, Version};
@@ -38,9 +38,9 @@ struct Edits {
 }
 
 impl Follower for HieraSite {
-    fn after(&self, site: &OpenSite, reach: &mut Reach) -> Option<Arc<dyn SiteKind>> {
+    fn after(&self, site: &OpenSite, reach: &mut ChangeReach) -> Option<Arc<dyn SiteKind>> {
         let mut next = self.clone();
-        if *reach != Reach::default() {
+        if *reach != ChangeReach::default() {
             next.follow(site, reach);
         }
         Some(Arc::new(next))
@@ -61,7 +61,7 @@ impl Follower for HieraSite {
 }
 
 impl HieraSite {
-    fn follow(&mut self, site: &OpenSite, reach: &mut Reach) {
+    fn follow(&mut self, site: &OpenSite, reach: &mut ChangeReach) {
         self.mount_modules(site, reach);
         if !reach.files.is_empty() {
             reach.hosts |= reach.files.iter().any(|path| path.ends_with(HOST_LIST));
@@ -102,7 +102,7 @@ impl HieraSite {
         }
     }
 
-    fn mount_modules(&mut self, site: &OpenSite, reach: &mut Reach) {
+    fn mount_modules(&mut self, site: &OpenSite, reach: &mut ChangeReach) {
         let has_new_list = reach.files.iter().any(|path| lists_modules(path));
         if reach.disk || has_new_list {
             // `strata fetch` may have run.

@@ -17,6 +17,7 @@ use super::hosts::{ListPair, samples_of};
 use super::modules::{Modules, on_control_branch};
 use super::{PuppetSite, Version, layout, moved};
 use crate::Fleet;
+use crate::diff::sites::MergeSource;
 
 /// The hosts of two revisions, in the same order.
 struct PairedHosts {
@@ -91,18 +92,17 @@ impl PuppetSite<'_> {
             if old.is_ok() || new.is_ok() {
                 let fleets = OldAndNew { old: old?, new: new? };
                 let ledger = Ledger::of_hosts(&fleets.new.names()).only_at(request.paths);
-                let diff = fleets.old.diff_in(&fleets.new, ledger, request.wanted_keys());
+                let diff = fleets.old.compare(&fleets.new, ledger, request.wanted_keys(), None);
                 self.check_sides(fleets.as_ref())?;
                 return Ok(SiteDiff::of_fleets(diff, fleets.map(Arc::new)));
             }
         }
         let fleet =
             self.version.fleet(self.setup, &self.pair(names, &hosts, new_host.is_some())?)?;
-        let diff = match request.wanted_keys() {
-            Some(is_wanted) => fleet.diff_hosts_at([0, 1], is_wanted, request.paths),
-            None => fleet.diff_catalogs_of_hosts([0, 1]),
-        };
-        self.check_sides(OldAndNew { old: &fleet, new: &fleet })?;
+        let ids = OldAndNew { old: 0, new: 1 };
+        let diff =
+            fleet.diff_hosts(ids, request.wanted_keys(), request.paths, MergeSource::OfOptions);
+        self.check_sides(OldAndNew::same(&fleet))?;
         Ok(SiteDiff::of_pair(diff, Arc::new(fleet), names))
     }
 
@@ -122,7 +122,7 @@ impl PuppetSite<'_> {
             // The samples come from both sides, because a file that is gone has hosts too.
             self.selected_samples(&samples_of(&versions.into_array(), self.setup)?)?
         };
-        Ok(PairedHosts { hosts: OldAndNew { old: Arc::clone(&hosts), new: hosts }, lists: None })
+        Ok(PairedHosts { hosts: OldAndNew::same(hosts), lists: None })
     }
 
     /// Tells a ledger with this many hosts whether the site has more, and what the lists say about them.

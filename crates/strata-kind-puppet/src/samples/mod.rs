@@ -77,7 +77,7 @@ pub fn of_trees(trees: &[Tree]) -> Vec<Sample> {
 }
 
 /// Whether a name matches a node definition other than `default`.
-pub fn has_node_definition(tree: &Tree, name: &str) -> bool {
+pub(crate) fn has_node_definition(tree: &Tree, name: &str) -> bool {
     let lazy_code = crate::code::LazyCode::of(tree);
     let code = lazy_code.environment();
     let node = code.node_of(Some(name)).and_then(|at| code.nodes().nth(at));

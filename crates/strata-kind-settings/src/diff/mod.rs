@@ -40,7 +40,7 @@ fn add_respelled_values(fleets: OldAndNew<&LayeredFleet>, ledger: &mut Ledger<'_
             continue;
         }
         let Some(old_layer) = old_layers.get(&layer.file) else { continue };
-        for value in respelled([old_layer, layer]) {
+        for value in respelled(OldAndNew { old: old_layer, new: layer }) {
             if let Some(address) = value.origin().address()
                 && let Some(location) = Location::at(address, fleets.new.source_map())
             {

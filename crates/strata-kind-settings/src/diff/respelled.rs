@@ -46,7 +46,7 @@ pub(crate) fn edits_of_spelling(
             }
             if let Some(for_helm) = finder.in_entry(OldAndNew { old, new }) {
                 let edits = edits_for_helm(comparison, OldAndNew { old, new }, for_helm, paths);
-                tally.add(hosts, edits, Some(sources.into_array()));
+                tally.add(hosts, edits, Some(sources));
             }
         }
     }

@@ -79,7 +79,11 @@ impl<'b> BetweenStacks<'b> {
         for Finding { key, error } in findings {
             if (self.context.is_wanted)(&key) && messages.insert(error.message.clone()) {
                 let failed = State::failed(&error.into(), sources);
-                changes.extend(Change::between(&key, [&State::Missing, &failed], [sources; 2]));
+                changes.extend(Change::between(
+                    &key,
+                    OldAndNew { old: &State::Missing, new: &failed },
+                    OldAndNew::same(sources),
+                ));
             }
         }
         outcome.changes.planned.extend(changes);

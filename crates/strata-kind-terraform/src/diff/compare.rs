@@ -18,7 +18,7 @@ use strata_files::{DiffSide, OldAndNew};
 use strata_site::diff::{Change, DiffPaths};
 use strata_site::{Location, State};
 use strata_terraform::{
-    Cause, Concern, ConcernKind, Doubt, Item, ItemKind, Mention, doubts, exact_numbers,
+    Cause, Concern, ConcernKind, DoubtedValue, Item, ItemKind, Mention, doubts, exact_numbers,
 };
 use strata_value::{Map, Seq, Value};
 
@@ -181,7 +181,7 @@ impl StackComparer<'_> {
         for address in former_addresses.keys() {
             moved_blocks.insert(without_keys(address));
         }
-        let mut doubts_by_address: BTreeMap<String, Vec<Doubt>> = BTreeMap::new();
+        let mut doubts_by_address: BTreeMap<String, Vec<DoubtedValue>> = BTreeMap::new();
         for doubt in doubts(&old_items, new_items, false) {
             doubts_by_address.entry(doubt.address.clone()).or_default().push(doubt);
         }
@@ -229,13 +229,13 @@ impl StackComparer<'_> {
         &self,
         item: &Item,
         versions: OldAndNew<Option<&Item>>,
-        doubts: &[Doubt],
+        doubts: &[DoubtedValue],
     ) -> Vec<Change> {
         let mut states = versions.map(|version| self.state_of(version));
         if let OldAndNew { old: Some(old), new: Some(new) } = versions {
             align_placeholders(&mut states, OldAndNew { old, new }, doubts);
         }
-        let both = states.as_ref().into_array();
+        let both = states.as_ref();
         if item.kind == ItemKind::Value
             && doubts.is_empty()
             && let Some(changes) =
@@ -267,7 +267,13 @@ impl StackComparer<'_> {
     }
 
     /// Adds a doubt about a part of an item's new `value`, unless that part already has a change.
-    fn add_doubt(&self, changes: &mut Vec<Change>, item: &Item, value: &Value, doubt: &Doubt) {
+    fn add_doubt(
+        &self,
+        changes: &mut Vec<Change>,
+        item: &Item,
+        value: &Value,
+        doubt: &DoubtedValue,
+    ) {
         let (path, part) = match doubt.path.get(value) {
             Some(part) => (path_in(item, doubt.path.steps()), part),
             // A path into a secret would show its shape.
@@ -340,7 +346,7 @@ impl StackComparer<'_> {
     }
 
     fn changes_between(&self, address: &str, old: &State, new: &State) -> Vec<Change> {
-        Change::between(address, [old, new], [self.sources; 2])
+        Change::between(address, OldAndNew { old, new }, OldAndNew::same(self.sources))
     }
 }
 
@@ -348,7 +354,11 @@ impl StackComparer<'_> {
 ///
 /// A placeholder names only a reference, and other code may take the rest of the way. For example, `b["pdf"]` in
 /// `for_each` with `each.value.id` is the same as `b["pdf"].id` with `each.value`.
-fn align_placeholders(states: &mut OldAndNew<State>, items: OldAndNew<&Item>, doubts: &[Doubt]) {
+fn align_placeholders(
+    states: &mut OldAndNew<State>,
+    items: OldAndNew<&Item>,
+    doubts: &[DoubtedValue],
+) {
     let OldAndNew { old: State::Value(old), new: State::Value(new) } = states else { return };
     let mut paths = HashSet::new();
     for doubt in doubts {

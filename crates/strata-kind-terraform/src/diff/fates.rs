@@ -7,6 +7,7 @@ use std::cell::LazyCell;
 use std::collections::BTreeMap;
 
 use strata_diagnostics::SourceMap;
+use strata_files::OldAndNew;
 use strata_site::State;
 use strata_site::diff::{Change, Edit, Kind, ResourceFate};
 use strata_terraform::Item;
@@ -75,7 +76,11 @@ pub(super) fn refusals(
                 .hint("if the state still has it, keep it, add a `moved` block, or remove `prevent_destroy`");
             let failed = State::failed(&error.into(), sources);
             let key = format!("{block}.lifecycle");
-            refusals.extend(Change::between(&key, [&State::Missing, &failed], [sources; 2]));
+            refusals.extend(Change::between(
+                &key,
+                OldAndNew { old: &State::Missing, new: &failed },
+                OldAndNew::same(sources),
+            ));
         }
     }
     refusals

@@ -344,7 +344,7 @@ fn doubts_between(
     comparer: &StackComparer<'_>,
 ) -> Vec<Change> {
     let path = path_in(item, steps);
-    let mut changes = Change::between_blocks(&path, states.as_ref().into_array(), comparer.sources);
+    let mut changes = Change::between_blocks(&path, states.as_ref(), comparer.sources);
     for change in &mut changes {
         change.edit.key.clone_from(&item.address);
         change.edit.doubt = Some(PARTLY_UNKNOWN.to_owned());

@@ -74,8 +74,7 @@ fn compare_instances(
             let mut states = OldAndNew { old: State::Missing, new: State::Missing };
             let origin = items[side].value.as_ref().map(Value::origin).unwrap_or_default();
             states[side] = State::Value(Value::object(Map::default()).at(origin));
-            for mut change in Change::between_blocks(address, states.as_ref().into_array(), sources)
-            {
+            for mut change in Change::between_blocks(address, states.as_ref(), sources) {
                 if !is_certain || may_keep(address, &sides.new.plan) {
                     change.edit.doubt = Some(UNKNOWN_INSTANCES.to_owned());
                 } else if side == DiffSide::Old {

@@ -184,8 +184,8 @@ pub(super) fn changes_of_move(
     let mut changes = Vec::new();
     if stacks.old.directory != stacks.new.directory {
         let directories = stacks.map(|stack| State::Value(Value::text(&stack.directory)));
-        let sources = [&**context.sources; 2];
-        changes = Change::between("directory", directories.as_ref().into_array(), sources);
+        let sources = OldAndNew::same(&**context.sources);
+        changes = Change::between("directory", directories.as_ref(), sources);
         let states =
             OldAndNew::from_fn(|side| state_of(context.boundaries.get(side, stacks[side])));
         if states.old.likeness(&states.new) == Likeness::Same {

@@ -356,7 +356,7 @@ impl StackPair<'_> {
                 verdict.result = Ok(Evidence::Compared);
             }
         }
-        Change::between("locked_providers", [old, new], [sources; 2])
+        Change::between("locked_providers", OldAndNew { old, new }, OldAndNew::same(sources))
     }
 }
 

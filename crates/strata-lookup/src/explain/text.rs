@@ -69,11 +69,6 @@ impl Explanation {
         self.text_with(&TextOptions { detail, ..TextOptions::default() }, sources)
     }
 
-    /// Like [`Self::text`], but lists every level.
-    pub fn full_text(&self, detail: Detail, sources: &SourceMap) -> String {
-        self.text_with(&TextOptions { detail, is_full: true, ..TextOptions::default() }, sources)
-    }
-
     /// Like [`Self::text`], with more choices.
     pub fn text_with(&self, options: &TextOptions<'_>, sources: &SourceMap) -> String {
         let mut out = String::new();

@@ -48,7 +48,7 @@ pub struct Catalog {
     /// What `notice` printed.
     pub notices: Vec<Value>,
     /// The places where Ruby or a missing module may declare resources that are not listed.
-    pub gaps: Vec<Gap>,
+    pub gaps: Vec<OpaquePlace>,
     /// The places that may read keys or run code which no other member lists.
     pub blind_spots: Vec<BlindSpot>,
     /// Whether something may read files that [`Self::files`] lacks: Ruby, a missing module, the server or the agent.
@@ -146,7 +146,7 @@ pub struct Resource {
 /// A place that may declare anything.
 #[derive(Debug)]
 #[non_exhaustive]
-pub struct Gap {
+pub struct OpaquePlace {
     /// An opaque value with the reason, and the identity of all that the place reads.
     pub cause: Value,
     /// Whether it collects what other hosts export.
@@ -161,7 +161,7 @@ pub struct Gap {
     pub inside: Option<usize>,
 }
 
-impl Gap {
+impl OpaquePlace {
     pub(crate) const fn new(cause: Value, span: Span) -> Self {
         Self { cause, is_exported: false, collects: None, import: None, span, inside: None }
     }
@@ -247,7 +247,7 @@ impl Catalog {
     /// Notes that any code may run at a place, and declare anything. `cause` is an opaque value.
     pub fn add_unseen_code(&mut self, cause: Value, span: Span) {
         self.blind_spots.push(BlindSpot::new(cause.clone(), Range::Code, span));
-        self.gaps.push(Gap::new(cause, span));
+        self.gaps.push(OpaquePlace::new(cause, span));
     }
 
     /// Lists the opaque values that must have another type than in an old catalog, each with that type's place.

@@ -38,7 +38,7 @@ pub struct Dependencies {
     /// All that Strata does not understand.
     pub unread: Vec<Unread>,
     /// The places that r10k may refuse or read in another way, although their intent is clear.
-    pub flaws: Vec<Flaw>,
+    pub flaws: Vec<PuppetfileFlaw>,
     /// The modules from a Forge that have no version. Unlike with `:latest`, r10k does not upgrade them.
     pub unversioned: Vec<String>,
 }
@@ -46,7 +46,7 @@ pub struct Dependencies {
 /// Something in a Puppetfile that r10k may refuse, such as a stray comma or an unknown option.
 #[derive(Clone)]
 #[non_exhaustive]
-pub struct Flaw {
+pub struct PuppetfileFlaw {
     /// The first line of its statement.
     pub line: usize,
     /// What is wrong. It quotes no address.
@@ -55,7 +55,7 @@ pub struct Flaw {
     pub identity: String,
 }
 
-impl Flaw {
+impl PuppetfileFlaw {
     fn new(line: usize, reason: &str, subject: impl std::fmt::Debug) -> Self {
         Self { line, reason: reason.to_owned(), identity: format!("{reason} {subject:?}") }
     }

@@ -12,7 +12,7 @@
 
 use std::sync::Arc;
 
-use strata_diagnostics::{Diagnostics, SourceFile, Span};
+use strata_diagnostics::{Diagnostics, Span};
 use strata_files::Memory;
 use strata_value::{Key, Value};
 
@@ -21,7 +21,7 @@ use crate::ast::{Definition, DefinitionKind, Expr, Manifest};
 use crate::eval::Evaluator;
 use crate::eval::outline::Outline;
 use crate::eval::stop::Outcome;
-use crate::{Found, Host, Pattern, Question, Signatures, Variables, lower, opaque};
+use crate::{Found, Host, Pattern, Question, Signatures, Variables, opaque};
 
 /// The length of a key or a class name that is built from variables.
 ///
@@ -51,12 +51,6 @@ impl Host for AnyHost<'_> {
 
 impl Signatures {
     /// Narrows the keys and class names of a manifest to what its own assignments make of them.
-    ///
-    /// `file` is the one that these signatures are from, and `module` the name of its module.
-    pub fn compute_names(&mut self, file: &SourceFile, module: Option<&str>) {
-        self.compute_names_in(|| lower::manifest(file, module.map(Key::new)).map(Arc::new));
-    }
-
     pub(crate) fn compute_names_in(&mut self, lowered: impl FnOnce() -> Loaded<Arc<Manifest>>) {
         let keys = self.lookups.iter().map(|it| (&it.key, it.span));
         let names = keys.chain(self.declarations.iter().map(|it| (&it.class, it.span)));

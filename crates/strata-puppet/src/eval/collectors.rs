@@ -12,7 +12,7 @@ use super::resources::{NAMES, ResourceId};
 use super::scopes::ScopeId;
 use super::stop::{Outcome, Stop};
 use crate::ast::{Collector, Expr, Form, Operator};
-use crate::catalog::{Gap, Import};
+use crate::catalog::{Import, OpaquePlace};
 use crate::opaque;
 use crate::value::compare::{self, equals};
 use crate::value::text::Text;
@@ -90,7 +90,7 @@ impl Evaluator<'_> {
                 &format!("other hosts may export a `{}`", ty.name),
                 &inputs.each_ref(),
             );
-            self.push_gap(Gap {
+            self.push_gap(OpaquePlace {
                 cause,
                 is_exported: true,
                 collects: ty.name.as_str(),

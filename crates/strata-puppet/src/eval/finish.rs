@@ -12,7 +12,7 @@ use super::resource_types::{RELATIONSHIPS, TypeKind};
 use super::resources::{Attribute, FIRST_DECLARED, MAIN, NAMES, Resource, ResourceId, plain_title};
 use super::scopes::TOP;
 use super::stop::{Outcome, Stop};
-use crate::catalog::{self, Catalog, Class, Gap};
+use crate::catalog::{self, Catalog, Class, OpaquePlace};
 use crate::opaque;
 use crate::value::compare::same;
 use crate::value::{self, View, flat, flattened, is_undef, view};
@@ -127,7 +127,7 @@ impl Evaluator<'_> {
                     import.is_certain = false;
                 }
             }
-            gaps.push(Gap { inside: positions[inside], ..gap });
+            gaps.push(OpaquePlace { inside: positions[inside], ..gap });
         }
         let failed = self.conditions.failed();
         let failure_conditions = failed

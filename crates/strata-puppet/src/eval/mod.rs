@@ -54,7 +54,7 @@ use strata_value::{Key, Origin, Value};
 
 use crate::ast::Definition;
 use crate::bridge::Bridge;
-use crate::catalog::{AssumedType, BlindSpot, Gap, Lookup, Range, forms};
+use crate::catalog::{AssumedType, BlindSpot, Lookup, OpaquePlace, Range, forms};
 use crate::environment::Reads;
 use crate::environment::loader::module_of;
 use crate::environment::types::TypeInfo;
@@ -132,7 +132,7 @@ pub(crate) struct Log {
     classes: Vec<ResourceId>,
     pub lookups: Vec<(Lookup, ConditionId)>,
     pub notices: Vec<(Value, ConditionId)>,
-    gaps: Vec<(Gap, ResourceId, ConditionId)>,
+    gaps: Vec<(OpaquePlace, ResourceId, ConditionId)>,
     pub has_unseen_reader: bool,
     pub unseen_paths: Vec<Value>,
     pub concealed: Vec<Value>,
@@ -270,7 +270,7 @@ impl<'e> Evaluator<'e> {
 
     /// Notes a place that may declare resources which the catalog lacks.
     pub(crate) fn add_gap(&mut self, cause: Value, span: Span) {
-        self.push_gap(Gap::new(cause, span));
+        self.push_gap(OpaquePlace::new(cause, span));
     }
 
     /// Notes a place that may read any key.
@@ -297,7 +297,7 @@ impl<'e> Evaluator<'e> {
         }
     }
 
-    fn push_gap(&mut self, gap: Gap) {
+    fn push_gap(&mut self, gap: OpaquePlace) {
         self.log.gaps.push((gap, self.scopes.current().resource, self.conditions.current));
     }
 

@@ -104,7 +104,7 @@ impl SiteDiff {
     pub fn of_pair(diff: Diff, fleet: Arc<dyn AnyFleet>, names: OldAndNew<&str>) -> Self {
         Self {
             pair: Some(names.map(str::to_owned)),
-            fleets: Some(OldAndNew { old: Arc::clone(&fleet), new: fleet }),
+            fleets: Some(OldAndNew::same(fleet)),
             ..Self::new(diff, vec![names.new.to_owned()])
         }
     }

@@ -90,7 +90,7 @@ impl<'s> Reader<'s> {
 
     /// Sets the message code for read errors.
     #[must_use]
-    pub const fn io_code(self, io_code: Code) -> Self {
+    pub(crate) const fn io_code(self, io_code: Code) -> Self {
         Self { io_code, ..self }
     }
 

@@ -217,7 +217,7 @@ impl OpenSite {
         Ok((hosts, messages))
     }
 
-    pub fn no_hosts(&self) -> Result<Diagnostic, Diagnostics> {
+    pub(crate) fn no_hosts(&self) -> Result<Diagnostic, Diagnostics> {
         let message = match self.about() {
             About { has_facts: true, .. } => "there are no facts, and so no hosts".to_owned(),
             About { noun, .. } => format!("found no {noun}"),

@@ -133,11 +133,6 @@ impl Pattern {
         self.traits().needs()
     }
 
-    /// Returns the position of a named group among the [`Groups`].
-    pub fn group_named(&self, name: &str) -> Option<usize> {
-        self.names().iter().position(|it| it == name).map(|at| at + 1)
-    }
-
     /// Lists the names of its groups.
     pub fn names(&self) -> &[String] {
         &self.traits().names

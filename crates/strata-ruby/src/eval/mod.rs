@@ -85,7 +85,7 @@ impl Ruby {
     }
 
     /// Whether code that has not run to its end may have defined a method.
-    pub fn may_be_defined(&self, name: Key) -> bool {
+    pub(crate) fn may_be_defined(&self, name: Key) -> bool {
         self.state.perhaps_defined.borrow().contains(&name)
     }
 }

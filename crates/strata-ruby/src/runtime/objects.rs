@@ -56,7 +56,7 @@ impl Ruby {
     }
 
     /// Replaces the state of an object.
-    pub fn set_native(&self, value: Value, native: impl Native) -> Result<()> {
+    pub(crate) fn set_native(&self, value: Value, native: impl Native) -> Result<()> {
         self.write(value, self.read_so_far(), |content| {
             let Content::Object(object) = content else { return None };
             object.native = Some(Rc::new(native));

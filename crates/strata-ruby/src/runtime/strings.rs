@@ -95,7 +95,7 @@ impl Ruby {
     }
 
     /// Fails if a string of this length would pass the limit.
-    pub fn check_bytes(&self, length: usize) -> Result<()> {
+    pub(crate) fn check_bytes(&self, length: usize) -> Result<()> {
         if length > MAX_STRING_BYTES { Err(self.limit("MAX_STRING_BYTES")) } else { Ok(()) }
     }
 

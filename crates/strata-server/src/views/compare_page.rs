@@ -70,10 +70,10 @@ impl ComparisonPage<'_> {
             options.extent = Extent::Whole;
         }
         if let Some(hosts) = self.hosts {
-            options.pair = Some(self.names.map(host_label));
+            options.pair = Some(self.names.map(host_label).into());
             options.are_peers = true;
             options.columns = WIDE_COLUMNS;
-            options.facts = Some((&*self.context.site().fleet, hosts));
+            options.facts = Some((&*self.context.site().fleet, hosts.into()));
         }
         self.diff.layout(&options)
     }

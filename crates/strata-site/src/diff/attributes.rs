@@ -22,8 +22,12 @@ pub struct Forms {
 }
 
 /// Returns the edits between two values that differ, or may. An attribute that is not set is `None`.
-pub fn edits(resource: &str, name: Key, values: [Option<&Value>; 2], forms: Forms) -> Vec<Edit> {
-    let values = OldAndNew::from(values);
+pub fn edits(
+    resource: &str,
+    name: Key,
+    values: OldAndNew<Option<&Value>>,
+    forms: Forms,
+) -> Vec<Edit> {
     let kind = match (values.old, values.new) {
         (None, _) => Kind::Added,
         (_, None) => Kind::Removed,
@@ -57,7 +61,7 @@ pub fn edits(resource: &str, name: Key, values: [Option<&Value>; 2], forms: Form
         return vec![edit];
     }
     // With each value in a map of its own, the paths of the edits start with the attribute.
-    compare(resource, [&in_map(name, old), &in_map(name, new)])
+    compare(resource, OldAndNew { old: &in_map(name, old), new: &in_map(name, new) })
 }
 
 fn in_map(name: Key, value: &Value) -> State {
@@ -107,7 +111,7 @@ pub fn of_new(resource: &str, attributes: &Map, forms: Forms) -> Edit {
 }
 
 pub fn of_lines(resource: &str, texts: OldAndNew<&str>) -> Edit {
-    of_excerpt(resource, Excerpt::of_strings(texts.into_array()))
+    of_excerpt(resource, Excerpt::of_strings(texts))
 }
 
 /// Returns an edit whose values are only the lines that differ, so that hosts with different texts share it.

@@ -5,6 +5,7 @@
 use std::collections::BTreeSet;
 
 use strata_diagnostics::{Diagnostic, SourceMap};
+use strata_files::OldAndNew;
 
 use super::compare::compare_blocks;
 use super::tally::Tally;
@@ -109,7 +110,7 @@ impl Change {
     }
 
     /// Turns the edits of one host into changes. `sources` locate the old and the new values.
-    pub fn located(edits: Vec<Edit>, sources: [&SourceMap; 2]) -> Vec<Self> {
+    pub fn located(edits: Vec<Edit>, sources: OldAndNew<&SourceMap>) -> Vec<Self> {
         let mut tally = Tally::default();
         tally.add(&[0], edits, Some(sources));
         tally.into_sorted().into_iter().map(|tallied| tallied.change).collect()
@@ -118,23 +119,30 @@ impl Change {
 
 impl Change {
     /// Compares the arguments of a block, like [`Self::between`]. A nested block shows what changes inside it.
-    pub fn between_blocks(key: &str, [old, new]: [&State; 2], sources: &SourceMap) -> Vec<Self> {
+    pub fn between_blocks(
+        key: &str,
+        OldAndNew { old, new }: OldAndNew<&State>,
+        sources: &SourceMap,
+    ) -> Vec<Self> {
         if old == new {
             return Vec::new();
         }
-        let edits = compare_blocks(key, [&old.map(content::mark), &new.map(content::mark)]);
-        Self::located(edits, [sources; 2])
+        let edits = compare_blocks(
+            key,
+            OldAndNew { old: &old.map(content::mark), new: &new.map(content::mark) },
+        );
+        Self::located(edits, OldAndNew::same(sources))
     }
 
     /// Compares only some paths into a value. Returns `None` if all of it is wanted.
     pub fn between_paths(
         key: &str,
         paths: DiffPaths<'_>,
-        [old, new]: [&State; 2],
+        OldAndNew { old, new }: OldAndNew<&State>,
         sources: &SourceMap,
     ) -> Option<Vec<Self>> {
         paths.inside(key)?;
-        Some(Self::located(Edit::between_at(key, paths, old, new), [sources; 2]))
+        Some(Self::located(Edit::between_at(key, paths, old, new), OldAndNew::same(sources)))
     }
 
     /// Returns the change of a whole host, such as [`Kind::Added`] for a new one.

@@ -20,14 +20,14 @@ use crate::model::marks::{hidden_if, redacted};
 /// Returns the edits between two results of a key, which differ and are known.
 ///
 /// Their secrets must be marked. The edits contain none.
-pub(crate) fn compare(key: &str, states: [&State; 2]) -> Vec<Edit> {
+pub(crate) fn compare(key: &str, states: OldAndNew<&State>) -> Vec<Edit> {
     edits_between(key, states.into(), MapsInLists::Data)
 }
 
 /// Like [`compare`], for values in which a map in a list is a nested block of HCL.
 ///
 /// If both lists have exactly one block, it is the same block however much it changes.
-pub fn compare_blocks(key: &str, states: [&State; 2]) -> Vec<Edit> {
+pub(crate) fn compare_blocks(key: &str, states: OldAndNew<&State>) -> Vec<Edit> {
     edits_between(key, states.into(), MapsInLists::Blocks)
 }
 
@@ -42,7 +42,7 @@ pub(crate) fn compare_at(key: &str, steps: &[WrittenStep], states: OldAndNew<&St
     let has_error = states.old.error().is_some() || states.new.error().is_some();
     // If several members fit, all differences of the key may matter.
     let (Ok(old), Ok(new), false) = (found.old, found.new, has_error) else {
-        return compare(key, states.into_array());
+        return compare(key, states);
     };
     let (path, whole) = match (&old, &new) {
         (_, Some((path, _))) => (path, states.new.value()),
@@ -58,7 +58,7 @@ pub(crate) fn compare_at(key: &str, steps: &[WrittenStep], states: OldAndNew<&St
         return compare_at(key, &steps[..steps.len() - 1], states);
     };
     if path.is_empty() {
-        return compare(key, states.into_array());
+        return compare(key, states);
     }
     let mut finder = EditFinder { key, maps_in_lists: MapsInLists::Data, edits: Vec::new() };
     finder.compare_values(&format!("{key}.{path}"), parts.old, parts.new);

@@ -4,6 +4,7 @@
 //! `users.alice.shell`, and the two strings. It says nothing about hosts or files, so all hosts
 //! with the same difference have equal edits.
 
+use strata_files::OldAndNew;
 use strata_value::Value;
 
 use super::declared::Declared;
@@ -153,7 +154,7 @@ impl Edit {
     /// Sets the values to the changed lines of the excerpt.
     pub fn take_lines(&mut self) {
         if self.is_excerpt {
-            let [lost, gained] = self.excerpt.texts();
+            let OldAndNew { old: lost, new: gained } = self.excerpt.texts();
             self.old = State::Value(Value::string(lost));
             self.new = State::Value(Value::string(gained));
         }

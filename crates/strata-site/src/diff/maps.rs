@@ -18,7 +18,7 @@ impl Diff {
     /// values are secret. If it fails for some hosts, the first error is returned.
     pub fn of_maps<E: Send>(
         names: &[&str],
-        read: impl Fn(HostId) -> Result<[Option<Map>; 2], E> + Sync,
+        read: impl Fn(HostId) -> Result<OldAndNew<Option<Map>>, E> + Sync,
     ) -> Result<Self, E> {
         // All digests are `()`, so they never differ.
         let with_digest = |map: Option<Map>| Some((map?, ()));
@@ -30,13 +30,14 @@ impl Diff {
     /// If the digests of a host differ and its maps do not, the host is a [gap](super::Gap::OtherHost).
     pub fn of_digested_maps<D: PartialEq, E: Send>(
         names: &[&str],
-        read: impl Fn(HostId) -> Result<[Option<(Map, D)>; 2], E> + Sync,
+        read: impl Fn(HostId) -> Result<OldAndNew<Option<(Map, D)>>, E> + Sync,
     ) -> Result<Self, E> {
         let mut ledger = Ledger::of_hosts(names);
         let tally = Mutex::new(Tally::default());
         let hosts: Vec<_> = ledger.host_ids().collect();
         let are_explained = parallel::map(&hosts, |host| {
-            let [(old, old_digest), (new, new_digest)] = read(*host)?.map(Option::unzip);
+            let OldAndNew { old: (old, old_digest), new: (new, new_digest) } =
+                read(*host)?.map(Option::unzip);
             let edits = edits_of_host(OldAndNew { old, new });
             // A changed digest without any edit means that something outside the map has changed.
             let is_explained = old_digest == new_digest || !edits.is_empty();
@@ -57,9 +58,9 @@ impl Diff {
 
 /// Compares the two maps of a host. A side has no map if the host does not exist there.
 fn edits_of_host(maps: OldAndNew<Option<Map>>) -> Vec<Edit> {
-    let [old, new] = match (maps.old, maps.new) {
+    let OldAndNew { old, new } = match (maps.old, maps.new) {
         (Some(old), Some(new)) if old == new => return Vec::new(),
-        (Some(old), Some(new)) => with_copies_marked([old, new]),
+        (Some(old), Some(new)) => with_copies_marked(OldAndNew { old, new }),
         (None, Some(_)) => return vec![edit_of_whole_host(Kind::Added)],
         (Some(_), None) => return vec![edit_of_whole_host(Kind::Removed)],
         (None, None) => return Vec::new(),
@@ -67,7 +68,8 @@ fn edits_of_host(maps: OldAndNew<Option<Map>>) -> Vec<Edit> {
     let mut edits = Vec::new();
     for key in keys_of_both(&old, &new) {
         if old.get(key) != new.get(key) {
-            let states = [&marked_state(old.get(key)), &marked_state(new.get(key))];
+            let states =
+                OldAndNew { old: &marked_state(old.get(key)), new: &marked_state(new.get(key)) };
             edits.extend(compare(&key.to_string(), states));
         }
     }

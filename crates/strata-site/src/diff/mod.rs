@@ -42,21 +42,17 @@ pub mod uncommented;
 use std::cmp::Reverse;
 use std::collections::{BTreeMap, BTreeSet};
 
+pub(crate) use group::count_hosts;
+pub use group::{Group, GroupCollector, groups_of_resources};
 use strata_diagnostics::Diagnostic;
+use strata_files::OldAndNew;
 
 use crate::model::{About, Assumption, HostId, SecretInputs};
-pub use change::Change;
-pub use change::Effect;
-pub use change::MissingInput;
+pub use change::{Change, Effect, MissingInput};
 pub use edit::{Edit, Kind, Role, WHOLE_HOST};
 pub use excerpt::{Excerpt, Hunk};
 pub use fate::ResourceFate;
-pub use gaps::listed;
-pub use gaps::{Gap, Gaps};
-pub use group::Group;
-pub use group::GroupCollector;
-pub(crate) use group::count_hosts;
-pub use group::groups_of_resources;
+pub use gaps::{Gap, Gaps, listed};
 pub use ledger::{Differences, Evidence, Ledger, is_document};
 pub use not_read::FileClass;
 pub use paths::DiffPaths;
@@ -115,7 +111,7 @@ pub struct Diff {
     /// Whether the guessed secrets are hidden too, as a publication needs.
     pub is_filtered: bool,
     /// The root keys that move between two changed files and keep their value, with the old and the new file.
-    pub moved_keys: BTreeMap<String, [String; 2]>,
+    pub moved_keys: BTreeMap<String, OldAndNew<String>>,
     /// The assumptions of the typical hosts that have a change. If those have none, the
     /// assumptions of all hosts that the change may reach.
     pub assumptions: BTreeSet<Assumption>,
@@ -193,7 +189,7 @@ impl Diff {
     }
 
     /// Whether all hosts without a listed change stay as they are. A broken file leaves that open, as a gap does.
-    pub fn is_conclusive(&self) -> bool {
+    pub(crate) fn is_conclusive(&self) -> bool {
         let mut changes = self.groups.iter().flat_map(|group| &group.changes);
         self.is_complete()
             && self.possible.is_empty()

@@ -1,5 +1,6 @@
 //! [`DiffPaths`]: limits a diff to the values at some paths.
 
+use strata_files::OldAndNew;
 use strata_value::written_path::{WrittenPath, WrittenStep};
 
 use super::Edit;
@@ -31,7 +32,7 @@ impl<'p> DiffPaths<'p> {
     }
 
     /// Returns the edits at the paths, between two results of a key. Their secrets must be marked.
-    pub fn edits(self, key: &str, states: [&State; 2]) -> Vec<Edit> {
+    pub fn edits(self, key: &str, states: OldAndNew<&State>) -> Vec<Edit> {
         let Some(all) = self.inside(key) else { return compare(key, states) };
         let mut edits = Vec::new();
         for steps in all {

@@ -7,6 +7,7 @@ use std::collections::BTreeSet;
 
 use hashbrown::HashMap;
 use strata_diagnostics::SourceMap;
+use strata_files::OldAndNew;
 
 use super::{Change, Edit, Kind};
 use crate::model::{HostId, State};
@@ -70,11 +71,16 @@ impl ChangeOfHosts {
 
 impl Tally {
     /// Adds the edits that some hosts share. `sources` locate the old and the new values.
-    pub fn add(&mut self, hosts: &[HostId], edits: Vec<Edit>, sources: Option<[&SourceMap; 2]>) {
+    pub fn add(
+        &mut self,
+        hosts: &[HostId],
+        edits: Vec<Edit>,
+        sources: Option<OldAndNew<&SourceMap>>,
+    ) {
         for (position, mut edit) in edits.into_iter().enumerate() {
             let mut old_locations = BTreeSet::new();
             let mut new_locations = BTreeSet::new();
-            if let Some([old_sources, new_sources]) = sources {
+            if let Some(OldAndNew { old: old_sources, new: new_sources }) = sources {
                 old_locations.extend(edit.old.locations(old_sources));
                 new_locations.extend(edit.new.locations(new_sources));
             }

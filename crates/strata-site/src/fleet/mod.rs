@@ -248,11 +248,6 @@ impl dyn AnyFleet {
         self.about().noun
     }
 
-    /// Whether the files of the site define its hosts, as they do stacks and environments. Such hosts have no real facts.
-    pub fn has_own_hosts(&self) -> bool {
-        !self.about().has_facts
-    }
-
     /// Whether some host has the root of a key.
     pub fn has_root_of(&self, key: &LookupKey) -> bool {
         let root = self.own_key(&self.meant_key(key)).root();

@@ -3,6 +3,7 @@
 //! A bundle does not say where a value comes from. So a copy is a string that has the text of a marked value or of
 //! a credential, unless it could have that text by chance.
 
+use strata_files::OldAndNew;
 use strata_value::{Map, Value};
 
 use super::filter::Filter;
@@ -10,7 +11,7 @@ use super::texts::{TextSearch, distinctive_among};
 use crate::model::marks::{hidden_if, replace_leaves};
 
 /// Marks each copy of a secret in the old and the new map. A secret of either map counts for both.
-pub(crate) fn with_copies_marked(maps: [Map; 2]) -> [Map; 2] {
+pub(crate) fn with_copies_marked(maps: OldAndNew<Map>) -> OldAndNew<Map> {
     let mut texts = Vec::new();
     let filter = Filter::default();
     for entry in maps.iter().flatten() {

@@ -3,6 +3,7 @@
 //! Such a caller marks only its declared secrets. So this first marks the secrets by content.
 
 use strata_diagnostics::SourceMap;
+use strata_files::OldAndNew;
 
 use super::content;
 use crate::diff::{Change, DiffPaths, Edit};
@@ -10,7 +11,11 @@ use crate::model::State;
 
 impl Change {
     /// Like [`Edit::between`], with the locations of the values in the old and the new sources.
-    pub fn between(key: &str, [old, new]: [&State; 2], sources: [&SourceMap; 2]) -> Vec<Self> {
+    pub fn between(
+        key: &str,
+        OldAndNew { old, new }: OldAndNew<&State>,
+        sources: OldAndNew<&SourceMap>,
+    ) -> Vec<Self> {
         Self::located(Edit::between(key, old, new), sources)
     }
 }
@@ -26,6 +31,6 @@ impl Edit {
         if old == new {
             return Vec::new();
         }
-        paths.edits(key, [&old.map(content::mark), &new.map(content::mark)])
+        paths.edits(key, OldAndNew { old: &old.map(content::mark), new: &new.map(content::mark) })
     }
 }

@@ -13,7 +13,7 @@ use crate::diff::Diff;
 /// use strata_value::{Key, Map, Value};
 ///
 /// let side = |text| Some(Map::from_iter([(Key::new("password"), Value::string(text))]));
-/// let mut diff = Diff::of_maps(&["db"], |_| Ok::<_, ()>([side("orchid"), side("tulip")])).unwrap();
+/// let mut diff = Diff::of_maps(&["db"], |_| Ok::<_, ()>([side("orchid"), side("tulip")].into())).unwrap();
 /// assert!(HiddenDiff::new(&diff, Audience::Published).is_none());
 ///
 /// PublishingFilter::new(&Names::default()).hide(&mut diff);

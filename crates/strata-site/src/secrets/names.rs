@@ -24,22 +24,6 @@ impl Names {
         self.verdict(name, name) == Some(true)
     }
 
-    /// Whether an entry is secret by another one, as `value` is in `{name: DB_PASSWORD, value: orchid}`.
-    pub fn is_named_beside<T: AsRef<str>>(
-        &self,
-        entry: &str,
-        string_of: impl Fn(&str) -> Option<T>,
-    ) -> bool {
-        for beside in naming_entries(entry) {
-            if let Some(name) = string_of(beside)
-                && self.is_secret(name.as_ref())
-            {
-                return true;
-            }
-        }
-        false
-    }
-
     /// Says whether the values under a name are secrets. `None` leaves that to the names above it.
     pub fn verdict(&self, name: &str, path: &str) -> Option<bool> {
         let (namespace, own_name) = name.rsplit_once("::").unwrap_or(("", name));
@@ -67,12 +51,12 @@ impl Names {
     }
 
     /// Whether a word is an option such as `--password`, so that the next one is a secret.
-    pub fn is_secret_option(&self, word: &str) -> bool {
+    pub(crate) fn is_secret_option(&self, word: &str) -> bool {
         word.starts_with("--") && word.chars().all(is_in_name) && self.is_secret(word)
     }
 
     /// Whether a text ends where the value of a secret name would start, as `DB_PASSWORD="`, `token: ` and `--secret ` do.
-    pub fn awaits_secret(&self, text: &str) -> bool {
+    pub(crate) fn awaits_secret(&self, text: &str) -> bool {
         const PADDING: [char; 5] = [' ', '\t', '"', '\'', '\\'];
         let bare = text.trim_end_matches(PADDING);
         let is_padded = bare.len() < text.len();

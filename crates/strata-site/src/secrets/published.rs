@@ -16,6 +16,7 @@
 use std::cell::LazyCell;
 
 use hashbrown::HashSet;
+use strata_files::OldAndNew;
 use strata_value::{Map, Marks, Value};
 
 use super::filter::Filter;
@@ -142,7 +143,7 @@ impl<'n> PublishingFilter<'n> {
             if edit.kind != Kind::Changed || edit.is_excerpt {
                 continue;
             }
-            let Some(texts @ [old, new]) = edit.texts() else { continue };
+            let Some(texts @ OldAndNew { old, new }) = edit.texts() else { continue };
             // JSON is judged as data, in which one line may name the next.
             let is_json = old.starts_with(['[', '{']) || new.starts_with(['[', '{']);
             let is_guessed = names.is_guessed_in(old) || names.is_guessed_in(new);
@@ -212,8 +213,8 @@ impl<'n> PublishingFilter<'n> {
 }
 
 /// Compares two texts, and hides each line with a guessed secret and those that continue it.
-fn without_guessed_blocks(texts: [&str; 2], names: &Names) -> Excerpt {
-    let [old, new] = texts.map(|text| guessed_blocks(text, names));
+fn without_guessed_blocks(texts: OldAndNew<&str>, names: &Names) -> Excerpt {
+    let OldAndNew { old, new } = texts.map(|text| guessed_blocks(text, names));
     let mut excerpt = Excerpt::of_strings(texts);
     excerpt.hide(|line, _| old.contains(line.trim()) || new.contains(line.trim()));
     excerpt

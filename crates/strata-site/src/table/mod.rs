@@ -135,7 +135,7 @@ impl ValueTable {
     }
 
     /// Counts the rows that [differ](TableRow::differs).
-    pub fn differing_count(&self) -> usize {
+    pub(crate) fn differing_count(&self) -> usize {
         self.rows.iter().filter(|row| row.differs).count()
     }
 

@@ -2,7 +2,7 @@
 
 use std::fmt;
 
-use strata_files::path;
+use strata_files::{PathPattern, path};
 
 use super::spellings::ANY;
 use crate::configuration::Configuration;
@@ -44,11 +44,12 @@ impl Mention {
         if is_argument && self.is_written_absolute && !is_within(&self.pattern, top) {
             return false;
         }
+        let pattern = PathPattern::of_pieces(self.pattern.split(ANY));
         // A link or a submodule can be on the way.
-        if is_within(&self.pattern, file) || fits(&self.pattern, file) {
+        if is_within(&self.pattern, file) || pattern.matches(file) {
             return true;
         }
-        is_argument && file.match_indices('/').any(|(at, _)| fits(&self.pattern, &file[..at]))
+        is_argument && file.match_indices('/').any(|(at, _)| pattern.matches(&file[..at]))
     }
 
     /// Whether no part of it is unknown.
@@ -124,20 +125,4 @@ pub(super) fn names_path(name: &str) -> bool {
 
 fn is_within(path: &str, directory: &str) -> bool {
     path.strip_prefix(directory).is_some_and(|rest| rest.is_empty() || rest.starts_with('/'))
-}
-
-/// An unknown part stands for any characters, also slashes.
-fn fits(pattern: &str, path: &str) -> bool {
-    let mut parts = pattern.split(ANY);
-    let Some(mut rest) = parts.next().and_then(|start| path.strip_prefix(start)) else {
-        return false;
-    };
-    let Some(end) = parts.next_back() else { return rest.is_empty() };
-    for part in parts {
-        match rest.split_once(part) {
-            Some((_, after)) => rest = after,
-            None => return false,
-        }
-    }
-    rest.ends_with(end)
 }

@@ -5,6 +5,7 @@ use std::path::{Path, PathBuf};
 use std::sync::{Mutex, PoisonError};
 
 use strata_diagnostics::{Diagnostic, Diagnostics, SourceMap};
+use strata_files::OldAndNew;
 use strata_files::path::PathExt as _;
 use strata_manifest::bundle::Digest;
 use strata_manifest::{Catalog, Resource};
@@ -52,8 +53,11 @@ pub(super) fn run(
     let names: Vec<_> = hosts.iter().map(|(name, _)| name.as_str()).collect();
     let [old_name, new_name] = sides.map(input::name);
     let mut layout = LayoutOptions::new(Compared::Bundles);
-    layout.pair =
-        if sides[0].is_dir() { None } else { Some([old_name.as_str(), new_name.as_str()]) };
+    layout.pair = if sides[0].is_dir() {
+        None
+    } else {
+        Some(OldAndNew { old: old_name.as_str(), new: new_name.as_str() })
+    };
     PrintableDiff {
         site: None,
         clear_sites: 0,
@@ -120,7 +124,7 @@ fn hosts(sides: [&Path; 2]) -> Result<Vec<(String, Paths)>, Failed> {
     Ok(hosts)
 }
 
-fn maps(paths: &Paths, sources: &SourceMap) -> Result<[Option<(Map, Digest)>; 2], Failed> {
+fn maps(paths: &Paths, sources: &SourceMap) -> Result<OldAndNew<Option<(Map, Digest)>>, Failed> {
     let read = |path: &Option<PathBuf>| {
         path.as_deref().map(|path| Ok((input::name(path), bytes(path, sources)?))).transpose()
     };
@@ -133,9 +137,9 @@ fn maps(paths: &Paths, sources: &SourceMap) -> Result<[Option<(Map, Digest)>; 2]
     let (old, new) = (old?, new?);
     let old_map = old.as_ref().map(map).transpose()?;
     if old.as_ref().zip(new.as_ref()).is_some_and(|(old, new)| old.1 == new.1) {
-        return Ok([old_map.clone(), old_map]);
+        return Ok(OldAndNew::same(old_map));
     }
-    Ok([old_map, new.as_ref().map(map).transpose()?])
+    Ok(OldAndNew { old: old_map, new: new.as_ref().map(map).transpose()? })
 }
 
 /// Lists the resources by id, and the outputs. An attribute that uses an asset has its digest.

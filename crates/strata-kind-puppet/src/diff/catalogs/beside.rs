@@ -27,7 +27,7 @@ pub(super) fn add_gaps(fleets: OldAndNew<&Fleet>, ledger: &mut Ledger<'_>) {
                 ledger.add_gap(Gap::Untracked, module);
             }
         } else if !is_same_environment(trees) {
-            for line in puppetfile::changed_lines(trees.into_array(), &[]) {
+            for line in puppetfile::changed_lines(trees, &[]) {
                 ledger.add_gap(Gap::Puppetfile, line);
             }
             for plugin in changed_plugins(trees) {

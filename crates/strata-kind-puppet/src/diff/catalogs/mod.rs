@@ -1,4 +1,4 @@
-//! Compares the Puppet catalogs of hosts before and after a change. Start with [`Fleet::diff_catalogs`].
+//! Compares the Puppet catalogs of hosts before and after a change. Start with [`Fleet::compare_catalogs`].
 //!
 //! Suppose that `profile::web::port` changes in `common.yaml`, which 400 hosts read:
 //!
@@ -40,7 +40,7 @@ mod subscriptions;
 mod templates;
 mod typical;
 
-use strata_files::{Changes, DiffSide, OldAndNew};
+use strata_files::{DiffSide, OldAndNew};
 use strata_site::diff::ledger::HostEvidence;
 use strata_site::diff::{Diff, DiffPaths, Differences, Gap, Ledger};
 use strata_site::model::HostId;
@@ -55,33 +55,18 @@ use reach::ReachedHosts;
 use typical::TypicalComparison;
 
 impl Fleet {
-    /// Like [`Self::diff`], and also compares the catalogs, if the site has a main manifest or classified hosts.
-    ///
-    /// For two revisions, `changes` lets it skip the hosts that the change cannot reach.
-    ///
-    /// # Panics
-    ///
-    /// If the fleets differ in their number of hosts, or in which hosts share a tree.
-    pub fn diff_catalogs(&self, new: &Self, changes: Option<&Changes>) -> Diff {
-        let ledger = match changes {
-            Some(changes) => Ledger::of_changes(changes, &new.names()),
-            None => Ledger::of_hosts(&new.names()),
-        };
-        self.diff_in(new, ledger, None)
-    }
-
     /// Compares the keys and the catalogs of two fleets, and accounts for them in the ledger.
     ///
     /// If the fleets have typical hosts, `samples` are the fleets that those hosts stand for.
     pub(super) fn compare_catalogs(
         &self,
         new: &Self,
-        samples: Option<[&Self; 2]>,
+        samples: Option<OldAndNew<&Self>>,
         ledger: &mut Ledger<'_>,
     ) -> Differences {
         let fleets = OldAndNew { old: self, new };
         let mut found = self.diff_keys(new, &|_| true, DiffPaths::default(), MergeSource::OfCode);
-        let files = TreeChanges::sort(fleets.into_array(), ledger);
+        let files = TreeChanges::sort(fleets, ledger);
         let files = files.as_ref();
         let typical = match files {
             Some(files) if new.is_typical() => {
@@ -90,7 +75,7 @@ impl Fleet {
             _ => None,
         };
         let comparison = CatalogComparison {
-            samples: samples.map(OldAndNew::from),
+            samples,
             listed: ledger.listed.clone(),
             progress: ledger.progress,
             ..CatalogComparison::new(fleets, files, typical.as_ref())
@@ -115,22 +100,18 @@ impl Fleet {
             }
             broken_files::add_puppetfiles(files, &mut found);
         }
-        if new.is_of_module() && has_other_options(fleets.into_array()) {
+        if new.is_of_module() && has_other_options(fleets) {
             ledger.add_gap(Gap::OtherUses, "lookup_options");
         }
         beside::add_gaps(fleets, ledger);
         found
     }
 
-    /// Like [`Self::diff_hosts`], and also compares their catalogs, if they have any.
-    pub fn diff_catalogs_of_hosts(&self, hosts: [HostId; 2]) -> Diff {
-        if !self.has_catalogs() {
-            return self.diff_hosts(hosts, |_| true);
-        }
+    /// Compares the keys and the catalogs of two hosts.
+    pub(super) fn diff_catalogs_of_hosts(&self, hosts: OldAndNew<HostId>) -> Diff {
         let mut found =
             self.diff_keys_of_hosts(hosts, &|_| true, DiffPaths::default(), MergeSource::OfCode);
-        let ids = OldAndNew::from(hosts);
-        let parts = ids.map(|host| part_of(self, host));
+        let parts = hosts.map(|host| part_of(self, host));
         let are_in_different_trees = parts.old != parts.new;
         let comparison = CatalogComparison {
             code_may_differ: are_in_different_trees,
@@ -138,9 +119,14 @@ impl Fleet {
             ..CatalogComparison::new(OldAndNew { old: self, new: self }, None, None)
         };
         // The diff has a single host, which is named after the second one.
-        let names = [self.names()[ids.new as usize]];
+        let names = [self.names()[hosts.new as usize]];
         let mut ledger = Ledger::of_hosts(&names);
-        comparison.add_catalogs(&[HostToCompare { id: 0, ids }], &names, &mut found, &mut ledger);
+        comparison.add_catalogs(
+            &[HostToCompare { id: 0, ids: hosts }],
+            &names,
+            &mut found,
+            &mut ledger,
+        );
         ledger.settle(found)
     }
 
@@ -178,7 +164,7 @@ fn add_remainders(
 }
 
 /// Whether the `lookup_options` of any data file differ.
-pub(super) fn has_other_options([old, new]: [&Fleet; 2]) -> bool {
+pub(super) fn has_other_options(OldAndNew { old, new }: OldAndNew<&Fleet>) -> bool {
     !lookup_options(old).eq(lookup_options(new))
 }
 

@@ -3,7 +3,6 @@
 //! A class with `$users = {}` declares nothing here, but the server's data may have the users. So the
 //! catalogs can show a change of such a site's code, but cannot rule one out.
 
-use strata_files::OldAndNew;
 use strata_site::diff::{Differences, Effect, Gap, Ledger};
 
 use crate::diff::tree_changes::TreeChanges;
@@ -15,7 +14,7 @@ pub(super) fn add_gaps(files: &TreeChanges<'_>, found: &Differences, ledger: &mu
     if shows_effect {
         return;
     }
-    for part in &OldAndNew::from(files.fleets).new.parts {
+    for part in &files.fleets.new.parts {
         let site = &part.site;
         if !site.has_absent_data() {
             continue;

@@ -77,11 +77,12 @@ impl Fleet {
 
         // Changed options may apply to keys that only the private data has.
         let lacks_private_data = new.parts.iter().any(|part| part.site.has_absent_data());
-        if lacks_private_data && catalogs::has_other_options([self, new]) {
+        if lacks_private_data && catalogs::has_other_options(OldAndNew { old: self, new }) {
             found.gaps.entry(Gap::PrivateData).or_default().insert("lookup_options".to_owned());
         }
-        found.written_secrets = crate::diff::used_secrets::moved_in_trees([self, new]);
-        let used = crate::diff::used_secrets::used_in_trees([self, new], &found);
+        found.written_secrets =
+            crate::diff::used_secrets::moved_in_trees(OldAndNew { old: self, new });
+        let used = crate::diff::used_secrets::used_in_trees(OldAndNew { old: self, new }, &found);
         found.written_secrets.extend(&used);
         found.has_samples = new.has_samples();
         found.is_of_module = new.is_of_module();
@@ -223,7 +224,8 @@ impl<'f> PartPair<'f> {
         match compare_results(key.as_str(), asked, self.paths, is_secret_elsewhere) {
             KeyDifference::Edits(edits) if edits.is_empty() => {}
             KeyDifference::Edits(edits) => {
-                let sources = [questions.old.sources(), questions.new.sources()];
+                let sources =
+                    OldAndNew { old: questions.old.sources(), new: questions.new.sources() };
                 tally.add(&self.new.in_fleet(hosts), edits, Some(sources));
             }
             KeyDifference::Possible => omissions.possible.extend(self.new.in_fleet(hosts)),

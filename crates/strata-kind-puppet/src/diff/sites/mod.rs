@@ -11,11 +11,10 @@ mod broken_layers;
 mod one_key;
 mod two_hosts;
 
-use std::collections::BTreeMap;
-
-use strata_files::{DiffSide, OldAndNew};
+use strata_files::OldAndNew;
 use strata_hiera::LookupKey;
 use strata_site::diff::{Diff, DiffPaths, Ledger};
+use strata_site::layers::diff::WantedKeys;
 use strata_site::model::HostId;
 
 use super::broken_files;
@@ -44,42 +43,22 @@ impl MergeSource {
     }
 }
 
-/// One data file in two fleets.
-#[derive(Default)]
-struct DataFileVersions<'f> {
-    /// A side has `None` if it lacks the file.
-    texts: OldAndNew<Option<&'f str>>,
-    /// Whether some host reads the file on either side.
-    is_read: bool,
-}
-
 impl Fleet {
     /// Compares each host with the host at the same position in `new`, for the wanted root keys.
     ///
-    /// The fleets may differ in their trees, as two revisions do, or in the facts of their hosts.
+    /// Without `is_wanted`, it compares all root keys, and the catalogs if the site has any. The fleets may differ in their trees, as two revisions do, or in the facts of their hosts.
     ///
     /// # Panics
     ///
     /// If the fleets differ in their number of hosts, or in which hosts share a tree.
-    pub fn diff(&self, new: &Self, is_wanted: impl Fn(&str) -> bool) -> Diff {
-        self.diff_in(new, Ledger::of_hosts(&new.names()), Some(&is_wanted))
+    pub fn diff(&self, new: &Self, is_wanted: WantedKeys<'_>) -> Diff {
+        self.compare(new, Ledger::of_hosts(&new.names()), is_wanted, None)
     }
 
-    /// Like [`Self::diff`], with a ledger in which the caller has accounted for what is not part of the trees.
+    /// Compares two fleets, with a ledger in which the caller has accounted for what is not part of the trees.
     ///
-    /// Without `is_wanted`, it compares all root keys and the [catalogs](Self::diff_catalogs).
-    pub fn diff_in(
-        &self,
-        new: &Self,
-        ledger: Ledger<'_>,
-        is_wanted: Option<&dyn Fn(&str) -> bool>,
-    ) -> Diff {
-        self.compare(new, ledger, is_wanted, None)
-    }
-
-    /// Does the work of [`Self::diff_in`]. If the hosts are typical ones, `samples` are the fleets that
-    /// they stand for.
-    pub(super) fn compare(
+    /// If the hosts are typical ones, `samples` are the fleets that they stand for.
+    pub(crate) fn compare(
         &self,
         new: &Self,
         mut ledger: Ledger<'_>,
@@ -88,12 +67,12 @@ impl Fleet {
     ) -> Diff {
         let wants_everything = is_wanted.is_none();
         if wants_everything && (self.has_catalogs() || new.has_catalogs()) {
-            let found = self.compare_catalogs(new, samples.map(OldAndNew::into_array), &mut ledger);
-            return with_texts_filtered(ledger.settle(found), [self, new]);
+            let found = self.compare_catalogs(new, samples, &mut ledger);
+            return with_texts_filtered(ledger.settle(found), OldAndNew { old: self, new });
         }
         let is_wanted = is_wanted.unwrap_or(&|_| true);
         let mut found = self.diff_keys(new, is_wanted, ledger.value_paths, MergeSource::OfOptions);
-        if let Some(files) = TreeChanges::sort([self, new], &mut ledger) {
+        if let Some(files) = TreeChanges::sort(OldAndNew { old: self, new }, &mut ledger) {
             files.close_without_catalogs(&mut ledger);
             if wants_everything {
                 remainder::add_texts(&files, &[], &|_| Vec::new(), &ledger, &mut found);
@@ -106,52 +85,20 @@ impl Fleet {
         for host in ledger.host_ids() {
             ledger.close_host(host);
         }
-        with_texts_filtered(ledger.settle(found), [self, new])
+        with_texts_filtered(ledger.settle(found), OldAndNew { old: self, new })
     }
 
-    /// Compares two hosts, for the wanted root keys. The result has one host, whose id is 0.
-    pub fn diff_hosts(&self, hosts: [HostId; 2], is_wanted: impl Fn(&str) -> bool) -> Diff {
-        self.diff_hosts_at(hosts, is_wanted, DiffPaths::default())
-    }
-
-    /// Like [`Self::diff_hosts`], for some paths into the values.
-    pub fn diff_hosts_at(
+    /// Compares two hosts. Without `is_wanted`, it compares all root keys and the catalogs. The result has one host, whose id is 0.
+    pub(crate) fn diff_hosts(
         &self,
-        hosts: [HostId; 2],
-        is_wanted: impl Fn(&str) -> bool,
+        hosts: OldAndNew<HostId>,
+        is_wanted: WantedKeys<'_>,
         paths: DiffPaths<'_>,
+        merging: MergeSource,
     ) -> Diff {
-        self.diff_values_of_hosts(hosts.into(), &is_wanted, paths, MergeSource::OfOptions)
-    }
-
-    /// Like [`Self::diff_hosts`], with each key merged as the code that reads it does.
-    pub fn diff_hosts_as_code_merges(
-        &self,
-        hosts: [HostId; 2],
-        is_wanted: impl Fn(&str) -> bool,
-    ) -> Diff {
-        self.diff_values_of_hosts(
-            hosts.into(),
-            &is_wanted,
-            DiffPaths::default(),
-            MergeSource::OfCode,
-        )
-    }
-
-    /// Lists the data files that differ in `new`, but that no host reads on either side.
-    pub fn unread_changes<'f>(&'f self, new: &'f Self) -> Vec<&'f str> {
-        let fleets = OldAndNew { old: self, new };
-        let mut files: BTreeMap<&str, DataFileVersions<'_>> = BTreeMap::new();
-        for side in DiffSide::BOTH {
-            for part in &fleets[side].parts {
-                for file in &part.site.hierarchy.files {
-                    let versions = files.entry(file.text.name()).or_default();
-                    versions.texts[side] = Some(file.text.text());
-                    versions.is_read |= file.is_read;
-                }
-            }
+        if is_wanted.is_none() && self.has_catalogs() {
+            return self.diff_catalogs_of_hosts(hosts);
         }
-        files.retain(|_, file| file.texts.old != file.texts.new && !file.is_read);
-        files.into_keys().collect()
+        self.diff_values_of_hosts(hosts, is_wanted.unwrap_or(&|_| true), paths, merging)
     }
 }

@@ -43,8 +43,10 @@ pub(super) fn compare_results(
 ) -> KeyDifference {
     let sides = [(old.question, old.host), (new.question, new.host)];
     let mut edits = match Question::differing_states(sides, is_secret_elsewhere) {
-        Some(states) if states.contains(&State::Unknown) => return KeyDifference::Unknown,
-        Some(states) => paths.edits(key, states.each_ref()),
+        Some(states) if states.iter().any(|state| *state == State::Unknown) => {
+            return KeyDifference::Unknown;
+        }
+        Some(states) => paths.edits(key, states.as_ref()),
         None => Vec::new(),
     };
     if old.question.is_in_doubt(old.host) || new.question.is_in_doubt(new.host) {

@@ -27,7 +27,7 @@ impl Fleet {
         merges: MergeSource,
     ) -> Diff {
         let mut ledger = Ledger::of_hosts(&[host_name(&self.hosts()[hosts.new as usize])]);
-        let found = self.diff_keys_of_hosts(hosts.into_array(), is_wanted, paths, merges);
+        let found = self.diff_keys_of_hosts(hosts, is_wanted, paths, merges);
         ledger.close_host(ONLY_HOST);
         ledger.settle(found)
     }
@@ -35,7 +35,7 @@ impl Fleet {
     /// Compares the wanted root keys of an old and a new host.
     pub(crate) fn diff_keys_of_hosts(
         &self,
-        [old_id, new_id]: [HostId; 2],
+        OldAndNew { old: old_id, new: new_id }: OldAndNew<HostId>,
         is_wanted: &dyn Fn(&str) -> bool,
         paths: DiffPaths<'_>,
         merges: MergeSource,
@@ -45,7 +45,7 @@ impl Fleet {
         let (new_part, new_host) = self.place(new_id);
         let sites = OldAndNew { old: &old_part.site, new: &new_part.site };
         let hosts = OldAndNew { old: old_host, new: new_host };
-        let sources = [&**sites.old.sources(), &**sites.new.sources()];
+        let sources = sites.map(|site| &**site.sources());
 
         let mut tally = Tally::default();
         tally.add(&[ONLY_HOST], broken_layers::edits(sites, hosts, &keys), None);
@@ -78,7 +78,8 @@ impl Fleet {
         for (key, omissions) in all_omissions {
             omissions.add_to(&mut found, key);
         }
-        found.written_secrets = crate::diff::used_secrets::used_in_trees([self, self], &found);
+        found.written_secrets =
+            crate::diff::used_secrets::used_in_trees(OldAndNew { old: self, new: self }, &found);
         found.has_samples = self.has_samples();
         found.is_of_module = self.is_of_module();
         found

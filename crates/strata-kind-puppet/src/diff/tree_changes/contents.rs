@@ -14,7 +14,7 @@ use crate::diff::unchanged::is_same_order;
 impl TreeChanges<'_> {
     /// Whether a manifest, an `environment.conf` or a `hiera.yaml` is the same apart from its comments.
     pub(super) fn differs_only_in_comments(&self, path: &str) -> bool {
-        let [Some(old), Some(new)] = self.texts(path) else { return false };
+        let OldAndNew { old: Some(old), new: Some(new) } = self.texts(path) else { return false };
         let path = Path::new(path);
         if path.ends_with("environment.conf") || path.ends_with("hiera.yaml") {
             return uncommented_lines(&old).eq(uncommented_lines(&new));
@@ -24,13 +24,13 @@ impl TreeChanges<'_> {
 
     /// Whether a byte order mark makes Puppet misread the two versions of a YAML file in different ways.
     pub(super) fn is_misread_differently(&self, path: &str) -> bool {
-        let [old, new] = self.texts(path);
+        let OldAndNew { old, new } = self.texts(path);
         old.as_deref().and_then(misread_line) != new.as_deref().and_then(misread_line)
     }
 
     /// Whether both versions of a `metadata.json` are equally valid, and name the same data provider.
     pub(super) fn has_equivalent_metadata(&self, path: &str) -> bool {
-        let [old, new] = self.texts(path);
+        let OldAndNew { old, new } = self.texts(path);
         let old_provider = old.as_deref().and_then(DataProvider::in_metadata);
         let new_provider = new.as_deref().and_then(DataProvider::in_metadata);
         // With `strict = error`, Puppet skips a module whose metadata is not JSON (`read_metadata` in module.rb).

@@ -38,7 +38,7 @@ use crate::hierarchy::is_data;
 /// The changed files of two fleets, sorted by what they are to the trees.
 pub(super) struct TreeChanges<'t> {
     /// The old and the new fleet.
-    pub fleets: [&'t Fleet; 2],
+    pub fleets: OldAndNew<&'t Fleet>,
     pub changes: &'t Changes,
     /// The data files that a level can name. Maps each identity to the path as the user knows it.
     pub data: BTreeMap<&'t str, String>,
@@ -76,7 +76,10 @@ pub(super) struct PendingFile {
 
 impl<'t> TreeChanges<'t> {
     /// Accounts for the data, and collects the other files. Returns `None` unless revisions are compared.
-    pub(super) fn sort<'l: 't>(fleets: [&'t Fleet; 2], ledger: &mut Ledger<'l>) -> Option<Self> {
+    pub(super) fn sort<'l: 't>(
+        fleets: OldAndNew<&'t Fleet>,
+        ledger: &mut Ledger<'l>,
+    ) -> Option<Self> {
         let mut sorted = Self {
             fleets,
             changes: ledger.changes()?,
@@ -93,7 +96,7 @@ impl<'t> TreeChanges<'t> {
             non_manifests_may_differ: false,
         };
         let paths = ledger.open_paths();
-        let [old_fleet, new_fleet] = fleets;
+        let OldAndNew { old: old_fleet, new: new_fleet } = fleets;
         for (old, new) in old_fleet.parts.iter().zip(&new_fleet.parts) {
             sorted.add_tree(OldAndNew { old, new }, &paths, ledger);
         }
@@ -144,7 +147,7 @@ impl<'t> TreeChanges<'t> {
     }
 
     /// Reads a file on both sides. A side has `None` if the file is missing, unreadable or not UTF-8.
-    pub(super) fn texts(&self, path: &str) -> [Option<String>; 2] {
+    pub(super) fn texts(&self, path: &str) -> OldAndNew<Option<String>> {
         self.fleets.map(|fleet| {
             let contents = fleet.trees().next()?.files().read(path, u64::MAX).ok()??;
             String::from_utf8(contents.into_vec()).ok()
@@ -248,7 +251,10 @@ impl<'t> TreeChanges<'t> {
         let OldAndNew { old, new } = sides;
         let mut compared = self.changes.modules.clone();
         compared.retain(|module| old.uses_as_listed(module) && new.uses_as_listed(module));
-        for line in puppetfile::changed_lines([&old.site.tree, &new.site.tree], &compared) {
+        for line in puppetfile::changed_lines(
+            OldAndNew { old: &old.site.tree, new: &new.site.tree },
+            &compared,
+        ) {
             ledger.add_gap(Gap::Puppetfile, line);
             self.note_other_files();
         }

@@ -15,6 +15,7 @@ mod search;
 use std::collections::{BTreeMap, BTreeSet};
 
 use strata_diagnostics::{Diagnostic, Severity, Span};
+use strata_files::OldAndNew;
 use strata_hiera::Scope as _;
 use strata_puppet::{Catalog, Hazard};
 use strata_site::lint::{Report, Rule, location};
@@ -63,7 +64,7 @@ struct HostPreview {
 }
 
 /// The fleets follow Puppet 7 and Puppet 8.
-pub(super) fn check(site: &Site, fleets: [&Fleet; 2], report: &mut Report) {
+pub(super) fn check(site: &Site, fleets: OldAndNew<&Fleet>, report: &mut Report) {
     let fleets = Fleet::typical_pair(fleets).unwrap_or(fleets);
     for fleet in fleets {
         fleet.prepare_catalogs();
@@ -71,8 +72,8 @@ pub(super) fn check(site: &Site, fleets: [&Fleet; 2], report: &mut Report) {
             part.site.code.read();
         }
     }
-    let hosts: Vec<_> = (0..fleets[0].hosts().len() as HostId).collect();
-    let names = fleets[0].names();
+    let hosts: Vec<_> = (0..fleets.old.hosts().len() as HostId).collect();
+    let names = fleets.old.names();
     let mut all = Vec::new();
     let mut verdicts: BTreeMap<_, Vec<_>> = BTreeMap::new();
     let mut missing_modules = BTreeSet::new();
@@ -96,7 +97,7 @@ pub(super) fn check(site: &Site, fleets: [&Fleet; 2], report: &mut Report) {
     for ((_, verdict), names) in verdicts {
         report.hosts_by_verdict.push((verdict, names.into_iter().map(str::to_owned).collect()));
     }
-    super::catalogs::add_limits(fleets[0], &missing_modules, &assumptions, report);
+    super::catalogs::add_limits(fleets.old, &missing_modules, &assumptions, report);
 }
 
 /// Returns its rank and its words.
@@ -114,7 +115,7 @@ fn verdict(preview: &HostPreview) -> (u8, &'static str) {
 }
 
 fn preview(
-    [old, new]: [&Fleet; 2],
+    OldAndNew { old, new }: OldAndNew<&Fleet>,
     host: HostId,
     in_tokens: &BTreeSet<&str>,
     removals: &Removals,
@@ -145,7 +146,7 @@ fn preview(
     }
     impacts.extend(of_hazards(&today.catalog));
     impacts.extend(removals.of_files(&today.catalog.files));
-    let trial = Trial { fleets: [old, new], host, today: &today, in_tokens };
+    let trial = Trial { fleets: OldAndNew { old, new }, host, today: &today, in_tokens };
     trial.add_impacts(&mut impacts);
     HostPreview {
         has_catalog_today: !today.catalog.resources.is_empty()
@@ -159,7 +160,7 @@ fn preview(
 
 /// One host, which compiles today.
 struct Trial<'t> {
-    fleets: [&'t Fleet; 2],
+    fleets: OldAndNew<&'t Fleet>,
     host: HostId,
     today: &'t HostCatalog,
     /// The facts that levels and data read.
@@ -168,7 +169,7 @@ struct Trial<'t> {
 
 impl Trial<'_> {
     fn add_impacts(&self, impacts: &mut Vec<Impact>) {
-        let Self { fleets: [old, new], host, today, .. } = *self;
+        let Self { fleets: OldAndNew { old, new }, host, today, .. } = *self;
         let facts = self.named_facts();
         let upgraded = new.quick_preview(host, Withheld::All);
         let outcome = Effect::between(&today.catalog, &upgraded);

@@ -7,6 +7,7 @@ use std::path::PathBuf;
 use std::sync::{Arc, OnceLock};
 
 use strata_diagnostics::{Diagnostic, Diagnostics};
+use strata_files::OldAndNew;
 use strata_hiera::{Dialect, Facts};
 use strata_repository::lint::filter::{Filter, confirm};
 use strata_repository::lint::fix::withhold_outside;
@@ -181,7 +182,11 @@ impl<'a> Linter<'a> {
         trees.dialect = Some(Dialect::Puppet7);
         let old = self.fleet(&trees, hosts, version)?;
         let site = self.open(&trees, hosts, version)?;
-        Ok(Checked { report: site.lint_upgrade([&old, &new], &self.settings), site, older: 0 })
+        Ok(Checked {
+            report: site.lint_upgrade(OldAndNew { old: &old, new: &new }, &self.settings),
+            site,
+            older: 0,
+        })
     }
 
     /// Without hosts, it has those of the working tree's list, or else the samples of that version.

@@ -21,6 +21,7 @@ mod votes;
 use std::collections::BTreeSet;
 use std::sync::Arc;
 
+use strata_files::OldAndNew;
 use strata_hiera::{Facts, Scope as _};
 pub use strata_site::model::Assumption;
 use strata_site::model::sample::facts_of_name;
@@ -75,7 +76,7 @@ enum RoleEvidence {
 impl Fleet {
     /// Names the systems that samples run. The first is the usual one. By default, the repository suggests them.
     #[must_use]
-    pub fn with_systems(self, systems: &[System]) -> Self {
+    pub(crate) fn with_systems(self, systems: &[System]) -> Self {
         Self { systems: systems.to_vec(), ..self }
     }
 
@@ -93,7 +94,9 @@ impl Fleet {
     /// Like [`Self::typical`], with the same hosts for two versions, unless a sample has other facts in each.
     ///
     /// Neither may have a twin yet.
-    pub(crate) fn typical_pair([old, new]: [&Self; 2]) -> Option<[&Self; 2]> {
+    pub(crate) fn typical_pair(
+        OldAndNew { old, new }: OldAndNew<&Self>,
+    ) -> Option<OldAndNew<&Self>> {
         if !old.has_twin() || !new.has_twin() {
             return None;
         }
@@ -104,7 +107,7 @@ impl Fleet {
                 differing.push(id);
             }
         }
-        Some([old, new].map(|fleet| {
+        Some(OldAndNew { old, new }.map(|fleet| {
             let make = || Box::new(fleet.of_typical_hosts(&fleet.with_own(&hosts, &differing)));
             &**fleet.twin.get_or_init(make)
         }))

@@ -3,7 +3,7 @@
 //! It knows `forge`, `moduledir`, `mod`, and variables with strings. Any other statement is [`Unread`](super::Unread), and
 //! so is each statement in a block: Strata cannot tell whether Ruby would run it.
 //!
-//! Where r10k fails but the intent is clear, the module still counts, and the statement has a [`Flaw`].
+//! Where r10k fails but the intent is clear, the module still counts, and the statement has a [`PuppetfileFlaw`].
 
 mod script;
 mod unread;
@@ -15,8 +15,8 @@ use strata_ruby::syntax::{Kind, Node};
 
 use self::script::Script;
 use super::{
-    DEFAULT_DIRECTORY, Dependencies, Flaw, Module, PUPPETFILE, Reference, Release, Source,
-    is_version, owner_and_name,
+    DEFAULT_DIRECTORY, Dependencies, Module, PUPPETFILE, PuppetfileFlaw, Reference, Release,
+    Source, is_version, owner_and_name,
 };
 
 /// The length of a string. A longer one is an error, because variables that double each other would
@@ -114,18 +114,26 @@ impl Reader {
     fn check_module(&mut self, name: &str, source: &Source, options: &Options, line: usize) {
         let found = &mut self.found;
         if found.names().any(|it| it == name) {
-            found.flaws.push(Flaw::new(line, &format!("`{name}` may be listed twice"), ""));
+            found.flaws.push(PuppetfileFlaw::new(
+                line,
+                &format!("`{name}` may be listed twice"),
+                "",
+            ));
         }
         for (option, value) in options {
             if !is_known_option(source, option) {
                 let reason = format!("unknown option `{option}` of `{name}`");
-                found.flaws.push(Flaw::new(line, &reason, (value, name)));
+                found.flaws.push(PuppetfileFlaw::new(line, &reason, (value, name)));
             }
         }
         if let Some(Argument::Text(path)) = option(options, &["install_path"])
             && matches!(strata_files::path::clean(path).split('/').next(), Some("" | ".."))
         {
-            found.flaws.push(Flaw::new(line, "`install_path` leaves the environment", path));
+            found.flaws.push(PuppetfileFlaw::new(
+                line,
+                "`install_path` leaves the environment",
+                path,
+            ));
         }
         if matches!(source, Source::Forge { .. })
             && matches!(option(options, &["version"]), None | Some(Argument::Nil))

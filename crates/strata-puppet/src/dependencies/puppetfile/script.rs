@@ -1,7 +1,7 @@
 //! Parses a Puppetfile, also a damaged one.
 //!
 //! Ruby refuses a whole file for one error, but the other modules are still of use. So Strata blanks the cause of
-//! the first error, and parses again. If the cause is a slip such as a stray comma, the statement gets a [`Flaw`].
+//! the first error, and parses again. If the cause is a slip such as a stray comma, the statement gets a [`PuppetfileFlaw`].
 //! Otherwise the whole statement goes, and is listed as [`Damaged`]. All offsets stay as they are.
 
 use std::ops::Range;
@@ -9,7 +9,7 @@ use std::sync::Arc;
 
 use strata_ruby::syntax::{self, Code, Form, Kind, Node, OTHER_ENCODING, ParseError, Span};
 
-use crate::dependencies::Flaw;
+use crate::dependencies::PuppetfileFlaw;
 
 /// After parsing so much again, Strata takes all remaining lines as damaged.
 const MOST_REPARSED_BYTES: usize = 2 << 20;
@@ -24,7 +24,7 @@ pub(super) struct Script {
     code: Option<Arc<Code>>,
     /// In the order of the file.
     pub damaged: Vec<Damaged>,
-    pub flaws: Vec<Flaw>,
+    pub flaws: Vec<PuppetfileFlaw>,
 }
 
 /// A statement that does not parse.
@@ -49,7 +49,7 @@ impl Script {
             Ok(Kind::Unsupported { construct: OTHER_ENCODING, .. })
             | Err(ParseError::Unsupported(OTHER_ENCODING)) => {
                 let comment = text.lines().find(|it| it.to_ascii_lowercase().contains("coding"));
-                script.flaws.push(Flaw::new(1, "a comment sets the encoding", comment));
+                script.flaws.push(PuppetfileFlaw::new(1, "a comment sets the encoding", comment));
                 script.recover();
             }
             Ok(_) => script.code = parsed.ok(),
@@ -57,7 +57,11 @@ impl Script {
                 script.recover();
                 // The error was in a comment, as with `=begin` without `=end`.
                 if script.flaws.is_empty() && script.damaged.is_empty() {
-                    script.flaws.push(Flaw::new(script.line(span.start as usize), message, ""));
+                    script.flaws.push(PuppetfileFlaw::new(
+                        script.line(span.start as usize),
+                        message,
+                        "",
+                    ));
                 }
             }
             Err(_) => script.recover(),
@@ -145,13 +149,13 @@ impl Script {
         let line = self.line(statement.start);
         let text = self.text[statement.clone()].to_owned();
         if let Some((at, reason)) = stray_comma(&text) {
-            self.flaws.push(Flaw::new(line, reason, without_layout(&text[..at])));
+            self.flaws.push(PuppetfileFlaw::new(line, reason, without_layout(&text[..at])));
             self.blank(statement.start + at..statement.start + at + 1);
         } else if let Some((head, _)) = text.split_once('(')
             && head != "mod"
             && head.trim_ascii_end() == "mod"
         {
-            self.flaws.push(Flaw::new(line, "space before `(`", without_layout(&text)));
+            self.flaws.push(PuppetfileFlaw::new(line, "space before `(`", without_layout(&text)));
             let repaired = head.replace("mod", "mod(");
             self.text.replace_range(statement.start..=statement.start + head.len(), &repaired);
         } else {
@@ -167,13 +171,17 @@ impl Script {
     }
 }
 
-fn without_control_characters(text: &str, flaws: &mut Vec<Flaw>) -> String {
+fn without_control_characters(text: &str, flaws: &mut Vec<PuppetfileFlaw>) -> String {
     let text = text.strip_prefix('\u{feff}').unwrap_or(text).replace("\r\n", "\n");
     if let Some(at) = text.lines().position(|line| line.trim_end().contains('\r')) {
-        flaws.push(Flaw::new(at + 1, "a carriage return alone does not end a line", &text));
+        flaws.push(PuppetfileFlaw::new(
+            at + 1,
+            "a carriage return alone does not end a line",
+            &text,
+        ));
     }
     if let Some(at) = text.lines().position(|line| line.contains(END_OF_FILE)) {
-        flaws.push(Flaw::new(at + 1, "a control character may end the file", &text));
+        flaws.push(PuppetfileFlaw::new(at + 1, "a control character may end the file", &text));
     }
     text.replace('\r', "\n").replace(END_OF_FILE, " ")
 }

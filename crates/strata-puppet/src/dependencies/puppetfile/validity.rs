@@ -2,7 +2,7 @@
 
 use strata_ruby::syntax::{self, Form, Kind, Node, OTHER_ENCODING, ParseError};
 
-use crate::dependencies::Flaw;
+use crate::dependencies::PuppetfileFlaw;
 
 /// The methods of a Puppetfile in r10k, followed by those that librarian-puppet adds.
 const DECLARATIONS: &str = "forge mod moduledir \
@@ -23,7 +23,7 @@ const OTHER_METHODS: &str = "__callee__ __id__ __send__ abort at_exit autoload b
 /// Returns the first error for which Ruby refuses a Puppetfile.
 ///
 /// A file that exceeds a limit of Strata, or that names another encoding than UTF-8, has none.
-pub fn puppetfile_error(bytes: &[u8]) -> Option<Flaw> {
+pub fn puppetfile_error(bytes: &[u8]) -> Option<PuppetfileFlaw> {
     let text = String::from_utf8_lossy(bytes);
     let (offset, reason) = match syntax::parse(&text, Form::Ruby) {
         Err(ParseError::Syntax { message, span }) => (span.start as usize, message),
@@ -45,7 +45,7 @@ pub fn puppetfile_error(bytes: &[u8]) -> Option<Flaw> {
     };
     // An error at the end of the file belongs to its last line with text.
     let before = &text.as_bytes()[..offset.min(text.trim_end().len())];
-    Some(Flaw::new(memchr::memchr_iter(b'\n', before).count() + 1, &reason, ""))
+    Some(PuppetfileFlaw::new(memchr::memchr_iter(b'\n', before).count() + 1, &reason, ""))
 }
 
 /// Finds a replaced byte outside the comments. Ruby takes any bytes in a comment.

@@ -26,7 +26,7 @@ pub struct TextLine<'t> {
 
 impl Excerpt {
     /// Compares an old and a new text that have no secrets.
-    pub fn of_strings(texts: [&str; 2]) -> Self {
+    pub fn of_strings(texts: OldAndNew<&str>) -> Self {
         plain_texts(texts.into(), CONTEXT_LINES)
     }
 

@@ -65,7 +65,7 @@ impl Edit {
         let texts = self.texts()?;
         if self.is_excerpt {
             // The values are only the changed lines, so there is no context.
-            let OldAndNew { old: lost, new: gained } = OldAndNew::from(texts).map(split_lines);
+            let OldAndNew { old: lost, new: gained } = texts.map(split_lines);
             let hunk = Hunk { lost, gained, ..Hunk::default() };
             return Some(Excerpt { hunks: vec![hunk], ..Excerpt::default() });
         }
@@ -80,7 +80,7 @@ impl Edit {
         if self.is_excerpt {
             return self.lines();
         }
-        let texts = OldAndNew::from(self.texts()?);
+        let texts = self.texts()?;
         // A text has no more lines than bytes.
         let context_lines = texts.new.len();
         Some(compare::plain_texts(texts, context_lines))
@@ -92,7 +92,7 @@ impl Edit {
     }
 
     /// Returns the old and the new value, if they are strings to compare by line. A value that is not set is empty.
-    pub(crate) fn texts(&self) -> Option<[&str; 2]> {
+    pub(crate) fn texts(&self) -> Option<OldAndNew<&str>> {
         let old = self.old.value().and_then(Value::as_str);
         let new = self.new.value().and_then(Value::as_str);
         let (old, new) = match self.kind {
@@ -103,7 +103,7 @@ impl Edit {
         };
         let has_lines =
             self.is_excerpt || (old != new && (old.contains('\n') || new.contains('\n')));
-        has_lines.then_some([old, new])
+        has_lines.then_some(OldAndNew { old, new })
     }
 }
 
@@ -150,10 +150,13 @@ impl Excerpt {
     }
 
     /// Returns all lost lines as one string, and all gained lines as another.
-    pub(crate) fn texts(&self) -> [String; 2] {
+    pub(crate) fn texts(&self) -> OldAndNew<String> {
         let lost = self.hunks.iter().flat_map(|hunk| &hunk.lost);
         let gained = self.hunks.iter().flat_map(|hunk| &hunk.gained);
-        [lost.map(String::as_str).collect(), gained.map(String::as_str).collect()]
+        OldAndNew {
+            old: lost.map(String::as_str).collect(),
+            new: gained.map(String::as_str).collect(),
+        }
     }
 
     /// Keeps only the context that `other` has too. Both must have the same changed lines.

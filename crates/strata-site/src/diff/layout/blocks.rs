@@ -10,6 +10,7 @@ use std::ptr;
 
 use hashbrown::{HashMap, HashSet};
 use strata_diagnostics::{count, one_line};
+use strata_files::OldAndNew;
 
 use super::folding::{fold_alike, nest_in_modules};
 use super::grouping::{count_by_type, group_by};
@@ -215,7 +216,7 @@ impl TreeBuilder<'_> {
         if !edit.is_one_sided() {
             return None;
         }
-        if let Some([from, to]) = self.diff.moved_keys.get(&edit.key) {
+        if let Some(OldAndNew { old: from, new: to }) = self.diff.moved_keys.get(&edit.key) {
             return Some(if edit.kind == Kind::Added {
                 format!("(moved here from {from}, so real hosts may have it already)")
             } else {

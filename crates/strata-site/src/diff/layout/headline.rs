@@ -22,7 +22,7 @@ const FIRST_SCREEN: usize = 16;
 /// Writes the answer, followed by the counts of new and retired hosts, of destructions, and of what was not compared.
 pub(super) fn headline(diff: &Diff, options: &LayoutOptions<'_>) -> String {
     let answer = match options.pair {
-        Some(names) => answer_for_pair(diff, OldAndNew::from(names), options),
+        Some(names) => answer_for_pair(diff, names, options),
         None => answer_for_hosts(diff),
     };
     let mut clauses = vec![answer];

@@ -44,6 +44,8 @@ mod subjects;
 mod values;
 mod whole_resource;
 
+use strata_files::OldAndNew;
+
 use super::outline::Note;
 use super::{Change, Diff, Edit};
 use crate::AnyFleet;
@@ -56,11 +58,11 @@ pub struct LayoutOptions<'o> {
     /// The kind of keys that the diff has.
     pub compared: Compared,
     /// The names of the two sides, if they are one pair rather than many hosts.
-    pub pair: Option<[&'o str; 2]>,
+    pub pair: Option<OldAndNew<&'o str>>,
     /// Whether the two sides exist at the same time, as two hosts do. Neither turns into the other then.
     pub are_peers: bool,
     /// The fleet and the IDs of two compared hosts, for looking up their facts.
-    pub facts: Option<(&'o dyn AnyFleet, [HostId; 2])>,
+    pub facts: Option<(&'o dyn AnyFleet, OldAndNew<HostId>)>,
     /// How much to say about a change.
     pub extent: Extent,
     /// The number of columns that a line may take.

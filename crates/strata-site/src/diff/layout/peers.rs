@@ -1,7 +1,6 @@
 //! Arranges the differences between two hosts: first their *inputs*, which are facts and keys, and then what follows.
 
 use strata_diagnostics::{count, one_line};
-use strata_files::OldAndNew;
 use strata_value::Value;
 
 use super::node::{Detail, Node, NodeKind, Tree};
@@ -51,7 +50,6 @@ fn differing_facts(diff: &Diff, options: &LayoutOptions<'_>) -> Vec<Node> {
     if !fleet.about().has_facts {
         return Vec::new();
     }
-    let hosts = OldAndNew::from(hosts);
     let first_host_name = host_label(fleet.names()[hosts.old as usize]);
     let missing_text = if diff.has_samples { "unknown" } else { "unset" };
 

@@ -4,6 +4,7 @@
 //! columns, the first becomes `regist…p/worker:1.8`, and `8` is highlighted.
 
 use similar::{Algorithm, DiffTag, capture_diff_slices};
+use strata_files::OldAndNew;
 
 use super::length;
 
@@ -22,8 +23,11 @@ pub(super) struct SplitText {
 }
 
 /// Shortens two texts to `room` columns each, so that the place where they differ stays visible.
-pub fn shortened_pair([old, new]: [&str; 2], room: usize) -> [String; 2] {
-    [SplitText::new(old, new, room).joined(), SplitText::new(new, old, room).joined()]
+pub fn shortened_pair(OldAndNew { old, new }: OldAndNew<&str>, room: usize) -> OldAndNew<String> {
+    OldAndNew {
+        old: SplitText::new(old, new, room).joined(),
+        new: SplitText::new(new, old, room).joined(),
+    }
 }
 
 impl SplitText {

@@ -2,6 +2,8 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use strata_files::OldAndNew;
+
 use crate::diff::change::Change;
 use crate::diff::gaps::Gaps;
 use crate::diff::group::Group;
@@ -22,7 +24,7 @@ pub struct Differences {
     pub is_of_module: bool,
     pub possible: BTreeMap<String, Vec<HostId>>,
     pub unknown: BTreeSet<String>,
-    pub moved_keys: BTreeMap<String, [String; 2]>,
+    pub moved_keys: BTreeMap<String, OldAndNew<String>>,
     /// The gaps that the lookups of the changed keys have met.
     pub gaps: Gaps,
     /// The values that the code of either side makes secret. The changes may still show them.

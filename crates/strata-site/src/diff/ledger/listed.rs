@@ -66,7 +66,7 @@ impl ListedHosts {
                 OldAndNew { old: Some(old), new: Some(new) } => {
                     let old = State::Value(Value::map(old.clone()));
                     let new = State::Value(Value::map(new.clone()));
-                    compare(FACTS, [&old, &new])
+                    compare(FACTS, OldAndNew { old: &old, new: &new })
                 }
                 _ if shows_presence(resources, host) => continue,
                 OldAndNew { old, .. } => {

@@ -120,7 +120,7 @@ impl<'f> LayerComparison<'f> {
         let key = LookupKey::root_only(name);
         // If it is a secret on one side, it is on both: the value may be the same.
         let is_secret = self.fleets.old.is_secret(&key) || self.fleets.new.is_secret(&key);
-        let sources = [&*self.fleets.old.sources, &*self.fleets.new.sources];
+        let sources = self.fleets.map(|fleet| &*fleet.sources);
         let column =
             |fleet: &LayeredFleet| (fleet as &dyn AnyFleet).ask_as_code_does(&key).column();
         let mut tally = Tally::default();

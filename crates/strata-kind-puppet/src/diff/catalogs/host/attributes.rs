@@ -104,7 +104,7 @@ impl<'p> HostPair<'p> {
         } else if let Some(edit) = self.edit_of_texts(resources, name, values) {
             self.push(new, edit, cause, at.clone());
         } else {
-            for edit in edits(&new.reference(), name, values.into_array(), FORMS) {
+            for edit in edits(&new.reference(), name, values, FORMS) {
                 self.push(new, Edit { doubt: doubt.clone(), ..edit }, cause, at.clone());
             }
         }

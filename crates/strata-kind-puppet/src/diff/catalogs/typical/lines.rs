@@ -57,7 +57,7 @@ pub(super) struct ChangedLine {
 
 /// Lists the changed files of the site's own code that can only act through a catalog.
 pub(super) fn changed_code<'t>(files: &'t TreeChanges<'_>) -> Vec<ChangedCode<'t>> {
-    let fleets = OldAndNew::from(files.fleets);
+    let fleets = files.fleets;
     let mut all: Vec<ChangedCode<'_>> = Vec::new();
     for part in 0..fleets.new.parts.len() {
         let sites = fleets.map(|fleet| &fleet.parts[part].site);
@@ -83,7 +83,7 @@ pub(super) fn changed_code<'t>(files: &'t TreeChanges<'_>) -> Vec<ChangedCode<'t
                 has_effect: AtomicBool::new(false),
                 readers: Mutex::default(),
             };
-            let texts = OldAndNew::from(files.texts(identity)).map(Option::unwrap_or_default);
+            let texts = files.texts(identity).map(Option::unwrap_or_default);
             code.add_lines(sites, &texts);
             all.push(code);
         }

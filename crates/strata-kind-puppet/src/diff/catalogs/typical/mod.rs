@@ -78,7 +78,7 @@ pub(super) struct TypicalComparison<'t> {
 impl<'t> TypicalComparison<'t> {
     /// `found` has the changes of the keys.
     pub(super) fn new(files: &'t TreeChanges<'t>, found: &Differences, is_gate: bool) -> Self {
-        let fleets = OldAndNew::from(files.fleets);
+        let fleets = files.fleets;
         let changed_code = lines::changed_code(files);
         Self {
             files,

@@ -10,7 +10,6 @@
 use std::sync::Arc;
 
 use hashbrown::HashSet;
-use strata_files::OldAndNew;
 use strata_site::diff::{
     Change, Differences, Group, Kind, Remainder, RemainderKind, Role, WHOLE_HOST,
 };
@@ -189,7 +188,7 @@ impl TypicalComparison<'_> {
     /// Lists the systems that are named in the condition of a line, in its file, or in the files of its users.
     fn systems_named_near(&self, code: &ChangedCode<'_>, line: &ChangedLine) -> Vec<System> {
         let site = self.site(code.part);
-        let texts = OldAndNew::from(self.files.texts(code.identity)).map(Option::unwrap_or_default);
+        let texts = self.files.texts(code.identity).map(Option::unwrap_or_default);
         let mut text = texts.old + &texts.new;
         for user in self.chain_of_users(code, line) {
             if let Some(file) = site.sources().file_at(user.extent.start) {

@@ -2,6 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use strata_files::OldAndNew;
 use strata_hiera::diagnostics::SourceFile;
 use strata_hiera::value::{Key, Map, json};
 use strata_hiera::{Facts, LookupKey, Outcome, Query, Value};
@@ -53,7 +54,7 @@ pub(crate) fn rows_equal_lookups(choices: &[u8]) {
 /// The changes that reach a host are the differences between its own lookups on both sides.
 pub(crate) fn diffs_equal_lookups(choices: &[u8]) {
     let cases = sides(choices);
-    let diff = fleet(&cases[0]).diff(&fleet(&cases[1]), |_| true);
+    let diff = fleet(&cases[0]).diff(&fleet(&cases[1]), Some(&|_| true));
     let own = cases.each_ref().map(Case::values);
     for host in 0..cases[0].hosts.len() {
         let changes = by_key(&diff, host as HostId);
@@ -70,7 +71,8 @@ pub(crate) fn diffs_equal_lookups(choices: &[u8]) {
                 [Ok(old), Ok(new)] => {
                     let maps = [old, new]
                         .map(|it| Some(Map::from_iter(it.clone().map(|it| (Key::new(key), it)))));
-                    let alone = Diff::of_maps(&["alone"], |_| Ok::<_, ()>(maps.clone())).unwrap();
+                    let alone =
+                        Diff::of_maps(&["alone"], |_| Ok::<_, ()>(maps.clone().into())).unwrap();
                     let expected = alone.groups.iter().flat_map(|group| &group.changes);
                     assert_eq!(
                         lines(found.iter().copied(), host),
@@ -98,8 +100,10 @@ pub(crate) fn hosts_differ_as_fleets_do(choices: &[u8]) {
     let [_, case] = sides(choices);
     let alone = |host: usize| Fleet::new(case.tree(), &[case.hosts[host].clone()].into());
     let whole = fleet(&case);
-    let [together, apart] =
-        [whole.diff_hosts([0, 1], |_| true), alone(0).diff(&alone(1), |_| true)];
+    let [together, apart] = [
+        whole.compare_hosts(OldAndNew { old: 0, new: 1 }, None),
+        alone(0).diff(&alone(1), Some(&|_| true)),
+    ];
     // Two fleets skip a key whose inputs are equal. For two hosts, an unknown value may still differ.
     for key in &together.unknown {
         let state = |host| whole.lookup(host, &LookupKey::root_only(key), None).unwrap().0;

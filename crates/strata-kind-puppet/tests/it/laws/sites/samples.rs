@@ -173,10 +173,10 @@ pub(crate) fn diffs_hold_for_all_that_fit(choices: &[u8]) {
     let change = Change::new(choices);
     let samples: Vec<_> = samples::of_trees(&change.trees()).iter().map(Sample::host).collect();
     let [old, new] = change.fleets(&samples);
-    let of_keys = old.diff(&new, |_| true);
-    let of_catalogs = old.diff_catalogs(&new, None);
+    let of_keys = old.diff(&new, Some(&|_| true));
+    let of_catalogs = old.diff(&new, None);
     let hosts = change.fleets(&real_hosts());
-    let truth = hosts[0].diff_catalogs(&hosts[1], None);
+    let truth = hosts[0].diff(&hosts[1], None);
     // Typical hosts may miss a change, but then the review is not clear.
     let mut changes = strata_hiera::files::Changes::default();
     let paths: BTreeSet<_> = change.0.iter().flat_map(BTreeMap::keys).collect();

@@ -57,5 +57,5 @@ pub(super) fn diff(choices: &[u8]) -> Diff {
         let tree = Tree::open_in("hiera.yaml", Arc::new(files)).unwrap();
         Builder::default().fleet(tree, &hosts)
     });
-    old.diff_catalogs(&new, None)
+    old.diff(&new, None)
 }

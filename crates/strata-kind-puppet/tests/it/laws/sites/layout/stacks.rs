@@ -1,6 +1,7 @@
 //! Makes a diff of Terraform stacks from any bytes.
 
 use strata_diagnostics::{Diagnostic, SourceMap};
+use strata_files::OldAndNew;
 use strata_kind_terraform::StackChanges;
 use strata_site::State;
 use strata_site::diff::{Change, Diff, Kind, Ledger, ResourceFate};
@@ -61,7 +62,11 @@ fn changes(address: &str, name: &str, usage: u8) -> Vec<Change> {
         2 => {
             let error = Diagnostic::error("hcl-type", format!("refused-{name}"));
             let failed = State::failed(&error.into(), &sources);
-            Change::between_blocks(address, [&State::Missing, &failed], &sources)
+            Change::between_blocks(
+                address,
+                OldAndNew { old: &State::Missing, new: &failed },
+                &sources,
+            )
         }
         other => {
             let texts = EDITS[other - 3].map(|it| it.replace("NAME", name));
@@ -75,7 +80,8 @@ fn between(address: &str, texts: [&str; 2]) -> Vec<Change> {
         "" => State::Missing,
         _ => State::Value(json::parse(text).expect("valid JSON")),
     });
-    let mut changes = Change::between_blocks(address, states.each_ref(), &SourceMap::default());
+    let mut changes =
+        Change::between_blocks(address, states.each_ref().into(), &SourceMap::default());
     for change in changes.iter_mut().filter(|it| it.edit.kind == Kind::Removed) {
         change.edit.fate = Some(ResourceFate::Destroyed);
     }
