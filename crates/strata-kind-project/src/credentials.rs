@@ -39,8 +39,8 @@ pub(super) fn paths_in_jet(text: &str) -> Vec<Vec<Key>> {
             let path = rest.split(|c: char| !c.is_alphanumeric() && c != '_' && c != '.').next();
             let before = line[..start].rsplit(',').next().unwrap_or_default();
             let is_property = OF_REQUEST.iter().any(|name| before.contains(&format!("{name}:")));
-            let is_in_login =
-                before.contains("://") && rest.split('/').next().is_some_and(|it| it.contains('@'));
+            let is_in_login = before.contains("://")
+                && rest.split('/').next().is_some_and(|authority| authority.contains('@'));
             if is_property || is_in_login {
                 paths.push(path.unwrap_or_default().split('.').map(Key::new).collect());
             }

@@ -119,7 +119,7 @@ pub(super) fn read(
     let entries = levels.len();
     let (choices, results): (Vec<_>, Vec<_>) = parallel::map(hosts, |host| {
         let (result, reports) = resolve(&document, host, reading.now);
-        let mut choices: Vec<_> = reports.iter().map(|it| choice(it, &sections)).collect();
+        let mut choices: Vec<_> = reports.iter().map(|report| choice(report, &sections)).collect();
         // An error ends the search.
         choices.resize(entries, Choice::NotSearched);
         (lowest_first(base.clone(), choices, takes_first), result)
@@ -191,7 +191,8 @@ fn choice(report: &LevelReport, sections: &HashMap<Origin, LayerId>) -> Choice {
 fn credentials(document: &Document, path: &str, reading: &Reading) -> Vec<Vec<Key>> {
     let Some(section) = document.root().get("ccm".into()) else { return Vec::new() };
     let mut paths = crate::credentials::paths(section);
-    let jet_file = section.as_map().and_then(|it| it.get("resources_jet_file".into())?.as_str());
+    let jet_file =
+        section.as_map().and_then(|entries| entries.get("resources_jet_file".into())?.as_str());
     // If the file cannot be read, no host gets its resources.
     if let Some(name) = jet_file
         && let Ok(text) = crate::manifest::main_text(&join(parent(path), name), reading)

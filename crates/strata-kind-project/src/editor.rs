@@ -31,7 +31,7 @@ impl Editor for ProjectSite {
 
     fn findings_in(&self, site: &OpenSite, path: &Path) -> Result<Vec<Diagnostic>, Diagnostics> {
         let fleet = site.layers_around(path)?;
-        let is_code = path.file_name().is_some_and(|it| is_module_file(&it.to_string_lossy()));
+        let is_code = path.file_name().is_some_and(|name| is_module_file(&name.to_string_lossy()));
         Ok(if is_code && self.configuration().is_some() {
             findings_with_catalogs(site, &fleet, path)
         } else {
@@ -123,7 +123,7 @@ impl Files for VariablesOnly {
             return Ok(Some(contents));
         };
         let mut kept: Vec<u8> =
-            text.bytes().map(|it| if it == b'\n' { it } else { b' ' }).collect();
+            text.bytes().map(|byte| if byte == b'\n' { byte } else { b' ' }).collect();
         let tree = parse_body(text);
         // After a missing `}`, a variable seems to be inside another block.
         for block in tree.root().descendants().filter_map(Block::cast) {

@@ -91,7 +91,8 @@ pub(crate) fn manifests_for(root_module: &Path) -> Vec<PathBuf> {
     let here = Path::new("");
     // A manifest beside the root module belongs to it only if no other directory has code.
     let is_only_module = wanted.parent() == Some(&real(here))
-        && self::root_module(&*disk(), "", "hierarchy.yaml").is_some_and(|it| real(it) == wanted);
+        && self::root_module(&*disk(), "", "hierarchy.yaml")
+            .is_some_and(|module| real(module) == wanted);
     let top = if is_only_module { here } else { root_module };
     let mut manifests = Vec::new();
     for project in all_below(top) {
@@ -115,8 +116,9 @@ fn all_below(directory: &Path) -> Vec<Project> {
             continue;
         }
         let relative = Path::new(&path).strip_prefix(directory).unwrap_or(Path::new(&path));
-        let mut inner = relative.ancestors().skip(1).filter(|it| !it.as_os_str().is_empty());
-        if !inner.any(|it| directory.join(it).join(Settings::FILE_NAME).exists()) {
+        let mut inner =
+            relative.ancestors().skip(1).filter(|ancestor| !ancestor.as_os_str().is_empty());
+        if !inner.any(|ancestor| directory.join(ancestor).join(Settings::FILE_NAME).exists()) {
             found.extend(project(&*files, &top, &relative.slashed()));
         }
     }
@@ -187,14 +189,15 @@ fn project(files: &dyn Files, top: &str, path: &str) -> Option<Project> {
         names.iter().try_fold(&root, |value, name| value.as_map()?.get((*name).into()))
     };
     if let Some(layers) = at(&["layers"]).and_then(Value::as_seq) {
-        let has_path =
-            |layer: &Value| layer.as_map().is_some_and(|it| it.get("path".into()).is_some());
+        let has_path = |layer: &Value| {
+            layer.as_map().is_some_and(|entries| entries.get("path".into()).is_some())
+        };
         let configuration =
             root_module(files, top, path).filter(|_| layers.iter().all(has_path))?;
         return Some(Project::Manifest { configuration, manifest: path.to_owned() });
     }
-    let is_map = |name| at(&[name]).is_some_and(|it| it.as_map().is_some());
-    let has_order = at(&["hierarchy", "order"]).is_some_and(|it| it.as_seq().is_some());
+    let is_map = |name| at(&[name]).is_some_and(|value| value.as_map().is_some());
+    let has_order = at(&["hierarchy", "order"]).is_some_and(|value| value.as_seq().is_some());
     let is_document = has_order || is_map("data") && is_map("overrides");
     is_document.then(|| Project::Document { path: path.to_owned(), data_key: "data".to_owned() })
 }
@@ -205,7 +208,8 @@ fn root_module(files: &dyn Files, top: &str, manifest: &str) -> Option<String> {
         let pattern = join(&strata_files::escape_glob(top), &join(pattern, "*.{hcl,hcl.json}"));
         files.glob(&pattern).unwrap_or_default()
     };
-    let ancestors = Path::new(manifest).ancestors().skip(1).map(|it| join(&it.slashed(), "."));
+    let ancestors =
+        Path::new(manifest).ancestors().skip(1).map(|directory| join(&directory.slashed(), "."));
     for directory in ancestors {
         if !with_code(&strata_files::escape_glob(&directory)).is_empty() {
             return Some(directory);

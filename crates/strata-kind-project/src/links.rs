@@ -24,7 +24,7 @@ impl Listings {
             // A directory that may be entered but not listed is not an error for `strata compile`.
             let list = || files.list(&directory, Entries::Files).ok().flatten().unwrap_or_default();
             let names = known.entry(directory.clone()).or_insert_with(list);
-            if names.binary_search_by(|it| it.as_str().cmp(name)).is_ok() {
+            if names.binary_search_by(|known| known.as_str().cmp(name)).is_ok() {
                 let message = "its path has a symbolic link, or a file instead of a directory";
                 let error = FileError::new(Cause::Configuration, message);
                 return Err(

@@ -173,7 +173,7 @@ pub(super) fn read(
         all: Vec::new(),
         ids: HashMap::new(),
     };
-    let choices = resolutions.iter().map(|it| layers.choices(&it.paths)).collect();
+    let choices = resolutions.iter().map(|resolution| layers.choices(&resolution.paths)).collect();
     let mut strays = Vec::new();
     if reading.wants_all_files {
         let has_own_directory = !Path::new(&root_module.identity).starts_with(&directory.identity);
@@ -214,7 +214,9 @@ fn distinct(resolutions: &[Resolution]) -> (Vec<Result<Map, Diagnostics>>, Vec<u
     let mut result_of = Vec::with_capacity(resolutions.len());
     for Resolution { result, .. } in resolutions {
         let mut add = || {
-            results.push(result.as_ref().map(|it| it.values.clone()).map_err(Clone::clone));
+            results.push(
+                result.as_ref().map(|resolved| resolved.values.clone()).map_err(Clone::clone),
+            );
             results.len() as u32 - 1
         };
         result_of.push(match result {

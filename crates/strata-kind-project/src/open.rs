@@ -113,7 +113,8 @@ impl<'s> OpenProject<'s> {
 
 impl SharedModules for Shared<'_> {
     fn above(&self, levels: usize) -> Result<Option<Arc<dyn Files>>, Failure> {
-        let directory = self.files.outside().and_then(|it| it.above(self.root_module, levels));
+        let directory =
+            self.files.outside().and_then(|outside| outside.above(self.root_module, levels));
         directory.map(|directory| self.files.root_module(&directory)).transpose()
     }
 

@@ -55,7 +55,7 @@ impl Outside {
     pub(crate) fn facts(&self) -> Option<&Path> {
         let given = self.given_facts.as_deref();
         given
-            .filter(|it| given == self.site_facts.as_deref() || is_fleet(it))
+            .filter(|path| given == self.site_facts.as_deref() || is_fleet(path))
             .or(self.site_facts.as_deref())
     }
 

@@ -24,7 +24,7 @@ pub(crate) fn check(
         let Expectation::Resource { reference, attributes } = expectation else {
             return if compiled.may_fail() { Truth::Unknown } else { Truth::Holds };
         };
-        let resource = compiled.resources.iter().find(|it| it.id == *reference);
+        let resource = compiled.resources.iter().find(|resource| resource.id == *reference);
         let found = resource.map(|resource| FoundResource {
             reference: reference.clone(),
             location: compiled.location(resource),

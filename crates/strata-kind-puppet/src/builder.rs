@@ -109,11 +109,12 @@ impl Builder {
     /// It reads that file again from `files`, and keeps the indexes.
     pub fn after_edit(&self, identity: &str, files: &Arc<dyn Files>) -> Option<Self> {
         let known = self.code.lock().unwrap_or_else(PoisonError::into_inner).clone();
-        let edits: Option<Vec<_>> = known.iter().map(|it| it.edit(identity, &**files)).collect();
-        let edits = edits.filter(|all| all.iter().any(|it| !it.is_empty()))?;
+        let edits: Option<Vec<_>> =
+            known.iter().map(|store| store.edit(identity, &**files)).collect();
+        let edits = edits.filter(|all| all.iter().any(|edit| !edit.is_empty()))?;
         let mut paths = BTreeSet::new();
         for (code, edit) in known.iter().zip(&edits) {
-            paths.extend(edit.places(code).map(|it| strata_files::path::clean(&it.path)));
+            paths.extend(edit.places(code).map(|place| strata_files::path::clean(&place.path)));
         }
         // The sources would get one more copy of each loaded data file with every keystroke.
         let has_content = |path: &str, bytes: &[u8]| matches!(files.read(path, u64::MAX), Ok(Some(now)) if *now == *bytes);
@@ -174,7 +175,8 @@ impl Builder {
 
     fn parsed_files_of(&self, tree: &Tree) -> Arc<ParsedFiles> {
         let mut known = self.parsed.lock().unwrap_or_else(PoisonError::into_inner);
-        if let Some(store) = known.iter().find(|it| Arc::ptr_eq(it.sources(), tree.sources())) {
+        if let Some(store) = known.iter().find(|store| Arc::ptr_eq(store.sources(), tree.sources()))
+        {
             return Arc::clone(store);
         }
         let store = Arc::new(ParsedFiles::new(Arc::clone(tree.sources())));

@@ -126,8 +126,8 @@ impl DataFile {
     }
 
     pub(crate) fn no_keys_warning(&self) -> Option<&Diagnostic> {
-        let is_warning = |it: &&Diagnostic| it.severity == Severity::Warning;
-        self.diagnostics.iter().filter(is_warning).find(|it| it.code == code(Kind::Data))
+        let is_warning = |message: &&Diagnostic| message.severity == Severity::Warning;
+        self.diagnostics.iter().filter(is_warning).find(|message| message.code == code(Kind::Data))
     }
 
     /// Whether `sops` has encrypted the file, and added its checksum.

@@ -101,7 +101,7 @@ impl Hosts {
         };
         Self {
             assume,
-            are_samples: assume == Assume::Complete && facts.iter().any(|it| it.is_sample()),
+            are_samples: assume == Assume::Complete && facts.iter().any(|host| host.is_sample()),
             all: (0..hosts.len() as HostId).collect(),
             by_id: hosts,
             columns: Columns::default(),
@@ -325,7 +325,7 @@ impl Scope for Host {
 
     fn cannot_read(&self, reference: &str) -> bool {
         // For findings, it is one more unknown variable.
-        self.code.is_none() && self.scope.as_ref().is_some_and(|it| it.cannot_read(reference))
+        self.code.is_none() && self.scope.as_ref().is_some_and(|scope| scope.cannot_read(reference))
     }
 
     fn why_unreadable(&self, reference: &str) -> strata_hiera::UnknownFact {

@@ -42,7 +42,7 @@ const OTHERS: [(&str, &str); 35] = [
 
 /// Lists those that have a fixed name and an equal structured fact.
 pub(crate) fn names() -> impl Iterator<Item = &'static str> {
-    OF_MACHINE.iter().chain(&OTHERS).map(|it| it.0)
+    OF_MACHINE.iter().chain(&OTHERS).map(|names| names.0)
 }
 
 pub(crate) fn is_legacy(fact: &str) -> bool {
@@ -51,8 +51,9 @@ pub(crate) fn is_legacy(fact: &str) -> bool {
 
 /// Returns the path of the structured fact with the same value, such as `os.family`.
 pub(crate) fn equal_fact(legacy: &str) -> Option<String> {
-    let listed =
-        |name: &str| OF_MACHINE.iter().chain(&OTHERS).find(|it| it.0 == name).map(|it| it.1);
+    let listed = |name: &str| {
+        OF_MACHINE.iter().chain(&OTHERS).find(|names| names.0 == name).map(|names| names.1)
+    };
     if let Some(path) = listed(legacy) {
         return Some(path.to_owned());
     }
@@ -63,7 +64,8 @@ pub(crate) fn equal_fact(legacy: &str) -> Option<String> {
         "mtu" => name,
         _ => listed(name)?.strip_prefix("networking.")?,
     };
-    let is_interface = interface == "lo" || interface.ends_with(|it: char| it.is_ascii_digit());
+    let is_interface =
+        interface == "lo" || interface.ends_with(|character: char| character.is_ascii_digit());
     is_interface.then(|| format!("networking.interfaces.{interface}.{member}"))
 }
 

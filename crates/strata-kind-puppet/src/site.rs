@@ -109,7 +109,9 @@ impl Site {
     ) -> Option<Self> {
         let code = builder.code_of(&self.tree);
         let levels = self.hierarchy.levels.iter();
-        let variables = levels.flat_map(|it| &it.tokens().variables).map(|it| it.name.as_str());
+        let variables = levels
+            .flat_map(|level| &level.tokens().variables)
+            .map(|variable| variable.name.as_str());
         if !code.keeps_hierarchy_of(&self.code, variables) {
             return None;
         }

@@ -31,9 +31,15 @@ pub(crate) fn check(
 }
 
 fn check_resource(catalog: &HostCatalog, reference: &str, expected: Option<&Map>) -> Truth {
-    let resource =
-        catalog.catalog.resources.iter().find(|it| it.is_collected && it.is_named(reference));
-    if resource.map_or_else(|| catalog.catalog.may_have(reference), |it| it.condition.is_some()) {
+    let resource = catalog
+        .catalog
+        .resources
+        .iter()
+        .find(|resource| resource.is_collected && resource.is_named(reference));
+    if resource.map_or_else(
+        || catalog.catalog.may_have(reference),
+        |resource| resource.condition.is_some(),
+    ) {
         return Truth::Unknown;
     }
     let found = resource.map(|resource| FoundResource {

@@ -30,7 +30,7 @@ impl Site {
         let mut names = BTreeSet::new();
         let of_levels = self.hierarchy.levels.iter().flat_map(|level| &level.tokens().variables);
         let tokens = self.hierarchy.files.iter().flat_map(|file| file.tokens.iter());
-        for variable in of_levels.chain(tokens.flat_map(|it| &it.variables)) {
+        for variable in of_levels.chain(tokens.flat_map(|tokens| &tokens.variables)) {
             names.extend(root_of_reference(&variable.name));
         }
         for text in self.code.texts() {
@@ -75,10 +75,14 @@ fn name_at(text: &str) -> Option<&str> {
     let text = text.trim_start();
     let is_quoted = text.starts_with(['\'', '"']);
     let text = text.trim_start_matches(['\'', '"', ':']);
-    let is_in_name = |it: char| it.is_ascii_alphanumeric() || it == '_' || it == '-' && is_quoted;
-    let (name, after) = text.split_at(text.find(|it| !is_in_name(it)).unwrap_or(text.len()));
+    let is_in_name = |character: char| {
+        character.is_ascii_alphanumeric() || character == '_' || character == '-' && is_quoted
+    };
+    let (name, after) =
+        text.split_at(text.find(|character| !is_in_name(character)).unwrap_or(text.len()));
     // With `::` after it, it is the name of a class.
-    let is_fact = name.starts_with(|it: char| it.is_ascii_alphabetic() || it == '_')
+    let is_fact = name
+        .starts_with(|character: char| character.is_ascii_alphabetic() || character == '_')
         && !after.starts_with("::");
     is_fact.then_some(name)
 }

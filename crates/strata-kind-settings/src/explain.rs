@@ -21,10 +21,10 @@ fn is_map(value: &Value) -> bool {
 
 fn written(values: &Map, key: &LookupKey) -> Written {
     let mut value = values.get(key.root());
-    let mut replaces = value.is_some_and(|it| !is_map(it));
+    let mut replaces = value.is_some_and(|value| !is_map(value));
     for segment in key.segments() {
         value = value.and_then(|outer| member(outer, segment));
-        replaces |= value.is_some_and(|it| !is_map(it));
+        replaces |= value.is_some_and(|value| !is_map(value));
     }
     if key.is_path() {
         let part = values.get(key.root()).and_then(|root| key.dig(root, Dialect::Hiera).ok()?);
@@ -87,7 +87,8 @@ pub(crate) fn reports_on_plain_files(
         reports.push(level_report(&level.template, level.origin, place, outcome));
     }
 
-    let mut merged = reports.iter_mut().filter(|it| matches!(it.outcome, Outcome::Merged(_)));
+    let mut merged =
+        reports.iter_mut().filter(|report| matches!(report.outcome, Outcome::Merged(_)));
     if let (Some(only), None) = (merged.next(), merged.next())
         && let Outcome::Merged(origin) = only.outcome
     {

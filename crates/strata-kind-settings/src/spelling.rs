@@ -44,7 +44,7 @@ pub(super) fn lost_digits(file: &SourceFile, whole: &Value) -> Vec<Diagnostic> {
             warnings.push(warning.at(span(value.origin()), "").hint("put it in quotes"));
         }
     });
-    warnings.sort_by_key(|it| it.primary.as_ref().map(|label| label.span));
+    warnings.sort_by_key(|warning| warning.primary.as_ref().map(|label| label.span));
     // An alias repeats its anchor.
     warnings.dedup();
     warnings
@@ -95,7 +95,9 @@ fn is_lossy_name(path: &Path, text: &str) -> bool {
     }) || has_short_exponent(text);
     let Some(Step::Key(key)) = path.steps().last().filter(|_| is_lossy) else { return false };
     let name = key.to_string().to_lowercase();
-    ["version", "tag", "release", "revision", "commit", "sha"].iter().any(|it| name.ends_with(it))
+    ["version", "tag", "release", "revision", "commit", "sha"]
+        .iter()
+        .any(|ending| name.ends_with(ending))
 }
 
 pub(crate) fn difference(text: &str, is_for_helm: bool) -> Option<Difference> {
@@ -117,7 +119,8 @@ pub(crate) fn difference(text: &str, is_for_helm: bool) -> Option<Difference> {
     }
 
     let bare = unsigned.replace('_', "");
-    let in_base = |prefix, radix| bare.strip_prefix(prefix).is_some_and(|it| has_digits(it, radix));
+    let in_base =
+        |prefix, radix| bare.strip_prefix(prefix).is_some_and(|digits| has_digits(digits, radix));
     let is_decimal = has_digits(&bare.replacen('.', "", 1), 10);
     let has_underscores = bare != unsigned;
     let has_sign = unsigned != text;
@@ -139,7 +142,8 @@ fn has_digits(text: &str, radix: u32) -> bool {
 /// Matches `12:30` and `1:05:00`, but not `8080:80`.
 fn is_base_60(text: &str) -> bool {
     let Some((first, rest)) = text.split_once(':') else { return false };
-    let is_digit = |it: &str| has_digits(it, 10) && it.len() <= 2 && (it.len() == 1 || it < "60");
+    let is_digit =
+        |text: &str| has_digits(text, 10) && text.len() <= 2 && (text.len() == 1 || text < "60");
     has_digits(first, 10) && rest.split(':').all(is_digit)
 }
 

@@ -81,7 +81,7 @@ pub(crate) fn host_of_stack(stack: &StackDefinition, repository: &Repository) ->
             facts.push((Key::new(name), Value::list(list)));
         }
     }
-    facts.extend(stack.workspace.iter().map(|it| (Key::new(WORKSPACE), Value::string(it))));
+    facts.extend(stack.workspace.iter().map(|name| (Key::new(WORKSPACE), Value::string(name))));
     if !stack.environment.is_empty() {
         let all = stack.environment.iter().map(|(name, it)| (Key::new(name), Value::string(it)));
         facts.push((Key::new(ENVIRONMENT), Value::map(all.collect::<Map>())));
@@ -103,7 +103,7 @@ pub(crate) fn stack_of_host(host: &Facts, repository: &Repository) -> StackDefin
     let variables = fact(ENVIRONMENT).and_then(Value::as_map).into_iter().flatten();
     stack
         .environment
-        .extend(variables.filter_map(|it| Some((it.key.to_string(), text(&it.value)?))));
+        .extend(variables.filter_map(|entry| Some((entry.key.to_string(), text(&entry.value)?))));
     stack.seen_from_top(&repository.scope)
 }
 
@@ -131,9 +131,9 @@ fn read(checkout: Checkout, reading: &Reading, hosts: &[Facts]) -> Table {
     for data in all {
         let mut own = vec![Choice::NotSearched; levels.len()];
         let mut free = 0;
-        for file in data.iter().flat_map(|it| &it.files) {
-            let level =
-                free + levels[free..].partition_point(|it| rank(&it.template) < rank(file.kind));
+        for file in data.iter().flat_map(|stack| &stack.files) {
+            let level = free
+                + levels[free..].partition_point(|level| rank(&level.template) < rank(file.kind));
             // A file of Terragrunt, or one with locals, can give each stack other values.
             let identity =
                 (file.source.name().to_owned(), file.kind, Value::object(file.values.clone()));
@@ -144,7 +144,7 @@ fn read(checkout: Checkout, reading: &Reading, hosts: &[Facts]) -> Table {
             own[level] = Choice::Read(id);
             free = level + 1;
         }
-        for variable in data.iter().flat_map(|it| &it.variables) {
+        for variable in data.iter().flat_map(|stack| &stack.variables) {
             let key = keys.entry(variable.name).or_insert_with(|| RootKey {
                 declaration: variable.origin,
                 ..RootKey::new(variable.name)
@@ -152,12 +152,12 @@ fn read(checkout: Checkout, reading: &Reading, hosts: &[Facts]) -> Table {
             key.is_secret |= variable.is_secret;
         }
         choices.push(own);
-        let names = |data: &Data| data.variables.iter().map(|it| it.name).collect();
+        let names = |data: &Data| data.variables.iter().map(|variable| variable.name).collect();
         stacks.declared.push(data.as_ref().ok().map(names));
-        stacks.dropped.push(data.as_ref().map(|it| it.dropped.clone()).unwrap_or_default());
+        stacks.dropped.push(data.as_ref().map(|stack| stack.dropped.clone()).unwrap_or_default());
         let unknown = data.as_ref().map(|data| data.unknown_in_code.clone());
         stacks.unknown_in_code.push(unknown.unwrap_or_default());
-        results.push(data.and_then(|it| it.values));
+        results.push(data.and_then(|stack| stack.values));
     }
     Table {
         form: Box::new(stacks),
@@ -171,14 +171,16 @@ fn read(checkout: Checkout, reading: &Reading, hosts: &[Facts]) -> Table {
 }
 
 fn rank(kind: &str) -> Option<usize> {
-    KINDS.iter().position(|it| *it == kind)
+    KINDS.iter().position(|known| *known == kind)
 }
 
 fn levels(all: &[Result<Data, Diagnostics>]) -> Vec<Level> {
     let mut levels = Vec::new();
     for kind in KINDS {
-        let counts =
-            all.iter().flatten().map(|data| data.files.iter().filter(|it| it.kind == kind).count());
+        let counts = all
+            .iter()
+            .flatten()
+            .map(|data| data.files.iter().filter(|file| file.kind == kind).count());
         for _ in 0..counts.max().unwrap_or(0) {
             levels.push(Level::named(kind));
         }
@@ -327,7 +329,9 @@ impl Form for Stacks {
             |value| of_hcl(&replace_unknown(&value, &mut |_, _| Value::string(placeholder(&[]))));
         let evaluate = |module: &mut Module, scope: &Scope<'_>| {
             let mut evaluation = Evaluation::default();
-            for result in module.values_in(|it| name.is_in(it), name.address, scope, name.mark) {
+            for result in
+                module.values_in(|module| name.is_in(module), name.address, scope, name.mark)
+            {
                 evaluation.results.push(result.map(known).map_or(State::Unknown, State::Value));
             }
             module.visit_known_values(|_, address, value| evaluation.add_input(&address, value));

@@ -46,7 +46,9 @@ fn check(fleet: &LayeredFleet, stacks: &Stacks) -> Vec<Diagnostic> {
 fn repeated(fleet: &LayeredFleet) -> Vec<Diagnostic> {
     let mut findings = Vec::new();
     let first_layers = fleet.by_file.values().map(|all| &fleet.table.layers[all[0]]);
-    for source in first_layers.filter(|it| !fleet.is_code(it)).filter_map(|it| it.source.as_ref()) {
+    for source in
+        first_layers.filter(|layer| !fleet.is_code(layer)).filter_map(|layer| layer.source.as_ref())
+    {
         for (variable, [lost, winner]) in repeated_keys(source) {
             let mut finding = Rule::DuplicateKey
                 .finding(format!("`var.{variable}` has a key twice"))
@@ -66,7 +68,7 @@ fn all_variables(stacks: &Stacks) -> BTreeSet<String> {
     let Checkout { files, repository, parsed, sources, .. } = &stacks.checkout;
     let listing = Listing::read(&**files, repository).unwrap_or_default();
     let survey = Survey::new(files, repository, &listing, parsed, sources);
-    let all = listing.modules.iter().flat_map(|it| survey.variables(it));
+    let all = listing.modules.iter().flat_map(|module| survey.variables(module));
     all.map(|(name, _)| name.to_owned()).collect()
 }
 
@@ -76,8 +78,10 @@ fn undeclared(fleet: &LayeredFleet, stacks: &Stacks) -> Vec<Diagnostic> {
     for (layer, readers) in fleet.table.layers.iter().zip(&fleet.readers) {
         // Units get inputs that are meant for others. Only those in their own files are surely for them.
         let is_input = fleet.is_code(layer);
-        let mut of_file = fleet.by_file[&layer.file].iter().flat_map(|it| &fleet.readers[*it]);
-        let is_own = layer.file.ends_with("terragrunt.hcl") && of_file.all(|it| *it == readers[0]);
+        let mut of_file =
+            fleet.by_file[&layer.file].iter().flat_map(|layer| &fleet.readers[*layer]);
+        let is_own =
+            layer.file.ends_with("terragrunt.hcl") && of_file.all(|reader| *reader == readers[0]);
         if is_input && !is_own {
             continue;
         }
@@ -94,7 +98,7 @@ fn undeclared(fleet: &LayeredFleet, stacks: &Stacks) -> Vec<Diagnostic> {
             let unset = declared.flatten().filter(|key| layer.values.get(**key).is_none());
             let mut unset: Vec<_> = unset.filter_map(|key| key.as_str()).collect();
             // Those are locals, and the arguments of calls.
-            unset.retain(|it| !it.contains('.'));
+            unset.retain(|name| !name.contains('.'));
             unset.sort_unstable();
             let hint = match did_you_mean(name, unset) {
                 Some(close) => format!("did you mean `{close}`?"),
@@ -127,7 +131,9 @@ fn dropped(fleet: &LayeredFleet, stacks: &Stacks) -> Vec<Diagnostic> {
             layers.flat_map(|layer| &fleet.readers[*layer]).copied().collect();
         if !stacks.are_listed() {
             let root = |host: HostId| fleet.variable(host, "facts.directory");
-            readers.extend(fleet.all_hosts().into_iter().filter(|it| root(*it) != root(hosts[0])));
+            readers.extend(
+                fleet.all_hosts().into_iter().filter(|other| root(*other) != root(hosts[0])),
+            );
         }
         if readers
             .iter()

@@ -45,7 +45,7 @@ fn stacks(reader: &mut SettingsReader<'_>, value: &Toml<'_>) -> Vec<StackDefinit
     let mut stacks: Vec<StackDefinition> = Vec::new();
     for table in reader.tables(value, "start each with `[[stack]]`") {
         let stack = stack(reader, table);
-        if stacks.iter().any(|it| it.name == stack.name) {
+        if stacks.iter().any(|earlier| earlier.name == stack.name) {
             let message = format!("there are two stacks `{}`", stack.name.escape_debug());
             reader.error(table.span, &message, "give each its own `name`");
         }

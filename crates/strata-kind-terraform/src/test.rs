@@ -21,12 +21,12 @@ pub(crate) fn check(
         let Expectation::Resource { reference, attributes } = expectation else {
             return Truth::Holds;
         };
-        let item = items.iter().find(|it| it.address == *reference);
-        let may_be_meant = |it: &Item| {
-            let block = it.address.split_once("[*]").map(|(block, _)| block);
-            block.is_some_and(|it| {
+        let item = items.iter().find(|item| item.address == *reference);
+        let may_be_meant = |item: &Item| {
+            let block = item.address.split_once("[*]").map(|(block, _)| block);
+            block.is_some_and(|block| {
                 reference
-                    .strip_prefix(it)
+                    .strip_prefix(block)
                     .is_some_and(|rest| rest.starts_with(['[', '.']) || rest.is_empty())
             })
         };

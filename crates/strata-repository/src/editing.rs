@@ -130,7 +130,7 @@ impl OpenSite {
     pub fn findings_in_layer(&self, fleet: &LayeredFleet, path: &Path) -> Vec<Diagnostic> {
         let mut findings = self.kind().lint_layers(fleet, &self.settings.lint).findings;
         // Without the rest of the configuration, every variable looks unused.
-        findings.retain(|it| it.code != Rule::UnusedKey.code());
+        findings.retain(|finding| finding.code != Rule::UnusedKey.code());
         self.only_in(path, findings)
     }
 
@@ -142,7 +142,8 @@ impl OpenSite {
     }
 
     pub fn is_in(&self, finding: &Diagnostic, identity: &str) -> bool {
-        let file = finding.primary.as_ref().and_then(|it| self.sources().file_at(it.span.start));
+        let file =
+            finding.primary.as_ref().and_then(|label| self.sources().file_at(label.span.start));
         file.is_some_and(|file| self.files().identity(file.name()) == identity)
     }
 }

@@ -98,7 +98,7 @@ pub fn files_in(directory: &Path, extensions: &[&str]) -> io::Result<Vec<PathBuf
         let path = entry.path();
         let extension = path.extension().unwrap_or_default();
         if !entry.file_name().as_encoded_bytes().starts_with(b".")
-            && extensions.iter().any(|it| extension.eq_ignore_ascii_case(it))
+            && extensions.iter().any(|wanted| extension.eq_ignore_ascii_case(wanted))
         {
             paths.push(path);
         }

@@ -95,7 +95,8 @@ impl Directory {
     }
 
     pub fn has(&self, name: &str) -> bool {
-        let is_in = |names: &[String]| names.binary_search_by(|it| it.as_str().cmp(name)).is_ok();
+        let is_in =
+            |names: &[String]| names.binary_search_by(|known| known.as_str().cmp(name)).is_ok();
         is_in(&self.files) || is_in(&self.children)
     }
 

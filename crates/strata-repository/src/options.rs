@@ -126,7 +126,7 @@ impl Options {
     pub fn names_one_site(&self) -> bool {
         let tree = &self.tree;
         let paths = [&tree.config, &tree.environmentpath, &tree.codedir, &tree.data_hierarchy];
-        paths.iter().any(|it| it.is_some()) || self.like.is_some()
+        paths.iter().any(|path| path.is_some()) || self.like.is_some()
     }
 
     /// Whether it names a site, a kind, an environment or hosts. The other options only say how to read a site.
@@ -157,7 +157,7 @@ impl TreeOptions {
             &self.confdir,
             &self.codedir,
         ];
-        given.iter().any(|it| it.is_some())
+        given.iter().any(|path| path.is_some())
     }
 
     /// Whether the tree is one of several environments, each with its own hosts.

@@ -45,8 +45,9 @@ impl Overlay {
     /// Like [`Self::real`], and also if the disk may be wrong about the content. Only a link has another name than its file.
     fn real_of_file(&self, path: &str) -> Option<PathBuf> {
         let given = Path::new(path);
-        let may_be_changed = self.files.keys().any(|it| it.file_name() == given.file_name())
-            || !self.files.is_empty() && given.is_symlink();
+        let may_be_changed =
+            self.files.keys().any(|changed| changed.file_name() == given.file_name())
+                || !self.files.is_empty() && given.is_symlink();
         if may_be_changed { Some(real(path)) } else { None }
     }
 
@@ -83,11 +84,11 @@ impl Files for Overlay {
                     Entries::Directories => is_directory,
                     Entries::All => true,
                 };
-                if is_wanted && let Err(at) = names.binary_search_by(|it| (**it).cmp(&name)) {
+                if is_wanted && let Err(at) = names.binary_search_by(|known| (**known).cmp(&name)) {
                     names.insert(at, name.into_owned());
                 }
             } else if let Some(names) = listed.as_mut().filter(|_| !is_directory) {
-                names.retain(|it| *it != name);
+                names.retain(|known| *known != name);
             }
         }
         if let Some(names) = &mut listed

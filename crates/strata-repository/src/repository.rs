@@ -54,7 +54,8 @@ impl Repository {
         // Without a working git, the files on the disk are all there is to see.
         let mut files = Revision::left_out(&self.root).unwrap_or_default();
         files.retain(|file| {
-            file.extension().is_some_and(|it| EXTENSIONS.iter().any(|known| it == *known))
+            file.extension()
+                .is_some_and(|extension| EXTENSIONS.iter().any(|known| extension == *known))
                 && directories.iter().any(|directory| file.starts_with(directory))
         });
         let first = one_line(&self.path_of(files.first()?));

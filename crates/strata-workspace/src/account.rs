@@ -145,6 +145,10 @@ impl Workspace {
     fn files_of_hosts(&self, paths: &[PathBuf]) -> Vec<PathBuf> {
         let own: Vec<_> =
             self.facts_path().iter().chain(&self.options.classified).map(real).collect();
-        paths.iter().filter(|path| own.iter().any(|it| path.starts_with(it))).cloned().collect()
+        paths
+            .iter()
+            .filter(|path| own.iter().any(|input| path.starts_with(input)))
+            .cloned()
+            .collect()
     }
 }

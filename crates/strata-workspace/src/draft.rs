@@ -74,7 +74,7 @@ pub fn first_files(directory: &Path) -> Vec<(PathBuf, &'static str)> {
         entry.file_name().as_encoded_bytes().starts_with(b".") || is_document(&entry.path())
     };
     let entries = fs::read_dir(directory.join("."));
-    if !entries.is_ok_and(|mut all| all.all(|it| it.is_ok_and(is_incidental))) {
+    if !entries.is_ok_and(|mut all| all.all(|entry| entry.is_ok_and(is_incidental))) {
         return Vec::new();
     }
     START.iter().map(|(path, text)| (directory.join(path), *text)).collect()

@@ -109,7 +109,7 @@ impl Sites {
     ) -> Result<Vec<Vec<String>>, Diagnostics> {
         let labels: Vec<Vec<&str>> = hosts
             .iter()
-            .map(|all| all.iter().map(|it| host_label(host_name(it))).collect())
+            .map(|all| all.iter().map(|host| host_label(host_name(host))).collect())
             .collect();
         let all_labels = labels.concat();
         let mut by_site = vec![Vec::new(); hosts.len()];
@@ -140,7 +140,7 @@ impl Sites {
 
     /// Replaces the notes of several guesses with one line.
     fn tell_guess(&mut self) {
-        let guesses: Vec<_> = self.selected.iter().filter_map(|it| it.guess.clone()).collect();
+        let guesses: Vec<_> = self.selected.iter().filter_map(|site| site.guess.clone()).collect();
         if let [others @ .., last] = &guesses[..]
             && !others.is_empty()
         {
@@ -197,8 +197,8 @@ impl Workspace {
     }
 
     pub(crate) fn has_environment(&self, name: &str) -> bool {
-        let is_host = || self.host_names().is_ok_and(|all| all.iter().any(|it| it == name));
-        self.kind().environments(self).iter().any(|it| it == name)
+        let is_host = || self.host_names().is_ok_and(|all| all.iter().any(|host| host == name));
+        self.kind().environments(self).iter().any(|environment| environment == name)
             || !self.about().has_facts && is_host()
     }
 
@@ -215,7 +215,7 @@ impl Workspace {
             return false;
         }
         let met = || selection.any_of_names(&names, environment, facts);
-        selection.is_about(hosts) && !met().is_ok_and(|it| it.is_empty())
+        selection.is_about(hosts) && !met().is_ok_and(|selected| selected.is_empty())
     }
 }
 

@@ -30,8 +30,8 @@ pub(crate) fn evaluate_name(name: &NamedValue<'_>) -> Evaluation {
         evaluation.add_input(&address, value);
     };
     let failed = |errors: &[Diagnostic]| {
-        errors.first().map_or(State::Unknown, |it| {
-            State::failed(&without_values(it.clone()).into(), &fleet.sources)
+        errors.first().map_or(State::Unknown, |error| {
+            State::failed(&without_values(error.clone()).into(), &fleet.sources)
         })
     };
     let Some(mark) = name.mark else {
@@ -65,7 +65,12 @@ pub(crate) fn add_computed_secrets(
             return None;
         }
         let resources = compile_with(fleet, *host, &with_marks).ok()?.resources;
-        Some(resources.into_iter().map(|it| Value::map(it.attributes)).collect::<Vec<_>>())
+        Some(
+            resources
+                .into_iter()
+                .map(|resource| Value::map(resource.attributes))
+                .collect::<Vec<_>>(),
+        )
     });
     for of_host in results.into_iter().flatten() {
         filter.add_computed(&of_host);

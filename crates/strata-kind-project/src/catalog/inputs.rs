@@ -19,12 +19,12 @@ impl Compiled<'_> {
         let variables = derivation.iter().filter(|step| step.input.is_some());
         let sources: Vec<_> = variables.filter_map(|step| step.value.as_ref()).collect();
         // A function may have changed the text, as `base64encode` does. Then only copies and literals are safe.
-        let reads_secret = sources.iter().any(|it| inputs.has_leaf(it));
+        let reads_secret = sources.iter().any(|source| inputs.has_leaf(source));
         let is_computed = |text: &str| {
             let mut code =
-                derivation.iter().flat_map(|it| &it.spans).filter_map(|it| self.text(*it));
-            !sources.iter().any(|source| has_leaf(source, &|it| it.as_str() == Some(text)))
-                && !code.any(|it| it.contains(&format!("\"{text}\"")))
+                derivation.iter().flat_map(|step| &step.spans).filter_map(|span| self.text(*span));
+            !sources.iter().any(|source| has_leaf(source, &|leaf| leaf.as_str() == Some(text)))
+                && !code.any(|written| written.contains(&format!("\"{text}\"")))
         };
         replace_leaves(value, |leaf| {
             let is_secret = sources.iter().any(|source| inputs.is_passed_on(source, leaf))
@@ -39,18 +39,22 @@ impl Compiled<'_> {
             concealed.add(&value, Value::contains_marks);
         }
         let catalog = self.inspection.catalog();
-        let mut results: Vec<_> = catalog.outputs.iter().map(|it| it.value.clone()).collect();
-        results.extend(catalog.resources.iter().map(|it| Value::map(it.attributes_to_show())));
+        let mut results: Vec<_> =
+            catalog.outputs.iter().map(|output| output.value.clone()).collect();
+        results.extend(
+            catalog.resources.iter().map(|resource| Value::map(resource.attributes_to_show())),
+        );
         for result in &results {
             result.visit(&mut |_, part| concealed.add_url_passwords(part));
         }
         let is_shown = |input: &str| {
             let shows = |leaf: &Value| {
-                leaf.as_str().is_some_and(|it| it.contains(input) && !content::is_secret(it))
+                leaf.as_str().is_some_and(|text| text.contains(input) && !content::is_secret(text))
             };
             results.iter().any(|result| has_leaf(result, &shows))
         };
-        let variables = self.inspection.values().iter().map(|it| (it.key.as_str(), &it.value));
+        let variables =
+            self.inspection.values().iter().map(|entry| (entry.key.as_str(), &entry.value));
         concealed.sources(variables, |origin| origin, is_shown)
     }
 }

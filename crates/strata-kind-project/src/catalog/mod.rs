@@ -62,7 +62,8 @@ pub struct Derived {
 
 /// Evaluates the configuration for a host, without decrypting or fetching anything.
 pub fn compile(fleet: &LayeredFleet, host: HostId) -> Result<Compiled<'_>, Failure> {
-    let values = fleet.result(host).as_ref().map_err(|it| Failure::of_configuration(it.clone()))?;
+    let values =
+        fleet.result(host).as_ref().map_err(|errors| Failure::of_configuration(errors.clone()))?;
     compile_with(fleet, host, values)
 }
 
@@ -119,10 +120,13 @@ fn without_secrets(
     if marked == *values {
         return failure;
     }
-    let quiet = run(&marked).map(|it| it.diagnostics).unwrap_or_default();
-    let span_of = |error: &Diagnostic| error.primary.as_ref().map_or(Span::NONE, |it| it.span);
+    let quiet = run(&marked).map(|failure| failure.diagnostics).unwrap_or_default();
+    let span_of =
+        |error: &Diagnostic| error.primary.as_ref().map_or(Span::NONE, |label| label.span);
     for error in std::mem::take(&mut failure.diagnostics) {
-        let same = quiet.iter().find(|it| it.code == error.code && span_of(it) == span_of(&error));
+        let same = quiet
+            .iter()
+            .find(|other| other.code == error.code && span_of(other) == span_of(&error));
         failure.diagnostics.push(same.cloned().unwrap_or_else(|| without_values(error)));
     }
     failure
@@ -141,7 +145,7 @@ pub(super) fn facts_for(
 }
 
 pub(crate) fn configuration_of(fleet: &LayeredFleet) -> Option<&Configuration> {
-    fleet.form().map(|it: &ManifestForm| &it.configuration)
+    fleet.form().map(|form: &ManifestForm| &form.configuration)
 }
 
 pub(crate) fn inventory_of(fleet: &LayeredFleet) -> Option<&Arc<Inventory>> {
@@ -192,22 +196,24 @@ impl Compiled<'_> {
             let key = input.as_ref().and_then(root_of);
             let is_hidden = secret_depth.is_some()
                 || key.is_some_and(|key| self.fleet.is_secret_key(key))
-                || attribute.is_some_and(|it| {
-                    self.fleet.has_unmarked_secrets(self.host) && self.reads_secret(resource, it)
+                || attribute.is_some_and(|name| {
+                    self.fleet.has_unmarked_secrets(self.host) && self.reads_secret(resource, name)
                 });
             // `depends_on` has no step with a value.
-            let own = attribute.filter(|_| depth == 0).and_then(|it| resource.attributes.get(it));
-            let value = value.as_ref().or(own).map(|it| hidden_if(is_hidden, &resource_value(it)));
-            let value = value.map(|it| self.with_inputs_marked(&it, &steps));
+            let own =
+                attribute.filter(|_| depth == 0).and_then(|name| resource.attributes.get(name));
+            let value =
+                value.as_ref().or(own).map(|found| hidden_if(is_hidden, &resource_value(found)));
+            let value = value.map(|shown| self.with_inputs_marked(&shown, &steps));
             if value.as_ref().is_some_and(Value::contains_marks) {
                 secret_depth.get_or_insert(depth);
             }
             let mut sources =
-                input.map(|it| self.fleet.written_along(self.host, &it)).unwrap_or_default();
+                input.map(|path| self.fleet.written_along(self.host, &path)).unwrap_or_default();
             for (_, written) in &mut sources {
                 *written = hidden_if(secret_depth.is_some(), written);
             }
-            let origin = value.as_ref().and_then(|it| it.origin().address()).map(Span::at);
+            let origin = value.as_ref().and_then(|shown| shown.origin().address()).map(Span::at);
             let location = spans.first().copied().or(origin).and_then(|span| self.locate(span));
             let location = file.map(|file| Location { file, line: 1 }).or(location);
             all.push(Derived { depth, name, value, location, key, sources });
@@ -288,7 +294,7 @@ fn only_along(facts: &Map, paths: &[impl AsRef<[Key]>]) -> Map {
     let mut kept = Vec::new();
     for entry in facts {
         let rests: Vec<_> =
-            paths.iter().filter_map(|it| it.as_ref().strip_prefix(&[entry.key])).collect();
+            paths.iter().filter_map(|path| path.as_ref().strip_prefix(&[entry.key])).collect();
         if !rests.is_empty() {
             let part = entry.value.as_map().map(|map| Value::map(only_along(map, &rests)));
             kept.push((entry.key, part.unwrap_or_else(|| entry.value.clone())));

@@ -29,8 +29,8 @@ impl Compiled<'_> {
     pub fn opaque_names(&self, resources: &[&CompiledResource]) -> Vec<String> {
         let mut names = Vec::new();
         for resource in resources {
-            let opaque = resource.attributes.iter().filter(|it| resource.is_opaque(it.key));
-            names.extend(opaque.map(|it| format!("{}.{}", resource.id, it.key)));
+            let opaque = resource.attributes.iter().filter(|entry| resource.is_opaque(entry.key));
+            names.extend(opaque.map(|entry| format!("{}.{}", resource.id, entry.key)));
         }
         names
     }

@@ -222,7 +222,11 @@ fn scalar_text(value: &Value) -> Option<String> {
 /// Whether a list has a map whose keys no reported one has, as an interface that is described by hand.
 fn has_other_members(old: &Value, new: &Value) -> bool {
     let maps = |list: &Value| -> Vec<Map> {
-        list.as_seq().into_iter().flatten().filter_map(|it| it.as_map().cloned()).collect()
+        list.as_seq()
+            .into_iter()
+            .flatten()
+            .filter_map(|element| element.as_map().cloned())
+            .collect()
     };
     let reported = maps(new);
     let is_reported = |key| reported.iter().any(|map| map.get(key).is_some());

@@ -28,8 +28,8 @@ impl HostFinder {
         }
         // `--fact` is only for the selected hosts.
         let known = Self { select: self.select.clone(), ..Self::default() }.known(from, sources)?;
-        let names: BTreeSet<_> = selected.iter().map(|it| &it.name).collect();
-        let others = known.iter().filter(|it| !names.contains(&it.name));
+        let names: BTreeSet<_> = selected.iter().map(|host| &host.name).collect();
+        let others = known.iter().filter(|host| !names.contains(&host.name));
         let all: Vec<_> = selected.iter().chain(others).collect();
         let mut left = all.clone();
         let mut members = Vec::new();
@@ -37,10 +37,10 @@ impl HostFinder {
             let hosts = self
                 .matching(group, &left, &all, sources)
                 .map_err(|errors| in_group(errors, group))?;
-            left.retain(|it| !hosts.contains(&it.name));
+            left.retain(|host| !hosts.contains(&host.name));
             members.push(hosts);
         }
-        if let Some(host) = left.iter().find(|it| names.contains(&it.name)) {
+        if let Some(host) = left.iter().find(|host| names.contains(&host.name)) {
             let error =
                 Diagnostic::error("site-setting", format!("`{}` is in no group", host.name));
             let hint =
@@ -111,6 +111,6 @@ fn with_steps(
 fn in_group(errors: Diagnostics, group: &GroupSettings) -> Failure {
     let note = format!("in the group `{}` of `{}`", group.name, Settings::FILE_NAME);
     let mut all = Diagnostics::new();
-    all.extend(errors.into_iter().map(|it| it.note(note.clone())));
+    all.extend(errors.into_iter().map(|error| error.note(note.clone())));
     failure(all)
 }

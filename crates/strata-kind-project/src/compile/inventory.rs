@@ -45,7 +45,9 @@ impl HostFinder {
     ) -> Result<Vec<Facts>, Failure> {
         let reader = reader(sources).in_place(place).without_locations();
         let mut found = Vec::new();
-        for host in self.listed_in(from, place, sources)?.iter().filter(|it| is_wanted(&it.name)) {
+        for host in
+            self.listed_in(from, place, sources)?.iter().filter(|host| is_wanted(&host.name))
+        {
             found.push(hiera_facts(host.read(reader).map_err(failure)?.1));
         }
         Ok(found)

@@ -68,7 +68,10 @@ impl<'s> SavedFacts<'s> {
         let finder = HostFinder { overrides: overrides.clone(), ..HostFinder::default() };
         let found = located(|sources| finder.facts_of(differs, self.path, side.place(), sources))?;
         let found: HashMap<_, _> = found.iter().map(|host| (host_name(host), host)).collect();
-        Ok(hosts.iter().map(|it| found.get(host_name(it)).copied().unwrap_or(it).clone()).collect())
+        Ok(hosts
+            .iter()
+            .map(|host| found.get(host_name(host)).copied().unwrap_or(host).clone())
+            .collect())
     }
 
     /// Closes the changed files, and names the hosts that have no two sides to compare.
@@ -76,7 +79,8 @@ impl<'s> SavedFacts<'s> {
         let old = inventory(&self.sides.old)?;
         let new = inventory(&self.sides.new)?;
         let working = inventory(self.working)?;
-        let names: BTreeSet<_> = old.hosts().iter().chain(new.hosts()).map(|it| &it.name).collect();
+        let names: BTreeSet<_> =
+            old.hosts().iter().chain(new.hosts()).map(|host| &host.name).collect();
         for name in names {
             match (old.get(name), new.get(name)) {
                 (Some(old), Some(new)) if old.facts == new.facts || working.get(name).is_some() => {

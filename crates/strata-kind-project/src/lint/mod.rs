@@ -68,7 +68,11 @@ fn unused_variables(fleet: &LayeredFleet) -> Vec<Diagnostic> {
             .path(name.to_string())
             .hint("use it, or remove it and its values")
     };
-    configuration_of(fleet).iter().flat_map(|it| it.unused_variables()).map(finding).collect()
+    configuration_of(fleet)
+        .iter()
+        .flat_map(|configuration| configuration.unused_variables())
+        .map(finding)
+        .collect()
 }
 
 fn strays(fleet: &LayeredFleet) -> Vec<Diagnostic> {
@@ -95,6 +99,8 @@ fn strays(fleet: &LayeredFleet) -> Vec<Diagnostic> {
 fn missing_names(fleet: &LayeredFleet) -> Vec<&str> {
     let choices = fleet.table.choices.iter().flatten();
     choices
-        .filter_map(|it| if let Choice::Missing(name) = it { Some(name.as_str()) } else { None })
+        .filter_map(
+            |choice| if let Choice::Missing(name) = choice { Some(name.as_str()) } else { None },
+        )
         .collect()
 }

@@ -66,7 +66,7 @@ fn check_catalog<'h>(
     let quotes_password = |message: &Diagnostic| {
         let values: Vec<_> = fleet.result(hosts[0]).iter().cloned().map(Value::map).collect();
         let secrets = names.secret_texts_in(&values);
-        let mut passwords = secrets.iter().filter(|it| is_distinctive(it));
+        let mut passwords = secrets.iter().filter(|secret| is_distinctive(secret));
         passwords.any(|password| texts_of(message).any(|text| text.contains(password)))
     };
     let compiled = match compile(fleet, hosts[0]) {

@@ -25,10 +25,11 @@ pub(crate) struct StepSettings {
 pub(super) fn read_groups(reader: &mut SettingsReader<'_>, value: &Toml<'_>) -> Vec<GroupSettings> {
     let mut groups: Vec<GroupSettings> = Vec::new();
     let tables = reader.tables(value, "start each with `[[group]]`");
-    let names: Vec<_> = tables.iter().filter_map(|it| it.pointer("/name")?.as_str()).collect();
+    let names: Vec<_> =
+        tables.iter().filter_map(|table| table.pointer("/name")?.as_str()).collect();
     for table in tables {
         let group = group(reader, table, &names);
-        if groups.iter().any(|it| it.name == group.name) {
+        if groups.iter().any(|earlier| earlier.name == group.name) {
             let message = format!("there are two groups `{}`", group.name.escape_debug());
             reader.error(table.span, &message, "give each its own `name`");
         }
@@ -47,7 +48,7 @@ fn group(reader: &mut SettingsReader<'_>, table: &Toml<'_>, names: &[&str]) -> G
             "name" => reader.string(value).unwrap_or_default().clone_into(&mut group.name),
             "where" => group.condition = reader.string(value).map(str::to_owned),
             "batch" => {
-                let number = value.as_integer().map(|it| it.to_string());
+                let number = value.as_integer().map(|number| number.to_string());
                 group.batch = number.or_else(|| reader.string(value).map(str::to_owned));
             }
             "before" => group.before = steps(reader, value, names),

@@ -57,8 +57,9 @@ impl Site {
 
     /// Whether a word of a text is a key that the site declares secret.
     pub(super) fn names_secret_key(&self, text: &str) -> bool {
-        let mut words =
-            text.split(|it: char| !it.is_alphanumeric() && !matches!(it, '_' | '-' | ':'));
+        let mut words = text.split(|character: char| {
+            !character.is_alphanumeric() && !matches!(character, '_' | '-' | ':')
+        });
         words.any(|word| {
             !word.is_empty()
                 && self.secrets().of_key_or_member(Key::new(word.trim_end_matches(':')))
@@ -95,8 +96,8 @@ fn as_secrets(value: &Value, marks: Marks) -> Value {
 impl Interpreter for LookupInterpreter {
     fn call(&self, request: &mut Request<'_, '_>) -> Result<Reply, Diagnostics> {
         let judge = self.judge.as_deref();
-        let is_secret =
-            judge.is_some_and(|it| it.parts.iter().any(|part| part.site.has_secret_file(request)));
+        let is_secret = judge
+            .is_some_and(|fleet| fleet.parts.iter().any(|part| part.site.has_secret_file(request)));
         let Some(call) = call_of(request, is_secret) else { return Ok(Reply::Unknown(None)) };
         let (code, facts) = self.loaded.get_or_init(|| {
             (LazyCode::of(&self.tree), HostFacts::new(self.tree.scope(&self.host).without_code()))
@@ -134,7 +135,12 @@ impl strata_puppet::Host for Caller<'_, '_, '_> {
     }
 
     fn variable(&self, name: Key, path: &[Key]) -> Option<Value> {
-        match self.request.scope().assignment(&format!("::{name}")).map(|it| it.value) {
+        match self
+            .request
+            .scope()
+            .assignment(&format!("::{name}"))
+            .map(|assignment| assignment.value)
+        {
             Some(Ok(value)) => Some(as_secrets(&value, DECRYPTED)),
             Some(Err(reason)) => Some(opaque::value(&reason, &[])),
             None => self.facts.get(name, path),
@@ -147,9 +153,9 @@ impl strata_puppet::Host for Caller<'_, '_, '_> {
 
     fn may_name_secret(&self, text: &str) -> bool {
         suggests_secret(text)
-            || self
-                .judge
-                .is_some_and(|it| it.parts.iter().any(|part| part.site.names_secret_key(text)))
+            || self.judge.is_some_and(|fleet| {
+                fleet.parts.iter().any(|part| part.site.names_secret_key(text))
+            })
     }
 
     fn lookup(&mut self, asked: Question<'_>, _: &dyn Variables) -> Result<Found, Diagnostics> {
@@ -199,7 +205,7 @@ impl<'c> CatalogInterpreter<'c> {
 
 impl Interpreter for CatalogInterpreter<'_> {
     fn call(&self, request: &mut Request<'_, '_>) -> Result<Reply, Diagnostics> {
-        let call = call_of(request, self.site.is_some_and(|it| it.has_secret_file(request)));
+        let call = call_of(request, self.site.is_some_and(|site| site.has_secret_file(request)));
         let mut calls = self.calls.lock().unwrap_or_else(PoisonError::into_inner);
         match call.map_or(Some(BackendReply::Absent), |call| self.code.backend_reply(call)) {
             None => {

@@ -87,7 +87,7 @@ impl<'c> Assembly<'c> {
         let has_newline = match host.body(tree, fragment)? {
             Some(Body::Value(value)) => {
                 self.content.push(&host.catalog, &value);
-                value.unmark().0.as_str().is_some_and(|it| it.ends_with(newline))
+                value.unmark().0.as_str().is_some_and(|text| text.ends_with(newline))
             }
             Some(Body::Served { path, text }) => {
                 self.content.push_plain(&text, Some(&path));

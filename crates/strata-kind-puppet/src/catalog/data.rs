@@ -131,11 +131,11 @@ impl Data {
         let tree = &self.tree;
         let missing = self.absent.get_or_init(|| {
             let layers = [Layer::Global, Layer::Environment];
-            let levels = layers.iter().flat_map(|it| tree.levels(it).unwrap_or_default().0);
+            let levels = layers.iter().flat_map(|layer| tree.levels(layer).unwrap_or_default().0);
             levels.flat_map(|level| absent(tree, &level)).collect()
         });
         // A file that was merely never written must not hide a missing key of a real host.
-        missing.iter().any(|it| is_sample || it.is_kept_apart(tree))
+        missing.iter().any(|level| is_sample || level.is_kept_apart(tree))
     }
 
     fn choices_of(&self, variable: &str) -> Arc<[Map]> {
@@ -145,7 +145,8 @@ impl Data {
         };
         let find = || {
             let layers = self.tree.layers().unwrap_or_default();
-            let levels = layers.iter().flat_map(|it| self.tree.levels(it).unwrap_or_default().0);
+            let levels =
+                layers.iter().flat_map(|layer| self.tree.levels(layer).unwrap_or_default().0);
             levels.filter(has_variable).flat_map(|level| self.files_of(&level)).collect()
         };
         let mut known = self.choices.lock().unwrap_or_else(PoisonError::into_inner);
@@ -181,7 +182,7 @@ impl<'d> HostData<'d> {
             has_failed_lookup: false,
             has_run_backend: false,
             has_skipped_level: false,
-            is_typical: indexed.is_some_and(|it| it.site.is_typical),
+            is_typical: indexed.is_some_and(|indexed| indexed.site.is_typical),
         }
     }
 
@@ -232,8 +233,10 @@ impl<'d> HostData<'d> {
                 return Err(errors);
             }
         };
-        let nested: Vec<_> =
-            references.into_iter().map(|it| (it.key, it.found_at.is_some())).collect();
+        let nested: Vec<_> = references
+            .into_iter()
+            .map(|reference| (reference.key, reference.found_at.is_some()))
+            .collect();
         let keys = [asked.key].into_iter().chain(nested.iter().map(|(key, _)| key.as_str()));
         let mut elements_read = 0;
         if let Some(value) = &mut value {
@@ -272,7 +275,8 @@ impl<'d> HostData<'d> {
                 return None;
             }
             // On the server it may be a map, which a merge joins with the values that it hides here.
-            let hidden = self.indexed.and_then(|it| it.inputs(asked, scope, |_| leaf == value));
+            let hidden =
+                self.indexed.and_then(|indexed| indexed.inputs(asked, scope, |_| leaf == value));
             Some(
                 opaque::value(ABSENT_DATA, &[leaf, &hidden.unwrap_or(Value::NULL)])
                     .at(leaf.origin()),
@@ -303,9 +307,9 @@ impl<'d> HostData<'d> {
         };
         // A change of the other levels must change the identity.
         let known = self.search_known_levels(asked, &mut scope);
-        let known = known.ok().map(|it| it.value.unwrap_or(Value::NULL));
+        let known = known.ok().map(|found| found.value.unwrap_or(Value::NULL));
         let is_unseen = known.is_none() || self.sample().is_some();
-        let written = self.indexed.and_then(|it| it.inputs(asked, &scope, |_| is_unseen));
+        let written = self.indexed.and_then(|indexed| indexed.inputs(asked, &scope, |_| is_unseen));
         let inputs = [Some(Value::string(asked.key)), asked.tokens.cloned(), known, written];
         self.has_unknown_level = true;
         opaque::value(
@@ -315,11 +319,11 @@ impl<'d> HostData<'d> {
     }
 
     pub(super) fn site(&self) -> Option<&'d Site> {
-        self.indexed.map(|it| it.site)
+        self.indexed.map(|indexed| indexed.site)
     }
 
     pub(super) fn sample(&self) -> Option<Indexed<'d>> {
-        self.indexed.filter(|it| it.site.hosts.are_samples)
+        self.indexed.filter(|indexed| indexed.site.hosts.are_samples)
     }
 
     /// Returns an opaque value if a file that a sample only may read can change the result.
@@ -329,17 +333,18 @@ impl<'d> HostData<'d> {
         scope: &dyn Scope,
         value: Option<&Value>,
     ) -> Option<Value> {
-        let sample = self
-            .sample()
-            .filter(|it| !self.is_typical && (it.doubts == Doubts::Opaque || value.is_none()))?;
-        let inputs = sample.inputs(asked, scope, |it| it.depends_on_open_files(sample.host))?;
+        let sample = self.sample().filter(|sample| {
+            !self.is_typical && (sample.doubts == Doubts::Opaque || value.is_none())
+        })?;
+        let inputs =
+            sample.inputs(asked, scope, |question| question.depends_on_open_files(sample.host))?;
         self.is_in_doubt = true;
         Some(opaque::value(OTHER_DATA, &[value.unwrap_or(&Value::NULL), &inputs]))
     }
 
     /// Lists the variables in paths whose files the index does not account for, each with an opaque value.
     fn unseen_choices(&mut self) -> Vec<(String, Value)> {
-        let sample = self.sample().map(|it| &it.site.hosts[it.host]);
+        let sample = self.sample().map(|sample| &sample.site.hosts[sample.host]);
         let mut all = Vec::new();
         for (name, value) in self.session.unknown_variables() {
             if sample.is_none_or(|host| host.knows(name)) {
@@ -392,7 +397,9 @@ impl<'d> HostData<'d> {
     }
 
     pub(super) fn with_secrets_marked(&self, key: Key, value: Value) -> Value {
-        let Some(secrets) = self.indexed.map(|it| it.site.secrets()) else { return value };
+        let Some(secrets) = self.indexed.map(|indexed| indexed.site.secrets()) else {
+            return value;
+        };
         if secrets.of_key(key) || content::has_secret_key(&value) {
             return value.marked(SECRET);
         }
@@ -418,8 +425,8 @@ impl<'d> HostData<'d> {
         {
             return None;
         }
-        let is_single = value.is_some_and(|it| {
-            let plain = it.unmark().0;
+        let is_single = value.is_some_and(|value| {
+            let plain = value.unmark().0;
             plain.as_map().is_none() && plain.as_seq().is_none()
         });
         let found = &value.cloned().unwrap_or(Value::NULL);
@@ -458,12 +465,17 @@ impl<'d> HostData<'d> {
             && !self.data.missing_modules.contains(strata_puppet::loading::module_of(key));
         // A file that the host may read can ask for a merge, so the values below the found one count too.
         let mut all = vec![found.clone()];
-        all.extend(site.definitions(&site.key(root)).map(|it| it.entry.value.clone()));
+        all.extend(
+            site.definitions(&site.key(root)).map(|definition| definition.entry.value.clone()),
+        );
         for (name, _) in variables {
-            all.extend(self.data.choices_of(name).iter().filter_map(|it| it.get(root).cloned()));
+            all.extend(
+                self.data.choices_of(name).iter().filter_map(|choices| choices.get(root).cloned()),
+            );
         }
         let all = self.with_secrets_marked(root, Value::list(all));
-        let is_computed = |it: &Value| it.as_str().is_some_and(|it| it.contains(['%', '[']));
+        let is_computed =
+            |value: &Value| value.as_str().is_some_and(|text| text.contains(['%', '[']));
         (is_all_seen && !has_leaf(&all, &is_computed)).then_some(all)
     }
 }

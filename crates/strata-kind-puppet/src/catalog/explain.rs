@@ -54,7 +54,7 @@ impl HostCatalog {
         for cause in origins.flat_map(|origin| self.catalog.causes(origin)) {
             let Some(reason) = self.reason(cause) else { continue };
             // One line of each file leads the reader to the rest of a long value.
-            let file = |it: &Reason| it.location().map(|location| location.file.clone());
+            let file = |reason: &Reason| reason.location().map(|location| location.file.clone());
             let is_near =
                 |known: &Reason| matches!(reason, Reason::Line(_)) && file(known) == file(&reason);
             if !reasons.iter().any(|known| *known == reason || is_near(known)) {

@@ -34,7 +34,7 @@ impl ExportsAndCollectors {
     pub(crate) fn of(catalog: &Catalog) -> Self {
         let mut trade = Self::default();
         for gap in &catalog.gaps {
-            trade.imports.extend(gap.import.clone().map(|it| (it, gap.span)));
+            trade.imports.extend(gap.import.clone().map(|import| (import, gap.span)));
         }
         for resource in &catalog.resources {
             let is_collected = trade.imports.iter().any(|(import, _)| import.ty == resource.ty);
@@ -102,7 +102,8 @@ pub(crate) fn duplicates(
             Some(error(export, collector).label(*declaration, "declared here").note(note))
         });
         let of_two_others = || {
-            let is_collected = |(ty, _): &&Name| trade.imports.iter().any(|it| it.0.ty == *ty);
+            let is_collected =
+                |(ty, _): &&Name| trade.imports.iter().any(|import| import.0.ty == *ty);
             shared.iter().filter(is_collected).find_map(|shared| {
                 let mut taken = trade.takes(host, &by_name[shared]);
                 let ((first, ..), (second, export, collector)) = (taken.next()?, taken.next()?);
@@ -110,7 +111,7 @@ pub(crate) fn duplicates(
                 Some(error(export, collector).note(note))
             })
         };
-        errors.extend(of_own.or_else(of_two_others).map(|it| (host, it)));
+        errors.extend(of_own.or_else(of_two_others).map(|error| (host, error)));
     }
     errors
 }
@@ -126,6 +127,6 @@ fn error(export: &Resource, collector: Span) -> Diagnostic {
         .label(collector, "collected here")
         .hint("put the name of the exporting host into the title");
     error.hide_source = forms::has_secret(&export.title)
-        || export.parameters.iter().any(|it| forms::has_secret(&it.value));
+        || export.parameters.iter().any(|entry| forms::has_secret(&entry.value));
     error
 }

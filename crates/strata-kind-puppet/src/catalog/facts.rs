@@ -67,7 +67,7 @@ impl HostFacts {
         let mut unknown = Vec::new();
         for (name, answers) in &*read {
             for (path, answer) in answers {
-                if let Some(value) = answer.as_ref().filter(|it| opaque::is_any(it)) {
+                if let Some(value) = answer.as_ref().filter(|value| opaque::is_any(value)) {
                     unknown.push((super::reason_of(value), dotted(*name, path)));
                 }
             }
@@ -125,7 +125,7 @@ impl HostFacts {
     }
 
     fn of_agent(&self, name: Key) -> Option<Value> {
-        let name = name.as_str().filter(|it| OF_AGENT.contains(it))?;
+        let name = name.as_str().filter(|name| OF_AGENT.contains(name))?;
         let make = if name == "clientnoop" { opaque::value } else { opaque::string };
         Some(make(
             &format!("the facts lack `{name}`, which the agent adds"),
@@ -141,8 +141,10 @@ impl HostFacts {
     }
 
     fn server_facts(&self, given: Option<&Value>) -> Value {
-        let own =
-            OF_SERVER.map(Key::new).into_iter().filter_map(|it| Some((it, self.find(it, &[])?)));
+        let own = OF_SERVER
+            .map(Key::new)
+            .into_iter()
+            .filter_map(|name| Some((name, self.find(name, &[])?)));
         let given = given.and_then(Value::as_map).into_iter().flatten();
         Value::map(own.chain(given.map(|entry| (entry.key, entry.value.clone()))).collect::<Map>())
     }

@@ -30,7 +30,7 @@ impl FinishedFile {
     /// Lists all reasons why this is not the host's file byte for byte.
     pub fn omissions(&self) -> Vec<String> {
         let mut all = self.doubts.clone();
-        for doubt in self.content.lines.iter().filter_map(|it| it.doubt.as_ref()) {
+        for doubt in self.content.lines.iter().filter_map(|line| line.doubt.as_ref()) {
             if !all.contains(doubt) {
                 all.push(doubt.clone());
             }
@@ -52,8 +52,10 @@ pub(super) enum Body {
 impl HostCatalog {
     /// Returns the file that the host gets at a path. `tree` is that of the host.
     pub fn file_at(&self, tree: &Tree, path: &str) -> Option<FinishedFile> {
-        let is_wanted = |it: &&Resource| {
-            matches!(it.ty, "File" | concat::FILE) && it.is_collected && path_of(it) == path
+        let is_wanted = |resource: &&Resource| {
+            matches!(resource.ty, "File" | concat::FILE)
+                && resource.is_collected
+                && path_of(resource) == path
         };
         let resource = self.catalog.resources.iter().find(is_wanted)?;
         let mut file = self.file_of(tree, resource)?;
@@ -71,14 +73,18 @@ impl HostCatalog {
     /// Returns the file that a `File`, a `Concat` or a `Concat_file` writes, if it sets a content.
     pub fn file_of(&self, tree: &Tree, resource: &Resource) -> Option<FinishedFile> {
         let ensure = resource.parameter("ensure");
-        if ensure.and_then(Value::as_str).is_some_and(|it| !matches!(it, "file" | "present")) {
+        if ensure
+            .and_then(Value::as_str)
+            .is_some_and(|ensure| !matches!(ensure, "file" | "present"))
+        {
             return None;
         }
         let mut file = FinishedFile { path: path_of(resource), ..FinishedFile::default() };
         match resource.ty {
             "Concat" => {
                 let mut all = self.catalog.resources.iter();
-                let inner = all.find(|it| it.ty == concat::FILE && it.title == resource.title)?;
+                let inner =
+                    all.find(|other| other.ty == concat::FILE && other.title == resource.title)?;
                 return self.file_of(tree, inner);
             }
             concat::FILE => {
@@ -98,7 +104,7 @@ impl HostCatalog {
             },
             _ => return None,
         }
-        if let Some(ensure) = ensure.filter(|it| forms::is_opaque(it)) {
+        if let Some(ensure) = ensure.filter(|ensure| forms::is_opaque(ensure)) {
             file.doubts.push(format!("it may be absent: {}", reason_of(ensure)));
         }
         Some(file)
@@ -113,14 +119,17 @@ impl HostCatalog {
             return Ok(Some(Body::Value(value.clone())));
         }
         let Some(source) = resource.parameter("source") else {
-            return resource.other_parameters.as_ref().map_or(Ok(None), |it| Err(reason_of(it)));
+            return resource
+                .other_parameters
+                .as_ref()
+                .map_or(Ok(None), |others| Err(reason_of(others)));
         };
         let (path, bytes) = first_served(tree, source)?;
         let text = String::from_utf8_lossy(&bytes);
         if Unlogged::new(&self.catalog).hides_content(resource)
             || is_suspect_path(&path)
             || content::is_secret(&text)
-            || self.secret_inputs.distinctive_texts().iter().any(|it| text.contains(it))
+            || self.secret_inputs.distinctive_texts().iter().any(|secret| text.contains(secret))
         {
             return Ok(Some(Body::Value(Value::string(&*text).marked(SECRET))));
         }
@@ -143,9 +152,9 @@ fn first_served(tree: &Tree, source: &Value) -> Result<(String, Vec<u8>), String
     for (_, url) in source.leaves() {
         let name = url.as_str().and_then(served_name);
         // The server decodes escapes, and refuses to leave the directory.
-        let name =
-            name.filter(|it| !it.contains(['%', '\\']) && it.split('/').all(|part| part != ".."));
-        let Some((module, rest)) = name.and_then(|it| it.split_once('/')) else {
+        let name = name
+            .filter(|name| !name.contains(['%', '\\']) && name.split('/').all(|part| part != ".."));
+        let Some((module, rest)) = name.and_then(|name| name.split_once('/')) else {
             return Err(format!("its source {} is not a file of a module", forms::line(url)));
         };
         let Some(directory) = modules.get(module) else {

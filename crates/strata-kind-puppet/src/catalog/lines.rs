@@ -34,7 +34,9 @@ impl ExplainedLine {
         let mut main = Vec::new();
         for reason in &self.reasons {
             let name = match reason {
-                _ if self.is_verbatim && above.is_some_and(|it| it.reasons.contains(reason)) => {
+                _ if self.is_verbatim
+                    && above.is_some_and(|above| above.reasons.contains(reason)) =>
+                {
                     continue;
                 }
                 Reason::Data(name, _) | Reason::Host(name) => name,
@@ -51,7 +53,8 @@ impl ExplainedLine {
 
 /// Whether a value is a string of several lines.
 pub(crate) fn has_lines(value: &Value) -> bool {
-    let has_break = |it: &Value| it.as_str().is_some_and(|it| it.trim_end().contains('\n'));
+    let has_break =
+        |value: &Value| value.as_str().is_some_and(|text| text.trim_end().contains('\n'));
     if value.marks().is_empty() { has_break(value) } else { has_break(&value.unmark().0) }
 }
 
@@ -72,8 +75,8 @@ impl WrittenKeys {
             let mut keys = HashMap::new();
             for (key, value) in &self.found {
                 value.visit(&mut |_, part| {
-                    let names = part.as_map().into_iter().flatten().map(|it| it.key_origin);
-                    keys.extend(names.chain([part.origin()]).map(|it| (it, *key)));
+                    let names = part.as_map().into_iter().flatten().map(|entry| entry.key_origin);
+                    keys.extend(names.chain([part.origin()]).map(|origin| (origin, *key)));
                 });
             }
             keys
@@ -93,14 +96,14 @@ impl HostCatalog {
         if !has_lines(value) {
             return None;
         }
-        self.catalog.content(value).filter(|it| it.lines.len() > 1)
+        self.catalog.content(value).filter(|content| content.lines.len() > 1)
     }
 
     /// Adds the origins to each line. The catalog must be [explained](crate::Fleet::explained_catalog).
     pub fn explain_lines(&self, content: &Content) -> Vec<ExplainedLine> {
         let mut all: Vec<ExplainedLine> = Vec::with_capacity(content.lines.len());
         for line in &content.lines {
-            let previous = all.last().and_then(|it| it.location.as_ref());
+            let previous = all.last().and_then(|earlier| earlier.location.as_ref());
             let (location, is_verbatim) = self.writer_of(line, previous).unzip();
             all.push(ExplainedLine {
                 text: line.shown.clone(),
@@ -115,10 +118,10 @@ impl HostCatalog {
     fn inputs_of(&self, line: &Line) -> Vec<Reason> {
         // The last piece is usually the line break, which has only the conditions that all pieces share.
         let (others, last) = line.origins.split_at(line.last_piece);
-        let own = others.iter().filter(|it| !last.contains(it));
+        let own = others.iter().filter(|origin| !last.contains(origin));
         let mut seen = HashSet::new();
         let mut reasons = Vec::new();
-        for cause in own.chain(last).flat_map(|it| self.catalog.causes(*it)) {
+        for cause in own.chain(last).flat_map(|origin| self.catalog.causes(*origin)) {
             let cause = self.written_keys.with_key(cause);
             if !matches!(cause, Cause::Code(_)) && seen.insert(cause) {
                 reasons.extend(self.reason(cause));
@@ -146,13 +149,15 @@ impl HostCatalog {
         let file = self.sources.file_at(address)?;
         let mut location = Location::at(address, &self.sources)?;
         let mut first = location.line;
-        if let Some(previous) = previous.filter(|it| line.continues && it.file == location.file) {
+        if let Some(previous) =
+            previous.filter(|previous| line.continues && previous.file == location.file)
+        {
             location.line = previous.line;
             first = previous.line + 1;
         }
         if line.last_piece == 0 {
             for number in first..first + MAX_SKIPPED_LINES {
-                if file.line(number).is_some_and(|it| it.trim() == line.shown.trim()) {
+                if file.line(number).is_some_and(|written| written.trim() == line.shown.trim()) {
                     return Some((Location { line: number, ..location }, true));
                 }
             }

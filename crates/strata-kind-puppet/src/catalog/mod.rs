@@ -82,7 +82,8 @@ impl HostCatalog {
 
     /// Lists the root keys that the code has asked for. A key may come more than once.
     pub(crate) fn root_keys(&self) -> impl Iterator<Item = &'static str> {
-        let asked = self.catalog.lookups.iter().filter_map(|it| it.key.as_str()).map(data::root_of);
+        let asked =
+            self.catalog.lookups.iter().filter_map(|lookup| lookup.key.as_str()).map(data::root_of);
         asked.chain(self.found_keys.iter().copied()).filter_map(Key::as_str)
     }
 }
@@ -286,7 +287,7 @@ impl strata_puppet::Host for Target<'_> {
     }
 
     fn notes_hazards(&self) -> bool {
-        self.facts.preview.as_ref().is_some_and(|it| it.notes_hazards)
+        self.facts.preview.as_ref().is_some_and(|preview| preview.notes_hazards)
     }
 
     fn is_legacy_fact(&self, name: Key) -> bool {
@@ -299,7 +300,12 @@ impl strata_puppet::Host for Target<'_> {
 
     fn variable(&self, name: Key, path: &[Key]) -> Option<Value> {
         let value = self.facts.get(name, path)?;
-        Some(self.data.sample().and_then(|it| it.untyped(name, path, &value)).unwrap_or(value))
+        Some(
+            self.data
+                .sample()
+                .and_then(|sample| sample.untyped(name, path, &value))
+                .unwrap_or(value),
+        )
     }
 
     /// Both sides of a diff have the same facts for a name, and most facts then stay on the disk.
@@ -318,7 +324,7 @@ impl strata_puppet::Host for Target<'_> {
             let parameters =
                 class.value.as_map().cloned().unwrap_or_default().map_values(|_, parameter| {
                     let key = Key::new(&format!("{}::{}", class.key, parameter.key));
-                    if self.data.site().is_some_and(|it| it.secrets().of_key_or_member(key)) {
+                    if self.data.site().is_some_and(|site| site.secrets().of_key_or_member(key)) {
                         return parameter.value.clone().marked(strata_puppet::SECRET);
                     }
                     self.data.with_secrets_marked(key, parameter.value.clone())
@@ -338,7 +344,7 @@ impl strata_puppet::Host for Target<'_> {
 
     fn may_name_secret(&self, text: &str) -> bool {
         strata_site::secrets::suggests_secret(text)
-            || self.data.site().is_some_and(|it| it.names_secret_key(text))
+            || self.data.site().is_some_and(|site| site.names_secret_key(text))
     }
 
     fn unseen_value(&self, key: &str) -> Option<Value> {

@@ -62,8 +62,8 @@ impl Fleet {
     ) -> Result<HostCatalog, Diagnostics> {
         let facts = &self.facts[host as usize];
         let code = &self.place(host).0.site.code;
-        let of_code = legacy_facts::names().filter(|it| code.sets_variable(&format!("::{it}")));
-        let given = facts.parameters().iter().chain(facts.variables()).map(|it| it.key);
+        let of_code = legacy_facts::names().filter(|name| code.sets_variable(&format!("::{name}")));
+        let given = facts.parameters().iter().chain(facts.variables()).map(|entry| entry.key);
         let variables = given.chain(of_code.map(Key::new)).collect();
         let preview = Preview { withheld, variables, notes_hazards };
         self.evaluate(host, &|environment, target| {
@@ -79,7 +79,7 @@ impl Fleet {
 
 impl HostCatalog {
     pub(crate) fn reads_version_of_puppet(&self) -> bool {
-        self.facts.iter().any(|it| VERSIONS.contains(&it.trim_start_matches("facts.")))
+        self.facts.iter().any(|name| VERSIONS.contains(&name.trim_start_matches("facts.")))
     }
 }
 
@@ -107,15 +107,15 @@ impl Preview {
         match (path.first(), given.as_ref().and_then(Value::as_map)) {
             (Some(fact), _) if self.withholds(*fact) => Some(Value::map(Map::default())),
             (Some(&fact), Some(facts))
-                if facts.get(fact).is_some_and(|it| self.upgrades(fact, it)) =>
+                if facts.get(fact).is_some_and(|value| self.upgrades(fact, value)) =>
             {
                 Some(Value::map(Map::from_iter([(fact, version)])))
             }
             (Some(&fact), Some(facts)) if facts.get(fact).is_none() => {
-                Some(Value::map(Map::from_iter(derived(fact).map(|it| (fact, it)))))
+                Some(Value::map(Map::from_iter(derived(fact).map(|value| (fact, value)))))
             }
             (None, Some(facts)) => Some(Value::map(Map::new(
-                facts.iter().filter(|it| !self.withholds(it.key)).cloned().collect(),
+                facts.iter().filter(|entry| !self.withholds(entry.key)).cloned().collect(),
             ))),
             _ => given,
         }
@@ -123,8 +123,8 @@ impl Preview {
 
     fn upgrades(&self, fact: Key, given: &Value) -> bool {
         !matches!(self.withheld, Withheld::AsToday)
-            && fact.as_str().is_some_and(|it| VERSIONS.contains(&it))
-            && !given.as_str().is_some_and(|it| it.starts_with("8."))
+            && fact.as_str().is_some_and(|name| VERSIONS.contains(&name))
+            && !given.as_str().is_some_and(|version| version.starts_with("8."))
     }
 
     fn withholds(&self, fact: Key) -> bool {

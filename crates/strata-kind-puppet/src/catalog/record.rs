@@ -28,7 +28,7 @@ impl HostCatalog {
             }
             record(fields)
         };
-        let uncertain = resources.iter().filter(|it| it.condition.is_some());
+        let uncertain = resources.iter().filter(|resource| resource.condition.is_some());
         let gaps = catalog.gaps.iter().map(|gap| {
             let mut fields = self.placed(reason(&gap.cause), gap.span);
             if gap.is_exported {
@@ -47,11 +47,11 @@ impl HostCatalog {
         ];
         fields.extend([
             ("classes", list(catalog.classes.iter().map(|class| Value::string(&class.name)))),
-            ("lookups", list(catalog.lookups.iter().map(|it| lookup(it, secrets)))),
+            ("lookups", list(catalog.lookups.iter().map(|asked| lookup(asked, secrets)))),
             ("resources", list(resources.iter().map(resource))),
-            ("notices", list(catalog.notices.iter().map(|it| data(it, secrets)))),
+            ("notices", list(catalog.notices.iter().map(|notice| data(notice, secrets)))),
             ("opaque", strings(&self.opaque_names(resources))),
-            ("maybe", list(uncertain.map(|it| Value::string(it.reference())))),
+            ("maybe", list(uncertain.map(|resource| Value::string(resource.reference())))),
             ("gaps", list(gaps)),
             ("possible_errors", list(errors)),
             ("read", record(read)),
@@ -63,7 +63,10 @@ impl HostCatalog {
     /// Lists the variables and the attributes that have an opaque part: `$name` and `File[/a].content`.
     pub fn opaque_names(&self, resources: &[&Resource]) -> Vec<String> {
         let opaque_in = |map: &'_ Map| -> Vec<_> {
-            map.iter().filter(|it| forms::is_opaque(&it.value)).map(|it| it.key).collect()
+            map.iter()
+                .filter(|entry| forms::is_opaque(&entry.value))
+                .map(|entry| entry.key)
+                .collect()
         };
         let variables = opaque_in(&self.catalog.variables);
         let mut names: Vec<_> = variables.iter().map(|name| format!("${name}")).collect();
@@ -104,7 +107,7 @@ impl HostCatalog {
     fn line_records(&self, content: &Content, explains: bool) -> Value {
         if !explains {
             return list(
-                content.lines.iter().map(|it| record([("text", Value::string(&it.shown))])),
+                content.lines.iter().map(|line| record([("text", Value::string(&line.shown))])),
             );
         }
         list(self.explain_lines(content).into_iter().map(|line| {
@@ -124,8 +127,9 @@ impl HostCatalog {
     fn explanation(&self, resource: &Resource) -> [Field; 3] {
         let reasons = |reasons: &[Reason]| list(reasons.iter().map(reason_record));
         let chain = self.chain(resource).into_iter();
-        let steps = chain
-            .map(|it| record([("name", Value::string(it.name)), ("from", reasons(&it.reasons))]));
+        let steps = chain.map(|step| {
+            record([("name", Value::string(step.name)), ("from", reasons(&step.reasons))])
+        });
         let origins =
             resource.parameters.map_values(|_, entry| reasons(&self.reasons(&entry.value)));
         [
@@ -152,8 +156,12 @@ fn resource_fields(resource: &Resource, secrets: Secrets) -> Vec<Field> {
         }
     }
     if !resource.contained_in.is_empty() {
-        let plain = |it| {
-            if forms::is_opaque(it) { data(it, secrets) } else { Value::string(forms::line(it)) }
+        let plain = |value| {
+            if forms::is_opaque(value) {
+                data(value, secrets)
+            } else {
+                Value::string(forms::line(value))
+            }
         };
         let containers = resource.contained_in.iter().map(plain);
         fields.push(("contained_in", list(containers)));

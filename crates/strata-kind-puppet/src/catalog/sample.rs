@@ -42,7 +42,7 @@ impl Indexed<'_> {
         let may_be_other =
             |text: &str| matches!(text, "true" | "false") || text.parse::<i64>().is_ok();
         let leaf = path.iter().try_fold(value, |outer, key| outer.as_map()?.get(*key))?;
-        if !has_leaf(leaf, &|it| it.as_str().is_some_and(may_be_other)) {
+        if !has_leaf(leaf, &|part| part.as_str().is_some_and(may_be_other)) {
             return None;
         }
         let reference = dotted(name, path);
@@ -71,20 +71,22 @@ impl Indexed<'_> {
         is_wanted: impl FnOnce(&Question<'_>) -> bool,
     ) -> Option<Value> {
         let key = LookupKey::parse(asked.key, Dialect::Puppet7).ok()?;
-        let merge = asked.merge.and_then(|it| Merge::new(it).ok());
+        let merge = asked.merge.and_then(|written| Merge::new(written).ok());
         let question = Question::new(self.site, &key, merge.as_ref());
         if !is_wanted(&question) {
             return None;
         }
         let mut inputs = vec![question.inputs_of(self.host)];
-        inputs.extend(question.open_variables(self.host).iter().filter_map(|it| scope.lookup(it)));
+        inputs.extend(
+            question.open_variables(self.host).iter().filter_map(|name| scope.lookup(name)),
+        );
         Some(Value::list(inputs))
     }
 }
 
 /// Whether some code that Strata has not run may declare classes.
 pub(crate) fn hides_classes(catalog: &HostCatalog) -> bool {
-    catalog.catalog.blind_spots.iter().any(|it| it.range == Range::Code)
+    catalog.catalog.blind_spots.iter().any(|spot| spot.range == Range::Code)
 }
 
 /// Returns the `likely` catalog with nothing certain in it, if it shows more than the `certain` one.
@@ -104,7 +106,7 @@ pub(super) fn more_telling(certain: HostCatalog, mut likely: HostCatalog) -> Hos
         lookup.is_certain = false;
     }
     catalog.has_unseen_reader |= certain.catalog.has_unseen_reader;
-    let spot = certain.catalog.blind_spots.iter().find(|it| it.range == Range::Code);
-    catalog.add_unseen_code(cause, spot.map_or(Span::NONE, |it| it.span));
+    let spot = certain.catalog.blind_spots.iter().find(|spot| spot.range == Range::Code);
+    catalog.add_unseen_code(cause, spot.map_or(Span::NONE, |spot| spot.span));
     likely
 }

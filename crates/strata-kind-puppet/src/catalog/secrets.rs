@@ -55,7 +55,7 @@ pub(super) fn mark_secrets(
     let sources = {
         let shown = LazyCell::new(|| {
             let (files, others): (Vec<_>, Vec<_>) =
-                managed_values(catalog).into_iter().partition(|it| has_lines(it));
+                managed_values(catalog).into_iter().partition(|value| has_lines(value));
             let mut text = shown_text(others);
             // The data names a class in lower case, unlike its title.
             text.extend(catalog.classes.iter().flat_map(|class| [&class.name, "\0"]));
@@ -89,13 +89,13 @@ pub(super) fn hide_in_contents(catalog: &mut Catalog, inputs: &SecretInputs) {
 fn hide_whole_texts(catalog: &mut Catalog, hidden: &[Value], concealed: &mut Concealed) {
     let hidden = LazyCell::new(|| shown_text([&Value::list(hidden.to_vec()).unmark_deep().0]));
     let mut whole = Vec::new();
-    for entry in catalog.resources.iter().flat_map(|it| &it.parameters) {
+    for entry in catalog.resources.iter().flat_map(|resource| &resource.parameters) {
         let Some(open) = catalog.open_text(&entry.value) else { continue };
         let open = opaque::filled(&open, "x");
         let plain = entry.value.unmark().0;
         let text = plain.as_str().unwrap_or_default();
         // A secret piece may be only the start of a URL or of a key.
-        let has_rest = content::url_passwords(text).any(|it| open.contains(it))
+        let has_rest = content::url_passwords(text).any(|password| open.contains(password))
             || open.contains("PRIVATE KEY-----");
         if has_rest || content::is_secret(&open) || hidden.contains(text) {
             concealed.add_url_passwords(&Value::string(open));
@@ -113,7 +113,7 @@ pub(super) fn may_show(catalog: &Catalog, inputs: &SecretInputs) -> bool {
     // Ruby may have changed the text, for example by encoding it.
     let all = || values(catalog).chain(&catalog.ruby_inputs);
     let mut shown = shown_text(all());
-    shown.extend(all().filter_map(|it| catalog.open_text(it)));
+    shown.extend(all().filter_map(|value| catalog.open_text(value)));
     inputs.texts().any(|text| shown.contains(text))
 }
 
@@ -128,7 +128,7 @@ struct Copies {
 impl Copies {
     fn of_sensitive(catalog: &Catalog) -> Self {
         let mut copies = Self::default();
-        for value in values(catalog).filter(|it| it.contains_marks()) {
+        for value in values(catalog).filter(|value| value.contains_marks()) {
             for (_, leaf) in value.leaves().filter(|(_, it)| it.marks().contains(Marks::SENSITIVE))
             {
                 copies.add(leaf);
@@ -199,15 +199,20 @@ fn has_secret_text(leaf: &Value) -> bool {
 
 /// Lists all values that a catalog shows.
 fn values(catalog: &Catalog) -> impl Iterator<Item = &Value> {
-    let entries = catalog.resources.iter().flat_map(|it| &it.parameters).chain(&catalog.variables);
-    let titles = catalog.resources.iter().map(|it| &it.title);
+    let entries = catalog
+        .resources
+        .iter()
+        .flat_map(|resource| &resource.parameters)
+        .chain(&catalog.variables);
+    let titles = catalog.resources.iter().map(|resource| &resource.title);
     entries.map(|entry| &entry.value).chain(titles).chain(&catalog.notices)
 }
 
 /// For each resource, whether it is a class or declares others, and so only passes its parameters on.
 fn containers(catalog: &Catalog) -> Vec<bool> {
-    let mut flags: Vec<_> = catalog.resources.iter().map(|it| it.ty == "Class").collect();
-    for position in catalog.resources.iter().filter_map(|it| it.declared_by) {
+    let mut flags: Vec<_> =
+        catalog.resources.iter().map(|resource| resource.ty == "Class").collect();
+    for position in catalog.resources.iter().filter_map(|resource| resource.declared_by) {
         flags[position] = true;
     }
     flags

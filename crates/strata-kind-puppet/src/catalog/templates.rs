@@ -26,18 +26,22 @@ impl Fleet {
         let Some(evaluated) = evaluated.transpose()? else { return Ok(Vec::new()) };
         let path = clean(path);
         let is_from_template = |line: &Line| {
-            let addresses = line.origins.iter().filter_map(|it| it.address());
-            addresses.filter_map(|it| evaluated.sources.file_at(it)).any(|it| it.name() == path)
+            let addresses = line.origins.iter().filter_map(|origin| origin.address());
+            addresses
+                .filter_map(|address| evaluated.sources.file_at(address))
+                .any(|file| file.name() == path)
         };
         let mut all: Vec<Rendering> = Vec::new();
         // A defined type passes a text on to the resources inside it, which say more.
         for resource in evaluated.catalog.resources.iter().rev() {
-            for content in
-                resource.parameters.iter().filter_map(|it| evaluated.catalog.content(&it.value))
+            for content in resource
+                .parameters
+                .iter()
+                .filter_map(|entry| evaluated.catalog.content(&entry.value))
             {
                 let text = content.shown();
                 if content.lines.iter().any(is_from_template)
-                    && all.iter().all(|it| it.text != text)
+                    && all.iter().all(|earlier| earlier.text != text)
                 {
                     all.insert(0, Rendering { resource: resource.reference(), text });
                 }
@@ -53,7 +57,9 @@ impl Fleet {
         let path = clean(path);
         let reads = |host: &HostId| {
             let evaluated = self.typical_catalog(*host, false);
-            evaluated.ok().map(|it| it.catalog.files.iter().any(|file| clean(file) == path))
+            evaluated
+                .ok()
+                .map(|evaluated| evaluated.catalog.files.iter().any(|file| clean(file) == path))
         };
         // Hosts with one role have similar names, so this takes large steps through the list.
         let count = self.hosts().len() as HostId;

@@ -19,7 +19,8 @@ pub(crate) struct Unlogged<'c> {
 
 impl<'c> Unlogged<'c> {
     pub(crate) fn new(catalog: &'c Catalog) -> Self {
-        let is_wanted = |it: &&Resource| ASSEMBLERS.contains(&it.ty) && shows_no_diff(it);
+        let is_wanted =
+            |resource: &&Resource| ASSEMBLERS.contains(&resource.ty) && shows_no_diff(resource);
         Self { assemblers: catalog.resources.iter().filter(is_wanted).collect() }
     }
 
@@ -33,7 +34,7 @@ impl<'c> Unlogged<'c> {
         let mut values = Vec::new();
         for (ty, name) in PASSWORDS {
             if resource.ty == ty {
-                values.extend(resource.parameter(name).filter(|it| !locks_account(it)));
+                values.extend(resource.parameter(name).filter(|value| !locks_account(value)));
             }
         }
         if self.hides_content(resource) {

@@ -57,7 +57,10 @@ impl MainManifest for Shared {
         match self.environment().variables(&mut target, name, is_top) {
             Ok(variables) => {
                 let keys = &target.data.found_keys;
-                variables.into_iter().map(|it| (it.name, assignment(it, keys))).collect()
+                variables
+                    .into_iter()
+                    .map(|variable| (variable.name, assignment(variable, keys)))
+                    .collect()
             }
             Err(errors) => errors.iter().take(1).map(|error| (name, failure(error))).collect(),
         }
@@ -70,7 +73,7 @@ fn assignment(
     keys: &[Key],
 ) -> Assignment {
     // The judge of secrets needs these variables itself, so a guess must do.
-    let is_secret = keys.iter().chain([&name]).filter_map(|it| it.as_str()).any(suggests_secret);
+    let is_secret = keys.iter().chain([&name]).filter_map(|key| key.as_str()).any(suggests_secret);
     let value = match opaque::reason(&value) {
         Some(reason) => Err(reason),
         // The paths of levels are shown.
@@ -86,7 +89,7 @@ fn assignment(
 }
 
 pub(crate) fn failure(error: &Diagnostic) -> Assignment {
-    let place = error.primary.as_ref().map_or(Origin::NONE, |it| Origin::at(it.span.start));
+    let place = error.primary.as_ref().map_or(Origin::NONE, |label| Origin::at(label.span.start));
     Assignment::new(Err(format!("it fails: {}", error.message)), place)
 }
 
@@ -127,9 +130,11 @@ impl Site {
         let find = || {
             let mut keys = HashSet::new();
             if self.has_variables_from_data() {
-                for used in self.hierarchy.levels.iter().flat_map(|it| &it.tokens().variables) {
-                    let assignments = self.hosts.iter().filter_map(|it| it.assignment(&used.name));
-                    keys.extend(assignments.flat_map(|it| it.keys));
+                for used in self.hierarchy.levels.iter().flat_map(|level| &level.tokens().variables)
+                {
+                    let assignments =
+                        self.hosts.iter().filter_map(|host| host.assignment(&used.name));
+                    keys.extend(assignments.flat_map(|assignment| assignment.keys));
                 }
             }
             keys

@@ -133,7 +133,7 @@ impl Wildcard {
     pub(crate) fn precision(&self) -> Precision {
         match &self.0[..] {
             [_] => Precision::Exact,
-            pieces if pieces.iter().any(|it| it.contains(char::is_alphanumeric)) => {
+            pieces if pieces.iter().any(|piece| piece.contains(char::is_alphanumeric)) => {
                 Precision::Partial
             }
             _ => Precision::Nothing,

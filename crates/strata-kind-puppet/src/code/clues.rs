@@ -51,7 +51,7 @@ impl Unparsed {
                 Precision::Exact => {}
                 Precision::Partial => clues.computed.extend([key]),
                 Precision::Nothing => {
-                    clues.reads_any = call.get(0).map(|it| source.span(it.range()));
+                    clues.reads_any = call.get(0).map(|argument| source.span(argument.range()));
                 }
             }
         }

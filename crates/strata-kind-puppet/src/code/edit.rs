@@ -52,7 +52,7 @@ impl LazyCode {
             }
             // The search for `type` finds more than aliases, so only a difference counts.
             let has_alias = !file.found.aliases.is_empty()
-                || file.unparsed.as_ref().is_some_and(|it| !it.aliases.is_empty())
+                || file.unparsed.as_ref().is_some_and(|unparsed| !unparsed.aliases.is_empty())
                 || !defined_types(&old).eq(defined_types(&new));
             is_contained &= matches!(*directory, "manifests" | "templates" | "plans")
                 && !file.place.is_main_manifest()
@@ -90,11 +90,14 @@ impl Code {
         let is_it = |file: &CodeFile| files.identity(&file.place.path) == identity;
         // Resolving a path is slow, so the likely files go first, and then only those of the same size.
         let name = identity.rsplit('/').next().unwrap_or(identity);
-        let named = || self.files.iter().filter(|it| it.place.path.ends_with(name));
-        let exact = named().find(|it| clean(&it.place.path) == identity);
-        let Some(known) = exact.or_else(|| named().find(|it| is_it(it))) else { return Vec::new() };
-        let is_same =
-            |it: &Arc<CodeFile>| Arc::ptr_eq(it, known) || it.size == known.size && is_it(it);
+        let named = || self.files.iter().filter(|candidate| candidate.place.path.ends_with(name));
+        let exact = named().find(|candidate| clean(&candidate.place.path) == identity);
+        let Some(known) = exact.or_else(|| named().find(|candidate| is_it(candidate))) else {
+            return Vec::new();
+        };
+        let is_same = |candidate: &Arc<CodeFile>| {
+            Arc::ptr_eq(candidate, known) || candidate.size == known.size && is_it(candidate)
+        };
         (0..self.files.len()).filter(|at| is_same(&self.files[*at])).collect()
     }
 
@@ -140,7 +143,8 @@ struct Interface<'f> {
 
 impl<'f> Interface<'f> {
     fn of(file: &'f CodeFile) -> Self {
-        let names = |all: &'f [Definition]| all.iter().map(|it| it.name.as_str()).collect();
+        let names =
+            |all: &'f [Definition]| all.iter().map(|definition| definition.name.as_str()).collect();
         let mut variables = Variables::default();
         variables.add(file);
         Self {

@@ -76,9 +76,13 @@ impl<'s> CodeIndex<'s> {
 
     /// Lists the files of the main manifest that have a word.
     pub fn main_files_with(self, word: &str) -> Vec<&'s str> {
-        let has_word = |path: &&str| self.read(path).is_some_and(|it| it.text().contains(word));
+        let has_word = |path: &&str| self.read(path).is_some_and(|file| file.text().contains(word));
         let places = self.site.code.layout().environment.places.iter();
-        places.filter(|it| it.is_main_manifest()).map(|it| &*it.path).filter(has_word).collect()
+        places
+            .filter(|place| place.is_main_manifest())
+            .map(|place| &*place.path)
+            .filter(has_word)
+            .collect()
     }
 
     /// Lists the files that may define a name, the likeliest first.
@@ -113,8 +117,11 @@ impl<'s> CodeIndex<'s> {
         self,
         class: &str,
     ) -> impl Iterator<Item = (&'s str, Option<&'s str>)> + use<'s> {
-        let all = self.site.code.read().class(class).into_iter().flat_map(|it| &it.parameters);
-        all.map(|it| (it.name.as_str(), it.ty.as_ref().map(|ty| ty.text.as_str())))
+        let all =
+            self.site.code.read().class(class).into_iter().flat_map(|class| &class.parameters);
+        all.map(|parameter| {
+            (parameter.name.as_str(), parameter.ty.as_ref().map(|ty| ty.text.as_str()))
+        })
     }
 
     /// Returns the type of a key's parameter as written, or else that of a call that looks it up.
@@ -122,9 +129,11 @@ impl<'s> CodeIndex<'s> {
         let code = self.site.code.read();
         let of_call = || {
             let mut calls = code.lookups(key).into_iter().map(|(call, _)| call);
-            calls.find_map(|it| it.ty.as_ref().filter(|_| it.key.as_literal() == Some(key)))
+            calls.find_map(|call| call.ty.as_ref().filter(|_| call.key.as_literal() == Some(key)))
         };
-        Some(&code.parameter(key).and_then(|it| it.ty.as_ref()).or_else(of_call)?.text)
+        Some(
+            &code.parameter(key).and_then(|parameter| parameter.ty.as_ref()).or_else(of_call)?.text,
+        )
     }
 
     /// Lists the members of the `Enum`s in a type and its aliases.
@@ -134,7 +143,7 @@ impl<'s> CodeIndex<'s> {
 
     /// Lists the directory of each installed module.
     pub fn modules(self) -> impl Iterator<Item = (&'s str, &'s str)> {
-        self.site.code.layout().roots.iter().map(|it| (it.name(), it.directory()))
+        self.site.code.layout().roots.iter().map(|root| (root.name(), root.directory()))
     }
 
     /// Lists the root keys that start with a prefix, and that some data has or some call spells out.
@@ -144,7 +153,7 @@ impl<'s> CodeIndex<'s> {
     {
         let of_data = self.site.keys().map(strata_hiera::LookupKey::as_str);
         of_data
-            .filter(move |it| it.starts_with(prefix))
+            .filter(move |key| key.starts_with(prefix))
             .chain(self.site.code.read().calls.keys(prefix))
     }
 
@@ -168,10 +177,14 @@ impl<'s> CodeIndex<'s> {
         let Some(key) = Key::known(key) else { return Vec::new() };
         let mut all = Vec::new();
         for file in &self.site.hierarchy.files {
-            let tokens = file.tokens.iter().flat_map(|it| &it.keys);
-            all.extend(tokens.filter(|it| it.name.root() == key).map(|it| it.span));
-            let options = file.options.iter().filter(|it| it.exact_key() == Some(key));
-            all.extend(options.map(|it| span(it.written().key_origin)));
+            let tokens = file.tokens.iter().flat_map(|tokens| &tokens.keys);
+            all.extend(
+                tokens
+                    .filter(|reference| reference.name.root() == key)
+                    .map(|reference| reference.span),
+            );
+            let options = file.options.iter().filter(|entry| entry.exact_key() == Some(key));
+            all.extend(options.map(|entry| span(entry.written().key_origin)));
         }
         all
     }
@@ -179,8 +192,8 @@ impl<'s> CodeIndex<'s> {
     /// Locates the strings in the data that name a class for `include`.
     pub fn mentions_of_class(self, class: &str) -> Vec<Span> {
         let mut all = Vec::new();
-        for key in self.site.code.keys_of_classes().filter_map(|it| Key::known(it)) {
-            for value in self.site.hierarchy.files.iter().filter_map(|it| it.map.get(key)) {
+        for key in self.site.code.keys_of_classes().filter_map(|name| Key::known(name)) {
+            for value in self.site.hierarchy.files.iter().filter_map(|file| file.map.get(key)) {
                 let names = class_names(value).into_iter().filter(|(name, _)| name == class);
                 all.extend(names.map(|(_, origin)| span(origin)));
             }
@@ -216,7 +229,8 @@ impl<'s> CodeIndex<'s> {
 
     /// Reads the comment that ends `before`, for the definition below it or for one of its parameters.
     pub fn documentation(before: &str, parameter: Option<&str>) -> Option<String> {
-        let text = parameter.map_or_else(|| summary(before), |it| parameter_text(before, it));
+        let text = parameter
+            .map_or_else(|| summary(before), |parameter| parameter_text(before, parameter));
         text.filter(|text| !content::is_secret(text))
     }
 }

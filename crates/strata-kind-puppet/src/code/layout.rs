@@ -243,8 +243,9 @@ impl<'a> Finder<'a> {
     ) -> Vec<Place> {
         self.modules.are_computed = puppetfile.may_list_more();
         let listed: Vec<_> = puppetfile.names().map(str::to_owned).collect();
-        let is_local =
-            |name: &str| puppetfile.module(name).is_some_and(|it| it.source == Source::Local);
+        let is_local = |name: &str| {
+            puppetfile.module(name).is_some_and(|module| module.source == Source::Local)
+        };
         let mut fetched: HashSet<_> =
             listed.iter().filter(|name| !is_local(name)).cloned().collect();
         if self.own_module(root).is_some() {
@@ -284,20 +285,20 @@ impl<'a> Finder<'a> {
         let find = |base: &str, name: &str| {
             let path = join(base, name);
             let is_new =
-                is_module_name(name) && installed.iter().all(|it| it.module() != Some(name));
+                is_module_name(name) && installed.iter().all(|root| root.module() != Some(name));
             if !is_new || !files.exists(&join(&path, "manifests")) {
                 return None;
             }
             Some(Place { path, name: Some(name.to_owned()), ..Place::default() })
         };
         let has_roles = |base: &String| {
-            ["profile", "profiles", "role"].iter().any(|it| find(base, it).is_some())
+            ["profile", "profiles", "role"].iter().any(|name| find(base, name).is_some())
         };
         let bases = [".", "site", "site-modules", "dist", "modules"].map(|base| join(root, base));
         let Some(base) = bases.into_iter().find(has_roles) else { return Vec::new() };
         let found: Vec<_> =
-            self.list(&base).iter().flatten().filter_map(|it| find(&base, it)).collect();
-        self.modules.expect(found.iter().filter_map(|it| it.name.as_ref()));
+            self.list(&base).iter().flatten().filter_map(|name| find(&base, name)).collect();
+        self.modules.expect(found.iter().filter_map(|root| root.name.as_ref()));
         self.modules.overlooked = Some(base);
         found
     }
@@ -322,8 +323,9 @@ impl<'a> Finder<'a> {
             }
             // `puppet apply` may get any manifest at the top, so the keys that those read are in use.
             let entries = self.list(root).unwrap_or_default();
-            for file in
-                entries.iter().filter(|it| it.rsplit_once('.').is_some_and(|it| it.1 == "pp"))
+            for file in entries
+                .iter()
+                .filter(|name| name.rsplit_once('.').is_some_and(|parts| parts.1 == "pp"))
             {
                 let language = Some(Language::Manifest);
                 self.listing.places.push(Place {
@@ -385,7 +387,7 @@ impl<'a> Finder<'a> {
     /// Lists a directory without hidden files and backups.
     fn list(&mut self, directory: &str) -> Option<Vec<String>> {
         let is_backup =
-            |name: &str| ["~", "#", ".bak", ".orig"].iter().any(|it| name.ends_with(it));
+            |name: &str| ["~", "#", ".bak", ".orig"].iter().any(|ending| name.ends_with(ending));
         let mut entries = self.record(self.files.list(directory, Entries::All))?;
         entries.retain(|name| !name.starts_with('.') && !is_backup(name));
         Some(entries)
@@ -434,8 +436,9 @@ pub fn module_directories(tree: &Tree) -> BTreeMap<String, String> {
 
 /// Lists the modules whose directories are empty, as that of a git submodule is until it is checked out.
 pub(crate) fn empty_modules(tree: &Tree) -> impl Iterator<Item = String> {
-    let is_empty =
-        |path: &str| tree.files().list(path, Entries::All).is_ok_and(|it| it == Some(Vec::new()));
+    let is_empty = |path: &str| {
+        tree.files().list(path, Entries::All).is_ok_and(|names| names == Some(Vec::new()))
+    };
     module_directories(tree)
         .into_iter()
         .filter(move |(_, path)| !has_manifests(tree.files(), path) && is_empty(path))
@@ -460,7 +463,7 @@ pub(crate) fn main_manifest_path(tree: &Tree, root: &str) -> String {
         return clean(named);
     }
     let text = Finder::new(tree.files()).text(&join(root, "environment.conf"));
-    let [usual, for_apply] = ["manifests", "site.pp"].map(|it| join(root, it));
+    let [usual, for_apply] = ["manifests", "site.pp"].map(|name| join(root, name));
     match settings::manifest(&text) {
         Some(named) => join(root, named),
         None if !tree.files().exists(&usual) && tree.files().exists(&for_apply) => for_apply,

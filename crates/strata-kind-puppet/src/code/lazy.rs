@@ -138,7 +138,7 @@ impl LazyCode {
     /// Lists the start and the variable of each class name such as `"role::${role}"` in the main manifest.
     pub(crate) fn computed_classes(&self) -> Vec<(String, String)> {
         let mut all = Vec::new();
-        for file in self.read().files.iter().filter(|it| it.place.is_main_manifest()) {
+        for file in self.read().files.iter().filter(|file| file.place.is_main_manifest()) {
             // The index has the errors. Its own signatures no longer name the variables.
             let Ok(Some(parsed)) = self.file(&file.place.path, u64::MAX) else { continue };
             let Ok(written) = parsed.signatures(Language::Manifest) else { continue };
@@ -158,12 +158,12 @@ impl LazyCode {
     /// Lists the text of each manifest that does not look like part of a library.
     pub(crate) fn own_manifests(&self) -> Vec<&str> {
         let libraries =
-            self.layout().roots.iter().filter(|it| it.is_like_library(self.tree().files()));
+            self.layout().roots.iter().filter(|root| root.is_like_library(self.tree().files()));
         let libraries: BTreeSet<_> = libraries.map(Module::name).collect();
         let mut texts = Vec::new();
-        for file in self.read().files.iter().filter(|it| it.place.directory == "manifests") {
-            if file.place.module().is_none_or(|it| !libraries.contains(it)) {
-                texts.extend(file.source.as_ref().map(|it| &**it.text()));
+        for file in self.read().files.iter().filter(|file| file.place.directory == "manifests") {
+            if file.place.module().is_none_or(|module| !libraries.contains(module)) {
+                texts.extend(file.source.as_ref().map(|source| &**source.text()));
             }
         }
         texts

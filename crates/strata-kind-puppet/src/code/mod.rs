@@ -148,7 +148,7 @@ impl Code {
             .iter()
             .map(|(_, precision)| *precision)
             .min()
-            .filter(|it| *it != Precision::Nothing)?;
+            .filter(|precision| *precision != Precision::Nothing)?;
         let merges = calls.into_iter().filter_map(|(call, precision)| match &call.merge {
             Merge::Literal(merge) if precision == best => Some((call, merge)),
             _ => None,
@@ -160,7 +160,7 @@ impl Code {
     pub(crate) fn is_read_outside_classes(&self, key: &str) -> bool {
         let others = self.files.iter().filter(|file| !file.place.path.contains("manifests/"));
         let spans: HashSet<_> =
-            others.flat_map(|file| &file.found.lookups).map(|it| it.span).collect();
+            others.flat_map(|file| &file.found.lookups).map(|call| call.span).collect();
         self.may_hide(key) || self.calls.of(key).any(|(call, _)| spans.contains(&call.span))
     }
 
@@ -179,9 +179,10 @@ impl Code {
         let Some((class, name)) = key.rsplit_once("::") else { return false };
         match self.classes.get(class) {
             // A syntax error may have cost it this parameter.
-            Some(&(file, _)) => {
-                self.files[file].unparsed.as_ref().is_some_and(|it| it.words.contains(name))
-            }
+            Some(&(file, _)) => self.files[file]
+                .unparsed
+                .as_ref()
+                .is_some_and(|unparsed| unparsed.words.contains(name)),
             None => self.may_hide_class(class),
         }
     }
@@ -195,7 +196,8 @@ impl Code {
 
     /// Whether a root key is in the code as a string, which may end up in a lookup.
     pub(crate) fn quotes(&self, key: &str) -> bool {
-        let roots = self.texts().flat_map(clues::strings).filter_map(|it| it.split('.').next());
+        let roots =
+            self.texts().flat_map(clues::strings).filter_map(|string| string.split('.').next());
         self.strings.get_or_init(|| roots.map(str::to_owned).collect()).contains(key)
     }
 
@@ -251,7 +253,7 @@ impl Code {
         // In reverse, so that the first of two files with the same rank wins.
         for (id, file) in files.iter().enumerate().rev() {
             let CodeFile { place, found, .. } = &**file;
-            if place.module().is_some_and(|it| self.modules.lacks(it)) {
+            if place.module().is_some_and(|module| self.modules.lacks(module)) {
                 continue;
             }
             let mut is_loaded = |directory: &'static str, name: &str| {

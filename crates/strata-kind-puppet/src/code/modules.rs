@@ -57,7 +57,9 @@ impl Declared {
             }
             if !file.place.is_external {
                 let declarations = file.found.declarations.iter();
-                declared.classes.extend(declarations.map(|it| it.class.to_string()));
+                declared
+                    .classes
+                    .extend(declarations.map(|declaration| declaration.class.to_string()));
             }
         }
         declared.modules = declared.classes.iter().map(|class| module_of(class)).collect();
@@ -77,7 +79,7 @@ impl Code {
     }
 
     fn declared(&self) -> &Declared {
-        self.declared.get_or_init(|| Declared::new(self.files.iter().map(|it| &**it)))
+        self.declared.get_or_init(|| Declared::new(self.files.iter().map(|file| &**file)))
     }
 }
 
@@ -97,7 +99,7 @@ impl Modules {
 
     pub(super) fn with_code(&self, files: &[Arc<CodeFile>]) -> Self {
         let mut all = self.clone();
-        for CodeFile { place, found, .. } in files.iter().map(|it| &**it) {
+        for CodeFile { place, found, .. } in files.iter().map(|file| &**file) {
             // `$settings::…` is built in.
             for name in found.modules.iter().filter(|name| *name != "settings") {
                 all.mentioned.get_or_insert_with(name, Clone::clone);

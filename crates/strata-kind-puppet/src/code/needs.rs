@@ -68,7 +68,12 @@ impl Site {
                 if key.contains("::") && (may_copy || !tokens.is_empty()) {
                     names.insert(module_of(key).to_owned());
                 }
-                names.extend(tokens.iter().filter_map(|it| it.name.module()).map(str::to_owned));
+                names.extend(
+                    tokens
+                        .iter()
+                        .filter_map(|reference| reference.name.module())
+                        .map(str::to_owned),
+                );
             }
         }
         names

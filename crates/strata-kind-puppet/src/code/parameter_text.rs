@@ -19,7 +19,7 @@ pub(crate) fn parameter_text(before: &str, name: &str) -> Option<String> {
     let is_continued = |line: &&&str| line.trim().is_empty() || indent(line) > indent(lines[start]);
     let rest = lines[start + 1..].iter().take_while(is_continued);
     let words: Vec<_> =
-        [&first].into_iter().chain(rest).flat_map(|it| it.split_whitespace()).collect();
+        [&first].into_iter().chain(rest).flat_map(|line| line.split_whitespace()).collect();
     if words.is_empty() { None } else { Some(words.join(" ")) }
 }
 
@@ -34,10 +34,10 @@ pub(crate) fn summary(before: &str) -> Option<String> {
         !line.contains(char::is_alphanumeric)
             || ["=", "#", "Class:", "Define:", "SPDX-", "frozen_string"]
                 .iter()
-                .any(|it| line.starts_with(it))
+                .any(|start| line.starts_with(start))
     };
     let paragraph = lines.iter().skip_while(|line| is_filler(line));
-    let paragraph = paragraph.take_while(|it| !is_filler(it) && !it.starts_with(['@', '[']));
+    let paragraph = paragraph.take_while(|line| !is_filler(line) && !line.starts_with(['@', '[']));
     let words: Vec<_> = paragraph.flat_map(|line| line.split_whitespace()).collect();
     if words.is_empty() { None } else { Some(words.join(" ")) }
 }
@@ -45,7 +45,7 @@ pub(crate) fn summary(before: &str) -> Option<String> {
 /// Lists the lines of the comment that ends a text, without their `#`.
 fn comment_lines(before: &str) -> Vec<&str> {
     let above = before.lines().rev().map(str::trim);
-    let comment = above.skip_while(|line| line.is_empty()).map_while(|it| it.strip_prefix('#'));
+    let comment = above.skip_while(|line| line.is_empty()).map_while(|line| line.strip_prefix('#'));
     let mut lines: Vec<_> = comment.collect();
     lines.reverse();
     lines

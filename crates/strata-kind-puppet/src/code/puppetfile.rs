@@ -65,7 +65,7 @@ pub(crate) fn changed_lines(trees: OldAndNew<&Tree>, compared: &[String]) -> Vec
     for module in &new.modules {
         let name = &module.name;
         let before = old.module(name);
-        let is_changed = if before.is_some_and(|it| it.is_same(module)) {
+        let is_changed = if before.is_some_and(|earlier| earlier.is_same(module)) {
             old.unversioned.contains(name) != new.unversioned.contains(name)
         } else {
             !compared.contains(name)
@@ -74,22 +74,24 @@ pub(crate) fn changed_lines(trees: OldAndNew<&Tree>, compared: &[String]) -> Vec
             lines.push(format!("{path}:{} ({name})", module.line));
         }
     }
-    for flaw in unmatched(&new.flaws, &old.flaws, |it| &it.identity) {
+    for flaw in unmatched(&new.flaws, &old.flaws, |flaw| &flaw.identity) {
         lines.push(format!("{path}:{} ({})", flaw.line, flaw.reason));
     }
-    for added in unmatched(&new.unread, &old.unread, |it| &it.identity) {
+    for added in unmatched(&new.unread, &old.unread, |statement| &statement.identity) {
         let module = added.module.as_ref().map(|name| format!(" ({name})")).unwrap_or_default();
         lines.push(format!("{path}:{}{module}", added.line));
     }
     for name in old.names() {
-        if new.names().all(|it| it != name) && compared.iter().all(|it| it != name) {
+        if new.names().all(|other| other != name) && compared.iter().all(|other| other != name) {
             lines.push(format!("{path} ({name} removed)"));
         }
     }
     if lines.is_empty() {
-        if let Some(flaw) = unmatched(&old.flaws, &new.flaws, |it| &it.identity).first() {
+        if let Some(flaw) = unmatched(&old.flaws, &new.flaws, |flaw| &flaw.identity).first() {
             lines.push(format!("{path} (line {} repaired)", flaw.line));
-        } else if let Some(gone) = unmatched(&old.unread, &new.unread, |it| &it.identity).first() {
+        } else if let Some(gone) =
+            unmatched(&old.unread, &new.unread, |statement| &statement.identity).first()
+        {
             lines.push(format!("{path} (line {} removed)", gone.line));
         }
     }

@@ -72,10 +72,12 @@ impl SensitiveKeys {
 
     /// The edit must leave the type aliases alone.
     pub(super) fn after_edit<'p>(&self, edited: impl Iterator<Item = &'p Place>) -> Self {
-        let known = self.declared.get().map(|it| &it.naming).or(self.candidates.as_ref());
+        let known =
+            self.declared.get().map(|declared| &declared.naming).or(self.candidates.as_ref());
         let Some(known) = known.filter(|_| self.modules.is_none()) else { return Self::default() };
         let mut candidates = known.clone();
-        candidates.extend(edited.filter(|new| known.iter().all(|it| it.path != new.path)).cloned());
+        candidates
+            .extend(edited.filter(|new| known.iter().all(|old| old.path != new.path)).cloned());
         Self { candidates: Some(candidates), ..Self::default() }
     }
 
@@ -87,17 +89,19 @@ impl SensitiveKeys {
 impl LazyCode {
     /// Whether code treats a root key as `Sensitive`, or may do so in a file that was not parsed.
     pub(crate) fn is_sensitive(&self, key: &str) -> bool {
-        self.any_declaration(key, |it| it.has(key))
+        self.any_declaration(key, |declaration| declaration.has(key))
     }
 
     /// Whether code wraps a member of a root key alone.
     pub(crate) fn has_sensitive_member(&self, key: &str) -> bool {
-        self.any_declaration(key, |it| it.members.contains_key(key))
+        self.any_declaration(key, |declaration| declaration.members.contains_key(key))
     }
 
     /// Whether a variable such as `db::login` goes into `Sensitive`, whole or in part.
     pub(crate) fn is_wrapped(&self, variable: &str) -> bool {
-        self.any_declaration(variable, |it| it.carriers.contains(&Key::new(variable)))
+        self.any_declaration(variable, |declaration| {
+            declaration.carriers.contains(&Key::new(variable))
+        })
     }
 
     /// Lists the members that the code wraps alone, as far as it has been searched.
@@ -336,9 +340,11 @@ impl Declarations {
     }
 
     fn add_key(&mut self, pattern: &Pattern, tie: Tie) {
-        if let Some(Ok(key)) = pattern.as_literal().map(|it| LookupKey::parse(it, Dialect::Hiera)) {
+        if let Some(Ok(key)) =
+            pattern.as_literal().map(|literal| LookupKey::parse(literal, Dialect::Hiera))
+        {
             // A merge moves the elements of a list.
-            let is_named = key.segments().iter().all(|it| matches!(it, Segment::Name(_)));
+            let is_named = key.segments().iter().all(|segment| matches!(segment, Segment::Name(_)));
             if is_named && (tie != Tie::Whole || !key.segments().is_empty()) {
                 let members = self.members.entry(key.root().to_string()).or_default();
                 return members.push(SecretMember { key, tie });
@@ -366,7 +372,10 @@ impl Declarations {
         let class = class.to_lowercase();
         self.keys.contains(&format!("{class}::{name}"))
             || self.unreadable.contains(&class)
-            || self.broken.values().any(|it| it.words.contains(&class) && it.words.contains(name))
+            || self
+                .broken
+                .values()
+                .any(|file| file.words.contains(&class) && file.words.contains(name))
     }
 }
 

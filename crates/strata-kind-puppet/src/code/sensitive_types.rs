@@ -100,13 +100,13 @@ impl LazyCode {
 
     fn aliases_in(&self, places: &[Place]) -> AliasTable {
         let mut table = AliasTable::new();
-        for place in places.iter().filter(|it| it.language == Some(Language::Manifest)) {
+        for place in places.iter().filter(|place| place.language == Some(Language::Manifest)) {
             let file = CodeFile::read_if(self, place, |text| {
                 place.directory == "types" || defined_types(text).next().is_some()
             });
             for alias in &file.found.aliases {
                 let names = table.entry(alias.name.trim_start_matches("::").to_lowercase());
-                names.or_default().extend(alias.names.iter().map(|it| it.to_lowercase()));
+                names.or_default().extend(alias.names.iter().map(|name| name.to_lowercase()));
             }
             for alias in file.unparsed.iter().flat_map(|clues| &clues.aliases) {
                 table.insert(alias.to_lowercase(), vec![SENSITIVE.to_owned()]);

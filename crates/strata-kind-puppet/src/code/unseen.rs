@@ -58,7 +58,8 @@ impl Unseen {
         let mut unseen = Self::default();
         // `inline_epp(lookup(…))` makes a template of any string.
         for file in hierarchy.files.iter().filter(|file| file.text.text().contains("<%")) {
-            let tags = file.text.text().split("<%").skip(1).filter_map(|it| it.split("%>").next());
+            let tags =
+                file.text.text().split("<%").skip(1).filter_map(|tag| tag.split("%>").next());
             unseen.add(file.text.name().to_owned(), &tags.collect::<Vec<_>>().join("\n"));
         }
         for (file, level) in hierarchy.files.iter().zip(hierarchy.named_by.iter()) {
@@ -83,7 +84,7 @@ impl Unseen {
                 continue;
             };
             let plaintext = lossy(&plaintext);
-            for token in plaintext.split("%{").skip(1).filter_map(|it| it.split('}').next()) {
+            for token in plaintext.split("%{").skip(1).filter_map(|token| token.split('}').next()) {
                 let words = words(token).map(str::to_owned).collect();
                 self.files.push((file.text.name().to_owned(), words));
             }
@@ -166,7 +167,7 @@ fn unread_manifests(tree: &Tree, code: &Code, root: &str) -> Option<String> {
     let is_unread = |directory: &String| {
         let pattern = format!("{}/manifests/**/*.pp", strata_files::escape_glob(directory));
         let manifests = files.glob(&pattern).unwrap_or_default();
-        !manifests.is_empty() && manifests.iter().all(|it| !read.contains(&files.identity(it)))
+        !manifests.is_empty() && manifests.iter().all(|path| !read.contains(&files.identity(path)))
     };
     let first = children(root);
     let second: Vec<String> = first.iter().flat_map(|directory| children(directory)).collect();

@@ -24,14 +24,16 @@ impl Uses {
     pub(crate) fn new(code: &LazyCode) -> Self {
         let places = code.read().files.iter().map(|file| &file.place);
         let manifests: Vec<_> =
-            places.filter(|it| it.language == Some(Language::Manifest)).collect();
+            places.filter(|place| place.language == Some(Language::Manifest)).collect();
         let environment = code.environment();
-        let of_files =
-            parallel::map_deep(&manifests, |it| environment.passages(&it.path, it.module()));
+        let of_files = parallel::map_deep(&manifests, |place| {
+            environment.passages(&place.path, place.module())
+        });
         let mut passages: Vec<_> = of_files.into_iter().flatten().collect();
         let mut users: HashMap<_, Vec<_>> = HashMap::new();
         for (at, passage) in passages.iter_mut().enumerate() {
-            for name in passage.names.drain(..).filter(|it| !it.is_empty() && *it != passage.owner)
+            for name in
+                passage.names.drain(..).filter(|name| !name.is_empty() && *name != passage.owner)
             {
                 users.entry(name).or_default().push(at);
             }
@@ -43,7 +45,7 @@ impl Uses {
     pub(crate) fn of(&self, name: &str) -> impl Iterator<Item = &Passage> + use<'_> {
         let shortest = name.find('/').map_or(name.len(), |at| at + 1);
         let mut starts = (shortest..=name.len()).rev().filter_map(|end| name.get(..end));
-        let users = starts.find_map(|it| self.users.get(it));
+        let users = starts.find_map(|start| self.users.get(start));
         users.into_iter().flatten().map(|at| &self.passages[*at])
     }
 
@@ -79,7 +81,7 @@ impl Uses {
         while let Some((name, distance)) = pending.pop_front() {
             if !distances.contains_key(name) {
                 distances.insert(name, distance);
-                pending.extend(self.of(name).map(|it| (it.owner.as_str(), distance + 1)));
+                pending.extend(self.of(name).map(|user| (user.owner.as_str(), distance + 1)));
                 if self.follows_computed_names {
                     let owners = self.computing(name).into_iter();
                     pending.extend(owners.map(|owner| (owner, distance + 1)));

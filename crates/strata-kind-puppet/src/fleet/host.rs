@@ -59,7 +59,7 @@ impl Fleet {
         if !self.has_samples() {
             return BTreeSet::new();
         }
-        let merge = merge.and_then(|it| Merge::new(it).ok());
+        let merge = merge.and_then(|written| Merge::new(written).ok());
         let question = FleetQuestion::new(self, key, merge.as_ref());
         question.doubts(host).into_iter().map(|name| short_name(&name).to_owned()).collect()
     }
@@ -67,9 +67,10 @@ impl Fleet {
     /// Returns the error of a broken file, if it makes all of a host's lookups fail.
     pub fn failure(&self, host: HostId) -> Option<Arc<Error>> {
         let (part, local) = self.place(host);
-        let mut own = part.site.hierarchy.failures.iter().filter(|it| it.has(local));
+        let mut own = part.site.hierarchy.failures.iter().filter(|failure| failure.has(local));
         // A module, or a `default_hierarchy`, is searched only for some keys.
-        let failure = own.find(|it| !it.layer.is_module() && it.section == Section::Main)?;
+        let failure =
+            own.find(|failure| !failure.layer.is_module() && failure.section == Section::Main)?;
         match State::failed(&failure.errors, part.site.sources()) {
             State::Failed(error) => Some(error),
             _ => None,
@@ -187,11 +188,11 @@ impl Fleet {
         let part = self.place(host).0;
         let parameter = part.site.code.parameter(key)?;
         let is_secret = self.is_secret(&LookupKey::root_only(key));
-        let default = parameter.default.as_ref().map(|it| {
+        let default = parameter.default.as_ref().map(|default| {
             if is_secret {
                 SENSITIVE
             } else {
-                part.site.code_index().shown_member(key, "", &it.text)
+                part.site.code_index().shown_member(key, "", &default.text)
             }
         });
         let (class, name) = key.rsplit_once("::")?;

@@ -162,15 +162,20 @@ impl Fleet {
 
     /// Whether the path of some level has the name of the environment.
     pub(crate) fn chooses_files_by_environment(&self) -> bool {
-        let mut paths =
-            self.parts.iter().flat_map(|it| it.site.hierarchy.levels.iter()).flat_map(Level::paths);
+        let mut paths = self
+            .parts
+            .iter()
+            .flat_map(|part| part.site.hierarchy.levels.iter())
+            .flat_map(Level::paths);
         paths.any(|(path, _)| path.contains("environment}"))
     }
 
     /// Lists the data files that hosts read, but that hold a string or a list instead of keys.
     pub fn files_without_keys(&self) -> impl Iterator<Item = &str> {
         let files = self.parts.iter().flat_map(|part| part.site.hierarchy.files_in_use());
-        files.filter(|it| !it.layer.is_module() && it.has_no_keys()).map(|it| it.text.name())
+        files
+            .filter(|file| !file.layer.is_module() && file.has_no_keys())
+            .map(|file| file.text.name())
     }
 
     /// Lists the [missing modules](crate::missing_modules) that the values of some keys depend on.

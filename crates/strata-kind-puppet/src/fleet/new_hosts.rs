@@ -27,7 +27,7 @@ impl Fleet {
             let environment = host.environment.as_deref().unwrap_or(DEFAULT_ENVIRONMENT);
             let mut trees = self.trees();
             let part =
-                trees.position(|it| !has_environments || it.environment() == Some(environment));
+                trees.position(|tree| !has_environments || tree.environment() == Some(environment));
             members[part?].push(id);
         }
         let mut sites = Vec::new();

@@ -85,7 +85,7 @@ fn note_for(explanation: &Explanation, find: impl FnOnce() -> Option<Call>) -> O
         return None;
     }
     let call = find()?;
-    let strategy = call.strategy().filter(|it| *it != explanation.strategy)?;
+    let strategy = call.strategy().filter(|strategy| *strategy != explanation.strategy)?;
     let message =
         format!("`{}` in {} merges this key with `{strategy}`", call.function, call.location);
     Some(

@@ -40,7 +40,8 @@ impl Fleet {
     /// Returns one row without hosts for each value that the files have for a root key, most files first.
     pub fn written_rows(&self, key: &str) -> Vec<Row> {
         let of_levels = self.definitions(key).into_iter();
-        let of_levels = of_levels.filter_map(|it| Some((self.file(&it.file)?.written(key)?, it)));
+        let of_levels =
+            of_levels.filter_map(|source| Some((self.file(&source.file)?.written(key)?, source)));
         let mut rows: Vec<Row> = Vec::new();
         for (value, location) in self.written_for_backends(key).into_iter().chain(of_levels) {
             let state = State::Value(value);

@@ -95,8 +95,9 @@ impl Part {
                     let message = format!("no host defines `{}`", used.name);
                     let mut warning = Diagnostic::warning(code(Kind::UndefinedVariable), message);
                     let mut assignments =
-                        self.site.hosts.iter().filter_map(|it| it.assignment(&used.name));
-                    if let Some(reason) = assignments.find_map(|it| it.value.err()) {
+                        self.site.hosts.iter().filter_map(|host| host.assignment(&used.name));
+                    if let Some(reason) = assignments.find_map(|assignment| assignment.value.err())
+                    {
                         warning =
                             warning.note(format!("the main manifest may set it, but {reason}"));
                     }

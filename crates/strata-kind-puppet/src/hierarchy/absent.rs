@@ -33,7 +33,7 @@ impl Absent {
         let path = clean(&self.path);
         let inside =
             if home == "." { Some(&*path) } else { path.strip_prefix(&format!("{home}/")) };
-        inside.is_none_or(|it| is_absolute(it) || it.starts_with("../") || is_private(it))
+        inside.is_none_or(|path| is_absolute(path) || path.starts_with("../") || is_private(path))
     }
 }
 
@@ -46,7 +46,10 @@ impl Site {
     /// Counts the places of such data that are searched before a source.
     pub(crate) fn absent_places_above(&self, id: SourceId) -> usize {
         let source = self.hierarchy.source(id);
-        self.absent_places().iter().filter(|it| **it < (source.level, source.slot.position)).count()
+        self.absent_places()
+            .iter()
+            .filter(|place| **place < (source.level, source.slot.position))
+            .count()
     }
 
     /// Each is a level, and a position among its locations.

@@ -41,7 +41,7 @@ impl Hierarchy {
     ) -> Self {
         let Layers { levels, warnings, failures: of_layers } = Layers::read(tree, hosts, modules);
         let used = levels.iter().flat_map(|level| &level.tokens().variables);
-        let variables: BTreeSet<_> = used.map(|it| it.name.as_str()).collect();
+        let variables: BTreeSet<_> = used.map(|variable| variable.name.as_str()).collect();
         hosts.prefetch(&Vec::from_iter(variables));
         let locator = Locator::new(tree, hosts, &levels, reach);
         let located = match reach {
@@ -115,7 +115,8 @@ impl Hierarchy {
             }
         }
         let [of_layers, of_paths] = self.fixed_failures.clone();
-        let of_sources: Vec<_> = self.sources.iter().filter_map(|it| self.failure_of(it)).collect();
+        let of_sources: Vec<_> =
+            self.sources.iter().filter_map(|source| self.failure_of(source)).collect();
         self.failures = [of_layers, of_sources, of_paths].concat();
     }
 

@@ -66,7 +66,9 @@ fn is_judged(site: &Site, rule: Rule, key: Option<Key>) -> bool {
 /// A type is judged if its aliases are known, and so is everything that the values depend on.
 fn is_type_judged(site: &Site, key: Key) -> bool {
     let key = site.key(key);
-    let Some(ty) = site.code.parameter(key.name.as_str()).and_then(|it| it.ty.as_ref()) else {
+    let Some(ty) =
+        site.code.parameter(key.name.as_str()).and_then(|parameter| parameter.ty.as_ref())
+    else {
         return true;
     };
     let knows_hosts = site.hosts.have_facts() && site.keys.opaque.is_empty();

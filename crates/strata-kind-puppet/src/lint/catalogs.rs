@@ -136,8 +136,8 @@ pub(super) fn check(
 
 /// Removes the findings about unknown names that say the same as that of a failing host.
 fn take_over(site: &Site, failure: &mut Diagnostic, findings: &mut Vec<Diagnostic>) {
-    let line = |it: &Diagnostic| {
-        site.sources().locate(location(it).start).map(|it| (it.file.base(), it.line))
+    let line = |message: &Diagnostic| {
+        site.sources().locate(location(message).start).map(|place| (place.file.base(), place.line))
     };
     let own_line = line(failure);
     let is_same = |other: &mut Diagnostic| {
@@ -206,7 +206,7 @@ impl Survey {
             Err(errors) => {
                 self.lacks_catalog = true;
                 return Vec::from_iter(
-                    errors.into_iter().find(|it| it.severity == Severity::Error),
+                    errors.into_iter().find(|error| error.severity == Severity::Error),
                 );
             }
         };
@@ -214,7 +214,7 @@ impl Survey {
             && (fleet.is_typical() || !fleet.has_samples());
         if fleet.tree(host).dialect() == Dialect::Puppet8 && is_whole {
             self.legacy_facts.extend(
-                upgrade::absent_facts(fleet, host, &compiled).into_iter().map(|it| (host, it)),
+                upgrade::absent_facts(fleet, host, &compiled).into_iter().map(|fact| (host, fact)),
             );
         }
         let run = fleet.check_run(host, &compiled);
@@ -226,8 +226,8 @@ impl Survey {
         if !fleet.has_samples() {
             self.trades.push((host, ExportsAndCollectors::of(&catalog)));
         }
-        let widest = catalog.blind_spots.iter().max_by_key(|it| it.range);
-        self.blind_spot = widest.map(|it| (it.span, reason_of(&it.cause)));
+        let widest = catalog.blind_spots.iter().max_by_key(|spot| spot.range);
+        self.blind_spot = widest.map(|spot| (spot.span, reason_of(&spot.cause)));
         self.empty_catalogs = usize::from(catalog.resources.is_empty() && catalog.gaps.is_empty());
         self.missing_modules.extend(catalog.missing_modules);
         self.unchecked_types = run.unchecked;
@@ -274,8 +274,8 @@ impl Survey {
 
 /// It makes no fix, because a new host or another program may need the key.
 fn add_unread(site: &Site, read: &HashSet<&str>, report: &mut Report) {
-    let is_about_name = |it: &&Diagnostic| {
-        [Rule::UnusedKey, Rule::UnknownParameter].iter().any(|rule| rule.code() == it.code)
+    let is_about_name = |finding: &&Diagnostic| {
+        [Rule::UnusedKey, Rule::UnknownParameter].iter().any(|rule| rule.code() == finding.code)
     };
     let reported: HashSet<_> = report.findings.iter().filter(is_about_name).map(location).collect();
     for file in site.hierarchy.files_in_use() {

@@ -12,7 +12,7 @@ pub(super) fn check(site: &Site, focus: Focus<'_>, report: &mut Report) {
     let code = &site.code;
     for key in code.keys_of_classes() {
         let key = site.key(key.as_str().into());
-        for written in site.definitions(&key).filter(|it| focus.has_file(it.file)) {
+        for written in site.definitions(&key).filter(|definition| focus.has_file(definition.file)) {
             for (class, origin) in class_names(&written.entry.value) {
                 // This also leaves out tokens and knockouts.
                 if !class.split("::").all(is_module_name)
@@ -31,7 +31,7 @@ pub(super) fn check(site: &Site, focus: Focus<'_>, report: &mut Report) {
                 }
                 let hint = close.map_or_else(
                     || "remove it, or add the class".to_owned(),
-                    |it| format!("did you mean `{it}`?"),
+                    |close| format!("did you mean `{close}`?"),
                 );
                 let finding = Rule::UnknownClass.finding(format!("there is no class `{class}`"));
                 report

@@ -374,7 +374,7 @@ impl Verdict {
         others.dedup_by_key(|link| link.entry);
         let others = others.iter().filter_map(|link| site.definition(*link));
         let mut finding =
-            finding(rule, entry, &others.map(|it| it.entry.key_origin).collect::<Vec<_>>());
+            finding(rule, entry, &others.map(|other| other.entry.key_origin).collect::<Vec<_>>());
         if rule == Rule::Redundant {
             finding.fix = fix::remove(file, entry);
         }

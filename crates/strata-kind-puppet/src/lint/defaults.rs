@@ -17,9 +17,9 @@ pub(super) fn check(site: &Site, focus: Focus<'_>, report: &mut Report) {
     // Following all declarations takes long, and most sites have no such default.
     let declared = LazyCell::new(|| missing_value::declared_classes(site));
     for found in focus.own_code(site).map(|file| &file.found) {
-        let classes = found.classes.iter().map(|it| (it, true));
+        let classes = found.classes.iter().map(|class| (class, true));
         for (definition, is_class) in
-            classes.chain(found.defined_types.iter().map(|it| (it, false)))
+            classes.chain(found.defined_types.iter().map(|defined| (defined, false)))
         {
             for parameter in &definition.parameters {
                 let Some(mut finding) = mismatch(site, &definition.name, parameter) else {
@@ -43,7 +43,8 @@ fn mismatch(site: &Site, owner: &str, parameter: &Parameter) -> Option<Diagnosti
     let (ty, default) = parameter.ty.as_ref().zip(parameter.default.as_ref())?;
     let problems =
         site.code.aliases.check(&ty.text, &strata_puppet::constant(&default.text)?).problems;
-    let Mismatch { expected, found, .. } = problems.into_iter().find(|it| it.is_enforced)?.mismatch;
+    let Mismatch { expected, found, .. } =
+        problems.into_iter().find(|problem| problem.is_enforced)?.mismatch;
     let key = format!("{owner}::{}", parameter.name);
     let message = format!("the default of `{key}` expects {expected}, found {found}");
     let mut finding = Rule::TypeMismatch.finding(message).at(default.span, "");

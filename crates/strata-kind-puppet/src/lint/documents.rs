@@ -121,7 +121,7 @@ fn later_data((start, data): (Span, Span)) -> Diagnostic {
 /// The label of each finding is at its level, so that they can be [joined](super::join_variables).
 fn not_decrypted(site: &Site, file: &DataFile) -> Vec<Diagnostic> {
     let hierarchy = &site.hierarchy;
-    let id = hierarchy.files.iter().position(|it| std::ptr::eq(it, file));
+    let id = hierarchy.files.iter().position(|other| std::ptr::eq(other, file));
     let level = id.and_then(|id| hierarchy.levels[hierarchy.named_by[id]].paths().next());
     let level = level.map_or(Span::NONE, |(_, span)| span);
     let mut findings = Vec::new();

@@ -47,9 +47,9 @@ impl Focus<'_> {
         site.code
             .files
             .iter()
-            .map(|it| &**it)
+            .map(|file| &**file)
             .filter(is_in_focus)
-            .filter(|it| !it.place.is_external)
+            .filter(|file| !file.place.is_external)
     }
 
     pub(super) fn has_finding(self, site: &Site, finding: &Diagnostic) -> bool {

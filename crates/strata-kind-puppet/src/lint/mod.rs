@@ -99,7 +99,7 @@ impl Site {
         }
         if self.has_valid_hierarchy() {
             // The catalogs come first, because the check of names can use the types that they load.
-            let surveyed = fleet.map(|it| (it, catalogs::survey(it)));
+            let surveyed = fleet.map(|fleet| (fleet, catalogs::survey(fleet)));
             self.check_data(focus, settings, &mut report);
             names::check(self, focus, &mut report);
             if let Some((fleet, survey)) = surveyed {
@@ -111,9 +111,11 @@ impl Site {
 
     fn finish(&self, mut report: Report, focus: Focus<'_>, settings: &Settings) -> Report {
         let mut findings = std::mem::take(&mut report.findings);
-        findings.retain(|it| focus.has_finding(self, it) && self.is_wanted(it, settings));
+        findings.retain(|finding| {
+            focus.has_finding(self, finding) && self.is_wanted(finding, settings)
+        });
         self.hide_passwords(
-            findings.iter_mut().filter(|it| is_about_hosts(it)).collect(),
+            findings.iter_mut().filter(|finding| is_about_hosts(finding)).collect(),
             &settings.secret_names,
         );
         report.findings = allow::apply(self, focus, settings, overlap::join(self, findings));

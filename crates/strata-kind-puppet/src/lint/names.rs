@@ -27,14 +27,16 @@ const BUILT_IN: [&str; 10] = [
 pub(super) fn check(site: &Site, focus: Focus<'_>, report: &mut Report) {
     // The errors of Ruby are reported with the file.
     let is_checked =
-        |it: &&CodeFile| it.errors.is_empty() || it.place.language != Some(Language::Erb);
-    let places: Vec<_> = focus.own_code(site).filter(is_checked).map(|it| &it.place).collect();
+        |file: &&CodeFile| file.errors.is_empty() || file.place.language != Some(Language::Erb);
+    let places: Vec<_> = focus.own_code(site).filter(is_checked).map(|file| &file.place).collect();
     if places.is_empty() {
         return;
     }
     let environment = site.code.environment();
     let of_files = parallel::map_deep(&places, |place| {
-        place.language.map(|it| environment.unknown_names(&place.path, place.name.as_deref(), it))
+        place
+            .language
+            .map(|language| environment.unknown_names(&place.path, place.name.as_deref(), language))
     });
     let all = of_files.into_iter().flatten().flatten();
     for unknown in all {
@@ -58,8 +60,8 @@ fn finding(
         NameKind::UrlAsContent => Rule::UrlAsContent,
         NameKind::SilentTag => Rule::SilentTag,
         NameKind::Class => {
-            error.hint =
-                did_you_mean(&name, code.classes("")).map(|it| format!("did you mean `{it}`?"));
+            error.hint = did_you_mean(&name, code.classes(""))
+                .map(|close| format!("did you mean `{close}`?"));
             Rule::UnknownClass
         }
         NameKind::Global => {

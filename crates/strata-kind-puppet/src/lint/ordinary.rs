@@ -23,9 +23,9 @@ impl Site {
             return;
         }
         let files: Vec<_> =
-            self.hierarchy.files_in_use().map(|it| Value::map(it.map.clone())).collect();
+            self.hierarchy.files_in_use().map(|file| Value::map(file.map.clone())).collect();
         let mut passwords = Vec::from_iter(names.secret_texts_in(&files));
-        passwords.retain(|it| is_distinctive(it));
+        passwords.retain(|password| is_distinctive(password));
         for error in errors {
             hide_in_message(error, &passwords);
         }
@@ -37,11 +37,13 @@ impl Site {
             return false;
         }
         let labels = finding.primary.iter().chain(&finding.labels);
-        let places: Vec<_> = labels.filter_map(|it| self.sources().locate(it.span.start)).collect();
+        let places: Vec<_> =
+            labels.filter_map(|label| self.sources().locate(label.span.start)).collect();
         places.iter().all(|at| {
             // An excerpt includes a single line between two labels.
-            let shows_next =
-                places.iter().any(|it| it.file.name() == at.file.name() && it.line == at.line + 2);
+            let shows_next = places
+                .iter()
+                .any(|other| other.file.name() == at.file.name() && other.line == at.line + 2);
             self.is_ordinary(&at.file, at.line, names)
                 && (!shows_next || self.is_ordinary(&at.file, at.line + 1, names))
         })
@@ -69,7 +71,7 @@ impl Site {
         let entries: Vec<_> = outline
             .entries
             .iter()
-            .filter(|it| it.key.start < start + line.len() && start <= it.end)
+            .filter(|entry| entry.key.start < start + line.len() && start <= entry.end)
             .collect();
         let secrets = self.secrets();
         !entries.is_empty()
@@ -89,7 +91,7 @@ impl Site {
 
 /// Joins the names from the root key down to an entry with dots.
 fn path_of(outline: &Outline, entry: &WrittenEntry) -> String {
-    let around = outline.around(entry.key.start).filter_map(|it| Some(it.name?.to_string()));
+    let around = outline.around(entry.key.start).filter_map(|outer| Some(outer.name?.to_string()));
     let mut names: Vec<_> = around.collect();
     names.reverse();
     names.join(".")

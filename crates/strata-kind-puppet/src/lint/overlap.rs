@@ -78,7 +78,7 @@ pub fn join_variables(findings: &mut Vec<Diagnostic>) {
         }
         // Keep what the finding has taken over from other rules.
         let new_notes: Vec<_> =
-            finding.notes.into_iter().filter(|it| !first.notes.contains(it)).collect();
+            finding.notes.into_iter().filter(|note| !first.notes.contains(note)).collect();
         first.notes.extend(new_notes);
         first.severity = first.severity.min(finding.severity);
     }

@@ -19,14 +19,15 @@ pub(super) fn check(catalog: &Catalog) -> Vec<Diagnostic> {
 }
 
 fn placeholders(catalog: &Catalog) -> Vec<Diagnostic> {
-    let declarers: HashSet<_> = catalog.resources.iter().filter_map(|it| it.declared_by).collect();
+    let declarers: HashSet<_> =
+        catalog.resources.iter().filter_map(|resource| resource.declared_by).collect();
     let mut findings = Vec::new();
     for (at, resource) in catalog.resources.iter().enumerate() {
         // A class or a defined type may not use the string, and a message is meant to hide the secret.
         if matches!(resource.ty, "Class" | "Notify") || declarers.contains(&at) {
             continue;
         }
-        for entry in resource.parameters.iter().filter(|it| has_placeholder(&it.value)) {
+        for entry in resource.parameters.iter().filter(|entry| has_placeholder(&entry.value)) {
             let message = format!(
                 "the `{}` of `{}` has the text \"{PLACEHOLDER}\" instead of a secret",
                 entry.key,
@@ -43,24 +44,25 @@ fn placeholders(catalog: &Catalog) -> Vec<Diagnostic> {
 fn has_placeholder(value: &Value) -> bool {
     let plain = value.unmark().0;
     if let Some(map) = plain.as_map() {
-        return map.iter().any(|it| has_placeholder(&it.value));
+        return map.iter().any(|entry| has_placeholder(&entry.value));
     }
     match plain.as_seq() {
         Some(list) => list.iter().any(has_placeholder),
-        None => plain.as_str().is_some_and(|it| it.contains(PLACEHOLDER)),
+        None => plain.as_str().is_some_and(|text| text.contains(PLACEHOLDER)),
     }
 }
 
 fn stray_fragments(catalog: &Catalog) -> Vec<Diagnostic> {
     // A part that Strata has not run may have the file.
     let is_whole = catalog.tolerated_errors.is_empty()
-        && !catalog.gaps.iter().any(|it| it.collects.is_none_or(concat::may_declare_file));
+        && !catalog.gaps.iter().any(|gap| gap.collects.is_none_or(concat::may_declare_file));
     if !is_whole {
         return Vec::new();
     }
-    let files: Vec<_> = catalog.resources.iter().filter(|it| it.ty == concat::FILE).collect();
+    let files: Vec<_> =
+        catalog.resources.iter().filter(|resource| resource.ty == concat::FILE).collect();
     let mut findings = Vec::new();
-    for fragment in catalog.resources.iter().filter(|it| it.ty == concat::FRAGMENT) {
+    for fragment in catalog.resources.iter().filter(|resource| resource.ty == concat::FRAGMENT) {
         if !fragment.is_collected
             || fragment.condition.is_some()
             || files.iter().any(|file| concat::belongs(fragment, file) != Some(false))
@@ -69,7 +71,8 @@ fn stray_fragments(catalog: &Catalog) -> Vec<Diagnostic> {
         }
         // Users write the defined type around it.
         let outer = fragment.declared_by.map(|at| &catalog.resources[at]);
-        let written = outer.filter(|it| it.ty == "Concat::Fragment").unwrap_or(fragment);
+        let written =
+            outer.filter(|resource| resource.ty == "Concat::Fragment").unwrap_or(fragment);
         let target = fragment.parameter("target").map(forms::bare).unwrap_or_default();
         let message = format!("`{}` is in no file", written.reference());
         let finding = about(written, Rule::StrayFragment, message, written.span);
@@ -81,6 +84,6 @@ fn stray_fragments(catalog: &Catalog) -> Vec<Diagnostic> {
 fn about(resource: &Resource, rule: Rule, message: String, place: Span) -> Diagnostic {
     let mut finding = rule.finding(message).at(place, "");
     finding.hide_source = forms::has_secret(&resource.title)
-        || resource.parameters.iter().any(|it| forms::has_secret(&it.value));
+        || resource.parameters.iter().any(|entry| forms::has_secret(&entry.value));
     finding
 }

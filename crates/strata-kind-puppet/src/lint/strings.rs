@@ -32,7 +32,9 @@ pub(super) fn check(site: &Site, focus: Focus<'_>, report: &mut Report) {
                     findings.extend(damaged(leaf).or_else(|| text_after_secret(leaf)));
                 }
                 report.findings.extend(
-                    findings.into_iter().map(|it| it.at(span(leaf.origin()), "").path(key)),
+                    findings
+                        .into_iter()
+                        .map(|finding| finding.at(span(leaf.origin()), "").path(key)),
                 );
             }
         }
@@ -74,7 +76,9 @@ pub(super) fn is_behind_wrong_token(site: &Site, file: &str) -> bool {
 fn wrong_token(leaf: &Value) -> Option<Diagnostic> {
     let function = leaf.as_str()?.split("${").skip(1).find_map(|rest| {
         let (name, arguments) = rest.trim_start().split_once('(')?;
-        FUNCTIONS.into_iter().find(|it| *it == name && arguments.starts_with(['"', '\'']))
+        FUNCTIONS
+            .into_iter()
+            .find(|function| *function == name && arguments.starts_with(['"', '\'']))
     })?;
     let finding = Rule::WrongToken.finding(format!("`${{{function}(…)}}` stays as it is"));
     Some(
@@ -119,7 +123,7 @@ fn damage(rest: &str) -> Option<&'static str> {
     let (method, encoded) = block.split_once(',').unwrap_or(("PKCS7", block));
     let digits: Vec<_> = encoded.bytes().filter(|byte| !byte.is_ascii_whitespace()).collect();
     if digits.is_empty()
-        || !digits.iter().all(|it| it.is_ascii_alphanumeric() || b"+/=".contains(it))
+        || !digits.iter().all(|byte| byte.is_ascii_alphanumeric() || b"+/=".contains(byte))
     {
         return Some("is not Base64, so hosts get it undecrypted");
     }

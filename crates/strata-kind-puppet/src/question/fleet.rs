@@ -50,7 +50,8 @@ impl<'f> FleetQuestion<'f> {
             answer.value = self.marked(&answer.value);
             has_secret |= answer.value.contains_marks();
         }
-        explanation.result = explanation.result.map_err(|it| self.fleet.with_tokens_hidden(it));
+        explanation.result =
+            explanation.result.map_err(|errors| self.fleet.with_tokens_hidden(errors));
         // The result of another dialect is text, and can have a value that lost here.
         let reaches_secret =
             |question: &Question<'_>| question.site.secrets().may_reach(&question.keys);

@@ -108,7 +108,7 @@ impl<'s> Question<'s> {
     /// Asks with the [merge of the code](crate::code::Code::merge_of) that reads the key, if there is one.
     pub(crate) fn as_code_asks(site: &'s Site, key: &LookupKey) -> Self {
         let written = site.code.merge_of(key.root()).map(|(_, merge)| merge);
-        let merge = written.and_then(|it| Merge::new(it).ok());
+        let merge = written.and_then(|written| Merge::new(written).ok());
         Self { merge, ..Self::new(site, key, None) }
     }
 
@@ -156,7 +156,7 @@ impl<'s> Question<'s> {
 
     /// Returns the error of a broken layer that the key itself is searched in.
     pub(crate) fn failure(&self, host: HostId) -> Option<&Failure> {
-        self.failures.iter().copied().find(|it| it.breaks(&self.key) && it.has(host))
+        self.failures.iter().copied().find(|failure| failure.breaks(&self.key) && failure.has(host))
     }
 
     /// Looks up the key, and marks its secrets.
@@ -187,8 +187,8 @@ impl<'s> Question<'s> {
         let is_secret = old.is_secret()
             || new.is_secret()
             || !old.converted_references().eq(new.converted_references())
-            || old_state.value().is_some_and(|it| old.has_unseen_entries(it))
-            || new_state.value().is_some_and(|it| new.has_unseen_entries(it))
+            || old_state.value().is_some_and(|value| old.has_unseen_entries(value))
+            || new_state.value().is_some_and(|value| new.has_unseen_entries(value))
             || is_secret_elsewhere();
         let marked = |question: &Self, state: &State| {
             state.map(|value| hidden_if(is_secret, &question.site.secrets().mark_leaves(value)))
@@ -232,8 +232,9 @@ impl<'s> Question<'s> {
     fn is_in_options(&self, merge: &Value) -> bool {
         let links = &self.keys[0].options;
         let asks_for_it = |link: &Link| {
-            let options = self.site.options_entry(*link).and_then(|it| it.written().value.as_map());
-            options.and_then(|it| it.get("merge".into())) == Some(merge)
+            let options =
+                self.site.options_entry(*link).and_then(|entry| entry.written().value.as_map());
+            options.and_then(|options| options.get("merge".into())) == Some(merge)
         };
         links.iter().all(asks_for_it) && links.iter().any(|link| self.site.is_read_by_all(*link))
     }
@@ -363,7 +364,9 @@ impl<'s> Question<'s> {
         let host = Host::new(&site.tree, &site.hosts[host], site.tree.dialect());
         match host.query_key(&self.key, &query).map_err(Report::into_diagnostics) {
             Ok(found) => found.map_or(Outcome::Missing, |answer| Outcome::Value(answer.value)),
-            Err(errors) if errors.iter().any(|it| undecided.contains(&it.code)) => Outcome::Unknown,
+            Err(errors) if errors.iter().any(|error| undecided.contains(&error.code)) => {
+                Outcome::Unknown
+            }
             Err(errors) => Outcome::Failed(errors),
         }
     }

@@ -177,7 +177,8 @@ pub(crate) fn failures_of_options(site: &Site) -> Vec<Failure> {
     let mut computed: Vec<&Source> = Vec::new();
     // Hosts that agree on these variables and sets resolve all tokens in the same way.
     let mut variables = BTreeSet::new();
-    let mut sets: Vec<&[HostId]> = hierarchy.failures.iter().map(|it| &*it.hosts).collect();
+    let mut sets: Vec<&[HostId]> =
+        hierarchy.failures.iter().map(|failure| &*failure.hosts).collect();
     for source in hierarchy.sources.iter() {
         let Some(file) = source.file.map(|id| &hierarchy.files[id]) else { continue };
         if !file.options.iter().any(OptionsEntry::is_computed) {
@@ -197,7 +198,8 @@ pub(crate) fn failures_of_options(site: &Site) -> Vec<Failure> {
     let mut checks = Vec::new();
     for cohort in site.hosts.by_sets(sets.into_iter()) {
         let read = computed.iter().filter(|source| source.hosts.binary_search(&cohort[0]).is_ok());
-        let mut layers: Vec<_> = read.map(|it| hierarchy.levels[it.level].layer()).collect();
+        let mut layers: Vec<_> =
+            read.map(|source| hierarchy.levels[source.level].layer()).collect();
         layers.dedup();
         for layer in layers {
             for hosts in site.hosts.by_variables(&cohort, &variables) {

@@ -49,9 +49,10 @@ impl<'s> Question<'s> {
         let mut is_unseen = false;
         if !self.inputs.references.is_empty() {
             let has_placeholder =
-                |entry: &Entry| entry.key.as_str().is_some_and(|it| it.contains(OPEN));
+                |entry: &Entry| entry.key.as_str().is_some_and(|name| name.contains(OPEN));
             value.visit(&mut |_, part| {
-                is_unseen |= part.as_map().is_some_and(|it| it.iter().any(has_placeholder));
+                is_unseen |=
+                    part.as_map().is_some_and(|entries| entries.iter().any(has_placeholder));
             });
         }
         is_unseen

@@ -47,7 +47,7 @@ impl<'s> Question<'s> {
         {
             if !is_decided(&self.resolve_with(host, OpenFiles::OfLevel(level))) {
                 let used = &hierarchy.levels[level].tokens().variables;
-                variables.extend(used.iter().map(|it| it.name.as_str()));
+                variables.extend(used.iter().map(|variable| variable.name.as_str()));
             }
         }
         if self.has_unknown_tokens(host) {
@@ -74,17 +74,17 @@ impl<'s> Question<'s> {
             let entry = if is_options {
                 site.options_entry(link).map(OptionsEntry::written)
             } else {
-                site.definition(link).map(|it| it.entry)
+                site.definition(link).map(|definition| definition.entry)
             };
-            inputs.push(
-                entry.map_or(Value::NULL, |it| {
-                    Value::list(vec![it.key.to_value(), it.value.clone()])
-                }),
-            );
+            inputs.push(entry.map_or(Value::NULL, |entry| {
+                Value::list(vec![entry.key.to_value(), entry.value.clone()])
+            }));
         }
         for name in &self.inputs.variables {
             inputs.extend(
-                site.hosts[host].lookup(name).map(|it| Value::list(vec![Value::string(*name), it])),
+                site.hosts[host]
+                    .lookup(name)
+                    .map(|value| Value::list(vec![Value::string(*name), value])),
             );
         }
         Value::list(inputs)
@@ -129,7 +129,9 @@ impl<'s> Question<'s> {
                 Some(merge) if at == 0 => matches!(merge.strategy, Strategy::First),
                 _ => options.is_empty(),
             };
-            if takes_first && let Some(first) = values.iter().position(|it| site.is_certain(*it)) {
+            if takes_first
+                && let Some(first) = values.iter().position(|source| site.is_certain(*source))
+            {
                 values.truncate(first + 1);
             }
             links.extend(values.into_iter().map(|link| (link, false)));

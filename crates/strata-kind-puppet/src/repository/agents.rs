@@ -26,7 +26,7 @@ impl PuppetSite<'_> {
     pub(crate) fn agent_of_puppet_8(&self) -> Option<String> {
         let beside = || layout::beside_tree(self.setup, "facts").ok();
         let own = self.settings.facts.clone().or_else(beside);
-        let given = self.given.facts.iter().filter(|it| !is_stream(it));
+        let given = self.given.facts.iter().filter(|path| !is_stream(path));
         let of_files = own.iter().chain(given).find_map(|path| in_path(path));
         of_files.or_else(|| self.fetched_agent())
     }
@@ -37,8 +37,11 @@ impl PuppetSite<'_> {
         let tree = strata_hiera::Tree::from_layout(strata_hiera::Layout::default(), disk());
         spread(cached.count()).find_map(|at| {
             let scope = tree.scope(&cached.host(at).ok()?.facts);
-            let versions = VERSIONS.iter().filter_map(|it| scope.lookup(&format!("facts.{it}")));
-            versions.filter_map(|it| it.as_str().map(str::to_owned)).find(|it| is_8_or_later(it))
+            let versions =
+                VERSIONS.iter().filter_map(|name| scope.lookup(&format!("facts.{name}")));
+            versions
+                .filter_map(|value| value.as_str().map(str::to_owned))
+                .find(|version| is_8_or_later(version))
         })
     }
 }
@@ -67,26 +70,27 @@ fn in_file(path: &Path) -> Option<String> {
     let bytes = text.as_bytes();
     let ends = VERSIONS.iter().flat_map(|name| {
         let starts = memmem::find_iter(bytes, name);
-        let is_whole = |at: &usize| !bytes[..*at].last().is_some_and(|it| is_word(*it));
+        let is_whole = |at: &usize| !bytes[..*at].last().is_some_and(|byte| is_word(*byte));
         starts.filter(is_whole).map(|at| at + name.len())
     });
-    ends.filter_map(|end| value_after_name(&bytes[end..])).find(|it| is_8_or_later(it))
+    ends.filter_map(|end| value_after_name(&bytes[end..])).find(|version| is_8_or_later(version))
 }
 
 /// Reads `8.1` from `": "8.1"` in JSON, `: 8.1` in YAML, or `", "value": "8.1"` in a record of `PuppetDB`.
 fn value_after_name(rest: &[u8]) -> Option<String> {
     const MAX_LENGTH: usize = 80;
     let rest = String::from_utf8_lossy(&rest[..rest.len().min(MAX_LENGTH)]);
-    let is_filler = |it: char| it.is_whitespace() || "\"'\\:,=>".contains(it);
+    let is_filler = |character: char| character.is_whitespace() || "\"'\\:,=>".contains(character);
     let rest = rest.trim_start_matches(is_filler);
     let rest = rest.strip_prefix("value").unwrap_or(rest).trim_start_matches(is_filler);
-    let version = rest.split(|it: char| !it.is_ascii_digit() && it != '.').next()?;
+    let version =
+        rest.split(|character: char| !character.is_ascii_digit() && character != '.').next()?;
     Some(version.to_owned())
 }
 
 fn is_8_or_later(version: &str) -> bool {
     let major = version.split_once('.').and_then(|(major, _)| major.parse::<u32>().ok());
-    major.is_some_and(|it| (8..100).contains(&it))
+    major.is_some_and(|major| (8..100).contains(&major))
 }
 
 const fn is_word(byte: u8) -> bool {

@@ -45,7 +45,8 @@ impl PuppetSite<'_> {
             return None;
         }
         let tree = self.usual_tree().filter(crate::has_code)?;
-        let of_agent = self.agent_of_puppet_8().map(|it| format!("an agent has version {it}"));
+        let of_agent =
+            self.agent_of_puppet_8().map(|version| format!("an agent has version {version}"));
         let of_module = || {
             let name = module_for_puppet_8(&tree)?;
             Some(format!("`{}` requires it", one_line(&name)))
@@ -81,8 +82,8 @@ fn module_for_puppet_8(tree: &Tree) -> Option<String> {
     let files = tree.files();
     let own = tree.layout().environment_directory(files);
     let directories = [own].into_iter().chain(crate::module_directories(tree).into_values());
-    directories.map(|it| join(&it, "metadata.json")).find(|path| {
+    directories.map(|directory| join(&directory, "metadata.json")).find(|path| {
         let text = files.read(path, MAX_METADATA_BYTES).ok().flatten();
-        text.is_some_and(|it| needs_puppet_8(&String::from_utf8_lossy(&it)))
+        text.is_some_and(|bytes| needs_puppet_8(&String::from_utf8_lossy(&bytes)))
     })
 }

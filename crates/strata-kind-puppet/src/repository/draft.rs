@@ -18,13 +18,14 @@ pub(super) fn of(site: PuppetSite<'_>) -> Result<Option<Draft>, Diagnostics> {
     let path = |name, path: &Option<PathBuf>, example| {
         setting(name, path.as_deref().map(relative).as_deref(), example)
     };
-    let config = path("config", &found.config.clone().filter(|it| it.is_file()), "hiera.yaml");
+    let config =
+        path("config", &found.config.clone().filter(|config| config.is_file()), "hiera.yaml");
     let environmentpath = path("environmentpath", &found.environmentpath, "environments");
     let environment = setting("environment", found.environment.as_deref(), "production");
     let global = path("global-config", &found.global_config, "puppet/hiera.yaml");
     let datadir = path("datadir", &found.datadir, "hieradata");
     let modules: Vec<_> =
-        found.modulepath.iter().map(|it| quoted(&relative(Path::new(it)))).collect();
+        found.modulepath.iter().map(|directory| quoted(&relative(Path::new(directory)))).collect();
     let modulepath = if modules.is_empty() {
         r#"# modulepath = ["site", "modules"]"#.to_owned()
     } else {

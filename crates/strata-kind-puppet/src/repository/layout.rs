@@ -136,7 +136,7 @@ fn layout(
         let directory = PathBuf::from(layout.environment_directory(files));
         let mut signs = ["environment.conf", "manifests", "modules"].into_iter();
         signs
-            .any(|it| files.exists(&text(&directory.join(it))))
+            .any(|sign| files.exists(&text(&directory.join(sign))))
             .then(|| directory.join("hiera.yaml"))
     });
     layout.module_path = match settings.module_path(config.as_deref(), files) {
@@ -163,7 +163,8 @@ pub(crate) fn needs_global_layer(config: &str) -> bool {
 pub(crate) fn environments(options: &TreeSetup) -> Result<Vec<String>, Diagnostics> {
     let Some(base) = options.environments() else { return Ok(Vec::new()) };
     let names = disk().list(&text(&base), Entries::All);
-    let mut names = names.map_err(|it| Diagnostic::error("io", it.message))?.unwrap_or_default();
+    let mut names =
+        names.map_err(|failure| Diagnostic::error("io", failure.message))?.unwrap_or_default();
     names.retain(|name| !name.starts_with('.') && base.join(name).is_dir());
     Ok(names)
 }

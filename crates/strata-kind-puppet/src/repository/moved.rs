@@ -29,7 +29,8 @@ pub(crate) fn between(
             moved.insert("datadir".to_owned());
         }
         if has_modulepath
-            && old.map(|it| &it.layout().module_path) != new.map(|it| &it.layout().module_path)
+            && old.map(|tree| &tree.layout().module_path)
+                != new.map(|tree| &tree.layout().module_path)
         {
             moved.insert("modulepath".to_owned());
         }

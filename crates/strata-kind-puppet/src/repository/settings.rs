@@ -171,7 +171,7 @@ fn systems(reader: &mut SettingsReader<'_>, value: &Toml<'_>) -> Vec<System> {
 fn dialect(reader: &mut SettingsReader<'_>, value: &Toml<'_>) -> Option<Dialect> {
     let name = reader.string(value)?;
     let dialect =
-        DIALECTS.iter().find(|(known, _)| known.eq_ignore_ascii_case(name)).map(|it| it.1);
+        DIALECTS.iter().find(|(known, _)| known.eq_ignore_ascii_case(name)).map(|named| named.1);
     if dialect.is_none() {
         let hint = suggestion(name, &DIALECTS.map(|(name, _)| name));
         reader.error(value.span, "unknown dialect", &hint);

@@ -53,11 +53,11 @@ impl SiteKind for HieraSite {
             own.extend(tree.layout().environment.iter().chain(&tree.layout().global).map(real));
         }
         let is_read = |path: &&PathBuf| {
-            own.iter().any(|it| path.starts_with(it))
+            own.iter().any(|directory| path.starts_with(directory))
                 || self
                     .within(site)
                     .index()
-                    .is_ok_and(|it| !it.paths_of(&path.slashed()).is_empty())
+                    .is_ok_and(|index| !index.paths_of(&path.slashed()).is_empty())
         };
         paths.iter().filter(is_read).cloned().collect()
     }

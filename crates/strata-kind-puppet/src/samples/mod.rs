@@ -55,11 +55,11 @@ pub fn of_trees(trees: &[Tree]) -> Vec<Sample> {
         let code = lazy_code.environment();
         let mut samples = of_nodes(code);
         let files = paths::matches(&tree);
-        samples.extend(files.values().map(|it| of_variables(it, code)));
+        samples.extend(files.values().map(|variables| of_variables(variables, code)));
         samples.extend(of_roles(&tree, code, files.values().flatten()));
         samples.extend(of_fact_sets(&tree, &code.layout().directory));
         let systems = systems::supported(&tree, &code.layout().directory);
-        samples.extend(systems.iter().map(|it| of_variables(it, code)));
+        samples.extend(systems.iter().map(|variables| of_variables(variables, code)));
         let classes = main_class(&tree, code);
         for mut sample in samples {
             sample.classes = classes.clone();
@@ -68,7 +68,7 @@ pub fn of_trees(trees: &[Tree]) -> Vec<Sample> {
         }
     }
     // `nodes/web1.yaml` of `%{hostname}` is for the host of `node 'web1.example.com'`.
-    let certnames = all.values().filter_map(|it| it.certname.as_deref()?.split_once('.'));
+    let certnames = all.values().filter_map(|sample| sample.certname.as_deref()?.split_once('.'));
     let first_parts: HashSet<_> = certnames.map(|(first, _)| first.to_owned()).collect();
     all.retain(|label, it| {
         !label.is_empty() && (it.certname.is_some() || !first_parts.contains(label))
@@ -86,8 +86,9 @@ pub(crate) fn has_node_definition(tree: &Tree, name: &str) -> bool {
 
 fn of_variables(variables: &[paths::Assignment], code: &Environment) -> Sample {
     let text_of = |names: &[&str]| {
-        let found = variables.iter().find(|it| names.contains(&short_name(&it.variable)));
-        found.map(|it| it.text.as_str())
+        let found =
+            variables.iter().find(|assignment| names.contains(&short_name(&assignment.variable)));
+        found.map(|assignment| assignment.text.as_str())
     };
     let mut sample = Sample::default();
     let name = match (text_of(&FULL_NAMES), text_of(&SHORT_NAMES), text_of(&DOMAINS)) {
@@ -139,7 +140,7 @@ fn assign(sample: &mut Sample, assignment: &paths::Assignment, code: &Environmen
 }
 
 fn is_of_name(variable: &str) -> bool {
-    FULL_NAMES.iter().chain(&SHORT_NAMES).chain(&DOMAINS).any(|it| *it == variable)
+    FULL_NAMES.iter().chain(&SHORT_NAMES).chain(&DOMAINS).any(|name| *name == variable)
 }
 
 fn is_environment(variable: &str) -> bool {
@@ -170,9 +171,12 @@ fn of_roles<'a>(
     code: &Environment,
     of_files: impl Iterator<Item = &'a paths::Assignment>,
 ) -> Vec<Sample> {
-    let with_data: Vec<_> = of_files.filter(|it| roles::is_variable(&it.variable)).collect();
+    let with_data: Vec<_> =
+        of_files.filter(|assignment| roles::is_variable(&assignment.variable)).collect();
     let mut all = roles::of_tree(tree, code);
-    all.retain(|role| role.node.is_none() && !with_data.iter().any(|it| role.is_named(&it.text)));
+    all.retain(|role| {
+        role.node.is_none() && !with_data.iter().any(|assignment| role.is_named(&assignment.text))
+    });
     all.into_iter()
         .map(|role| Sample {
             role: Some(role.class.clone()),

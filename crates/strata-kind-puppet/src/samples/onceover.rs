@@ -35,7 +35,7 @@ pub(super) fn fact_sets(tree: &Tree, directory: &str) -> BTreeMap<String, FactSe
         let entries = facts
             .values
             .iter()
-            .filter(|it| !matches!(it.key.as_str(), Some("clientcert" | "trusted")));
+            .filter(|entry| !matches!(entry.key.as_str(), Some("clientcert" | "trusted")));
         let trusted = trusted_in(&text, &facts.values);
         all.insert(
             name.to_owned(),
@@ -48,12 +48,13 @@ pub(super) fn fact_sets(tree: &Tree, directory: &str) -> BTreeMap<String, FactSe
 /// Beside `values`, the key `trusted` has only the extensions. Among them, it is the whole variable.
 fn trusted_in(text: &str, facts: &Map) -> Map {
     let document = json::parse(text).unwrap_or(Value::NULL);
-    let beside = document.as_map().filter(|it| value_at(it, "values").is_some());
+    let beside = document.as_map().filter(|entries| value_at(entries, "values").is_some());
     let mut trusted = Map::default();
     for (key, name) in [("trusted", "trusted.extensions"), ("trusted_external", "trusted.external")]
     {
-        if let Some(value) = beside.and_then(|it| value_at(it, key)).or(value_at(facts, name))
-            && value.as_map().is_some_and(|it| !it.is_empty())
+        if let Some(value) =
+            beside.and_then(|entries| value_at(entries, key)).or(value_at(facts, name))
+            && value.as_map().is_some_and(|entries| !entries.is_empty())
         {
             trusted = with_value(&trusted, &steps(name), value.clone());
         }
@@ -71,7 +72,8 @@ pub(super) fn pairs(tree: &Tree, directory: &str, classes: &[&str]) -> Vec<(Stri
     let rows = value_at(&settings, "test_matrix").and_then(Value::as_seq).into_iter().flatten();
     let mut pairs = Vec::new();
     for row in rows.filter_map(Value::as_map).flatten() {
-        let Some(listed) = row.value.as_map().and_then(|it| value_at(it, "classes")) else {
+        let Some(listed) = row.value.as_map().and_then(|entries| value_at(entries, "classes"))
+        else {
             continue;
         };
         let nodes = members(&settings, &row.key.to_value(), &[], MAX_DEPTH);
@@ -85,7 +87,10 @@ pub(super) fn pairs(tree: &Tree, directory: &str, classes: &[&str]) -> Vec<(Stri
 /// Resolves a name, a `/pattern/` over `classes`, a group, a list, or a map with `include` and `exclude`.
 fn members(settings: &Map, value: &Value, classes: &[&str], depth: usize) -> Vec<String> {
     if let Some(list) = value.as_seq() {
-        return list.iter().flat_map(|it| members(settings, it, classes, depth)).collect();
+        return list
+            .iter()
+            .flat_map(|element| members(settings, element, classes, depth))
+            .collect();
     }
     let resolve = |inner: Option<&Value>| match (inner, depth.checked_sub(1)) {
         (Some(inner), Some(depth)) => members(settings, inner, classes, depth),
@@ -94,13 +99,17 @@ fn members(settings: &Map, value: &Value, classes: &[&str], depth: usize) -> Vec
     if let Some(map) = value.as_map() {
         let excluded = resolve(value_at(map, "exclude"));
         let mut included = resolve(value_at(map, "include"));
-        included.retain(|it| !excluded.contains(it));
+        included.retain(|name| !excluded.contains(name));
         return included;
     }
     let name = value.as_str().unwrap_or_default();
-    if let Some(pattern) = name.strip_prefix('/').and_then(|it| it.strip_suffix('/')) {
+    if let Some(pattern) = name.strip_prefix('/').and_then(|inner| inner.strip_suffix('/')) {
         let Ok(pattern) = regex::Regex::new(pattern) else { return Vec::new() };
-        return classes.iter().filter(|it| pattern.is_match(it)).map(ToString::to_string).collect();
+        return classes
+            .iter()
+            .filter(|class| pattern.is_match(class))
+            .map(ToString::to_string)
+            .collect();
     }
     let group = |kind| value_at(settings, kind)?.as_map()?.get(Key::new(name));
     match (name, group("node_groups").or_else(|| group("class_groups"))) {

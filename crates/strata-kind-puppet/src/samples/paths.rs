@@ -63,13 +63,15 @@ pub(super) fn matches(tree: &Tree) -> BTreeMap<String, Vec<Assignment>> {
     let mut templates = Vec::new();
     for layer in [Layer::Global, Layer::Environment] {
         let (levels, _) = tree.levels(&layer).unwrap_or_default();
-        for level in levels.iter().filter(|it| it.section() != Section::Plan) {
+        for level in levels.iter().filter(|level| level.section() != Section::Plan) {
             let mut variables = variables_of_paths(tree, level).into_iter();
             for place in tree.places(level, &AnyHost).unwrap_or_default() {
                 match place {
                     Place::Path(path) => fixed.extend([path]),
                     Place::Pattern(parts) => {
-                        templates.extend(variables.next().and_then(|it| Template::new(&parts, it)));
+                        templates.extend(
+                            variables.next().and_then(|variable| Template::new(&parts, variable)),
+                        );
                     }
                     Place::Elsewhere => {}
                 }
@@ -82,20 +84,25 @@ pub(super) fn matches(tree: &Tree) -> BTreeMap<String, Vec<Assignment>> {
         for path in tree.files().glob(&template.glob).unwrap_or_default() {
             let found = template.assignments(&path).filter(|_| !fixed.contains(&path));
             let Some(found) = found else { continue };
-            let is_of_other_environment = |it: &Assignment| {
-                is_environment(short_name(&it.variable))
-                    && tree.environment().is_some_and(|own| own != it.text)
+            let is_of_other_environment = |assignment: &Assignment| {
+                is_environment(short_name(&assignment.variable))
+                    && tree.environment().is_some_and(|own| own != assignment.text)
             };
             // The path of a custom function may be a directory, such as `%{site}`. The files in it are not values of the variable.
-            let is_inside = |it: &Assignment| {
-                path.ends_with(&it.text) && (is_data(&it.text) || it.text.contains('/'))
+            let is_inside = |assignment: &Assignment| {
+                path.ends_with(&assignment.text)
+                    && (is_data(&assignment.text) || assignment.text.contains('/'))
             };
-            if found.iter().any(|it| is_of_other_environment(it) || is_inside(it)) {
+            if found
+                .iter()
+                .any(|assignment| is_of_other_environment(assignment) || is_inside(assignment))
+            {
                 continue;
             }
-            let is_plausible =
-                found.iter().all(|it| systems::is_plausible(short_name(&it.variable), &it.text));
-            let is_flat = found.iter().all(|it| !it.text.contains('/'));
+            let is_plausible = found.iter().all(|assignment| {
+                systems::is_plausible(short_name(&assignment.variable), &assignment.text)
+            });
+            let is_flat = found.iter().all(|assignment| !assignment.text.contains('/'));
             let rank = (
                 is_flat,
                 is_plausible,
@@ -119,7 +126,7 @@ fn variables_of_paths(tree: &Tree, level: &Level) -> Vec<Vec<Assignment>> {
         let whole = strata_files::path::join(level.datadir().0, path);
         let mut variables = Vec::new();
         for used in tree.tokens(&Value::string(whole)).variables {
-            let is_element = of_level.iter().all(|it| it.name != used.name);
+            let is_element = of_level.iter().all(|earlier| earlier.name != used.name);
             // The list of `mapped_paths` is the last variable of its level.
             let name = of_level.last().filter(|_| is_element).map_or(&used.name, |list| &list.name);
             variables.push(Assignment { is_list: is_element, ..Assignment::new(name, "") });
@@ -146,7 +153,7 @@ impl Template {
     }
 
     fn fixed_length(&self) -> usize {
-        self.pieces.iter().filter(|it| matches!(it, Piece::Char(_))).count()
+        self.pieces.iter().filter(|piece| matches!(piece, Piece::Char(_))).count()
     }
 
     fn assignments(&self, path: &str) -> Option<Vec<Assignment>> {
@@ -170,7 +177,7 @@ fn pieces_of(glob: &str) -> Vec<Piece> {
                 Piece::Any
             }
             '[' | '{' => {
-                chars.find(|it| matches!(it, ']' | '}'));
+                chars.find(|character| matches!(character, ']' | '}'));
                 Piece::Any
             }
             _ => Piece::Char(next),
@@ -187,22 +194,26 @@ fn is_match(pieces: &[Piece], text: &str, found: &mut Vec<Assignment>, steps: &m
     let mut ends = text.char_indices().map(|(at, _)| at).chain([text.len()]);
     let variable = match piece {
         Piece::Char(own) => {
-            return text.strip_prefix(*own).is_some_and(|it| is_match(others, it, found, steps));
+            return text
+                .strip_prefix(*own)
+                .is_some_and(|rest| is_match(others, rest, found, steps));
         }
         Piece::Any => return ends.any(|end| is_match(others, &text[end..], found, steps)),
         Piece::Variable(variable) => variable,
     };
     if let Some(known) =
-        found.iter().find(|it| short_name(&it.variable) == short_name(&variable.variable))
+        found.iter().find(|earlier| short_name(&earlier.variable) == short_name(&variable.variable))
     {
-        return text.strip_prefix(&known.text).is_some_and(|it| is_match(others, it, found, steps));
+        return text
+            .strip_prefix(&known.text)
+            .is_some_and(|rest| is_match(others, rest, found, steps));
     }
     // Two variables in a row, as in `el9`, are taken for a name and a number.
     let needs_digit = matches!(others.first(), Some(Piece::Variable(_)));
     // A host's name has no slash.
     let may_span = !is_of_name(short_name(&variable.variable));
     for end in ends.skip(1).take_while(|end| may_span || !text[..*end].ends_with('/')) {
-        if needs_digit && !text[end..].starts_with(|it: char| it.is_ascii_digit()) {
+        if needs_digit && !text[end..].starts_with(|character: char| character.is_ascii_digit()) {
             continue;
         }
         found.push(Assignment { text: text[..end].to_owned(), ..variable.clone() });

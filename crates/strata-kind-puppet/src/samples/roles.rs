@@ -23,7 +23,7 @@ pub(super) struct Role {
 
 /// Whether a class is in a namespace of roles.
 pub(crate) fn is_role(class: &str) -> bool {
-    class.rsplit("::").skip(1).any(|it| DIRECTORIES.contains(&it))
+    class.rsplit("::").skip(1).any(|segment| DIRECTORIES.contains(&segment))
 }
 
 pub(super) fn of_tree(tree: &Tree, code: &Environment) -> Vec<Role> {
@@ -53,7 +53,9 @@ fn places(tree: &Tree) -> Vec<(String, String)> {
     let modules = module_directories(tree);
     let mut places = Vec::new();
     for name in DIRECTORIES {
-        places.extend(modules.get(name).map(|it| (name.to_owned(), format!("{it}/manifests"))));
+        places.extend(
+            modules.get(name).map(|directory| (name.to_owned(), format!("{directory}/manifests"))),
+        );
     }
     if !places.is_empty() {
         return places;
@@ -89,7 +91,7 @@ impl Role {
 /// Compares two names without their case and their punctuation.
 pub(super) fn is_same_name(one: &str, other: &str) -> bool {
     fn letters(text: &str) -> impl Iterator<Item = u8> {
-        text.bytes().filter(u8::is_ascii_alphanumeric).map(|it| it.to_ascii_lowercase())
+        text.bytes().filter(u8::is_ascii_alphanumeric).map(|byte| byte.to_ascii_lowercase())
     }
     letters(one).eq(letters(other))
 }

@@ -25,8 +25,9 @@ pub(super) fn is_plausible(fact: &str, text: &str) -> bool {
 /// Reads `operatingsystem_support` ("Module metadata" in Puppet's manual).
 pub(super) fn supported(tree: &Tree, directory: &str) -> Vec<Vec<Assignment>> {
     let member = |value: &Value, name| value.as_map()?.get(Key::new(name)).cloned();
-    let elements =
-        |list: Option<Value>| list.and_then(|it| Some(it.as_seq()?.to_vec())).unwrap_or_default();
+    let elements = |list: Option<Value>| {
+        list.and_then(|value| Some(value.as_seq()?.to_vec())).unwrap_or_default()
+    };
     let Ok(Some(bytes)) = tree.files().read(&join(directory, "metadata.json"), u64::MAX) else {
         return Vec::new();
     };
@@ -38,7 +39,7 @@ pub(super) fn supported(tree: &Tree, directory: &str) -> Vec<Vec<Assignment>> {
         let Some(written) = member(&system, "operatingsystem") else { continue };
         let Some(written) = written.as_str() else { continue };
         let mut known = FAMILIES.iter().flat_map(|(.., names)| names.iter().copied());
-        let name = known.find(|it| it.eq_ignore_ascii_case(written)).unwrap_or(written);
+        let name = known.find(|known| known.eq_ignore_ascii_case(written)).unwrap_or(written);
         let name = Assignment::new("facts.os.name", name);
         let releases = elements(member(&system, "operatingsystemrelease"));
         for release in releases.iter().filter_map(Value::as_str) {

@@ -41,7 +41,7 @@ impl Copies {
     pub(super) fn find(secrets: Secrets<'_>) -> Self {
         let files = &secrets.site.hierarchy.files;
         let has_keys_in_tokens =
-            |file: &&DataFile| file.tokens.iter().any(|it| !it.keys.is_empty());
+            |file: &&DataFile| file.tokens.iter().any(|tokens| !tokens.keys.is_empty());
         let referring: Vec<_> = files.iter().filter(has_keys_in_tokens).collect();
         let with_anchors = files.iter().filter(|file| file.text.text().contains('&'));
         let shared: Vec<_> = with_anchors.map(|file| (file, shared_leaves(file))).collect();
@@ -135,7 +135,7 @@ impl Search<'_> {
                 if *tie != Tie::Whole && is_harmless_part(leaf) {
                     continue;
                 }
-                let has_names = path.steps().iter().any(|it| matches!(it, Step::Key(_)));
+                let has_names = path.steps().iter().any(|step| matches!(step, Step::Key(_)));
                 if leaf.origin() == Origin::NONE || has_names && *tie == Tie::Whole {
                     self.copies.keys.insert(key.root());
                 } else {

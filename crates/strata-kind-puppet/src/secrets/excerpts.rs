@@ -13,10 +13,10 @@ impl Secrets<'_> {
         for finding in findings {
             let labels = finding.primary.iter().chain(&finding.labels);
             let places: Vec<_> =
-                labels.filter_map(|it| self.site.sources().locate(it.span.start)).collect();
+                labels.filter_map(|label| self.site.sources().locate(label.span.start)).collect();
             let reveals = places.iter().any(|at| {
                 // An excerpt includes a single line between two labels.
-                let shows_next = places.iter().any(|it| it.line == at.line + 2);
+                let shows_next = places.iter().any(|other| other.line == at.line + 2);
                 !self.may_quote(&at.file, at.line)
                     || shows_next && !self.may_quote(&at.file, at.line + 1)
             });
@@ -55,7 +55,7 @@ fn has_false_key(file: &DataFile, number: usize) -> bool {
     let line = file.text.line_start(number).zip(file.text.line(number));
     line.filter(|(_, line)| line.starts_with([' ', '\t'])).is_some_and(|(start, line)| {
         let entries = &file.outline().entries;
-        let begun = entries.partition_point(|it| it.key.start < start + line.len());
+        let begun = entries.partition_point(|entry| entry.key.start < start + line.len());
         entries[..begun].last().is_some_and(|entry| entry.key.start < start)
             && file.text.quotable(line).split_whitespace().any(|word| word.ends_with([':', '=']))
     })

@@ -65,7 +65,9 @@ impl<'s> Secrets<'s> {
             let own = self.site.key(key);
             let references = self.site.inputs(&own).references;
             self.is_whole(&own)
-                || references.iter().any(|it| self.leaks_into_tokens(&self.site.key(*it)))
+                || references
+                    .iter()
+                    .any(|reference| self.leaks_into_tokens(&self.site.key(*reference)))
         };
         match self.site.keys.positions.get(&key) {
             Some(at) => *self.site.verdicts.of_keys[*at].get_or_init(judge),
@@ -77,7 +79,8 @@ impl<'s> Secrets<'s> {
     ///
     /// Such a member is known by its place in the data files. So this is for text, and for values from elsewhere.
     pub(crate) fn of_key_or_member(self, key: Key) -> bool {
-        self.of_key(key) || key.as_str().is_some_and(|it| self.site.code.has_sensitive_member(it))
+        self.of_key(key)
+            || key.as_str().is_some_and(|name| self.site.code.has_sensitive_member(name))
     }
 
     /// Like [`Self::of_key`], also for a file that no host reads, whose options are not in the index.

@@ -19,17 +19,18 @@ use crate::{Fleet, Site};
 /// Collects the hidden values of one side of [`Fleet::diff`], also from files that no host reads.
 pub(crate) fn add_fleet(filter: &mut PublishingFilter<'_>, fleet: &Fleet) {
     add_written(filter, fleet);
-    for site in fleet.parts.iter().map(|it| &it.site) {
-        let resolved = parallel::map_cheap(&site.keys.all, |it| in_lookups(filter, site, it));
+    for site in fleet.parts.iter().map(|part| &part.site) {
+        let resolved = parallel::map_cheap(&site.keys.all, |key| in_lookups(filter, site, key));
         filter.hidden_texts.extend(resolved.into_iter().flatten());
     }
 }
 
 /// Collects them only as the files have them, with their tokens.
 pub(crate) fn add_written(filter: &mut PublishingFilter<'_>, fleet: &Fleet) {
-    for site in fleet.parts.iter().map(|it| &it.site) {
+    for site in fleet.parts.iter().map(|part| &part.site) {
         site.code.read();
-        let written = parallel::map_cheap(&site.hierarchy.files, |it| in_file(filter, site, it));
+        let written =
+            parallel::map_cheap(&site.hierarchy.files, |file| in_file(filter, site, file));
         filter.hidden_texts.extend(written.into_iter().flatten());
     }
 }
@@ -44,11 +45,11 @@ pub(crate) fn add_contents(filter: &mut PublishingFilter<'_>, fleet: &Fleet, dif
         add_fleet(filter, fleet);
     }
     add_written_blocks(filter, fleet, diff);
-    let is_of_content = |it: &Change| {
-        !it.edit.excerpt.hunks.is_empty()
-            || it.edit.path.ends_with(".content")
-            || it.edit.declared.attributes.is_some()
-            || !it.refreshes.by_verb().is_empty()
+    let is_of_content = |change: &Change| {
+        !change.edit.excerpt.hunks.is_empty()
+            || change.edit.path.ends_with(".content")
+            || change.edit.declared.attributes.is_some()
+            || !change.refreshes.by_verb().is_empty()
     };
     let hosts = diff.hosts_to_search(fleet.hosts().len(), is_of_content);
     add_catalogs(filter, fleet, &hosts);
@@ -77,7 +78,10 @@ fn add_written_blocks(filter: &mut PublishingFilter<'_>, fleet: &Fleet, diff: &D
 fn add_catalogs(filter: &mut PublishingFilter<'_>, fleet: &Fleet, hosts: &[HostId]) {
     let texts = parallel::map_deep(hosts, |host| {
         // A host that fails has no contents.
-        fleet.explained_catalog(*host).map(|it| in_catalog(filter, &it)).unwrap_or_default()
+        fleet
+            .explained_catalog(*host)
+            .map(|catalog| in_catalog(filter, &catalog))
+            .unwrap_or_default()
     });
     filter.hidden_texts.extend(texts.into_iter().flatten());
 }
@@ -88,9 +92,12 @@ fn in_catalog(filter: &PublishingFilter<'_>, host: &HostCatalog) -> Vec<String> 
         let mut hidden = Vec::new();
         filter.filter.collect(&filter.filter.root(&key.to_string()), value, &mut hidden);
         for (_, leaf) in value.leaves() {
-            if text_of(leaf).is_some_and(|it| hidden.contains(&it)) {
-                hidden_places
-                    .extend(leaf.origin().address().and_then(|it| Location::at(it, &host.sources)));
+            if text_of(leaf).is_some_and(|text| hidden.contains(&text)) {
+                hidden_places.extend(
+                    leaf.origin()
+                        .address()
+                        .and_then(|address| Location::at(address, &host.sources)),
+                );
             }
         }
     }
@@ -101,7 +108,7 @@ fn in_catalog(filter: &PublishingFilter<'_>, host: &HostCatalog) -> Vec<String> 
         }
         _ => false,
     };
-    let parameters = host.catalog.resources.iter().flat_map(|it| &it.parameters);
+    let parameters = host.catalog.resources.iter().flat_map(|resource| &resource.parameters);
     let mut texts = Vec::new();
     for entry in parameters.chain(&host.catalog.variables) {
         let name = entry.key.as_str().unwrap_or_default();

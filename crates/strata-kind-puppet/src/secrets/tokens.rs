@@ -48,7 +48,8 @@ impl<'s> Secrets<'s> {
         let hierarchy = &self.site.hierarchy;
         let file = hierarchy.by_path.get(self.site.sources().file_at(address)?.name())?;
         let entries = hierarchy.files[*file].map.iter();
-        let before = entries.filter(|it| it.key_origin.address().is_some_and(|at| at <= address));
+        let before =
+            entries.filter(|entry| entry.key_origin.address().is_some_and(|at| at <= address));
         before.max_by_key(|entry| entry.key_origin)
     }
 }

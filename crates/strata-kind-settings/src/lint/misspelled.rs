@@ -19,7 +19,7 @@ const MIN_LENGTH: usize = 4;
 /// Returns an entry of `below` that `own` does not override, and whose key is nearly `key`.
 pub(super) fn meant<'m>(key: Key, own: &Map, below: &'m Map) -> Option<&'m Entry> {
     let name = key.as_str().filter(|_| below.len() <= MAX_KEYS)?;
-    let is_meant = |entry: &&Entry| entry.key.as_str().is_some_and(|it| is_near(name, it));
+    let is_meant = |entry: &&Entry| entry.key.as_str().is_some_and(|other| is_near(name, other));
     below.iter().filter(is_meant).find(|entry| own.get(entry.key).is_none())
 }
 
@@ -43,7 +43,7 @@ fn is_near(one: &str, other: &str) -> bool {
         ([_], [_]) => length > MIN_LENGTH,
         _ => false,
     };
-    let single_letters = |words: Vec<String>| words.into_iter().filter(|it| it.len() == 1);
+    let single_letters = |words: Vec<String>| words.into_iter().filter(|word| word.len() == 1);
     is_typo && single_letters(one_words).eq(single_letters(other_words))
 }
 
@@ -72,7 +72,7 @@ fn words(name: &str) -> Vec<String> {
     }
     spaced
         .split(|c: char| !c.is_alphabetic())
-        .filter(|it| !it.is_empty())
+        .filter(|word| !word.is_empty())
         .map(String::from)
         .collect()
 }
@@ -107,14 +107,14 @@ impl<'m> Mentions<'m> {
         for file in self.lower {
             for line in file.text().lines() {
                 let comment = line.split_once('#').or_else(|| line.split_once("//"));
-                text.extend([comment.map_or("", |it| it.1), "\n"]);
+                text.extend([comment.map_or("", |comment| comment.1), "\n"]);
             }
             let directory = escape_glob(path::parent(file.name()));
             // A template that cannot be read excuses nothing.
             let templates = self.files.glob(&path::join(&directory, "templates/**/*"));
             for template in templates.unwrap_or_default() {
                 let contents = self.files.read(&template, u64::MAX).ok().flatten();
-                text.extend(contents.map(|it| String::from_utf8_lossy(&it).into_owned()));
+                text.extend(contents.map(|bytes| String::from_utf8_lossy(&bytes).into_owned()));
             }
         }
         text

@@ -62,8 +62,8 @@ fn in_file(fleet: &LayeredFleet, id: LayerId, warnings: &Diagnostics) -> Vec<Dia
     let outline = if is_plain_yaml { Outline::new(file.text()) } else { Outline::default() };
     let has_secret = layer.is_secret || fleet.has_encrypted_key(layer);
     let mut findings = scalars::check(file, &outline, has_secret);
-    let reported: BTreeSet<_> = findings.iter().map(|it| location(it).start).collect();
-    for warning in warnings.iter().filter(|it| !reported.contains(&location(it).start)) {
+    let reported: BTreeSet<_> = findings.iter().map(|finding| location(finding).start).collect();
+    for warning in warnings.iter().filter(|warning| !reported.contains(&location(warning).start)) {
         let mut finding = rule_of(warning).unwrap_or(Rule::YamlSurprise).adopt(warning.clone());
         if warning.code == "yaml-tag" {
             // The program that reads the file probably knows the tag.
@@ -98,8 +98,8 @@ fn in_overrides(fleet: &LayeredFleet, choices: &[Choice]) -> Vec<(LayerId, Diagn
             };
             overrides.check(&layer.values, &merged);
             // An alias repeats the findings of its anchor.
-            overrides.findings.sort_by_key(|it| (location(it).start, it.code));
-            overrides.findings.dedup_by_key(|it| (location(it).start, it.code));
+            overrides.findings.sort_by_key(|finding| (location(finding).start, finding.code));
+            overrides.findings.dedup_by_key(|finding| (location(finding).start, finding.code));
             findings.extend(overrides.findings.into_iter().map(|finding| (id, finding)));
         }
         merged = overlay(&merged, &layer.values);
@@ -196,7 +196,7 @@ impl Overrides<'_> {
     /// Whether an alias may need the entry in another place.
     fn is_shared(&self, entry: &Entry) -> bool {
         let Some(file) = &self.layer.source else { return false };
-        self.outline.around(offset(file, span(entry.key_origin))).any(|it| it.is_shared)
+        self.outline.around(offset(file, span(entry.key_origin))).any(|outer| outer.is_shared)
     }
 
     fn name(&self) -> String {
@@ -214,9 +214,9 @@ impl Overrides<'_> {
 /// Whether a value leaves the one below it as it is. An empty map above a full one usually just reserves the place.
 fn repeats(own: &Value, lower: &Value) -> bool {
     match (own.as_map(), lower.as_map()) {
-        (Some(own), Some(lower)) if !own.is_empty() => {
-            own.iter().all(|it| lower.get(it.key).is_some_and(|lower| repeats(&it.value, lower)))
-        }
+        (Some(own), Some(lower)) if !own.is_empty() => own
+            .iter()
+            .all(|entry| lower.get(entry.key).is_some_and(|lower| repeats(&entry.value, lower))),
         _ => own == lower,
     }
 }

@@ -14,7 +14,7 @@ pub(super) fn check(file: &SourceFile, outline: &Outline, is_secret: bool) -> Ve
     for range in &outline.plain {
         let text = &file.text()[range.clone()];
         let Some(difference) = difference(text, is_for_helm) else { continue };
-        let mut keys = outline.around(range.start).map(|it| &file.text()[it.key.clone()]);
+        let mut keys = outline.around(range.start).map(|entry| &file.text()[entry.key.clone()]);
         let subject = if is_secret || keys.any(suggests_secret) {
             "this".to_owned()
         } else {

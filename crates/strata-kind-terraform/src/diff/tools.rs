@@ -89,7 +89,7 @@ impl<'p> Plan<'p> {
         tool: &'p PlanTool,
     ) -> Self {
         let var_files =
-            stack.var_files.iter().map(|it| from_directory(&stack.directory, it)).collect();
+            stack.var_files.iter().map(|file| from_directory(&stack.directory, file)).collect();
         let generate_in = tool.generate_in.as_ref().map(|directory| repository.locate(directory));
         Self { stack, directory: repository.locate(&stack.directory), var_files, tool, generate_in }
     }
@@ -100,10 +100,11 @@ impl<'p> Plan<'p> {
 
     /// Returns the options of `tofu plan`, quoted for a shell.
     fn options(&self) -> String {
-        let files = self.var_files.iter().map(|it| format!("-var-file={}", shell::word(it)));
-        let known = self.stack.vars.iter().filter(|it| it.contains('='));
-        let options: Vec<_> =
-            files.chain(known.map(|it| format!("-var {}", shell::word(it)))).collect();
+        let files = self.var_files.iter().map(|file| format!("-var-file={}", shell::word(file)));
+        let known = self.stack.vars.iter().filter(|assignment| assignment.contains('='));
+        let options: Vec<_> = files
+            .chain(known.map(|assignment| format!("-var {}", shell::word(assignment))))
+            .collect();
         options.join(" ")
     }
 
@@ -129,7 +130,7 @@ impl<'p> Plan<'p> {
     fn program(&self) -> String {
         let mut words = Vec::new();
         words.extend(
-            self.stack.workspace.iter().map(|it| format!("TF_WORKSPACE={}", shell::word(it))),
+            self.stack.workspace.iter().map(|name| format!("TF_WORKSPACE={}", shell::word(name))),
         );
         if !self.stack.environment.is_empty() {
             // Unlike a shell, `env` takes any name.

@@ -113,13 +113,14 @@ pub(super) fn listed_with_others(
 
 /// Warns of the files that seem to have a host's facts, but lack an extension.
 pub(super) fn skipped(others: &[HostFile]) -> Option<Diagnostic> {
-    let is_backup = |name: &str| EXTENSIONS.iter().any(|it| name.contains(&format!(".{it}")));
+    let is_backup =
+        |name: &str| EXTENSIONS.iter().any(|extension| name.contains(&format!(".{extension}")));
     let has_facts = |file: &&HostFile| {
         !is_backup(&file.name)
             && file.path.is_file()
             && Place::Disk
                 .start_of(&file.path)
-                .is_ok_and(|it| it.starts_with('{') || it.starts_with("---"))
+                .is_ok_and(|start| start.starts_with('{') || start.starts_with("---"))
     };
     let mut skipped = others.iter().filter(has_facts);
     let message = format!("`{}` is not read as a host", skipped.next()?.path.slashed());

@@ -217,7 +217,7 @@ fn read_whole(
     };
     let hosts = Hosts::read(&file, reader.flavor).or_else(|_| read_located())?;
     // A host without its facts would make the data that it needs look dead.
-    if let Some(empty) = hosts.warnings().iter().find(|it| it.code == Hosts::EMPTY) {
+    if let Some(empty) = hosts.warnings().iter().find(|warning| warning.code == Hosts::EMPTY) {
         return Err(Diagnostic { severity: Severity::Error, ..empty.clone() }.into());
     }
     let mut warnings = Diagnostics::new();

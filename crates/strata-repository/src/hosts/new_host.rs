@@ -54,9 +54,9 @@ impl NewHost {
         }
         let is_of_name =
             |key: Key| matches!(key.as_str(), Some("certname" | "hostname" | "domain"));
-        host.trusted = host
-            .trusted
-            .map(|it| Map::new(it.iter().filter(|it| !is_of_name(it.key)).cloned().collect()));
+        host.trusted = host.trusted.map(|trusted| {
+            Map::new(trusted.iter().filter(|entry| !is_of_name(entry.key)).cloned().collect())
+        });
 
         let mut own = Map::default();
         for (fact, text) in facts_of_name(&name) {
@@ -100,7 +100,7 @@ pub(super) fn overridden(mut host: Facts, overrides: &Map) -> Result<Facts, Diag
     }
     // A map is merged into the fact of its name, so that fact must be complete.
     let mut own = host.values.clone();
-    for entry in overrides.iter().filter(|it| it.value.as_map().is_some()) {
+    for entry in overrides.iter().filter(|entry| entry.value.as_map().is_some()) {
         let whole = host.along(&[vec![entry.key]]).map_err(|unknown| {
             let message = format!(
                 "cannot change a part of the fact `{}` of `{}`: {}",
@@ -110,7 +110,7 @@ pub(super) fn overridden(mut host: Facts, overrides: &Map) -> Result<Facts, Diag
             );
             Diagnostic::error("io", message).hint(unknown.help())
         })?;
-        own = own.iter().chain(&whole).map(|it| (it.key, it.value.clone())).collect();
+        own = own.iter().chain(&whole).map(|entry| (entry.key, entry.value.clone())).collect();
     }
     host.values = merged(&own, overrides)?;
     Ok(host)

@@ -174,7 +174,9 @@ impl JsonLocation {
 impl FactSource for DeferredFacts {
     fn fact(&self, name: Key, path: &[Key]) -> Result<Option<Value>, UnknownFact> {
         let mut built = self.built.lock().unwrap_or_else(PoisonError::into_inner);
-        if let Some(fact) = built.iter().find(|it| it.name == name && path.starts_with(&it.path)) {
+        if let Some(fact) =
+            built.iter().find(|fact| fact.name == name && path.starts_with(&fact.path))
+        {
             return fact.value.clone();
         }
         let Some(text) = name.as_str() else { return Ok(None) };
@@ -184,7 +186,7 @@ impl FactSource for DeferredFacts {
             Known::Entry(None) => return Ok(Some(Value::map(Map::default()))),
             Known::Fact(json) => (&path[..0], parse(json).map(Some)),
             Known::Entry(Some(json)) => {
-                (&path[..1], parse(json).map(|it| Some(map_of(path[0], Some(it)))))
+                (&path[..1], parse(json).map(|value| Some(map_of(path[0], Some(value)))))
             }
             Known::Nothing => (path, self.read_again(name, path)),
         };
@@ -223,13 +225,14 @@ fn excerpt(
 ) -> Result<Option<Value>, UnknownFact> {
     let is_wanted = |quoted: &str| {
         if quoted.contains('\\') {
-            parse(quoted).is_ok_and(|it| it.as_str() == name.as_str())
+            parse(quoted).is_ok_and(|value| value.as_str() == name.as_str())
         } else {
             Some(&quoted[1..quoted.len() - 1]) == name.as_str()
         }
     };
     // The last duplicate wins.
-    let found = members.filter(|it| is_wanted(&json[it.name.start - 1..=it.name.end])).last();
+    let found =
+        members.filter(|member| is_wanted(&json[member.name.start - 1..=member.name.end])).last();
     let Some(member) = found else { return Ok(None) };
     let value = &json[member.value];
     match path.split_first() {

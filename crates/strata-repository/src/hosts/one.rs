@@ -52,7 +52,10 @@ impl OpenSite {
         let has_host = options.select.is_given()
             || options.like.is_some()
             || options.has_overrides()
-            || options.facts.as_deref().is_some_and(|it| !is_fleet(it) || only_host(it).is_some());
+            || options
+                .facts
+                .as_deref()
+                .is_some_and(|facts| !is_fleet(facts) || only_host(facts).is_some());
         if !has_host {
             options.select.names.push("*".to_owned());
         }
@@ -153,7 +156,7 @@ impl OpenSite {
             samples
                 .iter()
                 .map(Sample::label)
-                .filter(|it| !it.contains(['=', ' ', ':']))
+                .filter(|label| !label.contains(['=', ' ', ':']))
                 .map(String::from),
         );
         if self.kind.answers_for(self, name, &known) {
@@ -181,15 +184,16 @@ pub fn nearest(name: &str, known: &[String]) -> String {
     let names = || known.iter().map(String::as_str);
     // `wbe1` is near `web1.example.com` too.
     let by_start = || {
-        let start = did_you_mean(name, names().filter_map(|it| it.split('.').next()))?;
-        names().find(|it| it.split('.').next() == Some(start))
+        let start =
+            did_you_mean(name, names().filter_map(|candidate| candidate.split('.').next()))?;
+        names().find(|candidate| candidate.split('.').next() == Some(start))
     };
     // The data may name a host by its `hostname`, which only its facts have.
-    let short = names().find(|it| name.split('.').next() == Some(it));
+    let short = names().find(|candidate| name.split('.').next() == Some(candidate));
     let nearest = short
         .or_else(|| did_you_mean(name, names()))
         .or_else(by_start)
-        .or_else(|| names().find(|it| it.starts_with(name)));
+        .or_else(|| names().find(|candidate| candidate.starts_with(name)));
     match nearest {
         Some(nearest) => format!("did you mean `{}`?", one_line(nearest)),
         None if known.len() <= MAX_LISTED => {

@@ -58,7 +58,7 @@ fn without_building(
     offset: u64,
     deferrer: &Deferrer,
 ) -> Option<Facts> {
-    let may_be_wrapper = members.clone().any(|it| may_be_wrapper_key(&text[it.name]))
+    let may_be_wrapper = members.clone().any(|member| may_be_wrapper_key(&text[member.name]))
         || has_escaped_name(text, members);
     let (host, range, facts) = if may_be_wrapper {
         let largest = members.clone().max_by_key(|member| member.value.len())?;
@@ -67,11 +67,11 @@ fn without_building(
         (Host::default(), 0..text.len(), members.clone())
     };
     // A factset has `href` and a list in place of the facts.
-    let is_factset = facts.clone().any(|it| &text.as_bytes()[it.name] == b"href");
+    let is_factset = facts.clone().any(|member| &text.as_bytes()[member.name] == b"href");
     // Facts that Strata has gathered get Facter's names, which are computed from `host.info`.
-    let is_gathered = facts
-        .clone()
-        .any(|it| &text.as_bytes()[it.name] == b"host" && text[it.value].starts_with('{'));
+    let is_gathered = facts.clone().any(|member| {
+        &text.as_bytes()[member.name] == b"host" && text[member.value].starts_with('{')
+    });
     if is_factset || is_gathered {
         return None;
     }

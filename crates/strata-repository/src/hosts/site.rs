@@ -129,8 +129,9 @@ impl OpenSite {
     /// Whether [`Self::fleet`] lacks a selected host, because its environment is missing.
     pub fn leaves_out_hosts(&self) -> bool {
         let Ok(SiteHosts { left_out, .. }) = self.hosts() else { return false };
-        let selects =
-            |host: &Facts| self.selected(&[host.clone()].into()).is_ok_and(|it| !it.is_empty());
+        let selects = |host: &Facts| {
+            self.selected(&[host.clone()].into()).is_ok_and(|selected| !selected.is_empty())
+        };
         left_out.iter().any(selects)
     }
 

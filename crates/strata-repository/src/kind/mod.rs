@@ -140,7 +140,7 @@ impl Search<'_> {
             return all;
         };
         let top = real(top);
-        for _ in real(&all[0]).ancestors().take_while(|it| !top.starts_with(it)) {
+        for _ in real(&all[0]).ancestors().take_while(|directory| !top.starts_with(directory)) {
             all.push(all[all.len() - 1].join(".."));
         }
         all

@@ -12,7 +12,7 @@ pub fn site_table(settings: &str, directory: &Path, example_key: &str) -> String
 
 pub fn facts_in(directory: &Path) -> Option<&'static str> {
     let names = ["facts", "facts.json", "facts.yaml", "facts.yml"];
-    names.into_iter().find(|it| directory.join(it).exists())
+    names.into_iter().find(|name| directory.join(name).exists())
 }
 
 pub fn common_settings(example_key: &str) -> String {

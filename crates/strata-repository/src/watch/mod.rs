@@ -178,7 +178,8 @@ impl Watcher {
     fn forget_stale_watches(&mut self, changed: &BTreeSet<PathBuf>) {
         let is_replaced = |path: &Path| path.ancestors().any(|above| changed.contains(above));
         let directories: Vec<_> = changed.iter().filter(|path| path.is_dir()).collect();
-        let has_new_directory = |root: &Path| directories.iter().any(|it| it.starts_with(root));
+        let has_new_directory =
+            |root: &Path| directories.iter().any(|directory| directory.starts_with(root));
 
         let watches = self.roots.len() + self.links.len();
         self.links.retain(|link| !is_replaced(link));
@@ -259,7 +260,7 @@ impl Watcher {
         match self.root_of(path) {
             Some(root) => path.strip_prefix(root).is_ok_and(|inside| !is_noise(inside)),
             // The directories above the roots and links report all their entries.
-            None => self.roots.iter().chain(&self.links).any(|it| it.starts_with(path)),
+            None => self.roots.iter().chain(&self.links).any(|watched| watched.starts_with(path)),
         }
     }
 }

@@ -30,13 +30,13 @@ impl Poller {
     pub(super) fn changes(&mut self) -> Vec<PathBuf> {
         let start = Instant::now();
         let mut changed = Vec::new();
-        if self.next_look.is_some_and(|it| it > start) {
+        if self.next_look.is_some_and(|next| next > start) {
             return changed;
         }
         for (root, old) in &mut self.roots {
             let new = snapshot(root);
             let all = old.keys().chain(new.keys());
-            changed.extend(all.filter(|it| old.get(*it) != new.get(*it)).cloned());
+            changed.extend(all.filter(|path| old.get(*path) != new.get(*path)).cloned());
             *old = new;
         }
         self.next_look = Some(start + SHORTEST_PAUSE.max(start.elapsed() * PAUSE_FACTOR));
@@ -55,7 +55,8 @@ fn snapshot(root: &Path) -> Snapshot {
             continue;
         }
         if path.ends_with(".git") || !path.strip_prefix(root).is_ok_and(is_noise) {
-            pending.extend(path.read_dir().into_iter().flatten().flatten().map(|it| it.path()));
+            pending
+                .extend(path.read_dir().into_iter().flatten().flatten().map(|entry| entry.path()));
         }
         all.insert(path, None);
     }

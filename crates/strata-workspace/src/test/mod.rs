@@ -178,14 +178,16 @@ impl<'s> Run<'s> {
     }
 
     fn has(&self, test: &Test) -> bool {
-        self.tested.tests.iter().any(|it| id(it) == id(test))
+        self.tested.tests.iter().any(|own| id(own) == id(test))
     }
 
     /// Hides the secrets in the verdicts, and notes what the tests could not see.
     fn finish(&mut self, audience: Audience) {
         let Tested { tests, verdicts, fleet, unchecked, .. } = &mut self.tested;
         let fleet = &**fleet;
-        if audience == Audience::Published && verdicts.iter().any(|it| !it.failures.is_empty()) {
+        if audience == Audience::Published
+            && verdicts.iter().any(|verdict| !verdict.failures.is_empty())
+        {
             let mut filter = PublishingFilter::new(self.site.settings.secret_names());
             fleet.add_secrets(&mut filter);
             filter.hide_in_verdicts(verdicts);

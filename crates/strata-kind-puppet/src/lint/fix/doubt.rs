@@ -145,9 +145,11 @@ fn repeats_third_party(site: &Site, file: FileId, key: &str) -> bool {
     let own = &site.hierarchy.files[file];
     let indexed = site.key(Key::new(key));
     let definitions = site.definitions(&indexed);
-    let mut below = definitions.skip_while(|it| !std::ptr::eq(it.file, own)).skip(1);
-    let equal = below.find(|it| Some(&it.entry.value) == own.map.get(Key::new(key)));
-    equal.is_some_and(|it| site.code.is_external(it.file.text.name()))
+    let mut below =
+        definitions.skip_while(|definition| !std::ptr::eq(definition.file, own)).skip(1);
+    let equal =
+        below.find(|definition| Some(&definition.entry.value) == own.map.get(Key::new(key)));
+    equal.is_some_and(|definition| site.code.is_external(definition.file.text.name()))
 }
 
 fn mention(site: &Site, key: &str) -> Option<String> {
@@ -167,7 +169,9 @@ fn unseen_reader(site: &Site, key: &str) -> Option<String> {
 /// Any value can read a key, through `%{lookup(…)}`.
 fn unseen_token(site: &Site) -> Option<String> {
     let levels = site.hierarchy.levels.iter();
-    for level in levels.filter(|it| it.section() != Section::Plan && !it.is_assumed_missing()) {
+    for level in
+        levels.filter(|level| level.section() != Section::Plan && !level.is_assumed_missing())
+    {
         if level.reader().is_none() {
             let (name, flag) = (level.name(), level.flag());
             return Some(format!("the level `{name}` may refer to it; if not, pass `{flag}`"));
@@ -195,7 +199,8 @@ fn is_redundant_for_any_host(site: &Site, file: FileId, key: &str) -> bool {
     };
 
     let own_value = hierarchy.files[file].map.get(key);
-    let differs = |other: &DataFile| other.map.get(key).is_some_and(|it| Some(it) != own_value);
+    let differs =
+        |other: &DataFile| other.map.get(key).is_some_and(|value| Some(value) != own_value);
     if differs(&hierarchy.files[floor_file]) {
         return false;
     }
@@ -223,7 +228,9 @@ fn unseen_host(site: &Site, file: FileId, key: &str) -> Option<String> {
         // Such a finding was made for any host.
         return None;
     }
-    if let Some(unread) = hierarchy.files.iter().find(|it| !it.is_read && !it.layer.is_module()) {
+    if let Some(unread) =
+        hierarchy.files.iter().find(|file| !file.is_read && !file.layer.is_module())
+    {
         let name = unread.text.name();
         return Some(format!(
             "the facts may lack a host that needs it: none of them reads `{name}`"

@@ -245,7 +245,7 @@ fn intended(site: &Site, key: &str) -> Option<String> {
         return Some(format!("`::` does not select part of a value: nest this under `{outer}`"));
     }
     let siblings = site.code.calls.keys(prefix).map(|other| &other[prefix.len()..]);
-    let (close, _) = parameters::closest(last, siblings.filter(|it| !it.contains("::")))?;
+    let (close, _) = parameters::closest(last, siblings.filter(|sibling| !sibling.contains("::")))?;
     let close = format!("{prefix}{close}");
     // If the similar key is set too, this one is probably not a typo.
     if site.keys.positions.contains_key(&Key::new(&close)) {

@@ -30,7 +30,12 @@ pub(super) fn unreadable_code(site: &Site, report: &mut Report) {
 }
 
 fn overlooked(site: &Site, directory: &str) -> Diagnostic {
-    let others = site.tree.layout().module_path.iter().filter(|it| site.tree.files().exists(it));
+    let others = site
+        .tree
+        .layout()
+        .module_path
+        .iter()
+        .filter(|directory| site.tree.files().exists(directory));
     let path = others.fold(directory.to_owned(), |path, other| format!("{path}:{other}"));
     Diagnostic::info(
         "puppet-no-code",

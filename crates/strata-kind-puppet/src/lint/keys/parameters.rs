@@ -117,7 +117,8 @@ fn of_close_class(code: &Code, class: &str, name: &str) -> Option<Verdict> {
     for (at, separator) in class.match_indices("::") {
         let (before, rest) = class.split_at(at + separator.len());
         let (segment, after) = rest.split_at(rest.find("::").unwrap_or(rest.len()));
-        let others = code.classes(before).filter_map(|it| it[before.len()..].strip_suffix(after));
+        let others =
+            code.classes(before).filter_map(|class| class[before.len()..].strip_suffix(after));
         if let Some((close, is_only)) = closest(segment, others) {
             candidates.push((format!("{before}{close}{after}"), is_only));
         }

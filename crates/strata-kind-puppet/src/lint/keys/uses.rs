@@ -53,7 +53,8 @@ impl<'s> References<'s> {
             && let Some(value) = entry.value.as_str()
         {
             let installed = &site.code.modules.installed;
-            let is_for_missing_module = namespace(key).is_some_and(|it| !installed.contains(it));
+            let is_for_missing_module =
+                namespace(key).is_some_and(|module| !installed.contains(module));
             *self.values.entry(value).or_default() |= is_for_missing_module;
         }
         // A malformed token may have been meant to look up any name near it.
@@ -83,7 +84,7 @@ pub(crate) fn aliased(file: &DataFile) -> HashSet<&str> {
     }
     let last_alias: HashMap<_, _> = names_after(file, '*').into_iter().collect();
     let keys: BTreeMap<_, _> =
-        file.map.iter().map(|it| (span(it.key_origin).start, it.key)).collect();
+        file.map.iter().map(|entry| (span(entry.key_origin).start, entry.key)).collect();
     let key_at =
         |address: u32| keys.range(..=address).next_back().and_then(|(_, key)| key.as_str());
     let mut holders = HashSet::new();

@@ -92,7 +92,7 @@ impl<'s> Answers<'s> {
         let mut groups = vec![vec![witness.host]];
         if hosts.len() > 1 {
             let mut columns: Vec<_> =
-                variables.into_inner().iter().map(|it| site.hosts.column(it)).collect();
+                variables.into_inner().iter().map(|variable| site.hosts.column(variable)).collect();
             columns.extend(lookups.iter().map(|lookup| Column::clone(&self.known[lookup].column)));
             groups = by_columns(hosts, columns);
         }
@@ -138,7 +138,7 @@ fn outcomes(site: &Site, key: &str, merge: Option<&Value>) -> Option<Vec<(Outcom
             found.push((resolved.outcome, hosts.to_vec()));
         };
         let (certain, others): (Vec<_>, Vec<_>) =
-            cohort.chain.iter().partition(|it| site.is_certain(**it));
+            cohort.chain.iter().partition(|source| site.is_certain(**source));
         // Other files can only add to a `unique` list.
         let is_enough = matches!(merge, Some(Strategy::Unique)) || !site.hosts.have_facts();
         let assumed = if is_enough && !certain.is_empty() { Some(&certain[..]) } else { None };
@@ -169,8 +169,9 @@ impl strata_puppet::Host for Run<'_, '_> {
         }
         let host = &site.hosts[self.witness.host];
         // A variable that no fact has may still come from a node classifier.
-        let value =
-            host.lookup(&reference).filter(|it| host.knows(&reference) && !it.contains_marks());
+        let value = host
+            .lookup(&reference)
+            .filter(|value| host.knows(&reference) && !value.contains_marks());
         let value = value.unwrap_or_else(|| unknown(&reference));
         self.variables.borrow_mut().insert(reference);
         Some(path.iter().rfold(value, |inner, key| Value::map(Map::from_iter([(*key, inner)]))))

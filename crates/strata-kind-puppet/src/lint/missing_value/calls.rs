@@ -13,8 +13,12 @@ use crate::lint::focus::Focus;
 pub(super) fn check(site: &Site, focus: Focus<'_>, report: &mut Report) {
     // The file may be for a host without facts, or be a sample of private data on the server.
     let elsewhere = LazyCell::new(|| -> HashSet<_> {
-        let unread =
-            site.hierarchy.files.iter().filter(|it| !it.is_read).map(|it| &**it.text.text());
+        let unread = site
+            .hierarchy
+            .files
+            .iter()
+            .filter(|file| !file.is_read)
+            .map(|file| &**file.text.text());
         let unnamed = site.unnamed_files().texts.iter().map(|(_, text)| &**text);
         unread.chain(unnamed).flat_map(words).collect()
     });

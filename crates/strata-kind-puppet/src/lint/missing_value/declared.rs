@@ -131,7 +131,7 @@ impl Walk<'_> {
         for class in declared {
             let file = class.origin.address().and_then(|at| self.site.sources().file_at(at));
             let is_in_data =
-                file.is_some_and(|it| self.site.hierarchy.by_path.contains_key(it.name()));
+                file.is_some_and(|file| self.site.hierarchy.by_path.contains_key(file.name()));
             let place = if is_in_data { span(class.origin) } else { class.span };
             self.declare(&class.name, place, is_in_data, &asked.alike);
         }

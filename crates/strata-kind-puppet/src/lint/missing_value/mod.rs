@@ -81,8 +81,9 @@ fn classes_named_in<'s>(site: &'s Site, focus: Focus<'_>) -> BTreeSet<&'s str> {
             };
         }
     }
-    let known =
-        names.iter().filter_map(|name| site.code.classes(name).next().filter(|it| it == name));
+    let known = names
+        .iter()
+        .filter_map(|name| site.code.classes(name).next().filter(|class| class == name));
     let mut classes: BTreeSet<_> = known.collect();
     for prefix in &prefixes {
         classes.extend(site.code.classes(prefix));
@@ -103,7 +104,7 @@ fn required<'s>(
             continue;
         }
         // Puppet requires a value even if the type is `Optional`.
-        for parameter in found.parameters.iter().filter(|it| it.default.is_none()) {
+        for parameter in found.parameters.iter().filter(|parameter| parameter.default.is_none()) {
             let name = format!("{class}::{}", parameter.name);
             let key = site.key(name.as_str().into());
             let is_set_for_all = key.values.iter().any(|link| site.is_read_by_all(*link));
@@ -133,7 +134,7 @@ pub(super) fn may_be_set(site: &Site, class: &str, parameter: &Parameter) -> boo
 
 fn may_be_in_data(site: &Site, key: &str) -> bool {
     let unnamed = || site.unnamed_files().texts.iter().map(|(_, text)| &**text);
-    let named = site.hierarchy.files.iter().map(|it| &**it.text.text());
+    let named = site.hierarchy.files.iter().map(|file| &**file.text.text());
     site.lacks_module_of(key)
         || site.has_absent_data()
         || site.hierarchy.levels.iter().any(|level| level.reader().is_none())
@@ -143,7 +144,9 @@ fn may_be_in_data(site: &Site, key: &str) -> bool {
 fn passing(code: &Code) -> Passing<'_> {
     let mut passing = Passing::new();
     let declarations = code.files.iter().flat_map(|file| &file.found.declarations);
-    for declaration in declarations.filter(|it| it.splat || !it.parameters.is_empty()) {
+    for declaration in
+        declarations.filter(|declaration| declaration.splat || !declaration.parameters.is_empty())
+    {
         passing.entry(declaration.class.as_literal()).or_default().push(declaration);
     }
     passing

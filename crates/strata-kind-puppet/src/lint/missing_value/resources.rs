@@ -18,7 +18,8 @@ pub(crate) fn in_declaration(
         let may_set = |text: &str| text.contains(parameter) && changes_resources(text, owner);
         return (!site.code.texts().any(may_set)).then_some(finding);
     }
-    let is_reported = earlier.iter().any(|it| it.code == finding.code && it.path == finding.path);
+    let is_reported =
+        earlier.iter().any(|other| other.code == finding.code && other.path == finding.path);
     // Whoever uses a module may have the data.
     let finding = Diagnostic { severity: Severity::Warning, ..finding };
     (!is_reported && !super::may_be_in_data(site, &name)).then_some(finding)

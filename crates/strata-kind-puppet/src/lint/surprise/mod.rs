@@ -59,12 +59,18 @@ pub(super) fn check(site: &Site, file: &DataFile, has_secrets: bool) -> Vec<Diag
     for entry in &file.map {
         let mut search = Search { site, file, entry, path: Vec::new(), suspects: Vec::new() };
         search.entry(entry);
-        hidden.extend(search.suspects.iter().filter(|it| it.is_secret).map(|it| it.at.start));
+        hidden.extend(
+            search
+                .suspects
+                .iter()
+                .filter(|suspect| suspect.is_secret)
+                .map(|suspect| suspect.at.start),
+        );
         surprises.extend(search.finish());
     }
     // Of the uses of one scalar, a fatal one comes first, and so is kept.
-    surprises.sort_by_key(|it| (it.at.start, !it.reading.is_fatal()));
-    surprises.dedup_by_key(|it| it.at.start);
+    surprises.sort_by_key(|surprise| (surprise.at.start, !surprise.reading.is_fatal()));
+    surprises.dedup_by_key(|surprise| surprise.at.start);
     let mut findings = Vec::new();
     for surprise in &surprises {
         findings.push(surprise.finding(file, has_secrets || hidden.contains(&surprise.at.start)));
@@ -129,28 +135,31 @@ impl Search<'_> {
         let Some(key) = self.entry.key.as_str() else { return self.suspects };
         let mut is_unknown = key == LOOKUP_OPTIONS || self.site.lacks_module_of(key);
         let mut agreed = HashSet::new();
-        if let Some(ty) = self.site.code.parameter(key).and_then(|it| it.ty.as_ref()) {
+        if let Some(ty) = self.site.code.parameter(key).and_then(|parameter| parameter.ty.as_ref())
+        {
             let as_read = self.verdict(&ty.text, &[]);
             is_unknown |= as_read.is_unresolved;
             let place = |problem: &Problem| (problem.origin, problem.is_incomplete);
             let known: Vec<_> = as_read.problems.iter().map(place).collect();
             for group in self.suspects.chunks(self.suspects.len().div_ceil(MAX_TRIALS)) {
                 let in_quotes = self.verdict(&ty.text, group);
-                if in_quotes.problems.iter().any(|it| !known.contains(&place(it))) {
-                    agreed.extend(group.iter().map(|it| it.at.start));
+                if in_quotes.problems.iter().any(|problem| !known.contains(&place(problem))) {
+                    agreed.extend(group.iter().map(|suspect| suspect.at.start));
                 }
             }
         }
-        let is_meant =
-            |it: &Suspect| agreed.contains(&it.at.start) || (is_unknown && it.reading.is_idiom());
-        self.suspects.retain(|it| it.reading.is_fatal() || !is_meant(it));
+        let is_meant = |suspect: &Suspect| {
+            agreed.contains(&suspect.at.start) || (is_unknown && suspect.reading.is_idiom())
+        };
+        self.suspects.retain(|suspect| suspect.reading.is_fatal() || !is_meant(suspect));
         self.suspects
     }
 
     /// Checks the value as if some suspects were in quotes.
     fn verdict(&self, ty: &str, suspects: &[Suspect]) -> Verdict {
         let text = self.file.text.text();
-        let strings = suspects.iter().map(|it| (it.at.start, &text[it.at.clone()])).collect();
+        let strings =
+            suspects.iter().map(|suspect| (suspect.at.start, &text[suspect.at.clone()])).collect();
         let value = self.quoted(&self.entry.value, &strings);
         let marks = if ty.contains("Sensitive") { Marks::SENSITIVE } else { Marks::NONE };
         self.site.code.aliases.check(ty, &value.marked(marks))
@@ -167,7 +176,9 @@ impl Search<'_> {
         let quoted = if let Some(map) = value.as_map() {
             Value::map(map.iter().map(entry).collect::<Vec<_>>())
         } else if let Some(list) = value.as_seq() {
-            Value::list(list.iter().map(|it| self.quoted(it, strings)).collect::<Vec<_>>())
+            Value::list(
+                list.iter().map(|element| self.quoted(element, strings)).collect::<Vec<_>>(),
+            )
         } else if let Some(text) = string(value.origin()) {
             Value::string(text)
         } else {

@@ -27,11 +27,15 @@ impl Effect {
     pub(super) fn between(old: &Catalog, new: &Result<HostCatalog, Diagnostics>) -> Self {
         let new = match new {
             Ok(new) => &new.catalog,
-            Err(errors) => return Self::Fails(errors.iter().next().map(|it| it.message.clone())),
+            Err(errors) => {
+                return Self::Fails(errors.iter().next().map(|error| error.message.clone()));
+            }
         };
-        let mut may_fail =
-            new.possible_errors.iter().any(|it| !old.possible_errors.iter().any(|old| old == it));
-        for hazard in new.hazards.iter().filter(|it| !old.hazards.contains(it)) {
+        let mut may_fail = new
+            .possible_errors
+            .iter()
+            .any(|error| !old.possible_errors.iter().any(|old| old == error));
+        for hazard in new.hazards.iter().filter(|hazard| !old.hazards.contains(hazard)) {
             match hazard {
                 Hazard::Strict(error, true) => return Self::Fails(Some(error.message.clone())),
                 Hazard::Strict(..) => may_fail = true,
@@ -56,16 +60,19 @@ fn changes(old: &Catalog, new: &Catalog) -> Vec<String> {
         [&old, &new].map(|all| all.iter().cloned().collect::<HashMap<_, _>>());
     let (mut lost, mut changed, mut doubtful) = <(Vec<_>, Vec<_>, Vec<_>)>::default();
     for (name, resource) in &old {
-        let attributes = |it: &Resource| Value::map(it.parameters.clone());
-        match new_names.get(name).map(|it| differs(&attributes(resource), &attributes(it))) {
+        let attributes = |resource: &Resource| Value::map(resource.parameters.clone());
+        match new_names.get(name).map(|other| differs(&attributes(resource), &attributes(other))) {
             Some(Some(false)) => {}
             None if resource.condition.is_none() => lost.push(name.as_str()),
             Some(Some(true)) => changed.push(name.as_str()),
             _ => doubtful.push(name.as_str()),
         }
     }
-    let gained =
-        new.iter().map(|it| it.0.as_str()).filter(|it| !old_names.contains_key(*it)).collect();
+    let gained = new
+        .iter()
+        .map(|named| named.0.as_str())
+        .filter(|name| !old_names.contains_key(*name))
+        .collect();
     let mut phrases = Vec::new();
     for (verb, names) in
         [("lose", lost), ("gain", gained), ("change", changed), ("perhaps change", doubtful)]
@@ -79,8 +86,9 @@ fn changes(old: &Catalog, new: &Catalog) -> Vec<String> {
 
 /// Leaves out the classes and instances whose contents speak for them.
 fn applied(catalog: &Catalog) -> Vec<(String, &Resource)> {
-    let declarers: HashSet<_> = catalog.resources.iter().filter_map(|it| it.declared_by).collect();
-    let unseen: HashSet<_> = catalog.gaps.iter().map(|it| it.span).collect();
+    let declarers: HashSet<_> =
+        catalog.resources.iter().filter_map(|resource| resource.declared_by).collect();
+    let unseen: HashSet<_> = catalog.gaps.iter().map(|gap| gap.span).collect();
     let is_listed = |(at, it): &(usize, &Resource)| {
         !declarers.contains(at) && (it.ty != "Class" || unseen.contains(&it.span))
     };

@@ -81,15 +81,15 @@ pub(super) fn check(site: &Site, fleets: OldAndNew<&Fleet>, report: &mut Report)
     let mut outgrown = BTreeSet::new();
     let in_tokens = tokens(site).map(|(fact, _)| fact).collect();
     let removals = search::removals(site);
-    let previews = parallel::map_deep(&hosts, |it| preview(fleets, *it, &in_tokens, &removals));
+    let previews = parallel::map_deep(&hosts, |host| preview(fleets, *host, &in_tokens, &removals));
     for (host, preview) in hosts.iter().zip(previews) {
         verdicts.entry(verdict(&preview)).or_default().push(names[*host as usize]);
-        all.extend(preview.impacts.into_iter().map(|it| (*host, it)));
+        all.extend(preview.impacts.into_iter().map(|impact| (*host, impact)));
         outgrown.extend(preview.outgrown);
         missing_modules.extend(preview.missing_modules);
         assumptions.extend(preview.assumptions);
     }
-    let outgrown: BTreeSet<_> = outgrown.iter().map(|it| line_of(site, *it)).collect();
+    let outgrown: BTreeSet<_> = outgrown.iter().map(|span| line_of(site, *span)).collect();
     let mut mentions = search::own_code(site, &removals);
     mentions.retain(|(_, place)| !outgrown.contains(&line_of(site, *place)));
     add_causes(site, &names, all, mentions, report);
@@ -105,7 +105,7 @@ fn verdict(preview: &HostPreview) -> (u8, &'static str) {
     if !preview.has_catalog_today {
         return (5, "not previewed, for lack of a catalog today");
     }
-    match preview.impacts.iter().map(|it| &it.effect).min() {
+    match preview.impacts.iter().map(|impact| &impact.effect).min() {
         Some(Effect::Fails(_)) => (0, "would fail"),
         Some(Effect::MayFail) => (1, "may fail"),
         Some(Effect::Changes(_)) => (2, "would change"),
@@ -137,7 +137,7 @@ fn preview(
         impacts.push(Impact { cause, places: Vec::new(), effect });
         if let Ok(upgraded) = upgraded {
             let earlier = std::mem::replace(&mut today, upgraded).catalog.hazards;
-            for hazard in earlier.iter().filter(|it| !today.catalog.hazards.contains(it)) {
+            for hazard in earlier.iter().filter(|hazard| !today.catalog.hazards.contains(hazard)) {
                 if let Hazard::LegacyFact(_, place) | Hazard::RemovedFunction(.., place) = hazard {
                     outgrown.push(*place);
                 }
@@ -150,7 +150,7 @@ fn preview(
     trial.add_impacts(&mut impacts);
     HostPreview {
         has_catalog_today: !today.catalog.resources.is_empty()
-            || impacts.iter().any(|it| it.effect != Effect::Nothing),
+            || impacts.iter().any(|impact| impact.effect != Effect::Nothing),
         impacts,
         outgrown,
         missing_modules: today.catalog.missing_modules,
@@ -174,7 +174,7 @@ impl Trial<'_> {
         let upgraded = new.quick_preview(host, Withheld::All);
         let outcome = Effect::between(&today.catalog, &upgraded);
         if outcome == Effect::Nothing {
-            impacts.extend(facts.iter().map(|it| of_fact(today, it, Effect::Nothing)));
+            impacts.extend(facts.iter().map(|fact| of_fact(today, fact, Effect::Nothing)));
             return;
         }
 
@@ -186,8 +186,8 @@ impl Trial<'_> {
             Err(errors) => errors.iter().next(),
         };
         if let Some(error) = error {
-            let is_known = |it: &Impact| {
-                it.places.contains(&location(error)) && it.effect == Effect::Fails(None)
+            let is_known = |impact: &Impact| {
+                impact.places.contains(&location(error)) && impact.effect == Effect::Fails(None)
             };
             if !impacts.iter().any(is_known) {
                 impacts.push(of_error(error, Effect::Fails(None)));
@@ -210,7 +210,7 @@ impl Trial<'_> {
             impacts.push(of_fact(today, fact, effect));
         }
 
-        let worst = impacts.iter().map(|it| &it.effect).min().unwrap_or(&Effect::Nothing);
+        let worst = impacts.iter().map(|impact| &impact.effect).min().unwrap_or(&Effect::Nothing);
         if outcome < *worst && std::mem::discriminant(&outcome) != std::mem::discriminant(worst) {
             let hint = "look for code that takes `$facts` or all variables as a whole, or falls back from one legacy fact to another";
             let cause =
@@ -224,8 +224,8 @@ impl Trial<'_> {
         let catalog = &self.today.catalog;
         let mut facts = legacy_facts_of(self.today);
         if !listings_in(catalog).is_empty() {
-            facts.retain(|it| {
-                self.in_tokens.contains(it) || !places_of(catalog, Key::new(it)).is_empty()
+            facts.retain(|fact| {
+                self.in_tokens.contains(fact) || !places_of(catalog, Key::new(fact)).is_empty()
             });
         }
         facts
@@ -234,7 +234,7 @@ impl Trial<'_> {
 
 /// Lists the errors that a typical host has only in the new catalog.
 fn new_errors<'c>(old: &Catalog, new: &'c Catalog) -> impl Iterator<Item = &'c Diagnostic> {
-    new.tolerated_errors.iter().filter(|it| !is_among(it, &old.tolerated_errors))
+    new.tolerated_errors.iter().filter(|error| !is_among(error, &old.tolerated_errors))
 }
 
 fn of_hazards(catalog: &Catalog) -> Vec<Impact> {
@@ -249,7 +249,7 @@ fn of_hazards(catalog: &Catalog) -> Vec<Impact> {
     for hazard in &catalog.hazards {
         let Hazard::Strict(error, is_certain) = hazard else { continue };
         let effect = if *is_certain { Effect::Fails(None) } else { Effect::MayFail };
-        match impacts[..calls].iter_mut().find(|it| it.places == [location(error)]) {
+        match impacts[..calls].iter_mut().find(|impact| impact.places == [location(error)]) {
             Some(call) => call.effect = effect.min(call.effect.clone()),
             None => impacts.push(of_error(error, effect)),
         }
@@ -271,7 +271,12 @@ fn of_error(error: &Diagnostic, effect: Effect) -> Impact {
 }
 
 fn legacy_facts_of(compiled: &HostCatalog) -> BTreeSet<&str> {
-    compiled.facts.iter().map(|it| fact_in(it)).filter(|it| legacy_facts::is_legacy(it)).collect()
+    compiled
+        .facts
+        .iter()
+        .map(|name| fact_in(name))
+        .filter(|fact| legacy_facts::is_legacy(fact))
+        .collect()
 }
 
 /// Returns `os` for `facts.os.name`, and for `::os`.
@@ -305,7 +310,7 @@ fn of_fact(base: &HostCatalog, fact: &str, effect: Effect) -> Impact {
 pub(super) fn absent_facts(fleet: &Fleet, host: HostId, compiled: &HostCatalog) -> Vec<Impact> {
     let (part, local) = fleet.place(host);
     let mut facts = legacy_facts_of(compiled);
-    facts.retain(|it| part.site.hosts[local].lookup(it).is_none());
+    facts.retain(|fact| part.site.hosts[local].lookup(fact).is_none());
     if facts.is_empty() {
         return Vec::new();
     }
@@ -341,13 +346,13 @@ fn add_causes(
     let mut causes: BTreeMap<_, (BTreeSet<Span>, BTreeMap<HostId, Effect>)> = BTreeMap::new();
     for (host, Impact { cause, places, effect }) in impacts {
         let (all_places, effects) = causes.entry(cause).or_default();
-        all_places.extend(places.into_iter().filter(|it| !it.is_none()));
+        all_places.extend(places.into_iter().filter(|span| !span.is_none()));
         let worst = effects.entry(host).or_insert(Effect::Nothing);
         *worst = effect.min(worst.clone());
     }
     let mut tried = BTreeSet::new();
     for (cause, (places, _)) in &causes {
-        tried.extend(places.iter().map(|it| (cause.clone(), line_of(site, *it))));
+        tried.extend(places.iter().map(|span| (cause.clone(), line_of(site, *span))));
     }
     let mut untried = BTreeSet::new();
     for (cause, place) in mentions {
@@ -393,8 +398,8 @@ fn line_of(site: &Site, span: Span) -> Option<Location> {
 fn tokens(site: &Site) -> impl Iterator<Item = (&str, Span)> {
     let of_levels = site.hierarchy.levels.iter().map(strata_hiera::index::Level::tokens);
     let of_data = site.hierarchy.files_in_use().flat_map(|file| file.tokens.iter());
-    let variables = of_levels.chain(of_data).flat_map(|it| &it.variables);
-    variables.map(|it| (fact_in(&it.name), it.span))
+    let variables = of_levels.chain(of_data).flat_map(|tokens| &tokens.variables);
+    variables.map(|variable| (fact_in(&variable.name), variable.span))
 }
 
 fn add_effects(finding: &mut Diagnostic, names: &[&str], effects: BTreeMap<HostId, Effect>) {

@@ -45,23 +45,23 @@ impl Removals {
 }
 
 pub(super) fn removals(site: &Site) -> Removals {
-    let files: Vec<_> = site.code.files.iter().filter(|it| !is_of_stdlib(it)).collect();
+    let files: Vec<_> = site.code.files.iter().filter(|file| !is_of_stdlib(file)).collect();
     let found = parallel::map_deep(&files, |file| match text_of(site, file) {
         Some((source, Language::Erb | Language::Ruby)) => in_ruby(&source),
         Some((source, language)) => of_stdlib(&source, language),
         None => Vec::new(),
     });
-    let paths = files.iter().map(|it| clean(&it.place.path));
+    let paths = files.iter().map(|file| clean(&file.place.path));
     Removals(paths.zip(found).filter(|(_, impacts)| !impacts.is_empty()).collect())
 }
 
 /// Searches the site's own code, and the Ruby that agents run.
 pub(super) fn own_code(site: &Site, removals: &Removals) -> Vec<(Cause, Span)> {
-    let is_own = |it: &&Arc<CodeFile>| !it.place.is_external && !is_of_stdlib(it);
+    let is_own = |file: &&Arc<CodeFile>| !file.place.is_external && !is_of_stdlib(file);
     let files: Vec<_> = site.code.files.iter().filter(is_own).collect();
     let mut all: Vec<_> =
         parallel::map_deep(&files, |file| in_code(site, file)).into_iter().flatten().collect();
-    let of_files = files.iter().filter_map(|it| removals.0.get(&clean(&it.place.path)));
+    let of_files = files.iter().filter_map(|file| removals.0.get(&clean(&file.place.path)));
     for impact in of_files.flatten().cloned().chain(of_agents(site)) {
         all.extend(impact.places.iter().map(|place| (impact.cause.clone(), *place)));
     }
@@ -74,7 +74,7 @@ fn is_of_stdlib(file: &CodeFile) -> bool {
 }
 
 fn text_of(site: &Site, file: &CodeFile) -> Option<(Arc<SourceFile>, Language)> {
-    let language = file.place.language.filter(|it| *it != Language::Plan)?;
+    let language = file.place.language.filter(|language| *language != Language::Plan)?;
     let parsed = site.code.file(&file.place.path, u64::MAX).ok()??;
     Some((Arc::clone(parsed.source()), language))
 }
@@ -109,8 +109,9 @@ fn in_ruby(source: &SourceFile) -> Vec<Impact> {
             let before = text[..start].rsplit('\n').next().unwrap_or_default();
             // Neither a comment, a definition nor a test such as `respond_to?(:to_pson)` needs it.
             let is_use = !before.trim_start().starts_with('#')
-                && !before.ends_with(|it| is_word(it) || matches!(it, '\'' | '"'))
-                && !["def ", "(:", " :", "defined?("].iter().any(|it| before.ends_with(it))
+                && !before
+                    .ends_with(|character| is_word(character) || matches!(character, '\'' | '"'))
+                && !["def ", "(:", " :", "defined?("].iter().any(|ending| before.ends_with(ending))
                 && !text[end..].starts_with(is_word);
             if is_use {
                 places.push(source.span(start..end));
@@ -153,7 +154,7 @@ fn in_code(site: &Site, file: &CodeFile) -> Vec<(Cause, Span)> {
     let Some((source, language)) = text_of(site, file) else { return Vec::new() };
     let symbols = FileSymbols::read(source.text(), language);
     let mut found = Vec::new();
-    for occurrence in symbols.occurrences.iter().filter(|it| !it.is_definition) {
+    for occurrence in symbols.occurrences.iter().filter(|occurrence| !occurrence.is_definition) {
         let legacy =
             |name: &str| legacy_facts::is_legacy(name).then(|| Cause::LegacyFact(name.to_owned()));
         let cause = match &occurrence.name {
@@ -165,7 +166,7 @@ fn in_code(site: &Site, file: &CodeFile) -> Vec<(Cause, Span)> {
             }
             _ => None,
         };
-        found.extend(cause.map(|it| (it, source.span(occurrence.range.clone()))));
+        found.extend(cause.map(|cause| (cause, source.span(occurrence.range.clone()))));
     }
     found
 }
@@ -198,13 +199,15 @@ fn is_fact(
 }
 
 fn is_set_in_module(site: &Site, file: &CodeFile, name: &str) -> bool {
-    let is_near = |it: &&Arc<CodeFile>| {
-        it.place.is_main_manifest() || it.place.module() == file.place.module()
+    let is_near = |other: &&Arc<CodeFile>| {
+        other.place.is_main_manifest() || other.place.module() == file.place.module()
     };
     site.code.files.iter().filter(is_near).any(|other| {
         let found = &other.found;
         let definitions = found.classes.iter().chain(&found.defined_types);
-        found.assignments.iter().any(|it| it.name == name)
-            || definitions.flat_map(|it| &it.parameters).any(|it| it.name == name)
+        found.assignments.iter().any(|assignment| assignment.name == name)
+            || definitions
+                .flat_map(|definition| &definition.parameters)
+                .any(|parameter| parameter.name == name)
     })
 }

@@ -136,7 +136,7 @@ fn calls_by_name<'s>(
         let merge = if let Merge::Literal(merge) = &call.merge { Some(merge) } else { None };
         let required = type_of_call(site, call, key);
         let is_new = (merge.is_some() || required.is_some())
-            && seen.insert((merge, required.map(|it| &it.ty.text)));
+            && seen.insert((merge, required.map(|parameter| &parameter.ty.text)));
         if is_new && let Ok(strategy) = merge.map(merge_strategy).transpose() {
             all.push((strategy, required));
         }

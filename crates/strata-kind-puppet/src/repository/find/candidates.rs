@@ -126,7 +126,7 @@ pub(super) fn below(top: &Path, listing: &Listing) -> Candidates {
             }
         }
     }
-    all.sort_by_key(|it| it.is_for_tests);
+    all.sort_by_key(|candidate| candidate.is_for_tests);
     Candidates { all, limit }
 }
 
@@ -145,7 +145,7 @@ pub(super) fn is_module(directory: &Path) -> bool {
 
 /// Whether it is a directory of files that an Ansible role installs, such as `roles/puppet/templates`.
 fn is_of_role(path: &Path) -> bool {
-    let is_in_role = path.ancestors().nth(2).is_some_and(|it| it.ends_with("roles"));
+    let is_in_role = path.ancestors().nth(2).is_some_and(|above| above.ends_with("roles"));
     is_in_role && (path.ends_with("templates") || path.ends_with("files"))
 }
 
@@ -155,16 +155,18 @@ pub(super) fn has_test_word(path: &Path) -> bool {
 
 fn has_word(path: &Path, words: &[&str]) -> bool {
     let text = path.to_string_lossy().to_lowercase();
-    text.split(|it: char| !it.is_ascii_alphanumeric()).any(|word| words.contains(&word))
+    text.split(|character: char| !character.is_ascii_alphanumeric())
+        .any(|word| words.contains(&word))
 }
 
 /// Such as `hiera.yaml`, `hiera_aws.yml` and `hiera/production.yaml`.
 fn is_named_like_config(path: &Path) -> bool {
-    let is_yaml = path.extension().is_some_and(|it| it == "yaml" || it == "yml");
-    let is_in_files = path.parent().is_some_and(|it| it.ends_with("files/hiera"));
+    let is_yaml =
+        path.extension().is_some_and(|extension| extension == "yaml" || extension == "yml");
+    let is_in_files = path.parent().is_some_and(|parent| parent.ends_with("files/hiera"));
     is_yaml
         && (is_in_files
-            || path.file_name().is_some_and(|it| it.to_string_lossy().contains("hiera")))
+            || path.file_name().is_some_and(|name| name.to_string_lossy().contains("hiera")))
 }
 
 /// A file with the usual name counts even if it is broken, so that the user sees its error.
@@ -173,7 +175,7 @@ fn has_hierarchy(path: &Path) -> bool {
         return true;
     }
     let layout = Layout { global: Some(path.slashed().into_owned()), ..Layout::default() };
-    fs::metadata(path).is_ok_and(|it| it.is_file() && it.len() < 1 << 20)
+    fs::metadata(path).is_ok_and(|metadata| metadata.is_file() && metadata.len() < 1 << 20)
         && fs::read_to_string(path).is_ok_and(|text| text.contains("hierarchy:"))
         && Tree::from_layout(layout, disk()).levels(&Layer::Global).is_ok()
 }

@@ -14,9 +14,13 @@ const OF_DATA: [&str; 3] = ["hieradata", "hiera", "data"];
 pub(super) fn around(directory: &Path, manifest: Option<&Path>) -> Option<Found> {
     let top = settings::find(directory, ".git").unwrap_or_else(|| directory.to_owned());
     if let Some(manifest) = manifest {
-        let mut above = manifest.ancestors().skip(1).filter(|it| real(it).starts_with(real(&top)));
-        let has_modules =
-            |it: &&Path| ["modules", "Puppetfile"].iter().any(|name| it.join(name).exists());
+        let mut above = manifest
+            .ancestors()
+            .skip(1)
+            .filter(|directory| real(directory).starts_with(real(&top)));
+        let has_modules = |directory: &&Path| {
+            ["modules", "Puppetfile"].iter().any(|name| directory.join(name).exists())
+        };
         return Some(Found { is_named: true, ..found_in(above.find(has_modules).unwrap_or(&top)) });
     }
     let mut current = directory.to_owned();
@@ -36,16 +40,16 @@ pub(super) fn in_directory(directory: &Path) -> Option<Found> {
 /// Looks two levels down, for exactly one site.
 pub(super) fn below(directory: &Path) -> Option<Found> {
     let mut all = subdirectories(directory);
-    all.extend(all.iter().flat_map(|it| subdirectories(it)).collect::<Vec<_>>());
-    all.retain(|it| is_site(it));
+    all.extend(all.iter().flat_map(|directory| subdirectories(directory)).collect::<Vec<_>>());
+    all.retain(|directory| is_site(directory));
     let [only] = &all[..] else { return None };
     Some(found_in(only))
 }
 
 fn subdirectories(directory: &Path) -> Vec<PathBuf> {
-    let names = names_in(directory).filter(|it| !it.starts_with('.'));
-    let names = names.filter(|it| !candidates::has_test_word(Path::new(it)));
-    names.map(|it| directory.join(it)).filter(|it| it.is_dir()).collect()
+    let names = names_in(directory).filter(|name| !name.starts_with('.'));
+    let names = names.filter(|name| !candidates::has_test_word(Path::new(name)));
+    names.map(|name| directory.join(name)).filter(|path| path.is_dir()).collect()
 }
 
 /// With data but no hierarchy, each value would silently be missing. The user must then name the server's.
@@ -54,7 +58,7 @@ fn is_site(directory: &Path) -> bool {
         || has_file(&directory.join("manifests"), &["pp"]);
     has_code
         && !candidates::is_module(&real(directory))
-        && !OF_DATA.iter().any(|it| has_file(&directory.join(it), &["yaml", "yml", "eyaml"]))
+        && !OF_DATA.iter().any(|name| has_file(&directory.join(name), &["yaml", "yml", "eyaml"]))
         && !directory.join("hieradata").is_dir()
 }
 
@@ -65,18 +69,18 @@ pub(super) fn has_manifests(directory: &Path) -> bool {
 
 fn has_file(directory: &Path, extensions: &[&str]) -> bool {
     names_in(directory)
-        .any(|name| name.rsplit_once('.').is_some_and(|it| extensions.contains(&it.1)))
+        .any(|name| name.rsplit_once('.').is_some_and(|parts| extensions.contains(&parts.1)))
 }
 
 fn names_in(directory: &Path) -> impl Iterator<Item = String> + use<> {
     let entries = fs::read_dir(directory.join(".")).into_iter().flatten().flatten();
-    entries.filter_map(|it| it.file_name().into_string().ok())
+    entries.filter_map(|entry| entry.file_name().into_string().ok())
 }
 
 fn found_in(root: &Path) -> Found {
     let mut found = Found {
         config: Some(root.join("hiera.yaml")),
-        manifest: Some(root.join("site.pp")).filter(|it| it.is_file()),
+        manifest: Some(root.join("site.pp")).filter(|path| path.is_file()),
         is_checkout: settings::find(root, ".git").is_some(),
         only_code: Some(root.to_owned()),
         ..Found::default()

@@ -213,7 +213,7 @@ impl Found {
         };
         let others =
             [&options.datadir, &options.environmentpath, &options.confdir, &options.codedir];
-        if !is_only_hierarchy || others.iter().any(|it| it.is_some()) {
+        if !is_only_hierarchy || others.iter().any(|option| option.is_some()) {
             return None;
         }
         settings::find(directory, ".git")?;
@@ -247,7 +247,7 @@ impl Found {
     pub(crate) fn guessed_root(&self, options: &TreeSetup) -> Option<&Path> {
         let own = self.modulepath.join(":");
         let is_guessed = options.basemodulepath.is_none()
-            && options.modulepath.as_ref().is_none_or(|it| *it == own);
+            && options.modulepath.as_ref().is_none_or(|given| *given == own);
         if is_guessed { self.unconfigured.as_deref() } else { None }
     }
 
@@ -269,7 +269,8 @@ impl Found {
 
     /// Says in one line what is used, unless that is simply `hiera.yaml` in `directory`.
     pub(crate) fn note(&self, directory: &Path) -> Option<Diagnostic> {
-        let is_plain = self.config.as_ref().is_some_and(|it| *it == directory.join("hiera.yaml"));
+        let is_plain =
+            self.config.as_ref().is_some_and(|config| *config == directory.join("hiera.yaml"));
         let is_expected = if self.only_code.is_some() { self.is_named } else { is_plain };
         if is_expected && self.datadir.is_none() && self.more_modules.is_empty() {
             return None;
@@ -322,7 +323,8 @@ impl Found {
     /// Takes a file as the layer that it can be. One that lies apart from the code is what a server gets as its global layer.
     fn of_config(config: PathBuf) -> Self {
         let directory = config.parent().unwrap_or(Path::new(""));
-        let is_deployed = !is_environment(directory) && directory.iter().any(|it| it == "files");
+        let is_deployed =
+            !is_environment(directory) && directory.iter().any(|name| name == "files");
         if is_deployed || needs_global_layer(&config.slashed()) {
             Self { global_config: Some(config), ..Self::default() }
         } else {
@@ -332,11 +334,11 @@ impl Found {
 
     /// Looks for `hiera.yaml` and for a directory of environments in one directory.
     fn in_directory(directory: &Path) -> Option<Self> {
-        let config = Some(directory.join("hiera.yaml")).filter(|it| it.is_file());
+        let config = Some(directory.join("hiera.yaml")).filter(|path| path.is_file());
         for name in ["environments", "code/environments"] {
             let base = directory.join(name);
             let names = trees_in(&base.slashed());
-            let has_default = names.iter().any(|it| it == DEFAULT_ENVIRONMENT);
+            let has_default = names.iter().any(|name| name == DEFAULT_ENVIRONMENT);
             // With Hiera 3, the environments have only the code.
             let has_code = base.join(DEFAULT_ENVIRONMENT).join("manifests").is_dir();
             // With code beside it, `hiera.yaml` is an environment's own.
@@ -395,15 +397,16 @@ fn among_candidates(
     // Repositories of other tools have a `metadata.json` too.
     let has_puppet_code = ["manifests", "hiera.yaml", "functions", "types", "lib/puppet"]
         .iter()
-        .any(|it| top.join(it).exists());
+        .any(|name| top.join(name).exists());
     let is_module = has_puppet_code
         && candidates::is_module(&real(top))
-        && all.iter().all(|it| it.is_for_tests);
+        && all.iter().all(|candidate| candidate.is_for_tests);
     if is_module {
         return Ok(Some(Found { config: Some(top.join("hiera.yaml")), ..Found::default() }));
     }
-    let own: Vec<_> = all.iter().filter(|it| !it.is_for_tests).collect();
-    let beside_code: Vec<_> = own.iter().copied().filter(|it| it.is_beside_code()).collect();
+    let own: Vec<_> = all.iter().filter(|candidate| !candidate.is_for_tests).collect();
+    let beside_code: Vec<_> =
+        own.iter().copied().filter(|candidate| candidate.is_beside_code()).collect();
     let chosen = match (&all[..], &own[..], &beside_code[..]) {
         ([], ..) => return Ok(None),
         ([only], ..) => only,
@@ -415,12 +418,13 @@ fn among_candidates(
         Some(found) if chosen.path.ends_with("hiera.yaml") || chosen.path.is_dir() => found,
         _ => Found::of_config(chosen.path.clone()),
     };
-    let others = all.iter().filter(|it| it.path != chosen.path).map(|it| it.path.clone());
+    let others =
+        all.iter().filter(|other| other.path != chosen.path).map(|other| other.path.clone());
     Ok(Some(Found { others: others.collect(), is_for_tests: chosen.is_for_tests, limit, ..found }))
 }
 
 fn for_production<'c>(candidates: &[&'c Candidate]) -> Option<&'c Candidate> {
-    let named: Vec<_> = candidates.iter().filter(|it| it.is_for_production).collect();
+    let named: Vec<_> = candidates.iter().filter(|candidate| candidate.is_for_production).collect();
     if let [only] = named[..] { Some(only) } else { None }
 }
 

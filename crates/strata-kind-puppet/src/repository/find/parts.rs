@@ -39,10 +39,12 @@ pub(super) fn complete(found: &mut Found, directory: &Path) {
     }
     found.more_modules = module_directories(&root);
     found.unconfigured = Some(root.clone());
-    found.more_modules.retain(|it| usual.iter().all(|other| real(other) != real(it)));
+    found.more_modules.retain(|directory| usual.iter().all(|other| real(other) != real(directory)));
     if !found.more_modules.is_empty() {
-        let existing = usual.iter().filter(|it| is_own(it) || Path::new(it).is_dir());
-        found.modulepath = existing.map(|it| clean(it)).chain(found.more_modules.clone()).collect();
+        let existing =
+            usual.iter().filter(|directory| is_own(directory) || Path::new(directory).is_dir());
+        found.modulepath =
+            existing.map(|directory| clean(directory)).chain(found.more_modules.clone()).collect();
     }
 }
 
@@ -59,20 +61,25 @@ fn datadir(tree: &Tree, root: &Path) -> Option<PathBuf> {
     let layer =
         if tree.layout().environment.is_some() { Layer::Environment } else { Layer::Global };
     let (levels, _) = tree.levels(&layer).ok()?;
-    let with_files = levels.iter().filter(|it| it.reader().is_some());
+    let with_files = levels.iter().filter(|level| level.reader().is_some());
     let written: Vec<_> = with_files.map(|level| level.datadir().0).collect();
-    if written.iter().any(|it| layout::fixed_directory(it).is_dir() && !has_inner_token(it)) {
+    if written
+        .iter()
+        .any(|datadir| layout::fixed_directory(datadir).is_dir() && !has_inner_token(datadir))
+    {
         return None;
     }
-    let main =
-        written.iter().rev().max_by_key(|own| written.iter().filter(|it| it == own).count())?;
+    let main = written
+        .iter()
+        .rev()
+        .max_by_key(|own| written.iter().filter(|datadir| datadir == own).count())?;
     let names: Vec<_> = main.split('/').filter(|name| !name.is_empty()).collect();
     let ends =
         (0..names.len()).filter(|at| !names[*at].contains("%{") && !names[*at].starts_with('.'));
     let mut ends = ends.map(|at| names[at..].join("/")).filter(|end| !has_inner_token(end));
     let is_there = |end: &String| layout::fixed_directory(&root.join(end).slashed()).is_dir();
     let end = ends.find(is_there)?;
-    Some(clean(&root.join(end).slashed()).into()).filter(|it: &PathBuf| real(it) != real(main))
+    Some(clean(&root.join(end).slashed()).into()).filter(|path: &PathBuf| real(path) != real(main))
 }
 
 /// Whether a variable chooses a directory above the data, as in `environments/%{environment}/data`, and there is none.
@@ -80,16 +87,16 @@ fn has_inner_token(datadir: &str) -> bool {
     let Some((_, after)) = datadir.rsplit_once('}') else { return false };
     let below = after.trim_matches('/');
     let parents = fs::read_dir(layout::fixed_directory(datadir)).into_iter().flatten().flatten();
-    !below.is_empty() && !parents.into_iter().any(|it| it.path().join(below).is_dir())
+    !below.is_empty() && !parents.into_iter().any(|parent| parent.path().join(below).is_dir())
 }
 
 /// Lists the directories that have modules, or will once the Puppetfile is installed.
 fn module_directories(root: &Path) -> Vec<String> {
     let mut all = vec![root.to_owned(), root.join("vendor/modules")];
     all.extend(subdirectories(root, usize::MAX));
-    all.retain(|it| {
-        !candidates::has_test_word(it.strip_prefix(root).unwrap_or(it))
-            && subdirectories(it, MAX_ENTRIES).iter().any(|module| {
+    all.retain(|directory| {
+        !candidates::has_test_word(directory.strip_prefix(root).unwrap_or(directory))
+            && subdirectories(directory, MAX_ENTRIES).iter().any(|module| {
                 module.join("manifests").is_dir()
                     && !super::is_environment(module)
                     && !candidates::has_test_word(Path::new(module.file_name().unwrap_or_default()))
@@ -97,9 +104,12 @@ fn module_directories(root: &Path) -> Vec<String> {
     });
     let puppetfile = fs::read_to_string(root.join(PUPPETFILE)).unwrap_or_default();
     all.extend(
-        Dependencies::of_puppetfile(&puppetfile).modules.iter().map(|it| root.join(&it.directory)),
+        Dependencies::of_puppetfile(&puppetfile)
+            .modules
+            .iter()
+            .map(|module| root.join(&module.directory)),
     );
-    let mut names: Vec<_> = all.iter().map(|it| clean(&it.slashed())).collect();
+    let mut names: Vec<_> = all.iter().map(|directory| clean(&directory.slashed())).collect();
     names.sort();
     names.dedup();
     names
@@ -115,15 +125,15 @@ pub(super) fn vanished_module_directories(root: &Path, files: &dyn Files) -> BTr
         Some(clean(module.rsplit_once('/')?.0))
     };
     let mut all: BTreeSet<_> = manifests.iter().filter_map(directory).collect();
-    all.retain(|it| subdirectories(Path::new(it), MAX_ENTRIES).is_empty());
+    all.retain(|directory| subdirectories(Path::new(directory), MAX_ENTRIES).is_empty());
     all
 }
 
 fn subdirectories(directory: &Path, most: usize) -> Vec<PathBuf> {
     let entries = fs::read_dir(directory).into_iter().flatten().flatten().take(most);
-    let visible = entries.filter(|it| !it.file_name().as_encoded_bytes().starts_with(b"."));
+    let visible = entries.filter(|entry| !entry.file_name().as_encoded_bytes().starts_with(b"."));
     visible
-        .filter(|it| it.file_type().is_ok_and(|kind| kind.is_dir()))
-        .map(|it| it.path())
+        .filter(|entry| entry.file_type().is_ok_and(|kind| kind.is_dir()))
+        .map(|entry| entry.path())
         .collect()
 }

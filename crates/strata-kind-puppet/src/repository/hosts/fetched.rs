@@ -44,7 +44,7 @@ impl PuppetSite<'_> {
         let cache = self.setup.cache().filter(|_| self.options.facts.is_none())?;
         let home = self.home().ok()?;
         Some(cache.hosts_path(&home))
-            .filter(|path| path.exists() && !self.facts_path().is_ok_and(|it| it.is_dir()))
+            .filter(|path| path.exists() && !self.facts_path().is_ok_and(|facts| facts.is_dir()))
     }
 
     /// Returns when the hosts in use were fetched.
@@ -77,7 +77,8 @@ impl PuppetSite<'_> {
         let (Some(cache), Some(_)) = (self.setup.cache(), self.fetched_hosts_path()) else {
             return Ok(None);
         };
-        let Some(cached) = cache.hosts(&self.home()?).map_err(|it| Diagnostics::from(*it))? else {
+        let Some(cached) = cache.hosts(&self.home()?).map_err(|error| Diagnostics::from(*error))?
+        else {
             return Ok(None);
         };
         *self.state.fetched.lock().unwrap_or_else(PoisonError::into_inner) =
@@ -97,7 +98,7 @@ impl PuppetSite<'_> {
 
 fn host(cached: &CachedHosts, at: usize) -> Result<Facts, Diagnostics> {
     let CachedHost { facts, classification, .. } =
-        cached.host(at).map_err(|it| Diagnostics::from(*it))?;
+        cached.host(at).map_err(|error| Diagnostics::from(*error))?;
     let facts = with_clientcert(facts);
     match classification {
         Some(output) => Ok(classifier::apply(&Classification::of_output(&output)?, facts)),

@@ -99,7 +99,7 @@ impl PuppetSite<'_> {
     /// Whether the site is a Puppet module in its own repository, which has no hosts to fetch.
     pub fn is_own_module(&self) -> bool {
         let tree = self.version.tree(self.setup, None);
-        tree.is_ok_and(|it| crate::is_own_module(&it))
+        tree.is_ok_and(|tree| crate::is_own_module(&tree))
     }
 
     /// Lists the environments of all hosts or samples. There are none if those cannot be read.

@@ -108,7 +108,7 @@ impl PuppetSite<'_> {
         let files = |host: Facts| {
             let fleet = self.version.builder.fleet_of_one(tree.twin().in_checkout(), host);
             let levels = (&fleet as &dyn AnyFleet).levels(0).into_iter();
-            levels.flat_map(|it| it.places).filter_map(|it| it.file).collect::<Vec<_>>()
+            levels.flat_map(|level| level.places).filter_map(|place| place.file).collect::<Vec<_>>()
         };
         let domain = name.find('.').map_or("", |at| &name[at..]);
         let stranger = Facts::default().with_name(format!("no-such-host{domain}"));

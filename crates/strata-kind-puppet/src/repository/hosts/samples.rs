@@ -26,7 +26,9 @@ pub(crate) fn samples_of(
     let mut all = Vec::new();
     if options.has_several_trees() {
         for name in layout::environments(options)? {
-            all.extend(in_environment(Some(&name))?.into_iter().map(|it| it.in_environment(&name)));
+            all.extend(
+                in_environment(Some(&name))?.into_iter().map(|sample| sample.in_environment(&name)),
+            );
         }
     } else {
         all = in_environment(None)?;
@@ -67,17 +69,19 @@ impl PuppetSite<'_> {
             return Ok(hosts);
         }
         let is_for_new = self.options.like.is_some()
-            || self
-                .options
-                .select
-                .name()
-                .is_some_and(|name| samples.iter().all(|it| it.label() != host_label(name)));
+            || self.options.select.name().is_some_and(|name| {
+                samples.iter().all(|sample| sample.label() != host_label(name))
+            });
         let overrides = if is_for_new { &Map::default() } else { &self.options.overrides };
         // With `--fact role=db`, `role=web` would have a wrong name.
-        let fits =
-            |it: &&Sample| self.options.select.name().is_some() || !it.contradicts(overrides);
-        let hosts =
-            samples.iter().filter(fits).map(|it| it.clone().with_facts(overrides).host()).collect();
+        let fits = |sample: &&Sample| {
+            self.options.select.name().is_some() || !sample.contradicts(overrides)
+        };
+        let hosts = samples
+            .iter()
+            .filter(fits)
+            .map(|sample| sample.clone().with_facts(overrides).host())
+            .collect();
         let mut warnings = Diagnostics::new();
         let hosts = self.with_scope(hosts, &mut warnings)?;
         self.warn(warnings);

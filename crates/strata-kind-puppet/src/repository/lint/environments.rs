@@ -62,7 +62,8 @@ fn dead_place(finding: &Diagnostic, site: &Site) -> Option<(PathBuf, usize)> {
 impl Checked {
     /// Lists the files that have dead data.
     pub(super) fn files_with_dead_data(&self) -> HashSet<PathBuf> {
-        let places = self.report.findings.iter().filter_map(|it| dead_place(it, &self.site));
+        let places =
+            self.report.findings.iter().filter_map(|finding| dead_place(finding, &self.site));
         places.map(|(file, _)| file).collect()
     }
 

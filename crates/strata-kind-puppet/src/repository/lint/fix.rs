@@ -17,9 +17,10 @@ pub(super) fn plan(linter: &Linter<'_>) -> Result<(Fixes, Checked), Diagnostics>
     let drafts = Drafts::of(Arc::clone(&linter.site.version.files));
     let mut version = Version::of(drafts.clone());
     let mut checked = linter.check(&version)?;
-    let is_shown = |it: &&Diagnostic| it.code == Rule::DuplicateKey.code() && !it.hide_source;
+    let is_shown =
+        |finding: &&Diagnostic| finding.code == Rule::DuplicateKey.code() && !finding.hide_source;
     let duplicates = checked.report.findings.iter().filter(is_shown);
-    let with_duplicates = duplicates.filter_map(|it| it.path.clone()).collect();
+    let with_duplicates = duplicates.filter_map(|finding| finding.path.clone()).collect();
     let mut findings = 0;
     for _ in 0..MAX_ROUNDS {
         let changes = crate::lint::changes(&checked.site, &checked.report.findings);

@@ -43,7 +43,9 @@ impl Summary {
         self.is_given.set(true);
         let mut warnings = Diagnostics::new();
         warnings.extend(summary(&undefined, &directories, modules, judge));
-        warnings.extend(all.into_iter().filter(|it| ![UNDEFINED, DATADIR].contains(&it.code)));
+        warnings.extend(
+            all.into_iter().filter(|warning| ![UNDEFINED, DATADIR].contains(&warning.code)),
+        );
         warnings
     }
 }
@@ -57,10 +59,13 @@ fn summary(
     let verb = |count: usize| if count == 1 { "is" } else { "are" };
     let mut parts = Vec::new();
     let mut hints = Vec::new();
-    let mut variables: BTreeSet<_> = undefined.iter().map(|it| short_name(it).to_owned()).collect();
+    let mut variables: BTreeSet<_> =
+        undefined.iter().map(|variable| short_name(variable).to_owned()).collect();
     if let Some(fleet) = judge {
         // What looks like a token in the data may be a part of a secret.
-        variables.retain(|name| fleet.variables().into_iter().any(|it| short_name(it) == name));
+        variables.retain(|name| {
+            fleet.variables().into_iter().any(|variable| short_name(variable) == name)
+        });
     }
     if !undefined.is_empty() {
         let names =

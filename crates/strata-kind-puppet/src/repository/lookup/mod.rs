@@ -152,7 +152,7 @@ impl HostLookup for HieraHost<'_> {
 
     fn after_explanation(&self) -> String {
         let paths: Vec<_> =
-            self.site.vault_paths.iter().map(|it| format!("  {}\n", one_line(it))).collect();
+            self.site.vault_paths.iter().map(|path| format!("  {}\n", one_line(path))).collect();
         let head = "\nPuppet reads these paths in Vault, until one has the secret:\n";
         if paths.is_empty() { String::new() } else { head.to_owned() + &paths.concat() }
     }

@@ -69,20 +69,20 @@ impl Modules {
         let mut unresolved = BTreeSet::new();
         let mut resolved = Vec::new();
         for home in &self.homes {
-            let lists = revisions.as_ref().map(|it| dependencies(&**it, home));
+            let lists = revisions.as_ref().map(|revision| dependencies(&**revision, home));
             let names: BTreeSet<_> = lists.iter().flat_map(Dependencies::names).collect();
             for name in names.into_iter().filter(|name| !is_same(&lists, name)) {
                 let supplies = OldAndNew::from_fn(|side| {
                     self.supply(&revisions[side], home, &lists[side], name)
                 });
-                let listed = lists.iter().filter_map(|it| it.module(name));
+                let listed = lists.iter().filter_map(|list| list.module(name));
                 let places: BTreeSet<_> = listed.map(|module| place(home, module)).collect();
                 // The user may be moving it into the repository, or r10k may have left it there.
                 let is_in_doubt = lists.new.module(name).is_none()
                     && changes.has_working_tree
                     && places
                         .iter()
-                        .any(|it| changes.unignored.contains(&revisions.new.identity(it)));
+                        .any(|place| changes.unignored.contains(&revisions.new.identity(place)));
                 let (OldAndNew { old: Some(old), new: Some(new) }, false) = (supplies, is_in_doubt)
                 else {
                     // With the module on one side only, all that it declares would seem to come or go.
@@ -96,7 +96,8 @@ impl Modules {
                 };
                 for (side, supply) in [(DiffSide::Old, old), (DiffSide::New, new)] {
                     let own = lists[side].module(name).map(|module| place(home, module));
-                    for place in places.iter().filter(|it| !is_tracked(&revisions[side], it)) {
+                    for place in places.iter().filter(|place| !is_tracked(&revisions[side], place))
+                    {
                         match &supply {
                             _ if own.as_ref() != Some(place) => sides[side].hide(place),
                             Supply::Fetched(directory) => sides[side].mount(place, directory),
@@ -158,7 +159,7 @@ impl Modules {
             return Some((installed_version(files, &place)?, exact_version(module)?.to_owned()));
         };
         let commit = |text: &str| {
-            let is_commit = text.len() >= 40 && text.bytes().all(|it| it.is_ascii_hexdigit());
+            let is_commit = text.len() >= 40 && text.bytes().all(|byte| byte.is_ascii_hexdigit());
             is_commit.then(|| text[..ABBREVIATED].to_ascii_lowercase())
         };
         let installed = commit(&checked_out(files, &place)?)?;
@@ -195,7 +196,7 @@ impl Modules {
         name: &str,
     ) -> Option<Supply> {
         let Some(module) = list.module(name) else {
-            let may_be_listed = list.may_list_more() || list.names().any(|it| it == name);
+            let may_be_listed = list.may_list_more() || list.names().any(|listed| listed == name);
             return (!may_be_listed).then_some(Supply::Absent);
         };
         let place = place(home, module);
@@ -233,7 +234,8 @@ pub(crate) fn on_control_branch(tree: &Tree) -> Vec<String> {
 fn homes(options: &TreeSetup) -> Vec<PathBuf> {
     if let Some(base) = options.environments() {
         let names = layout::environments(options).unwrap_or_default();
-        let is_wanted = |name: &&String| options.environment.as_ref().is_none_or(|it| it == *name);
+        let is_wanted =
+            |name: &&String| options.environment.as_ref().is_none_or(|chosen| chosen == *name);
         return names.iter().filter(is_wanted).map(|name| base.join(name)).collect();
     }
     match layout::open(options, None, disk()) {
@@ -248,7 +250,8 @@ fn homes(options: &TreeSetup) -> Vec<PathBuf> {
 /// Finds the nearest directory with a Puppetfile, from an environment up to the top of its repository.
 fn with_puppetfile(environment: &Path) -> Option<PathBuf> {
     let top = real(settings::find(environment, ".git")?);
-    let found = settings::find(environment, PUPPETFILE).filter(|it| real(it).starts_with(top))?;
+    let found = settings::find(environment, PUPPETFILE)
+        .filter(|directory| real(directory).starts_with(top))?;
     Some(clean(&found.slashed()).into())
 }
 
@@ -314,7 +317,7 @@ fn add_differences(
 ) -> bool {
     const MAX_DEPTH: usize = 32;
     let OldAndNew { old: Ok(old), new: Ok(new) } =
-        sides.as_ref().map(|it| it.list(path, Entries::All))
+        sides.as_ref().map(|files| files.list(path, Entries::All))
     else {
         return false;
     };

@@ -41,7 +41,8 @@ impl Mounts {
     }
 
     pub(super) fn unmount(&mut self, place: &str) {
-        if let Some(identity) = self.mounts.get(&self.absolute(place)).map(|it| it.identity.clone())
+        if let Some(identity) =
+            self.mounts.get(&self.absolute(place)).map(|mount| mount.identity.clone())
         {
             Arc::make_mut(&mut self.mounts).retain(|_, mount| mount.identity != identity);
         }
@@ -106,7 +107,7 @@ impl Files for Mounted {
         let Some((mount, rest)) = self.table.find(path) else {
             return self.files.read(path, limit);
         };
-        mount.on_disk(&rest).map_or(Ok(None), |it| Files::read(&Disk::unconfined(), &it, limit))
+        mount.on_disk(&rest).map_or(Ok(None), |file| Files::read(&Disk::unconfined(), &file, limit))
     }
 
     fn list(&self, directory: &str, entries: Entries) -> Result<Option<Vec<String>>, FileError> {
@@ -131,9 +132,12 @@ impl Files for Mounted {
 
     fn exists(&self, path: &str) -> bool {
         match self.table.find(path) {
-            Some((mount, rest)) => mount.on_disk(&rest).is_some_and(|it| Path::new(&it).exists()),
+            Some((mount, rest)) => {
+                mount.on_disk(&rest).is_some_and(|file| Path::new(&file).exists())
+            }
             None => {
-                self.files.exists(path) || self.table.below(path).any(|it| it.1.target.is_some())
+                self.files.exists(path)
+                    || self.table.below(path).any(|mounted| mounted.1.target.is_some())
             }
         }
     }
@@ -151,7 +155,7 @@ impl Files for Mounted {
     /// Two releases of a module have the same identities, as two commits of a file do.
     fn identity(&self, path: &str) -> String {
         let Some((mount, rest)) = self.table.find(path) else { return self.files.identity(path) };
-        let resolved = mount.on_disk(&rest).map(|it| real(it).slashed().into_owned());
+        let resolved = mount.on_disk(&rest).map(|file| real(file).slashed().into_owned());
         let inner = resolved.as_ref().zip(mount.target.as_ref());
         let inner = inner.and_then(|(resolved, target)| resolved.strip_prefix(target));
         format!("{}{}", mount.identity, inner.unwrap_or(&rest).trim_end_matches('/'))

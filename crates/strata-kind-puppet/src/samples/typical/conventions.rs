@@ -50,7 +50,7 @@ pub(super) struct Conventions<'s> {
 impl<'s> Conventions<'s> {
     /// `named_systems` are those of the site file.
     pub(super) fn new(sites: Vec<&'s Site>, named_systems: &[System]) -> Self {
-        let versions: Vec<_> = sites.iter().map(|it| it.code.environment()).collect();
+        let versions: Vec<_> = sites.iter().map(|site| site.code.environment()).collect();
         let newest = sites[0];
         let directory = &versions[0].layout().directory;
         let mut files = BTreeMap::new();
@@ -61,29 +61,37 @@ impl<'s> Conventions<'s> {
             files.extend(paths::matches(&site.tree));
             roles.extend(roles::of_tree(&site.tree, site.code.environment()));
         }
-        let classes: Vec<_> = roles.iter().map(|it| it.class.as_str()).collect();
+        let classes: Vec<_> = roles.iter().map(|role| role.class.as_str()).collect();
         let fact_sets = onceover::fact_sets(&newest.tree, directory);
 
         let mut host_names = Vec::new();
         let mut chosen_names = Vec::new();
         for assignments in files.values() {
-            match assignments.iter().find(|it| names_host(&it.variable)) {
+            match assignments.iter().find(|assignment| names_host(&assignment.variable)) {
                 Some(name) => host_names.push(name.text.as_str()),
-                None => chosen_names
-                    .push(assignments.iter().map(|it| &*it.text).collect::<Vec<_>>().join(" ")),
+                None => chosen_names.push(
+                    assignments
+                        .iter()
+                        .map(|assignment| &*assignment.text)
+                        .collect::<Vec<_>>()
+                        .join(" "),
+                ),
             }
         }
         let mut systems = votes::ranked_systems(newest, &chosen_names);
         let matrix = onceover::pairs(&newest.tree, directory, &classes);
         let in_use = || matrix.iter().filter_map(|(_, node)| fact_sets.get(node));
         systems.sort_by_key(|system| {
-            (!in_use().any(|it| runs(it, system)), !fact_sets.values().any(|it| runs(it, system)))
+            (
+                !in_use().any(|facts| runs(facts, system)),
+                !fact_sets.values().any(|facts| runs(facts, system)),
+            )
         });
         systems.splice(..0, named_systems.iter().cloned());
 
         let (whole_names, computed_classes): (Vec<_>, Vec<_>) =
             newest.code.computed_classes().into_iter().partition(|(start, _)| start.is_empty());
-        let globals = versions.iter().flat_map(|it| it.global_variables());
+        let globals = versions.iter().flat_map(|version| version.global_variables());
         Self {
             names: HostNames::new(&versions, &host_names),
             matrix,
@@ -92,7 +100,7 @@ impl<'s> Conventions<'s> {
             computed_classes,
             has_class_in_variable: !whole_names.is_empty(),
             agent: agent_of(&sites),
-            unset: Arc::new(globals.map(|it| it.to_string()).collect()),
+            unset: Arc::new(globals.map(|name| name.to_string()).collect()),
             machines: Mutex::default(),
             fact_sets,
             systems,
@@ -105,16 +113,20 @@ impl<'s> Conventions<'s> {
     /// Gives a host the facts that Facter and the agent always give.
     pub(super) fn add_machine(&self, host: &mut TypicalHost, role: Option<&Role>) {
         let is_free = host.has_free_system();
-        let of_role =
-            self.matrix.iter().filter(|it| is_free && role.is_some_and(|role| role.class == it.0));
+        let of_role = self
+            .matrix
+            .iter()
+            .filter(|row| is_free && role.is_some_and(|role| role.class == row.0));
         let tested: Vec<_> = of_role.map(|(_, node)| node.as_str()).collect();
         host.system = self.system_of(host, &tested);
 
         let own =
             self.fact_sets.get_key_value(strata_site::model::host_label(host_name(&host.sample)));
-        let paired = tested.iter().find_map(|it| self.fact_sets.get_key_value(*it));
+        let paired = tested.iter().find_map(|name| self.fact_sets.get_key_value(*name));
         let usual = self.fact_sets.iter().find(|(_, set)| {
-            is_free && tested.is_empty() && host.system.as_ref().is_some_and(|it| runs(set, it))
+            is_free
+                && tested.is_empty()
+                && host.system.as_ref().is_some_and(|system| runs(set, system))
         });
         if let Some((_, set)) = own.or(paired) {
             // The certificate of any other set would give the host a foreign role.
@@ -137,28 +149,29 @@ impl<'s> Conventions<'s> {
         let label = host_name(&host.sample);
         let mut candidates =
             Vec::from_iter(host.text("os.distro.codename").and_then(System::parse));
-        candidates.extend(tested.iter().filter_map(|it| System::parse(it)));
+        candidates.extend(tested.iter().filter_map(|name| System::parse(name)));
         // A name such as `role=build_windows` tells the system.
         if value_at(&host.facts, "os").is_none() {
             for (name, release) in super::system::mentions(&label.replace("mac_", "macos_")) {
-                let usual = self.systems.iter().find(|it| it.name == name).cloned();
-                candidates.extend(usual.map(|it| it.with_release(release.as_deref())));
+                let usual = self.systems.iter().find(|system| system.name == name).cloned();
+                candidates.extend(usual.map(|system| system.with_release(release.as_deref())));
             }
         }
         let is_linux = label.contains("linux");
-        candidates
-            .extend(self.systems.iter().filter(|it| !is_linux || it.kernel() == "Linux").cloned());
+        candidates.extend(
+            self.systems.iter().filter(|system| !is_linux || system.kernel() == "Linux").cloned(),
+        );
 
         let agrees =
-            |fact, own: &str| host.text(fact).is_none_or(|it| it.eq_ignore_ascii_case(own));
-        let system = candidates.into_iter().find(|it| {
-            agrees("os.name", it.name)
-                && agrees("os.family", it.family())
-                && agrees("kernel", it.kernel())
+            |fact, own: &str| host.text(fact).is_none_or(|text| text.eq_ignore_ascii_case(own));
+        let system = candidates.into_iter().find(|system| {
+            agrees("os.name", system.name)
+                && agrees("os.family", system.family())
+                && agrees("kernel", system.kernel())
         })?;
         let of_full = host
             .text("os.release.full")
-            .and_then(|it| System::parse(&format!("{} {it}", system.name)));
+            .and_then(|release| System::parse(&format!("{} {release}", system.name)));
         Some(of_full.unwrap_or(system).with_release(host.text("os.release.major")))
     }
 
@@ -195,7 +208,7 @@ impl<'s> Conventions<'s> {
                 break;
             }
             Arc::make_mut(&mut trial.unset)
-                .extend(unknown.iter().map(|it| short_name(it).to_owned()));
+                .extend(unknown.iter().map(|variable| short_name(variable).to_owned()));
             let classes;
             (classes, unknown) = site.first_classes(&trial.facts(site));
             let revealed = class_names(&classes);
@@ -210,26 +223,26 @@ impl<'s> Conventions<'s> {
 
 /// Leaves out the opaque names, and those that an empty variable has cut short, such as `role::`.
 fn class_names(values: &[Value]) -> Vec<String> {
-    let names = values.iter().filter_map(Value::as_str).map(|it| it.trim_start_matches("::"));
-    names.filter(|it| it.ends_with(char::is_alphanumeric)).map(str::to_owned).collect()
+    let names = values.iter().filter_map(Value::as_str).map(|name| name.trim_start_matches("::"));
+    names.filter(|name| name.ends_with(char::is_alphanumeric)).map(str::to_owned).collect()
 }
 
 fn names_host(variable: &str) -> bool {
-    FULL_NAMES.iter().chain(&SHORT_NAMES).any(|it| *it == short_name(variable))
+    FULL_NAMES.iter().chain(&SHORT_NAMES).any(|name| *name == short_name(variable))
 }
 
 /// The preview of an upgrade has both dialects, and starts from the hosts of Puppet 7.
 fn agent_of(sites: &[&Site]) -> Agent {
-    let has_dialect = |dialect| sites.iter().any(|it| it.tree.dialect() == dialect);
+    let has_dialect = |dialect| sites.iter().any(|site| site.tree.dialect() == dialect);
     if has_dialect(Dialect::Puppet7) {
         return Agent::Puppet7;
     }
     // If a path has a legacy fact, either the guess is wrong, or the site has asked for such facts.
     let is_contradicted = sites.iter().any(|site| {
-        let levels = site.hierarchy.levels.iter().filter(|it| !it.layer().is_module());
-        let mut variables = levels.flat_map(|it| &it.tokens().variables);
+        let levels = site.hierarchy.levels.iter().filter(|level| !level.layer().is_module());
+        let mut variables = levels.flat_map(|level| &level.tokens().variables);
         site.tree.dialect_reason().is_some()
-            && variables.any(|it| legacy_facts::is_legacy(short_name(&it.name)))
+            && variables.any(|variable| legacy_facts::is_legacy(short_name(&variable.name)))
     });
     if has_dialect(Dialect::Puppet8) && !is_contradicted {
         Agent::Puppet8
@@ -259,8 +272,10 @@ fn choices(
         // The site of a single sample has not read all files, and the result must not depend on that.
         let reader = site.hierarchy.levels.iter().find_map(Level::reader);
         let has_classes =
-            site.tree.data_file(path, reader).is_some_and(|it| lists_classes(site, it.map()));
-        for Assignment { variable, text, .. } in assignments.iter().filter(|it| !it.is_list) {
+            site.tree.data_file(path, reader).is_some_and(|file| lists_classes(site, file.map()));
+        for Assignment { variable, text, .. } in
+            assignments.iter().filter(|assignment| !assignment.is_list)
+        {
             let short = short_name(variable);
             values.entry(variable.clone()).or_default().insert(text.clone());
             if has_classes
@@ -283,7 +298,7 @@ fn choices(
 fn role_variables(computed_classes: &[(String, String)], roles: &[Role]) -> BTreeSet<String> {
     let mut variables = BTreeSet::new();
     for (start, variable) in computed_classes {
-        if roles.iter().any(|it| it.class.strip_prefix(start.as_str()) == Some(&it.name)) {
+        if roles.iter().any(|role| role.class.strip_prefix(start.as_str()) == Some(&role.name)) {
             variables.insert(variable.clone());
         }
     }

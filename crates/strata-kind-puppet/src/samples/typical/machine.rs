@@ -31,7 +31,7 @@ impl Agent {
         if self != Self::Puppet8 {
             return facts;
         }
-        Map::new(facts.iter().filter(|it| !self.withholds(it.key)).cloned().collect())
+        Map::new(facts.iter().filter(|entry| !self.withholds(entry.key)).cloned().collect())
     }
 
     fn withholds(self, fact: Key) -> bool {
@@ -60,7 +60,8 @@ impl TypicalFacts {
             _ => return false,
         };
         // Without a further step, the code may only ask whether the device is there.
-        path.len() > device.len() && self.values.get(name).is_some_and(|it| !has_path(it, device))
+        path.len() > device.len()
+            && self.values.get(name).is_some_and(|value| !has_path(value, device))
     }
 }
 
@@ -68,7 +69,7 @@ impl FactSource for TypicalFacts {
     fn fact(&self, name: Key, path: &[Key]) -> Result<Option<Value>, UnknownFact> {
         let value = self.values.get(name);
         let is_known = self.machine.get(name).is_some() && !self.lacks_device(name, path)
-            || value.is_some_and(|it| has_path(it, path))
+            || value.is_some_and(|value| has_path(value, path))
             || self.agent.withholds(name)
             || !self.unset.is_empty()
                 && (0..=path.len())
@@ -77,7 +78,7 @@ impl FactSource for TypicalFacts {
     }
 
     fn all(&self) -> Result<Map, UnknownFact> {
-        let facts = self.values.iter().filter(|it| it.key.as_str() != Some("trusted"));
+        let facts = self.values.iter().filter(|entry| entry.key.as_str() != Some("trusted"));
         Ok(Map::new(facts.cloned().collect()))
     }
 
@@ -92,7 +93,9 @@ impl FactSource for TypicalFacts {
 
 fn has_path(value: &Value, path: &[Key]) -> bool {
     match (value.as_map(), path) {
-        (Some(map), [first, rest @ ..]) => map.get(*first).is_some_and(|it| has_path(it, rest)),
+        (Some(map), [first, rest @ ..]) => {
+            map.get(*first).is_some_and(|value| has_path(value, rest))
+        }
         _ => true,
     }
 }
@@ -162,16 +165,18 @@ fn facts_of_release(system: &System) -> Vec<(&'static str, String)> {
 fn legacy_facts(facts: &Map) -> Map {
     let mut all = Vec::new();
     for (legacy, modern) in OF_MACHINE {
-        all.extend(value_at(facts, modern).map(|it| (Key::new(legacy), it.clone())));
+        all.extend(value_at(facts, modern).map(|value| (Key::new(legacy), value.clone())));
     }
     if let Some(interfaces) = value_at(facts, "networking.interfaces").and_then(Value::as_map) {
-        let names: Vec<_> = interfaces.iter().map(|it| it.key.to_string()).collect();
+        let names: Vec<_> = interfaces.iter().map(|entry| entry.key.to_string()).collect();
         all.push((Key::new("interfaces"), Value::string(names.join(","))));
         for name in names {
             for (legacy, modern) in OF_MACHINE {
                 let Some(member) = modern.strip_prefix("networking.") else { continue };
                 let value = value_at(interfaces, &format!("{name}.{member}"));
-                all.extend(value.map(|it| (Key::new(&format!("{legacy}_{name}")), it.clone())));
+                all.extend(
+                    value.map(|value| (Key::new(&format!("{legacy}_{name}")), value.clone())),
+                );
             }
         }
     }

@@ -137,7 +137,7 @@ impl Fleet {
     /// Like [`Self::names`], with the made-up names of typical hosts.
     pub(crate) fn certnames(&self) -> Vec<&str> {
         if self.is_typical() {
-            self.typical_hosts.iter().map(|it| it.name.as_str()).collect()
+            self.typical_hosts.iter().map(|host| host.name.as_str()).collect()
         } else {
             self.names()
         }
@@ -145,7 +145,8 @@ impl Fleet {
 
     /// Returns a fleet with the same files.
     pub(crate) fn of_typical_hosts(&self, hosts: &Arc<[TypicalHost]>) -> Self {
-        let facts: Arc<[_]> = hosts.iter().map(|it| it.facts(&self.parts[it.part].site)).collect();
+        let facts: Arc<[_]> =
+            hosts.iter().map(|host| host.facts(&self.parts[host.part].site)).collect();
         let mut sites = Vec::new();
         for (at, part) in self.parts.iter().enumerate() {
             let ids: Arc<[HostId]> =
@@ -182,10 +183,10 @@ impl Fleet {
         let sample = part.site.tree.scope(&host.sample).without_code();
         let of_levels = self.variables();
         let mut all = host.assumptions.clone();
-        for name in read.into_iter().filter(|it| !sample.knows(it)) {
+        for name in read.into_iter().filter(|variable| !sample.knows(variable)) {
             let short = short_name(name);
             let root = steps(short)[0];
-            let is_of_level = of_levels.iter().any(|it| short_name(it) == short);
+            let is_of_level = of_levels.iter().any(|variable| short_name(variable) == short);
             if is_of_name(short) || short == "trusted" {
                 all.insert(Assumption::Name);
             } else if host.machine.get(root).is_some() || short == "facts" {
@@ -212,7 +213,7 @@ fn typical_hosts(versions: &[&Fleet]) -> Arc<[TypicalHost]> {
     let newest = versions[0];
     let mut hosts = vec![TypicalHost::default(); newest.facts.len()];
     for (at, part) in newest.parts.iter().enumerate() {
-        let sites = versions.iter().map(|it| &it.parts[at].site).collect();
+        let sites = versions.iter().map(|fleet| &fleet.parts[at].site).collect();
         let conventions = Conventions::new(sites, &newest.systems);
         let of_part = parallel::map_deep(&part.ids, |id| {
             conventions.typical_host(&newest.facts[*id as usize], newest.place(*id).1)
@@ -241,7 +242,7 @@ impl TypicalHost {
 
     /// Whether its sample leaves the system open.
     pub(crate) fn has_free_system(&self) -> bool {
-        ["os", "kernel"].iter().all(|it| value_at(&self.facts, it).is_none())
+        ["os", "kernel"].iter().all(|fact| value_at(&self.facts, fact).is_none())
     }
 
     /// Returns the host with another system, unless its sample names one.
@@ -278,7 +279,7 @@ impl TypicalHost {
         }
         let values = self.agent.sent(merged(&self.machine, &merged(&of_name, &self.facts)));
         let mut classes = self.sample.classes().clone();
-        for class in self.classes.iter().filter(|it| site.code.may_define(it)) {
+        for class in self.classes.iter().filter(|class| site.code.may_define(class)) {
             if classes.get(Key::new(class)).is_none() {
                 classes = with_value(&classes, &[Key::new(class)], Value::NULL);
             }
@@ -303,7 +304,7 @@ impl TypicalHost {
     /// Returns the string that it has for a variable of a level.
     fn text(&self, variable: &str) -> Option<&str> {
         let places = [&self.variables, self.sample.parameters(), &self.facts];
-        places.into_iter().find_map(|it| value_at(it, short_name(variable)))?.as_str()
+        places.into_iter().find_map(|values| value_at(values, short_name(variable)))?.as_str()
     }
 }
 

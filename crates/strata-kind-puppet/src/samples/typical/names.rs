@@ -36,27 +36,30 @@ struct Nodes<'e> {
 impl<'e> HostNames<'e> {
     /// `known` are the whole and the short names of the hosts with data files.
     pub(super) fn new(versions: &[&'e Environment], known: &[&str]) -> Self {
-        let nodes: Vec<_> = versions.iter().map(|it| Nodes::new(it)).collect();
-        let mut names: Vec<_> = known.iter().map(|it| (*it).to_owned()).collect();
-        names.extend(nodes.iter().flat_map(|it| it.names.iter().map(|it| (*it).to_owned())));
-        let taken = names.iter().map(|it| first_part(it).to_owned()).collect();
-        let patterns = nodes.iter().flat_map(|it| &it.patterns);
-        names.extend(patterns.filter_map(|it| examples(it).into_iter().next()));
+        let nodes: Vec<_> = versions.iter().map(|version| Nodes::new(version)).collect();
+        let mut names: Vec<_> = known.iter().map(|name| (*name).to_owned()).collect();
+        names.extend(
+            nodes.iter().flat_map(|version| version.names.iter().map(|name| (*name).to_owned())),
+        );
+        let taken = names.iter().map(|name| first_part(name).to_owned()).collect();
+        let patterns = nodes.iter().flat_map(|version| &version.patterns);
+        names.extend(patterns.filter_map(|pattern| examples(pattern).into_iter().next()));
 
         let mut counts: BTreeMap<_, usize> = BTreeMap::new();
-        for (_, domain) in names.iter().filter_map(|it| it.split_once('.')) {
+        for (_, domain) in names.iter().filter_map(|name| name.split_once('.')) {
             *counts.entry(domain).or_default() += 1;
         }
-        let mut written: Vec<_> = counts.keys().copied().filter(|it| !it.is_empty()).collect();
-        written.sort_by_key(|it| Reverse(counts[it]));
+        let mut written: Vec<_> =
+            counts.keys().copied().filter(|domain| !domain.is_empty()).collect();
+        written.sort_by_key(|domain| Reverse(counts[domain]));
         written.truncate(MAX_DOMAINS);
-        let domains = written.iter().map(|it| completed(it, &written)).collect();
+        let domains = written.iter().map(|domain| completed(domain, &written)).collect();
         Self { nodes, domains, taken }
     }
 
     /// Returns the definition that a name matches, as it is written. `default` does not count.
     pub(super) fn node_of(&self, name: &str) -> Option<String> {
-        self.nodes.iter().find_map(|it| it.node_of(name))
+        self.nodes.iter().find_map(|version| version.node_of(name))
     }
 
     /// Whether a name matches the same definition in all versions.
@@ -75,7 +78,7 @@ impl<'e> HostNames<'e> {
 
     pub(super) fn with_domain(&self, short: &str) -> String {
         let mut names = self.domains.iter().map(|domain| format!("{short}.{domain}"));
-        let matching = names.find(|it| self.node_of(it).is_some());
+        let matching = names.find(|name| self.node_of(name).is_some());
         matching.unwrap_or_else(|| format!("{short}.{}", self.usual_domain()))
     }
 
@@ -85,7 +88,7 @@ impl<'e> HostNames<'e> {
 
     /// Returns a name that runs a definition, which is a `/pattern/` or a name itself.
     pub(super) fn example_of(&self, node: &str) -> Option<String> {
-        let Some(pattern) = node.strip_prefix('/').and_then(|it| it.strip_suffix('/')) else {
+        let Some(pattern) = node.strip_prefix('/').and_then(|inner| inner.strip_suffix('/')) else {
             return Some(node.to_owned());
         };
         let domains: Vec<_> = self.domains.iter().map(String::as_str).collect();
@@ -97,18 +100,19 @@ impl<'e> HostNames<'e> {
             });
             names.push(example);
         }
-        for name in names.iter_mut().filter(|it| it.starts_with(['.', '-'])) {
+        for name in names.iter_mut().filter(|name| name.starts_with(['.', '-'])) {
             name.insert_str(0, "sample");
         }
         // If the pattern has changed, a host that only one version knows shows that best.
-        let has_changed = self.nodes.iter().any(|it| !it.patterns.contains(pattern));
+        let has_changed = self.nodes.iter().any(|version| !version.patterns.contains(pattern));
         names.sort_by_cached_key(|name| {
-            let is_in_all = has_changed && self.nodes.iter().all(|it| it.node_of(name).is_some());
+            let is_in_all =
+                has_changed && self.nodes.iter().all(|version| version.node_of(name).is_some());
             (is_in_all, self.taken.contains(first_part(name)))
         });
-        names
-            .into_iter()
-            .find(|name| self.nodes.iter().any(|it| it.node_of(name).as_deref() == Some(node)))
+        names.into_iter().find(|name| {
+            self.nodes.iter().any(|version| version.node_of(name).as_deref() == Some(node))
+        })
     }
 }
 
@@ -141,8 +145,8 @@ fn completed(start: &str, known: &[&str]) -> String {
     if !start.is_empty() && !start.ends_with('.') {
         return start.to_owned();
     }
-    let whole = known.iter().find(|it| it.starts_with(start) && !it.ends_with('.'));
-    whole.map_or_else(|| format!("{start}{DOMAIN}"), |it| (*it).to_owned())
+    let whole = known.iter().find(|domain| domain.starts_with(start) && !domain.ends_with('.'));
+    whole.map_or_else(|| format!("{start}{DOMAIN}"), |domain| (*domain).to_owned())
 }
 
 fn parse(pattern: &str) -> Option<Hir> {
@@ -169,8 +173,8 @@ fn examples_of(pattern: &Hir) -> Vec<String> {
             };
             let count = (repeated.min as usize).clamp(1, MAX_LENGTH);
             let mut all = joined(std::iter::repeat_n(once.clone(), count));
-            if repeated.max.is_none_or(|it| it as usize > count) {
-                all.extend(once.first().map(|it| it.repeat(count + 1)));
+            if repeated.max.is_none_or(|most| most as usize > count) {
+                all.extend(once.first().map(|once| once.repeat(count + 1)));
             }
             if repeated.min == 0 {
                 all.insert(0, String::new());
@@ -186,22 +190,25 @@ fn examples_of(pattern: &Hir) -> Vec<String> {
 fn joined(parts: impl Iterator<Item = Vec<String>>) -> Vec<String> {
     let mut all = vec![String::new()];
     for choices in parts {
-        let longer = choices.iter().flat_map(|end| all.iter().map(move |it| format!("{it}{end}")));
-        all = longer.filter(|it| it.len() <= MAX_LENGTH).take(MAX_EXAMPLES).collect();
+        let longer =
+            choices.iter().flat_map(|end| all.iter().map(move |start| format!("{start}{end}")));
+        all = longer.filter(|name| name.len() <= MAX_LENGTH).take(MAX_EXAMPLES).collect();
     }
     all
 }
 
 fn characters(class: &Class) -> Vec<String> {
     let usual = ('a'..='z').chain('1'..='9').chain(['0', '-', '_']);
-    usual.filter(|it| has(class, *it)).take(10).map(String::from).collect()
+    usual.filter(|character| has(class, *character)).take(10).map(String::from).collect()
 }
 
 fn has(class: &Class, wanted: char) -> bool {
     match class {
-        Class::Unicode(class) => class.iter().any(|it| (it.start()..=it.end()).contains(&wanted)),
-        Class::Bytes(class) => {
-            class.iter().any(|it| (char::from(it.start())..=char::from(it.end())).contains(&wanted))
+        Class::Unicode(class) => {
+            class.iter().any(|range| (range.start()..=range.end()).contains(&wanted))
         }
+        Class::Bytes(class) => class
+            .iter()
+            .any(|range| (char::from(range.start())..=char::from(range.end())).contains(&wanted)),
     }
 }

@@ -47,7 +47,7 @@ impl Conventions<'_> {
         let has_name = self.add_name(&mut host);
         let has_classes = host.node.is_some()
             || !sample.classes().is_empty()
-            || data.iter().any(|it| lists_classes(self.sites[0], it));
+            || data.iter().any(|entries| lists_classes(self.sites[0], entries));
 
         let mut role = self.stated_role(&host, &data);
         if role.is_some() {
@@ -90,8 +90,10 @@ impl Conventions<'_> {
             let hierarchy = &site.hierarchy;
             for &source in &hierarchy.sources_of[id as usize] {
                 if !site.is_open(source) && !hierarchy.is_fixed(source) {
-                    let file = hierarchy.source(source).file.map(|it| &hierarchy.files[it]);
-                    all.extend(file.filter(|it| !it.layer.is_module()).map(|it| it.map.clone()));
+                    let file = hierarchy.source(source).file.map(|id| &hierarchy.files[id]);
+                    all.extend(
+                        file.filter(|file| !file.layer.is_module()).map(|file| file.map.clone()),
+                    );
                 }
             }
         }
@@ -100,16 +102,17 @@ impl Conventions<'_> {
 
     /// Sets the name, and the node definition that follows from it. Returns whether the sample tells the name.
     fn add_name(&self, host: &mut TypicalHost) -> bool {
-        let written = host.sample.node().filter(|it| *it != "default").map(str::to_owned);
+        let written = host.sample.node().filter(|node| *node != "default").map(str::to_owned);
         // The main manifest may copy the name into a variable, as `$short_host`.
-        let is_copy =
-            |name: &str| ["host", "hostname", "certname"].iter().any(|it| name.ends_with(it));
-        let copy = host.variables.iter().find(|it| it.key.as_str().is_some_and(is_copy));
-        let told = match host.text("hostname").or(copy.and_then(|it| it.value.as_str())) {
+        let is_copy = |name: &str| {
+            ["host", "hostname", "certname"].iter().any(|ending| name.ends_with(ending))
+        };
+        let copy = host.variables.iter().find(|entry| entry.key.as_str().is_some_and(is_copy));
+        let told = match host.text("hostname").or(copy.and_then(|entry| entry.value.as_str())) {
             _ if host.text("clientcert").is_some() => host.text("clientcert").map(str::to_owned),
             Some(name) if name.contains('.') => Some(name.to_owned()),
             Some(short) => Some(self.names.with_domain(short)),
-            None => written.as_deref().and_then(|it| self.names.example_of(it)),
+            None => written.as_deref().and_then(|node| self.names.example_of(node)),
         };
         let has_name = told.is_some();
         let domain =
@@ -133,11 +136,12 @@ impl Conventions<'_> {
     /// Returns the role that a sample is made for, or that its variables, its data or Onceover give it.
     fn stated_role(&self, host: &TypicalHost, data: &[Map]) -> Option<String> {
         let own = host_label(host_name(&host.sample)).split('@').next()?;
-        let variables = self.choices.keys().filter(|it| roles::is_variable(it));
-        let of_class = self.roles.iter().find(|it| it.class == own).map(|it| &*it.name);
-        let of_variable = variables.chain(&self.role_variables).find_map(|it| host.text(it));
-        let of_data = data.iter().find_map(|it| value_at(it, "role")?.as_str());
-        let of_matrix = self.matrix.iter().find(|(_, node)| node == own).map(|it| &*it.0);
+        let variables = self.choices.keys().filter(|variable| roles::is_variable(variable));
+        let of_class = self.roles.iter().find(|role| role.class == own).map(|role| &*role.name);
+        let of_variable =
+            variables.chain(&self.role_variables).find_map(|variable| host.text(variable));
+        let of_data = data.iter().find_map(|entries| value_at(entries, "role")?.as_str());
+        let of_matrix = self.matrix.iter().find(|(_, node)| node == own).map(|row| &*row.0);
         of_class.or(of_variable).or(of_data).or(of_matrix).map(str::to_owned)
     }
 
@@ -146,55 +150,66 @@ impl Conventions<'_> {
         if host.node.is_some() || !host.sample.classes().is_empty() {
             return false;
         }
-        let mut unknown =
-            self.choices.keys().chain(&self.role_variables).filter(|it| host.text(it).is_none());
-        unknown.any(|it| {
-            roles::is_variable(it) || !has_classes && !self.unset.contains(short_name(it))
+        let mut unknown = self
+            .choices
+            .keys()
+            .chain(&self.role_variables)
+            .filter(|variable| host.text(variable).is_none());
+        unknown.any(|variable| {
+            roles::is_variable(variable)
+                || !has_classes && !self.unset.contains(short_name(variable))
         })
     }
 
     fn role_named(&self, name: &str) -> Option<&Role> {
         let written = name.replace('/', "::");
-        let exact = self.roles.iter().find(|it| it.name == written);
-        exact.or_else(|| self.roles.iter().find(|it| it.is_named(name)))
+        let exact = self.roles.iter().find(|role| role.name == written);
+        exact.or_else(|| self.roles.iter().find(|role| role.is_named(name)))
     }
 
     fn role_in_name(&self, host: &TypicalHost) -> Option<String> {
-        let of_files =
-            self.choices.iter().filter(|it| roles::is_variable(it.0)).flat_map(|it| it.1);
-        let all = of_files.chain(self.roles.iter().map(|it| &it.name));
+        let of_files = self
+            .choices
+            .iter()
+            .filter(|choice| roles::is_variable(choice.0))
+            .flat_map(|choice| choice.1);
+        let all = of_files.chain(self.roles.iter().map(|role| &role.name));
         longest_in(super::names::first_part(&host.name), all).cloned()
     }
 
     /// If `clusters/alpha/roles` has only `db.yaml`, a host of that cluster is probably a database.
     fn role_of_neighbors(&self, host: &TypicalHost) -> Option<String> {
         let mut by_variables: BTreeMap<Vec<&str>, BTreeSet<&String>> = BTreeMap::new();
-        for assignments in self.files.values().filter(|it| it.len() > 1) {
+        for assignments in self.files.values().filter(|assignments| assignments.len() > 1) {
             let (of_role, others): (Vec<_>, Vec<_>) =
-                assignments.iter().partition(|it| roles::is_variable(&it.variable));
-            if others.iter().all(|it| host.text(&it.variable) == Some(&it.text)) {
-                let variables = others.iter().map(|it| it.variable.as_str()).collect();
+                assignments.iter().partition(|assignment| roles::is_variable(&assignment.variable));
+            if others
+                .iter()
+                .all(|assignment| host.text(&assignment.variable) == Some(&assignment.text))
+            {
+                let variables =
+                    others.iter().map(|assignment| assignment.variable.as_str()).collect();
                 by_variables
                     .entry(variables)
                     .or_default()
-                    .extend(of_role.iter().map(|it| &it.text));
+                    .extend(of_role.iter().map(|assignment| &assignment.text));
             }
         }
-        by_variables.into_values().find(|it| it.len() == 1)?.pop_first().cloned()
+        by_variables.into_values().find(|roles| roles.len() == 1)?.pop_first().cloned()
     }
 
     /// Gives a host without a name the node definition that has its role, or that sets one of its variables.
     fn add_node(&self, host: &mut TypicalHost, role: Option<&str>) {
         let code = self.sites[0].code.environment();
-        let of_role = role.and_then(|it| self.role_named(it)?.node.clone());
+        let of_role = role.and_then(|name| self.role_named(name)?.node.clone());
         let node = of_role.or_else(|| self.node_that_sets(&host.variables));
         // A definition that comes or goes has a sample of its own, which shows that in one line.
         host.node = node.filter(|node| self.names.is_in_all_versions(node));
-        if code.nodes().any(|it| it.to_string() != "default") {
+        if code.nodes().any(|node| node.to_string() != "default") {
             host.assumptions.insert(Assumption::Classes);
         }
         let (of_nodes, others): (Vec<_>, Vec<_>) =
-            host.variables.iter().cloned().partition(|it| code.may_set_in_node(it.key));
+            host.variables.iter().cloned().partition(|entry| code.may_set_in_node(entry.key));
         let Some(node) = &host.node else {
             // The default definition may take them from facts of the same names.
             for entry in of_nodes {
@@ -209,7 +224,7 @@ impl Conventions<'_> {
     }
 
     fn node_that_sets(&self, variables: &Map) -> Option<String> {
-        for file in self.sites[0].code.files.iter().filter(|it| it.place.is_main_manifest()) {
+        for file in self.sites[0].code.files.iter().filter(|file| file.place.is_main_manifest()) {
             for assignment in &file.found.assignments {
                 if let Owner::Node(at) = assignment.context.owner
                     && let Some(text) = assignment.value.as_literal()
@@ -225,13 +240,13 @@ impl Conventions<'_> {
     /// Sets the variables for the role, and those whose values are in the host's name.
     fn add_variables(&self, host: &mut TypicalHost, role: Option<&str>, lacks_classes: bool) {
         let code = self.sites[0].code.environment();
-        let of_node = self.roles.iter().find(|it| it.node.is_some() && it.node == host.node);
-        let class = role.and_then(|it| self.role_named(it)).or(of_node);
-        let role = class.map(|it| it.name.as_str()).or(role);
+        let of_node = self.roles.iter().find(|role| role.node.is_some() && role.node == host.node);
+        let class = role.and_then(|name| self.role_named(name)).or(of_node);
+        let role = class.map(|class| class.name.as_str()).or(role);
         for (variable, values) in &self.choices {
             let value = match role {
                 Some(role) if roles::is_variable(variable) => {
-                    let of_file = values.iter().find(|it| is_same_name(it, role));
+                    let of_file = values.iter().find(|value| is_same_name(value, role));
                     let class =
                         class.filter(|_| host.node.is_none() && host.text(variable).is_none());
                     of_file
@@ -285,8 +300,9 @@ impl Conventions<'_> {
         for (start, variable) in &self.computed_classes {
             if host.text(variable).is_none()
                 && !self.role_variables.contains(variable)
-                && let Some(name) =
-                    PLAIN_ROLES.iter().find(|it| site.code.may_define(&format!("{start}{it}")))
+                && let Some(name) = PLAIN_ROLES
+                    .iter()
+                    .find(|plain| site.code.may_define(&format!("{start}{plain}")))
             {
                 self.assume(host, variable, name);
                 return Some(format!("{start}{name}"));
@@ -299,37 +315,39 @@ impl Conventions<'_> {
     fn add_classes(&self, host: &mut TypicalHost, role: Option<&Role>, data: &[Map]) {
         if let Some(role) = role {
             let (_, unknown) = self.sites[0].first_classes(&host.facts(self.sites[0]));
-            for variable in unknown.iter().filter(|it| roles::is_variable(it)) {
+            for variable in unknown.iter().filter(|variable| roles::is_variable(variable)) {
                 self.assume(host, variable, self.value_for(host, variable, role));
             }
         }
         let mut revealed = host.clone();
         let mut declared = self.reveal_classes(&mut revealed);
         let has_class =
-            role.is_some() || declared.iter().any(|it| self.sites[0].code.may_define(it));
+            role.is_some() || declared.iter().any(|class| self.sites[0].code.may_define(class));
         if !has_class && let Some(class) = self.assume_plain_class(host) {
             declared = vec![class];
         } else {
             *host = revealed;
         }
-        let mut classes = BTreeSet::from_iter(role.map(|it| it.class.as_str()));
+        let mut classes = BTreeSet::from_iter(role.map(|role| role.class.as_str()));
         if role.is_none() && declared.is_empty() && host.sample.classes().is_empty() {
             let has_file = |name| {
-                self.choices.iter().any(|it| roles::is_variable(it.0) && it.1.contains(name))
+                self.choices
+                    .iter()
+                    .any(|choice| roles::is_variable(choice.0) && choice.1.contains(name))
             };
             let exists = |name: &&'static str| self.role_named(name).is_some() || has_file(*name);
             if let Some(name) = PLAIN_ROLES.into_iter().find(exists) {
-                classes.extend(self.role_named(name).map(|it| it.class.as_str()));
+                classes.extend(self.role_named(name).map(|role| role.class.as_str()));
                 self.add_variables(host, Some(name), false);
             }
-            let keys = data.iter().flatten().filter_map(|it| it.key.as_str());
+            let keys = data.iter().flatten().filter_map(|entry| entry.key.as_str());
             for key in
-                keys.filter(|key| self.sites.iter().any(|it| it.code.parameter(key).is_some()))
+                keys.filter(|key| self.sites.iter().any(|site| site.code.parameter(key).is_some()))
             {
                 classes.extend(key.rsplit_once("::").map(|(class, _)| class));
             }
         }
-        classes.retain(|class| declared.iter().all(|it| it != class));
+        classes.retain(|class| declared.iter().all(|other| other != class));
         host.classes = classes.into_iter().map(str::to_owned).collect();
         if !host.classes.is_empty() {
             host.assumptions.insert(Assumption::Classes);
@@ -345,14 +363,15 @@ pub(super) fn made_up_name(model: &str) -> String {
 /// Finds the longest value that a name has as whole words. `db-main1.fra` has `db`, `db_main` and `fra`.
 fn longest_in<'v>(name: &str, values: impl Iterator<Item = &'v String>) -> Option<&'v String> {
     let words = |text: &str| {
-        let parts = text.split(|c: char| !c.is_ascii_alphanumeric()).filter(|it| !it.is_empty());
+        let parts =
+            text.split(|c: char| !c.is_ascii_alphanumeric()).filter(|word| !word.is_empty());
         format!("-{}", parts.collect::<Vec<_>>().join("-"))
     };
     let name = words(name);
     // This rules out most values at once. The name is ASCII by now.
     let letters = name.bytes().fold(0_u128, |all, it| all | (1 << it));
     let is_in_name = |value: &&String| {
-        if !value.bytes().all(|it| !it.is_ascii_alphanumeric() || letters & (1 << it) != 0) {
+        if !value.bytes().all(|byte| !byte.is_ascii_alphanumeric() || letters & (1 << byte) != 0) {
             return false;
         }
         let wanted = words(value);
@@ -361,5 +380,5 @@ fn longest_in<'v>(name: &str, values: impl Iterator<Item = &'v String>) -> Optio
         };
         name.match_indices(&wanted).any(|(at, _)| !name[at + wanted.len()..].starts_with(goes_on))
     };
-    values.filter(is_in_name).max_by_key(|it| it.len())
+    values.filter(is_in_name).max_by_key(|value| value.len())
 }

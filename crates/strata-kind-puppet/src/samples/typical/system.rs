@@ -60,7 +60,7 @@ impl System {
 
     /// Takes a value of `os.name`, and gives it its usual release.
     pub(super) fn named(name: &str) -> Option<Self> {
-        Self::all().find(|it| it.name.eq_ignore_ascii_case(name))
+        Self::all().find(|system| system.name.eq_ignore_ascii_case(name))
     }
 
     pub(super) fn all() -> impl Iterator<Item = Self> {
@@ -80,15 +80,18 @@ impl System {
     }
 
     pub(super) fn codename(&self) -> Option<&'static str> {
-        CODENAMES.iter().find(|it| it.1 == self.name && it.2 == self.release).map(|it| it.0)
+        CODENAMES
+            .iter()
+            .find(|codename| codename.1 == self.name && codename.2 == self.release)
+            .map(|codename| codename.0)
     }
 
     /// Lists the systems that a text names, without repeats.
     pub(crate) fn named_in(text: &str) -> Vec<Self> {
         let mut all = Vec::new();
         for (name, release) in mentions(text) {
-            let system = Self::named(name).map(|it| it.with_release(release.as_deref()));
-            all.extend(system.filter(|it| !all.contains(it)));
+            let system = Self::named(name).map(|system| system.with_release(release.as_deref()));
+            all.extend(system.filter(|system| !all.contains(system)));
         }
         all
     }
@@ -114,9 +117,10 @@ pub(super) fn mentions(text: &str) -> Vec<Mention> {
         let word = &rest[start..start + length];
         rest = &rest[start + length..];
         let is_word = |other: &&str| other.eq_ignore_ascii_case(word);
-        if let Some((_, name, release)) = CODENAMES.iter().find(|it| is_word(&it.0)) {
+        if let Some((_, name, release)) = CODENAMES.iter().find(|codename| is_word(&codename.0)) {
             all.push((*name, Some((*release).to_owned())));
-        } else if let Some((name, ..)) = SYSTEMS.iter().find(|it| it.2.iter().any(is_word)) {
+        } else if let Some((name, ..)) = SYSTEMS.iter().find(|system| system.2.iter().any(is_word))
+        {
             let release = release_at(name, rest);
             if release.is_some() || word != "el" {
                 all.push((*name, release));
@@ -135,16 +139,24 @@ fn release_at(name: &str, text: &str) -> Option<String> {
     let number = |length| digits.get(..length)?.parse::<u32>().ok();
     // The number of a host, as in `debian01`, is not a release.
     match name {
-        "Ubuntu" => number(2).filter(|it| (12..40).contains(it)).map(|it| format!("{it}.04")),
+        "Ubuntu" => {
+            number(2).filter(|year| (12..40).contains(year)).map(|year| format!("{year}.04"))
+        }
         "Darwin" if text.starts_with("10.15") || digits == "1015" => Some("10.15".to_owned()),
-        "Darwin" => number(2).filter(|it| (11..40).contains(it)).map(|it| it.to_string()),
+        "Darwin" => {
+            number(2).filter(|major| (11..40).contains(major)).map(|major| major.to_string())
+        }
         "windows" => {
-            let server = number(4).filter(|it| (2008..2040).contains(it));
-            server.or(number(2).filter(|it| matches!(it, 10 | 11))).map(|it| it.to_string())
+            let server = number(4).filter(|year| (2008..2040).contains(year));
+            server
+                .or(number(2).filter(|major| matches!(major, 10 | 11)))
+                .map(|major| major.to_string())
         }
         _ if digits.starts_with('0') => None,
-        "Fedora" | "Amazon" => number(digits.len()).map(|it| it.to_string()),
-        _ => number(digits.len()).filter(|it| (5..20).contains(it)).map(|it| it.to_string()),
+        "Fedora" | "Amazon" => number(digits.len()).map(|major| major.to_string()),
+        _ => number(digits.len())
+            .filter(|major| (5..20).contains(major))
+            .map(|major| major.to_string()),
     }
 }
 

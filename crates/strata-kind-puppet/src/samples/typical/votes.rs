@@ -38,7 +38,7 @@ pub(super) fn ranked_systems(site: &Site, file_names: &[String]) -> Vec<System> 
         votes.add(mentions(name), VOTES_OF_A_NAME);
     }
     for supported in systems::supported(&site.tree, &site.code.environment().layout().directory) {
-        let words: Vec<_> = supported.iter().map(|it| it.text.as_str()).collect();
+        let words: Vec<_> = supported.iter().map(|assignment| assignment.text.as_str()).collect();
         votes.add(mentions(&words.join(" ")), 1);
     }
     let texts = site.code.own_manifests();
@@ -49,8 +49,10 @@ pub(super) fn ranked_systems(site: &Site, file_names: &[String]) -> Vec<System> 
         }
     }
 
-    let mut all: Vec<_> = System::all().map(|it| votes.with_likely_release(it)).collect();
-    all.sort_by_key(|it| Reverse((votes.of_families.get(it.family()), votes.of_name(it))));
+    let mut all: Vec<_> = System::all().map(|system| votes.with_likely_release(system)).collect();
+    all.sort_by_key(|system| {
+        Reverse((votes.of_families.get(system.family()), votes.of_name(system)))
+    });
     all
 }
 
@@ -58,7 +60,7 @@ impl Votes {
     fn add(&mut self, mentions: Vec<Mention>, weight: usize) {
         let mentions = BTreeSet::from_iter(mentions);
         let systems = mentions.iter().filter_map(|(name, _)| System::named(name));
-        for family in systems.map(|it| it.family()).collect::<BTreeSet<_>>() {
+        for family in systems.map(|system| system.family()).collect::<BTreeSet<_>>() {
             *self.of_families.entry(family).or_default() += weight;
         }
         for mention in mentions {
@@ -69,7 +71,7 @@ impl Votes {
     /// `Debian` and `RedHat` without a release usually mean the family, so they count less.
     fn of_name(&self, system: &System) -> usize {
         let mut sum = 0;
-        for ((_, release), count) in self.of_systems.iter().filter(|it| it.0.0 == system.name) {
+        for ((_, release), count) in self.of_systems.iter().filter(|vote| vote.0.0 == system.name) {
             let is_vague = release.is_none() && system.name == system.family();
             sum += if is_vague { *count } else { 3 * count };
         }
@@ -78,11 +80,11 @@ impl Votes {
 
     /// Old releases linger in code, so this takes the newest that has a third of the best one's votes.
     fn with_likely_release(&self, system: System) -> System {
-        let own = self.of_systems.iter().filter(|it| it.0.0 == system.name);
+        let own = self.of_systems.iter().filter(|vote| vote.0.0 == system.name);
         let releases: Vec<_> = own.filter_map(|(it, n)| Some((it.1.as_deref()?, *n))).collect();
-        let most = releases.iter().map(|it| it.1).max().unwrap_or_default();
+        let most = releases.iter().map(|counted| counted.1).max().unwrap_or_default();
         let common = releases.into_iter().filter(|(_, count)| 3 * count >= most);
         let major = |release: &&str| release.split('.').next()?.parse::<u32>().ok();
-        system.with_release(common.map(|it| it.0).max_by_key(major))
+        system.with_release(common.map(|counted| counted.0).max_by_key(major))
     }
 }
