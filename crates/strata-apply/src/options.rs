@@ -6,7 +6,6 @@ use std::time::Duration;
 
 /// The settings of a [`Run`](crate::Run).
 #[derive(Clone, Debug)]
-#[non_exhaustive]
 pub struct Options {
     /// Whether the run changes the host.
     pub mode: Mode,

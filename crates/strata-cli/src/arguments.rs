@@ -1,6 +1,4 @@
 //! Parses the command line, and accepts the spellings that people bring from other programs.
-//!
-//! A renamed option keeps its former spelling as a hidden alias, so scripts keep working.
 
 use std::ffi::OsString;
 

@@ -146,7 +146,6 @@ impl SourceMap {
     }
 
     /// Drops the files with an `is_old` name that nothing else holds, and returns their length. Their addresses stay taken.
-    #[doc(hidden)]
     pub fn drop_unused(&self, is_old: impl Fn(&str) -> bool) -> usize {
         let mut files = self.files.write().unwrap_or_else(PoisonError::into_inner);
         // The last file tells the next address.

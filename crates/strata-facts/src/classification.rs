@@ -22,7 +22,6 @@ const AS_YAML: &str = "as_yaml";
 
 /// What a classifier says about one host.
 #[derive(Clone, Default)]
-#[non_exhaustive]
 pub struct Classification {
     /// Variables of the top scope.
     pub parameters: Map,

@@ -4,7 +4,6 @@
 ///
 /// Each path is the [identity](crate::Files::identity) of a file or a directory.
 #[derive(Clone, Debug, Default)]
-#[non_exhaustive]
 pub struct Changes {
     /// The top directory of the repository. Anything outside it is the same in both states.
     pub root: String,

@@ -57,7 +57,6 @@ impl Error for FileError {}
 
 /// The specific reason why a disk access or a glob failed. Converts to [`FileError`].
 #[derive(Debug)]
-#[non_exhaustive]
 pub enum SourceError {
     /// The path resolves to a location outside the permitted root.
     Outside {

@@ -71,7 +71,7 @@ impl<T> OldAndNew<T> {
         self.as_ref().into_iter()
     }
 
-    /// Returns `[old, new]`, as released signatures take it.
+    /// Returns `[old, new]`.
     pub fn into_array(self) -> [T; 2] {
         [self.old, self.new]
     }

@@ -13,7 +13,6 @@ const MAX_MAGNITUDE: u64 = i64::MIN.unsigned_abs();
 
 /// Why a string is not a valid duration.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub enum DurationError {
     /// The string is empty, or a unit has no number.
     MissingNumber,

@@ -23,7 +23,6 @@ pub trait MainManifest: Send + Sync + RefUnwindSafe + UnwindSafe {
 
 /// What the main manifest does with one variable for one host.
 #[derive(Clone)]
-#[non_exhaustive]
 pub struct Assignment {
     /// The value, or the reason why it is unknown. An unknown variable counts as undefined.
     pub value: Result<Value, String>,

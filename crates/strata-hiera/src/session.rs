@@ -37,7 +37,6 @@ pub struct Session {
 
 /// The result of [`Session::lookup`].
 #[derive(Debug)]
-#[non_exhaustive]
 pub struct Searched {
     /// `None` if no level has the key.
     pub value: Option<Value>,

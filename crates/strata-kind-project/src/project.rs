@@ -2,7 +2,6 @@
 
 use std::sync::Arc;
 
-use strata_codec::yaml::Flavor;
 use strata_lookup::Facts;
 use strata_manifest::Configuration;
 use strata_site::About;
@@ -38,11 +37,6 @@ impl Project {
             Self::Manifest { .. } => manifest::ABOUT,
             Self::Document { .. } => document::ABOUT,
         }
-    }
-
-    /// The rules by which its YAML is read. They hold for the facts and the tests too.
-    pub const fn flavor(&self) -> Flavor {
-        self.about().flavor
     }
 
     /// The manifest or the document.

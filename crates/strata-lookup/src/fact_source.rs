@@ -30,7 +30,6 @@ pub trait FactSource: Send + Sync + RefUnwindSafe + UnwindSafe {
 
 /// A [`FactSource`] cannot tell whether the host has a fact, or which value it has.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct UnknownFact {
     cause: Cause,
 }

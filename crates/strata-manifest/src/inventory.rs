@@ -20,7 +20,6 @@ pub(crate) const CODE: &str = "config-hosts";
 
 /// A host, as its file of facts describes it.
 #[derive(Clone, PartialEq)]
-#[non_exhaustive]
 pub struct SavedHost {
     /// Its name in the site.
     pub name: String,

@@ -9,7 +9,6 @@ use crate::module::{ModuleFiles, Source, is_configuration};
 use crate::{GitSource, Inventory, Memory};
 
 /// The arguments of a `control` block.
-#[doc(hidden)]
 pub const CONTROL_ARGUMENTS: [&str; 2] = ["if", "unless"];
 
 /// Whether a file with this name is part of the module in its directory.

@@ -31,7 +31,6 @@ const RENDERERS: [&str; 3] = ["inline_epp", "inline_template", "template"];
 
 /// Says which inputs the code outside of one file keeps secret.
 #[derive(Clone, Copy)]
-#[non_exhaustive]
 pub struct SecretPlaces<'p> {
     /// Whether an attribute is a secret for a type or a class. The type is `None` if it is computed.
     pub is_secret_attribute: &'p dyn Fn(Option<&str>, &str) -> bool,
@@ -43,7 +42,6 @@ pub struct SecretPlaces<'p> {
 
 /// The secret parts of one manifest.
 #[derive(Debug, Default)]
-#[non_exhaustive]
 pub struct ConcealedCode {
     /// The bytes of each secret literal. Those of a heredoc include its body.
     pub literals: Vec<Range<usize>>,

@@ -36,7 +36,6 @@ const MAX_MEMBERS: usize = 100;
 
 /// A variable or a port, with the members that are wanted of it, as in `db::login.pin`.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
-#[non_exhaustive]
 pub struct Lead {
     /// A member `*` stands for each element.
     pub path: String,
@@ -57,7 +56,6 @@ pub struct Tracer<'t> {
 
 /// Where some values come from.
 #[derive(Clone, Debug, Default)]
-#[non_exhaustive]
 pub struct Inputs {
     /// The keys of lookups, and those of class parameters. One such as `db::login.pin` stands for only that member.
     pub keys: Vec<(Pattern, Tie)>,

@@ -88,7 +88,6 @@ pub trait Host {
 
 /// What code asks Hiera.
 #[derive(Clone, Copy, Debug)]
-#[non_exhaustive]
 pub struct Question<'q> {
     /// It may have dots that dig into the value.
     pub key: &'q str,
@@ -125,7 +124,6 @@ pub trait Variables: Sync {
 
 /// The result of [`Host::lookup`].
 #[derive(Debug, Default)]
-#[non_exhaustive]
 pub struct Found {
     /// `None` if no level has the key.
     pub value: Option<Value>,
@@ -146,7 +144,6 @@ impl Found {
 
 /// A call of the function of a Hiera level.
 #[derive(Clone, Debug)]
-#[non_exhaustive]
 pub struct BackendCall {
     /// The function's name.
     pub function: Key,
@@ -168,7 +165,6 @@ pub struct BackendCall {
 
 /// How a [`BackendCall`] has ended.
 #[derive(Clone, Debug)]
-#[non_exhaustive]
 pub enum BackendReply {
     /// Only its leaves have marks. Its strings may have opaque parts.
     Found(Value),

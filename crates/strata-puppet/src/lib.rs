@@ -88,7 +88,6 @@ pub const MAX_DEPTH: u32 = 100;
 
 /// The kind of a file.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub enum Language {
     /// A `.pp` file.
     Manifest,

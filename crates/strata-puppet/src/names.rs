@@ -33,7 +33,6 @@ const MAX_PARENTS: usize = 16;
 
 /// A name that Puppet would not find if it ran that code.
 #[derive(Debug)]
-#[non_exhaustive]
 pub struct UnknownName {
     /// What else decides whether it is an error.
     pub kind: NameKind,
@@ -47,7 +46,6 @@ pub struct UnknownName {
 
 /// The kinds of [`UnknownName`].
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub enum NameKind {
     /// A class that its module lacks.
     Class,

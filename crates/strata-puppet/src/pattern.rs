@@ -11,7 +11,6 @@ pub struct Pattern(Vec<Part>);
 
 /// A piece of a [`Pattern`].
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
-#[non_exhaustive]
 pub enum Part {
     /// Never empty, and never next to another literal.
     Literal(String),

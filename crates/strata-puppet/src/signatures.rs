@@ -8,7 +8,6 @@ use crate::flows::Flows;
 
 /// Everything in one file that concerns Hiera data.
 #[derive(Clone, Debug, Default)]
-#[non_exhaustive]
 pub struct Signatures {
     /// Class definitions.
     pub classes: Vec<Definition>,
@@ -36,7 +35,6 @@ pub struct Signatures {
 
 /// A class or a defined type.
 #[derive(Clone, Debug)]
-#[non_exhaustive]
 pub struct Definition {
     /// The full name, including that of an enclosing class.
     pub name: String,
@@ -50,7 +48,6 @@ pub struct Definition {
 
 /// A parameter of a class or a defined type.
 #[derive(Clone, Debug)]
-#[non_exhaustive]
 pub struct Parameter {
     /// Without `$`.
     pub name: String,
@@ -64,7 +61,6 @@ pub struct Parameter {
 
 /// A piece of source code.
 #[derive(Clone, Debug)]
-#[non_exhaustive]
 pub struct Excerpt {
     /// As written, with line breaks and comments.
     pub text: String,
@@ -74,7 +70,6 @@ pub struct Excerpt {
 
 /// `type Name = …`
 #[derive(Clone, Debug)]
-#[non_exhaustive]
 pub struct Alias {
     /// As written, such as `Stdlib::Port`.
     pub name: String,
@@ -88,7 +83,6 @@ pub struct Alias {
 
 /// A key that a call looks up.
 #[derive(Clone, Debug)]
-#[non_exhaustive]
 pub struct Lookup {
     /// `lookup`, `hiera`, `hiera_array`, `hiera_hash` or `hiera_include`; a wrapper such as
     /// `simplib::lookup`; or `%{}` for a Hiera token in a Ruby string.
@@ -111,7 +105,6 @@ pub struct Lookup {
 
 /// The merge argument of a lookup.
 #[derive(Clone, Debug)]
-#[non_exhaustive]
 pub enum Merge {
     /// The call names no merge.
     Unspecified,
@@ -124,7 +117,6 @@ pub enum Merge {
 
 /// Says when a statement runs.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct Context {
     /// The innermost definition around the statement.
     pub owner: Owner,
@@ -135,7 +127,6 @@ pub struct Context {
 
 /// The definition that holds a statement.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
-#[non_exhaustive]
 pub enum Owner {
     /// The top scope of a manifest.
     Top,
@@ -150,7 +141,6 @@ pub enum Owner {
 /// A class named by `include`, `contain`, `require`, `class { … }`, `create_resources`,
 /// `ensure_resource` or `ensure_resources`.
 #[derive(Clone, Debug)]
-#[non_exhaustive]
 pub struct Declaration {
     /// The literal parts are in lower case.
     pub class: Pattern,
@@ -166,7 +156,6 @@ pub struct Declaration {
 
 /// A node definition.
 #[derive(Clone, Debug)]
-#[non_exhaustive]
 pub struct Node {
     /// The alternatives after `node`.
     pub matches: Vec<NodeMatch>,
@@ -176,7 +165,6 @@ pub struct Node {
 
 /// One way for a host to match a node definition.
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub enum NodeMatch {
     /// A host name, in lower case.
     Name(String),
@@ -199,7 +187,6 @@ impl std::fmt::Display for NodeMatch {
 
 /// `$name = …`
 #[derive(Clone, Debug)]
-#[non_exhaustive]
 pub struct Assignment {
     /// Without `$`.
     pub name: String,
@@ -213,7 +200,6 @@ pub struct Assignment {
 
 /// An error that `puppet parser validate` reports for a file with valid syntax.
 #[derive(Clone, Debug)]
-#[non_exhaustive]
 pub struct Refusal {
     /// Puppet's issue code, such as `DUPLICATE_PARAMETER`.
     pub issue: &'static str,

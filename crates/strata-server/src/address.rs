@@ -16,7 +16,6 @@ const ESCAPED_BUT_SLASH: &AsciiSet = &ESCAPED.remove(b'/');
 
 /// A view, with the names in its path.
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub enum Route {
     /// The list of hosts.
     Hosts,

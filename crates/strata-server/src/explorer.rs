@@ -7,7 +7,6 @@ use std::time::{Duration, Instant};
 
 use http::StatusCode;
 use strata_diagnostics::{Diagnostic, Report};
-use strata_kind_puppet::Fleet;
 use strata_site::records::{list, number, record};
 use strata_value::Value;
 
@@ -65,11 +64,6 @@ impl Explorer {
         let pool = Pool::new()
             .map_err(|error| Diagnostic::error("io", format!("cannot start a thread: {error}")))?;
         Ok(Arc::new(Self { access, sites, last_request: Mutex::new(Instant::now()), pool }))
-    }
-
-    /// Reads the site again. After an error, pages show it above the last state that could be read.
-    pub fn reload(self: &Arc<Self>, checkout: Result<Checkout, Report>) {
-        self.sites[0].live.show(checkout.and_then(|checkout| Snapshot::new(checkout, None)));
     }
 
     /// Reads the site at a position again, and runs git only if its references are among the `changed` paths.
@@ -157,24 +151,9 @@ impl Explorer {
         self.first().checkout.hosts.len()
     }
 
-    /// Whether the hosts are the stacks of a Terraform repository.
-    pub fn has_stacks(&self) -> bool {
-        self.first().fleet.about().has_plans
-    }
-
     /// What to call one of the hosts.
     pub fn noun(&self) -> &'static str {
         self.first().fleet.noun()
-    }
-
-    /// Whether the hosts are samples.
-    pub fn has_samples(&self) -> bool {
-        self.first().fleet.has_samples()
-    }
-
-    /// Warns of levels that are empty for all hosts.
-    pub fn warnings(&self) -> Vec<Report> {
-        self.first().fleet.downcast::<Fleet>().map(Fleet::warnings).unwrap_or_default()
     }
 
     /// Lists the paths that the trees read. The caller knows the rest, such as those of the facts.

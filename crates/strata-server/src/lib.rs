@@ -7,7 +7,7 @@
 //! 3. A module in `views` asks the current `Snapshot`, which is immutable and holds no plaintext of an encrypted value.
 //! 4. The view is written as HTML, below `/api` as JSON, or below `/csv` as a table.
 //!
-//! When a file changes, the program calls [`Explorer::reload`], which replaces the snapshot. Open
+//! When a file changes, the program calls [`Explorer::reload_site`], which replaces the snapshot. Open
 //! pages wait for that, and load themselves again.
 //!
 //! ```

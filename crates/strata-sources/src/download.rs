@@ -141,7 +141,6 @@ impl fmt::Debug for Download {
 
 /// The reason why a [`Download`] or a `Post` failed. It quotes neither the request nor the response body.
 #[derive(Debug)]
-#[non_exhaustive]
 pub enum DownloadError {
     /// A header's name or value is invalid.
     Header,

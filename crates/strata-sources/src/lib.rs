@@ -58,7 +58,6 @@ mod s3;
 pub mod temporary;
 #[cfg(any(feature = "http", feature = "nats"))]
 mod tls;
-#[doc(hidden)]
 pub mod workers;
 
 pub use address::{Address, AddressError, HttpAddress, object as object_address};

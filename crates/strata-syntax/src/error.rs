@@ -26,7 +26,6 @@ macro_rules! errors {
     ($($(#[$meta:meta])* $name:ident $code:literal,)*) => {
         /// The kind of a [`SyntaxError`].
         #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
-        #[non_exhaustive]
         pub enum ErrorKind {
             $($(#[$meta])* $name,)*
         }

@@ -101,11 +101,6 @@ impl<T> Parsed<T> {
     pub fn report(&self, diagnostics: impl Into<Diagnostics>) -> Report {
         Report::for_file(diagnostics, &self.file)
     }
-
-    /// Returns the bare tree or document.
-    pub fn into_inner(self) -> T {
-        self.syntax
-    }
 }
 
 impl<T> Deref for Parsed<T> {

@@ -27,7 +27,6 @@ impl Value {
     /// Returns the total length of its strings, plus the digits of very large or small numbers.
     ///
     /// A collection remembers the result, which saturates near 4 GiB. The first call recurses; see [`Self::depth`].
-    #[doc(hidden)]
     pub fn text_len(&self) -> u64 {
         match self.kind() {
             Kind::String(text) => text.len() as u64,

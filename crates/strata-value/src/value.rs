@@ -366,7 +366,6 @@ impl Value {
     }
 
     /// Counts the values that share the memory of an unmarked list or map, this one included.
-    #[doc(hidden)]
     pub fn owners(&self) -> Option<usize> {
         self.as_seq().map(Seq::owners).or_else(|| self.as_map().map(Map::owners))
     }

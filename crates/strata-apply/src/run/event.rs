@@ -11,7 +11,6 @@ use crate::types::Desired;
 
 /// The result for one resource. It contains no secrets, but may contain control characters.
 #[derive(Clone, Debug, Default)]
-#[non_exhaustive]
 #[expect(clippy::struct_excessive_bools, reason = "they are independent, like the fields in JSON")]
 pub struct Event {
     /// The id, such as `file.motd` or `file#/etc/motd`.
@@ -51,7 +50,6 @@ pub struct Event {
 
 /// The last try of one health check.
 #[derive(Clone, Debug)]
-#[non_exhaustive]
 pub struct HealthResult {
     /// It is empty if the check has none.
     pub name: String,
@@ -63,7 +61,6 @@ pub struct HealthResult {
 
 /// The exit status of a health check.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub enum Health {
     /// 0.
     Ok,

@@ -22,7 +22,6 @@ pub(super) const LOCK: &str = "lock";
 pub(super) const OWED: &str = "owed.json";
 
 /// The host's lock, for a caller that plans and then [applies](super::Run::start_locked) with no other run in between.
-#[non_exhaustive]
 pub struct RunLock(pub(super) Lock);
 
 impl RunLock {

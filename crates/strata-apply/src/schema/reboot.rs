@@ -10,7 +10,6 @@ const DEFAULT_TIMEOUT: Duration = Duration::from_secs(600);
 
 /// How to reboot a host that asks for it. A run never does that itself.
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct Reboot {
     /// A command for `sh`. It must not contain a secret.
     pub command: String,

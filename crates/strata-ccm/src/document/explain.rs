@@ -41,7 +41,6 @@ impl Trace {
 
 /// An entry of `hierarchy.order`, for any host.
 #[derive(Clone, Debug)]
-#[non_exhaustive]
 pub struct OrderEntry {
     /// The entry as written.
     pub text: String,

@@ -13,7 +13,6 @@ use crate::message::Locator;
 
 /// A manifest whose resources are not validated yet.
 #[derive(Debug)]
-#[non_exhaustive]
 pub struct Declared {
     /// The merged data, as a map.
     pub data: Value,

@@ -31,7 +31,6 @@ struct Located {
 
 /// A member of an object.
 #[derive(Clone, Debug)]
-#[non_exhaustive]
 pub struct Member<'o> {
     /// The name as it is written, without its quotes.
     pub name: Range<usize>,

@@ -2,7 +2,6 @@
 
 /// The rules to use for scalars, tags and merge keys.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub enum Flavor {
     /// The YAML 1.2 core schema, plus merge keys. Dates are strings. Numbers that do not fit in 64
     /// bits are exact integers or 512-bit floats. A hash such as `12e34567`, whose exponent would

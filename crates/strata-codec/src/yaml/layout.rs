@@ -13,7 +13,6 @@ use crate::Limits;
 
 /// A document, a map entry or a list element. All ranges are in bytes.
 #[derive(Clone, Debug)]
-#[non_exhaustive]
 pub struct WrittenNode {
     /// The position of the enclosing node, or `None` for a document.
     pub parent: Option<usize>,
@@ -35,7 +34,6 @@ pub struct WrittenNode {
 
 /// The form of a [`WrittenNode`]. Aliases and `<<` are not expanded.
 #[derive(Clone, Debug)]
-#[non_exhaustive]
 pub enum WrittenForm {
     /// A map, which is in brackets if the flag is set.
     Map(bool),

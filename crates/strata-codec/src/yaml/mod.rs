@@ -39,7 +39,6 @@ pub use flavor::{Flavor, Profile};
 pub use layout::{WrittenForm, WrittenNode, layout};
 pub use outline::{Outline, WrittenEntry};
 pub use psych::is_psych_string;
-#[doc(hidden)]
 pub use write::{Spelling, write_spelled, write_spelled_lines};
 pub use write::{write, write_lines, write_value_lines};
 
@@ -74,7 +73,6 @@ pub fn read(
 }
 
 /// Like [`read`], using only the fast path. Returns `None` if it does not apply. For tests.
-#[doc(hidden)]
 pub fn read_plain(
     file: &SourceFile,
     flavor: impl Into<Flavor>,
@@ -84,7 +82,6 @@ pub fn read_plain(
 }
 
 /// Like [`read`], using only `granit-parser`. For tests.
-#[doc(hidden)]
 pub fn read_general(
     file: &SourceFile,
     flavor: impl Into<Flavor>,

@@ -15,7 +15,6 @@ use crate::Limits;
 ///
 /// Unlike a value, it has both of two duplicate keys, and does not expand aliases or `<<`.
 #[derive(Debug, Default)]
-#[non_exhaustive]
 pub struct Outline {
     /// The map entries of the first document, at every depth.
     pub entries: Vec<WrittenEntry>,
@@ -29,7 +28,6 @@ pub struct Outline {
 
 /// A key with its value.
 #[derive(Debug)]
-#[non_exhaustive]
 pub struct WrittenEntry {
     /// The key as Puppet reads it, or `None` if it is an alias, a collection or invalid.
     pub name: Option<Key>,

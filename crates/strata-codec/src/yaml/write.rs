@@ -25,7 +25,6 @@ pub fn write_value_lines(value: &Value) -> Vec<(String, Origin)> {
 
 /// Chooses the text of keys and scalars. A text must be valid YAML on one line, and `None` leaves
 /// the choice to the writer.
-#[doc(hidden)]
 pub trait Spelling {
     /// Returns the text for the key of an entry.
     fn of_key(&mut self, entry: &Entry) -> Option<&str>;
@@ -46,13 +45,11 @@ impl Spelling for NoSpelling {
 }
 
 /// Like [`write()`], with the caller's spelling.
-#[doc(hidden)]
 pub fn write_spelled(value: &Value, spelling: &mut dyn Spelling) -> String {
     Writer::document(value, spelling).out
 }
 
 /// Like [`write_value_lines`], with the caller's spelling.
-#[doc(hidden)]
 pub fn write_spelled_lines(value: &Value, spelling: &mut dyn Spelling) -> Vec<(String, Origin)> {
     let Writer { out, origins, .. } = Writer::document(value, spelling);
     // A space or a line break follows the marker.

@@ -20,7 +20,6 @@ const MAX_FIX_LINES: usize = 20;
 
 /// The choices for [`Diagnostic::for_terminal`].
 #[derive(Clone, Copy, Debug, Default)]
-#[non_exhaustive]
 pub struct Look {
     /// Whether to use escape codes.
     pub color: bool,

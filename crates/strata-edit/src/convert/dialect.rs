@@ -8,7 +8,6 @@ use super::schema::Role::{Bare, Literal, Requirement};
 
 /// A program's use of HCL.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub enum Dialect {
     /// A module of Terraform or OpenTofu.
     Terraform,

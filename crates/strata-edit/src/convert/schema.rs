@@ -37,7 +37,6 @@ pub struct Conversion {
 
 /// The result of a conversion, and notes on what it could not be sure of.
 #[derive(Clone, Debug)]
-#[non_exhaustive]
 pub struct Converted<T> {
     /// The data or the text.
     pub value: T,

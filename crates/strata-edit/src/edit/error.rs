@@ -5,7 +5,6 @@ use std::fmt;
 
 /// The reason an edit was rejected. The document is left unchanged.
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub enum EditError {
     /// An attribute name or block type is not an identifier.
     Name(String),
@@ -76,7 +75,6 @@ impl From<ValueError> for EditError {
 
 /// The reason a value cannot be written as HCL.
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub enum ValueError {
     /// It contains a marked value, such as a secret.
     Marked,

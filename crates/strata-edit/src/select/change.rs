@@ -14,7 +14,6 @@ use super::set::Additions;
 
 /// What to do with the parts that a path selects.
 #[derive(Clone, Debug)]
-#[non_exhaustive]
 pub enum Change {
     /// Replaces the value, or adds it if its block, map or list exists. Missing maps and lists are added too.
     Set(NewValue),
@@ -80,7 +79,6 @@ impl std::fmt::Debug for NewValue {
 
 /// The result of [`Outline::change`].
 #[derive(Clone)]
-#[non_exhaustive]
 pub struct Changed {
     /// The whole new text.
     pub text: String,

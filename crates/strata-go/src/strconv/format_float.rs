@@ -4,7 +4,6 @@ use std::fmt::Write as _;
 
 /// The notation of a formatted float.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub enum FloatFormat {
     /// `'f'`: never uses an exponent.
     Fixed,

@@ -13,7 +13,6 @@ pub enum Unquoted {
 
 /// Why a literal is invalid.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub enum UnquoteError {
     /// The input is empty or ends with a backslash.
     UnexpectedEnd,

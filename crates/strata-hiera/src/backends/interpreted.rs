@@ -31,7 +31,6 @@ pub trait Interpreter: Send + Sync {
 }
 
 /// One call of a level's function.
-#[non_exhaustive]
 pub struct Request<'a, 'q> {
     /// The function's name. It is `None` if the level is in a form that cannot run, such as a backend of Hiera 3.
     pub function: Option<Key>,
@@ -53,7 +52,6 @@ pub struct Request<'a, 'q> {
 
 /// The result of [`Interpreter::call`].
 #[derive(Clone, Debug)]
-#[non_exhaustive]
 pub enum Reply {
     /// The function's result, which is a map for `data_hash`.
     Found(Value),

@@ -12,7 +12,6 @@ use crate::EnvironmentConf;
 
 /// A source of data that `metadata.json` or `environment.conf` names.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub enum DataProvider {
     /// The layer has no data.
     None,

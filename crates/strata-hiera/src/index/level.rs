@@ -41,7 +41,6 @@ pub enum Section {
 
 /// A built-in backend.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
-#[non_exhaustive]
 pub enum Reader {
     /// `yaml_data`.
     Yaml,

@@ -68,7 +68,6 @@ pub enum Outcome {
 
 /// An outcome and the steps that led to it.
 #[derive(Debug)]
-#[non_exhaustive]
 pub struct Resolution {
     /// The result.
     pub outcome: Outcome,

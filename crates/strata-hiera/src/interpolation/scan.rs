@@ -13,7 +13,6 @@ use crate::lookup::invocation::Invocation;
 
 /// The `%{…}` tokens of a value or a level.
 #[derive(Clone, Debug, Default)]
-#[non_exhaustive]
 pub struct Tokens {
     /// The variables that are read, as written, such as `::facts.os.name`.
     pub variables: Vec<Use<String>>,
@@ -25,7 +24,6 @@ pub struct Tokens {
 
 /// A token that refers to a variable or a key.
 #[derive(Clone, Debug)]
-#[non_exhaustive]
 pub struct Use<T> {
     /// The variable or the key.
     pub name: T,

@@ -93,7 +93,6 @@ pub(crate) fn completions(request: &Request<'_>, offset: usize) -> Option<Comple
         }
         Name::Template(path) => all = paths(navigator.index?, "templates", &typed(path)?, offset),
         Name::File(path) => all = paths(navigator.index?, "files", &typed(path)?, offset),
-        _ => return None,
     }
     all.items.retain(|item| !item.label.to_ascii_lowercase().contains(MARKER));
     Some(all)

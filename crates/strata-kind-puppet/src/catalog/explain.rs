@@ -71,7 +71,6 @@ impl HostCatalog {
             Cause::Default(name, origin) => Reason::Default(name.to_string(), place(origin)),
             Cause::Host(name) => Reason::Host(name.to_string()),
             Cause::Code(origin) => Reason::Line(place(origin)?),
-            _ => return None,
         })
     }
 }

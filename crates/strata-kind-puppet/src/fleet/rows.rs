@@ -7,7 +7,7 @@ use strata_diagnostics::Diagnostics;
 use strata_hiera::LookupKey;
 use strata_hiera::index::Reader;
 use strata_site::model::marks::hidden_if;
-use strata_site::model::{HostId, Location, Row, State};
+use strata_site::model::{Location, Row, State};
 use strata_value::{Key, Value};
 
 use super::Fleet;
@@ -23,18 +23,7 @@ impl Fleet {
         merge: Option<&Value>,
         default: Option<&Value>,
     ) -> Result<Vec<Row>, Diagnostics> {
-        self.rows_among(key, merge, default, |_| true)
-    }
-
-    /// Like [`Self::rows`], for some of the hosts.
-    pub fn rows_among(
-        &self,
-        key: &LookupKey,
-        merge: Option<&Value>,
-        default: Option<&Value>,
-        is_wanted: impl Fn(HostId) -> bool,
-    ) -> Result<Vec<Row>, Diagnostics> {
-        self.any().rows_among(key, merge, default, is_wanted)
+        self.any().rows(key, merge, default)
     }
 
     /// Returns one row without hosts for each value that the files have for a root key, most files first.
@@ -77,11 +66,6 @@ impl Fleet {
             }
         }
         all
-    }
-
-    /// Counts the lookups that [`Self::rows_among`] takes. A key that uses a host's name takes one per host.
-    pub fn lookups_among(&self, key: &LookupKey, is_wanted: impl Fn(HostId) -> bool) -> usize {
-        self.any().lookups_among(key, is_wanted)
     }
 
     /// Marks the secrets in a value of a key as [`Self::rows`] does. A lookup leaves some unmarked.

@@ -29,7 +29,9 @@ h3::port: '80'
 port: '80'
 ";
     let fleet = fleet(&[("data/common.yaml", common)]);
-    let lookups = |key| fleet.lookups_among(&LookupKey::root_only(key), |_| true);
+    let lookups = |key| {
+        (&fleet as &dyn strata_site::AnyFleet).lookups_among(&LookupKey::root_only(key), |_| true)
+    };
     assert_eq!(lookups("port"), 1);
     assert_eq!(lookups("h3::port"), 2);
     assert_eq!(state(&fleet, 3, "h3::port"), State::Value(Value::int(80)));

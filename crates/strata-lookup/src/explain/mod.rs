@@ -38,7 +38,6 @@ pub struct Explanation {
 
 /// Chooses the words of an explanation, which other kinds of site use too.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-#[non_exhaustive]
 pub enum Terms {
     /// Levels are in Hiera's layers, and `lookup_options` set the strategy.
     #[default]

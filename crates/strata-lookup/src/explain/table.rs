@@ -8,7 +8,6 @@
 
 /// What a place contributes to a value.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub enum Standing {
     /// All or a part of the result.
     Counts,
@@ -22,7 +21,6 @@ pub enum Standing {
 
 /// One line of the table.
 #[derive(Clone, Debug)]
-#[non_exhaustive]
 pub struct PlaceRow {
     /// It chooses the color.
     pub standing: Standing,

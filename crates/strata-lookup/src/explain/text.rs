@@ -26,7 +26,6 @@ pub enum Detail {
 
 /// The choices for [`Explanation::text_with`].
 #[derive(Clone, Copy)]
-#[non_exhaustive]
 pub struct TextOptions<'w> {
     /// The kind of site.
     pub terms: Terms,

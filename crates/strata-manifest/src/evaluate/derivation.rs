@@ -28,7 +28,6 @@ use crate::reference::{Target, Use, Uses};
 
 /// One value on the way. It belongs to the last step before it that has a lower depth.
 #[derive(Clone, Debug)]
-#[non_exhaustive]
 pub struct Step {
     /// The attribute, output or meta-argument itself has the depth 0.
     pub depth: usize,

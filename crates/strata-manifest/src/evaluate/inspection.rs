@@ -81,7 +81,6 @@ impl Configuration {
     ///
     /// `alter_functions` may replace the functions that belong to a module, such as `file`.
     /// No validation runs, and the values that fail are left out.
-    #[doc(hidden)]
     pub fn visit_altered_values(
         &self,
         facts: &Value,
@@ -179,7 +178,6 @@ impl<'c> Inspection<'c> {
     /// Visits the variables and the locals of all instances of all modules.
     ///
     /// `visit` gets the directory of the module as messages name it, an address such as `var.zone`, and the value.
-    #[doc(hidden)]
     pub fn visit_values(&self, visit: impl FnMut(&str, String, &Value)) {
         self.configuration.visit_values(&self.instances, visit);
     }

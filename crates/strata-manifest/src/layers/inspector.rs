@@ -17,7 +17,6 @@ pub struct Inspector<'s>(Inputs<'s>);
 
 /// An entry of the manifest's `layers`.
 #[derive(Debug)]
-#[non_exhaustive]
 pub struct LayerRule {
     /// The path as it is written.
     pub template: String,
@@ -34,7 +33,6 @@ pub struct LayerRule {
 }
 
 /// A file of a layer that has passed its checks. It has no `Debug`, because its secrets are not marked.
-#[non_exhaustive]
 pub struct LayerFile {
     /// `None` if it was decrypted.
     pub source: Option<Arc<SourceFile>>,

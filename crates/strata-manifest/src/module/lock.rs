@@ -14,7 +14,6 @@ const MAX_BYTES: u64 = 1 << 20;
 
 /// The content of the lock file.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct Lock {
     /// The full id of each commit.
     pub commits: BTreeMap<GitSource, String>,

@@ -17,7 +17,6 @@ const SCHEMES: [&str; 5] = ["https", "http", "ssh", "git", "file"];
 
 /// A repository, and the name of a commit in it.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
-#[non_exhaustive]
 pub struct GitSource {
     /// An address for `git`. It has no password.
     pub url: String,

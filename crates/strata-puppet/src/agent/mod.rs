@@ -33,7 +33,6 @@ use platform::Platform;
 
 /// The result of [`Environment::check_run`].
 #[derive(Debug, Default)]
-#[non_exhaustive]
 pub struct RunReport {
     /// Each makes the run fail. Its message stays the same when code moves.
     pub errors: Vec<Diagnostic>,

@@ -69,10 +69,7 @@ pub(super) type Recording = Vec<(Read, Data)>;
 
 impl Renderings {
     pub(crate) fn of(program: &Program) -> Option<Self> {
-        Some(Self {
-            isolation: Arc::new(program.isolation_with_helpers(&["scope"])?),
-            tree: RwLock::default(),
-        })
+        Some(Self { isolation: Arc::new(program.isolation(&["scope"])?), tree: RwLock::default() })
     }
 }
 

@@ -13,7 +13,6 @@ use crate::{SECRET, opaque};
 
 /// The lines of a file, or of any other text. It holds secrets, so it has no `Debug`.
 #[derive(Default)]
-#[non_exhaustive]
 pub struct Content {
     /// A secret or opaque piece takes one line, however many it has on the host.
     pub lines: Vec<Line>,
@@ -21,7 +20,6 @@ pub struct Content {
 
 /// One line of a [`Content`].
 #[derive(Default)]
-#[non_exhaustive]
 pub struct Line {
     /// With its line break, if it has one.
     pub shown: String,

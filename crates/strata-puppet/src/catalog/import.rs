@@ -13,7 +13,6 @@ use crate::value::{compare, flattened, text_of};
 
 /// A collector of exported resources, such as `File <<| tag == 'pool' |>>`.
 #[derive(Clone, Debug, PartialEq)]
-#[non_exhaustive]
 pub struct Import {
     /// Such as `File`.
     pub ty: &'static str,

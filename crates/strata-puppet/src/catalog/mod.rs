@@ -25,7 +25,6 @@ pub use import::Import;
 
 /// What a host gets. Values may be [opaque], `Sensitive`, or marked [`SECRET`](crate::SECRET).
 #[derive(Default)]
-#[non_exhaustive]
 pub struct Catalog {
     /// The variables that code has set in the top scope.
     pub variables: Map,
@@ -84,7 +83,6 @@ pub struct Catalog {
 
 /// A class that was evaluated.
 #[derive(Debug)]
-#[non_exhaustive]
 pub struct Class {
     /// In lower case.
     pub name: String,
@@ -94,7 +92,6 @@ pub struct Class {
 
 /// A question to Hiera.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
-#[non_exhaustive]
 pub struct Lookup {
     /// As the code wrote it.
     pub key: Key,
@@ -110,7 +107,6 @@ pub struct Lookup {
 
 /// A resource, a class, or an instance of a defined type.
 #[derive(Clone, Debug)]
-#[non_exhaustive]
 #[expect(clippy::struct_excessive_bools, reason = "they are independent")]
 pub struct Resource {
     /// Such as `File` or `Apache::Vhost`.
@@ -145,7 +141,6 @@ pub struct Resource {
 
 /// A place that may declare anything.
 #[derive(Debug)]
-#[non_exhaustive]
 pub struct OpaquePlace {
     /// An opaque value with the reason, and the identity of all that the place reads.
     pub cause: Value,
@@ -171,7 +166,6 @@ impl OpaquePlace {
 ///
 /// If a change is within its [`Range`], equal catalogs do not prove that the host stays the same.
 #[derive(Debug)]
-#[non_exhaustive]
 pub struct BlindSpot {
     /// An opaque value with the reason.
     pub cause: Value,
@@ -193,7 +187,6 @@ impl BlindSpot {
 
 /// What a [`BlindSpot`] may lead to.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
-#[non_exhaustive]
 pub enum Range {
     /// Any template or file of a module, with the keys and functions that templates use.
     Files,

@@ -29,7 +29,6 @@ const DEFAULT_DIRECTORY: &str = "modules";
 
 /// The content of one file.
 #[derive(Clone, Default)]
-#[non_exhaustive]
 pub struct Dependencies {
     /// One of [`FILES`].
     pub file: &'static str,
@@ -45,7 +44,6 @@ pub struct Dependencies {
 
 /// Something in a Puppetfile that r10k may refuse, such as a stray comma or an unknown option.
 #[derive(Clone)]
-#[non_exhaustive]
 pub struct PuppetfileFlaw {
     /// The first line of its statement.
     pub line: usize,
@@ -63,7 +61,6 @@ impl PuppetfileFlaw {
 
 /// A module to install.
 #[derive(Clone)]
-#[non_exhaustive]
 pub struct Module {
     /// The name without the owner. It has only letters, digits and `_`.
     pub name: String,
@@ -77,7 +74,6 @@ pub struct Module {
 
 /// Where a module comes from.
 #[derive(Clone, PartialEq, Eq)]
-#[non_exhaustive]
 pub enum Source {
     /// A Forge.
     Forge {
@@ -103,7 +99,6 @@ pub enum Source {
 
 /// Chooses a release on a Forge.
 #[derive(Clone, PartialEq, Eq)]
-#[non_exhaustive]
 pub enum Release {
     /// This version.
     Exact(String),
@@ -115,7 +110,6 @@ pub enum Release {
 
 /// Chooses a commit.
 #[derive(Clone, PartialEq, Eq)]
-#[non_exhaustive]
 pub enum Reference {
     /// A tag, a branch or a commit. As in r10k, the option that names it makes no difference.
     Named(String),
@@ -127,7 +121,6 @@ pub enum Reference {
 
 /// A statement that Strata does not understand.
 #[derive(Clone)]
-#[non_exhaustive]
 pub struct Unread {
     /// Its first line.
     pub line: usize,

@@ -46,7 +46,6 @@ use types::TypeInfo;
 
 /// Where the code of an environment is.
 #[derive(Clone, Debug, Default)]
-#[non_exhaustive]
 pub struct Layout {
     /// The directory of the environment.
     pub directory: String,

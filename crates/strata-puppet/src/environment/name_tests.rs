@@ -12,7 +12,6 @@ use crate::value::{View, flat, view};
 
 /// One comparison, such as `$facts['networking']['hostname'] =~ /^test/`, or one option of a `case`.
 #[derive(Clone, Debug)]
-#[non_exhaustive]
 pub struct NameTest {
     /// What the name is compared with.
     pub operand: NameOperand,
@@ -24,7 +23,6 @@ pub struct NameTest {
 
 /// The other side of a [`NameTest`].
 #[derive(Clone, Debug)]
-#[non_exhaustive]
 pub enum NameOperand {
     /// A regular expression. A literal name is one too.
     Pattern(String),

@@ -11,7 +11,6 @@ use crate::value::{View, flattened, view};
 
 /// Code that runs as a whole or not at all: a definition, a branch or a lambda, less those inside it.
 #[derive(Clone, Debug)]
-#[non_exhaustive]
 pub struct Passage {
     /// The class, defined type or function around it, `node NAME`, or nothing in the top scope.
     pub owner: String,

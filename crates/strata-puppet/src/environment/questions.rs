@@ -22,7 +22,6 @@ use crate::{Host, NodeMatch};
 
 /// A piece of code that can declare classes.
 #[derive(Clone, Copy, Debug)]
-#[non_exhaustive]
 pub enum Body<'b> {
     /// The main manifest, and then the node definition at this [position](Environment::node_of).
     Main(Option<usize>),
@@ -32,7 +31,6 @@ pub enum Body<'b> {
 
 /// A class that some code is certain to declare.
 #[derive(Clone, Debug)]
-#[non_exhaustive]
 pub struct Declared {
     /// In lower case.
     pub name: String,
@@ -44,7 +42,6 @@ pub struct Declared {
 
 /// A variable that the main manifest or a node definition has set.
 #[derive(Clone, Debug)]
-#[non_exhaustive]
 pub struct GlobalVariable {
     /// Without the `$`.
     pub name: Key,

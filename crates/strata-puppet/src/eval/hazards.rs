@@ -15,7 +15,6 @@ use crate::ruby::nodes::{literal, word};
 
 /// Something that a host's code does, and that an upgrade may break. See [`crate::Host::notes_hazards`].
 #[derive(Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub enum Hazard {
     /// It reads this [legacy fact](crate::Host::is_legacy_fact).
     LegacyFact(Key, Span),

@@ -15,7 +15,6 @@ const FIRST_ADDRESS: u32 = 0xF000_0000;
 
 /// One thing that a value was computed from.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
-#[non_exhaustive]
 pub enum Cause {
     /// A place in code or in a template.
     Code(Origin),

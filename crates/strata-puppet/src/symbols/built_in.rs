@@ -7,7 +7,6 @@ const TABLE: &str = include_str!("built_in.txt");
 
 /// A function, a type, an attribute or a variable of Puppet itself.
 #[derive(Clone, Copy, Debug)]
-#[non_exhaustive]
 pub struct BuiltIn {
     /// What it is.
     pub kind: BuiltInKind,
@@ -21,7 +20,6 @@ pub struct BuiltIn {
 
 /// The kinds of [`BuiltIn`].
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 #[expect(missing_docs, reason = "they are the terms of Puppet's manual")]
 pub enum BuiltInKind {
     Function,

@@ -20,7 +20,6 @@ pub use built_in::{BuiltIn, BuiltInKind, stdlib_functions};
 
 /// The names in one file. All ranges count bytes.
 #[derive(Debug, Default)]
-#[non_exhaustive]
 pub struct FileSymbols {
     /// Each use and each definition.
     pub occurrences: Vec<Occurrence>,
@@ -30,7 +29,6 @@ pub struct FileSymbols {
 
 /// A name at one place.
 #[derive(Clone, Debug)]
-#[non_exhaustive]
 pub struct Occurrence {
     /// What it names.
     pub name: Name,
@@ -46,7 +44,6 @@ pub struct Occurrence {
 
 /// What a piece of code refers to. The names of definitions are in lower case, without a leading `::`.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
-#[non_exhaustive]
 pub enum Name {
     /// A class.
     Class(String),
@@ -74,7 +71,6 @@ pub enum Name {
 
 /// A part of a file that has its own variables.
 #[derive(Clone, Debug)]
-#[non_exhaustive]
 pub struct Scope {
     /// What opens it.
     pub kind: ScopeKind,
@@ -92,7 +88,6 @@ pub struct Scope {
 
 /// The kinds of [`Scope`].
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 #[expect(missing_docs, reason = "they are the constructs of the language")]
 pub enum ScopeKind {
     Top,
@@ -106,7 +101,6 @@ pub enum ScopeKind {
 
 /// A parameter of a [`Scope`].
 #[derive(Clone, Debug)]
-#[non_exhaustive]
 pub struct ScopeParameter {
     /// Without `$`.
     pub name: String,

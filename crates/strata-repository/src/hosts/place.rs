@@ -15,10 +15,6 @@ pub enum Place<'f> {
     Version(&'f dyn Files),
 }
 
-// `Reader` has a place, and was released with these traits. It only reads, so a panic leaves nothing half changed.
-impl std::panic::UnwindSafe for Place<'_> {}
-impl std::panic::RefUnwindSafe for Place<'_> {}
-
 /// A name in a directory.
 pub(super) struct Listed {
     pub name: String,

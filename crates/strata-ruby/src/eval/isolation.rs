@@ -32,13 +32,10 @@ pub struct Isolation {
 
 impl Program {
     /// Returns `None` if the text may depend on more than its host. `hosted` names the host's methods of `self`.
-    pub fn isolation(&self, hosted: &[&str]) -> Option<Isolation> {
-        Isolation::of_nodes(self.code.body.descendants(), &[], hosted)
-    }
-
-    /// Like [`Self::isolation`], for a template that may start with `def`s. These *helpers* outlive it, so a host that
+    ///
+    /// A template may start with `def`s. These *helpers* outlive it, so a host that
     /// reuses a result must still [define](crate::Vm::define_helpers) them.
-    pub fn isolation_with_helpers(&self, hosted: &[&str]) -> Option<Isolation> {
+    pub fn isolation(&self, hosted: &[&str]) -> Option<Isolation> {
         Isolation::of_nodes(self.code.body.descendants(), &self.helpers(), hosted)
     }
 

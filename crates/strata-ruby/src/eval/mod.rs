@@ -106,7 +106,7 @@ impl<'a> Vm<'a> {
         self.run_in(context)
     }
 
-    /// Runs only the [helpers](Program::isolation_with_helpers) of a template, in the class of its `self`.
+    /// Runs only the [helpers](Program::isolation) of a template, in the class of its `self`.
     pub fn define_helpers(&self, program: &Arc<Program>, this: Value, class: Class) -> Result<()> {
         let context =
             Context::new(Arc::clone(program), this, [class][..].into(), Owner::Class(class));

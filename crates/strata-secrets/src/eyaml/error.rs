@@ -28,7 +28,6 @@ impl fmt::Display for KeyKind {
 ///
 /// `Display` prints [`EyamlError::message`] and [`EyamlError::help`] on one line.
 #[derive(Debug)]
-#[non_exhaustive]
 pub enum EyamlError {
     /// `ENC[SCHEME,…]` with a scheme other than PKCS7.
     UnknownScheme {

@@ -20,7 +20,6 @@ mod status {
 
 /// An error decrypting a layer. Never contains output from `sops`.
 #[derive(Debug)]
-#[non_exhaustive]
 pub enum SopsError {
     /// The program was not found.
     Missing,

@@ -1,5 +1,7 @@
 //! What the views say.
 
+use std::collections::BTreeSet;
+
 use serde_json::{Value, json};
 use strata_server::Route;
 
@@ -133,7 +135,11 @@ fn a_wrong_name_gets_a_suggestion() {
 #[test]
 fn a_broken_data_file_is_the_answer_of_its_hosts() {
     let explorer = explorer(FILES);
-    explorer.reload(Ok(checkout(&[FILES, &[("data/roles/web.yaml", "url: [")]].concat())));
+    explorer.reload_site(
+        0,
+        &BTreeSet::new(),
+        Ok(checkout(&[FILES, &[("data/roles/web.yaml", "url: [")]].concat())),
+    );
     assert_eq!(
         api(&explorer, 200, "/hosts/web1/keys/url")["error"]["location"]["file"],
         "data/roles/web.yaml"
@@ -144,11 +150,15 @@ fn a_broken_data_file_is_the_answer_of_its_hosts() {
 #[test]
 fn a_broken_hierarchy_keeps_the_pages_but_stops_the_api() {
     let explorer = explorer(FILES);
-    explorer.reload(Ok(checkout(&[FILES, &[("hiera.yaml", "version: [")]].concat())));
+    explorer.reload_site(
+        0,
+        &BTreeSet::new(),
+        Ok(checkout(&[FILES, &[("hiera.yaml", "version: [")]].concat())),
+    );
     let page = get(&explorer, "/hosts/web1/keys/port");
     assert!(page.body().contains("last good state") && page.body().contains("8443"));
     api(&explorer, 503, "/hosts/web1/keys/port");
-    explorer.reload(Ok(checkout(FILES)));
+    explorer.reload_site(0, &BTreeSet::new(), Ok(checkout(FILES)));
     api(&explorer, 200, "/hosts/web1/keys/port");
 }
 

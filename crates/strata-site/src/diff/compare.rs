@@ -21,14 +21,14 @@ use crate::model::marks::{hidden_if, redacted};
 ///
 /// Their secrets must be marked. The edits contain none.
 pub(crate) fn compare(key: &str, states: OldAndNew<&State>) -> Vec<Edit> {
-    edits_between(key, states.into(), MapsInLists::Data)
+    edits_between(key, states, MapsInLists::Data)
 }
 
 /// Like [`compare`], for values in which a map in a list is a nested block of HCL.
 ///
 /// If both lists have exactly one block, it is the same block however much it changes.
 pub(crate) fn compare_blocks(key: &str, states: OldAndNew<&State>) -> Vec<Edit> {
-    edits_between(key, states.into(), MapsInLists::Blocks)
+    edits_between(key, states, MapsInLists::Blocks)
 }
 
 /// Like [`compare`], for the part of each value that some steps lead to.

@@ -12,23 +12,11 @@ use crate::model::{HostId, State, parallel};
 use crate::secrets::{content, with_copies_marked};
 
 impl Diff {
-    /// Compares one map per host and side, such as the resources of a bundle.
+    /// Compares one map per host and side, such as the resources of a bundle. Marked values are secret.
     ///
-    /// `read` returns a host's old and new map, or `None` where the host does not exist. Marked
-    /// values are secret. If it fails for some hosts, the first error is returned.
-    pub fn of_maps<E: Send>(
-        names: &[&str],
-        read: impl Fn(HostId) -> Result<OldAndNew<Option<Map>>, E> + Sync,
-    ) -> Result<Self, E> {
-        // All digests are `()`, so they never differ.
-        let with_digest = |map: Option<Map>| Some((map?, ()));
-        Self::of_digested_maps(names, |host| Ok(read(host)?.map(with_digest)))
-    }
-
-    /// Like [`Self::of_maps`], with a digest of all that each map stands for.
-    ///
-    /// If the digests of a host differ and its maps do not, the host is a [gap](super::Gap::OtherHost).
-    pub fn of_digested_maps<D: PartialEq, E: Send>(
+    /// `read` returns a host's old and new map with a digest of all that it stands for, or `None` where the host does
+    /// not exist. If the digests differ and the maps do not, the host is a [gap](super::Gap::OtherHost).
+    pub fn of_maps<D: PartialEq, E: Send>(
         names: &[&str],
         read: impl Fn(HostId) -> Result<OldAndNew<Option<(Map, D)>>, E> + Sync,
     ) -> Result<Self, E> {

@@ -62,7 +62,7 @@ pub use remainder::{Remainder, RemainderKind};
 
 /// The differences between two states. It shows no secret: each is replaced with a marked null.
 #[derive(Debug)]
-#[expect(clippy::struct_excessive_bools, reason = "most are released fields")]
+#[expect(clippy::struct_excessive_bools, reason = "each is a separate fact about the result")]
 pub struct Diff {
     /// The number of hosts that were compared.
     pub hosts: usize,

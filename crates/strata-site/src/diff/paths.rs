@@ -37,7 +37,7 @@ impl<'p> DiffPaths<'p> {
         let mut edits = Vec::new();
         for steps in all {
             // One path may lie inside another.
-            let mut more = compare_at(key, steps, states.into());
+            let mut more = compare_at(key, steps, states);
             more.retain(|edit| !edits.contains(edit));
             edits.extend(more);
         }

@@ -12,7 +12,7 @@ use crate::diff::Diff;
 /// use strata_site::secrets::{Audience, HiddenDiff, Names, PublishingFilter};
 /// use strata_value::{Key, Map, Value};
 ///
-/// let side = |text| Some(Map::from_iter([(Key::new("password"), Value::string(text))]));
+/// let side = |text| Some((Map::from_iter([(Key::new("password"), Value::string(text))]), ()));
 /// let mut diff = Diff::of_maps(&["db"], |_| Ok::<_, ()>([side("orchid"), side("tulip")].into())).unwrap();
 /// assert!(HiddenDiff::new(&diff, Audience::Published).is_none());
 ///

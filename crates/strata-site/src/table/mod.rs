@@ -174,11 +174,6 @@ impl ValueTable {
 }
 
 impl TableCell {
-    /// Whether a real host may get something else than the cell shows.
-    pub fn is_in_doubt(&self) -> bool {
-        self.has_unknown_part || !self.depends_on.is_empty()
-    }
-
     /// Returns its fields for JSON, except for the hosts.
     pub fn fields(&self) -> Vec<Field> {
         let mut fields = records::state(&self.state);

@@ -2,7 +2,6 @@
 
 /// An error parsing an address. User info and queries appear as `REDACTED`.
 #[derive(Debug, Clone, PartialEq, Eq)]
-#[non_exhaustive]
 pub enum AddressError {
     /// The address is an empty string.
     Empty,

@@ -6,7 +6,6 @@ use super::error::FetchError;
 
 /// A fetched document. Cheap to clone.
 #[derive(Debug, Clone)]
-#[non_exhaustive]
 pub struct Document {
     /// The redacted address.
     pub name: Arc<str>,

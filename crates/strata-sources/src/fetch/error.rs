@@ -12,7 +12,6 @@ use crate::nats::NatsFailure;
 
 /// An error fetching a document. Never contains credentials.
 #[derive(Debug)]
-#[non_exhaustive]
 pub enum FetchError {
     /// The address is invalid.
     Address(AddressError),

@@ -23,7 +23,6 @@ pub use fetcher::Fetcher;
 
 /// Settings for a [`Fetcher`].
 #[derive(Debug, Clone)]
-#[non_exhaustive]
 pub struct Options {
     /// Timeout for connecting, including name resolution and the TLS handshake.
     pub connect_limit: Duration,

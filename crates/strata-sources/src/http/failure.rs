@@ -12,7 +12,6 @@ use crate::tls;
 
 /// The reason why an HTTP request failed.
 #[derive(Debug)]
-#[non_exhaustive]
 pub enum HttpFailure {
     /// The host name does not resolve.
     Dns,

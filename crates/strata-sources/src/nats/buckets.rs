@@ -17,7 +17,6 @@ use crate::fetch::Options;
 pub struct Nats(Client);
 
 /// The value of a key.
-#[non_exhaustive]
 pub struct NatsEntry {
     /// Its bytes.
     pub value: Vec<u8>,
@@ -26,7 +25,6 @@ pub struct NatsEntry {
 }
 
 /// The settings of a bucket that matter to a writer.
-#[non_exhaustive]
 pub struct NatsBucket {
     /// The size of the largest value that both the bucket and the server accept.
     pub max_value_bytes: usize,

@@ -9,7 +9,6 @@ use crate::tls;
 
 /// The reason why a NATS request failed. Never contains credentials.
 #[derive(Debug)]
-#[non_exhaustive]
 pub enum NatsFailure {
     /// No option, environment variable or context specifies a server.
     NoServer,

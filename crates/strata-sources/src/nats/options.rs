@@ -19,7 +19,6 @@ use super::reference::Setting;
 ///
 /// A `tls://` URL, `tls_ca`, `tls_cert` or `tls_first` makes TLS required for all servers.
 #[derive(Clone, Default, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct NatsOptions {
     /// A comma-separated list of `nats://HOST:PORT` or `tls://HOST:PORT` URLs.
     pub server: Option<String>,

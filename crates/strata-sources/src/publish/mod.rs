@@ -21,13 +21,11 @@ use strata_files::path::PathExt as _;
 use tempfile::NamedTempFile;
 
 #[cfg(unix)]
-#[doc(hidden)]
 pub use attributes::{ACL, copy_extended_attributes};
 pub use replace::{create, replace};
 
 /// An error writing a file. No partial file remains.
 #[derive(Debug)]
-#[non_exhaustive]
 pub enum PublishError {
     /// The name is taken by a file, a directory or a link, even a dangling one.
     Exists {

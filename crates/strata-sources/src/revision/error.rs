@@ -5,7 +5,6 @@ use std::path::PathBuf;
 
 /// The reason why a revision cannot be read.
 #[derive(Debug)]
-#[non_exhaustive]
 pub enum RevisionError {
     /// This directory is not the root of a work tree.
     NoRepository(PathBuf),

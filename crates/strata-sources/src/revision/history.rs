@@ -7,7 +7,6 @@ use super::{RevisionError, git, work_tree};
 
 /// The recent past of a work tree.
 #[derive(Clone, Debug, Default)]
-#[non_exhaustive]
 pub struct History {
     /// The current branch, unless `HEAD` is detached.
     pub branch: Option<String>,
@@ -19,7 +18,6 @@ pub struct History {
 
 /// One commit of a [`History`].
 #[derive(Clone, Debug)]
-#[non_exhaustive]
 pub struct Commit {
     /// The abbreviated id.
     pub id: String,
@@ -35,7 +33,6 @@ pub struct Commit {
 
 /// The last changes of some lines.
 #[derive(Clone, Debug, Default)]
-#[non_exhaustive]
 pub struct Blame {
     /// Whether this repository has the file. If not, nothing else is known.
     pub is_tracked: bool,

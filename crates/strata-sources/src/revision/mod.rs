@@ -63,7 +63,6 @@ struct Reached {
 
 /// A state of the files of a repository.
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub enum Version {
     /// A commit, by any name that git accepts. Before the first commit, `HEAD` is empty.
     Commit(String),

@@ -10,7 +10,6 @@ use crate::tls;
 
 /// The reason why a request to S3 failed. It quotes no credential.
 #[derive(Debug)]
-#[non_exhaustive]
 pub enum S3Failure {
     /// A file in `~/.aws` is malformed.
     Settings,
@@ -26,7 +25,6 @@ pub enum S3Failure {
         code: String,
     },
     /// A profile is missing, or its settings do not work.
-    #[non_exhaustive]
     Profile {
         /// The profile's name.
         name: String,
@@ -34,7 +32,6 @@ pub enum S3Failure {
         problem: String,
     },
     /// The request for the credentials of a role failed.
-    #[non_exhaustive]
     Role {
         /// The role.
         arn: String,

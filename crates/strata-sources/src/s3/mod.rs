@@ -49,7 +49,6 @@ pub struct S3 {
 }
 
 /// An object, as it was read.
-#[non_exhaustive]
 pub struct S3Object {
     /// At most one chunk more than the limit.
     pub content: Vec<u8>,

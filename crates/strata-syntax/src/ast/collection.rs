@@ -3,7 +3,7 @@
 use std::ops::Range;
 
 use super::{Expression, child_range, view};
-use crate::SyntaxKind::{Colon, Equal, LBrace, LBracket, Missing};
+use crate::SyntaxKind::{LBrace, LBracket, Missing};
 
 view! {
     /// `[a, b]` (specification, "Collection Values").
@@ -59,11 +59,6 @@ impl<'t> ObjectItem<'t> {
             }
             _ => None,
         }
-    }
-
-    /// Returns the byte range of the `=` or `:`.
-    pub fn separator_range(self) -> Option<Range<usize>> {
-        child_range(self.0, Equal).or_else(|| child_range(self.0, Colon))
     }
 
     /// Returns the expression after the separator.

@@ -4,9 +4,7 @@ use std::ops::Range;
 
 use super::{Expression, child_range, view};
 use crate::NodeRef;
-use crate::SyntaxKind::{
-    self, Colon, Ellipsis, FatArrow, Ident, Keyword, LBrace, LBracket, RBrace, RBracket,
-};
+use crate::SyntaxKind::{self, Colon, Ellipsis, FatArrow, Ident, Keyword, LBrace, LBracket};
 
 view! {
     /// `[for v in c : v if d]` or `{for k, v in c : k => v... if d}` (specification, "`for`
@@ -76,11 +74,6 @@ impl<'t> For<'t> {
     /// Returns the byte range of the opening bracket.
     pub fn open_range(self) -> Option<Range<usize>> {
         child_range(self.0, if self.is_object() { LBrace } else { LBracket })
-    }
-
-    /// Returns the byte range of the closing bracket.
-    pub fn close_range(self) -> Option<Range<usize>> {
-        child_range(self.0, if self.is_object() { RBrace } else { RBracket })
     }
 
     fn after(self, found: impl Fn(NodeRef<'t>) -> bool) -> Option<Expression<'t>> {

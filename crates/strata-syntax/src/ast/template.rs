@@ -54,11 +54,6 @@ impl<'t> Template<'t> {
         self.0.children().filter_map(Part::cast)
     }
 
-    /// Returns whether this is a heredoc.
-    pub fn is_heredoc(self) -> bool {
-        self.0.kind() == Heredoc
-    }
-
     /// Returns whether this is an indented heredoc (`<<-`).
     pub fn is_flush(self) -> bool {
         self.0.child(HeredocOpen).is_some_and(|open| open.text().starts_with("<<-"))

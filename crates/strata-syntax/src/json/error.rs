@@ -25,7 +25,6 @@ macro_rules! errors {
     ($($(#[$meta:meta])* $name:ident $code:literal $message:literal $hint:literal,)*) => {
         /// The kind of a [`JsonError`].
         #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
-        #[non_exhaustive]
         pub enum ErrorKind {
             $($(#[$meta])* $name,)*
         }

@@ -32,7 +32,6 @@ pub enum Suggestion {
 
 /// The kind of a [`SchemaError`].
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
-#[non_exhaustive]
 pub enum ErrorKind {
     /// An argument that is not in the schema.
     UnsupportedArgument,

@@ -16,7 +16,6 @@ use crate::{Entry, Key, Origin, Value};
 
 /// Extensions of RFC 8259 to accept. The default is none.
 #[derive(Clone, Copy, Debug, Default)]
-#[non_exhaustive]
 #[expect(clippy::struct_excessive_bools, reason = "the extensions are independent")]
 pub struct Extensions {
     /// Skip a byte order mark at the start.

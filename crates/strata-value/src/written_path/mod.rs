@@ -24,7 +24,6 @@ pub struct WrittenPath {
 
 /// One step of a [`WrittenPath`].
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub enum WrittenStep {
     /// `port` or `0`: a key, or a position in a list.
     Word(String),

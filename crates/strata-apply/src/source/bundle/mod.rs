@@ -35,7 +35,6 @@ pub fn property_names(ty: &str) -> Vec<&'static str> {
 }
 
 /// Lists the properties of a `health_check` block.
-#[doc(hidden)]
 pub fn health_check_names() -> Vec<&'static str> {
     known_names("", |p| drop(HealthCheck::read(p)))
 }

@@ -38,7 +38,6 @@ pub trait ManifestFiles: World {
 
 /// Everything that a manifest needs besides its text.
 #[derive(Clone, Copy)]
-#[non_exhaustive]
 pub struct ManifestSource<'a> {
     /// Whether resources of unknown types count as met.
     pub skip_unknown: bool,
@@ -51,7 +50,6 @@ pub struct ManifestSource<'a> {
 }
 
 /// A validated manifest.
-#[non_exhaustive]
 pub struct LoadedManifest<'a> {
     /// Its resources, including those of child manifests.
     pub resources: Resources<'a>,

@@ -11,7 +11,6 @@ use crate::message::span;
 
 /// A rule that the data does not satisfy.
 #[derive(Clone, Debug)]
-#[non_exhaustive]
 pub struct Violation<'r> {
     /// The rule, with its key and expression.
     pub rule: &'r Rule,

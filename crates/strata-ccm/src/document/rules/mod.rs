@@ -23,7 +23,6 @@ pub struct Rules {
 
 /// A comment that starts with `@` but is not a rule.
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct UnknownDirective {
     /// The key the comment is attached to, in the form of [`Rule::key`].
     pub key: String,

@@ -77,7 +77,7 @@ fn compare(
     visit: impl Fn(&Map) + Sync,
 ) -> Result<Diff, Failed> {
     let names: Vec<_> = hosts.iter().map(|(name, _)| name.as_str()).collect();
-    Diff::of_digested_maps(&names, |host| {
+    Diff::of_maps(&names, |host| {
         let (_, paths) = &hosts[host as usize];
         let maps = maps(paths, sources)?;
         for (entries, _) in maps.iter().flatten() {

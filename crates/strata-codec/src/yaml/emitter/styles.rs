@@ -2,7 +2,6 @@
 
 /// How a scalar is written.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub enum ScalarStyle {
     /// Without quotes. The style must [fit](Self::fitted) the text.
     Plain,

@@ -50,7 +50,6 @@ impl Explanation {
 
 /// The sources of one input path.
 #[derive(Clone, Debug)]
-#[non_exhaustive]
 pub struct ExplainedPath<'e> {
     /// It starts with the variable.
     pub path: Path,

@@ -27,7 +27,7 @@ pub struct TextLine<'t> {
 impl Excerpt {
     /// Compares an old and a new text that have no secrets.
     pub fn of_strings(texts: OldAndNew<&str>) -> Self {
-        plain_texts(texts.into(), CONTEXT_LINES)
+        plain_texts(texts, CONTEXT_LINES)
     }
 
     /// Compares an old and a new content. Also returns the doubt of a changed line with an opaque piece.

@@ -332,7 +332,6 @@ fn patterns_of(operand: &NameOperand, catalog: &Catalog) -> Vec<String> {
     let (class, name) = match operand {
         NameOperand::Pattern(pattern) => return vec![pattern.clone()],
         NameOperand::Parameter { class, name } => (format!("Class[{class}]"), *name),
-        _ => return Vec::new(),
     };
     let mut classes = catalog.resources.iter().filter(|resource| resource.ty == "Class");
     let resource = classes.find(|resource| resource.is_named(&class));

@@ -69,8 +69,9 @@ pub(crate) fn diffs_equal_lookups(choices: &[u8]) {
                     assert_ne!(old, new, "{}", context());
                 }
                 [Ok(old), Ok(new)] => {
-                    let maps = [old, new]
-                        .map(|it| Some(Map::from_iter(it.clone().map(|it| (Key::new(key), it)))));
+                    let maps = [old, new].map(|it| {
+                        Some((Map::from_iter(it.clone().map(|it| (Key::new(key), it))), ()))
+                    });
                     let alone =
                         Diff::of_maps(&["alone"], |_| Ok::<_, ()>(maps.clone().into())).unwrap();
                     let expected = alone.groups.iter().flat_map(|group| &group.changes);
