@@ -48,7 +48,7 @@ impl SiteKind for Stack {
     }
 
     /// The names are paths of variable files.
-    fn compare_hosts(
+    fn compare_between(
         &self,
         site: &OpenSite,
         names: OldAndNew<&str>,

@@ -58,7 +58,7 @@ impl SiteKind for StackSite {
         Ok(result)
     }
 
-    fn compare_hosts(
+    fn compare_between(
         &self,
         site: &OpenSite,
         names: OldAndNew<&str>,

@@ -221,11 +221,11 @@ fn open(found: FoundSite, search: &Search<'_>, given: &Options) -> Result<OpenSi
     // The facts of a site file are for the site that it names.
     let has_own_facts =
         search.earlier.iter().any(|site| site.about().has_facts) && !given.tree.names_tree();
-    let mut hosts = given.clone();
+    let mut options = given.clone();
     if found.site.about().has_facts && !has_own_facts {
-        hosts = hosts.with_facts_of(search.settings)?;
+        options = options.with_facts_of(search.settings)?;
     }
-    let site = OpenSite::new(found, search.settings.clone(), given.clone(), hosts);
+    let site = OpenSite::new(found, search.settings.clone(), given.clone(), options);
     site.add_warnings(unmatched_environment(&site).map(Report::from));
     Ok(site)
 }

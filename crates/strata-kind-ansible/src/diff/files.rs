@@ -24,7 +24,7 @@ const MAX_BYTES: u64 = 1 << 20;
 pub(super) struct Account<'a, 'f> {
     pub sides: &'a OldAndNew<Side<'f>>,
     pub of_hosts: &'a mut [HostChanges],
-    /// Without it, a file that reaches a host is a gap.
+    /// Whether to list the changed files of each host. If not, as with `--key` or `--role`, they are gaps.
     pub shows_files: bool,
     /// The new errors in playbooks, roles and templates.
     pub errors: Vec<Remainder>,

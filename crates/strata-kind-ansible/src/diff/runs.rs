@@ -28,7 +28,7 @@ pub(super) struct PlaybookRun {
     limit: BTreeSet<String>,
 }
 
-/// A changed variable needs the playbooks whose tasks or templates name it. If none does, it needs all of its host.
+/// A changed variable needs the playbooks whose tasks or templates name it. If none does, it needs all that its host runs.
 pub(super) fn runs_for(side: &Side<'_>, of_hosts: &[HostChanges]) -> Vec<PlaybookRun> {
     let project = &side.form.project;
     let mut readers = HashMap::new();

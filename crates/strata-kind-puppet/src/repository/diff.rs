@@ -38,8 +38,8 @@ impl PuppetSite<'_> {
             Modules::new(self.setup).beside_both(&sides.revisions, &mut changes).map(Version::of);
         let PairedHosts { hosts, lists } = self.pair_hosts(versions.as_ref(), request)?;
         let fleets = OldAndNew {
-            old: versions.old.fleet(&versions.old.own_options(self.setup), &hosts.old)?,
-            new: versions.new.fleet(&versions.new.own_options(self.setup), &hosts.new)?,
+            old: versions.old.fleet(&versions.old.adapted_setup(self.setup), &hosts.old)?,
+            new: versions.new.fleet(&versions.new.adapted_setup(self.setup), &hosts.new)?,
         };
 
         let mut ledger = Ledger::of_changes(&changes, &fleets.new.names())

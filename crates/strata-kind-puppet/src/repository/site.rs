@@ -102,7 +102,7 @@ impl SiteKind for HieraSite {
         self.within(site).compare_revisions(sides, request)
     }
 
-    fn compare_hosts(
+    fn compare_between(
         &self,
         site: &OpenSite,
         names: OldAndNew<&str>,

@@ -33,10 +33,10 @@ impl Version {
     }
 
     /// Adapts what was guessed from the working tree to this version.
-    pub(crate) fn own_options(&self, options: &TreeSetup) -> TreeSetup {
-        let mut own = options.clone();
+    pub(crate) fn adapted_setup(&self, setup: &TreeSetup) -> TreeSetup {
+        let mut own = setup.clone();
         // `fleet` reports a tree that does not open.
-        if let (Some(Ok(found)), Ok(tree)) = (&options.search, self.tree(options, None)) {
+        if let (Some(Ok(found)), Ok(tree)) = (&setup.search, self.tree(setup, None)) {
             found.add_modules_of(&tree, &mut own);
         }
         own

@@ -28,7 +28,7 @@ pub use sides::Sides;
 pub struct SiteDiff {
     /// The differences, without the secrets that their audience must not see.
     pub diff: Diff,
-    /// Those of its hosts.
+    /// The names of the compared hosts.
     pub names: Vec<String>,
     /// The names of the two sides, if they are one pair rather than many hosts.
     pub pair: Option<OldAndNew<String>>,
@@ -64,7 +64,7 @@ impl OpenSite {
     /// Compares two revisions, or two hosts.
     pub fn diff(&self, request: &DiffRequest<'_>) -> Result<SiteDiff, Diagnostics> {
         let mut result = if let Some(names) = request.between {
-            self.kind.compare_hosts(self, names, request)?
+            self.kind.compare_between(self, names, request)?
         } else {
             let sides = Sides::open(self, request)?;
             let result = self.kind.compare_revisions(self, &sides, request);
@@ -72,8 +72,9 @@ impl OpenSite {
             sides.check()?;
             result?
         };
-        if request.audience == Audience::Published || self.settings.shows_guesses {
-            result.hide_for_publishing(&self.settings);
+        // `--reveal` shows only suspected secrets, so the copies of declared ones must be found.
+        if request.audience == Audience::Published || self.settings.reveals_suspected_secrets {
+            result.hide_with_filter_of(&self.settings);
         }
         result.warnings.extend(self.take_warnings());
         Ok(result)
@@ -109,8 +110,8 @@ impl SiteDiff {
         }
     }
 
-    /// Applies the stricter rule for secrets. A kind without fleets has done that itself.
-    fn hide_for_publishing(&mut self, settings: &Settings) {
+    /// Hides every copy of a secret that the fleets know. A kind without fleets has done that itself.
+    fn hide_with_filter_of(&mut self, settings: &Settings) {
         let Some(fleets) = &self.fleets else { return };
         if self.diff.is_empty() && self.diff.remainders.is_empty() {
             return;
@@ -120,7 +121,7 @@ impl SiteDiff {
             fleet.add_secrets(&mut filter);
             fleet.add_computed_secrets(&mut filter, &self.diff);
         }
-        if settings.shows_guesses {
+        if settings.reveals_suspected_secrets {
             filter.forget_common_texts();
         }
         filter.hide(&mut self.diff);

@@ -102,7 +102,8 @@ pub trait SiteKind: HostSource + Editor + Follower + Any + Send + Sync {
         request: &DiffRequest<'_>,
     ) -> Result<SiteDiff, Diagnostics>;
 
-    fn compare_hosts(
+    /// Compares the two hosts, environments or variable files that `--between` names.
+    fn compare_between(
         &self,
         site: &OpenSite,
         names: OldAndNew<&str>,

@@ -38,7 +38,7 @@ pub struct Settings {
     /// Unknown rules and invalid globs, which stop only `strata lint`.
     pub lint_errors: Diagnostics,
     /// From `--reveal` of a diff, which shows the values that only look like secrets.
-    pub shows_guesses: bool,
+    pub reveals_suspected_secrets: bool,
     /// `ignore` under `[diff]`. The globs start at the site file.
     ignored: Vec<GlobMatcher>,
     secret_names: secrets::Names,
@@ -154,7 +154,7 @@ impl Settings {
 
     /// Returns a filter that knows no hidden value yet.
     pub fn publishing_filter(&self) -> PublishingFilter<'_> {
-        if self.shows_guesses {
+        if self.reveals_suspected_secrets {
             PublishingFilter::without_guesses()
         } else {
             PublishingFilter::new(self.secret_names())

@@ -1,6 +1,6 @@
 //! `strata diff`: what a change does, and to which hosts.
 
-mod module;
+mod sites;
 mod to_plan;
 
 use std::mem::ManuallyDrop;
@@ -87,9 +87,9 @@ pub(crate) fn run(
         return to_plan::list(args, site, global, report);
     }
     // Freeing a large site takes time, and the program is about to end.
-    let sites = Box::leak(Box::new(module::sites(args, site)?));
+    let sites = Box::leak(Box::new(sites::find(args, site)?));
     for site in &mut sites.selected {
-        site.settings.shows_guesses = args.format.reveal;
+        site.settings.reveals_suspected_secrets = args.format.reveal;
     }
     let keys = Keys { globs: &args.key, paths: &args.path };
     let mut review =

@@ -1,4 +1,4 @@
-//! Decides whether `strata diff` is for one Terraform module, with the variables that Terraform would get.
+//! Finds what `strata diff` compares: the sites, or one Terraform module with the variables that Terraform would get.
 
 use std::path::Path;
 use std::sync::Arc;
@@ -15,7 +15,7 @@ use strata_workspace::{Sites, Workspace};
 use super::Args;
 
 /// Finds the sites. One module takes the place of the first, if that is what the user means.
-pub(super) fn sites(args: &Args, settings: &Settings) -> Result<Sites, Diagnostics> {
+pub(super) fn find(args: &Args, settings: &Settings) -> Result<Sites, Diagnostics> {
     let has_variables = |name: &String| Dialect::of_file(name) == Some(Dialect::Variables);
     if args.module.is_some()
         || args.module_options.is_given()
