@@ -50,7 +50,7 @@ impl Sites {
             self.keep(are_selected);
         }
         if !keys.is_empty() && self.selected.len() > 1 {
-            self.keep(self.selected.iter().map(|site| site.has_one_of(keys)).collect());
+            self.keep(self.may_have_one_of(keys));
         }
 
         // The options that say how to read a site may have gone to one that is left out.
@@ -68,6 +68,17 @@ impl Sites {
         are_wanted[0] |= !are_wanted.contains(&true);
         let mut are_wanted = are_wanted.into_iter();
         self.left_out.extend(self.selected.extract_if(.., |_| are_wanted.next() == Some(false)));
+    }
+
+    /// Marks the sites that have one of the keys. If none has, the first one and those that fail must say why.
+    fn may_have_one_of(&self, keys: &[String]) -> Vec<bool> {
+        let have_one: Vec<_> = self.selected.iter().map(|site| site.has_one_of(keys)).collect();
+        if have_one.contains(&true) {
+            return have_one;
+        }
+        let mut may_have_one: Vec<_> = self.selected.iter().map(Workspace::has_failure).collect();
+        may_have_one[0] = true;
+        may_have_one
     }
 
     /// Lists the hosts or the samples of each site. A site that fails has none.
@@ -178,6 +189,11 @@ impl Workspace {
         let Ok(fleet) = self.snapshot().fleet() else { return false };
         let mut keys = keys.iter().filter_map(|key| fleet.typed_key(key).ok());
         keys.any(|key| fleet.has_root_of(&key))
+    }
+
+    fn has_failure(&self) -> bool {
+        let Ok(fleet) = self.snapshot().fleet() else { return true };
+        (0..).zip(fleet.names()).any(|(host, _)| fleet.failure(host).is_some())
     }
 
     /// Opens this site again, with options that it must all take.

@@ -201,6 +201,32 @@ fn a_file_that_a_change_breaks_stays_an_input() {
 }
 
 #[test]
+fn no_list_of_plans_leaves_out_a_broken_file() {
+    let Some(site) = ansible(&[], "") else { return };
+    for file in ["db.yml", "host_vars/db1.yml"] {
+        let change = format!(
+            "git restore .; echo a >>roles/proxy/templates/site.conf.j2; echo '- [' >>{file}"
+        );
+        site.says(
+            1,
+            &format!("{change}; strata diff --to-plan"),
+            &format!("the hosts that `{file}` may change"),
+        );
+    }
+}
+
+#[test]
+fn a_broken_site_may_have_a_key_that_the_others_lack() {
+    let script =
+        r#"mkdir ../a; mv ./* ../a; mv ../a ansible; cp -R "$PROJECT/examples/stacks" infra"#;
+    let Some(site) = ansible(&[], script) else { return };
+    for file in ["group_vars/all.yml", "hosts.ini"] {
+        let change = format!("git restore .; echo '[\"' >>ansible/{file}");
+        site.says(2, &format!("{change}; strata lookup proxy_port --hosts"), file);
+    }
+}
+
+#[test]
 fn groups_stand_in_for_the_hosts_of_a_script() {
     let script = "printf '#!/bin/sh\\necho --list >ran\\n' >hosts.ini; chmod +x hosts.ini";
     let Some(site) = ansible(&[], script) else { return };

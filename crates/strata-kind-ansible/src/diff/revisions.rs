@@ -1,5 +1,6 @@
 //! Compares two revisions of an Ansible project. Each has its own inventories, and so its own hosts.
 
+use std::collections::BTreeSet;
 use std::sync::Arc;
 
 use strata_ansible::Project;
@@ -8,8 +9,9 @@ use strata_files::{DiffSide, OldAndNew};
 use strata_lookup::Facts;
 use strata_repository::diff::Plans;
 use strata_repository::{DiffRequest, OpenSite, Sides, SiteDiff, with_notes};
-use strata_site::diff::Gap;
+use strata_site::diff::{Diff, Gap, Kind};
 use strata_site::layers::Reading;
+use strata_site::model::State;
 use strata_site::{host_name, parallel};
 
 use super::runs::PlaybookRun;
@@ -76,8 +78,12 @@ impl AnsibleSite {
         let (diff, runs) = super::diff(fleets.as_ref().map(Arc::as_ref), ledger, request);
         // The assumptions matter only to a result that rests on them.
         let notes = if diff.is_empty() { Vec::new() } else { fleets.new.notes() };
-        let plans =
-            Plans { commands: runs.iter().map(PlaybookRun::command).collect(), ..Plans::default() };
+        let plans = Plans {
+            commands: runs.iter().map(PlaybookRun::command).collect(),
+            unplanned: broken_files(&diff),
+            hint_for_unplanned: "`strata diff` shows the error",
+            ..Plans::default()
+        };
         Ok(SiteDiff { notes, plans, ..SiteDiff::of_fleets(diff, fleets) })
     }
 }
@@ -87,4 +93,18 @@ fn hosts_of_both(old: &Project, new: &Project) -> Vec<Facts> {
     let mut hosts = hosts_of(new);
     hosts.extend(hosts_of(old).into_iter().filter(|host| position_of(new, host).is_none()));
     hosts
+}
+
+/// Lists the files with a new error. Strata cannot tell which plays or values they were meant to have.
+fn broken_files(diff: &Diff) -> BTreeSet<String> {
+    let mut files = BTreeSet::new();
+    for remainder in diff.remainders.iter().filter(|remainder| remainder.is_error()) {
+        files.insert(remainder.subject.clone());
+    }
+    for change in diff.groups.iter().flat_map(|group| &group.changes) {
+        if let (Kind::Fails, State::Failed(error)) = (change.edit.kind, &change.edit.new) {
+            files.extend(error.location.as_ref().map(|location| location.file.clone()));
+        }
+    }
+    files
 }

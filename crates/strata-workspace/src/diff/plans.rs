@@ -15,7 +15,6 @@ impl Sites {
     /// Finds the sites of the chosen kind, or else of the first that has commands. Scripts read the list of only one.
     pub fn with_commands(settings: &Settings, options: &Options) -> Result<Self, Diagnostics> {
         let usages = KINDS.iter().map(|kind| kind.usage()).filter(|usage| usage.has_commands);
-        let mut first_errors = None;
         for name in usages.map(|usage| usage.about.name) {
             if options.tree.kind.is_some_and(|chosen| chosen != name) {
                 continue;
@@ -23,13 +22,17 @@ impl Sites {
             let mut of_kind = options.clone();
             of_kind.tree.kind = Some(name);
             match Self::find(settings, &of_kind) {
-                Ok(sites) => return Ok(sites),
-                Err(errors) => first_errors = first_errors.or(Some(errors)),
+                // There is no such site, or the options are for another kind.
+                Err(errors)
+                    if options.tree.kind.is_none()
+                        && errors.iter().all(|error| error.code == "usage") => {}
+                found => return found,
             }
         }
-        let refusal =
-            || Diagnostic::error("usage", "the site is not a Terraform repository").into();
-        Err(first_errors.unwrap_or_else(refusal))
+        let message = "`--to-plan` needs Terraform stacks or an Ansible project";
+        Err(Diagnostic::error("usage", message)
+            .hint("run Strata at the top of the repository")
+            .into())
     }
 }
 
@@ -68,7 +71,7 @@ impl Review<'_> {
                 }
             }
             if result.diff.has_new_errors() {
-                names.insert("a broken file".to_owned());
+                names.insert("a new error".to_owned());
             }
         }
         names

@@ -46,6 +46,9 @@ pub(super) fn list(
         terminal::show_text(&text, global)?;
     }
     for (_, result) in &review.diffs {
+        for warnings in &result.warnings {
+            report.show(warnings.diagnostics(), warnings.sources());
+        }
         let mut notes = result.plans.notes.clone();
         notes.extend(result.diff.notes());
         let not_read = result.diff.not_read_in_words(global.verbose);

@@ -20,7 +20,8 @@ pub(super) fn of_sites(all: &[SiteTables<'_>]) -> Value {
             left_out.push(with_site(&record(fields), site.site));
         }
     }
-    record([("tables", list(tables)), ("left_out", list(left_out))])
+    let sites = list(all.iter().map(|site| site.site.record()));
+    record([("tables", list(tables)), ("left_out", list(left_out)), ("sites", sites)])
 }
 
 fn of_table(site: &SiteTables<'_>, table: &ValueTable) -> Value {
