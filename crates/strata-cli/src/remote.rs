@@ -75,18 +75,18 @@ impl Args {
     }
 
     pub(crate) fn options(&self) -> Options {
-        let mut options = Options::default();
-        options.offline = self.offline;
-        options.cache = directories::cache().map(|cache| cache.join("documents"));
-        options.ca_file.clone_from(&self.ca_file);
-        options.proxy_from_environment = true;
+        let mut options = Options {
+            offline: self.offline,
+            cache: directories::cache().map(|cache| cache.join("documents")),
+            ca_file: self.ca_file.clone(),
+            proxy_from_environment: true,
+            #[cfg(feature = "nats")]
+            nats: self.nats(),
+            ..Options::default()
+        };
         if let Some(seconds) = self.timeout {
             options.whole_limit = Duration::from_secs(seconds);
             options.connect_limit = options.connect_limit.min(options.whole_limit);
-        }
-        #[cfg(feature = "nats")]
-        {
-            options.nats = self.nats();
         }
         options
     }

@@ -129,9 +129,7 @@ impl Report {
     }
 
     fn fitted(&self, mut messages: Diagnostics, sources: &SourceMap, columns: usize) -> String {
-        let mut look = Look::default();
-        look.color = self.color;
-        look.width = Some(columns);
+        let look = Look { color: self.color, width: Some(columns), ..Look::default() };
         messages.sort();
         let render = |it: &Diagnostic| format!("{}\n", it.for_terminal(sources, look).trim_end());
         terminal::wrapped(&messages.iter().map(render).collect::<Vec<_>>().join("\n"), columns)

@@ -37,12 +37,13 @@ impl Mode {
     }
 
     fn extensions(self) -> Extensions {
-        let mut extensions = Extensions::default();
-        // The strict modes recognize comments too, so that the error can name them.
-        extensions.comments = true;
-        extensions.unknown_escapes = !self.is_strict();
-        extensions.trailing_commas = self == Self::Lenient;
-        extensions
+        Extensions {
+            // The strict modes recognize comments too, so that the error can name them.
+            comments: true,
+            unknown_escapes: !self.is_strict(),
+            trailing_commas: self == Self::Lenient,
+            ..Extensions::default()
+        }
     }
 }
 

@@ -11,17 +11,6 @@ pub fn clean(path: &str) -> String {
     resolve(path.starts_with('/'), path.split('/'))
 }
 
-/// Joins two paths and cleans the result (`path.Join`).
-///
-/// An absolute `path` does not replace `base`. Joining two empty paths returns an empty string.
-pub fn join(base: &str, path: &str) -> String {
-    match (base, path) {
-        ("", "") => String::new(),
-        ("", _) => clean(path),
-        _ => resolve(base.starts_with('/'), base.split('/').chain(path.split('/'))),
-    }
-}
-
 /// Returns the last component: `.` for an empty path, `/` for the root (`path.Base`).
 pub fn base(path: &str) -> &str {
     match path.trim_end_matches('/') {

@@ -69,7 +69,6 @@ pub use environment::{NameOperand, NameTest};
 pub use eval::hazards::Hazard;
 pub use flows::{Inputs, Lead, Tie, Tracer};
 pub use functions::clues;
-pub use functions::mentions::variables_set_by_ruby;
 pub use functions::replacement as replacement_of_function;
 pub use host::{BackendCall, BackendReply, Found, Host, Question, Variables};
 pub use literals::{constant, literals};

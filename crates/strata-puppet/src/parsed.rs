@@ -151,7 +151,9 @@ impl ParsedFile {
         })
     }
 
-    /// Like [`variables_set_by_ruby`](crate::variables_set_by_ruby).
+    /// Lists the variables that a Ruby file may set, as in `scope['role'] = …` or `setvar('role', …)`.
+    ///
+    /// If the file seems to set one but cannot be parsed, these are all its words.
     pub fn variables_set_by_ruby(&self) -> Vec<String> {
         crate::functions::mentions::variables_set(&self.text, || self.program(Language::Ruby))
     }

@@ -12,8 +12,7 @@ use strata_files::{Decrypt, DecryptError};
 use strata_value::{Key, Map};
 
 use crate::eyaml::{
-    EyamlError, KeySources, Keys, Scheme, decrypt_blocks, envelope, gpg, is_encrypted,
-    load_keys_with_base64,
+    EyamlError, KeySources, Keys, Scheme, decrypt_blocks, envelope, gpg, is_encrypted, load_keys,
 };
 
 /// Decrypts the values in eyaml levels.
@@ -101,9 +100,9 @@ impl KeyOptions {
                 let sources = KeySources {
                     private_key: key.as_deref().map(Path::new),
                     private_key_env_var: self.variable.as_deref(),
-                    ..KeySources::default()
+                    base64_variable: self.base64_variable.as_deref(),
                 };
-                load_keys_with_base64(&sources, self.base64_variable.as_deref())
+                load_keys(&sources)
             }
         }
     }

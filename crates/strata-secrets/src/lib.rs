@@ -5,7 +5,7 @@
 //! * [`sops`] decrypts manifest layers by running `sops`.
 //! * [`Secret`] holds plaintext, wipes it on drop and hides it from `Debug`.
 //!
-//! Loading keys reads files and the environment, encryption and RSA blinding use random numbers,
+//! Loading keys reads files and the environment, RSA blinding uses random numbers,
 //! and [`sops`] and GPG start a process. Nothing else does I/O.
 
 pub mod eyaml;

@@ -65,28 +65,6 @@ impl Tree {
     pub fn leaves(&self) -> impl Iterator<Item = NodeRef<'_>> {
         self.root().leaves()
     }
-
-    /// Returns the path from the root to the leaf that contains `offset`.
-    ///
-    /// The end of the source maps to the last leaf. The cost is linear in the number of children
-    /// along the path.
-    pub fn path_to(&self, offset: u32) -> Vec<NodeRef<'_>> {
-        let mut path = vec![self.root()];
-        let holds = |node: &NodeRef<'_>| {
-            node.start() <= offset
-                && (offset < node.end() || offset as usize == self.text.len() && node.is_leaf())
-        };
-        let last = |node: &NodeRef<'_>| node.end() as usize == self.text.len();
-        while let Some(next) = path.last().and_then(|node| {
-            node.children().find(holds).or_else(|| {
-                let at_end = offset as usize == self.text.len();
-                node.children().filter(last).last().filter(|_| at_end)
-            })
-        }) {
-            path.push(next);
-        }
-        path
-    }
 }
 
 impl fmt::Debug for Tree {

@@ -26,11 +26,7 @@ mod width;
 use std::borrow::Cow;
 
 use strata_diagnostics::{Edit, Span};
-use strata_syntax::SyntaxKind::{
-    DirectiveOpen, HeredocClose, HeredocOpen, InterpolationOpen, Less, QuoteClose, QuoteOpen,
-    QuotedNewline, SequenceClose,
-};
-use strata_syntax::{Tree, lex};
+use strata_syntax::Tree;
 
 use layout::{Gap, changed_gaps};
 pub use terraform::format_terraform;
@@ -115,33 +111,6 @@ pub fn edits(text: &str, origin: u32) -> Vec<Edit> {
     let mut edits = Vec::new();
     let fits = changed_gaps(text, &mut |gaps| edits.extend(gaps.iter().map(edit)));
     if fits { edits } else { Vec::new() }
-}
-
-/// Returns whether all quotes, heredocs and template sequences are properly closed.
-///
-/// If they are not, literal text may be lexed as code, and [`format()`] may change its spaces. To
-/// overwrite files safely, use [`format_file`], which rejects any file with errors.
-pub fn literals_are_clear(text: &str) -> bool {
-    let (mut quotes, mut heredocs, mut sequences) = (0_i64, 0_i64, 0_i64);
-    let mut after_less = false;
-    for token in lex(text) {
-        let is_less = token.kind == Less;
-        match token.kind {
-            QuotedNewline => return false,
-            // A malformed heredoc opener, such as `<<EOT ` with a trailing space.
-            Less if after_less => return false,
-            QuoteOpen => quotes += 1,
-            QuoteClose => quotes -= 1,
-            HeredocOpen => heredocs += 1,
-            HeredocClose => heredocs -= 1,
-            InterpolationOpen | DirectiveOpen => sequences += 1,
-            // `~}` lexes as `SequenceClose` even outside a sequence.
-            SequenceClose => sequences -= 1,
-            _ => {}
-        }
-        after_less = is_less;
-    }
-    (quotes, heredocs, sequences) == (0, 0, 0)
 }
 
 fn push_spaces(out: &mut String, mut count: usize) {

@@ -149,7 +149,7 @@ impl Outline {
                 WrittenForm::Map(is_flow) => Form::Map(is_flow),
                 WrittenForm::List(is_flow) => Form::List(is_flow),
                 WrittenForm::Scalar(value) => Form::Scalar(value),
-                _ => Form::Opaque,
+                WrittenForm::Alias(_) => Form::Opaque,
             };
             let start = if it.head.is_empty() { it.value.start } else { it.head.start };
             let (names, key) =

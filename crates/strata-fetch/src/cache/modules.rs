@@ -162,7 +162,7 @@ impl Cache {
             Source::Forge { forge, slug, release } => {
                 let release = match release {
                     Release::Exact(text) | Release::InRange(text) => text,
-                    _ => "",
+                    Release::Latest => "",
                 };
                 key(&["forge", forge.as_deref().unwrap_or_default(), slug, release])
             }
@@ -170,14 +170,14 @@ impl Cache {
                 let name = match reference {
                     Reference::Named(name) => name.clone(),
                     Reference::ControlBranch => format!(":{}", head(home).unwrap_or_default()),
-                    _ => String::new(),
+                    Reference::Default => String::new(),
                 };
                 let is_relative = !url.contains(':') && Path::new(url).is_relative();
                 let is_own = is_relative || *reference == Reference::ControlBranch;
                 let home = if is_own { checkout(home) } else { String::new() };
                 key(&["git", url, &name, fallback.as_deref().unwrap_or_default(), &home])
             }
-            _ => return None,
+            Source::Local => return None,
         };
         Some(self.records().join(name))
     }

@@ -63,7 +63,7 @@ pub(super) fn fetch(
     let version = match release {
         Release::Exact(version) => version.clone(),
         Release::InRange(range) => forge.highest(slug, range)?,
-        _ => forge.latest(slug)?,
+        Release::Latest => forge.latest(slug)?,
     };
     let tree = forge.install(&format!("{slug}-{version}"))?;
     Ok(Resolved { tree, version, is_pinned: matches!(release, Release::Exact(_)) })

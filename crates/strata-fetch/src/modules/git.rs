@@ -48,7 +48,7 @@ pub(super) fn fetch(
         Reference::ControlBranch => Vec::from_iter(control_branch(job.home)),
         // r10k 3 tries `master` first, but r10k 4 has no such default.
         _ if fallback.is_some() => Vec::new(),
-        _ => vec!["master".to_owned()],
+        Reference::Default => vec!["master".to_owned()],
     };
     names.extend(fallback.map(str::to_owned));
     if *reference == Reference::Default && fallback.is_none() {

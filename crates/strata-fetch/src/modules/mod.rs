@@ -101,7 +101,9 @@ impl Job<'_> {
             Source::Git { url, reference, fallback } => {
                 git::fetch(self, url, reference, fallback.as_deref())?
             }
-            _ => return Err(failure("it has no source", "commit it to the repository")),
+            Source::Local => {
+                return Err(failure("it has no source", "commit it to the repository"));
+            }
         };
         let module = self.cache.add_source((self.source, self.home), &tree, &version, is_pinned)?;
         Ok(Fetched { is_new: old.is_none_or(|it| it.directory != module.directory), module })

@@ -91,12 +91,10 @@ fn strings(go: &mut Oracle, random: &mut Random) {
 }
 
 fn paths(go: &mut Oracle, random: &mut Random) {
-    for pair in random.strings("/ / . .. ../ a é/", 7).windows(2) {
-        let (a, b) = (&pair[0], &pair[1]);
+    for a in &random.strings("/ / . .. ../ a é/", 7) {
         go.check("path.Clean", &[a], path::clean(a));
         go.check("path.Base", &[a], path::base(a));
         go.check("path.Dir", &[a], path::dir(a));
-        go.check("path.Join", &[a, b], path::join(a, b));
     }
 }
 

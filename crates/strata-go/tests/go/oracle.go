@@ -63,8 +63,6 @@ func call(name, a, b string) (string, error) {
 		return text(json.MarshalIndent(value(a), "", "  "))
 	case "path.Clean":
 		return path.Clean(a), nil
-	case "path.Join":
-		return path.Join(a, b), nil
 	case "path.Base":
 		return path.Base(a), nil
 	case "path.Dir":

@@ -295,7 +295,7 @@ pub(super) fn word_of(name: &Name) -> &str {
         | Name::Variable(name)
         | Name::Attribute(_, name)
         | Name::Key(name) => name.rsplit("::").next().unwrap_or(name),
-        _ => "",
+        Name::Fact(_) => "",
     }
 }
 

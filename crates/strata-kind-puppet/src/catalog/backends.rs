@@ -113,7 +113,7 @@ impl Interpreter for LookupInterpreter {
             })),
             BackendReply::Missing => Reply::Missing,
             BackendReply::Unfinished(cause) => Reply::Unknown(opaque::reason(&cause)),
-            _ => Reply::Unknown(None),
+            BackendReply::Absent => Reply::Unknown(None),
         })
     }
 

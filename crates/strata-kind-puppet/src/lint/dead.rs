@@ -128,7 +128,7 @@ fn merges_in_code(site: &Site, key: &str) -> Option<Vec<Strategy>> {
         match &call.merge {
             Merge::Literal(merge) if !merges.contains(&merge) => merges.push(merge),
             Merge::Literal(_) | Merge::Unspecified => {}
-            _ => return None,
+            Merge::Computed => return None,
         }
     }
     merges.into_iter().map(|merge| merge_strategy(merge).ok()).collect()

@@ -224,7 +224,7 @@ impl<'s> Question<'s> {
                 let is_default = merge.as_str() == Some("first") && key.options.is_empty();
                 !is_default && self.merge() != Some(merge) && !self.is_in_options(merge)
             }
-            _ => true,
+            MergeInCode::Computed => true,
         })
     }
 

@@ -14,7 +14,7 @@ fn read(text: &str) -> Vec<String> {
             Source::Forge { slug, .. } => format!("{slug} latest"),
             Source::Git { url, reference: Reference::Named(name), .. } => format!("{url} {name}"),
             Source::Git { url, fallback, .. } => format!("{url} or {fallback:?}"),
-            _ => "local".to_owned(),
+            Source::Local => "local".to_owned(),
         };
         lines.push(format!("{}: {}/{} {source}", module.line, module.directory, module.name));
     }

@@ -40,10 +40,12 @@ impl Host for OneKey {
 
 pub(crate) fn environment(main: &str, files: &[(&str, &[u8])]) -> Environment {
     let files: Memory = [("site.pp", main.as_bytes())].iter().chain(files).copied().collect();
-    let mut layout = Layout::default();
-    layout.directory = ".".into();
-    layout.manifest = "site.pp".into();
-    layout.module_path = vec!["modules".into()];
+    let layout = Layout {
+        directory: ".".into(),
+        manifest: "site.pp".into(),
+        module_path: vec!["modules".into()],
+        ..Layout::default()
+    };
     Environment::new(layout, Arc::new(files), Arc::default())
 }
 

@@ -24,7 +24,7 @@ fn show(pattern: &Pattern) -> String {
     let parts = pattern.parts().iter().map(|part| match part {
         Part::Literal(text) => text.clone(),
         Part::Variable(path) => format!("<{path}>"),
-        _ => "<>".to_owned(),
+        Part::Computed => "<>".to_owned(),
     });
     parts.collect()
 }

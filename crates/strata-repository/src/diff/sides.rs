@@ -69,7 +69,7 @@ impl Sides {
             match version {
                 GitVersion::Commit(name) => arguments.push(name),
                 GitVersion::Staged => arguments.push("--cached"),
-                _ => {}
+                GitVersion::Working => {}
             }
         }
         arguments.push("--");
@@ -90,7 +90,7 @@ impl Sides {
         let version = match new {
             GitVersion::Commit(name) => name,
             GitVersion::Staged => "--cached",
-            _ => "--untracked",
+            GitVersion::Working => "--untracked",
         };
         let arguments = ["grep", "--quiet", "-I", "-E", "-e", pattern, version, "--", ":!*.md"];
         let result = git::command(Path::new(&self.changes.root), &arguments).output();
@@ -109,7 +109,7 @@ fn name_of(version: &GitVersion) -> String {
     match version {
         GitVersion::Commit(name) => name.clone(),
         GitVersion::Staged => "the staged files".to_owned(),
-        _ => "the working tree".to_owned(),
+        GitVersion::Working => "the working tree".to_owned(),
     }
 }
 

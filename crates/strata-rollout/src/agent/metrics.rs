@@ -85,7 +85,7 @@ impl Metrics {
                 Health::Ok => "OK",
                 Health::Warning => "WARNING",
                 Health::Critical => "CRITICAL",
-                _ => "UNKNOWN",
+                Health::Unknown => "UNKNOWN",
             };
             self.observe(&CHECK_TIME, &[ty, name, &check.name], check.duration);
             self.count(&CHECKS, &[ty, name, status, &check.name]);

@@ -201,7 +201,7 @@ impl<'r> HostRun<'r> {
         for event in events {
             if event.outcome != Outcome::AsDesired || !event.messages.is_empty() {
                 // Only a failed writer has stopped receiving, and it has the error.
-                let _ = self.answers.send(Answer::Event(event.clone().into()));
+                let _ = self.answers.send(Answer::Event(event.clone()));
             }
         }
     }

@@ -10,7 +10,8 @@
 use std::io::{self, BufRead, Read as _, Write};
 
 use serde::{Deserialize, Serialize};
-use strata_apply::{Diffs, Event, Outcome};
+use strata_apply::{Diffs, Event, HealthResult, Outcome, Reboot};
+use strata_value::Value;
 
 use super::MachineIdentity;
 use super::cipher::{self, ConnectionKey};
@@ -62,7 +63,7 @@ pub(super) struct RunRequest {
 #[derive(Serialize, Deserialize)]
 pub(super) enum Answer {
     Facts { json: String, warnings: Vec<String> },
-    Event(EventForm),
+    Event(#[serde(with = "EventForm")] Event),
     Done(Ending),
     Paused(Pause),
     Refused(String),
@@ -122,8 +123,9 @@ pub(super) struct Hello {
 
 /// The parts of an [`Event`] that are shown.
 #[derive(Serialize, Deserialize)]
+#[serde(remote = "Event")]
 #[expect(clippy::struct_excessive_bools, reason = "those of `Event`")]
-pub(super) struct EventForm {
+struct EventForm {
     resource: String,
     subject: Option<String>,
     #[serde(with = "OutcomeForm")]
@@ -138,6 +140,12 @@ pub(super) struct EventForm {
     diff: Option<String>,
     is_recheck: bool,
     duration: std::time::Duration,
+    #[serde(skip)]
+    health: Vec<HealthResult>,
+    #[serde(skip)]
+    registrations: Vec<Value>,
+    #[serde(skip)]
+    reboot: Option<Reboot>,
 }
 
 #[derive(Serialize, Deserialize)]
@@ -159,62 +167,6 @@ enum DiffsForm {
     None,
     Public,
     All,
-}
-
-impl From<Event> for EventForm {
-    fn from(event: Event) -> Self {
-        let Event {
-            resource,
-            subject,
-            outcome,
-            changed,
-            noop,
-            actions,
-            reason,
-            messages,
-            because,
-            owed,
-            diff,
-            is_recheck,
-            duration,
-            ..
-        } = event;
-        Self {
-            resource,
-            subject,
-            outcome,
-            changed,
-            noop,
-            actions,
-            reason,
-            messages,
-            because,
-            owed,
-            diff,
-            is_recheck,
-            duration,
-        }
-    }
-}
-
-impl From<EventForm> for Event {
-    fn from(form: EventForm) -> Self {
-        let mut event = Self::default();
-        event.resource = form.resource;
-        event.subject = form.subject;
-        event.outcome = form.outcome;
-        event.changed = form.changed;
-        event.noop = form.noop;
-        event.actions = form.actions;
-        event.reason = form.reason;
-        event.messages = form.messages;
-        event.because = form.because;
-        event.owed = form.owed;
-        event.diff = form.diff;
-        event.is_recheck = form.is_recheck;
-        event.duration = form.duration;
-        event
-    }
 }
 
 pub(super) fn write(out: &mut impl Write, message: &impl Serialize) -> io::Result<()> {

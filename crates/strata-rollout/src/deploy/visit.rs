@@ -206,7 +206,7 @@ impl Deployment<'_> {
         drop(encrypted);
         loop {
             match session.receive() {
-                Ok(Answer::Event(event)) => target.events.push(event.into()),
+                Ok(Answer::Event(event)) => target.events.push(event),
                 Ok(Answer::Refused(why)) => return Err(Failure::Refused(why)),
                 Ok(Answer::Paused(pause)) => return Err(Failure::Paused(pause.to_string())),
                 Ok(Answer::Done(ending)) => {

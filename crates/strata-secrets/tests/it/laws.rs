@@ -3,9 +3,9 @@
 use std::sync::LazyLock;
 
 use proptest::prelude::*;
-use strata_secrets::eyaml::{Keys, decrypt_text, encrypt, is_encrypted};
+use strata_secrets::eyaml::{Keys, decrypt_text, is_encrypted};
 
-use crate::test_keys::{HELLO, ONE_PUBLIC, one};
+use crate::test_keys::{HELLO, one};
 
 static KEYS: LazyLock<Keys> = LazyLock::new(one);
 
@@ -47,14 +47,6 @@ proptest! {
     // Each case runs an RSA decryption, which is slow in test builds.
     #![proptest_config(ProptestConfig::with_cases(strata_testing::cases(32)))]
 
-    #[test]
-    fn decryption_undoes_encryption(plain in prop::collection::vec(any::<u8>(), 0..100)) {
-        let text = encrypt(&plain, ONE_PUBLIC).unwrap() + "\n";
-        let value = decrypt_text(&text, &KEYS).unwrap();
-        // Puppet also treats `\r\n` as one line ending when only the `\r` was encrypted.
-        let kept = plain.strip_suffix(b"\r").unwrap_or(&plain);
-        prop_assert_eq!(value.expose_bytes(), kept);
-    }
 
     #[test]
     fn a_changed_digit_never_panics(at in 10..HELLO.len() - 1, digit in "[A-Za-z0-9+/=]") {

@@ -4,7 +4,7 @@ use std::path::Path;
 use std::process::{Command, Output};
 
 use base64ct::{Base64, Encoding as _};
-use strata_secrets::eyaml::{EyamlError, KeySources, decrypt_text, encrypt, load_keys};
+use strata_secrets::eyaml::{EyamlError, KeySources, decrypt_text, load_keys};
 use tempfile::TempDir;
 
 use crate::test_keys::{TWO_PUBLIC, two};
@@ -47,11 +47,7 @@ fn samples() -> Vec<Vec<u8>> {
 fn eyaml_encrypts_and_we_decrypt() {
     let Some(dir) = new_pair() else { return };
     let at = |name: &str| dir.path().join(name);
-    let sources = KeySources {
-        private_key: Some(&at("private.pem")),
-        public_key: Some(&at("public.pem")),
-        ..KeySources::default()
-    };
+    let sources = KeySources { private_key: Some(&at("private.pem")), ..KeySources::default() };
     let keys = load_keys(&sources).unwrap();
     for plain in samples() {
         std::fs::write(at("plain"), &plain).unwrap();
@@ -68,19 +64,6 @@ fn eyaml_encrypts_and_we_decrypt() {
     let output = eyaml(dir.path(), &["encrypt", "-s", "text", "-o", "string"]);
     let text = String::from_utf8(output.stdout).unwrap();
     assert!(matches!(decrypt_text(&text, &two()), Err(EyamlError::OtherKey)));
-}
-
-#[test]
-fn we_encrypt_and_eyaml_decrypts() {
-    let Some(dir) = new_pair() else { return };
-    let public = std::fs::read_to_string(dir.path().join("public.pem")).unwrap();
-    for plain in samples() {
-        std::fs::write(dir.path().join("value"), encrypt(&plain, &public).unwrap()).unwrap();
-        let output = eyaml(dir.path(), &["decrypt", "-f", "value"]);
-        // `eyaml` appends a newline.
-        let shown = output.stdout.strip_suffix(b"\n").unwrap();
-        assert_eq!(shown, plain);
-    }
 }
 
 #[test]

@@ -1,10 +1,8 @@
 //! Decrypting strings, based on Puppet, the `backends-eyaml-*` vectors and bug 65.
 
-use strata_secrets::eyaml::{
-    EyamlError, Keys, decrypt_text, decrypt_text_with, encrypt, is_encrypted,
-};
+use strata_secrets::eyaml::{EyamlError, Keys, decrypt_text, decrypt_text_with, is_encrypted};
 
-use crate::test_keys::{BAD_TAIL, FROM_OTHER, HELLO, ONE_PUBLIC, one, two};
+use crate::test_keys::{ALL_BYTES, BAD_TAIL, FROM_OTHER, HELLO, HELLO_WITH_BREAKS, one, two};
 
 #[track_caller]
 fn check(keys: &Keys, text: &str, expected: &str) {
@@ -48,8 +46,7 @@ fn ignores_whitespace_in_blocks() {
 fn strips_the_newline_after_a_folded_block() {
     check(&one(), &format!("{HELLO}\n"), "hello");
     check(&one(), &format!("x {HELLO}\r\n"), "x hello");
-    let with_lines = encrypt(b"hello\n\n", ONE_PUBLIC).unwrap();
-    check(&one(), &with_lines, "hello\n");
+    check(&one(), HELLO_WITH_BREAKS, "hello\n");
     check(&one(), "ENC[*]\n\n", "ENC[*]\n");
 }
 
@@ -57,8 +54,7 @@ fn strips_the_newline_after_a_folded_block() {
 #[test]
 fn folded_blocks_of_a_file() {
     let private = include_str!("../keys/TEST-ONLY-folded_private.pem");
-    let public = include_str!("../keys/TEST-ONLY-folded_public.pem");
-    let keys = Keys::from_pem(private, public).unwrap();
+    let keys = Keys::from_private_pem(private).unwrap();
     let file = include_str!("../data/folded.eyaml");
     let (password, note) = file.split_once("note: >\n").unwrap();
     let folded = |block: &str| block.lines().map(str::trim).collect::<Vec<_>>().join(" ") + "\n";
@@ -84,7 +80,7 @@ fn other_strings_are_unchanged() {
 
 #[test]
 fn strings_without_blocks_need_no_keys() {
-    let no_keys = || Err(EyamlError::NotAPair);
+    let no_keys = || Err(EyamlError::NoKey);
     assert!(decrypt_text_with("ENC[PKCS7,MII*] x", no_keys).is_ok());
     assert!(decrypt_text_with(HELLO, no_keys).is_err());
 }
@@ -92,7 +88,7 @@ fn strings_without_blocks_need_no_keys() {
 #[test]
 fn binary_plaintext_round_trips() {
     let all: Vec<u8> = (0..=255).collect();
-    let value = decrypt_text(&encrypt(&all, ONE_PUBLIC).unwrap(), &one()).unwrap();
+    let value = decrypt_text(ALL_BYTES, &one()).unwrap();
     assert_eq!(value.expose_bytes(), all);
     assert!(value.expose_str().is_err());
 }

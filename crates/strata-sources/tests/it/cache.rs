@@ -10,9 +10,7 @@ use tempfile::TempDir;
 use crate::web::{Web, answer};
 
 fn run(cache: &Path, offline: bool, address: &str) -> Result<Document, FetchError> {
-    let mut options = Options::default();
-    options.cache = Some(cache.to_owned());
-    options.offline = offline;
+    let options = Options { cache: Some(cache.to_owned()), offline, ..Options::default() };
     Fetcher::new(options).fetch(address)
 }
 
@@ -67,8 +65,7 @@ fn offline_mode_uses_only_the_cache() {
 
 #[test]
 fn offline_mode_without_a_cache_reads_only_files() {
-    let mut options = Options::default();
-    options.offline = true;
+    let options = Options { offline: true, ..Options::default() };
     let fetcher = Fetcher::new(options);
     let error = fetcher.fetch("http://host/").unwrap_err();
     assert!(matches!(error, FetchError::NoCache { .. }), "{error:?}");

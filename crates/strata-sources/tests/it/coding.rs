@@ -78,8 +78,7 @@ fn limit_applies_after_decompression() {
     let bomb = gzip(&vec![b' '; 1 << 20]);
     assert!(bomb.len() < 2000);
     let web = Web::plain(move |_| answer(200, &[("Content-Encoding", "gzip")], bomb.clone()));
-    let mut options = Options::default();
-    options.max_bytes = 2000;
+    let options = Options { max_bytes: 2000, ..Options::default() };
     let error = Fetcher::new(options).fetch(&web.url("/")).unwrap_err();
     assert!(matches!(error, FetchError::TooLarge { limit: 2000, .. }), "{error:?}");
 }
@@ -99,8 +98,7 @@ fn tar(files: &[(&str, &str)]) -> Vec<u8> {
 
 fn archive(body: Vec<u8>, max_bytes: u64) -> Result<Archive, FetchError> {
     let web = Web::plain(move |_| answer(200, &[], body.clone()));
-    let mut options = Options::default();
-    options.max_bytes = max_bytes;
+    let options = Options { max_bytes, ..Options::default() };
     Fetcher::new(options).archive(&web.url("/site.tgz"))
 }
 

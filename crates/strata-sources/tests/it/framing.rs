@@ -29,8 +29,7 @@ fn fetch(response: &str, step: usize, timeout: Duration) -> Result<String, HttpF
             stream.write_all(piece)
         })
     });
-    let mut options = Options::default();
-    options.whole_limit = timeout;
+    let options = Options { whole_limit: timeout, ..Options::default() };
     match Fetcher::new(options).fetch(&url) {
         Ok(document) => Ok(document.text.to_string()),
         Err(FetchError::Http { failure, .. }) => Err(failure),
@@ -105,8 +104,7 @@ fn stops_reading_an_endless_body_over_ipv4_and_ipv6() {
             assert!(read_head(&mut stream).contains(&format!("host: {address}\r\n")));
             std::io::copy(&mut b"HTTP/1.1 200 OK\r\n\r\n".chain(std::io::repeat(b'x')), &mut stream)
         });
-        let mut options = Options::default();
-        options.max_bytes = 1 << 20;
+        let options = Options { max_bytes: 1 << 20, ..Options::default() };
         let error = Fetcher::new(options).fetch(&format!("http://{address}/")).unwrap_err();
         assert!(matches!(error, FetchError::TooLarge { .. }), "{error:?}");
     }

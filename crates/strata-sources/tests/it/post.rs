@@ -120,10 +120,8 @@ fn presents_a_client_certificate() {
             // Closing with unread input would discard the alert.
             drop(std::io::copy(&mut stream.sock, &mut std::io::sink()));
         });
-        let mut options = Options::default();
-        options.ca_file = Some(known.0.clone());
-        options.cert_file = cert_file;
-        options.key_file = key_file;
+        let options =
+            Options { ca_file: Some(known.0.clone()), cert_file, key_file, ..Options::default() };
         post(&format!("https://{address}/")).send(&options)
     };
     assert_eq!(send(Some(known.0.clone()), None).unwrap().status(), 204);

@@ -32,9 +32,11 @@ const GET: Step<'_> = Expect(b"GET /a HTTP/1.1");
 #[ignore = "other tests start it"]
 fn child() {
     let Ok(url) = env::var("STRATA_TEST_URL") else { return };
-    let mut options = Options::default();
-    options.proxy_from_environment = true;
-    options.ca_file = Some("ca.pem".into());
+    let options = Options {
+        proxy_from_environment: true,
+        ca_file: Some("ca.pem".into()),
+        ..Options::default()
+    };
     let result = Fetcher::new(options).fetch(&url);
     fs::write(
         "result",

@@ -21,8 +21,7 @@ fn fetch(web: &Web, host: &str, pem: &str) -> Result<Document, FetchError> {
     let directory = tempfile::tempdir().unwrap();
     let file = directory.path().join("ca.pem");
     fs::write(&file, pem).unwrap();
-    let mut options = Options::default();
-    options.ca_file = Some(file);
+    let options = Options { ca_file: Some(file), ..Options::default() };
     Fetcher::new(options).fetch(&format!("https://{host}:{}/", web.address.port()))
 }
 

@@ -1,9 +1,7 @@
 //! The shape of trees.
 
-use strata_syntax::SyntaxKind::{
-    Attribute, Block, BlockComment, Body, LineComment, Newline, Tuple, Variable, Whitespace,
-};
-use strata_syntax::{NodeRef, SyntaxKind, Tree, ast, parse_body, parse_expression, parse_template};
+use strata_syntax::SyntaxKind::{self, Attribute, BlockComment, LineComment, Newline, Whitespace};
+use strata_syntax::{NodeRef, Tree, ast, parse_body, parse_expression, parse_template};
 
 /// Prints nodes as `Kind(children)` and tokens verbatim, skipping trivia and newlines.
 fn shape(node: NodeRef<'_>) -> String {
@@ -109,15 +107,6 @@ fn trivia_attaches_to_the_outermost_node() {
         root,
         [Attribute, Whitespace, LineComment, Newline, BlockComment, Whitespace, Attribute, Newline]
     );
-}
-
-#[test]
-fn path_to_runs_from_root_to_leaf() {
-    let tree = parse_body("b {\n  a = [1, x]\n}\n");
-    let path: Vec<SyntaxKind> = tree.path_to(14).into_iter().map(NodeRef::kind).collect();
-    assert_eq!(path, [Body, Block, Body, Attribute, Tuple, Variable]);
-    let last: Vec<SyntaxKind> = tree.path_to(18).into_iter().map(NodeRef::kind).collect();
-    assert_eq!(last, [Body, Newline]);
 }
 
 /// Subtrees of more than 2^24 nodes still report the right size, start and end.

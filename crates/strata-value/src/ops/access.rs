@@ -17,23 +17,6 @@ impl Value {
         Ok(has_index(self, key)?.value(self.marks() | key.marks()))
     }
 
-    /// Returns an attribute with the object's marks added. An unknown object gives an unknown
-    /// result.
-    pub fn get_attr(&self, name: Key) -> Result<Self, OperationError> {
-        let attribute = match self.content() {
-            Kind::Object(map) => map.get(name).cloned(),
-            Kind::Unknown(u) => match &u.ty {
-                Type::Dynamic => Some(Self::dynamic()),
-                Type::Object(ty) => ty.get(name).map(|a| Self::unknown_of(a.ty.clone())),
-                _ => return Err(OperationError::NotACollection),
-            },
-            Kind::Null => return Err(OperationError::Null),
-            _ => return Err(OperationError::NotACollection),
-        };
-        let attribute = attribute.ok_or(OperationError::NoSuchElement)?;
-        Ok(attribute.marked(self.marks()))
-    }
-
     /// Returns the length of a list, set, map, tuple or object, with [`COUNT_PRECISION`].
     ///
     /// The length of an unknown tuple or object follows from its type. Other unknown collections,

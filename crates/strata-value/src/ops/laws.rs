@@ -187,8 +187,8 @@ proptest! {
         let (turned_x, turned_y) = (turned(&x), turned(&y));
         prop_assert_eq!(x.equals(&turned_x), Value::bool(true));
         prop_assert_eq!(turned_x.equals(&turned_y), x.equals(&y));
-        let operations: [Binary; 4] =
-            [Value::union, Value::intersection, Value::without_elements, Value::symmetric_difference];
+        let operations: [Binary; 3] =
+            [Value::union, Value::intersection, Value::without_elements];
         for operation in operations {
             prop_assert_eq!(operation(&turned_x, &turned_y), operation(&x, &y));
         }
@@ -207,9 +207,6 @@ proptest! {
         let common = x.intersection(&y).expect("sets");
         prop_assert_eq!(count(&union) + count(&common), count(&x) + count(&y));
         prop_assert_eq!(count(&x.without_elements(&y).expect("sets")), count(&x) - count(&common));
-        let difference = x.symmetric_difference(&y).expect("sets");
-        prop_assert_eq!(count(&difference), count(&union) - count(&common));
-        prop_assert_eq!(difference.union(&common).expect("sets").equals(&union), Value::bool(true));
     }
 
     #[test]

@@ -62,14 +62,6 @@ impl Value {
         self.combined(other, false, |a, b| a.iter().filter(|e| !has(b, e)).cloned().collect())
     }
 
-    /// Returns the elements that are in exactly one of two sets of the same type.
-    pub fn symmetric_difference(&self, other: &Self) -> Result<Self, OperationError> {
-        self.combined(other, false, |a, b| {
-            let only_a = a.iter().filter(|e| !has(b, e));
-            only_a.chain(b.iter().filter(|e| !has(a, e))).cloned().collect()
-        })
-    }
-
     /// The result is unknown if unknown elements could change it.
     fn combined(
         &self,

@@ -202,9 +202,6 @@ fn elements_are_found_by_position_and_key() {
     let tuple = Value::unknown_of(Type::tuple([Type::Bool, Type::String]));
     assert_eq!(tuple.index(&n("1")), Ok(Value::unknown_of(Type::String)));
     assert_eq!(tuple.length(), Ok(Value::count(2)));
-    let a = object(&[("a", n("1"))]).marked(Marks::SENSITIVE);
-    assert_eq!(a.get_attr(Key::new("a")), Ok(n("1").marked(Marks::SENSITIVE)));
-    assert_eq!(a.get_attr(Key::new("b")), Err(OperationError::NoSuchElement));
 }
 
 #[test]

@@ -140,7 +140,7 @@ fn write_error(error: PublishError) -> Failure {
             format!("cannot write `{}`: {source}", path.slashed()),
             "check that its directory exists, is writable and has free space",
         ),
-        other => refusal(other.message(), "run the command again"),
+        other @ PublishError::Changed { .. } => refusal(other.message(), "run the command again"),
     }
 }
 

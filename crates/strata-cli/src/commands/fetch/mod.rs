@@ -194,8 +194,8 @@ impl Context<'_> {
     }
 
     fn http(&self) -> strata_sources::Options {
-        let mut options = strata_sources::Options::default();
-        options.proxy_from_environment = true;
+        let mut options =
+            strata_sources::Options { proxy_from_environment: true, ..Default::default() };
         if let Some(seconds) = self.args.timeout {
             options.whole_limit = Duration::from_secs(seconds);
             options.connect_limit = options.connect_limit.min(options.whole_limit);

@@ -90,7 +90,9 @@ fn write_error(name: &str, error: &PublishError) -> Diagnostic {
                 .note("the file is left unchanged")
                 .hint("check that the file and its directory are writable")
         }
-        other => Diagnostic::error("fmt-write", other.message()).hint(other.help()),
+        other @ PublishError::Exists { .. } => {
+            Diagnostic::error("fmt-write", other.message()).hint(other.help())
+        }
     }
 }
 

@@ -23,14 +23,15 @@ pub(super) struct Explainer<'e> {
 impl Explainer<'_> {
     pub(super) fn text(&self, explanation: &Explanation, detail: Detail) -> String {
         let written = |origin| self.written(explanation, origin);
-        let mut options = TextOptions::default();
-        options.terms = self.fleet.map(<dyn AnyFleet>::terms).unwrap_or_default();
-        options.detail = detail;
-        options.is_full = self.global.verbose;
-        options.color = self.global.colors(&io::stdout());
-        options.is_for_terminal = crate::terminal::columns().is_some();
-        options.width = width();
-        options.written = Some(&written);
+        let options = TextOptions {
+            terms: self.fleet.map(<dyn AnyFleet>::terms).unwrap_or_default(),
+            detail,
+            is_full: self.global.verbose,
+            color: self.global.colors(&io::stdout()),
+            is_for_terminal: crate::terminal::columns().is_some(),
+            width: width(),
+            written: Some(&written),
+        };
         explanation.text_with(&options, self.sources)
     }
 

@@ -2,7 +2,9 @@
 
 use std::borrow::Cow;
 
-use strata_edit::format::{format, literals_are_clear};
+use strata_edit::format::format;
+
+use super::layout_law::literals_are_clear;
 
 #[track_caller]
 fn check(text: &str, expected: &str) {

@@ -1,6 +1,6 @@
 //! Formatter properties that hold for any input. Shared by a test and a fuzz target.
 
-use strata_edit::format::{edits, format, format_file, literals_are_clear};
+use strata_edit::format::{edits, format, format_file};
 use strata_syntax::{SyntaxKind, lex, parse_body};
 
 /// Formatting is idempotent, changes only spaces, preserves tokens and agrees with `edits`.
@@ -54,4 +54,28 @@ fn tokens(text: &str) -> Vec<(SyntaxKind, &str)> {
 
 fn without_spaces(text: &str) -> String {
     text.chars().filter(|c| !matches!(c, ' ' | '\t' | '\u{feff}')).collect()
+}
+
+/// Returns whether all quotes, heredocs and template sequences are properly closed.
+pub(crate) fn literals_are_clear(text: &str) -> bool {
+    let (mut quotes, mut heredocs, mut sequences) = (0_i64, 0_i64, 0_i64);
+    let mut after_less = false;
+    for token in lex(text) {
+        let is_less = token.kind == SyntaxKind::Less;
+        match token.kind {
+            SyntaxKind::QuotedNewline => return false,
+            // A malformed heredoc opener, such as `<<EOT ` with a trailing space.
+            SyntaxKind::Less if after_less => return false,
+            SyntaxKind::QuoteOpen => quotes += 1,
+            SyntaxKind::QuoteClose => quotes -= 1,
+            SyntaxKind::HeredocOpen => heredocs += 1,
+            SyntaxKind::HeredocClose => heredocs -= 1,
+            SyntaxKind::InterpolationOpen | SyntaxKind::DirectiveOpen => sequences += 1,
+            // `~}` lexes as `SequenceClose` even outside a sequence.
+            SyntaxKind::SequenceClose => sequences -= 1,
+            _ => {}
+        }
+        after_less = is_less;
+    }
+    (quotes, heredocs, sequences) == (0, 0, 0)
 }

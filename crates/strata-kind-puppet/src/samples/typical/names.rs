@@ -124,7 +124,7 @@ impl<'e> Nodes<'e> {
             match node {
                 NodeMatch::Name(name) => names.extend([name.as_str()]),
                 NodeMatch::Regex(source) => patterns.extend([source.as_str()]),
-                _ => {}
+                NodeMatch::Default => {}
             }
         }
         Self { code, all: code.nodes().collect(), names, patterns }

@@ -23,7 +23,6 @@ use crate::eval::tags::Tag;
 use crate::value::{self, View, text_of, view};
 use crate::{Language, lexer, opaque};
 pub(crate) use ruby::variables_set;
-pub use ruby::variables_set_by_ruby;
 
 /// What the text of one template or function names.
 #[derive(Default)]

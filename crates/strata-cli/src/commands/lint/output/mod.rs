@@ -178,9 +178,8 @@ impl Findings<'_> {
     }
 
     fn for_terminal(&self, names: &Names, global: Global) -> Vec<String> {
-        let mut look = Look::default();
-        look.color = global.colors(&io::stdout());
-        look.width = crate::terminal::columns();
+        let color = global.colors(&io::stdout());
+        let mut look = Look { color, width: crate::terminal::columns(), ..Look::default() };
         let (shown, folded) = in_reading_order(self.all, global.verbose);
         let render = |finding: &Diagnostic| {
             look.shows_values = (self.linted.is_ordinary)(finding, names);

@@ -58,7 +58,7 @@ impl HostPair<'_> {
                     || keys.iter().any(|key| code.is_read_outside_classes(key))
             }
             Range::Keys => !keys.is_empty(),
-            _ => !keys.is_empty() || comparison.code_may_differ,
+            Range::Code => !keys.is_empty() || comparison.code_may_differ,
         }
     }
 
@@ -66,7 +66,7 @@ impl HostPair<'_> {
         let action = match spot.range {
             Range::Files => "read any template or file",
             Range::Keys => "read any key",
-            _ => "run any code",
+            Range::Code => "run any code",
         };
         let reason = reason_of(&spot.cause);
         // `add_effects` finds an input by the bare reason. This doubt has more words, so set its input here.

@@ -24,10 +24,9 @@ use strata_ruby::syntax::{Kind, Node};
 use strata_value::{Key, Value};
 
 use super::Mentions;
-use crate::Language;
 use crate::ast::{Place, Variable};
+use crate::ruby::Parsed;
 use crate::ruby::nodes::word;
-use crate::ruby::{Parsed, parse_text};
 use file::RubyFile;
 pub(crate) use helpers::Helper;
 use reader::Reader;
@@ -126,13 +125,6 @@ fn variable(name: &str, path: &[Key]) -> Variable {
         variable.follow(word(*key));
     }
     variable
-}
-
-/// Lists the variables that a Ruby file may set, as in `scope['role'] = …` or `setvar('role', …)`.
-///
-/// If the file seems to set one but cannot be parsed, these are all its words.
-pub fn variables_set_by_ruby(text: &str) -> Vec<String> {
-    variables_set(text, || parse_text(text, Language::Ruby))
 }
 
 pub(crate) fn variables_set(text: &str, parse: impl FnOnce() -> Parsed) -> Vec<String> {

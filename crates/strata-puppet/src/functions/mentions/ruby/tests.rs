@@ -1,6 +1,6 @@
 use strata_value::{Key, Origin, Value};
 
-use super::{Helper, Mentions, variables_set_by_ruby};
+use super::{Helper, Mentions, variables_set};
 use crate::Language::{self, Erb, Ruby};
 use crate::ruby::{parse, parse_text};
 
@@ -122,7 +122,8 @@ fn a_function_sets_the_variables_that_it_names() {
         ("scope['a'] == 'b'", ""),
         ("setvar('a'", "setvar a"),
     ] {
-        assert_eq!(variables_set_by_ruby(ruby).join(" "), expected, "{ruby}");
+        let names = variables_set(ruby, || crate::ruby::parse_text(ruby, crate::Language::Ruby));
+        assert_eq!(names.join(" "), expected, "{ruby}");
     }
 }
 
