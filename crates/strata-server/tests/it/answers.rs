@@ -90,7 +90,7 @@ fn without_facts_no_page_calls_a_file_unread() {
         assert!(page.body().contains("This site has no facts"), "{target}");
         assert!(!page.body().contains("no host"), "{target}");
     }
-    assert!(get(&without, "/files/data/common.yaml").body().contains("wins without facts"));
+    assert!(get(&without, "/files/data/common.yaml").body().contains(" without facts</a>"));
     assert_eq!(api(&without, 200, "/site")["has_facts"], false);
 
     let with = explorer(&FILES[2..]);
