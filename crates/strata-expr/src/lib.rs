@@ -34,3 +34,6 @@ pub use field_reads::{FieldRead, FieldReads};
 pub use names::{Names, Signature, Type};
 pub use program::{Program, Reference, compile};
 pub use strata_diagnostics::messages::EXPR as PAGES;
+
+/// What each error calls an unknown value. A host may pass one, and an expression fails as soon as it needs its content.
+pub const UNKNOWN: &str = "an unknown value";

@@ -7,17 +7,23 @@ use hashbrown::HashMap;
 use strata_ccm::document::{Document, LevelReport, Outcome, plain_data, whole_numbers};
 use strata_ccm::environment::Environment;
 use strata_codec::yaml::Flavor;
-use strata_diagnostics::{Diagnostic, Diagnostics, SourceFile};
+use strata_diagnostics::{Diagnostic, Diagnostics, Severity, SourceFile};
 use strata_files::path::{join, parent};
 use strata_lookup::{Facts, Terms};
 use strata_merge::Lists;
+use strata_site::HostId;
+use strata_site::diff::DiffPaths;
+use strata_site::diff::tally::Tally;
+use strata_site::layers::diff::{LayerComparison, WantedKeys};
 use strata_site::layers::{
     Choice, Form, Layer, LayerId, LayeredFleet, Level, Reading, RootKey, Table, name_of,
 };
 use strata_site::model::source::span;
 use strata_site::model::{About, parallel};
+use strata_site::test::catalog::{BlankCatalog, TestedCatalog};
 use strata_value::{Entry, Key, Map, Origin, Value};
 
+use crate::check;
 use crate::lint::unread_section;
 
 pub(super) const ABOUT: &About = &About {
@@ -35,6 +41,8 @@ pub(crate) struct DocumentForm {
     pub warnings: Diagnostics,
     /// The section `ccm`, which has the resources of a CCM manifest.
     pub resources: Option<Value>,
+    /// The time for `now()`.
+    pub now: Option<i128>,
     /// Whether a host reads only one of the overrides.
     pub takes_first: bool,
 }
@@ -46,6 +54,35 @@ impl Form for DocumentForm {
 
     fn lists(&self) -> Lists {
         Lists::Append
+    }
+
+    fn may_read_more(&self, fleet: &LayeredFleet, host: HostId, key: Key) -> bool {
+        crate::ungathered::may_set(fleet, host, key)
+    }
+
+    fn further_edits(
+        &self,
+        comparison: &LayerComparison<'_>,
+        _: &[Vec<HostId>],
+        is_wanted: WantedKeys<'_>,
+        paths: DiffPaths<'_>,
+    ) -> Tally {
+        let mut tally = crate::diff::ungathered::edits(comparison, is_wanted, paths);
+        if is_wanted.is_none() && self.resources.is_some() {
+            crate::diff::ccm::add_refusals(comparison, &mut tally);
+        }
+        tally
+    }
+
+    fn tested_catalog<'f>(
+        &self,
+        fleet: &'f LayeredFleet,
+        host: HostId,
+    ) -> Result<Box<dyn TestedCatalog + 'f>, Diagnostics> {
+        let found = check::of_ccm_manifest(fleet, host);
+        let is_unchecked = found.iter().any(|message| message.severity == Severity::Note);
+        check::require_no_errors(found)?;
+        Ok(Box::new(if is_unchecked { BlankCatalog::Unknown } else { BlankCatalog::Empty }))
     }
 
     fn main_file(&self) -> Option<&Arc<SourceFile>> {
@@ -137,6 +174,7 @@ pub(super) fn read(
             warnings: document.warnings().clone(),
             resources: root.get("ccm".into()).cloned(),
             file,
+            now: reading.now,
             takes_first,
         }),
         choices,

@@ -26,6 +26,7 @@
 #![allow(missing_docs, reason = "only other crates of Strata use most items")]
 
 pub mod catalog;
+mod check;
 pub mod compile;
 mod credentials;
 mod diff;
@@ -43,11 +44,12 @@ mod project;
 mod settings;
 mod site;
 mod test;
+mod ungathered;
 
 pub use diff::diff;
 pub use find::ProjectKind;
 pub use lock::{LockUpdate, ModuleLocker};
 pub use manifest::ABOUT;
 pub use open::{OpenProject, OutsideFiles, ProjectFiles, ProjectReading};
-pub use project::{Project, has_ccm_resources, lists_hosts};
+pub use project::{Project, has_ccm_resources};
 pub use settings::{EnvironmentFact, find_facts};

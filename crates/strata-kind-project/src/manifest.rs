@@ -12,8 +12,9 @@ use strata_lookup::Facts;
 use strata_manifest::layers::{Inspector, LayerRule};
 use strata_manifest::{Configuration, Resolved};
 use strata_site::HostId;
-use strata_site::diff::{Diff, Group, Ledger};
-use strata_site::layers::diff::LayerComparison;
+use strata_site::diff::tally::Tally;
+use strata_site::diff::{Diff, DiffPaths, Group, Ledger};
+use strata_site::layers::diff::{LayerComparison, WantedKeys};
 use strata_site::layers::values::located;
 use strata_site::layers::{
     Choice, Evaluation, Form, Layer, LayerId, LayeredFleet, Level, NamedValue, Reading, RootKey,
@@ -22,8 +23,7 @@ use strata_site::layers::{
 use strata_site::model::hosts::Column;
 use strata_site::model::{About, SecretInputs, parallel};
 use strata_site::secrets::PublishingFilter;
-use strata_site::test::catalog::Expectation;
-use strata_site::test::expression::Truth;
+use strata_site::test::catalog::TestedCatalog;
 use strata_value::{Key, Map, Origin, Value};
 
 use crate::catalog::catalog_column;
@@ -78,6 +78,20 @@ impl Form for ManifestForm {
         evaluate_name(name)
     }
 
+    fn may_read_more(&self, fleet: &LayeredFleet, host: HostId, key: Key) -> bool {
+        crate::ungathered::may_set(fleet, host, key)
+    }
+
+    fn further_edits(
+        &self,
+        comparison: &LayerComparison<'_>,
+        _: &[Vec<HostId>],
+        is_wanted: WantedKeys<'_>,
+        paths: DiffPaths<'_>,
+    ) -> Tally {
+        crate::diff::ungathered::edits(comparison, is_wanted, paths)
+    }
+
     fn main_file(&self) -> Option<&Arc<SourceFile>> {
         Some(&self.file)
     }
@@ -94,13 +108,12 @@ impl Form for ManifestForm {
         catalog_column(fleet)
     }
 
-    fn check_catalog(
+    fn tested_catalog<'f>(
         &self,
-        fleet: &LayeredFleet,
+        fleet: &'f LayeredFleet,
         host: HostId,
-        expectations: &[&Expectation],
-    ) -> Result<Vec<Truth>, Diagnostics> {
-        crate::test::check(fleet, host, expectations)
+    ) -> Result<Box<dyn TestedCatalog + 'f>, Diagnostics> {
+        crate::test::catalog(fleet, host)
     }
 
     fn add_used_secrets(&self, fleets: OldAndNew<&LayeredFleet>, used: &mut SecretInputs) {

@@ -3,11 +3,9 @@
 use std::sync::Arc;
 
 use strata_lookup::Facts;
-use strata_manifest::Configuration;
 use strata_site::About;
 use strata_site::layers::{LayeredFleet, Table};
 
-use crate::catalog::configuration_of;
 use crate::document::{self, DocumentForm};
 use crate::{ProjectReading, manifest};
 
@@ -66,7 +64,3 @@ pub fn has_ccm_resources(fleet: &LayeredFleet) -> bool {
     matches!(fleet.form(), Some(DocumentForm { resources: Some(_), .. }))
 }
 
-/// Whether the configuration of a fleet calls `hosts`.
-pub fn lists_hosts(fleet: &LayeredFleet) -> bool {
-    configuration_of(fleet).is_some_and(Configuration::lists_hosts)
-}

@@ -15,7 +15,7 @@ use strata_repository::{
 use strata_site::layers::{LayeredFleet, Reading};
 use strata_site::{About, AnyFleet, parallel};
 
-use crate::lint::refusals::{Refusals, listing_errors};
+use crate::lint::refusals::listing_errors;
 use crate::lint::{Depth, lint};
 use crate::outside::project_reading;
 use crate::{EnvironmentFact, Project};
@@ -82,14 +82,8 @@ impl SiteKind for ProjectSite {
                 &site.settings,
             );
         }
-        layers::lint(site, options, &|reading, fleet, settings| {
-            let refusals = Refusals { reading, of_listing: &of_listing };
-            lint(
-                fleet,
-                settings,
-                if options.catalogs { Depth::Run(&refusals) } else { Depth::Values },
-            )
-        })
+        let depth = if options.catalogs { Depth::Run(&of_listing) } else { Depth::Values };
+        layers::lint(site, options, &|fleet, settings| lint(fleet, settings, depth))
     }
 
     fn reads(&self, site: &OpenSite, paths: &[PathBuf]) -> Vec<PathBuf> {

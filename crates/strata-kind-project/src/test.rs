@@ -1,43 +1,57 @@
-//! Checks the resources that a test expects of a host.
+//! The resources of a host, as tests see them.
 
 use strata_diagnostics::Diagnostics;
 use strata_site::layers::LayeredFleet;
-use strata_site::test::catalog::{Expectation, FoundResource, judge};
-use strata_site::test::expression::Truth;
-use strata_site::{HostId, State};
+use strata_site::test::catalog::{BlankCatalog, FoundResource, FoundResources, TestedCatalog};
+use strata_site::{HostId, ResourceGlob};
+use strata_value::Value;
 
-use crate::catalog::compile;
+use crate::catalog::{Compiled, CompiledResource, compile};
 
-pub(crate) fn check(
+pub(crate) fn catalog(
     fleet: &LayeredFleet,
     host: HostId,
-    expectations: &[&Expectation],
-) -> Result<Vec<Truth>, Diagnostics> {
-    let compiled = match compile(fleet, host) {
-        Ok(compiled) => compiled,
-        Err(failure) if failure.is_opaque() => {
-            return Ok(expectations.iter().map(|_| Truth::Unknown).collect());
+) -> Result<Box<dyn TestedCatalog + '_>, Diagnostics> {
+    match compile(fleet, host) {
+        Ok(compiled) => Ok(Box::new(compiled)),
+        Err(failure) if failure.is_opaque() => Ok(Box::new(BlankCatalog::Unknown)),
+        Err(failure) => Err(failure.into()),
+    }
+}
+
+impl TestedCatalog for Compiled<'_> {
+    fn is_accepted(&self) -> Result<bool, Diagnostics> {
+        self.check()?;
+        Ok(!self.may_fail())
+    }
+
+    fn named(&self, name: &ResourceGlob) -> FoundResources {
+        self.found(|resource| name.matches_id(&resource.ty.to_string(), &resource.id))
+    }
+
+    fn of_type(&self, ty: Option<&str>) -> FoundResources {
+        self.found(|resource| match ty {
+            Some(ty) => resource.ty.to_string().eq_ignore_ascii_case(ty),
+            None => !resource.is_output(),
+        })
+    }
+}
+
+impl Compiled<'_> {
+    fn found(&self, is_wanted: impl Fn(&CompiledResource) -> bool) -> FoundResources {
+        let mut list = Vec::new();
+        for resource in self.resources.iter().filter(|resource| is_wanted(resource)) {
+            let attributes = self.attributes(resource).map_values(|_, entry| {
+                if resource.is_opaque(entry.key) { Value::dynamic() } else { entry.value.clone() }
+            });
+            list.push(FoundResource {
+                id: resource.id.clone(),
+                location: self.location(resource),
+                attributes,
+                may_have_more: false,
+                is_certain: true,
+            });
         }
-        Err(failure) => return Err(failure.into()),
-    };
-    let one = |expectation: &&Expectation| {
-        let Expectation::Resource { reference, attributes } = expectation else {
-            return if compiled.may_fail() { Truth::Unknown } else { Truth::Holds };
-        };
-        let resource = compiled.resources.iter().find(|resource| resource.id == *reference);
-        let found = resource.map(|resource| FoundResource {
-            reference: reference.clone(),
-            location: compiled.location(resource),
-            attribute: Box::new(|name| {
-                let value = compiled.attributes(resource).get(name).cloned();
-                if resource.is_opaque(name) {
-                    State::Unknown
-                } else {
-                    value.map_or(State::Missing, State::Value)
-                }
-            }),
-        });
-        judge(reference, found, attributes.as_ref())
-    };
-    Ok(expectations.iter().map(one).collect())
+        FoundResources { list, may_be_more: false }
+    }
 }

@@ -4,14 +4,14 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::sync::{Arc, Mutex, PoisonError};
 
 use strata_files::Files;
-use strata_hiera::{Facts, Tree};
+use strata_hiera::{Decrypt, Facts, Tree};
 use strata_puppet::ParsedFiles;
+use strata_site::model::{Ciphertext, DEFAULT_ENVIRONMENT, HostId, parallel};
 
 use super::code::LazyCode;
 use super::hierarchy::{Reach, is_data};
 use super::hosts::Assume;
 use super::{Fleet, Site};
-use strata_site::model::{Ciphertext, DEFAULT_ENVIRONMENT, HostId, parallel};
 
 /// Reads the code of each environment once, for all sites and fleets of trees that share a
 /// [`Store`](strata_hiera::Store). After the code has changed, use [`Self::without`] or a new one.
@@ -20,9 +20,16 @@ pub struct Builder {
     code: Mutex<Vec<LazyCode>>,
     /// One for each source map.
     parsed: Mutex<Vec<Arc<ParsedFiles>>>,
+    /// Without it, fleets compare encrypted strings as they are written.
+    decrypt: Option<Arc<dyn Decrypt>>,
 }
 
 impl Builder {
+    /// Its fleets decrypt the values of keys. In catalogs, those stay opaque.
+    pub fn with_decrypt(decrypt: Arc<dyn Decrypt>) -> Self {
+        Self { decrypt: Some(decrypt), ..Self::default() }
+    }
+
     /// See [`Site::new`].
     pub fn site(&self, tree: Tree, facts: &[Facts]) -> Site {
         let code = self.code_of(&tree);
@@ -56,7 +63,7 @@ impl Builder {
         let code = self.code_of(&tree);
         let hosts: Arc<[Facts]> = [host.clone()].into();
         let index = |code: &LazyCode, modules: &BTreeSet<String>| {
-            site_of_fleet(tree.twin(), &[&host], code.clone(), Reach::OwnFiles, Some(modules))
+            self.site_of_fleet(tree.twin(), &[&host], code.clone(), Reach::OwnFiles, Some(modules))
         };
         let fleet_of = |site| Fleet::of_sites(&hosts, vec![(site, vec![0].into())]);
 
@@ -101,7 +108,11 @@ impl Builder {
     fn keeping(&self, is_current: impl Fn(&str, &[u8]) -> bool) -> Self {
         let stores = self.parsed.lock().unwrap_or_else(PoisonError::into_inner);
         let kept = stores.iter().map(|store| Arc::new(store.keeping(&is_current)));
-        Self { code: Mutex::default(), parsed: Mutex::new(kept.collect()) }
+        Self {
+            code: Mutex::default(),
+            parsed: Mutex::new(kept.collect()),
+            decrypt: self.decrypt.clone(),
+        }
     }
 
     /// Like [`Self::without`], if only the content of one file has changed, and that is known as Puppet code or a template.
@@ -157,7 +168,7 @@ impl Builder {
         for (tree, ids) in parts {
             let facts: Vec<_> = ids.iter().map(|id| &hosts[*id as usize]).collect();
             let code = self.code_of(&tree);
-            sites.push((site_of_fleet(tree, &facts, code, reach, None), ids.into()));
+            sites.push((self.site_of_fleet(tree, &facts, code, reach, None), ids.into()));
         }
         Fleet::of_sites(hosts, sites)
     }
@@ -173,6 +184,19 @@ impl Builder {
         code
     }
 
+    fn site_of_fleet(
+        &self,
+        tree: Tree,
+        facts: &[&Facts],
+        code: LazyCode,
+        reach: Reach,
+        modules: Option<&BTreeSet<String>>,
+    ) -> Site {
+        let decrypt = self.decrypt.clone().unwrap_or_else(|| Arc::new(Ciphertext));
+        let tree = tree.in_checkout().with_decrypt(decrypt);
+        Site::index(tree, facts, code, Assume::Complete, reach, modules)
+    }
+
     fn parsed_files_of(&self, tree: &Tree) -> Arc<ParsedFiles> {
         let mut known = self.parsed.lock().unwrap_or_else(PoisonError::into_inner);
         if let Some(store) = known.iter().find(|store| Arc::ptr_eq(store.sources(), tree.sources()))
@@ -183,16 +207,4 @@ impl Builder {
         known.push(Arc::clone(&store));
         store
     }
-}
-
-fn site_of_fleet(
-    tree: Tree,
-    facts: &[&Facts],
-    code: LazyCode,
-    reach: Reach,
-    modules: Option<&BTreeSet<String>>,
-) -> Site {
-    // A fleet has no key, so encrypted strings are compared as they are written.
-    let tree = tree.in_checkout().with_decrypt(Arc::new(Ciphertext));
-    Site::index(tree, facts, code, Assume::Complete, reach, modules)
 }

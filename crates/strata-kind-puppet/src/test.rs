@@ -1,62 +1,97 @@
-//! Checks the classes and resources that a test expects of a host.
+//! The classes and resources of a host, as tests see them.
 
 use strata_diagnostics::Diagnostics;
 use strata_puppet::catalog::{Resource, forms};
 use strata_site::model::marks::hidden_if;
-use strata_site::test::catalog::{Expectation, FoundResource, failure, judge};
-use strata_site::test::expression::Truth;
-use strata_site::{HostId, State};
-use strata_value::{Key, Map};
+use strata_site::test::catalog::{FoundResource, FoundResources, TestedCatalog};
+use strata_site::{HostId, ResourceGlob};
+use strata_value::{Key, Map, Value};
 
 use crate::Fleet;
 use crate::catalog::{HostCatalog, hides_classes};
 
-pub(crate) fn check(
-    fleet: &Fleet,
-    host: HostId,
-    expectations: &[&Expectation],
-) -> Result<Vec<Truth>, Diagnostics> {
-    let catalog = fleet.catalog(host)?;
-    let one = |expectation: &&Expectation| match expectation {
-        Expectation::Compiles => match fleet.check_run(host, &catalog).errors.into_iter().next() {
-            Some(error) => Truth::Fails(failure(fleet, host, &error.into())),
-            None if fleet.has_samples() && hides_classes(&catalog) => Truth::Unknown,
-            None => Truth::Holds,
-        },
-        Expectation::Resource { reference, attributes } => {
-            check_resource(&catalog, reference, attributes.as_ref())
-        }
-    };
-    Ok(expectations.iter().map(one).collect())
+pub(crate) struct TestedHost<'f> {
+    pub fleet: &'f Fleet,
+    pub host: HostId,
+    pub catalog: HostCatalog,
 }
 
-fn check_resource(catalog: &HostCatalog, reference: &str, expected: Option<&Map>) -> Truth {
-    let resource = catalog
-        .catalog
-        .resources
-        .iter()
-        .find(|resource| resource.is_collected && resource.is_named(reference));
-    if resource.map_or_else(
-        || catalog.catalog.may_have(reference),
-        |resource| resource.condition.is_some(),
-    ) {
-        return Truth::Unknown;
-    }
-    let found = resource.map(|resource| FoundResource {
-        reference: resource.reference(),
-        location: catalog.location(resource),
-        attribute: Box::new(|name| attribute_of(resource, name)),
-    });
-    judge(reference, found, expected)
-}
-
-fn attribute_of(resource: &Resource, name: Key) -> State {
-    match resource.parameters.get(name) {
-        None if resource.other_parameters.is_some() => State::Unknown,
-        None => State::Missing,
-        Some(value) if forms::is_opaque(value) => State::Unknown,
-        Some(value) => {
-            State::Value(hidden_if(forms::has_secret(value), &forms::plain(&value.unmark_deep().0)))
+impl TestedCatalog for TestedHost<'_> {
+    fn is_accepted(&self) -> Result<bool, Diagnostics> {
+        match self.fleet.check_run(self.host, &self.catalog).errors.into_iter().next() {
+            Some(error) => Err(error.into()),
+            None => Ok(!(self.fleet.has_samples() && hides_classes(&self.catalog))),
         }
     }
+
+    fn named(&self, name: &ResourceGlob) -> FoundResources {
+        if name.is_pattern() {
+            let list = self.found(|resource| name.matches_reference(&resource.reference()));
+            let ty = name.as_str().split_once('[').map(|(ty, _)| ty).filter(|ty| !ty.contains('*'));
+            return FoundResources {
+                list,
+                may_be_more: self.may_lack(ty) || self.has_opaque_title(ty),
+            };
+        }
+        // A catalog has each name once.
+        let list = self.found(|resource| resource.is_named(name.as_str()));
+        FoundResources {
+            may_be_more: list.is_empty() && self.catalog.catalog.may_have(name.as_str()),
+            list,
+        }
+    }
+
+    fn of_type(&self, ty: Option<&str>) -> FoundResources {
+        FoundResources {
+            list: self.found(|resource| is_of(ty, resource.ty)),
+            may_be_more: self.may_lack(ty),
+        }
+    }
+}
+
+impl TestedHost<'_> {
+    fn found(&self, is_wanted: impl Fn(&Resource) -> bool) -> Vec<FoundResource> {
+        let mut list = Vec::new();
+        for resource in &self.catalog.catalog.resources {
+            if resource.is_collected && is_wanted(resource) {
+                list.push(FoundResource {
+                    id: resource.reference(),
+                    location: self.catalog.location(resource),
+                    attributes: attributes_of(resource),
+                    may_have_more: resource.other_parameters.is_some(),
+                    is_certain: resource.condition.is_none(),
+                });
+            }
+        }
+        list
+    }
+
+    /// Whether Ruby, a missing module or a collector may add resources of a type.
+    fn may_lack(&self, ty: Option<&str>) -> bool {
+        let mut gaps = self.catalog.catalog.gaps.iter();
+        gaps.any(|gap| gap.collects.is_none_or(|collected| is_of(ty, collected)))
+    }
+
+    fn has_opaque_title(&self, ty: Option<&str>) -> bool {
+        let mut resources = self.catalog.catalog.resources.iter();
+        resources.any(|resource| is_of(ty, resource.ty) && forms::is_opaque(&resource.title))
+    }
+}
+
+fn is_of(wanted: Option<&str>, ty: &str) -> bool {
+    wanted.is_none_or(|wanted| wanted.eq_ignore_ascii_case(ty))
+}
+
+/// The title counts as an attribute.
+fn attributes_of(resource: &Resource) -> Map {
+    let parameters = resource.parameters.iter().map(|entry| (entry.key, &entry.value));
+    let all = parameters.chain([(Key::new("title"), &resource.title)]);
+    all.map(|(name, value)| (name, as_data(value))).collect()
+}
+
+fn as_data(value: &Value) -> Value {
+    if forms::is_opaque(value) {
+        return Value::dynamic();
+    }
+    hidden_if(forms::has_secret(value), &forms::plain(&value.unmark_deep().0))
 }

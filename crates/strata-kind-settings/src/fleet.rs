@@ -165,13 +165,13 @@ pub(crate) fn host_of_environment(name: &str, files: &[String]) -> Facts {
     host.with_name(name)
 }
 
-/// The reverse of [`host_of_environment`].
+/// The reverse of `host_of_environment`.
 pub fn files_of_environment(host: &Facts) -> Vec<&str> {
     let files = host.values.get(Key::new(FILES)).and_then(Value::as_seq);
     files.into_iter().flat_map(|all| all.iter().filter_map(Value::as_str)).collect()
 }
 
-/// Merges the files of each environment. The hosts come from [`host_of_environment`].
+/// Merges the files of each environment. The hosts come from `host_of_environment`.
 pub(crate) fn fleet_of(reading: &Reading, hosts: &Arc<[Facts]>) -> LayeredFleet {
     LayeredFleet::new(ABOUT, read(reading, hosts), reading, hosts)
 }

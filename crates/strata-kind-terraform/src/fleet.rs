@@ -14,11 +14,9 @@ use strata_site::layers::{
     Choice, Evaluation, Form, Layer, LayeredFleet, Level, NamedValue, Reading, RootKey, Table,
     of_hcl,
 };
-use strata_site::model::records::SENSITIVE;
 use strata_site::model::{About, HostId, Location, State, host_name, parallel};
-use strata_site::secrets::{EncryptedKeys, InputMarker, content};
-use strata_site::test::catalog::Expectation;
-use strata_site::test::expression::Truth;
+use strata_site::secrets::{EncryptedKeys, InputMarker};
+use strata_site::test::catalog::TestedCatalog;
 use strata_terraform::stacks::{Checkout, OpenStack, Repository, StackDefinition};
 use strata_terraform::{
     Cause, Data, DroppedMember, Module, VariableFile, altered_functions, placeholder,
@@ -89,7 +87,7 @@ pub(crate) fn host_of_stack(stack: &StackDefinition, repository: &Repository) ->
     Facts::from(Map::from_iter(facts)).with_name(&stack.name)
 }
 
-/// The reverse of [`host_of_stack`]. The paths of the result start at the top of the repository.
+/// The reverse of `host_of_stack`. The paths of the result start at the top of the repository.
 pub(crate) fn stack_of_host(host: &Facts, repository: &Repository) -> StackDefinition {
     let fact = |name| host.values.get(Key::new(name));
     let text = |value: &Value| value.as_str().map(str::to_owned);
@@ -107,7 +105,7 @@ pub(crate) fn stack_of_host(host: &Facts, repository: &Repository) -> StackDefin
     stack.seen_from_top(&repository.scope)
 }
 
-/// Evaluates the variables of some stacks. The hosts come from [`host_of_stack`].
+/// Evaluates the variables of some stacks. The hosts come from `host_of_stack`.
 pub fn fleet_of(checkout: Checkout, reading: &Reading, hosts: &Arc<[Facts]>) -> LayeredFleet {
     LayeredFleet::new(ABOUT, read(checkout, reading, hosts), reading, hosts)
 }
@@ -349,14 +347,13 @@ impl Form for Stacks {
         self.unknown_in_code[host as usize].contains(&key)
     }
 
-    fn check_catalog(
+    fn tested_catalog<'f>(
         &self,
-        fleet: &LayeredFleet,
+        fleet: &'f LayeredFleet,
         host: HostId,
-        expectations: &[&Expectation],
-    ) -> Result<Vec<Truth>, Diagnostics> {
+    ) -> Result<Box<dyn TestedCatalog + 'f>, Diagnostics> {
         let items = self.evaluate(&fleet.hosts[host as usize], Module::items)?;
-        crate::test::check(fleet, &items, expectations)
+        Ok(Box::new(crate::test::TestedStack::new(fleet, items)?))
     }
 
     fn planned_resources(
@@ -368,11 +365,7 @@ impl Form for Stacks {
         let mut resources = Vec::new();
         for item in self.evaluate(&fleet.hosts[host as usize], Module::items)? {
             if item.has_objects {
-                // `for_each` may have made a URL the key of an instance.
-                let mut address = item.address.clone();
-                for password in content::url_passwords(&item.address) {
-                    address = address.replace(password, SENSITIVE);
-                }
+                let address = crate::test::without_passwords(&item.address);
                 resources.push((address, Location::at(item.span.start, &fleet.sources)));
             }
         }

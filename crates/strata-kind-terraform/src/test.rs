@@ -1,58 +1,114 @@
-//! Checks the resources that a test expects of a stack.
+//! The resources of a stack, as tests see them.
 
 use strata_diagnostics::Diagnostics;
+use strata_site::diff::subject::type_of;
 use strata_site::layers::{LayeredFleet, of_hcl};
 use strata_site::secrets::content;
-use strata_site::test::catalog::{Expectation, FoundResource, judge};
-use strata_site::test::expression::Truth;
-use strata_site::{Location, State};
+use strata_site::test::catalog::{FoundResource, FoundResources, TestedCatalog};
+use strata_site::{Location, ResourceGlob};
 use strata_terraform::{Item, ItemKind};
-use strata_value::{Key, Step};
+use strata_value::{Key, Map, Value};
 
-pub(crate) fn check(
-    fleet: &LayeredFleet,
-    items: &[Item],
-    expectations: &[&Expectation],
-) -> Result<Vec<Truth>, Diagnostics> {
-    for item in items {
-        item.value.as_ref().map_err(Clone::clone)?;
-    }
-    let one = |expectation: &&Expectation| {
-        let Expectation::Resource { reference, attributes } = expectation else {
-            return Truth::Holds;
-        };
-        let item = items.iter().find(|item| item.address == *reference);
-        let may_be_meant = |item: &Item| {
-            let block = item.address.split_once("[*]").map(|(block, _)| block);
-            block.is_some_and(|block| {
-                reference
-                    .strip_prefix(block)
-                    .is_some_and(|rest| rest.starts_with(['[', '.']) || rest.is_empty())
-            })
-        };
-        if item.is_none() && items.iter().any(may_be_meant) {
-            return Truth::Unknown;
+/// Stands in an address for instances whose number is unknown.
+const ANY_INSTANCE: &str = "[*]";
+
+pub(crate) struct TestedStack<'f> {
+    fleet: &'f LayeredFleet,
+    items: Vec<Item>,
+}
+
+impl<'f> TestedStack<'f> {
+    /// Fails if an item does.
+    pub(crate) fn new(fleet: &'f LayeredFleet, items: Vec<Item>) -> Result<Self, Diagnostics> {
+        for item in &items {
+            item.value.as_ref().map_err(Clone::clone)?;
         }
-        let found = item.map(|item| FoundResource {
-            reference: reference.clone(),
-            location: Location::at(item.span.start, &fleet.sources),
-            attribute: Box::new(|name| argument_of(item, name)),
+        Ok(Self { fleet, items })
+    }
+
+    fn found(&self, is_wanted: impl Fn(&Item) -> bool) -> Vec<FoundResource> {
+        let mut list = Vec::new();
+        for item in self.items.iter().filter(|item| is_wanted(item)) {
+            list.push(FoundResource {
+                id: without_passwords(&item.address),
+                location: Location::at(item.span.start, &self.fleet.sources),
+                attributes: arguments_of(item),
+                may_have_more: false,
+                is_certain: !item.address.contains(ANY_INSTANCE),
+            });
+        }
+        list
+    }
+}
+
+impl TestedCatalog for TestedStack<'_> {
+    fn is_accepted(&self) -> Result<bool, Diagnostics> {
+        Ok(true)
+    }
+
+    fn named(&self, name: &ResourceGlob) -> FoundResources {
+        let list = self.found(|item| {
+            item.address == name.as_str()
+                || item.kind != ItemKind::Text
+                    && name.matches_id(type_of(&item.address), &item.address)
         });
-        judge(reference, found, attributes.as_ref())
-    };
-    Ok(expectations.iter().map(one).collect())
+        let may_hide_it = |item: &Item| {
+            let block = match item.address.split_once(ANY_INSTANCE) {
+                Some((block, _)) => block,
+                None if is_unread_module(item) => &item.address,
+                None => return false,
+            };
+            let is_inside =
+                name.as_str().strip_prefix(block).is_some_and(|rest| rest.starts_with(['[', '.']));
+            let start_of_pattern = name.as_str().split_once('*').map(|(start, _)| start);
+            is_inside
+                || is_unread_module(item)
+                    && start_of_pattern.is_some_and(|start| block.starts_with(start))
+        };
+        FoundResources { list, may_be_more: self.items.iter().any(may_hide_it) }
+    }
+
+    fn of_type(&self, ty: Option<&str>) -> FoundResources {
+        let list = self.found(|item| {
+            item.has_objects
+                && !is_unread_module(item)
+                && ty.is_none_or(|ty| type_of(&item.address) == ty)
+        });
+        FoundResources { list, may_be_more: self.items.iter().any(is_unread_module) }
+    }
+}
+
+/// `for_each` may have made a URL the key of an instance.
+pub(crate) fn without_passwords(address: &str) -> String {
+    let mut shown = address.to_owned();
+    for password in content::url_passwords(address) {
+        shown = shown.replace(password, strata_site::records::SENSITIVE);
+    }
+    shown
+}
+
+fn is_unread_module(item: &Item) -> bool {
+    item.has_objects && type_of(&item.address) == "module"
 }
 
 /// An output or a local has the one attribute `value`.
-fn argument_of(item: &Item, name: Key) -> State {
-    let value = match (&item.value, item.kind) {
-        (Ok(whole), ItemKind::Value) if name.as_str() == Some("value") => Some(whole),
-        (Ok(whole), ItemKind::Block) => whole.step(Step::Key(name)),
-        _ => None,
-    };
-    match value {
-        Some(value) if value.contains_unknown() => State::Unknown,
-        Some(value) => State::Value(content::mark(&of_hcl(value))),
-        None => State::Missing,
+fn arguments_of(item: &Item) -> Map {
+    match (&item.value, item.kind) {
+        (Ok(whole), ItemKind::Value) => Map::from_iter([(Key::new("value"), as_data(whole))]),
+        (Ok(whole), ItemKind::Block) => as_data(whole).as_map().cloned().unwrap_or_default(),
+        _ => Map::default(),
+    }
+}
+
+/// Keeps the unknown parts, so that a policy can still read a known tag beside an unknown one.
+fn as_data(value: &Value) -> Value {
+    if !value.contains_unknown() {
+        content::mark(&of_hcl(value))
+    } else if let Some(map) = value.as_map() {
+        Value::map(map.map_values(|_, entry| as_data(&entry.value)))
+    } else if let Some(list) = value.as_seq() {
+        Value::list(list.iter().map(as_data).collect::<Vec<_>>())
+    } else {
+        Value::dynamic()
     }
 }

@@ -36,7 +36,7 @@ pub struct Aliases {
 pub struct Verdict {
     /// The mismatches that are certain, up to [`MAX_PROBLEMS`](super::MAX_PROBLEMS).
     pub problems: Vec<Problem>,
-    /// Whether a part could not be checked without the content of an [`UNKNOWN`] string.
+    /// Whether a part could not be checked without the content of an `UNKNOWN` string.
     pub needs_content: bool,
     /// Whether a part could not be checked because an alias is missing, a type needs evaluation or
     /// a regular expression cannot be run.

@@ -168,7 +168,7 @@ impl ParsedFile {
         .names_of_host()
     }
 
-    /// The signatures of a manifest of `module`, after [`Signatures::compute_names`].
+    /// The signatures of a manifest of `module`, after `Signatures::compute_names`.
     pub fn manifest_signatures(
         &self,
         module: Option<&str>,

@@ -22,6 +22,7 @@ pub use fleet::code::{Call, Parameter};
 pub use fleet::file::{AnyFile, Fate, LevelName, LevelOfHost, Place};
 pub use fleet::listing::Line;
 pub use model::{
-    About, Ciphertext, DEFAULT_ENVIRONMENT, Error, HostId, Location, Row, Sample, Selection, State,
-    facts_changed, host_label, host_name, host_noun, parallel, paths, records, unknown_fact,
+    About, Ciphertext, DEFAULT_ENVIRONMENT, Error, HostId, Location, ResourceGlob, Row, Sample,
+    Selection, State, facts_changed, host_label, host_name, host_noun, parallel, paths, records,
+    unknown_fact,
 };

@@ -84,7 +84,7 @@ pub(crate) fn run(
 
 struct Table<'f> {
     fleet: &'f dyn AnyFleet,
-    /// See [`Workspace::label`](strata_workspace::Workspace::label).
+    /// See [`OpenSite::label`](strata_repository::OpenSite::label).
     site: Option<&'f str>,
     names: Vec<&'f str>,
     variables: Vec<&'f str>,

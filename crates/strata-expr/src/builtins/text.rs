@@ -78,6 +78,9 @@ fn string(cx: &mut Context<'_>, arguments: &[Value]) -> Outcome {
     if string_bytes(&arguments[0]).is_some() {
         return Ok(arguments[0].clone());
     }
+    if arguments[0].contains_unknown() {
+        return Err(format!("cannot print {}", crate::UNKNOWN));
+    }
     let mut out = Vec::new();
     write_text(&arguments[0], &mut out).map_err(|limit| limit.to_string())?;
     cx.budget.text(out.len())?;

@@ -7,6 +7,7 @@ use regex::bytes::{Regex, RegexBuilder};
 use strata_value::{Kind, Value};
 
 use super::{Budget, Num};
+use crate::UNKNOWN;
 use crate::value::{as_duration, as_time};
 
 /// Compares two unmarked values: numbers by value, times by instant and lists by element. Inside
@@ -27,6 +28,12 @@ fn deep_equal(a: &Value, b: &Value, strict: bool, budget: &mut Budget) -> Result
         return Ok(same_number(x, y) && !(strict && x.is_float() != y.is_float()));
     }
     match (x, y) {
+        (Kind::Unknown(unknown), Kind::Null) | (Kind::Null, Kind::Unknown(unknown))
+            if unknown.refinements.not_null =>
+        {
+            Ok(false)
+        }
+        (Kind::Unknown(_), _) | (_, Kind::Unknown(_)) => Err(format!("cannot compare {UNKNOWN}")),
         (Kind::String(x), Kind::String(y)) => {
             budget.read(x.len().min(y.len()))?;
             Ok(x == y)

@@ -335,7 +335,7 @@ pub(crate) fn describe(kind: Kind<'_>) -> String {
         Kind::String(_) => "string",
         Kind::List(_) | Kind::Tuple(_) | Kind::Set(_) => "array",
         Kind::Map(_) | Kind::Object(_) => "map",
-        Kind::Unknown(_) => "an unknown value",
+        Kind::Unknown(_) => crate::UNKNOWN,
         Kind::Marked(_) => "a marked value",
         Kind::Capsule(capsule) => capsule.type_name,
     }

@@ -97,7 +97,7 @@ impl Writer<'_> {
                     out,
                 )?,
             },
-            Kind::Unknown(_) => return Err("JSON cannot represent an unknown value".to_owned()),
+            Kind::Unknown(_) => return Err(format!("JSON cannot represent {}", crate::UNKNOWN)),
             Kind::Marked(_) => return Err("cannot write a marked value as JSON".to_owned()),
         }
         Ok(())

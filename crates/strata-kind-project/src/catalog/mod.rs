@@ -17,6 +17,7 @@ use strata_site::secrets::content;
 use strata_site::secrets::messages::without_values;
 use strata_value::{Entry, Key, Map, Origin, Value};
 
+use crate::check;
 use crate::manifest::ManifestForm;
 
 /// An output counts as a resource with this one attribute.
@@ -165,6 +166,22 @@ pub(crate) fn catalog_column(fleet: &LayeredFleet) -> Column {
 }
 
 impl Compiled<'_> {
+    /// Fails if a run would refuse the catalog.
+    pub(crate) fn check(&self) -> Result<(), Failure> {
+        let fleet = self.fleet;
+        let configuration = configuration_of(fleet).expect("it has compiled");
+        let check = |inspection: &Inspection<'_>| {
+            let found = check::of_catalog(inspection.catalog(), configuration);
+            check::require_no_errors(found).map_err(Failure::of_configuration)
+        };
+        let Err(failure) = check(&self.inspection) else { return Ok(()) };
+        let facts = facts_for(fleet, configuration, self.host)?;
+        let values = fleet.result(self.host).as_ref().expect("it has compiled");
+        Err(without_secrets(fleet, failure, values, |marked| {
+            configuration.inspect(&facts, marked).and_then(|inspection| check(&inspection)).err()
+        }))
+    }
+
     /// Where a resource or an output is declared.
     pub fn location(&self, resource: &CompiledResource) -> Option<Location> {
         self.locate(resource.span)

@@ -3,13 +3,12 @@
 use std::path::Path;
 
 use strata_diagnostics::SourceMap;
-use strata_lookup::Facts;
 use strata_manifest::{Failure, Inventory, SavedHost};
+use strata_repository::hosts::Place;
 use strata_site::parallel;
 use strata_value::Value;
 
-use super::hosts::{HostFinder, ProjectHost, failure, reader};
-use strata_repository::hosts::{Place, hiera_facts};
+use super::hosts::{HostFinder, ProjectHost, reader};
 
 impl HostFinder {
     /// Fails if the facts of any host are broken, because a list without that host would look right.
@@ -33,24 +32,6 @@ impl HostFinder {
             saved.push(SavedHost::new(host.name.clone(), host.file().into_owned(), facts));
         }
         Ok(Inventory::new(saved))
-    }
-
-    /// Reads some hosts as a workspace has them.
-    pub(crate) fn facts_of(
-        &self,
-        is_wanted: impl Fn(&str) -> bool,
-        from: &Path,
-        place: Place<'_>,
-        sources: &SourceMap,
-    ) -> Result<Vec<Facts>, Failure> {
-        let reader = reader(sources).in_place(place).without_locations();
-        let mut found = Vec::new();
-        for host in
-            self.listed_in(from, place, sources)?.iter().filter(|host| is_wanted(&host.name))
-        {
-            found.push(hiera_facts(host.read(reader).map_err(failure)?.1));
-        }
-        Ok(found)
     }
 }
 

@@ -24,8 +24,7 @@ use std::path::{Path, PathBuf};
 use std::sync::Arc;
 use std::sync::atomic::AtomicBool;
 
-use strata_apply::CatalogCheck;
-use strata_diagnostics::{Diagnostics, SourceMap};
+use strata_diagnostics::{Diagnostics, Severity, SourceMap};
 use strata_manifest::{Catalog, Configuration, Draft, Explanation, Failure, Inputs};
 use strata_repository::{Settings, real};
 use strata_secrets::sops::Sops;
@@ -33,7 +32,7 @@ use strata_sources::DecryptSops;
 use strata_value::{Map, Value};
 
 use crate::outside::Outside;
-use crate::{OpenProject, Project};
+use crate::{OpenProject, Project, check};
 use assets::Assets;
 pub(super) use disk::{OnDisk, cannot_open};
 pub use found::{FoundProject, find_project, with_layers_of};
@@ -126,7 +125,7 @@ impl<'s> ProjectCompiler<'s> {
         })
     }
 
-    /// Like [`ProjectHost::facts_without_locations`], but it reads no file twice.
+    /// Like `ProjectHost::facts_without_locations`, but it reads no file twice.
     pub fn facts(&self, host: &ProjectHost, sources: &SourceMap) -> Result<Value, Failure> {
         let known = self.configuration.inventory().and_then(|all| host.facts_in(all));
         known.map_or_else(|| host.facts_without_locations(sources), Ok)
@@ -155,7 +154,8 @@ impl<'s> ProjectCompiler<'s> {
         })?;
         if has_fetched && !self.skips_resource_checks {
             // Some checks need the content of an asset.
-            require_none(CatalogCheck::new(&catalog, &self.configuration).refusals())?;
+            check::require_no_errors(check::of_catalog(&catalog, &self.configuration))
+                .map_err(Failure::of_configuration)?;
         }
         Ok(catalog)
     }
@@ -184,22 +184,15 @@ impl<'s> ProjectCompiler<'s> {
         if self.skips_resource_checks {
             return Ok(draft);
         }
-        let check = CatalogCheck::new(draft.catalog(), &self.configuration);
-        let mut errors = check.refusals();
-        let mut overlaps = check.overlaps();
+        let mut found = check::of_catalog(draft.catalog(), &self.configuration);
         if self.is_strict {
-            overlaps.deny_warnings();
-            errors.extend(overlaps);
-        } else {
-            self.warnings.add(host, &overlaps);
+            found.deny_warnings();
         }
-        require_none(errors)?;
+        self.warnings
+            .add(host, found.iter().filter(|message| message.severity == Severity::Warning));
+        check::require_no_errors(found).map_err(Failure::of_configuration)?;
         Ok(draft)
     }
-}
-
-fn require_none(errors: Diagnostics) -> Result<(), Failure> {
-    if errors.is_empty() { Ok(()) } else { Err(Failure::of_configuration(errors)) }
 }
 
 /// Decrypts layers with `sops`, and stops it on an interrupt.

@@ -24,7 +24,7 @@ struct SharedWarning {
 
 impl HostWarnings {
     /// Adds all warnings of one host. No two of them may have the same location and message.
-    pub(super) fn add(&self, host: &str, warnings: &Diagnostics) {
+    pub(super) fn add<'w>(&self, host: &str, warnings: impl Iterator<Item = &'w Diagnostic>) {
         let mut tally = self.0.lock().unwrap_or_else(PoisonError::into_inner);
         tally.hosts += 1;
         for warning in warnings {

@@ -72,6 +72,25 @@ pub(super) fn compare<'c>(
     pair.found
 }
 
+/// Lists all resources of a host that only one side has, as new or removed.
+pub(super) fn of_one_side(compiled: &Compiled<'_>, side: DiffSide) -> Vec<Change> {
+    let mut changes = Vec::new();
+    for resource in &compiled.resources {
+        let edit = match side {
+            DiffSide::New => {
+                attributes::of_new(&resource.id, &compiled.attributes(resource), FORMS)
+            }
+            DiffSide::Old => {
+                Edit::whole(&resource.id, Kind::Removed, State::Missing, State::Missing)
+            }
+        };
+        let mut locations = OldAndNew::default();
+        locations[side] = compiled.location(resource);
+        changes.push(resource_change(edit, None, locations));
+    }
+    changes
+}
+
 impl CatalogPair<'_> {
     fn add_new_resource(&mut self, resource: &CompiledResource) {
         let compiled = &self.compiled.new;

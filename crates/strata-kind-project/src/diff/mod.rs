@@ -4,12 +4,13 @@
 //! [table of layers](LayerComparison).
 
 mod catalog_pair;
+pub(crate) mod ccm;
 mod files;
 mod misnamed;
 mod resources;
 mod revisions;
-mod saved;
 mod subscriptions;
+pub(crate) mod ungathered;
 
 use std::sync::Arc;
 
@@ -39,8 +40,12 @@ pub fn diff(
         _ => false,
     };
     files.has_other_than_layers |= has_other_inventory;
-    let comparison =
-        LayerComparison { files, has_other_inventory, ..LayerComparison::new(fleets, None) };
+    let comparison = LayerComparison {
+        files,
+        has_other_inventory,
+        listed: ledger.listed.clone(),
+        ..LayerComparison::new(fleets, None)
+    };
     let mut diff = comparison.diff(ledger, is_wanted);
     diff.remainders.extend(misnamed::new_errors(fleets));
     diff

@@ -7,6 +7,7 @@
 
 use std::sync::{Arc, Mutex, PoisonError};
 
+use strata_diagnostics::Diagnostics;
 use strata_files::{DiffSide, OldAndNew};
 use strata_manifest::Failure;
 use strata_site::diff::ledger::HostEvidence;
@@ -14,11 +15,12 @@ use strata_site::diff::tally::{ChangeOfHosts, Tally};
 use strata_site::diff::{Change, Edit, Gap, Group, Kind, Ledger, WHOLE_HOST, groups_of_resources};
 use strata_site::layers::LayeredFleet;
 use strata_site::layers::diff::LayerComparison;
+use strata_site::model::state::is_among;
 use strata_site::model::{HostId, State, parallel};
 use strata_value::{Key, Map};
 
 use super::catalog_pair::{self, resource_change};
-use crate::catalog::{Compiled, catalog_column, compile, compile_with, inventory_of};
+use crate::catalog::{Compiled, catalog_column, compile, compile_with};
 
 /// How the comparison of one host ends.
 enum HostOutcome {
@@ -37,6 +39,10 @@ enum HostOutcome {
 }
 
 impl HostOutcome {
+    fn all_effective(changed_keys: &[Key]) -> Self {
+        Self::Compared { effective_keys: changed_keys.to_vec(), is_unvalidated: false }
+    }
+
     /// Enters the outcome in the ledger, for all hosts that share it.
     fn record(&self, hosts: &[HostId], changed_keys: &[Key], ledger: &mut Ledger<'_>) {
         let evidence = self.evidence(changed_keys);
@@ -80,14 +86,7 @@ pub(crate) fn compare_catalogs(
     keys_by_host: &[&[Key]],
     ledger: &mut Ledger<'_>,
 ) -> Vec<Group> {
-    let mut same_catalog = comparison.group_hosts(catalog_column);
-    for hosts in &mut same_catalog {
-        for host in hosts.extract_if(.., |host| is_on_one_side(comparison, *host)) {
-            ledger.leave_host_open(host, Gap::NewHost);
-        }
-    }
-    same_catalog.retain(|hosts| !hosts.is_empty());
-
+    let same_catalog = comparison.group_hosts(catalog_column);
     let tally = Mutex::new(Tally::default());
     let outcomes = parallel::map_deep(&same_catalog, |hosts| {
         let first_host = hosts[0];
@@ -106,25 +105,20 @@ pub(crate) fn compare_catalogs(
     groups_of_resources(tally, Some(&comparison.names))
 }
 
-/// Whether only one side has saved facts for a host.
-fn is_on_one_side(comparison: &LayerComparison<'_>, host: HostId) -> bool {
-    if !comparison.has_other_inventory {
-        return false;
-    }
-    let name = comparison.names[host as usize];
-    has_saved_facts(comparison.fleets.old, name) != has_saved_facts(comparison.fleets.new, name)
-}
-
 /// Compiles and compares the two catalogs of a host, unless nothing can have changed for it.
 fn compare_host(
     comparison: &LayerComparison<'_>,
     host: HostId,
     changed_keys: &[Key],
 ) -> (HostOutcome, Vec<Change>) {
+    if let Some(side) = comparison.listed.only_side(host) {
+        return describe_host(comparison, host, side);
+    }
     let Some(values) = comparison.values(host) else {
         return (HostOutcome::NoValues, Vec::new());
     };
-    if changed_keys.is_empty() && !comparison.files.has_other_than_layers {
+    let has_other_facts = comparison.listed.differs(host);
+    if changed_keys.is_empty() && !comparison.files.has_other_than_layers && !has_other_facts {
         return (HostOutcome::Unreached, Vec::new());
     }
     let hosts = comparison.hosts(host);
@@ -138,16 +132,51 @@ fn compare_host(
     if results.iter().any(|result| result.as_ref().is_err_and(Failure::is_opaque)) {
         return (HostOutcome::NoCatalog(Gap::Encrypted), Vec::new());
     }
-    match results {
-        OldAndNew { old: Ok(old), new: Ok(new) } => {
-            let compiled = OldAndNew { old, new };
-            let is_unvalidated = may_change_validation(comparison, &compiled, changed_keys);
-            let found = catalog_pair::compare(comparison, compiled, changed_keys);
-            let effective_keys = found.effective_keys;
-            (HostOutcome::Compared { effective_keys, is_unvalidated }, found.changes)
-        }
-        results => compare_failures(comparison, results.map(Result::err), changed_keys),
+    let failures = results.as_ref().map(|result| match result {
+        Ok(compiled) => compiled.check().err(),
+        Err(failure) => Some(failure.clone()),
+    });
+    let failure = change_of_failure(comparison, failures, changed_keys);
+    let OldAndNew { old: Ok(old), new: Ok(new) } = results else {
+        return match failure {
+            Some(change) => (HostOutcome::all_effective(changed_keys), vec![change]),
+            None => (HostOutcome::NoCatalog(Gap::Failing), Vec::new()),
+        };
+    };
+    let compiled = OldAndNew { old, new };
+    let is_unvalidated = may_change_validation(comparison, &compiled, changed_keys);
+    let mut found = catalog_pair::compare(comparison, compiled, changed_keys);
+    found.changes.extend(failure);
+    (HostOutcome::Compared { effective_keys: found.effective_keys, is_unvalidated }, found.changes)
+}
+
+/// Lists what a new host gets, or what a retired one had. Only the errors of a new one count.
+fn describe_host(
+    comparison: &LayerComparison<'_>,
+    host: HostId,
+    side: DiffSide,
+) -> (HostOutcome, Vec<Change>) {
+    let kind = if side == DiffSide::New { Kind::Added } else { Kind::Removed };
+    let presence = Edit::whole(WHOLE_HOST, kind, State::Missing, State::Missing);
+    let mut changes = vec![resource_change(presence, None, OldAndNew::default())];
+    if !comparison.resolves(host) {
+        return (HostOutcome::NoValues, changes);
     }
+    let failure = match compile(comparison.fleets[side], host) {
+        Ok(compiled) => {
+            comparison.secret_inputs.add(compiled.secret_inputs());
+            changes.extend(catalog_pair::of_one_side(&compiled, side));
+            compiled.check().err()
+        }
+        Err(failure) if failure.is_opaque() => {
+            return (HostOutcome::NoCatalog(Gap::Encrypted), changes);
+        }
+        Err(failure) => Some(failure),
+    };
+    if side == DiffSide::New {
+        changes.extend(change_of_failure(comparison, OldAndNew { old: None, new: failure }, &[]));
+    }
+    (HostOutcome::all_effective(&[]), changes)
 }
 
 /// Compiles the old catalog. If only layers differ, it takes the unchanged values from the new side.
@@ -182,42 +211,51 @@ fn may_change_validation(
         && (has_new_secret || comparison.files.has_code)
 }
 
-/// Compares a host whose catalog fails on some side.
-fn compare_failures(
+/// Returns the change of a host that starts or stops failing, or fails in another way.
+fn change_of_failure(
     comparison: &LayerComparison<'_>,
     failures: OldAndNew<Option<Failure>>,
     changed_keys: &[Key],
-) -> (HostOutcome, Vec<Change>) {
-    let old = state_of_failure(comparison, DiffSide::Old, failures.old);
-    let new = state_of_failure(comparison, DiffSide::New, failures.new);
-    let edit = Edit::of_failure(WHOLE_HOST, old, new);
-    if edit.kind == Kind::StillFails {
-        return (HostOutcome::NoCatalog(Gap::Failing), Vec::new());
+) -> Option<Change> {
+    if failures.iter().all(Option::is_none) {
+        return None;
     }
-    let change = resource_change(edit, only_cause(comparison, changed_keys), OldAndNew::default());
-    let effective_keys = changed_keys.to_vec();
-    (HostOutcome::Compared { effective_keys, is_unvalidated: false }, vec![change])
+    let errors = failures.map(|failure| failure.map(Diagnostics::from).unwrap_or_default());
+    let edit = failure_edit(comparison.fleets, &errors)?;
+    Some(resource_change(edit, only_cause(comparison, changed_keys), OldAndNew::default()))
 }
 
-fn state_of_failure(
-    comparison: &LayerComparison<'_>,
-    side: DiffSide,
-    failure: Option<Failure>,
-) -> State {
-    match failure {
-        Some(failure) => State::failed(&failure.into(), &comparison.fleets[side].sources),
-        None => State::Missing,
+/// Compares the errors of a host. An old error does not excuse a further one.
+pub(super) fn failure_edit(
+    fleets: OldAndNew<&LayeredFleet>,
+    errors: &OldAndNew<Diagnostics>,
+) -> Option<Edit> {
+    let state = |side: DiffSide, errors: &Diagnostics| {
+        if errors.is_empty() {
+            State::Missing
+        } else {
+            State::failed(errors, &fleets[side].sources)
+        }
+    };
+    let mut added = Diagnostics::new();
+    added.extend(errors.new.iter().filter(|error| !is_among(error, &errors.old)).cloned());
+    let is_repaired = errors.new.is_empty() && !errors.old.is_empty();
+    if !added.has_errors() && !is_repaired {
+        return None;
     }
+    Some(Edit::of_failure(
+        WHOLE_HOST,
+        state(DiffSide::Old, &errors.old),
+        state(DiffSide::New, &added),
+    ))
 }
 
 /// Returns the changed key if nothing else has changed. It is then the cause of every change.
 pub(super) fn only_cause(comparison: &LayerComparison<'_>, changed_keys: &[Key]) -> Option<Key> {
     match changed_keys {
-        [key] if !comparison.files.has_other_than_layers => Some(*key),
+        [key] if !comparison.files.has_other_than_layers && comparison.listed.is_empty() => {
+            Some(*key)
+        }
         _ => None,
     }
-}
-
-fn has_saved_facts(fleet: &LayeredFleet, host_name: &str) -> bool {
-    inventory_of(fleet).is_some_and(|inventory| inventory.get(host_name).is_some())
 }

@@ -15,10 +15,9 @@ use strata_site::AnyFleet;
 use strata_site::diff::{Gap, Ledger};
 use strata_site::layers::LayeredFleet;
 
-use super::saved::SavedFacts;
 use crate::outside::Outside;
 use crate::site::ProjectSite;
-use crate::{Project, ProjectReading, lists_hosts};
+use crate::{Project, ProjectReading};
 
 impl ProjectSite {
     pub(crate) fn compare(
@@ -27,29 +26,21 @@ impl ProjectSite {
         sides: &Sides,
         request: &DiffRequest<'_>,
     ) -> Result<SiteDiff, Diagnostics> {
-        let hosts = &request.hosts.cloned().map_or_else(|| site.real_hosts(), Ok)?;
-        let outside = Outside::of(site);
-        let saved = SavedFacts::of(&outside, sides);
-        let open = |side: DiffSide, hosts: &Arc<[Facts]>| {
-            let outside = saved.as_ref().map_or(&outside, |saved| &saved.sides[side]);
-            self.open(sides, side, outside, hosts)
-        };
-        let mut fleets =
-            OldAndNew { old: open(DiffSide::Old, hosts)?, new: open(DiffSide::New, hosts)? };
-        let saved = saved.as_ref().filter(|_| fleets.iter().any(|fleet| lists_hosts(fleet)));
-        if let Some(saved) = saved {
-            for side in DiffSide::BOTH {
-                let own = saved.hosts(side, hosts, &site.options.overrides);
-                let own =
-                    own.map_err(|errors| noted(errors, &format!("in {}", sides.names[side])))?;
-                if !Arc::ptr_eq(&own, hosts) {
-                    fleets[side] = open(side, &own)?;
-                }
+        let own = site.hosts_of_revisions(sides, request)?;
+        let working = Outside::of(site);
+        let open = |side: DiffSide| {
+            if let Some(own) = &own {
+                // The function `hosts` lists those of its own side.
+                let outside = Arc::new(working.in_version(&own.files[side]));
+                return self.open(sides, side, &outside, &own.hosts[side]);
             }
-        }
+            let hosts = request.hosts.cloned().map_or_else(|| site.real_hosts(), Ok)?;
+            self.open(sides, side, &working, &hosts)
+        };
+        let fleets = OldAndNew { old: open(DiffSide::Old)?, new: open(DiffSide::New)? };
         let mut ledger = sides.ledger(&(&*fleets.new as &dyn AnyFleet).names(), request);
-        if let Some(saved) = saved {
-            saved.account(&mut ledger)?;
+        if let Some(own) = &own {
+            own.enter_in(&mut ledger, fleets.as_ref().map(|fleet| &**fleet as &dyn AnyFleet));
         }
         site.account_for_host_files(sides, None, &mut ledger)?;
         self.add_unseen(&sides.changes, &mut ledger);

@@ -1,6 +1,5 @@
 //! The rules of lint for a layered project or a CCM document.
 
-mod ccm;
 pub(crate) mod refusals;
 mod resources;
 
@@ -14,7 +13,7 @@ use strata_value::Key;
 use crate::catalog::configuration_of;
 use crate::has_ccm_resources;
 use crate::manifest::{ManifestForm, misnamed_layer};
-pub use resources::{Depth, RunCheck};
+pub use resources::Depth;
 
 /// Checks the layers against the variables and the hosts.
 pub fn lint(fleet: &LayeredFleet, settings: &Settings, depth: Depth<'_>) -> Report {

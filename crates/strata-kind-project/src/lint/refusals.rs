@@ -1,66 +1,53 @@
-//! Asks the code of `publish`, `plan` and `render` which hosts it refuses, for `lint --catalogs`.
+//! Adds to the [check](crate::check) of a catalog what only `publish` refuses, for `lint --catalogs`.
 
 use std::collections::HashSet;
 use std::path::Path;
 
-use crate::lint::RunCheck;
-use strata_apply::CatalogCheck;
-use strata_diagnostics::{Diagnostic, Diagnostics, SourceFile, SourceMap};
+use strata_diagnostics::{Diagnostic, Diagnostics, SourceMap};
 use strata_lookup::Facts;
 use strata_manifest::{Catalog, Configuration, Inspection, check_facts};
-use strata_site::host_name;
-use strata_site::layers::Reading;
-use strata_value::{Map, Value};
-
-use crate::compile::{HostFinder, ProjectHost};
 use strata_repository::Settings;
 use strata_repository::hosts::is_fleet;
+use strata_site::host_name;
+use strata_value::Value;
 
-pub(crate) struct Refusals<'r> {
-    pub reading: &'r Reading,
-    /// The result of [`listing_errors`]. They fail every host.
-    pub of_listing: &'r Diagnostics,
+use crate::check;
+use crate::compile::{HostFinder, ProjectHost};
+
+/// Checks a catalog, once for all hosts that share it.
+///
+/// An error fails the host, a warning is about resources that overlap, and a note says what was not checked.
+pub(super) fn of_catalog(
+    inspection: &Inspection<'_>,
+    configuration: &Configuration,
+) -> Diagnostics {
+    let catalog = inspection.catalog();
+    let mut found = check::of_catalog(catalog, configuration);
+    #[cfg(unix)]
+    if let Err(errors) = strata_rollout::release::check_bundle(catalog) {
+        found.extend(errors);
+    }
+
+    let mut attributes = catalog.resources.iter().flat_map(|resource| &resource.attributes);
+    if attributes.any(|entry| entry.value.contains_unknown()) {
+        let message = "did not check the properties that depend on an encrypted value";
+        let hint = "run `strata validate` with the key";
+        found.push(Diagnostic::info("config-opaque", message).hint(hint));
+    }
+    if inspection.has_remote_assets() {
+        let message = "did not check the assets that are on servers";
+        let hint = "run `strata compile`, which fetches them";
+        found.push(Diagnostic::info("config-asset-fetch", message).hint(hint));
+    }
+    found
 }
 
-impl RunCheck for Refusals<'_> {
-    fn catalog(&self, inspection: &Inspection<'_>, configuration: &Configuration) -> Diagnostics {
-        let catalog = inspection.catalog();
-        let check = CatalogCheck::new(catalog, configuration);
-        let mut found = self.of_listing.clone();
-        found.extend(check.refusals());
-        found.extend(check.overlaps());
-        #[cfg(unix)]
-        if let Err(errors) = strata_rollout::release::check_bundle(catalog) {
-            found.extend(errors);
-        }
-
-        let mut attributes = catalog.resources.iter().flat_map(|resource| &resource.attributes);
-        if attributes.any(|entry| entry.value.contains_unknown()) {
-            let message = "did not check the properties that depend on an encrypted value";
-            let hint = "run `strata validate` with the key";
-            found.push(Diagnostic::info("config-opaque", message).hint(hint));
-        }
-        if inspection.has_remote_assets() {
-            let message = "did not check the assets that are on servers";
-            let hint = "run `strata compile`, which fetches them";
-            found.push(Diagnostic::info("config-asset-fetch", message).hint(hint));
-        }
-        found
-    }
-
-    fn host(&self, host: &Facts, catalog: &Catalog) -> Diagnostics {
-        // The evaluation has seen only the facts in use, but compiling checks all of them.
-        match all_facts(host).and_then(|facts| Ok(check_facts(host_name(host), &facts)?)) {
-            Ok(facts) => of_release(host, &facts, catalog),
-            Err(errors) => errors,
-        }
-    }
-
-    fn ccm_manifest(&self, host: &Facts, file: &SourceFile) -> Diagnostics {
-        match all_facts(host) {
-            Ok(facts) => super::ccm::check(file, &facts, self.reading),
-            Err(errors) => errors,
-        }
+/// Checks one of the hosts that get a catalog.
+pub(super) fn of_host(host: &Facts, catalog: &Catalog) -> Diagnostics {
+    // The evaluation has seen only the facts in use, but compiling checks all of them.
+    match check::all_facts(host).and_then(|facts| Ok(check_facts(host_name(host), &facts)?)) {
+        Ok(facts) => of_release(host, &facts, catalog),
+        Err(errors) => errors,
     }
 }
 
@@ -102,17 +89,6 @@ fn group_errors(site: &Settings, hosts: &[ProjectHost], path: &Path) -> Vec<Diag
 #[cfg(not(unix))]
 const fn group_errors(_: &Settings, _: &[ProjectHost], _: &Path) -> Vec<Diagnostic> {
     Vec::new()
-}
-
-fn all_facts(host: &Facts) -> Result<Map, Diagnostics> {
-    // A new host has only the facts that it was given.
-    if host.is_sample() {
-        return Ok(host.clone().without_unknowns().values);
-    }
-    host.all().map_err(|unknown| {
-        let message = format!("cannot read all facts of the host: {}", unknown.reason());
-        Diagnostic::error("io", message).hint(unknown.help()).into()
-    })
 }
 
 #[cfg(unix)]

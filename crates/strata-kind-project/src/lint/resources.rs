@@ -1,32 +1,18 @@
 //! Finds the hosts that fail in the evaluation of their resources, or before a run.
 
-use strata_diagnostics::{Diagnostic, Diagnostics, Severity, SourceFile};
-use strata_lookup::Facts;
-use strata_manifest::{Catalog, Configuration, Inspection};
+use strata_diagnostics::{Diagnostic, Diagnostics, Severity};
+use strata_manifest::Configuration;
 use strata_site::layers::LayeredFleet;
 use strata_site::layers::lint::hosts::HostMessages;
 use strata_site::lint::{Rule, location};
 use strata_site::secrets::messages::without_values;
-use strata_site::secrets::{Names, content, is_distinctive};
+use strata_site::secrets::{Names, is_distinctive};
 use strata_site::{HostId, parallel};
 use strata_value::Value;
 
+use super::refusals;
 use crate::catalog::{compile, configuration_of};
-use crate::document::DocumentForm;
-
-/// The checks of the engines that publish and apply resources. Those do I/O, so the caller provides them.
-///
-/// An error fails the host, a warning is about resources that overlap, and a note says what was not checked.
-pub trait RunCheck: Sync {
-    /// Checks a catalog, once for all hosts that share it.
-    fn catalog(&self, inspection: &Inspection<'_>, configuration: &Configuration) -> Diagnostics;
-
-    /// Checks one of the hosts that get a catalog.
-    fn host(&self, host: &Facts, catalog: &Catalog) -> Diagnostics;
-
-    /// Checks the resources of a CCM manifest for a host.
-    fn ccm_manifest(&self, host: &Facts, file: &SourceFile) -> Diagnostics;
-}
+use crate::check::{self, quotes_secret, texts_of};
 
 /// How far lint follows each host.
 #[derive(Clone, Copy)]
@@ -35,7 +21,8 @@ pub enum Depth<'c> {
     Catalogs,
     /// The same, but its errors quote no value. A host that fails cannot tell which values its code makes secret.
     CatalogsWithoutValues,
-    Run(&'c dyn RunCheck),
+    /// Also finds what a run refuses. It has the errors from listing the hosts, which fail each of them.
+    Run(&'c Diagnostics),
 }
 
 /// Checks the resources of some hosts that share them.
@@ -48,10 +35,9 @@ pub(super) fn check<'h>(
 ) {
     if let Some(configuration) = configuration_of(fleet) {
         check_catalog(fleet, hosts, configuration, depth, names, messages);
-    } else if let (Some(DocumentForm { file, .. }), Depth::Run(check)) = (fleet.form(), depth) {
+    } else if matches!(depth, Depth::Run(_)) {
         // No two hosts of a document share their values.
-        let found = check.ccm_manifest(&fleet.hosts[hosts[0] as usize], file);
-        add_checked(messages, found, hosts, |_| fleet.files.is_secret(file.name()));
+        add_checked(messages, check::of_ccm_manifest(fleet, hosts[0]), hosts, |_| false);
     }
 }
 
@@ -94,21 +80,19 @@ fn check_catalog<'h>(
         let hint = "run `strata validate` with the key";
         messages.notices.push(Diagnostic::info("config-opaque", message).hint(hint));
     }
-    let Depth::Run(check) = depth else { return };
-    add_checked(
-        messages,
-        check.catalog(&compiled.inspection, configuration),
-        hosts,
-        quotes_password,
-    );
+    let Depth::Run(of_listing) = depth else { return };
+    let mut found = of_listing.clone();
+    found.extend(refusals::of_catalog(&compiled.inspection, configuration));
+    add_checked(messages, found, hosts, quotes_password);
     let catalog = compiled.inspection.catalog();
-    let of_hosts = parallel::map(hosts, |host| check.host(&fleet.hosts[*host as usize], catalog));
+    let of_hosts =
+        parallel::map(hosts, |host| refusals::of_host(&fleet.hosts[*host as usize], catalog));
     for (found, host) in of_hosts.into_iter().zip(hosts.chunks(1)) {
         add_checked(messages, found, host, quotes_password);
     }
 }
 
-/// Adds the result of a [`RunCheck`]. `is_secret` says whether a message may quote a secret.
+/// Adds the result of a check. `is_secret` says whether a message may quote a secret.
 fn add_checked<'h>(
     messages: &mut HostMessages<'h>,
     found: Diagnostics,
@@ -134,16 +118,4 @@ fn add_checked<'h>(
         };
         messages.findings.push((finding.hide_source(), hosts));
     }
-}
-
-/// The engines hide marked values, but not a string that is a secret by its content.
-fn quotes_secret(found: &Diagnostic) -> bool {
-    texts_of(found).any(|text| content::mark(&Value::text(text)).contains_marks())
-}
-
-fn texts_of(found: &Diagnostic) -> impl Iterator<Item = &str> {
-    let texts =
-        [&found.message].into_iter().chain(&found.path).chain(&found.notes).chain(&found.hint);
-    let labels = found.primary.iter().chain(&found.labels).map(|label| &*label.message);
-    texts.map(String::as_str).chain(labels)
 }

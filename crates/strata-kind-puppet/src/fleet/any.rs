@@ -16,8 +16,7 @@ use strata_site::fleet::variable::Variable;
 use strata_site::layers::diff::WantedKeys;
 use strata_site::model::{About, Error, HostId, Location};
 use strata_site::secrets::PublishingFilter;
-use strata_site::test::catalog::Expectation;
-use strata_site::test::expression::Truth;
+use strata_site::test::catalog::TestedCatalog;
 use strata_site::{
     AnyFile, AnyFleet, Call, DEFAULT_ENVIRONMENT, Fate, LevelName, LevelOfHost, Line, Parameter,
     Place, Row,
@@ -158,12 +157,8 @@ impl AnyFleet for Fleet {
         self.has_catalogs()
     }
 
-    fn check_catalog(
-        &self,
-        host: HostId,
-        expectations: &[&Expectation],
-    ) -> Result<Vec<Truth>, Diagnostics> {
-        crate::test::check(self, host, expectations)
+    fn tested_catalog(&self, host: HostId) -> Result<Box<dyn TestedCatalog + '_>, Diagnostics> {
+        Ok(Box::new(crate::test::TestedHost { fleet: self, host, catalog: self.catalog(host)? }))
     }
 
     fn source_maps(&self) -> Vec<&SourceMap> {

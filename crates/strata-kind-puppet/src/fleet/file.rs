@@ -115,7 +115,7 @@ impl<'f> File<'f> {
         Some(hidden_if(self.is_secret(key), &value))
     }
 
-    /// Returns the file's lines. A secret becomes [`SENSITIVE`](crate::code::sensitive_types::SENSITIVE), and its other lines are left out.
+    /// Returns the file's lines. A secret becomes `SENSITIVE`, and its other lines are left out.
     ///
     /// Comments are hidden if they are next to a secret, or look as if they had one.
     pub fn listing(&self) -> Vec<Line> {

@@ -26,7 +26,7 @@ use calls::merging_call;
 pub use file::File;
 pub use host::HostLevel;
 
-/// Hosts and their trees, for questions about values: [`Self::rows`], [`Self::diff`] and [`Self::test`].
+/// Hosts and their trees, for questions about values: [`Self::rows`], [`Self::diff`] and `test`.
 ///
 /// A [`Site`] must prove its findings, so it treats a missing variable or file as unknown. A fleet
 /// gives each host the result of its own lookup, in which both are empty. Nothing is decrypted.

@@ -13,7 +13,7 @@ impl Fleet {
     /// Returns the fleet for other hosts, while all files are as before. It resolves the levels only for the
     /// hosts that are not [clones](Facts::is_clone_of) of its own.
     ///
-    /// `has_environments` says whether this fleet is one [of environments](Self::of_environments). The result
+    /// `has_environments` says whether this fleet is one of environments. The result
     /// is `None` if the fleet must be built again, for example because it needs another tree.
     pub fn with_hosts(
         &self,

@@ -7,7 +7,7 @@ use strata_files::OldAndNew;
 use strata_files::path::PathExt as _;
 use strata_hiera::Facts;
 use strata_repository::diff::label_among;
-use strata_repository::hosts::environment_of;
+use strata_repository::hosts::{RevisionHosts, environment_of};
 use strata_repository::{DiffRequest, Sides, SiteDiff, real};
 use strata_site::diff::{Gap, Ledger};
 use strata_site::{DEFAULT_ENVIRONMENT, HostId};
@@ -24,6 +24,8 @@ struct PairedHosts {
     hosts: OldAndNew<Arc<[Facts]>>,
     /// It is set if each side has the hosts of its own list.
     lists: Option<ListPair>,
+    /// It is set if each side has its own facts.
+    saved: Option<RevisionHosts>,
 }
 
 impl PuppetSite<'_> {
@@ -36,7 +38,8 @@ impl PuppetSite<'_> {
         let mut changes = sides.changes.clone();
         let versions =
             Modules::new(self.setup).beside_both(&sides.revisions, &mut changes).map(Version::of);
-        let PairedHosts { hosts, lists } = self.pair_hosts(versions.as_ref(), request)?;
+        let PairedHosts { hosts, lists, saved } =
+            self.pair_hosts(sides, versions.as_ref(), request)?;
         let fleets = OldAndNew {
             old: versions.old.fleet(&versions.old.adapted_setup(self.setup), &hosts.old)?,
             new: versions.new.fleet(&versions.new.adapted_setup(self.setup), &hosts.new)?,
@@ -47,6 +50,9 @@ impl PuppetSite<'_> {
             .for_gate(request.is_gate)
             .with_progress(request.progress);
         self.account_for_hosts(hosts.new.len(), lists, &mut ledger)?;
+        if let Some(saved) = saved {
+            saved.enter_in(&mut ledger, fleets.as_ref().map(Fleet::any));
+        }
         self.account_for_host_files(sides, self.host_list_path(), &mut ledger)?;
         for (old, new) in fleets.old.trees().zip(fleets.new.trees()) {
             for item in moved::between(versions.as_ref(), OldAndNew { old, new }, self.setup) {
@@ -108,21 +114,25 @@ impl PuppetSite<'_> {
 
     fn pair_hosts(
         &self,
+        sides: &Sides,
         versions: OldAndNew<&Version>,
         request: &DiffRequest<'_>,
     ) -> Result<PairedHosts, Diagnostics> {
+        if let Some(saved) = self.hosts_of_revisions(sides, request)? {
+            return Ok(PairedHosts { hosts: saved.hosts.clone(), lists: None, saved: Some(saved) });
+        }
         let site = self.hosts()?;
         let hosts = if let Some(chosen) = request.hosts {
             Arc::clone(chosen)
         } else if !site.all.is_empty() || site.new.is_some() {
             self.selected_hosts()?
         } else if let Some(lists) = self.list_pair(versions)? {
-            return Ok(PairedHosts { hosts: lists.hosts.clone(), lists: Some(lists) });
+            return Ok(PairedHosts { hosts: lists.hosts.clone(), lists: Some(lists), saved: None });
         } else {
             // The samples come from both sides, because a file that is gone has hosts too.
             self.selected_samples(&samples_of(&versions.into_array(), self.setup)?)?
         };
-        Ok(PairedHosts { hosts: OldAndNew::same(hosts), lists: None })
+        Ok(PairedHosts { hosts: OldAndNew::same(hosts), lists: None, saved: None })
     }
 
     /// Tells a ledger with this many hosts whether the site has more, and what the lists say about them.

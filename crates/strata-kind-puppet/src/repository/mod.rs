@@ -1,6 +1,6 @@
 //! A Hiera tree in a repository, with any Puppet code beside it.
 //!
-//! `find` completes the options to a [`TreeSetup`], from which `layout` opens a tree in any [`Version`] of the files.
+//! `find` completes the options to a `TreeSetup`, from which `layout` opens a tree in any `Version` of the files.
 //! `site` answers the questions of all kinds, and [`PuppetSite`] those that only Puppet has.
 
 #![expect(

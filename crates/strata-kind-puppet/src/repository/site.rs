@@ -4,17 +4,18 @@ use std::path::PathBuf;
 use std::sync::Arc;
 
 use strata_diagnostics::Diagnostics;
-use strata_files::OldAndNew;
 use strata_files::path::PathExt as _;
+use strata_files::{DecryptSops, OldAndNew};
 use strata_hiera::{Dialect, Facts};
 use strata_repository::lint::{LintOptions, Linted};
 use strata_repository::lookup::{HostLookup, LookupOptions};
 use strata_repository::{DiffRequest, Draft, OpenSite, Sides, SiteDiff, SiteKind, real};
+use strata_secrets::HieraEyaml;
 use strata_site::{About, AnyFleet};
 
 use super::lookup::OpenTree;
-use super::{HieraSite, draft, layout, lint};
-use crate::Fleet;
+use super::{HieraSite, PuppetSite, Version, draft, layout, lint};
+use crate::{Builder, Fleet};
 
 impl SiteKind for HieraSite {
     fn about(&self) -> &'static About {
@@ -72,6 +73,17 @@ impl SiteKind for HieraSite {
         hosts: &Arc<[Facts]>,
     ) -> Result<Arc<dyn AnyFleet>, Diagnostics> {
         Ok(Arc::new(self.within(site).noted_fleet(hosts)?))
+    }
+
+    fn decrypted_fleet_of(
+        &self,
+        site: &OpenSite,
+        hosts: &Arc<[Facts]>,
+        _: &Arc<dyn DecryptSops>,
+    ) -> Result<Arc<dyn AnyFleet>, Diagnostics> {
+        let builder = Arc::new(Builder::with_decrypt(Arc::new(HieraEyaml::new())));
+        let version = &Version { builder, ..self.version.clone() };
+        Ok(Arc::new(PuppetSite { version, ..self.within(site) }.noted_fleet(hosts)?))
     }
 
     fn fleet(&self, site: &OpenSite) -> Result<Arc<dyn AnyFleet>, Diagnostics> {

@@ -1,4 +1,4 @@
-//! Accounts for the changed files that describe hosts. Both sides of a diff have those of the working tree.
+//! Accounts for the changed files that describe hosts. Both sides have those of the working tree, unless they have [their own](crate::hosts::RevisionHosts).
 
 use std::cell::OnceCell;
 use std::path::{Path, PathBuf};

@@ -33,7 +33,7 @@ pub struct DiffRequest<'r> {
     pub is_gate: bool,
     /// Counts the hosts whose catalogs are compared.
     pub progress: Option<&'r strata_site::diff::Progress>,
-    /// Whether to fill in [`SiteDiff::plans`].
+    /// Whether to fill in `SiteDiff::plans`.
     pub wants_plans: bool,
     /// The hosts to compare, in this order, instead of those that the options select.
     pub hosts: Option<&'r Arc<[Facts]>>,

@@ -5,15 +5,14 @@ use std::path::{Path, PathBuf};
 use std::sync::atomic::{AtomicUsize, Ordering};
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 
-use strata_codec::yaml::Flavor;
-use strata_diagnostics::{Diagnostic, Diagnostics, Severity, SourceFile, SourceMap, count};
+use strata_diagnostics::{Diagnostic, Diagnostics, Severity, SourceFile, count};
 use strata_facts::Hosts;
 use strata_lookup::Facts;
 use strata_site::parallel;
 
 use super::input::FactsInput;
 use super::on_demand::{Deferrer, Extent, SMALL_HOST};
-use super::{Content, HostFile, Place, Reader, directory, facts_of, named_by_file};
+use super::{Content, HostFile, Reader, directory, facts_of, named_by_file};
 use crate::real;
 
 /// The facts files whose messages are reported. Further files are only counted, because a
@@ -29,6 +28,7 @@ pub(crate) struct FactsFiles {
     finished: AtomicUsize,
 }
 
+#[derive(Clone)]
 struct KnownFile {
     hosts: Vec<Facts>,
     is_link: bool,
@@ -42,11 +42,10 @@ impl FactsFiles {
         &self,
         path: &Path,
         environment: Option<&str>,
-        flavor: Flavor,
-        sources: &SourceMap,
+        reader: Reader<'_>,
     ) -> (Vec<Facts>, Diagnostics) {
-        let reader = Reader::new(flavor, sources).in_environment(environment);
-        let (mut hosts, messages) = if path.is_dir() {
+        let reader = reader.in_environment(environment);
+        let (mut hosts, messages) = if reader.place.is_directory(path) {
             self.read_directory(reader, path)
         } else {
             self.read_inventory(reader, path)
@@ -59,6 +58,13 @@ impl FactsFiles {
         let finished = self.finished.load(Ordering::Relaxed);
         let wanted = self.wanted.load(Ordering::Relaxed);
         if finished < wanted { Some((finished, wanted)) } else { None }
+    }
+
+    /// Returns a copy for another revision, in which these [real] paths differ.
+    pub(crate) fn without(&self, changed: &BTreeSet<PathBuf>) -> Self {
+        let copy = Self { known: Mutex::new(self.known().clone()), ..Self::default() };
+        copy.forget(changed);
+        copy
     }
 
     /// Forgets the files that may be at one of these [real](real) paths.
@@ -85,7 +91,7 @@ impl FactsFiles {
     }
 
     fn read_directory(&self, reader: Reader<'_>, path: &Path) -> (Vec<Facts>, Diagnostics) {
-        let (files, others) = match directory::listed_with_others(path, Place::Disk) {
+        let (files, others) = match directory::listed_with_others(path, reader.place) {
             Ok((files, others)) => (without_copies(files, reader.environment), others),
             Err(errors) => return (Vec::new(), errors),
         };

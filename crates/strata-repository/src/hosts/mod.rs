@@ -15,6 +15,7 @@ pub mod on_demand;
 mod one;
 mod place;
 mod record;
+mod revisions;
 mod site;
 pub(crate) mod source;
 pub mod stream;
@@ -40,6 +41,7 @@ use input::FactsInput;
 use on_demand::Deferrer;
 pub use one::{OneHost, nearest};
 pub use place::Place;
+pub use revisions::RevisionHosts;
 pub use site::{NO_FACTS, SELECTION, SiteHosts, environment_of, sample_named};
 use stream::{BLOCK, Stream, StreamError};
 

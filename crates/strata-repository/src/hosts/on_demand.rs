@@ -1,7 +1,7 @@
 //! Facts that become values only when something reads them.
 //!
 //! Nothing has to know in advance which facts a site reads, so no fact can be dropped by mistake. A host
-//! keeps a [`Summary`], and the location of its JSON. For `%{facts.networking.fqdn}`, the summary has the
+//! keeps a `Summary`, and the location of its JSON. For `%{facts.networking.fqdn}`, the summary has the
 //! answer. For `%{facts.packages.nginx}`, the JSON is read again, and only that entry is built. The host
 //! keeps both values, so that the two sides of a diff and all later questions share them.
 //!

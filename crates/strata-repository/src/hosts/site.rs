@@ -14,7 +14,7 @@ use strata_value::{Key, Map, Value};
 use super::classifier::{self, classify};
 use super::fleet::belongs;
 use super::new_host::{NewHost, merged, overridden};
-use super::{Reader, natural_order};
+use super::{FactsFiles, Place, Reader, natural_order};
 use crate::OpenSite;
 
 /// The errors of a directory that is empty or holds something other than facts.
@@ -89,15 +89,25 @@ impl OpenSite {
         &self,
         environment: Option<&str>,
     ) -> Result<(Vec<Facts>, Diagnostics), Diagnostics> {
+        self.saved_hosts_in(&self.facts_files, Place::Disk, environment)
+    }
+
+    /// `known` has the files that were read there before.
+    pub(super) fn saved_hosts_in(
+        &self,
+        known: &FactsFiles,
+        place: Place<'_>,
+        environment: Option<&str>,
+    ) -> Result<(Vec<Facts>, Diagnostics), Diagnostics> {
         let path = self.facts_path()?;
         let is_default = self.options.facts.is_none();
-        if is_default && !path.is_dir() {
+        if is_default && !place.is_directory(&path) {
             return Ok(Default::default());
         }
         // A classifier can move a host to another environment than its facts name.
         let of_facts = environment.filter(|_| self.options.classified.is_none());
-        let (mut hosts, messages) =
-            self.facts_files.read(&path, of_facts, self.flavor(), self.sources());
+        let reader = Reader::new(self.flavor(), self.sources()).in_place(place);
+        let (mut hosts, messages) = known.read(&path, of_facts, reader);
         // Nobody has said that the default directory is for facts, so it may hold something else.
         let is_unrelated =
             hosts.is_empty() && messages.iter().all(|message| NOT_HOSTS.contains(&message.code));
@@ -207,7 +217,17 @@ impl OpenSite {
         &self,
         environment: Option<&str>,
     ) -> Result<(Vec<Facts>, Diagnostics), Diagnostics> {
-        let (mut hosts, mut messages) = self.kind.read_hosts(self, environment)?;
+        let (hosts, messages) = self.kind.read_hosts(self, environment)?;
+        self.finished(hosts, messages, environment)
+    }
+
+    /// Sorts and completes hosts as they were read, and keeps those of an environment.
+    pub(super) fn finished(
+        &self,
+        mut hosts: Vec<Facts>,
+        mut messages: Diagnostics,
+        environment: Option<&str>,
+    ) -> Result<(Vec<Facts>, Diagnostics), Diagnostics> {
         if hosts.is_empty() {
             return Ok((hosts, messages));
         }

@@ -5,7 +5,7 @@ use std::path::PathBuf;
 use std::sync::Arc;
 
 use strata_diagnostics::{Diagnostic, Diagnostics};
-use strata_files::{Files, OldAndNew};
+use strata_files::{DecryptSops, Files, OldAndNew};
 use strata_lookup::{Dialect, Facts};
 use strata_site::layers::{LayeredFleet, Reading};
 use strata_site::{About, AnyFleet, lint};
@@ -70,6 +70,17 @@ pub trait SiteKind: HostSource + Editor + Follower + Any + Send + Sync {
         Ok(Arc::new(site.checked_layers(&site.reading(), hosts)?))
     }
 
+    /// Like [`Self::fleet_of`], with the plain text of the values that the user has a key for.
+    fn decrypted_fleet_of(
+        &self,
+        site: &OpenSite,
+        hosts: &Arc<[Facts]>,
+        sops: &Arc<dyn DecryptSops>,
+    ) -> Result<Arc<dyn AnyFleet>, Diagnostics> {
+        let reading = Reading { sops: Some(Arc::clone(sops)), ..site.reading() };
+        Ok(Arc::new(site.checked_layers(&reading, hosts)?))
+    }
+
     /// Returns the fleet of the selected hosts.
     fn fleet(&self, site: &OpenSite) -> Result<Arc<dyn AnyFleet>, Diagnostics> {
         self.fleet_of(site, &site.real_hosts()?)
@@ -115,7 +126,7 @@ pub trait SiteKind: HostSource + Editor + Follower + Any + Send + Sync {
     // What is wrong with it.
 
     fn lint(&self, site: &OpenSite, options: &LintOptions) -> Result<Linted, Diagnostics> {
-        crate::lint::layers::lint(site, options, &|_, fleet, settings| {
+        crate::lint::layers::lint(site, options, &|fleet, settings| {
             self.lint_layers(fleet, settings)
         })
     }

@@ -14,8 +14,8 @@ use super::filter::{Filter, confirm, confirm_fixes};
 use super::since::Baseline;
 use super::{Fixes, LintOptions, Linted, LintedHosts, check_staged, fix, note_missing_hosts};
 
-/// Applies the rules of a kind to a fleet, which was made with this reading.
-pub type Rules<'r> = &'r dyn Fn(&Reading, &LayeredFleet, &Settings) -> Report;
+/// Applies the rules of a kind to a fleet.
+pub type Rules<'r> = &'r dyn Fn(&LayeredFleet, &Settings) -> Report;
 
 pub(super) struct LayerLinter<'a> {
     pub site: &'a OpenSite,
@@ -83,7 +83,8 @@ pub fn lint(
     };
     if let Some(name) = &options.since {
         let lint = |files: Arc<dyn Files>| {
-            let CheckedLayers { fleet, report, .. } = linter.unfiltered(&files)?;
+            let CheckedLayers { fleet, report, .. } =
+                linter.unfiltered(&files, &linter.hosts.as_in(&*files, site))?;
             Ok((report, Arc::clone(fleet.source_map())))
         };
         linter.filter.baseline = Some(Baseline::read(name, &linter.repository.root, &[], lint)?);
@@ -133,7 +134,7 @@ impl LayerLinter<'_> {
     }
 
     pub(super) fn check(&self, files: &Arc<dyn Files>) -> Result<CheckedLayers, Diagnostics> {
-        let CheckedLayers { fleet, mut report, .. } = self.unfiltered(files)?;
+        let CheckedLayers { fleet, mut report, .. } = self.unfiltered(files, &self.hosts)?;
         if let Some(reason) = self.doubt {
             for finding in &mut report.findings {
                 withhold(finding, reason);
@@ -153,13 +154,17 @@ impl LayerLinter<'_> {
         self.read(&crate::reading(files, &Arc::default()), hosts)
     }
 
-    fn unfiltered(&self, files: &Arc<dyn Files>) -> Result<CheckedLayers, Diagnostics> {
+    fn unfiltered(
+        &self,
+        files: &Arc<dyn Files>,
+        hosts: &LintedHosts,
+    ) -> Result<CheckedLayers, Diagnostics> {
         let reading = crate::reading(files, &Arc::default());
         let sources = &reading.sources;
-        let mut fleet = self.read(&reading, &self.hosts.all)?;
-        let mut report = self.lint(&reading, &fleet);
-        if let Some(selected) = &self.hosts.selected {
-            let mut of_selected = self.lint(&reading, &self.read(&reading, selected)?);
+        let mut fleet = self.read(&reading, &hosts.all)?;
+        let mut report = self.lint(&fleet);
+        if let Some(selected) = &hosts.selected {
+            let mut of_selected = self.lint(&self.read(&reading, selected)?);
             confirm(&mut of_selected, sources, &report, sources);
             report = of_selected;
         }
@@ -167,7 +172,7 @@ impl LayerLinter<'_> {
             && report.findings.iter().any(|finding| finding.fix.is_some())
         {
             fleet = self.read(&reading, all)?;
-            confirm_fixes(&mut report, sources, &self.lint(&reading, &fleet), sources);
+            confirm_fixes(&mut report, sources, &self.lint(&fleet), sources);
         }
         Ok(CheckedLayers { fleet, report, older: 0 })
     }
@@ -180,7 +185,7 @@ impl LayerLinter<'_> {
         site.kind.layers(site, reading, &hosts.into())
     }
 
-    fn lint(&self, reading: &Reading, fleet: &LayeredFleet) -> Report {
-        (self.rules)(reading, fleet, &self.settings)
+    fn lint(&self, fleet: &LayeredFleet) -> Report {
+        (self.rules)(fleet, &self.settings)
     }
 }

@@ -86,6 +86,18 @@ impl LintedHosts {
         Ok(Self { all, selected: Some(selected) })
     }
 
+    /// Returns the hosts as an earlier revision has them, so that the errors of a new or moved one are new.
+    #[must_use]
+    pub fn as_in(&self, files: &dyn Files, site: &OpenSite) -> Self {
+        let all: Arc<[Facts]> = site.hosts_as_in(files, &self.all).into();
+        let is_saved = |host: &Facts| self.all.iter().any(|saved| saved.name == host.name);
+        let selected = self.selected.as_ref().map(|selected| match &selected[..] {
+            [first, ..] if is_saved(first) => site.hosts_as_in(files, selected).into(),
+            _ => Arc::clone(selected),
+        });
+        Self { all, selected }
+    }
+
     /// The selected hosts, or else all.
     pub fn checked(&self) -> &Arc<[Facts]> {
         self.selected.as_ref().unwrap_or(&self.all)

@@ -14,7 +14,6 @@ const MAX_BUNDLE_BYTES: usize = 1000 << 20;
 
 /// Fails if no release can take this host. Returns a note for each refusal that an option of `publish` lifts.
 pub fn check_host(name: &str, facts: &Map, catalog: &Catalog) -> Result<Diagnostics> {
-    super::lockout::signers_in(catalog)?;
     let mut refusals = require_name(name).err().unwrap_or_default();
     if HostKey::of(facts)?.is_none() {
         refusals.extend(require_no_secrets(catalog).err().unwrap_or_default());
@@ -25,6 +24,11 @@ pub fn check_host(name: &str, facts: &Map, catalog: &Catalog) -> Result<Diagnost
         notes.push(Diagnostic { severity: Severity::Note, message, ..refusal });
     }
     Ok(notes)
+}
+
+/// Fails if a catalog gives its host a file of signers that no agent can read.
+pub fn check_signers(catalog: &Catalog) -> Result<()> {
+    super::lockout::signers_in(catalog).map(drop)
 }
 
 /// Fails if a catalog does not fit into a bundle of a release. Unknown values count as null.

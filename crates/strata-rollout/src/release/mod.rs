@@ -22,7 +22,7 @@ mod signature;
 
 use strata_diagnostics::{Diagnostic, Diagnostics, count};
 
-pub use admission::{check_bundle, check_host};
+pub use admission::{check_bundle, check_host, check_signers};
 pub(crate) use index::{Entry, Index, Part};
 pub use pending::{PendingRelease, PublishOptions, Published};
 pub use prune::Pruned;

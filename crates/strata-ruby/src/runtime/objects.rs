@@ -8,7 +8,7 @@ use super::value::Repr;
 use crate::core::{array, float, hash, integer, module, simple, string, symbol};
 use crate::{Class, Result, Ruby, Type, Value};
 
-/// The state of a built-in object, such as a range. It must not change, except through [`Ruby::set_native`].
+/// The state of a built-in object, such as a range. It must not change, except through `Ruby::set_native`.
 pub trait Native: Any {
     /// Lists the values that make up all of it, if objects with equal ones are `eql?`.
     fn parts(&self, _: &Ruby) -> Result<Option<Vec<Value>>> {

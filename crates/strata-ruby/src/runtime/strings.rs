@@ -87,7 +87,7 @@ impl Rope {
 }
 
 impl Ruby {
-    /// Makes a string. If it may be much longer than its inputs, call [`Self::check_bytes`] before building it.
+    /// Makes a string. If it may be much longer than its inputs, call `check_bytes` before building it.
     pub fn string(&self, text: impl Into<Text>) -> Value {
         let text = text.into();
         self.charge(text.bytes().len() / BYTES_PER_STEP);

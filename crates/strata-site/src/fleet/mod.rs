@@ -21,8 +21,7 @@ use crate::diff::Diff;
 use crate::layers::diff::WantedKeys;
 use crate::model::{About, Error, HostId, Location, Row, SecretInputs, State, host_name};
 use crate::secrets::{PublishingFilter, place_of};
-use crate::test::catalog::Expectation;
-use crate::test::expression::Truth;
+use crate::test::catalog::TestedCatalog;
 use crate::{AnyFile, LevelOfHost};
 use asked::{Asked, Merging};
 use code::{Call, Parameter};
@@ -91,12 +90,8 @@ pub trait AnyFleet: Any + Send + Sync {
     /// Whether hosts have resources besides their keys.
     fn has_catalogs(&self) -> bool;
 
-    /// Evaluates a host, and checks what tests expect of its resources.
-    fn check_catalog(
-        &self,
-        host: HostId,
-        expectations: &[&Expectation],
-    ) -> Result<Vec<Truth>, Diagnostics>;
+    /// Evaluates a host for the tests of its resources.
+    fn tested_catalog(&self, host: HostId) -> Result<Box<dyn TestedCatalog + '_>, Diagnostics>;
 
     /// Lists the files that were read.
     fn source_maps(&self) -> Vec<&SourceMap>;

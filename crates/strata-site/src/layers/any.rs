@@ -16,8 +16,7 @@ use crate::diff::{Diff, DiffPaths};
 use crate::fleet::asked::{Asked, Merging};
 use crate::model::{About, Error, HostId, Location, State};
 use crate::secrets::PublishingFilter;
-use crate::test::catalog::Expectation;
-use crate::test::expression::Truth;
+use crate::test::catalog::TestedCatalog;
 use crate::{AnyFile, AnyFleet, LevelName, LevelOfHost, Place};
 
 struct Question<'f> {
@@ -46,7 +45,12 @@ impl Asked for Question<'_> {
     }
 
     fn state_to_judge(&self, host: HostId) -> State {
-        if self.doubts(host).is_empty() { self.state(host) } else { State::Unknown }
+        let may_read_more = self.fleet.table.form.may_read_more(self.fleet, host, self.key.root());
+        if may_read_more || !self.doubts(host).is_empty() {
+            State::Unknown
+        } else {
+            self.state(host)
+        }
     }
 }
 
@@ -213,13 +217,9 @@ impl AnyFleet for LayeredFleet {
         self.table.form.has_catalogs()
     }
 
-    fn check_catalog(
-        &self,
-        host: HostId,
-        expectations: &[&Expectation],
-    ) -> Result<Vec<Truth>, Diagnostics> {
+    fn tested_catalog(&self, host: HostId) -> Result<Box<dyn TestedCatalog + '_>, Diagnostics> {
         self.result(host).as_ref().map_err(Clone::clone)?;
-        self.table.form.check_catalog(self, host, expectations)
+        self.table.form.tested_catalog(self, host)
     }
 
     fn source_maps(&self) -> Vec<&SourceMap> {

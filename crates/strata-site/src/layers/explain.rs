@@ -4,7 +4,7 @@ use strata_lookup::{
     Answer, Dialect, Explanation, FoundIn, Layer, LevelReport, LookupKey, Outcome, Query,
     StrategySource,
 };
-use strata_merge::DecisionLog;
+use strata_merge::{DecisionLog, Lists};
 use strata_value::{Key, Origin, Path, Value};
 
 use super::{Choice, LayeredFleet};
@@ -66,17 +66,48 @@ impl LayeredFleet {
         }
     }
 
-    /// Like [`Self::reports`], with the locations of the part that a key digs into.
+    /// Like [`Self::reports`], but only the layers that have the part which a key digs into count.
     fn reports_on_part(&self, host: HostId, key: &LookupKey, is_deep: bool) -> Vec<LevelReport> {
         let mut reports = self.reports(host, key.root(), is_deep);
-        for report in &mut reports {
-            if let Outcome::Won(at) | Outcome::Merged(at) | Outcome::Shadowed(at) =
+        if !key.is_path() && key.segments().is_empty() {
+            return reports;
+        }
+        let mut merged = Vec::new();
+        for (position, report) in reports.iter_mut().enumerate() {
+            let is_merged = matches!(report.outcome, Outcome::Merged(_));
+            let (Outcome::Won(at) | Outcome::Merged(at) | Outcome::Shadowed(at)) =
                 &mut report.outcome
-                && (key.is_path() || !key.segments().is_empty())
-                && let Some((_, whole)) = self.written_at(host, key.root(), *at)
-                && let Ok(Some(part)) = key.dig(&whole, Dialect::Hiera)
-            {
-                *at = part.origin().or(*at);
+            else {
+                continue;
+            };
+            // A secret does not tell which parts it has.
+            let Some((_, whole)) = self
+                .written_at(host, key.root(), *at)
+                .filter(|(_, whole)| whole.marks().is_empty())
+            else {
+                continue;
+            };
+            let Ok(Some(part)) = key.dig(&whole, Dialect::Hiera) else {
+                report.outcome = Outcome::NoSuchKey;
+                continue;
+            };
+            *at = part.origin().or(*at);
+            if is_merged {
+                merged.push((position, *at, part));
+            }
+        }
+
+        // Only maps merge, and lists if the kind joins them. For anything else, the highest layer wins.
+        let joins = |part: &Value| {
+            part.as_map().is_some()
+                || part.as_seq().is_some() && self.table.form.lists() != Lists::Replace
+        };
+        let joined = merged.iter().take_while(|(.., part)| joins(part)).count();
+        for (rank, (position, at, _)) in merged.into_iter().enumerate() {
+            if rank == 0 && joined < 2 {
+                reports[position].outcome = Outcome::Won(at);
+            } else if rank >= joined {
+                reports[position].outcome = Outcome::Shadowed(at);
             }
         }
         reports

@@ -18,8 +18,7 @@ use crate::diff::{Diff, DiffPaths, Group, Ledger};
 use crate::model::hosts::Column;
 use crate::model::{HostId, Location, SecretInputs};
 use crate::secrets::{EncryptedKeys, PublishingFilter};
-use crate::test::catalog::Expectation;
-use crate::test::expression::Truth;
+use crate::test::catalog::{BlankCatalog, TestedCatalog};
 
 /// The part of a [`LayeredFleet`] that its kind provides. The defaults fit files that merge with nothing to declare.
 pub trait Form: Any + Send + Sync {
@@ -91,6 +90,11 @@ pub trait Form: Any + Send + Sync {
         false
     }
 
+    /// Whether a run may read a further layer that has a root key, by a fact that the host's saved ones lack.
+    fn may_read_more(&self, _fleet: &LayeredFleet, _host: HostId, _key: Key) -> bool {
+        false
+    }
+
     /// Whether a part of a value only stands for what a run will give.
     fn has_placeholder(&self, _value: &Value) -> bool {
         false
@@ -150,14 +154,13 @@ pub trait Form: Any + Send + Sync {
         fleet.table.result_of.clone()
     }
 
-    /// Checks what tests expect of a host whose values resolve.
-    fn check_catalog(
+    /// Evaluates a host whose values resolve, for the tests of its resources.
+    fn tested_catalog<'f>(
         &self,
-        _fleet: &LayeredFleet,
+        _fleet: &'f LayeredFleet,
         _host: HostId,
-        expectations: &[&Expectation],
-    ) -> Result<Vec<Truth>, Diagnostics> {
-        Ok(expectations.iter().map(|_| Truth::Holds).collect())
+    ) -> Result<Box<dyn TestedCatalog + 'f>, Diagnostics> {
+        Ok(Box::new(BlankCatalog::Empty))
     }
 
     /// Lists the addresses of the resources that a plan would have, each with the place of its block.

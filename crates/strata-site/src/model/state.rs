@@ -109,7 +109,7 @@ impl Error {
     }
 }
 
-/// Whether one of `others` is the same error, by the rule of [`Error::is_like`].
+/// Whether one of `others` is the same error, by the rule of `Error::is_like`.
 pub fn is_among<'e>(error: &Diagnostic, others: impl IntoIterator<Item = &'e Diagnostic>) -> bool {
     others.into_iter().any(|other| other.code == error.code && other.message == error.message)
 }

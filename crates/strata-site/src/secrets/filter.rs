@@ -2,7 +2,7 @@
 //!
 //! A value is hidden for its *place*, which is its path from the root key, or because it has the text of a secret.
 //! For `db: {password: orchid-one, url: "app:orchid-one@db"}`, [`Filter::collect`] finds the text in the secret place
-//! `db.password`. [`Filter::hide`] then hides that place, and the URL for its text.
+//! `db.password`. `Filter::hide` then hides that place, and the URL for its text.
 
 use std::borrow::Cow;
 use std::cell::LazyCell;

@@ -3,78 +3,162 @@
 use strata_diagnostics::Diagnostics;
 use strata_value::{Key, Map, Step, Value};
 
-use super::expression::Truth;
+use super::expression::{Expression, Subjects, Truth};
 use super::{Observed, Problem};
-use crate::AnyFleet;
 use crate::model::marks::{hidden_if, redacted};
 use crate::model::{HostId, Location, State};
 use crate::secrets::content;
+use crate::{AnyFleet, ResourceGlob};
+
+/// The catalog of one host, as tests see it.
+pub trait TestedCatalog {
+    /// Whether a run would accept it. `Ok(false)` is for one that Strata cannot check in full.
+    fn is_accepted(&self) -> Result<bool, Diagnostics>;
+
+    fn named(&self, name: &ResourceGlob) -> FoundResources;
+
+    /// Lists the resources of a type, or all.
+    fn of_type(&self, ty: Option<&str>) -> FoundResources;
+}
+
+#[derive(Default)]
+pub struct FoundResources {
+    pub list: Vec<FoundResource>,
+    /// Whether code that Strata cannot follow may add to them.
+    pub may_be_more: bool,
+}
+
+pub struct FoundResource {
+    pub id: String,
+    pub location: Option<Location>,
+    /// With their secrets marked. An opaque one is an unknown value.
+    pub attributes: Map,
+    /// Whether an opaque value may add attributes.
+    pub may_have_more: bool,
+    /// Whether the host has it, whatever the opaque values are.
+    pub is_certain: bool,
+}
+
+/// A catalog without any resource that Strata knows of.
+pub enum BlankCatalog {
+    Empty,
+    Unknown,
+}
 
 /// What must hold for a catalog.
-pub enum Expectation {
+pub(super) enum Expectation {
     Compiles,
-    /// The host has the resource with these attributes. With `None`, it must not have it.
+    /// The name covers some resource, and each has these attributes. With `None`, it must cover none.
     Resource {
-        reference: String,
+        name: Box<ResourceGlob>,
         attributes: Option<Map>,
     },
+    /// An assertion that calls `resources`.
+    Policy(Box<Expression>),
+}
+
+impl TestedCatalog for BlankCatalog {
+    fn is_accepted(&self) -> Result<bool, Diagnostics> {
+        Ok(matches!(self, Self::Empty))
+    }
+
+    fn named(&self, _: &ResourceGlob) -> FoundResources {
+        self.of_type(None)
+    }
+
+    fn of_type(&self, _: Option<&str>) -> FoundResources {
+        FoundResources { list: Vec::new(), may_be_more: matches!(self, Self::Unknown) }
+    }
 }
 
 /// Evaluates a host, and checks each expectation.
 pub(super) fn check(
-    fleet: &dyn AnyFleet,
+    subjects: &Subjects<'_>,
     host: HostId,
     expectations: &[&Expectation],
 ) -> Vec<Truth> {
-    let truths = fleet.check_catalog(host, expectations);
-    truths.unwrap_or_else(|errors| {
-        let problem = failure(fleet, host, &errors);
-        expectations.iter().map(|_| Truth::Fails(problem.clone())).collect()
-    })
+    let fleet = subjects.fleet;
+    let catalog = match fleet.tested_catalog(host) {
+        Ok(catalog) => catalog,
+        Err(errors) => return expectations.iter().map(|_| failure(fleet, host, &errors)).collect(),
+    };
+    let mut truths = Vec::new();
+    for expectation in expectations {
+        truths.push(match expectation {
+            Expectation::Compiles => match catalog.is_accepted() {
+                Ok(true) => Truth::Holds,
+                Ok(false) => Truth::Unknown,
+                Err(errors) => failure(fleet, host, &errors),
+            },
+            Expectation::Resource { name, attributes: None } => check_absence(&catalog.named(name)),
+            Expectation::Resource { name, attributes: Some(expected) } => {
+                check_presence(name, &catalog.named(name), expected)
+            }
+            Expectation::Policy(assertion) => {
+                super::policy::check(assertion, subjects, host, &*catalog)
+            }
+        });
+    }
+    truths
 }
 
-pub fn failure(fleet: &dyn AnyFleet, host: HostId, errors: &Diagnostics) -> Problem {
+fn failure(fleet: &dyn AnyFleet, host: HostId, errors: &Diagnostics) -> Truth {
     let state = State::failed(errors, fleet.sources(host));
     let actual =
         Observed { is_resource: false, key: "compiles".to_owned(), state, locations: Vec::new() };
-    Problem::Value { expected: State::Value(Value::bool(true)), actual }
+    Truth::Fails(Problem::Value { expected: present(), actual })
 }
 
-pub fn judge(reference: &str, found: Option<FoundResource<'_>>, expected: Option<&Map>) -> Truth {
-    let present = || State::Value(Value::bool(true));
-    match (found, expected) {
-        (None, None) => Truth::Holds,
-        (None, Some(_)) => differs(reference, present(), State::Missing, None),
-        (Some(found), None) => differs(reference, State::Missing, present(), found.location),
-        (Some(found), Some(attributes)) => {
-            let mut truth = Truth::Holds;
-            for entry in attributes {
-                match found.check_attribute(entry.key, &entry.value) {
-                    Truth::Holds => {}
-                    Truth::Unknown => truth = Truth::Unknown,
-                    failure @ Truth::Fails(_) => return failure,
-                }
-            }
-            truth
+fn check_absence(found: &FoundResources) -> Truth {
+    match found.list.iter().find(|resource| resource.is_certain) {
+        Some(resource) => {
+            Truth::Fails(Problem::Value { expected: State::Missing, actual: resource.observed() })
         }
+        None if found.list.is_empty() && !found.may_be_more => Truth::Holds,
+        None => Truth::Unknown,
     }
 }
 
-/// A resource that a host has for certain.
-pub struct FoundResource<'r> {
-    pub reference: String,
-    pub location: Option<Location>,
-    pub attribute: Box<dyn Fn(Key) -> State + 'r>,
+fn check_presence(name: &ResourceGlob, found: &FoundResources, expected: &Map) -> Truth {
+    if found.list.is_empty() && !found.may_be_more {
+        let key = name.as_str().to_owned();
+        let actual =
+            Observed { key, state: State::Missing, locations: Vec::new(), is_resource: true };
+        return Truth::Fails(Problem::Value { expected: present(), actual });
+    }
+    let mut is_known = found.list.iter().any(|resource| resource.is_certain)
+        && (expected.is_empty() || !found.may_be_more);
+    for resource in &found.list {
+        for entry in expected {
+            match resource.check_attribute(entry.key, &entry.value) {
+                Truth::Holds => {}
+                failure @ Truth::Fails(_) if resource.is_certain => return failure,
+                Truth::Fails(_) | Truth::Unknown => is_known = false,
+            }
+        }
+    }
+    if is_known { Truth::Holds } else { Truth::Unknown }
 }
 
-impl FoundResource<'_> {
+fn present() -> State {
+    State::Value(Value::bool(true))
+}
+
+impl FoundResource {
+    pub(super) fn observed(&self) -> Observed {
+        let locations = Vec::from_iter(self.location.clone());
+        Observed { key: self.id.clone(), state: present(), locations, is_resource: true }
+    }
+
     /// A null expects that the attribute is not set.
     fn check_attribute(&self, name: Key, expected: &Value) -> Truth {
-        let actual = (self.attribute)(name);
-        if actual == State::Unknown {
-            return Truth::Unknown;
-        }
-        if actual.value().map_or(Value::NULL, |it| it.unmark_deep().0) == *expected {
+        let actual = match self.attributes.get(name) {
+            Some(value) if super::opaque::is_in(value) => return Truth::Unknown,
+            Some(value) => State::Value(value.clone()),
+            None if self.may_have_more => return Truth::Unknown,
+            None => State::Missing,
+        };
+        if actual.value().map_or(Value::NULL, |value| value.unmark_deep().0) == *expected {
             return Truth::Holds;
         }
         // The value that is expected of a secret is one too.
@@ -87,17 +171,11 @@ impl FoundResource<'_> {
                 State::Value(shown(expected))
             },
             actual: Observed {
-                key: format!("{}.{}", self.reference, Step::Key(name)),
+                key: format!("{}.{}", self.id, Step::Key(name)),
                 state: actual.map(shown),
                 locations: Vec::from_iter(self.location.clone()),
                 is_resource: false,
             },
         })
     }
-}
-
-fn differs(reference: &str, expected: State, state: State, location: Option<Location>) -> Truth {
-    let locations = Vec::from_iter(location);
-    let actual = Observed { key: reference.to_owned(), state, locations, is_resource: true };
-    Truth::Fails(Problem::Value { expected, actual })
 }

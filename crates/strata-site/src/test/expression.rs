@@ -8,19 +8,23 @@ use std::cell::RefCell;
 use std::ops::Range;
 
 use strata_expr::{Environment, ExprError, Reference, Signature, Stage, Type};
-use strata_lookup::{DECRYPTED, Dialect, LookupKey};
-use strata_value::{Capsule, CapsuleData, Key, Map, Marks, Value};
+use strata_lookup::{Dialect, LookupKey};
+use strata_value::{Key, Map, Value};
 
-use super::{Observed, Problem, Test};
+use super::{Observed, Problem, Test, opaque};
 use crate::AnyFleet;
 use crate::fleet::asked::Asked;
 use crate::model::hosts::{Column, Columns, by_columns};
-use crate::model::marks::{redacted, replace_leaves};
+use crate::model::marks::redacted;
 use crate::model::select::{Condition, OPTIONAL_FACTS, variables};
 use crate::model::{HostId, Location, State, parallel};
 use crate::secrets::content;
 
 const LOOKUP: &str = "lookup";
+const RESOURCES: &str = "resources";
+
+/// Answers a call of `resources`, with or without a type.
+type Resources<'r> = &'r dyn Fn(Option<&str>) -> Value;
 
 pub(super) struct Expression {
     pub location: Location,
@@ -30,6 +34,7 @@ pub(super) struct Expression {
     pub keys: Vec<LookupKey>,
     /// Whether it may read more than `variables` and `keys`.
     is_dynamic: bool,
+    pub reads_resources: bool,
 }
 
 /// The setting of a test that a condition is in.
@@ -41,7 +46,7 @@ pub(super) enum Clause {
 
 /// A variable that a condition reads, such as `facts`.
 #[derive(Clone, Copy)]
-pub struct Variable {
+struct Variable {
     name: Key,
     /// The field, such as `role`, if only that is read.
     field: Option<Key>,
@@ -58,7 +63,7 @@ pub(super) struct Subjects<'f> {
 }
 
 /// The result of a check for a group of hosts.
-pub enum Truth {
+pub(super) enum Truth {
     Holds,
     /// The problem has an error if the condition cannot be evaluated.
     Fails(Problem),
@@ -71,6 +76,7 @@ struct Evaluation<'e> {
     subjects: &'e Subjects<'e>,
     questions: &'e [Box<dyn Asked + 'e>],
     host: HostId,
+    resources: Resources<'e>,
     /// The lookups so far, each key once. A failure shows them.
     lookups: RefCell<Vec<Lookup>>,
 }
@@ -96,19 +102,31 @@ impl Expression {
             variadic: false,
             result: Type::Any,
         });
+        let names = names.function(Signature {
+            name: RESOURCES.to_owned(),
+            parameters: vec![Type::String],
+            required: 0,
+            variadic: false,
+            result: Type::Any,
+        });
         let condition =
             Condition::new(text, &names).map_err(|error| without_literal(error, text))?;
         let mut variables = Vec::new();
         let mut keys = Vec::new();
         // `$env` is a map of all variables.
         let mut is_dynamic = text.contains("$env");
+        let mut reads_resources = false;
         for reference in condition.program.references() {
             match reference {
                 Reference::Variable { name, field, .. } => variables.push(Variable { name, field }),
                 Reference::Call { range, .. } if clause == Clause::Where => {
-                    let message = "`where` cannot look up keys".to_owned();
-                    let hint = "select hosts by their facts, and check keys in `assert`".to_owned();
+                    let message = "`where` cannot read keys or resources".to_owned();
+                    let hint = "select hosts by their facts, and check what they get in `assert`"
+                        .to_owned();
                     return Err(ExprError { stage: Stage::Type, message, range, hint: Some(hint) });
+                }
+                Reference::Call { name, .. } if name.as_str() == Some(RESOURCES) => {
+                    reads_resources = true;
                 }
                 // The key is computed.
                 Reference::Call { argument: None, .. } => is_dynamic = true,
@@ -118,7 +136,7 @@ impl Expression {
             }
         }
         let text = text.trim().to_owned();
-        Ok(Self { location, text, condition, variables, keys, is_dynamic })
+        Ok(Self { location, text, condition, variables, keys, is_dynamic, reads_resources })
     }
 
     /// Divides hosts into groups with the same result.
@@ -127,8 +145,7 @@ impl Expression {
         subjects: &Subjects<'_>,
         hosts: &[HostId],
     ) -> Vec<(Vec<HostId>, Truth)> {
-        let question = |key| subjects.fleet.ask_typed(key);
-        let questions: Vec<_> = self.keys.iter().map(question).collect();
+        let questions = self.questions(subjects);
         let groups = if self.is_dynamic || subjects.fleet.has_samples() {
             hosts.iter().map(|host| vec![*host]).collect()
         } else {
@@ -137,16 +154,33 @@ impl Expression {
         };
         let mut results = Vec::new();
         for group in groups {
-            let evaluation = Evaluation {
-                expression: self,
-                subjects,
-                questions: &questions,
-                host: group[0],
-                lookups: RefCell::default(),
-            };
-            results.push((group, evaluation.run()));
+            let truth = self.evaluate_for(subjects, &questions, group[0], &|_| Value::NULL);
+            results.push((group, truth));
         }
         results
+    }
+
+    /// Prepares the lookups of the keys that it spells out.
+    pub(super) fn questions<'f>(&self, subjects: &Subjects<'f>) -> Vec<Box<dyn Asked + 'f>> {
+        self.keys.iter().map(|key| subjects.fleet.ask_typed(key)).collect()
+    }
+
+    pub(super) fn evaluate_for<'e>(
+        &'e self,
+        subjects: &'e Subjects<'e>,
+        questions: &'e [Box<dyn Asked + 'e>],
+        host: HostId,
+        resources: Resources<'e>,
+    ) -> Truth {
+        Evaluation {
+            expression: self,
+            subjects,
+            questions,
+            host,
+            resources,
+            lookups: RefCell::default(),
+        }
+        .run()
     }
 }
 
@@ -212,7 +246,9 @@ impl Evaluation<'_> {
             return Truth::Holds;
         }
         let lookups = self.lookups.take();
-        if lookups.iter().any(|lookup| lookup.state == State::Unknown) {
+        let needs_unknown =
+            result.as_ref().is_err_and(|error| error.message.contains(strata_expr::UNKNOWN));
+        if needs_unknown || lookups.iter().any(|lookup| lookup.state == State::Unknown) {
             return Truth::Unknown;
         }
         // A condition on a secret may quote it, even in a branch that did not run.
@@ -223,7 +259,7 @@ impl Evaluation<'_> {
 
         let error = result.err().map(|mut error| {
             // Without a lookup, the likely cause is a fact that the host lacks.
-            if error.hint.is_none() && lookups.is_empty() {
+            if error.hint.is_none() && lookups.is_empty() && !self.expression.reads_resources {
                 error.hint = Some(OPTIONAL_FACTS.to_owned());
             }
             (error.message, error.hint)
@@ -240,7 +276,7 @@ impl Evaluation<'_> {
                 locations,
             });
         }
-        Truth::Fails(Problem::Condition { text, error, lookups: observed })
+        Truth::Fails(Problem::Condition { text, error, lookups: observed, resources: Vec::new() })
     }
 
     fn look_up(&self, key: &Value, default: Option<&Value>) -> Result<Value, String> {
@@ -259,7 +295,7 @@ impl Evaluation<'_> {
             lookups.push(Lookup { key: text.to_owned(), state: state.clone(), is_secret });
         }
         match (state, default) {
-            (State::Value(value), _) => Ok(opaque(&value)),
+            (State::Value(value), _) => Ok(opaque::as_unknown(&value)),
             (State::Missing, Some(default)) => Ok(default.clone()),
             (State::Missing, None) => Err(format!("the key `{text}` was not found")),
             _ => Err(format!("cannot look up `{text}`")),
@@ -277,10 +313,15 @@ impl Environment for Evaluation<'_> {
     }
 
     fn call(&self, function: &str, arguments: &[Value]) -> Option<Result<Value, String>> {
-        if function != LOOKUP {
-            return None;
+        match (function, arguments) {
+            (LOOKUP, [key, rest @ ..]) => Some(self.look_up(key, rest.first())),
+            (RESOURCES, []) => Some(Ok((self.resources)(None))),
+            (RESOURCES, [ty]) => Some(match ty.as_str() {
+                Some(ty) => Ok((self.resources)(Some(ty))),
+                None => Err("the type must be a string that is not secret".to_owned()),
+            }),
+            _ => None,
         }
-        Some(self.look_up(arguments.first()?, arguments.get(1)))
     }
 }
 
@@ -310,18 +351,4 @@ fn without_literal(error: ExprError, text: &str) -> ExprError {
         hint: Some(hint.to_owned()),
         ..error
     }
-}
-
-/// Makes ciphertext something other than a string, so that no condition takes it for the secret.
-fn opaque(value: &Value) -> Value {
-    if !value.all_marks().contains(DECRYPTED) {
-        return value.clone();
-    }
-    let (inner, marks) = value.unmark();
-    if let Some(text) = inner.as_str() {
-        let data = CapsuleData::Text(text.into());
-        return Value::capsule(Capsule { type_name: "an encrypted value", data })
-            .marked(Marks::SENSITIVE);
-    }
-    replace_leaves(&inner, |leaf| leaf.contains_marks().then(|| opaque(leaf))).marked(marks)
 }

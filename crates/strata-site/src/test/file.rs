@@ -8,6 +8,7 @@ use strata_value::{Entry, Map, Origin, Value};
 use super::catalog::Expectation;
 use super::expression::{Clause, Expression};
 use super::{Check, Test};
+use crate::ResourceGlob;
 use crate::model::source::{located, span};
 use crate::model::{About, Location};
 
@@ -74,15 +75,14 @@ impl Reader<'_> {
                 }
                 Some("assert") => {
                     for item in items(value) {
-                        checks.extend(self.expression(item, Clause::Assert).map(Check::Assertion));
+                        checks.extend(self.assertion(item));
                     }
                 }
                 Some("classes") if !self.about.has_classes => {
                     self.misfit(setting.key_origin, "only Puppet code has classes", "remove them");
                 }
                 Some("resources") if self.about.resource_example.is_none() => {
-                    let message = format!("there are no resources to test in {}", self.about.title);
-                    self.misfit(setting.key_origin, &message, "check the values with `expect`");
+                    self.lack_resources(setting.key_origin);
                 }
                 Some("classes") => checks.extend(self.classes(value)),
                 Some("resources") => checks.extend(self.resources(value)),
@@ -104,6 +104,37 @@ impl Reader<'_> {
         }
         let name = name.map_or_else(|| location.to_string(), str::to_owned);
         Some(Test { name, location, condition, checks, misfits })
+    }
+
+    fn assertion(&mut self, written: &Value) -> Option<Check> {
+        let assertion = self.expression(written, Clause::Assert)?;
+        if !assertion.reads_resources {
+            return Some(Check::Assertion(assertion));
+        }
+        if self.about.resource_example.is_none() {
+            self.lack_resources(written.origin());
+        }
+        let location = assertion.location.clone();
+        Some(Check::Catalog(Expectation::Policy(Box::new(assertion)), location))
+    }
+
+    fn lack_resources(&mut self, origin: Origin) {
+        let message = format!("there are no resources to test in {}", self.about.title);
+        self.misfit(origin, &message, "check the values with `expect`");
+    }
+
+    /// With `None` for `attributes`, the name must cover no resource.
+    fn resource(&mut self, name: &str, attributes: Option<Map>, origin: Origin) -> Option<Check> {
+        match ResourceGlob::parse(name) {
+            Ok(name) => Some(Check::Catalog(
+                Expectation::Resource { name: Box::new(name), attributes },
+                self.location(origin),
+            )),
+            Err(reason) => {
+                self.error(origin, reason, "name it as in `strata catalog`");
+                None
+            }
+        }
     }
 
     fn absence(&mut self, written: &Value) -> Option<Check> {
@@ -147,14 +178,12 @@ impl Reader<'_> {
                 wanted.extend(self.string(item).map(|name| (name.to_owned(), true, item.origin())));
             }
         }
-        let check = |(name, is_there, origin): (String, bool, Origin)| {
+        let mut checks = Vec::new();
+        for (name, is_there, origin) in wanted {
             let reference = format!("Class[{}]", name.trim_start_matches("::"));
-            Check::Catalog(
-                Expectation::Resource { reference, attributes: is_there.then(Map::default) },
-                self.location(origin),
-            )
-        };
-        wanted.into_iter().map(check).collect()
+            checks.extend(self.resource(&reference, is_there.then(Map::default), origin));
+        }
+        checks
     }
 
     fn resources(&mut self, value: &Value) -> Vec<Check> {
@@ -192,10 +221,7 @@ impl Reader<'_> {
                     continue;
                 }
             };
-            checks.push(Check::Catalog(
-                Expectation::Resource { reference, attributes },
-                self.location(entry.key_origin),
-            ));
+            checks.extend(self.resource(&reference, attributes, entry.key_origin));
         }
         checks
     }

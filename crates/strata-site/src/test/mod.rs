@@ -10,10 +10,12 @@
 //! ```
 
 pub mod catalog;
-pub mod expression;
+mod expression;
 mod file;
 mod first;
 mod intent;
+mod opaque;
+mod policy;
 mod published;
 mod run;
 
@@ -46,7 +48,7 @@ enum Check {
         location: Location,
     },
     Assertion(Expression),
-    /// `compiles`, or an entry of `classes` or `resources`.
+    /// `compiles`, an entry of `classes` or `resources`, or an assertion about resources.
     Catalog(catalog::Expectation, Location),
 }
 
@@ -92,6 +94,8 @@ pub enum Problem {
         error: Option<(String, Option<String>)>,
         /// The keys that the condition looked up.
         lookups: Vec<Observed>,
+        /// The resources for each of which it is false.
+        resources: Vec<Observed>,
     },
 }
 
@@ -108,6 +112,16 @@ pub struct Observed {
     pub is_resource: bool,
 }
 
+impl Check {
+    fn assertion(&self) -> Option<&Expression> {
+        match self {
+            Self::Assertion(assertion) => Some(assertion),
+            Self::Catalog(catalog::Expectation::Policy(assertion), _) => Some(assertion),
+            Self::Value { .. } | Self::Catalog(..) => None,
+        }
+    }
+}
+
 impl Verdict {
     /// Whether the site has none of the test's hosts, or no host has one of its resources. So it may be for another site.
     pub fn misses_the_site(&self) -> bool {
@@ -121,17 +135,13 @@ impl Test {
     pub fn keys(&self) -> impl Iterator<Item = &LookupKey> {
         self.checks.iter().flat_map(|check| match check {
             Check::Value { key, .. } => std::slice::from_ref(key),
-            Check::Assertion(expression) => &expression.keys,
-            Check::Catalog(..) => &[],
+            _ => check.assertion().map_or(&[][..], |assertion| &assertion.keys),
         })
     }
 
     /// Lists the paths into `facts` that its conditions read. An empty one stands for all facts.
     pub fn fact_paths(&self) -> impl Iterator<Item = &Vec<strata_value::Key>> {
-        let assertions = self.checks.iter().filter_map(|check| match check {
-            Check::Assertion(expression) => Some(expression),
-            Check::Value { .. } | Check::Catalog(..) => None,
-        });
+        let assertions = self.checks.iter().filter_map(Check::assertion);
         self.condition.iter().chain(assertions).flat_map(|it| &it.condition.fact_paths)
     }
 

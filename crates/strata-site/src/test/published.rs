@@ -21,7 +21,7 @@ impl PublishingFilter<'_> {
                     let place = self.filter.place_at(&actual.key);
                     *expected = self.filter.hidden_state(&place, expected, &search);
                 }
-                Problem::Condition { text, error, lookups } => {
+                Problem::Condition { text, error, lookups, .. } => {
                     let plain = lookups.clone();
                     lookups.iter_mut().for_each(hide);
                     // The condition and its error may quote what they read.

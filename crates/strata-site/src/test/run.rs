@@ -6,10 +6,10 @@ use std::collections::BTreeMap;
 use hashbrown::HashMap;
 use strata_lookup::LookupKey;
 use strata_value::written_path::append_key;
-use strata_value::{Key, Map, Value};
+use strata_value::{Entry, Key, Map, Value};
 
 use super::expression::{Subjects, Truth};
-use super::{Check, Failure, Observed, Problem, Test, Verdict, catalog};
+use super::{Check, Failure, Observed, Problem, Test, Verdict, catalog, opaque};
 use crate::AnyFleet;
 use crate::fleet::asked::Asked;
 use crate::model::hosts::by_columns;
@@ -25,12 +25,25 @@ impl dyn AnyFleet {
         let subjects = Subjects::new(self, tests);
         let (mut verdicts, hosts): (Vec<_>, Vec<_>) =
             parallel::map(tests, |test| run(test, &subjects, selected)).into_iter().unzip();
-        self.check_catalogs(tests, &hosts, &mut verdicts);
+        self.check_catalogs(&subjects, tests, &hosts, &mut verdicts);
         verdicts
     }
 
+    /// Whether some host's value of a key has a part that tests cannot see without a private key.
+    pub fn has_ciphertext(&self, key: &LookupKey) -> bool {
+        let question = self.ask_typed(key);
+        let mut states = question.groups().into_iter().map(|hosts| question.state(hosts[0]));
+        states.any(|state| state.value().is_some_and(opaque::is_in))
+    }
+
     /// `hosts` and `verdicts` have an item for each test.
-    fn check_catalogs(&self, tests: &[Test], hosts: &[Vec<HostId>], verdicts: &mut [Verdict]) {
+    fn check_catalogs(
+        &self,
+        subjects: &Subjects<'_>,
+        tests: &[Test],
+        hosts: &[Vec<HostId>],
+        verdicts: &mut [Verdict],
+    ) {
         let mut checks = Vec::new();
         // For each host, the positions of its checks.
         let mut of_hosts: BTreeMap<HostId, Vec<usize>> = BTreeMap::new();
@@ -50,7 +63,7 @@ impl dyn AnyFleet {
         let of_hosts = Vec::from_iter(of_hosts);
         let truths = parallel::map_deep(&of_hosts, |(host, positions)| {
             let expectations: Vec<_> = positions.iter().map(|at| checks[*at].1).collect();
-            catalog::check(self, *host, &expectations)
+            catalog::check(subjects, *host, &expectations)
         });
         let mut results: Vec<Vec<_>> = checks.iter().map(|_| Vec::new()).collect();
         for ((host, positions), truths) in of_hosts.iter().zip(truths) {
@@ -162,6 +175,12 @@ fn check_value(
     if state == State::Unknown {
         return Truth::Unknown;
     }
+    if let (Some(expected), Some(actual)) = (expected, state.value())
+        && may_be_equal(expected, &opaque::as_unknown(actual).unmark_deep().0)
+        && opaque::is_in(actual)
+    {
+        return Truth::Unknown;
+    }
     // A failed lookup has no value, but that does not make its key absent.
     if state.error().is_none() && is_equal(expected, state.value()) {
         return Truth::Holds;
@@ -190,7 +209,30 @@ fn check_value(
 
 fn first_difference(expected: &Map, actual: &Map) -> Option<Key> {
     let mut keys = expected.iter().chain(actual).map(|entry| entry.key);
-    keys.find(|key| !is_equal(expected.get(*key), actual.get(*key)))
+    keys.find(|key| match (expected.get(*key), actual.get(*key)) {
+        (Some(expected), Some(actual)) => {
+            !may_be_equal(expected, &opaque::as_unknown(actual).unmark_deep().0)
+        }
+        _ => true,
+    })
+}
+
+/// Whether a value is as expected, apart from its unknown parts.
+fn may_be_equal(expected: &Value, actual: &Value) -> bool {
+    if let (Some(expected), Some(actual)) = (expected.as_map(), actual.as_map()) {
+        let has_entry = |entry: &Entry| {
+            actual.get(entry.key).is_some_and(|own| may_be_equal(&entry.value, own))
+        };
+        return expected.len() == actual.len() && expected.iter().all(has_entry);
+    }
+    if let (Some(expected), Some(actual)) = (expected.as_seq(), actual.as_seq()) {
+        return expected.len() == actual.len()
+            && expected
+                .iter()
+                .zip(actual.iter())
+                .all(|(expected, actual)| may_be_equal(expected, actual));
+    }
+    expected == actual || !actual.is_known() && !expected.is_null()
 }
 
 /// A test cannot write marks, so they do not count.

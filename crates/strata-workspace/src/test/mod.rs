@@ -7,6 +7,7 @@ use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
 use strata_diagnostics::{Diagnostic, Diagnostics, Report, one_line};
+use strata_files::DecryptSops;
 use strata_lookup::{Facts, UnknownFact};
 use strata_repository::Repository;
 use strata_repository::hosts::SiteHosts;
@@ -18,7 +19,7 @@ use crate::{KINDS, Options, Sites, Workspace};
 use files::{DIRECTORY, Suite, files_in, id};
 
 /// The arguments of `strata test`.
-#[derive(Clone, Debug, Default)]
+#[derive(Clone, Default)]
 pub struct TestOptions {
     /// Files of tests, or directories of them. Without any, the site's own directory is read.
     pub files: Vec<PathBuf>,
@@ -26,6 +27,8 @@ pub struct TestOptions {
     pub allow_empty: bool,
     /// Who reads the results.
     pub audience: Audience,
+    /// With it, tests see the plain text of encrypted values, also of those of eyaml.
+    pub sops: Option<Arc<dyn DecryptSops>>,
 }
 
 /// The result of [`Sites::test`], for one site.
@@ -78,7 +81,7 @@ fn run<'s>(
         let is_named = site.label.is_none() && site.guess.is_none() && !site.about().has_facts;
         let is_spare =
             at > 0 && !is_named && tests.iter().all(|test| runs.iter().any(|run| run.has(test)));
-        match Run::open(site, at < selected, tests) {
+        match Run::open(site, at < selected, tests, options) {
             Ok(run) => runs.push(run),
             Err(_) if is_spare => {
                 notes.push(not_checked(
@@ -140,7 +143,12 @@ fn keep_best<R: Ord + Copy>(runs: &mut [Run<'_>], rank: impl Fn(&Run<'_>, usize)
 }
 
 impl<'s> Run<'s> {
-    fn open(site: &'s Workspace, is_selected: bool, tests: Vec<Test>) -> Result<Self, Diagnostics> {
+    fn open(
+        site: &'s Workspace,
+        is_selected: bool,
+        tests: Vec<Test>,
+        options: &TestOptions,
+    ) -> Result<Self, Diagnostics> {
         let SiteHosts { all, samples, new, missing_environments, .. } = site.hosts()?.clone();
         let (hosts, selected) = match new {
             Some(new) if new.is_sample() => ([new].into(), vec![0]),
@@ -165,7 +173,10 @@ impl<'s> Run<'s> {
         }
         let repository = site.repository()?;
         unchecked.extend(repository.sparse_notice(&[site.home()?]));
-        let fleet = site.kind().fleet_of(site, &hosts)?;
+        let fleet = match &options.sops {
+            Some(sops) => site.kind().decrypted_fleet_of(site, &hosts, sops)?,
+            None => site.kind().fleet_of(site, &hosts)?,
+        };
         let tested = Tested {
             tests,
             verdicts: Vec::new(),

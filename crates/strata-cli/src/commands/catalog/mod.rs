@@ -19,7 +19,7 @@ use strata_kind_puppet::catalog::{Catalog, HostCatalog, Resource, reason_of};
 use strata_kind_puppet::repository::PuppetSite;
 use strata_repository::Settings;
 use strata_site::records::{self, record};
-use strata_site::{AnyFleet, HostId, Location, parallel};
+use strata_site::{AnyFleet, HostId, Location, ResourceGlob, parallel};
 use strata_value::Value;
 use strata_workspace::{Sites, Workspace};
 
@@ -28,7 +28,6 @@ use crate::global::Global;
 use crate::output;
 use crate::report::{Failure, Report, Status, one_line};
 use crate::terminal::{Lines, Screen, unless_unread};
-use select::ResourceGlob;
 
 /// Show the resources that Puppet code or a layered project gives a host
 ///

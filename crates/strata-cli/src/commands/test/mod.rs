@@ -5,8 +5,10 @@ mod problem;
 
 use std::io;
 use std::path::PathBuf;
+use std::sync::Arc;
 
 use strata_diagnostics::Diagnostic;
+use strata_kind_project::compile;
 use strata_repository::Settings;
 use strata_site::AnyFleet;
 use strata_site::test::{Test, Verdict};
@@ -14,6 +16,7 @@ use strata_workspace::{TestOptions, Tested};
 
 use crate::fleet::{self, FleetOptions};
 use crate::global::Global;
+use crate::interrupt;
 use crate::output::brief::{Brief, count};
 use crate::report::{Failure, Report, Status, one_line};
 use crate::terminal::{self, Lines};
@@ -21,8 +24,8 @@ use output::{Format, Results};
 
 /// Check that hosts get the values you rely on
 ///
-/// Runs the tests in the YAML files below `tests`, next to the site file, for all hosts. It needs
-/// no private key, and hides declared secrets. A file of tests:
+/// Runs the tests in the YAML files below `tests`, next to the site file, for all hosts. It hides
+/// secrets, and decrypts them only with `--reveal`. A file of tests:
 ///
 ///   - name: web servers speak TLS
 ///     where: facts.role == "web"
@@ -40,6 +43,9 @@ pub(crate) struct Args {
     /// Succeed if there are no tests
     #[arg(long)]
     allow_empty: bool,
+    /// Decrypt the values of sops and eyaml; the output still hides them
+    #[arg(long)]
+    reveal: bool,
     /// Output format
     #[arg(long, value_enum, default_value_t = Format::Text)]
     format: Format,
@@ -54,10 +60,12 @@ pub(crate) fn run(
     report: &Report,
 ) -> Result<Status, Failure> {
     let sites = args.fleet.sites(site)?;
-    let mut options = TestOptions::default();
-    options.files.clone_from(&args.files);
-    options.allow_empty = args.allow_empty;
-    options.audience = args.format.audience();
+    let options = TestOptions {
+        files: args.files.clone(),
+        allow_empty: args.allow_empty,
+        audience: args.format.audience(),
+        sops: args.reveal.then(|| Arc::new(compile::sops(interrupt::flag())) as _),
+    };
     let all = match report.while_asking(&sites.selected[0], "testing", || sites.test(&options)) {
         // Freeing a large site takes time, and the program is about to end.
         Ok(all) => &*all.leak(),
@@ -119,6 +127,10 @@ fn unfinished(tests: &[&Test], fleet: &dyn AnyFleet) -> Diagnostic {
         } else {
             "describe your hosts in `strata-hosts.yaml`, or run `strata fetch hosts`"
         });
+    } else if tests.iter().flat_map(|test| test.keys()).any(|key| fleet.has_ciphertext(key)) {
+        note.notes = vec!["the result depends on an encrypted value".to_owned()];
+        note.hint =
+            Some("pass `--reveal` to decrypt it, or assert only `lookup(KEY) != nil`".to_owned());
     } else if tests.iter().all(|test| test.keys().next().is_none()) {
         note.notes = vec!["the result depends on an opaque value".to_owned()];
         note.hint = Some("`strata catalog --node HOST` shows it".to_owned());

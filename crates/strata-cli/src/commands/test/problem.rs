@@ -1,6 +1,5 @@
 //! Describes why a check fails.
 
-use strata_hiera::DECRYPTED;
 use strata_site::records::{self, list, record};
 use strata_site::test::{Failure, Observed, Problem};
 use strata_site::{HostId, State};
@@ -11,6 +10,9 @@ use crate::report::one_line;
 
 /// The most problems to show of one check, unless `--verbose` is given.
 const MAX_PROBLEMS: usize = 3;
+
+/// The same for the resources of one problem.
+const MAX_RESOURCES: usize = 10;
 
 /// Returns a paragraph for each problem: its hosts, and indented lines that say what is wrong.
 pub(super) fn problems(failure: &Failure, brief: Brief<'_>, noun: &str) -> Vec<String> {
@@ -36,6 +38,12 @@ pub(super) fn records(failure: &Failure, names: &[&str]) -> Vec<Value> {
                 .concat(),
         )
     };
+    let resource = |found: &Observed| {
+        record([
+            ("id", Value::string(&found.key)),
+            ("locations", records::locations(&found.locations)),
+        ])
+    };
     let string = |text: Option<&String>| text.map_or(Value::NULL, Value::string);
     let one = |(problem, hosts): &(Problem, Vec<HostId>)| {
         let (kind, fields) = match problem {
@@ -44,10 +52,14 @@ pub(super) fn records(failure: &Failure, names: &[&str]) -> Vec<Value> {
                 "value",
                 vec![("expected", record(records::state(expected))), ("actual", observed(actual))],
             ),
-            Problem::Condition { text, error, lookups } => {
+            Problem::Condition { text, error, lookups, resources } => {
                 let error = ("error", string(error.as_ref().map(|(message, _)| message)));
                 let lookups = ("lookups", list(lookups.iter().map(observed)));
-                ("condition", vec![("condition", string(text.as_ref())), error, lookups])
+                let mut fields = vec![("condition", string(text.as_ref())), error, lookups];
+                if !resources.is_empty() {
+                    fields.push(("resources", list(resources.iter().map(resource))));
+                }
+                ("condition", fields)
             }
         };
         let location = ("location", records::location(&failure.location));
@@ -67,7 +79,6 @@ fn lines(problem: &Problem, brief: Brief<'_>, noun: &str) -> Vec<String> {
     match problem {
         Problem::NoHost => vec![format!("no {noun} matches `where`")],
         Problem::Value { expected, actual } => {
-            let wants_value = expected.value().is_some();
             let what = match (expected.value(), &actual.state) {
                 (Some(_), _) if actual.is_resource => "the host lacks it".to_owned(),
                 (None, _) if actual.is_resource => {
@@ -84,19 +95,21 @@ fn lines(problem: &Problem, brief: Brief<'_>, noun: &str) -> Vec<String> {
                 }
                 (None, actual) => format!("expected it to be absent, got {}", brief.state(actual)),
             };
-            let mut lines = vec![format!("{}: {what}  {}", actual.key, places(actual, brief))];
-            let is_encrypted =
-                actual.state.value().is_some_and(|it| it.marks().contains(DECRYPTED));
-            let hint = "help: the value is encrypted; assert `lookup(KEY) != nil` instead";
-            lines.extend((is_encrypted && wants_value).then(|| hint.to_owned()));
-            lines
+            vec![format!("{}: {what}  {}", actual.key, places(actual, brief))]
         }
-        Problem::Condition { text, error, lookups } => {
+        Problem::Condition { text, error, lookups, resources } => {
             let text = text.as_deref().unwrap_or("(a condition that reads a secret)");
             let mut lines = vec![match error {
                 Some((message, _)) => format!("{text}: {message}"),
                 None => format!("{text} is false"),
             }];
+            let shown = resources.len().min(brief.at_most(MAX_RESOURCES));
+            for resource in &resources[..shown] {
+                lines.push(format!("{}  {}", resource.key, places(resource, brief)));
+            }
+            if shown < resources.len() {
+                lines.push(format!("and {}", count(resources.len() - shown, "more resource")));
+            }
             let found = lookups.iter().filter(|it| error.is_none() || it.state != State::Missing);
             lines.extend(found.map(|it| {
                 format!("{} = {}  {}", it.key, brief.state(&it.state), places(it, brief))

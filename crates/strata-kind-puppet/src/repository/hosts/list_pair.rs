@@ -6,7 +6,7 @@
 //! A first list only describes the hosts that were there. So a revision without a list takes that of the new
 //! side, or that of the working tree if neither has one.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use strata_diagnostics::{Diagnostic, Diagnostics};
@@ -100,22 +100,6 @@ impl PuppetSite<'_> {
             self.warn(warnings);
         }
         Ok(hosts)
-    }
-
-    /// Returns positions. A condition may hold only before or only after a fact changes.
-    fn selected_on_either_side(
-        &self,
-        hosts: &OldAndNew<Arc<[Facts]>>,
-    ) -> Result<BTreeSet<usize>, Diagnostics> {
-        if !self.options.select.is_given() {
-            return Ok((0..hosts.new.len()).collect());
-        }
-        let selection = self.selection()?;
-        let old = selection.of(&hosts.old, self.default_environment());
-        match (old, selection.of(&hosts.new, self.default_environment())) {
-            (Err(_), Err(errors)) => Err(errors),
-            (old, new) => Ok(old.into_iter().chain(new).flatten().collect()),
-        }
     }
 }
 

@@ -7,7 +7,7 @@ use std::path::PathBuf;
 use std::sync::{Arc, OnceLock};
 
 use strata_diagnostics::{Diagnostic, Diagnostics};
-use strata_files::OldAndNew;
+use strata_files::{Files, OldAndNew};
 use strata_hiera::{Dialect, Facts};
 use strata_repository::lint::filter::{Filter, confirm};
 use strata_repository::lint::fix::withhold_outside;
@@ -118,9 +118,10 @@ impl<'a> Linter<'a> {
             notices,
         };
         if let Some(name) = &options.since {
-            let lint = |files| {
-                let Checked { site, report, .. } =
-                    linter.unfiltered(&Version::of(Modules::new(site.setup).beside(files)))?;
+            let lint = |files: Arc<dyn Files>| {
+                let hosts = linter.hosts.as_in(&*files, &site);
+                let version = Version::of(Modules::new(site.setup).beside(files));
+                let Checked { site, report, .. } = linter.unfiltered(&version, &hosts)?;
                 Ok((report, Arc::clone(site.sources())))
             };
             linter.filter.baseline =
@@ -129,18 +130,18 @@ impl<'a> Linter<'a> {
         Ok(linter)
     }
 
-    fn unfiltered(&self, version: &Version) -> Result<Checked, Diagnostics> {
+    fn unfiltered(&self, version: &Version, hosts: &LintedHosts) -> Result<Checked, Diagnostics> {
         let trees = self.site.setup;
         if self.options.upgrade {
             return self.preview_upgrade(version);
         }
-        let mut whole = if self.hosts.all.is_empty() && self.hosts.selected.is_some() {
+        let mut whole = if hosts.all.is_empty() && hosts.selected.is_some() {
             self.lint(self.open(trees, &[], version)?)
         } else {
-            self.lint_hosts(trees, &self.hosts.all, version)?
+            self.lint_hosts(trees, &hosts.all, version)?
         };
         self.confirm_in_others(&mut whole, version)?;
-        let Some(selected) = &self.hosts.selected else { return Ok(whole) };
+        let Some(selected) = &hosts.selected else { return Ok(whole) };
         let mut checked = self.lint_hosts(trees, selected, version)?;
         confirm(&mut checked.report, checked.site.sources(), &whole.report, whole.site.sources());
         Ok(checked)
@@ -251,7 +252,7 @@ impl<'a> Linter<'a> {
     }
 
     fn check(&self, version: &Version) -> Result<Checked, Diagnostics> {
-        let Checked { site, mut report, .. } = self.unfiltered(version)?;
+        let Checked { site, mut report, .. } = self.unfiltered(version, &self.hosts)?;
         withhold_outside(&mut report, site.sources(), &self.repository);
         report.notices.extend(self.notices.iter().cloned());
         report.notices.extend(site.unfetched_facts());

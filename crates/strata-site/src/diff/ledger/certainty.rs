@@ -65,7 +65,7 @@ impl Ledger<'_> {
                 }
             }
         }
-        for host in diff.possible.values().flatten().copied().chain(self.listed.differing()) {
+        for host in diff.possible.values().flatten().copied().chain(self.listed.in_doubt()) {
             raise(&mut certainties, host, Certainty::MayChange);
         }
         certainties

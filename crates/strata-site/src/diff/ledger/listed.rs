@@ -1,6 +1,6 @@
-//! Accounts for the hosts of `strata-hosts.yaml`, which each revision may list differently.
+//! Accounts for the hosts that each revision describes itself, in `strata-hosts.yaml` or in saved facts.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 use strata_files::{DiffSide, OldAndNew};
 use strata_value::{Map, Value};
@@ -15,41 +15,57 @@ use crate::model::{HostId, State};
 /// The key under which a diff shows the changed facts of a listed host.
 pub(crate) const FACTS: &str = "facts";
 
-/// The facts of each listed host. A side has `None` if its list lacks the host.
 #[derive(Clone, Default)]
-pub struct ListedHosts(BTreeMap<HostId, OldAndNew<Option<Map>>>);
+pub struct ListedHosts {
+    /// The facts to show for each host. A side has `None` if it lacks the host.
+    facts: BTreeMap<HostId, OldAndNew<Option<Map>>>,
+    /// The hosts whose saved facts differ, also in those that are not shown.
+    with_other_saved_facts: BTreeSet<HostId>,
+}
 
 impl Ledger<'_> {
     /// Says that a host is from a list, and which facts each side lists for it.
     ///
     /// If a side has `None`, the host is new or retired. A listed host never becomes so in any other way.
     pub fn set_listed_facts(&mut self, host: HostId, facts: OldAndNew<Option<Map>>) {
-        self.listed.0.insert(host, facts);
+        self.listed.facts.insert(host, facts);
+    }
+
+    /// Says that the saved facts of a host differ. `shown` are those that choose its layers.
+    pub fn set_saved_facts(&mut self, host: HostId, shown: OldAndNew<Option<Map>>) {
+        self.set_listed_facts(host, shown);
+        self.listed.with_other_saved_facts.insert(host);
     }
 }
 
 impl ListedHosts {
     pub fn is_empty(&self) -> bool {
-        self.0.is_empty()
+        self.facts.is_empty()
     }
 
     pub fn has(&self, host: HostId) -> bool {
-        self.0.contains_key(&host)
+        self.facts.contains_key(&host)
     }
 
-    /// Whether the two lists say different things about a host.
+    /// Whether the two sides say different things about a host.
     pub fn differs(&self, host: HostId) -> bool {
-        self.0.get(&host).is_some_and(|facts| facts.old != facts.new)
+        self.with_other_saved_facts.contains(&host)
+            || self.facts.get(&host).is_some_and(|facts| facts.old != facts.new)
+    }
+
+    /// Lists the differing hosts that may change whatever their catalogs show. A list has only some of their facts.
+    pub(crate) fn in_doubt(&self) -> impl Iterator<Item = HostId> {
+        self.differing().filter(|host| !self.with_other_saved_facts.contains(host))
     }
 
     /// Lists the hosts that are new or retired, or have other facts.
     pub(crate) fn differing(&self) -> impl Iterator<Item = HostId> {
-        self.0.keys().copied().filter(|host| self.differs(*host))
+        self.facts.keys().copied().filter(|host| self.differs(*host))
     }
 
     /// Returns the side that lists a host, if the other does not.
     pub fn only_side(&self, host: HostId) -> Option<DiffSide> {
-        match self.0.get(&host)? {
+        match self.facts.get(&host)? {
             OldAndNew { old: None, .. } => Some(DiffSide::New),
             OldAndNew { new: None, .. } => Some(DiffSide::Old),
             _ => None,
@@ -62,7 +78,7 @@ impl ListedHosts {
     pub(super) fn add_changes(&self, keys: &mut Vec<Group>, resources: &[Group]) {
         let mut tally = Tally::default();
         for host in self.differing() {
-            let edits = match &self.0[&host] {
+            let edits = match &self.facts[&host] {
                 OldAndNew { old: Some(old), new: Some(new) } => {
                     let old = State::Value(Value::map(old.clone()));
                     let new = State::Value(Value::map(new.clone()));

@@ -7,7 +7,7 @@
 
 use std::collections::BTreeSet;
 
-use strata_files::OldAndNew;
+use strata_files::{DiffSide, OldAndNew};
 use strata_lookup::LookupKey;
 use strata_value::{Key, Map, Origin, Value};
 
@@ -15,10 +15,11 @@ use super::{ChangedFiles, WantedKeys, files};
 use crate::AnyFleet;
 use crate::diff::compare::keys_of_both;
 use crate::diff::hiding::{SharedInputs, moved_in_layers};
+use crate::diff::ledger::ListedHosts;
 use crate::diff::tally::Tally;
 use crate::diff::{Diff, DiffPaths, Edit, GroupCollector, Kind, Ledger, WHOLE_HOST, fold};
 use crate::layers::LayeredFleet;
-use crate::model::hosts::{Column, by_columns};
+use crate::model::hosts::{Column, by_columns, numbered};
 use crate::model::marks::hidden_if;
 use crate::model::{HostId, State, host_name, parallel};
 
@@ -34,6 +35,8 @@ pub struct LayerComparison<'f> {
     pub has_other_inventory: bool,
     /// The environments that are [new](Kind::Added) or [retired](Kind::Removed).
     pub one_sided: &'f [(HostId, Kind)],
+    /// The hosts whose saved facts differ, or are only on one side.
+    pub listed: ListedHosts,
     /// Collects the secrets that the catalogs are computed from, so that the diff can hide them.
     pub secret_inputs: SharedInputs,
 }
@@ -52,6 +55,7 @@ impl<'f> LayerComparison<'f> {
             files: ChangedFiles::default(),
             has_other_inventory: false,
             one_sided: &[],
+            listed: ListedHosts::default(),
             secret_inputs: SharedInputs::default(),
         }
     }
@@ -100,12 +104,17 @@ impl<'f> LayerComparison<'f> {
         let mut tally = Tally::default();
         for hosts in same_values {
             let host = hosts[0];
-            if self.values(host).is_some() {
+            if self.resolves(host) {
                 continue;
             }
-            let OldAndNew { old, new } = self.ask_both(host, |fleet, host| {
+            let OldAndNew { mut old, new } = self.ask_both(host, |fleet, host| {
                 fleet.failure(host).map_or(State::Missing, State::Failed)
             });
+            match self.listed.only_side(host) {
+                Some(DiffSide::New) => old = State::Missing,
+                Some(DiffSide::Old) => continue,
+                None => {}
+            }
             tally.add(hosts, vec![Edit::of_failure(WHOLE_HOST, old, new)], None);
         }
         for &(host, kind) in self.one_sided {
@@ -203,8 +212,19 @@ impl<'f> LayerComparison<'f> {
         keys_of_both(old, new).filter(|key| old.get(*key) != new.get(*key)).collect()
     }
 
-    /// Returns all values of a host, or `None` if it fails on some side.
+    /// Whether a host has values on each side that has the host.
+    pub fn resolves(&self, host: HostId) -> bool {
+        match self.listed.only_side(host) {
+            Some(side) => self.fleets[side].result(host).is_ok(),
+            None => self.values(host).is_some(),
+        }
+    }
+
+    /// Returns all values of a host, or `None` if some side lacks the host or fails for it.
     pub fn values(&self, host: HostId) -> Option<OldAndNew<&Map>> {
+        if self.listed.only_side(host).is_some() {
+            return None;
+        }
         let hosts = self.hosts(host);
         let old = self.fleets.old.result(hosts.old).as_ref().ok()?;
         let new = self.fleets.new.result(hosts.new).as_ref().ok()?;
@@ -213,10 +233,14 @@ impl<'f> LayerComparison<'f> {
 
     /// Divides the hosts of the diff into groups that agree on a column of each side.
     pub fn group_hosts(&self, column: impl Fn(&LayeredFleet) -> Column) -> Vec<Vec<HostId>> {
-        match self.two_hosts {
-            Some(_) => vec![vec![0]],
-            None => by_columns(&self.fleets.new.all_hosts(), self.fleets.map(column)),
+        if self.two_hosts.is_some() {
+            return vec![vec![0]];
         }
+        let hosts = self.fleets.new.all_hosts();
+        let presence =
+            hosts.iter().map(|&host| (self.listed.differs(host), self.listed.only_side(host)));
+        let presence = Column::from(numbered(presence));
+        by_columns(&hosts, self.fleets.map(column).into_iter().chain([presence]))
     }
 
     /// Translates a host of the diff to its host on each side.

@@ -1,7 +1,7 @@
 //! Finds the samples that are new or retired.
 //!
 //! If a change removes `node 'web1'`, and no data file has that name, nothing says that the host still exists. So it
-//! does not matter that it would fail. A host with facts is never retired.
+//! does not matter that it would fail. For a host with facts, only their file decides.
 //!
 //! If the change also adds or edits a node pattern, that alone retires no host.
 //!

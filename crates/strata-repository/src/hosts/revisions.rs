@@ -1,0 +1,210 @@
+//! Gives each revision its own hosts, if their facts are in git.
+//!
+//! A comparison needs the same hosts in the same order on both sides. So each side gets the hosts of both, with its
+//! own facts for them, and the ledger learns which side really has a host.
+//!
+//! The first export of facts only describes the hosts that were there. So a revision without facts takes those of the
+//! other side.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::path::{Path, PathBuf};
+use std::sync::Arc;
+
+use strata_diagnostics::Diagnostics;
+use strata_files::{DiffSide, Files, OldAndNew};
+use strata_lookup::Facts;
+use strata_site::diff::{Evidence, Gap, Ledger, is_document};
+use strata_site::{AnyFleet, HostId, host_name};
+use strata_value::{Key, Map, Value};
+
+use super::new_host::merged;
+use super::{FactsFiles, Place, natural_order};
+use crate::{DiffRequest, OpenSite, Sides, real};
+
+/// The selected hosts of two revisions.
+pub struct RevisionHosts {
+    pub hosts: OldAndNew<Arc<[Facts]>>,
+    /// Where the facts of each side are.
+    pub files: OldAndNew<Arc<dyn Files>>,
+    /// The hosts whose facts differ, each with the side that has it if the other does not.
+    differing: BTreeMap<HostId, Option<DiffSide>>,
+    /// The names of such hosts that the caller could not choose.
+    left_out: Vec<String>,
+    /// The changed files of facts.
+    changed: Vec<String>,
+}
+
+/// A host on each side that has it.
+type Pair = OldAndNew<Option<Facts>>;
+
+/// The name of a host for sorting, and its environment if that tells it from another host.
+type Identity = (Vec<u8>, Option<String>);
+
+impl OpenSite {
+    /// Returns `None` if the hosts of the working tree stand for both sides.
+    pub fn hosts_of_revisions(
+        &self,
+        sides: &Sides,
+        request: &DiffRequest<'_>,
+    ) -> Result<Option<RevisionHosts>, Diagnostics> {
+        let working = self.hosts()?;
+        let facts = real(self.facts_path()?);
+        let mut changed = sides.changes.changed.clone();
+        changed.retain(|path| {
+            sides.is_reached(Path::new(path), &facts) && !is_document(Path::new(path))
+        });
+        let is_as_on_disk = changed.is_empty() && sides.changes.has_working_tree;
+        let is_in_git = facts.starts_with(&sides.changes.root);
+        if working.all.is_empty() || working.new.is_some() || is_as_on_disk || !is_in_git {
+            return Ok(None);
+        }
+
+        let files = sides.files();
+        let changed_paths: BTreeSet<_> = changed.iter().map(PathBuf::from).collect();
+        let of_new = FactsFiles::default();
+        let (new, known) = if sides.changes.has_working_tree {
+            (Some(Arc::clone(&working.all)), &self.facts_files)
+        } else {
+            (self.hosts_in(&of_new, &*files.new), &of_new)
+        };
+        let old = self.hosts_in(&known.without(&changed_paths), &*files.old);
+        let (Some(old), Some(new)) = (old, new) else { return Ok(None) };
+        let all = OldAndNew { old: &old[..], new: &new[..] };
+        let identity = self.identity_among(all);
+        let mut pairs: BTreeMap<Identity, Pair> = BTreeMap::new();
+        for side in DiffSide::BOTH {
+            for host in all[side] {
+                pairs.entry(identity(host)).or_default()[side] = Some(host.clone());
+            }
+        }
+
+        let mut left_out = Vec::new();
+        let pairs = if let Some(chosen) = request.hosts {
+            let mut of_chosen = Vec::new();
+            for host in &**chosen {
+                let on_neither_side = || OldAndNew::same(Some(host.clone()));
+                of_chosen.push(pairs.remove(&identity(host)).unwrap_or_else(on_neither_side));
+            }
+            let on_disk: BTreeSet<_> = working.all.iter().map(&identity).collect();
+            pairs.retain(|identity, pair| !on_disk.contains(identity) && differs(pair));
+            left_out.extend(
+                pairs.values().map(|pair| host_name(on_side(pair, DiffSide::New)).to_owned()),
+            );
+            of_chosen
+        } else {
+            let pairs: Vec<_> = pairs.into_values().collect();
+            let selected = self.selected_on_either_side(&hosts_of(&pairs))?;
+            selected.into_iter().map(|position| pairs[position].clone()).collect()
+        };
+        let mut differing = BTreeMap::new();
+        for (host, pair) in (0..).zip(&pairs).filter(|(_, pair)| differs(pair)) {
+            let only_side = DiffSide::BOTH.into_iter().find(|side| pair[side.other()].is_none());
+            differing.insert(host, only_side);
+        }
+        Ok(Some(RevisionHosts { hosts: hosts_of(&pairs), files, differing, left_out, changed }))
+    }
+
+    /// Gives some hosts the facts that they had in a revision, and leaves out those that it lacks.
+    pub fn hosts_as_in(&self, files: &dyn Files, hosts: &[Facts]) -> Vec<Facts> {
+        if hosts.is_empty() {
+            return Vec::new();
+        }
+        let Some(own) = self.hosts_in(&FactsFiles::default(), files) else { return hosts.to_vec() };
+        let identity = self.identity_among(OldAndNew { old: &own, new: hosts });
+        let own: BTreeMap<_, _> = own.iter().map(|host| (identity(host), host)).collect();
+        hosts.iter().filter_map(|host| own.get(&identity(host)).copied().cloned()).collect()
+    }
+
+    /// Returns positions. A condition may hold only before or only after a fact changes.
+    pub fn selected_on_either_side(
+        &self,
+        hosts: &OldAndNew<Arc<[Facts]>>,
+    ) -> Result<BTreeSet<usize>, Diagnostics> {
+        if !self.options.select.is_given() {
+            return Ok((0..hosts.new.len()).collect());
+        }
+        let selection = self.selection()?;
+        let old = selection.of(&hosts.old, self.default_environment());
+        match (old, selection.of(&hosts.new, self.default_environment())) {
+            (Err(_), Err(errors)) => Err(errors),
+            (old, new) => Ok(old.into_iter().chain(new).flatten().collect()),
+        }
+    }
+
+    /// Returns `None` if a revision has no facts. Broken ones count as none, so that their repair can be compared.
+    fn hosts_in(&self, known: &FactsFiles, files: &dyn Files) -> Option<Arc<[Facts]>> {
+        let environment = self.own_environment();
+        let (hosts, messages) =
+            self.saved_hosts_in(known, Place::Version(files), environment).ok()?;
+        let (hosts, _) = self.finished(hosts, messages, environment).ok()?;
+        let hosts = self.kind.usable_hosts(self, hosts).ok()?.all;
+        if hosts.is_empty() { None } else { Some(hosts) }
+    }
+
+    /// A host must have the same tree on both sides. So one that moves is retired in one tree, and new in another.
+    fn identity_among(&self, hosts: OldAndNew<&[Facts]>) -> impl Fn(&Facts) -> Identity + use<> {
+        let has_twins =
+            hosts.iter().any(|all| all.windows(2).any(|pair| pair[0].name == pair[1].name));
+        let needs_environment = has_twins || self.options.tree.has_environments();
+        move |host| {
+            let environment = needs_environment.then(|| super::environment_of(host).to_owned());
+            (natural_order(host_name(host)), environment)
+        }
+    }
+}
+
+impl RevisionHosts {
+    /// Closes the changed files of facts, and tells the ledger which hosts are new, retired or described anew.
+    pub fn enter_in(&self, ledger: &mut Ledger<'_>, fleets: OldAndNew<&dyn AnyFleet>) {
+        for path in &self.changed {
+            ledger.close(path, Evidence::Compared);
+        }
+        for (&host, &only_side) in &self.differing {
+            let shown = OldAndNew::from_fn(|side| {
+                (only_side != Some(side.other()))
+                    .then(|| facts_of_levels(fleets[side], host, fleets))
+            });
+            ledger.set_saved_facts(host, shown);
+        }
+        for name in &self.left_out {
+            ledger.add_gap(Gap::NewHost, name);
+        }
+    }
+}
+
+/// Returns the facts of a host that choose a level on both sides. Others may be private, or differ with each export.
+fn facts_of_levels(fleet: &dyn AnyFleet, host: HostId, both: OldAndNew<&dyn AnyFleet>) -> Map {
+    let mut facts = Map::default();
+    for name in both.new.variables().into_iter().filter(|name| both.old.variables().contains(name))
+    {
+        let Some(value) = fleet.variable(host, name) else { continue };
+        let path = name.trim_start_matches("::").trim_start_matches("facts.");
+        let nested = path
+            .rsplit('.')
+            .fold(value, |value, step| Value::map(Map::from_iter([(Key::new(step), value)])));
+        let more = nested.as_map().expect("a path has a step");
+        facts = merged(&facts, more).unwrap_or(facts);
+    }
+    facts
+}
+
+fn hosts_of(pairs: &[Pair]) -> OldAndNew<Arc<[Facts]>> {
+    OldAndNew::from_fn(|side| pairs.iter().map(|pair| on_side(pair, side).clone()).collect())
+}
+
+fn on_side(pair: &Pair, side: DiffSide) -> &Facts {
+    pair[side].as_ref().or(pair[side.other()].as_ref()).expect("one side has the host")
+}
+
+fn differs(pair: &Pair) -> bool {
+    let OldAndNew { old: Some(old), new: Some(new) } = pair else { return true };
+    if old.values != new.values || old.trusted != new.trusted || old.environment != new.environment
+    {
+        return true;
+    }
+    match (&old.source, &new.source) {
+        // Both are from one unchanged file.
+        (Some(old), Some(new)) if Arc::ptr_eq(old, new) => false,
+        _ => old.all().ok().is_none_or(|old| new.all().ok() != Some(old)),
+    }
+}

@@ -1,0 +1,68 @@
+//! [`ResourceGlob`]: how `catalog` and tests name resources.
+
+use std::fmt;
+
+use globset::{GlobBuilder, GlobMatcher};
+
+/// A reference or an id in which `*` stands for any characters. A type alone stands for all of its resources.
+#[derive(Clone, Debug)]
+pub struct ResourceGlob {
+    written: String,
+    reference: GlobMatcher,
+    id: GlobMatcher,
+}
+
+impl ResourceGlob {
+    pub fn parse(written: &str) -> Result<Self, String> {
+        let (ty, title) = match written.split_once('[') {
+            Some((_, rest)) if !rest.contains(']') => {
+                return Err("the title needs a closing `]`".to_owned());
+            }
+            Some((ty, rest)) => (ty, rest.strip_suffix(']').unwrap_or(rest)),
+            None => (written, "*"),
+        };
+        // Code has the title in quotes.
+        let unquoted = ['\'', '"'].iter().find_map(|it| title.strip_prefix(*it)?.strip_suffix(*it));
+        Ok(Self {
+            written: written.to_owned(),
+            reference: matcher(&format!("{ty}[{}]", unquoted.unwrap_or(title)))?,
+            id: matcher(written)?,
+        })
+    }
+
+    /// The text as it was written.
+    pub fn as_str(&self) -> &str {
+        &self.written
+    }
+
+    /// Whether it has a `*`.
+    pub fn is_pattern(&self) -> bool {
+        self.written.contains('*')
+    }
+
+    pub fn matches_reference(&self, reference: &str) -> bool {
+        self.reference.is_match(reference)
+    }
+
+    /// The start of an id stands for all below it: `module.web` for `module.web["a"].file.config`.
+    pub fn matches_id(&self, ty: &str, id: &str) -> bool {
+        let starts = id.match_indices(['.', '[']).map(|(end, _)| &id[..end]);
+        starts.chain([id, ty]).any(|name| self.id.is_match(name))
+    }
+}
+
+fn matcher(text: &str) -> Result<GlobMatcher, String> {
+    let literals: Vec<_> = text.split('*').map(globset::escape).collect();
+    let mut pattern = literals.join("*");
+    while pattern.contains("**") {
+        pattern = pattern.replace("**", "*");
+    }
+    let glob = GlobBuilder::new(&pattern).case_insensitive(true).backslash_escape(false).build();
+    Ok(glob.map_err(|error| error.kind().to_string())?.compile_matcher())
+}
+
+impl fmt::Display for ResourceGlob {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.write_str(&strata_diagnostics::one_line(&self.written))
+    }
+}

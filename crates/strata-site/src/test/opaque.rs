@@ -1,0 +1,28 @@
+//! The values that a test cannot see. It can tell only that an encrypted one exists.
+
+use strata_lookup::DECRYPTED;
+use strata_value::{Type, Value};
+
+use crate::model::marks::replace_leaves;
+use crate::secrets::content::ENCRYPTED;
+
+/// Whether a value has a part that is unknown or encrypted.
+pub(super) fn is_in(value: &Value) -> bool {
+    as_unknown(value).contains_unknown()
+}
+
+/// Makes each ciphertext an unknown value, so that no condition takes it for the secret.
+pub(super) fn as_unknown(value: &Value) -> Value {
+    if !value.all_marks().contains(DECRYPTED) {
+        return value.clone();
+    }
+    let (inner, marks) = value.unmark();
+    match inner.as_str() {
+        Some(text) if text.contains(ENCRYPTED) || text.contains("$ANSIBLE_VAULT") => {
+            Value::unknown_not_null(Type::String)
+        }
+        Some(_) => value.clone(),
+        None => replace_leaves(&inner, |leaf| leaf.contains_marks().then(|| as_unknown(leaf)))
+            .marked(marks),
+    }
+}
