@@ -44,6 +44,8 @@ runs:
       run: bash "$GITHUB_ACTION_PATH/action/github.sh" prepare
       env:
         STRATA_CI_DIRECTORY: ${{ inputs.directory }}
+        STRATA_CI_COMMENT: ${{ inputs.comment }}
+        STRATA_CI_TOKEN: ${{ inputs.token }}
         STRATA_CI_REF: ${{ github.action_ref }}
         STRATA_CI_VERSION: ${{ inputs.version }}
         STRATA_CI_SHA256: ${{ inputs.sha256 }}

@@ -17,8 +17,20 @@ remote_git() {
     GIT_TERMINAL_PROMPT=0 git -c credential.helper= -c "credential.$GITHUB_SERVER_URL.helper=$helper" "$@"
 }
 
+# comment [FILE]
+comment() {
+    local number
+    number=$(event .pull_request.number)
+    if [ -n "$number" ] && [ "$STRATA_CI_COMMENT" = true ]; then
+        "$scripts/comment.sh" github "$GITHUB_API_URL" "$GITHUB_REPOSITORY" "$number" "$@" ||
+            echo "::notice::cannot comment; see the job summary. Comments need 'pull-requests: write', which forks do not get."
+    fi
+}
+
 prepare() {
     command -v jq >/dev/null || fail 'the action needs jq' 'install it on the runner'
+    comment
+    unset STRATA_CI_TOKEN
     local programs key pins cache=${XDG_CACHE_HOME:-$HOME/.cache}
     programs=$(mktemp -d "$RUNNER_TEMP/strata.XXXXXX")
     "$scripts/install.sh" download "$programs"
@@ -79,10 +91,7 @@ check() {
     cat "$reports/lint"
     cat "$reports/report.md" >>"$GITHUB_STEP_SUMMARY"
 
-    if [ -n "$number" ] && [ "$STRATA_CI_COMMENT" = true ]; then
-        "$scripts/comment.sh" github "$GITHUB_API_URL" "$GITHUB_REPOSITORY" "$number" "$reports/report.md" ||
-            echo "::notice::cannot comment; see the job summary. Comments need 'pull-requests: write', which forks do not get."
-    fi
+    comment "$reports/report.md"
     output base "$base"
     output report "$reports/report.md"
     output status "$status"

@@ -7,6 +7,29 @@ scripts=$(cd "$(dirname "$0")" && pwd)
 # shellcheck source=action/base.sh
 . "$scripts/base.sh"
 
+project=${CI_MERGE_REQUEST_PROJECT_ID:-}
+number=${CI_MERGE_REQUEST_IID:-}
+if [ -z "$number" ] && [ -n "${CI_OPEN_MERGE_REQUESTS:-}" ]; then
+    # A branch pipeline knows its merge requests as `group/project!7,group/project!9`. The API takes an encoded path too.
+    IFS='!,' read -r project number _ <<<"$CI_OPEN_MERGE_REQUESTS"
+    project=${project//\//%2F}
+fi
+
+# The default image has no jq.
+install_jq() {
+    command -v jq >/dev/null || { apt-get update -qq && apt-get install -y -qq jq >/dev/null; }
+}
+
+# comment [FILE]
+comment() {
+    [ -n "$number" ] && [ -n "${STRATA_CI_TOKEN:-}" ] || return 0
+    if ! { install_jq && "$scripts/comment.sh" gitlab "$CI_API_V4_URL" "$project" "$number" "$@"; }; then
+        warn "cannot comment; the job needs jq, and STRATA_CI_TOKEN needs the scope 'api'"
+    fi
+}
+
+(cd -- "${STRATA_CI_DIRECTORY:-.}" && comment)
+
 # GitLab takes caches and artifacts only from the checkout. Ignoring them keeps them out of the diff.
 work=$CI_PROJECT_DIR/.strata-ci
 mkdir -p "$work"
@@ -43,23 +66,5 @@ status=0
 [ -s "$work/lint" ] || echo '[]' >"$work/lint"
 mv "$work/lint" "$work/code-quality.json"
 
-project=${CI_MERGE_REQUEST_PROJECT_ID:-}
-number=${CI_MERGE_REQUEST_IID:-}
-if [ -z "$number" ] && [ -n "${CI_OPEN_MERGE_REQUESTS:-}" ]; then
-    # A branch pipeline knows its merge requests as `group/project!7,group/project!9`. The API takes an encoded path too.
-    IFS='!,' read -r project number _ <<<"$CI_OPEN_MERGE_REQUESTS"
-    project=${project//\//%2F}
-fi
-
-comment() {
-    # The default image has no jq.
-    if ! command -v jq >/dev/null; then
-        apt-get update -qq && apt-get install -y -qq jq >/dev/null || return
-    fi
-    "$scripts/comment.sh" gitlab "$CI_API_V4_URL" "$project" "$number" "$work/report.md"
-}
-
-if [ -n "$number" ] && [ -n "${STRATA_CI_TOKEN:-}" ]; then
-    comment || warn "cannot comment; the job needs jq, and STRATA_CI_TOKEN needs the scope 'api'"
-fi
+comment "$work/report.md"
 exit "$status"

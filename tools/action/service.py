@@ -32,6 +32,8 @@ class Service(HTTPServer):
         self.release: dict[str, bytes | int] = {}
         self.comments: list[Comment] = []
         self.is_read_only = False
+        # The statuses of the next requests about comments.
+        self.failures: list[int] = []
 
 
 class Handler(BaseHTTPRequestHandler):
@@ -60,6 +62,8 @@ class Handler(BaseHTTPRequestHandler):
             self.git(url.path.removeprefix("/git"), url.query, body)
         elif self.headers["Authorization"] != f"Bearer {TOKEN}":
             self.reply(401)
+        elif self.server.failures:
+            self.reply(self.server.failures.pop(0))
         elif url.path == "/github/user":
             self.reply(403)
         elif url.path == "/gitlab/user":

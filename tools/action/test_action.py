@@ -90,6 +90,12 @@ class GitHub(Scenario):
         self.commit(FAILING_HOST)
         self.assertIn("adds errors", self.github(1))
 
+    def test_a_run_that_ends_early_withdraws_the_old_verdict(self) -> None:
+        self.service.comments = [Comment(BOT, f"{MARKER}\n### Strata: no new errors")]
+        self.commit(CHANGE)
+        self.github(1, inputs={"sha256": "0" * 64})
+        self.assertIn("has not finished", self.comment())
+
     def test_errors_of_the_target_branch_are_not_new(self) -> None:
         self.commit(CHANGE)
         target = self.break_production()
@@ -174,6 +180,18 @@ class GitLab(Scenario):
         self.assertEqual(self.comment(), f"{MARKER}\n" + (self.checkout / artifacts["paths"][0]).read_text())
         quality = json.loads((self.checkout / artifacts["reports"]["codequality"]).read_text())
         self.assertEqual(quality[0]["location"], {"path": "data/common.yaml", "lines": {"begin": 1}})
+
+    def test_a_busy_service_is_asked_again(self) -> None:
+        self.service.failures = [429, 502]
+        self.commit(CHANGE)
+        self.assertNotIn("cannot comment", self.gitlab(0))
+        self.assertIn("8080", self.comment())
+
+    def test_a_run_that_ends_early_withdraws_the_old_verdict(self) -> None:
+        self.commit(CHANGE)
+        self.gitlab(0)
+        self.gitlab(1, STRATA_CI_BASE="no-such-branch")
+        self.assertIn("has not finished", self.comment())
 
     def test_the_comment_starts_with_new_errors_of_lint(self) -> None:
         self.commit({"data/common.yaml": "base::port: 80\nunused: 1\nbase::other: 1\nbroken: '%{nothing(1)}'\n"})

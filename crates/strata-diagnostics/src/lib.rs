@@ -33,4 +33,4 @@ pub use source::{Location, SourceFile, SourceMap, Span};
 pub use strata_messages::{self as messages, Page};
 #[cfg(feature = "terminal")]
 pub use terminal::Look;
-pub use wording::{count, escape_invisible, first_of, is_invisible, one_line};
+pub use wording::{count, escape_invisible, first_of, is_invisible, one_line, thousands};

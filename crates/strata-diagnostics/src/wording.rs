@@ -5,6 +5,14 @@ pub fn count(number: usize, noun: &str) -> String {
     format!("{number} {noun}{}", if number == 1 { "" } else { "s" })
 }
 
+/// Writes 1786 as `1,786`.
+pub fn thousands(number: usize) -> String {
+    match number {
+        0..1000 => number.to_string(),
+        _ => format!("{},{:03}", thousands(number / 1000), number % 1000),
+    }
+}
+
 /// Keeps a key or a file name from controlling a terminal, or from starting a command in a CI log.
 pub fn one_line(text: &str) -> String {
     escape_invisible(&text.replace(char::is_control, " "))

@@ -63,4 +63,3 @@ impl Project {
 pub fn has_ccm_resources(fleet: &LayeredFleet) -> bool {
     matches!(fleet.form(), Some(DocumentForm { resources: Some(_), .. }))
 }
-

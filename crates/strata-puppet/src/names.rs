@@ -51,6 +51,8 @@ pub enum NameKind {
     Class,
     /// Anything else that only one installed module could have.
     OfModule,
+    /// A type of a module that is neither installed nor listed. Only the server may have it.
+    OfUnlistedModule,
     /// A function or a type that no installed module has. Any other module may.
     Global,
     /// A variable that its class does not set.
@@ -426,6 +428,8 @@ impl Checker<'_> {
             if !name.contains("::") || self.is_installed(&name) {
                 let message = format!("unknown resource type `{name}`");
                 self.add_type(kind_of(&name), &name, span, message);
+            } else {
+                self.check_module_of_type(&name, span);
             }
             return None;
         };
@@ -466,6 +470,9 @@ impl Checker<'_> {
         // The evaluator takes `Strng` for a defined type in a module that only the server has.
         let environment = self.evaluator.environment;
         for name in &ty.other_names {
+            if name.contains("::") && !self.evaluator.is_of_pcore(name) {
+                self.check_module_of_type(name, span);
+            }
             let is_unknown = !name.contains("::")
                 && name != "Node"
                 && !self.evaluator.is_of_pcore(name)
@@ -473,6 +480,15 @@ impl Checker<'_> {
             if is_unknown {
                 self.add_type(NameKind::Global, name, span, format!("unknown type `{name}`"));
             }
+        }
+    }
+
+    fn check_module_of_type(&mut self, name: &str, span: Span) {
+        let lower = bare(name);
+        let module = module_of(&lower);
+        if self.evaluator.is_unlisted(module) {
+            let message = format!("unknown type `{name}`: nothing lists the module `{module}`");
+            self.add_type(NameKind::OfUnlistedModule, module, span, message);
         }
     }
 

@@ -22,7 +22,7 @@ use strata_site::secrets::{Audience, HiddenDiff};
 use strata_workspace::Workspace;
 
 use crate::global::Global;
-use crate::output::brief::{Brief, count, width};
+use crate::output::brief::{Brief, width};
 use crate::report::{Failure, Report, Status, one_line};
 use crate::terminal::{self, Lines};
 use notes::ClosingNotes;
@@ -64,8 +64,6 @@ enum Format {
 pub(crate) struct PrintableDiff<'a> {
     /// `None` for bundles.
     pub(crate) site: Option<&'a Workspace>,
-    /// The number of further sites that are clear, and so not shown.
-    pub(crate) clear_sites: usize,
     pub(crate) diff: HiddenDiff<'a>,
     /// The name of each host of the diff.
     pub(crate) names: &'a [&'a str],
@@ -135,8 +133,7 @@ pub(crate) fn print_sites(
     if options.is_json() && !all.is_empty() {
         return print_as_json(&all, options, global, report);
     }
-    let [first, further @ ..] = &mut all[..] else { return Ok(Status::Success) };
-    first.clear_sites = further.iter().filter(|site| site.is_clear()).count();
+    let [first, further @ ..] = &all[..] else { return Ok(Status::Success) };
     print_sites_for_people(first, further, options, global, report)
 }
 
@@ -178,11 +175,13 @@ fn print_sites_for_people(
 ) -> Result<Status, Failure> {
     let mut shown = vec![first];
     shown.extend(further.iter().filter(|site| !site.is_clear()));
-    // "No host changes" must not be the first line.
+    // The first line must have the worst news.
     shown.sort_by_key(|site| match site.status() {
-        Status::Found => 0,
-        Status::Success => 2,
-        _ => 1,
+        _ if site.diff.has_new_errors() => 0,
+        _ if site.diff.has_possible_failure() => 1,
+        Status::Found => 2,
+        Status::Success => 4,
+        _ => 3,
     });
     let options = options.shared_by(shown.len());
     let mut status = Status::Success;
@@ -213,7 +212,7 @@ impl<'a> PrintableDiff<'a> {
             layout.facts =
                 result.fleets.as_ref().map(|fleets| (&*fleets.new, OldAndNew { old: 0, new: 1 }));
         }
-        Self { site: Some(site), clear_sites: 0, diff, names, layout, notes, warnings }
+        Self { site: Some(site), diff, names, layout, notes, warnings }
     }
 
     /// Prints the diff on standard output, and its messages on standard error.
@@ -276,7 +275,7 @@ impl<'a> PrintableDiff<'a> {
         Ok(status)
     }
 
-    /// Arranges the diff in at most `max_lines`. The headline names the site, and counts the clear ones.
+    /// Arranges the diff in at most `max_lines`. The headline names the site.
     fn lay_out(&self, options: FormatOptions, global: Global, max_lines: usize) -> Layout {
         let mut layout_options = self.layout;
         layout_options.columns = width();
@@ -291,10 +290,6 @@ impl<'a> PrintableDiff<'a> {
             && let Some(label) = site.label.as_deref()
         {
             layout.headline = format!("{}: {}", one_line(label), layout.headline);
-        }
-        if self.clear_sites > 0 {
-            let clear_sites = count(self.clear_sites, "further site");
-            layout.headline = format!("{}; no change in {clear_sites}", layout.headline);
         }
         layout
     }

@@ -92,7 +92,7 @@ impl ClosingNotes {
             short_notes.push(note);
         }
         if verbose_shows_more {
-            point_to_verbose(&mut short_notes);
+            short_notes.push(Note::new(Topic::Background, "`--verbose` shows more.".to_owned()));
         }
         closing.add_short(short_notes);
         closing
@@ -155,17 +155,12 @@ fn prefix(message: &Diagnostic, sources: &SourceMap) -> String {
 /// Whether to show a note without `--verbose`.
 ///
 /// A background note says how Strata has read the site, and every run would repeat it. It matters only if
-/// the diff has found nothing.
+/// the diff has found nothing. The headline says if the hosts are samples.
 pub(super) fn is_worth_showing(note: &Note, layout: &Layout) -> bool {
-    note.topic != Topic::Background || layout.blocks.is_empty()
-}
-
-/// Mentions `--verbose` at the end of the line about samples, or else in a note of its own.
-fn point_to_verbose(notes: &mut Vec<Note>) {
-    const SENTENCE: &str = "`--verbose` shows more.";
-    match notes.iter_mut().find(|note| note.topic == Topic::Samples && note.diagnostic.is_none()) {
-        Some(footer) => footer.text = format!("{} {SENTENCE}", footer.text),
-        None => notes.push(Note::new(Topic::Background, SENTENCE.to_owned())),
+    match note.topic {
+        Topic::Samples => false,
+        Topic::Background => layout.blocks.is_empty(),
+        _ => true,
     }
 }
 

@@ -83,7 +83,7 @@ fn each_input_reaches_the_hosts() {
 
 #[test]
 fn hosts_share_only_the_misses_that_are_the_same_for_them() {
-    let script = r#"for i in 3 4 5 6; do echo '{}' >facts/web$i.json; done
+    let script = r#"for i in 3 4 5 6; do echo '{}' >facts/web$i.json; done; commit
         echo 'rare: x' >>data/rows.yaml
         echo 'notify { "rare ${lookup(rare, undef, undef, none)}": }' >>manifests/site.pp
         sed -i "s/^    rows = /    context.not_found if key == 'rare' \&\& HOST != 'web6'\n&/" lib/*/*/rows.rb"#;

@@ -33,17 +33,17 @@ fn revisions_mean_what_they_do_in_git() {
 }
 
 #[test]
-fn facts_are_those_of_the_working_tree() {
+fn each_revision_has_the_hosts_of_its_own_facts() {
     let Some(site) = Scratch::with(&["git"]) else { return };
-    site.says(0, "commit; echo 'role: db' >facts/export.yaml; strata diff", "no host changes");
     site.says(
-        1,
-        "git add facts; strata diff",
-        "changed facts or classifications: `facts/export.yaml`",
+        4,
+        "commit; echo 'role: db' >facts/db02.yaml; strata diff",
+        "1 of 3 hosts changes; 1 new",
     );
-    site.run("git rm -qf facts/export.yaml; echo 'role: web' >facts/db01.example.com.yaml");
-    site.says(1, "strata diff", "`facts/db01.example.com.yaml`");
-    site.says(4, "echo 'new: 1' >>data/roles/web.yaml; strata diff", "2 of 2 hosts change");
+    site.says(4, "commit; rm facts/db02.yaml; strata diff", "1 retired");
+    // Facts that git ignores describe both sides.
+    site.run("git rm -qr --cached facts; echo facts >>.gitignore; commit");
+    site.says(0, "echo 'role: db' >facts/db03.yaml; strata diff", "no host changes");
 }
 
 #[test]
@@ -160,7 +160,7 @@ fn a_change_of_code_for_many_hosts_fits_a_screen() {
     site.run(
         r#"cat >>manifests/site.pp <<'END'
         Integer[1, 40].each |$n| { user { "${role}-${n}": comment => "${trusted['certname']}" } }
-        file { '/etc/seed': content => fqdn_rand(1000000) }
+        file { '/etc/seed': content => String(fqdn_rand(1000000)) }
 END"#,
     );
     let text = site.expect(4, "strata diff");
@@ -309,11 +309,7 @@ fn a_host_that_fails_on_both_sides_is_named() {
 fn committed_facts_and_removed_environments_are_named() {
     let Some(site) = Scratch::with(&["git"]) else { return };
     site.run("commit; echo 'role: web' >facts/db01.example.com.yaml; commit");
-    site.says(
-        1,
-        "strata diff HEAD^ HEAD",
-        "changed facts or classifications: `facts/db01.example.com.yaml`",
-    );
+    site.says(4, "strata diff HEAD^ HEAD", r#"facts.role            "db" → "web""#);
     site.run(
         r#"mkdir -p environments/production; mv data hiera.yaml environments/production
         cp -R environments/production environments/dev; rm -f strata.toml
@@ -347,7 +343,7 @@ fn changes_that_no_host_can_notice_leave_the_all_clear() {
     assert_eq!(
         site.run("strata diff"),
         format!(
-            "no host changes (2 compared); 2 changed files were not read\n\nnot read  {files}\n"
+            "no host changes (2 compared); `scripts/lib/a.rb` and 1 more were not read\n\nnot read  {files}\n"
         )
     );
 }

@@ -23,8 +23,8 @@ fn the_old_error_of_one_sample_excuses_no_other() {
         ("data/nodes/b.yaml", "web::port: 2"),
     ]);
     let adding_to_c = |code| after(&format!("sed -i '/node c/s/{{/{{ {code}/' manifests/site.pp"));
-    site.says(4, &after("echo 'a: 2' >data/nodes/b.yaml"), "may break");
-    site.says(4, &adding_to_c("include web"), "may break");
+    site.says(4, &after("echo 'a: 2' >data/nodes/b.yaml"), "may fail");
+    site.says(4, &adding_to_c("include web"), "may fail");
     site.says(4, &adding_to_c("include ntp, web"), "`port` needs a value");
     // The server evidently has that module, and a new host is like the others of its kind.
     site.run(&adding_to_c("include ntp"));

@@ -37,6 +37,7 @@ mod stacks;
 mod start;
 mod terragrunt;
 mod typical;
+mod verdict;
 
 use std::env;
 use std::path::Path;

@@ -23,7 +23,10 @@ fn a_new_host_changes_the_balancer() {
             "{text}"
         );
         assert!(text.contains("refreshes module.balancer.service.haproxy"), "{text}");
-        assert!(text.contains("new or gone: `web3`") && !text.contains("changed facts"), "{text}");
+        assert!(
+            text.contains("1 host  web3\n  + new host") && !text.contains("changed facts"),
+            "{text}"
+        );
     }
     site.says(
         0,
@@ -56,7 +59,11 @@ fn each_side_has_its_own_facts() {
         "3 of 4 hosts change",
     );
     // A host that nothing lists is still news.
-    site.says(1, "git checkout -q .; echo 'role: mail' >facts/mail1.yaml; strata diff", "`mail1`");
+    site.says(
+        4,
+        "git checkout -q .; echo 'role: mail' >facts/mail1.yaml; strata diff",
+        "1 host  mail1",
+    );
 }
 
 #[test]
@@ -108,7 +115,12 @@ fn a_broken_file_is_never_a_shorter_list() {
     {
         site.says(2, &format!("strata {command}"), "facts/web2.yaml:");
     }
-    site.says(2, "commit; git checkout -q HEAD~ facts; strata diff", "facts/web2.yaml:");
+    site.says(2, "strata diff", "facts/web2.yaml:");
+    site.says(
+        1,
+        "commit; git checkout -q HEAD~ facts; strata diff",
+        "`facts/web2.yaml` was not compared",
+    );
 }
 
 #[test]

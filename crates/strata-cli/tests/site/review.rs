@@ -457,7 +457,7 @@ build::jdk: 17' >data/common.yaml"#,
     let edit = r"sed -i 's/\[\]/[ann, bob, cem, dee]/; s/17/21/' data/common.yaml";
     let text = site.expect(4, &format!("{edit}; strata diff"));
     let page = site.run(r#"cat "$PROJECT/docs/diff.md""#);
-    assert!(page.contains(&format!("## Read a diff\n\n```text\n{text}```")), "{text}");
+    assert!(page.contains(&format!("The changes follow:\n\n```text\n{text}```")), "{text}");
 }
 
 #[test]

@@ -526,3 +526,55 @@ fn a_diff_names_unread_code_and_no_path_of_the_checkout() {
         r#"echo 'inputs = { peer = "${get_terragrunt_dir()}/a" }' >>test/db/terragrunt.hcl"#;
     has(&site.diff_after(4, change), r#""(repository)/test/db/a""#);
 }
+
+#[test]
+fn an_unknown_part_of_generated_code_is_a_value() {
+    needs!("git");
+    let site = units(
+        r#"printf '%s\n' 'generate "aws" {' 'path = "aws.tf"' 'if_exists = "overwrite"' 'contents = <<-END' \
+            'provider "aws" {' 'region = "north"' 'profile = "a-${get_aws_account_id()}"' \
+            'max_retries = ${run_cmd("retries")}' '}' END '}' >>root.hcl"#,
+    );
+    has(&site.diff_after(0, "echo 'unused: 1' >>live/stage.yaml"), "no stack changes");
+    has(
+        &site.diff_after(4, "git restore .; sed -i s/north/south/ root.hcl"),
+        r#""north" → "south""#,
+    );
+    has(
+        &site.diff_after(4, "git restore .; sed -i s/retries\\\"/tries\\\"/ root.hcl"),
+        "2 of 2 stacks may change",
+    );
+}
+
+#[test]
+fn a_new_unit_shows_its_inputs() {
+    needs!("git");
+    let text = units("")
+        .diff_after(4, &format!("{PUT}\n{UNIT}\nunit live/web 'inputs = {{ size = 33 }}'"));
+    has(&text, "1 new");
+    has(&text, "33");
+    assert!(!text.contains("orchid"), "{text}");
+}
+
+#[test]
+fn a_file_of_values_gives_a_unit_its_values() {
+    needs!("git");
+    let site = units(
+        "unit live/web 'inputs = { size = values.size }'; put live/web/terragrunt.values.hcl 'size = 3'",
+    );
+    let text = site.diff_after(4, "sed -i s/3/4/ live/web/terragrunt.values.hcl");
+    has(&text, "1 of 3 stacks changes");
+    has(&text, "3 → 4");
+    has(&text, "live/web/terragrunt.values.hcl:1");
+}
+
+#[test]
+fn a_stack_with_other_gaps_switches_no_check_off() {
+    needs!("git");
+    let site = repository(
+        r#"put app/main.tf 'variable "size" {}' 'variable "bucket" {}' 'output "a" { value = [var.size, var.bucket] }'
+        put app/live.tfvars 'size = 8'; put app/test.tfvars 'size = 1'; put app/state.tfvars 'bucket = "a"'"#,
+    );
+    site.run(r#"echo 'variable "zone" {}' >>app/main.tf; echo 'zone = "a"' >>app/test.tfvars"#);
+    site.says(4, "strata diff --fail-on errors", "`var.zone` has no value here");
+}

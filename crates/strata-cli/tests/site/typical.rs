@@ -50,7 +50,6 @@ fn a_change_is_definite_and_states_its_assumptions() {
     let text = site.expect(4, EDIT);
     assert!(text.starts_with("1 of 4 sample hosts changes\n\n1 host  batch1\n"), "{text}");
     assert!(text.contains(r#""new Debian batch1.fra.example.com""#), "{text}");
-    assert!(text.ends_with("\nReal hosts may differ; describe them in `strata-hosts.yaml`, or run `strata fetch hosts`.\n"), "{text}");
     site.says(4, "strata diff --verbose", "Samples assume Debian 12 and no `rack` or `role`");
     let query = "strata diff --quiet --format json | jq -c '[.changed, .may_change, (.resources[0] | .certain, .assumes[0])]'";
     assert_eq!(site.run(query), "[0,4,false,\"Debian 12\"]\n");
@@ -291,7 +290,7 @@ fn a_key_that_other_hosts_may_use_has_an_effect() {
     site.says(
         1,
         "echo 'of_xen: {b: 1, a: old}' >data/common.yaml; strata diff",
-        "hosts may change",
+        "the role of 1 sample is unknown",
     );
 }
 
@@ -310,7 +309,7 @@ fn an_error_does_not_read_as_a_removal() {
     queue("if $facts['gpu'] { include queue::gpu }", &[gpu]).says(
         4,
         "rm modules/queue/manifests/gpu.pp; strata diff",
-        "may break",
+        "may fail",
     );
     let site = site(&[
         ("manifests/site.pp", "include \"role::${facts[role]}\""),
@@ -348,7 +347,7 @@ fn an_error_that_rests_on_an_assumption_is_no_failure() {
         )
     };
     site.says(4, &edit("fail(no)"), "starts failing: no");
-    site.says(4, &edit("if $is_virtual { fail(no) }"), "may break");
+    site.says(4, &edit("if $is_virtual { fail(no) }"), "may fail");
     // The rest of the catalog is still an example.
     site.says(4, &format!("commit; {EDIT}"), "+ Package[new]");
 }

@@ -1,10 +1,10 @@
 //! Finds the hosts that start or stop refusing a CCM manifest.
 
+use strata_diagnostics::Diagnostics;
 use strata_files::OldAndNew;
 use strata_site::diff::tally::Tally;
 use strata_site::layers::diff::LayerComparison;
 use strata_site::{HostId, parallel};
-use strata_diagnostics::Diagnostics;
 
 use super::resources::failure_edit;
 use crate::check::{of_ccm_manifest, require_no_errors};

@@ -144,6 +144,9 @@ fn unknown_types<'n>(site: &Site, files: &[&'n str]) -> Vec<(&'n str, UnknownNam
 
 /// Whether a module that the repository lacks may have a type.
 fn may_be_on_server(sites: OldAndNew<&Site>, unknown: &UnknownName) -> bool {
+    if unknown.kind == NameKind::OfUnlistedModule {
+        return may_have_module(sites, &unknown.name);
+    }
     if unknown.kind != NameKind::Global {
         return false;
     }
@@ -162,6 +165,21 @@ fn may_be_on_server(sites: OldAndNew<&Site>, unknown: &UnknownName) -> bool {
     }
     let in_old_code = unknown_types(sites.old, &users);
     in_old_code.iter().any(|(_, earlier)| earlier.name.eq_ignore_ascii_case(&unknown.name))
+}
+
+/// Whether the server may have a module that the repository neither has nor lists.
+fn may_have_module(sites: OldAndNew<&Site>, module: &str) -> bool {
+    let tree = &sites.new.tree;
+    let (path, listed) = puppetfile::read(tree);
+    // With a lock, librarian-puppet also installs the dependencies of the listed modules.
+    let installs_dependencies = tree.files().exists(&format!("{path}.lock"));
+    let lists_all = !listed.modules.is_empty()
+        && !installs_dependencies
+        && !sites.new.code.environment().layout().may_lack_modules;
+    let prefix = format!("{module}::");
+    !lists_all
+        || module == "stdlib"
+        || sites.old.code.texts().any(|text| text.to_ascii_lowercase().contains(&prefix))
 }
 
 fn add_error(found: &mut Differences, site: &Site, file: &str, error: Diagnostic) {

@@ -56,6 +56,8 @@ fn finding(
 ) -> Option<Diagnostic> {
     let code = &site.code;
     let rule = match kind {
+        // The server often has more modules than the repository lists. A diff can tell a new use from those.
+        NameKind::OfUnlistedModule => return None,
         NameKind::Syntax => Rule::Syntax,
         NameKind::UrlAsContent => Rule::UrlAsContent,
         NameKind::SilentTag => Rule::SilentTag,

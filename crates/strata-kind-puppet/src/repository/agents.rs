@@ -20,29 +20,29 @@ pub(crate) const MAX_HOSTS: usize = 16;
 const MAX_BYTES: usize = 4 << 20;
 
 impl PuppetSite<'_> {
-    /// Returns a version such as `8.10.0`, if an agent has that or a later one.
+    /// Lists the versions of some agents, such as `8.10.0`.
     ///
     /// The site's own hosts count even if `--facts` names others.
-    pub(crate) fn agent_of_puppet_8(&self) -> Option<String> {
+    pub(crate) fn versions_of_agents(&self) -> Vec<String> {
         let beside = || layout::beside_tree(self.setup, "facts").ok();
         let own = self.settings.facts.clone().or_else(beside);
         let given = self.given.facts.iter().filter(|path| !is_stream(path));
-        let of_files = own.iter().chain(given).find_map(|path| in_path(path));
-        of_files.or_else(|| self.fetched_agent())
+        let mut versions: Vec<_> = own.iter().chain(given).flat_map(|path| in_path(path)).collect();
+        versions.extend(self.of_fetched_agents().into_iter().flatten());
+        versions
     }
 
-    fn fetched_agent(&self) -> Option<String> {
+    fn of_fetched_agents(&self) -> Option<Vec<String>> {
         self.fetched_hosts_path()?;
         let cached = self.setup.cache()?.hosts(&self.home().ok()?).ok()??;
         let tree = strata_hiera::Tree::from_layout(strata_hiera::Layout::default(), disk());
-        spread(cached.count()).find_map(|at| {
-            let scope = tree.scope(&cached.host(at).ok()?.facts);
-            let versions =
-                VERSIONS.iter().filter_map(|name| scope.lookup(&format!("facts.{name}")));
-            versions
-                .filter_map(|value| value.as_str().map(str::to_owned))
-                .find(|version| is_8_or_later(version))
-        })
+        let mut versions = Vec::new();
+        for host in spread(cached.count()).filter_map(|at| cached.host(at).ok()) {
+            let scope = tree.scope(&host.facts);
+            let values = VERSIONS.iter().filter_map(|name| scope.lookup(&format!("facts.{name}")));
+            versions.extend(values.filter_map(|value| value.as_str().map(str::to_owned)));
+        }
+        Some(versions)
     }
 }
 
@@ -51,16 +51,16 @@ fn spread(count: usize) -> impl Iterator<Item = usize> {
     (0..count).step_by(count.div_ceil(MAX_HOSTS).max(1))
 }
 
-fn in_path(path: &Path) -> Option<String> {
+fn in_path(path: &Path) -> Vec<String> {
     if !path.is_dir() {
-        return in_file(path);
+        return in_file(path).unwrap_or_default();
     }
-    let files = directory::listed(path).ok()?;
-    spread(files.len()).find_map(|at| in_file(&files[at].path))
+    let files = directory::listed(path).unwrap_or_default();
+    spread(files.len()).filter_map(|at| in_file(&files[at].path)).flatten().collect()
 }
 
 /// The command reports a file that cannot be read.
-fn in_file(path: &Path) -> Option<String> {
+fn in_file(path: &Path) -> Option<Vec<String>> {
     if !path.is_file() {
         return None;
     }
@@ -73,7 +73,7 @@ fn in_file(path: &Path) -> Option<String> {
         let is_whole = |at: &usize| !bytes[..*at].last().is_some_and(|byte| is_word(*byte));
         starts.filter(is_whole).map(|at| at + name.len())
     });
-    ends.filter_map(|end| value_after_name(&bytes[end..])).find(|version| is_8_or_later(version))
+    Some(ends.filter_map(|end| value_after_name(&bytes[end..])).collect())
 }
 
 /// Reads `8.1` from `": "8.1"` in JSON, `: 8.1` in YAML, or `", "value": "8.1"` in a record of `PuppetDB`.
@@ -85,12 +85,7 @@ fn value_after_name(rest: &[u8]) -> Option<String> {
     let rest = rest.strip_prefix("value").unwrap_or(rest).trim_start_matches(is_filler);
     let version =
         rest.split(|character: char| !character.is_ascii_digit() && character != '.').next()?;
-    Some(version.to_owned())
-}
-
-fn is_8_or_later(version: &str) -> bool {
-    let major = version.split_once('.').and_then(|(major, _)| major.parse::<u32>().ok());
-    major.is_some_and(|major| (8..100).contains(&major))
+    version.contains('.').then(|| version.to_owned())
 }
 
 const fn is_word(byte: u8) -> bool {

@@ -1,4 +1,4 @@
-//! Chooses the dialect of a site that has Puppet code and sets none.
+//! Chooses the dialect of a site that shows any sign of Puppet, and sets none.
 //!
 //! It is Puppet 8 if an agent has that version, because a server is at least as new as its agents. It is also
 //! Puppet 8 if a module runs on nothing older. Otherwise it is Puppet 7, which refuses less.
@@ -44,9 +44,12 @@ impl PuppetSite<'_> {
         if self.setup.dialect.is_some() {
             return None;
         }
-        let tree = self.usual_tree().filter(crate::has_code)?;
-        let of_agent =
-            self.agent_of_puppet_8().map(|version| format!("an agent has version {version}"));
+        let tree = self.usual_tree()?;
+        let agents = self.versions_of_agents();
+        let sign =
+            sign_in_files(&tree).or(agents.first().map(|_| "the facts of a Puppet agent"))?;
+        let of_agent = agents.iter().find(|version| is_8_or_later(version));
+        let of_agent = of_agent.map(|version| format!("an agent has version {version}"));
         let of_module = || {
             let name = module_for_puppet_8(&tree)?;
             Some(format!("`{}` requires it", one_line(&name)))
@@ -56,7 +59,7 @@ impl PuppetSite<'_> {
             None => GuessedDialect {
                 dialect: Dialect::Puppet7,
                 cause: format!(
-                    "the site has Puppet code, and neither a module nor a sample of up to {MAX_HOSTS} agents shows version 8"
+                    "the site has {sign}, and neither a module nor a sample of up to {MAX_HOSTS} agents shows version 8"
                 ),
             },
         })
@@ -75,6 +78,25 @@ impl PuppetSite<'_> {
         // The command reports a tree that does not open.
         layout::open(&options, None, self.version.files.clone()).ok()
     }
+}
+
+fn sign_in_files(tree: &Tree) -> Option<&'static str> {
+    let files = tree.files();
+    let directory = tree.layout().environment_directory(files);
+    if crate::has_code(tree) {
+        Some("Puppet code")
+    } else if files.exists(&join(&directory, "Puppetfile")) {
+        Some("a Puppetfile")
+    } else if files.exists(&join(&directory, "environment.conf")) {
+        Some("an `environment.conf`")
+    } else {
+        None
+    }
+}
+
+fn is_8_or_later(version: &str) -> bool {
+    let major = version.split_once('.').and_then(|(major, _)| major.parse::<u32>().ok());
+    major.is_some_and(|major| (8..100).contains(&major))
 }
 
 /// Returns the path of the first `metadata.json` that rules out Puppet 7.

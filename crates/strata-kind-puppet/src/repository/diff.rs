@@ -10,7 +10,7 @@ use strata_repository::diff::label_among;
 use strata_repository::hosts::{RevisionHosts, environment_of};
 use strata_repository::{DiffRequest, Sides, SiteDiff, real};
 use strata_site::diff::{Gap, Ledger};
-use strata_site::{DEFAULT_ENVIRONMENT, HostId};
+use strata_site::{DEFAULT_ENVIRONMENT, HostId, host_label};
 use strata_value::Map;
 
 use super::hosts::{ListPair, samples_of};
@@ -18,6 +18,7 @@ use super::modules::{Modules, on_control_branch};
 use super::{PuppetSite, Version, layout, moved};
 use crate::Fleet;
 use crate::diff::sites::MergeSource;
+use crate::samples::unlisted;
 
 /// The hosts of two revisions, in the same order.
 struct PairedHosts {
@@ -40,10 +41,21 @@ impl PuppetSite<'_> {
             Modules::new(self.setup).beside_both(&sides.revisions, &mut changes).map(Version::of);
         let PairedHosts { hosts, lists, saved } =
             self.pair_hosts(sides, versions.as_ref(), request)?;
-        let fleets = OldAndNew {
-            old: versions.old.fleet(&versions.old.adapted_setup(self.setup), &hosts.old)?,
-            new: versions.new.fleet(&versions.new.adapted_setup(self.setup), &hosts.new)?,
+        let fleets_of = |hosts: &OldAndNew<Arc<[Facts]>>| -> Result<_, Diagnostics> {
+            Ok(OldAndNew {
+                old: versions.old.fleet(&versions.old.adapted_setup(self.setup), &hosts.old)?,
+                new: versions.new.fleet(&versions.new.adapted_setup(self.setup), &hosts.new)?,
+            })
         };
+        let mut fleets = fleets_of(&hosts)?;
+        if lists.is_some() && !self.options.selects_hosts() {
+            let further = self.unlisted_hosts(fleets.as_ref(), &changes.changed);
+            if !further.is_empty() {
+                let all =
+                    hosts.as_ref().map(|listed| listed.iter().chain(&further).cloned().collect());
+                fleets = fleets_of(&all)?;
+            }
+        }
 
         let mut ledger = Ledger::of_changes(&changes, &fleets.new.names())
             .only_at(request.paths)
@@ -133,6 +145,26 @@ impl PuppetSite<'_> {
             self.selected_samples(&samples_of(&versions.into_array(), self.setup)?)?
         };
         Ok(PairedHosts { hosts: OldAndNew::same(hosts), lists: None, saved: None })
+    }
+
+    /// Makes up hosts for the parts of a change that no listed host has.
+    fn unlisted_hosts(&self, fleets: OldAndNew<&Fleet>, changed: &[String]) -> Vec<Facts> {
+        let names = fleets.new.names();
+        let mut hosts = Vec::new();
+        for (old, new) in fleets.old.parts.iter().zip(&fleets.new.parts) {
+            let certnames: Vec<_> =
+                new.ids.iter().map(|id| host_label(names[*id as usize])).collect();
+            let sites = OldAndNew { old: &old.site, new: &new.site };
+            for sample in unlisted::of_change(sites, &certnames, changed) {
+                hosts.push(
+                    match new.site.tree.environment().filter(|_| self.setup.has_several_trees()) {
+                        Some(name) => sample.in_environment(name).host(),
+                        None => sample.host(),
+                    },
+                );
+            }
+        }
+        hosts
     }
 
     /// Tells a ledger with this many hosts whether the site has more, and what the lists say about them.

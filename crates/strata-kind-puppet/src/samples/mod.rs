@@ -25,6 +25,7 @@ mod paths;
 mod roles;
 mod systems;
 mod typical;
+pub(crate) mod unlisted;
 
 use std::collections::BTreeMap;
 
@@ -148,19 +149,22 @@ fn is_environment(variable: &str) -> bool {
 }
 
 fn of_nodes(code: &Environment) -> Vec<Sample> {
-    let of_node = |node: &NodeMatch| match node {
+    let samples: Vec<_> = code.nodes().map(of_node).collect();
+    if samples.is_empty() {
+        return vec![Sample { label: "any host".to_owned(), ..Sample::default() }];
+    }
+    samples
+}
+
+fn of_node(node: &NodeMatch) -> Sample {
+    match node {
         NodeMatch::Name(name) => Sample::named(name),
         _ => Sample {
             label: format!("node {node}"),
             node: Some(node.to_string()),
             ..Sample::default()
         },
-    };
-    let samples: Vec<_> = code.nodes().map(of_node).collect();
-    if samples.is_empty() {
-        return vec![Sample { label: "any host".to_owned(), ..Sample::default() }];
     }
-    samples
 }
 
 /// Makes a sample for each role class that has neither a node definition nor a data file.

@@ -128,7 +128,7 @@ impl<'b> BetweenStacks<'b> {
 
     /// Finds the required variables that a stack lacks, although a *sibling* sets them: a stack with the same variables.
     ///
-    /// Whoever runs Terraform may pass any variable. So this counts only if the stack otherwise does as its siblings do.
+    /// Whoever runs Terraform may pass any variable. So a sibling counts only if it lacks what the stack has lacked all along.
     fn unset_variables(&self, old: Option<&StackBoundary>, new: &StackBoundary) -> Vec<Finding> {
         let secret_names = self.context.site.settings.secret_names();
         let mut newly_unset = Vec::new();
@@ -155,10 +155,8 @@ impl<'b> BetweenStacks<'b> {
                 siblings.push((paired.name, other));
             }
         }
+        siblings.retain(|(_, sibling)| !unset_before.iter().any(|name| sibling.writes(name)));
         let setter_of = |name: &str| siblings.iter().find(|(_, sibling)| sibling.writes(name));
-        if unset_before.iter().any(|name| setter_of(name).is_some()) {
-            return Vec::new();
-        }
         if old.is_none() {
             // A new file with a few values may be a part of some environment, and no stack at all.
             newly_unset.retain(|name| siblings.iter().all(|(_, sibling)| sibling.writes(name)));
@@ -207,8 +205,12 @@ impl<'b> BetweenStacks<'b> {
         let files = &*self.context.checkouts.new.files;
         let from_top = below(&changes.root, absolute)?;
         // Tools keep their copies of code in hidden directories, and go-getter takes a query after a path.
-        let may_be_made =
-            from_top.starts_with('.') || from_top.contains("/.") || from_top.contains('?');
+        // Strata knows the units that a stack file generates, which git usually ignores.
+        let written = from_top.replace("/.terragrunt-stack/", "/");
+        let written = written.trim_start_matches(".terragrunt-stack/");
+        let is_generated = written != from_top && from_top.ends_with("/terragrunt.hcl");
+        let path = if is_generated { written } else { from_top };
+        let may_be_made = path.starts_with('.') || path.contains("/.") || path.contains('?');
         let is_in_submodule =
             changes.absent.iter().any(|submodule| below(submodule, absolute).is_some());
         let has_other_unit_file = absolute.ends_with("/terragrunt.hcl")
@@ -219,7 +221,7 @@ impl<'b> BetweenStacks<'b> {
             && !is_in_submodule
             && !has_other_unit_file
             && !files.exists(absolute)
-            && !is_ignored_and_absent(files, &changes.root, absolute);
+            && (is_generated || !is_ignored_and_absent(files, &changes.root, absolute));
         is_missing.then_some(from_top)
     }
 

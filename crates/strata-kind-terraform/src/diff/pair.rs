@@ -476,9 +476,11 @@ fn name_single_cause(changes: &mut StackChanges) {
     }
 }
 
-/// Reduces the changes of a new stack to its resources and errors. Everything is new, and the resources say what that is.
+/// Reduces the changes of a new stack to its resources and errors, and the inputs of a unit. These say what is new.
 fn show_as_new_stack(changes: &mut StackChanges, new_side: &EvaluatedSide) {
-    changes.inputs.clear();
+    if new_side.plan.unit.is_none() {
+        changes.inputs.clear();
+    }
     changes.planned.retain(|change| {
         change.edit.kind == Kind::Fails || is_resource(&change.edit.key, new_side)
     });

@@ -24,12 +24,14 @@ pub(crate) struct FileCache {
 
 /// A file's bytes and the values lazily derived from them.
 pub(crate) struct Content {
+    /// The path, as messages show it.
+    pub(super) name: String,
     pub(super) bytes: Arc<[u8]>,
     digest: OnceLock<[u8; 32]>,
     is_secret: OnceLock<bool>,
     text: OnceLock<Option<Value>>,
-    /// The compiled template, or a summary of its syntax errors.
-    pub(super) template: OnceLock<Result<Program, String>>,
+    /// The compiled template, or its first syntax error.
+    pub(super) template: OnceLock<Result<Program, FunctionError>>,
 }
 
 /// The files below a directory, sorted by their relative paths.
@@ -84,6 +86,7 @@ impl FileCache {
             .map_err(|error| self.unreadable("file", path, error))?;
         let Some(bytes) = read else { return Ok(None) };
         let content = Arc::new(Content {
+            name: self.files.display(path),
             bytes: bytes.into_shared(),
             digest: OnceLock::new(),
             is_secret: OnceLock::new(),

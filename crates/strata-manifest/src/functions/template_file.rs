@@ -12,8 +12,7 @@ use super::{path_parameter, variables_parameter};
 use crate::BY_CONTENT;
 use crate::limits::MAX_TEMPLATE_STEPS;
 
-/// A placeholder name. Templates are not in the configuration's source map.
-const NAME: &str = "template";
+const CODE: &str = "config-template";
 
 /// `templatefile(path, vars)`. The template sees only `vars`, and may call any function except
 /// `templatefile`.
@@ -36,29 +35,29 @@ pub(super) fn function(
             // A declared secret marks the whole result. One by its content marks it only if the template prints it.
             let (plain, marks) = arguments[1].unmark_deep();
             let is_traced = marks == BY_CONTENT && arguments[1].marks().is_empty();
-            let variables = variables(if is_traced { &arguments[1] } else { &plain })?;
             let standard = Scope::new().with_functions(functions::terraform());
             let of_module = standard.child().with_functions(&shared);
-            let scope = of_module.child().with_functions(&per_host).with_variables(variables);
-            let text = program.evaluate_within(&scope, MAX_TEMPLATE_STEPS).map_err(|errors| {
-                let error = FunctionError::argument(0, "the template cannot be evaluated");
-                // Keep the inner code: only that distinguishes a missing file from a broken
-                // template.
-                let code = errors.first().map_or("config-template", |error| match error.code {
-                    code if code.starts_with("config-") => code,
-                    _ => "config-template",
-                });
-                error.code(code).detail(summarize(content.text_of_template(), &errors))
-            })?;
+            let scope = || of_module.child().with_functions(&per_host);
+            let given = variables(if is_traced { &arguments[1] } else { &plain })?;
+            let render = |scope: Scope<'_>| program.evaluate_within(&scope, MAX_TEMPLATE_STEPS);
+            let Ok(text) = render(scope().with_variables(given)) else {
+                // With their marks, the secrets stay out of the messages.
+                let marked = scope().keeping_marks().with_variables(variables(&arguments[1])?);
+                return Err(content.failure(&render(marked).err().unwrap_or_default()));
+            };
             let text = secret_content::marked(&text, BY_CONTENT);
             Ok(if is_traced { text } else { text.marked(marks) })
         }),
     }
 }
 
-fn variables(value: &Value) -> Result<Map, FunctionError> {
+/// Each variable gets the marks of the whole argument.
+fn variables(argument: &Value) -> Result<Map, FunctionError> {
+    let (value, marks) = argument.unmark();
     match value.kind() {
-        Kind::Object(map) | Kind::Map(map) => Ok(map.clone()),
+        Kind::Object(map) | Kind::Map(map) => {
+            Ok(map.map_values(|_, entry| entry.value.clone().marked(marks)))
+        }
         _ => Err(FunctionError::argument(1, "it must be an object or a map")
             .hint("pass the template's variables, for example `{ name = local.name }`")),
     }
@@ -69,38 +68,30 @@ impl Content {
         let text = self.text()?.as_str().unwrap_or_default();
         let template = self.template.get_or_init(|| {
             let tree = parse_template(text);
-            let alone = SourceMap::default();
-            let file = alone.add(NAME, tree.text().clone());
+            let file = SourceMap::default().add(self.name.as_str(), tree.text().clone());
             if tree.errors().is_empty() {
                 return Ok(Program::of_tree(&tree, &file));
             }
-            let errors: Vec<Diagnostic> = tree.diagnostics(&file).iter().cloned().collect();
-            Err(summarize(text, &errors))
+            Err(self.failure(&tree.diagnostics(&file).into_iter().collect::<Vec<_>>()))
         });
-        template.as_ref().map_err(|why| {
-            FunctionError::argument(0, "the file is not a valid template")
-                .code("config-template")
-                .detail(why.clone())
-        })
+        template.as_ref().map_err(Clone::clone)
     }
 
-    fn text_of_template(&self) -> &str {
-        self.text().ok().and_then(Value::as_str).unwrap_or_default()
+    /// Tells the first error of the template, with its line. Templates are not in the configuration's source map.
+    fn failure(&self, errors: &[Diagnostic]) -> FunctionError {
+        let Some(error) = errors.first() else {
+            return FunctionError::new(format!("`{}` cannot be evaluated", self.name)).code(CODE);
+        };
+        let alone = SourceMap::default();
+        let text = self.text().ok().and_then(Value::as_str).unwrap_or_default();
+        alone.add(self.name.as_str(), text.into());
+        let location = error.primary.as_ref().and_then(|label| alone.describe(label.span));
+        let location = location.unwrap_or_else(|| self.name.clone());
+        // Only the inner code tells a missing file from a broken template.
+        let code = if error.code.starts_with("config-") { error.code } else { CODE };
+        FunctionError {
+            hint: error.hint.as_deref().map(Box::from),
+            ..FunctionError::new(format!("{location}: {}", error.message)).code(code)
+        }
     }
-}
-
-fn summarize(text: &str, errors: &[Diagnostic]) -> String {
-    let alone = SourceMap::default();
-    alone.add(NAME, text.into());
-    let mut lines = Vec::new();
-    for error in errors.iter().take(5) {
-        let location = error.primary.as_ref().and_then(|label| alone.locate(label.span.start));
-        lines.push(match location {
-            Some(location) => {
-                format!("line {}, column {}: {}", location.line, location.column, error.message)
-            }
-            None => error.message.clone(),
-        });
-    }
-    lines.join("; ")
 }

@@ -134,7 +134,7 @@ fn template_errors_have_locations() {
     let site = Site::new(files.with("t", b"first\n  ${b}\n"));
     let failure = site.catalog("{}", "{}").expect_err("there is no b");
     let report = site.rendered(&failure);
-    assert!(report.contains("line 2, column 5: unknown variable `b`"), "{report}");
+    assert!(report.contains("t:2:5: unknown variable `b`"), "{report}");
 }
 
 #[test]

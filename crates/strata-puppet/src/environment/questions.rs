@@ -239,6 +239,12 @@ impl Environment {
         self.main().into_iter().flat_map(|main| &main.nodes).map(|(node, _)| node)
     }
 
+    /// Lists the same, each with the place of its body.
+    pub fn node_bodies(&self) -> impl Iterator<Item = (&NodeMatch, Span)> {
+        let nodes = self.main().into_iter().flat_map(|main| &main.nodes);
+        nodes.map(|(node, definition)| (node, definition.code.body.span))
+    }
+
     /// Returns the position of the name or the pattern that a host matches.
     ///
     /// A host whose name is unknown matches only if `node default` is the only definition.

@@ -527,9 +527,11 @@ impl Evaluator<'_> {
         let definition = resource.definition().map(|definition| definition.name);
         self.conditions.blur(resource.condition);
         self.add_wide_gap(cause.clone(), span);
-        self.log
-            .blind_spots
-            .push(BlindSpot { definition, ..BlindSpot::new(cause, Range::Code, span) });
+        // The class of a missing module has not run with any parameters.
+        if definition.is_some() {
+            let spot = BlindSpot { definition, ..BlindSpot::new(cause, Range::Code, span) };
+            self.log.blind_spots.push(spot);
+        }
     }
 }
 

@@ -126,7 +126,7 @@ impl Evaluator<'_> {
         value
     }
 
-    fn class_variable(&self, class: Key, name: Key) -> Option<Value> {
+    fn class_variable(&mut self, class: Key, name: Key) -> Option<Value> {
         let Some(&scope) = self.scopes.of_classes.get(&class) else {
             let inputs = [class.to_value(), name.to_value()];
             let class = class.as_str()?;
@@ -137,8 +137,9 @@ impl Evaluator<'_> {
                 ));
             }
             // What Strata has not seen may have included the class.
-            let unseen = self.resources.unseen.as_ref()?;
-            return Some(opaque::derived("variable", &[unseen, &inputs[0], &inputs[1]]));
+            let unseen = self.resources.unseen.clone()?;
+            let cause = self.missing_module(class).unwrap_or(unseen);
+            return Some(opaque::derived("variable", &[&cause, &inputs[0], &inputs[1]]));
         };
         let value = self.scopes.in_class(scope, name).map(|binding| binding.value.clone());
         let condition = self.resources[self.scopes.all[scope].resource].condition;

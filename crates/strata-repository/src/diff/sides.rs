@@ -2,12 +2,12 @@
 
 use std::collections::BTreeMap;
 use std::path::Path;
-use std::sync::Arc;
+use std::sync::{Arc, OnceLock};
 
 use strata_diagnostics::{Diagnostic, Diagnostics};
 use strata_files::{Changes, Files, OldAndNew};
 use strata_site::diff::Ledger;
-use strata_sources::{Revision, Version as GitVersion, git};
+use strata_sources::{Revision, RevisionError, Version as GitVersion, git};
 
 use crate::{DiffRequest, OpenSite, Settings, revision_error};
 
@@ -23,6 +23,8 @@ pub struct Sides {
     /// The files that differ.
     pub changes: Changes,
     versions: [GitVersion; 2],
+    /// The first failure of a question to git.
+    failure: OnceLock<RevisionError>,
 }
 
 impl Sides {
@@ -39,6 +41,7 @@ impl Sides {
             revisions,
             changes,
             versions,
+            failure: OnceLock::new(),
         })
     }
 
@@ -63,8 +66,14 @@ impl Sides {
 
     /// Asks git for the new path of each renamed file. The paths start at the top of the repository.
     pub fn renames(&self) -> BTreeMap<String, String> {
+        let OldAndNew { old, new } = &self.revisions;
+        if !self.changes.changed.iter().any(|path| old.exists(path) && !new.exists(path)) {
+            return BTreeMap::new();
+        }
         let mut arguments =
             vec!["diff", "--find-renames", "--diff-filter=R", "--name-status", "-z"];
+        // These override personal settings.
+        arguments.extend(["-l1000", "--no-relative", "--no-color", "--ignore-submodules"]);
         for version in &self.versions {
             match version {
                 GitVersion::Commit(name) => arguments.push(name),
@@ -73,8 +82,7 @@ impl Sides {
             }
         }
         arguments.push("--");
-        // Git fails before the first commit, where nothing is renamed.
-        let output = git::run(Path::new(&self.changes.root), &arguments).unwrap_or_default();
+        let output = self.answer(git::run(Path::new(&self.changes.root), &arguments));
         let output = String::from_utf8_lossy(&output);
         let fields: Vec<_> = output.split('\0').collect();
         let mut renames = BTreeMap::new();
@@ -92,16 +100,23 @@ impl Sides {
             GitVersion::Staged => "--cached",
             GitVersion::Working => "--untracked",
         };
-        let arguments = ["grep", "--quiet", "-I", "-E", "-e", pattern, version, "--", ":!*.md"];
-        let result = git::command(Path::new(&self.changes.root), &arguments).output();
-        // Git has status 1 if nothing matches.
-        !result.is_ok_and(|output| output.status.code() == Some(1))
+        let options = ["grep", "--quiet", "--no-recurse-submodules", "-I", "-E"];
+        let arguments = [&options[..], &["-e", pattern, version, "--", ":!*.md"]].concat();
+        self.answer(git::ask(Path::new(&self.changes.root), &arguments))
+    }
+
+    /// Keeps a failure for [`Self::check`].
+    fn answer<T: Default>(&self, result: Result<T, RevisionError>) -> T {
+        result.unwrap_or_else(|error| {
+            self.failure.get_or_init(|| error);
+            T::default()
+        })
     }
 
     /// Fails if git has failed during a read, so that files only seemed missing or broken.
     pub(super) fn check(&self) -> Result<(), Diagnostics> {
         let failure = self.revisions.iter().find_map(|revision| revision.failure());
-        failure.map_or(Ok(()), |error| Err(revision_error(error)))
+        failure.or_else(|| self.failure.get()).map_or(Ok(()), |error| Err(revision_error(error)))
     }
 }
 

@@ -75,14 +75,7 @@ pub(crate) fn wrapping_path(path: &str) -> Markup {
     html! { @for (at, step) in path.split_inclusive('.').enumerate() { @if at > 0 { wbr; } (wrapping(step)) } }
 }
 
-pub(crate) use strata_diagnostics::count;
-
-pub(crate) fn thousands(number: usize) -> String {
-    match number {
-        0..1000 => number.to_string(),
-        _ => format!("{},{:03}", thousands(number / 1000), number % 1000),
-    }
-}
+pub(crate) use strata_diagnostics::{count, thousands};
 
 /// Draws a share. The security policy forbids `style`, so the width is an attribute.
 pub(crate) fn bar(part: usize, whole: usize, is_own: bool) -> Markup {

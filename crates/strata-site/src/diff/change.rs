@@ -43,7 +43,9 @@ pub struct Change {
     pub is_indirect: bool,
     /// Whether it is a new error of a typical host.
     pub may_break: bool,
-    /// Whether that error breaks a host even if other samples had it before.
+    /// Whether it is a new error that unseen code or an opaque value may prevent. Such an error passes the gate.
+    pub may_fail: bool,
+    /// Whether a new error breaks a host even if other samples had it before.
     pub is_regression: bool,
     /// Whether its resource is of a defined type whose own resources are known. Their changes say more.
     pub is_of_container: bool,
@@ -80,6 +82,16 @@ impl MissingInput {
 }
 
 impl Change {
+    /// Whether its hosts start failing for certain.
+    pub fn fails(&self) -> bool {
+        self.edit.kind == Kind::Fails && self.edit.doubt.is_none()
+    }
+
+    /// Whether it is a new error, but not a certain one.
+    pub fn is_possible_failure(&self) -> bool {
+        self.may_break || self.may_fail || self.edit.kind == Kind::Fails && !self.fails()
+    }
+
     /// Returns a change with a direct effect, and without locations.
     pub fn new(edit: Edit) -> Self {
         Self {
@@ -95,6 +107,7 @@ impl Change {
             is_of_blind_spot: false,
             is_indirect: false,
             may_break: false,
+            may_fail: false,
             is_regression: false,
             is_of_container: false,
             was_absent: false,

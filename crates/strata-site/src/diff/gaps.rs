@@ -223,10 +223,7 @@ impl Gap {
                 "changed data files without keys",
                 "unlock them if they are encrypted; otherwise `strata lint` shows the error",
             ),
-            Self::Level => (
-                "changes to levels whose function Strata cannot run",
-                "review them yourself, or pass `--assume-missing LEVEL`",
-            ),
+            Self::Level => ("changes to levels whose function Strata cannot run", BY_HAND),
             Self::Variable => {
                 ("changes that depend on a variable that the facts do not decide", SET_VARIABLE)
             }

@@ -119,6 +119,10 @@ pub struct Diff {
     pub has_typical_hosts: bool,
     /// The values that code makes secret. A publication searches for their texts more strictly.
     pub secret_inputs: SecretInputs,
+    /// The hosts without catalogs to compare, because they were skipped or fail on both sides. In ascending order.
+    pub not_compiled: Vec<HostId>,
+    /// The modules of Puppet that the repository lists, and that are not installed.
+    pub missing_modules: BTreeSet<String>,
     /// For each host, whether it has a certain change. `None` if it has no changes, or only
     /// [inert](Effect::Inert) ones.
     pub certainty: Vec<Option<bool>>,
@@ -161,16 +165,17 @@ impl Diff {
 
     /// Whether a host, a lookup, the typical host of a sample or a changed file has an error that it did not have.
     pub fn has_new_errors(&self) -> bool {
-        for group in self.groups.iter().chain(&self.resources) {
-            for change in &group.changes {
-                let fails_for_certain =
-                    change.edit.kind == Kind::Fails && change.edit.doubt.is_none();
-                if change.may_break || fails_for_certain {
-                    return true;
-                }
-            }
-        }
-        self.remainders.iter().any(Remainder::is_error)
+        let mut changes =
+            self.groups.iter().chain(&self.resources).flat_map(|group| &group.changes);
+        changes.any(|change| change.may_break || change.fails())
+            || self.remainders.iter().any(Remainder::is_error)
+    }
+
+    /// Whether a host may start failing, also in a way that passes the gate.
+    pub fn has_possible_failure(&self) -> bool {
+        let mut changes =
+            self.groups.iter().chain(&self.resources).flat_map(|group| &group.changes);
+        changes.any(Change::is_possible_failure)
     }
 
     /// Whether no key and no resource differs.

@@ -50,6 +50,11 @@ impl Edit {
         self.key == WHOLE_HOST && self.is_one_sided()
     }
 
+    /// Whether it is about a variable of a stack, or the inputs of a unit whose module was not read.
+    pub(crate) fn is_of_input(&self) -> bool {
+        self.key == "inputs" || self.key.starts_with("var.")
+    }
+
     /// Whether a resource gets an `ensure` that takes it off the host.
     pub(crate) fn makes_absent(&self) -> bool {
         let ensure = match &self.path[self.key.len()..] {

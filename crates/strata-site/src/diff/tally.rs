@@ -52,6 +52,7 @@ impl ChangeOfHosts {
         known.refreshes.merge(added.refreshes);
         known.effect = known.effect.max(added.effect);
         known.may_break |= added.may_break;
+        known.may_fail |= added.may_fail;
         known.is_regression |= added.is_regression;
         known.is_of_container &= added.is_of_container;
         known.was_absent &= added.was_absent;

@@ -193,6 +193,12 @@ pub fn run(root: &Path, arguments: &[&str]) -> Result<Vec<u8>, RevisionError> {
     output(&mut command(root, arguments))
 }
 
+/// Runs a [`command`] whose status is 0 for yes and 1 for no.
+pub fn ask(root: &Path, arguments: &[&str]) -> Result<bool, RevisionError> {
+    let output = command(root, arguments).output()?;
+    if output.status.code() == Some(1) { Ok(false) } else { successful(output).map(|_| true) }
+}
+
 pub(super) fn output(command: &mut Command) -> Result<Vec<u8>, RevisionError> {
     successful(command.output()?)
 }

@@ -77,7 +77,11 @@ impl Context {
 
     fn render(&self, path: &str, variables: &Map) -> Result<Value, FunctionError> {
         let failed = |errors: Diagnostics| {
-            FunctionError::argument(0, "the template has errors")
+            // The causes are not shown if an argument is secret.
+            let first = errors.iter().find_map(|error| error.primary.as_ref());
+            let location = first.and_then(|label| self.sources.describe(label.span));
+            let location = location.unwrap_or_else(|| "the template".to_owned());
+            FunctionError::new(format!("{location} has an error"))
                 .because(errors.into_iter().collect())
         };
         let template = self.compile(self.text(path)?).map_err(failed)?;
@@ -86,9 +90,8 @@ impl Context {
             template.references.iter().find(|it| variables.get(it.root).is_none())
         {
             let location = self.sources.describe(missing.span).unwrap_or_default();
-            return Err(FunctionError::argument(1, "it lacks a variable that the template uses")
-                .detail(format!("{location} uses `{}`", missing.root))
-                .hint("add it to the object"));
+            let message = format!("{location} uses `{}`, which is not passed", missing.root);
+            return Err(FunctionError::new(message).hint("add it to the second argument"));
         }
         let functions = self.all.upgrade().unwrap_or_default();
         let scope = Scope::new().with_functions(&functions).with_variables(variables.clone());

@@ -12,7 +12,7 @@ use super::survey::SurveyedModule;
 use super::{Reach, RepositoryHost, StackDefinition, Survey};
 use crate::terragrunt::{
     Component, EnvFallback, Expansion, Footprint, Generation, ModuleOfUnit, STACK_DIRECTORY,
-    UNIT_FILE,
+    UNIT_FILE, VALUES_FILE,
 };
 
 impl Survey<'_> {
@@ -123,7 +123,7 @@ impl Survey<'_> {
         let path = self.repository.locate(&path::join(directory, UNIT_FILE));
         if let Ok(file) = self.parsed.terragrunt.file(&path, &**self.files, &path, self.sources) {
             if file.needs_values() {
-                return false;
+                return self.files.exists(&path::join(path::parent(&path), VALUES_FILE));
             }
             if file.has_includes() {
                 return true;

@@ -6,11 +6,12 @@
 use std::sync::Arc;
 
 use strata_diagnostics::{Diagnostic, Diagnostics, SourceFile, Span, did_you_mean};
-use strata_syntax::schema;
+use strata_syntax::{ast, schema};
 use strata_value::Key;
 
 use super::STACK_FILE;
 use super::code::{AttributeCode, PathBranch};
+use super::generated_text::TemplatePart;
 use crate::blocks::{Member, members};
 use crate::declarations::with_body;
 use crate::expression::Reference;
@@ -81,6 +82,8 @@ pub(super) struct Block {
     pub body: Body,
     /// The branches of the `path` of an `include` block, or of the `source` of a `terraform` block.
     pub path_branches: Vec<PathBranch>,
+    /// The parts of the `contents` of a `generate` block.
+    pub contents: Vec<TemplatePart>,
 }
 
 impl TerragruntFile {
@@ -133,7 +136,7 @@ impl TerragruntFile {
         all
     }
 
-    /// Whether the file uses `values`. It is then a template for `terragrunt.stack.hcl`, which passes them.
+    /// Whether the file uses `values`. Without `terragrunt.values.hcl`, it is then a template for a stack file.
     pub(crate) fn needs_values(&self) -> bool {
         self.references().any(|reference| reference.root == Key::new("values"))
     }
@@ -153,7 +156,10 @@ impl Body {
             }
             let Some(inner_members) = member.body.as_ref().map(members) else { continue };
             let path_branches = path_branches(&member.name, &inner_members, file);
+            let contents = expression_of("contents", &inner_members)
+                .map(|syntax| TemplatePart::all_of(syntax, file));
             body.blocks.push(Block {
+                contents: contents.unwrap_or_default(),
                 kind: Key::new(&member.name),
                 label: member.labels.first().map(|label| Key::new(label)),
                 span: span_of_name(&member, file),
@@ -182,12 +188,16 @@ fn path_branches(kind: &str, members: &[Member<'_>], file: &SourceFile) -> Vec<P
         "terraform" => "source",
         _ => return Vec::new(),
     };
-    if let Some(member) = members.iter().find(|member| member.name == attribute)
-        && let Some(schema::Expression::Native(syntax)) = member.expression
-    {
-        return PathBranch::split(syntax, file);
+    expression_of(attribute, members)
+        .map(|syntax| PathBranch::split(syntax, file))
+        .unwrap_or_default()
+}
+
+fn expression_of<'t>(attribute: &str, members: &[Member<'t>]) -> Option<ast::Expression<'t>> {
+    match members.iter().find(|member| member.name == attribute)?.expression? {
+        schema::Expression::Native(syntax) => Some(syntax),
+        schema::Expression::Json(_) => None,
     }
-    Vec::new()
 }
 
 pub(super) fn error(message: impl Into<String>) -> Diagnostic {

@@ -13,6 +13,7 @@ use strata_value::{Key, Kind, Map, Value};
 use super::code::{AttributeCode, FileRead, PathBranch, READ_CONFIG};
 use super::file::{Block, Body, TerragruntFile, error};
 use super::functions::{self, FunctionContext};
+use super::generated_text::{self, KNOWN_CODE, TemplatePart, UNKNOWN_PARTS};
 use super::include::IncludeLocation;
 use super::merge::{Merger, PartialObject, Strategy};
 use super::probe::{Selection, has_marker};
@@ -46,13 +47,14 @@ impl Frame {
     /// Loads the file at `path`.
     pub(super) fn new(path: &str, context: FunctionContext) -> Result<Self, Diagnostics> {
         let FunctionContext { session, directory, includes } = context;
-        let variables = [
-            // An option on the command line can change a feature.
-            (Key::new("feature"), Value::dynamic()),
-            (Key::new("values"), session.values_in(path::parent(path))),
-        ];
+        let file = session.file(path)?;
+        // An option on the command line can change a feature.
+        let mut variables = vec![(Key::new("feature"), Value::dynamic())];
+        if file.needs_values() {
+            variables.push((Key::new("values"), session.values_in(path::parent(path))?));
+        }
         Ok(Self {
-            file: session.file(path)?,
+            file,
             file_directory: path::parent(path).to_owned(),
             terraform_functions: OnceCell::new(),
             terragrunt_functions: OnceCell::new(),
@@ -135,7 +137,8 @@ impl Frame {
     pub(super) fn blocks(&self, blocks: &[Block]) -> Result<Map, Diagnostics> {
         let mut entries: Vec<(Key, Value)> = Vec::new();
         for block in blocks {
-            let mut value = Value::object(self.body(&block.body)?).at(origin(block.span));
+            let members = self.with_partial_contents(self.body(&block.body)?, &block.contents)?;
+            let mut value = Value::object(members).at(origin(block.span));
             if let Some(label) = block.label {
                 // The last entry of a type has all its labels so far, and wins in the map.
                 let earlier = entries.iter().rfind(|(kind, _)| *kind == block.kind);
@@ -146,6 +149,36 @@ impl Frame {
             entries.push((block.kind, value));
         }
         Ok(Map::from_iter(entries))
+    }
+
+    /// Adds the known code and the unknown parts to a `generate` block whose `contents` is unknown, if it can.
+    fn with_partial_contents(
+        &self,
+        block: Map,
+        parts: &[TemplatePart],
+    ) -> Result<Map, Diagnostics> {
+        let contents = block.get(Key::new("contents"));
+        let Some(unknown) = contents.filter(|contents| contents.contains_unknown()) else {
+            return Ok(block);
+        };
+        let mut values = Vec::new();
+        for part in parts {
+            values.push(match part {
+                TemplatePart::Text(text) => Value::string(text.as_str()),
+                TemplatePart::Interpolation(code) => self.value(code)?,
+            });
+        }
+        let path = block.get(Key::new("path")).and_then(Value::as_str);
+        let is_code =
+            path.is_some_and(|path| [".tf", ".tofu"].iter().any(|end| path.ends_with(end)));
+        if parts.is_empty() || !is_code {
+            return Ok(block);
+        }
+        let Some(code) = generated_text::joined(&values) else { return Ok(block) };
+        values.retain(Value::contains_unknown);
+        let added = [(KNOWN_CODE, code), (UNKNOWN_PARTS, Value::tuple(values))];
+        let added = added.map(|(name, value)| (Key::new(name), value.at(unknown.origin())));
+        Ok(cloned_entries(&block).chain(added).collect())
     }
 
     /// Returns the path of a branch, with [`ANY`] for its unknown part. Returns `None` if it is null.

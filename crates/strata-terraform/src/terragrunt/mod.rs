@@ -21,6 +21,7 @@ mod frame;
 mod functions;
 mod generate;
 mod generated;
+mod generated_text;
 mod handover;
 mod include;
 mod merge;
@@ -58,6 +59,9 @@ use session::{Session, SessionNotes};
 pub(crate) use stack_file::{Component, Expansion, STACK_DIRECTORY, STACK_FILE};
 
 pub(crate) const UNIT_FILE: &str = "terragrunt.hcl";
+
+/// The file that gives the `values` to the files beside it.
+pub(crate) const VALUES_FILE: &str = "terragrunt.values.hcl";
 
 /// The result of `get_env` for a variable that the stack does not set.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]

@@ -15,7 +15,7 @@ use super::file::TerragruntFile;
 use super::parsed::{UnitKey, VariableFileValues};
 use super::probe::{FoundValues, has_marker};
 use super::tracer::FunctionEvent;
-use super::{Copies, EnvFallback, Footprint, resolved};
+use super::{Copies, EnvFallback, Footprint, VALUES_FILE, resolved};
 use crate::declarations::unreadable;
 use crate::review::ANY;
 use crate::stacks::{Checkout, RepositoryHost};
@@ -85,19 +85,21 @@ impl Session {
         })
     }
 
-    /// Returns the variable `values` for the files of a directory. Only a stack file knows it.
+    /// Returns the variable `values` for the files of a directory. A stack file gives it, or else a file there.
     ///
-    /// Terragrunt takes it from a file in that directory, so an include from elsewhere has no values.
-    pub(super) fn values_in(&self, directory: &str) -> Value {
-        let Some(copies) = &self.copies else { return Value::dynamic() };
-        let directory = self.user_path(directory);
-        match copies.values_in(&directory) {
-            Some(values) => values,
-            None if copies.exists(&path::join(&directory, "terragrunt.values.hcl")) => {
-                Value::dynamic()
-            }
-            None => Value::object(Map::default()),
+    /// So an include from elsewhere has no values.
+    pub(super) fn values_in(&self, directory: &str) -> Result<Value, Diagnostics> {
+        let copies = self.copies.as_ref();
+        if let Some(values) = copies.and_then(|copies| copies.values_in(&self.user_path(directory)))
+        {
+            return Ok(values);
         }
+        let file = path::join(directory, VALUES_FILE);
+        if !self.exists(&file) {
+            // Somebody may generate the file before the run.
+            return Ok(copies.map_or_else(Value::dynamic, |_| Value::object(Map::default())));
+        }
+        Ok(self.variable_file(&file)?.map_or_else(Value::dynamic, |values| values.data.written()))
     }
 
     pub(super) fn notes(&self) -> MutexGuard<'_, SessionNotes> {

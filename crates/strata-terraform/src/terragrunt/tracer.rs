@@ -43,6 +43,10 @@ impl DataFile {
         Arc::new(Self { written, decoded: OnceLock::new() })
     }
 
+    pub(super) fn written(&self) -> Value {
+        self.written.clone()
+    }
+
     /// Returns the part at `path` with its origins, if it equals `value`.
     fn part_equal_to(&self, value: &Value, path: &[Step]) -> Option<Value> {
         let (part, steps_taken) = part_of(&self.written, path);

@@ -60,7 +60,6 @@ pub(super) fn run(
     };
     PrintableDiff {
         site: None,
-        clear_sites: 0,
         diff: format.hidden(&diff),
         names: &names,
         layout,

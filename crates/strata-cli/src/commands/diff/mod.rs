@@ -9,6 +9,7 @@ use std::path::PathBuf;
 use globset::{Glob, GlobMatcher};
 use strata_diagnostics::Diagnostic;
 use strata_files::OldAndNew;
+use strata_hiera::UnknownLevel;
 use strata_repository::{DiffRequest, Settings, SiteDiff};
 use strata_site::diff::DiffPaths;
 use strata_value::written_path::WrittenPath;
@@ -145,5 +146,12 @@ fn unknown_keys(SiteDiff { diff, fleets, .. }: &SiteDiff) -> Option<Diagnostic> 
         return None;
     }
     let message = format!("cannot compare {}", count(diff.unknown.len(), "key"));
+    if diff.has_catalogs {
+        // The catalogs have run such levels. To treat one as empty would hide what they show.
+        return Some(
+            Diagnostic::info(UnknownLevel::CODE, message)
+                .hint("look one up for a host with `strata lookup`"),
+        );
+    }
     Some(fleet::unknown(message, &[&**old, &**new]))
 }

@@ -68,7 +68,12 @@ impl Fleet {
         let wants_everything = is_wanted.is_none();
         if wants_everything && (self.has_catalogs() || new.has_catalogs()) {
             let found = self.compare_catalogs(new, samples, &mut ledger);
-            return with_texts_filtered(ledger.settle(found), OldAndNew { old: self, new });
+            let sites = new.parts.iter().map(|part| &part.site);
+            let missing_modules = sites
+                .flat_map(|site| site.code.environment().layout().missing_modules.clone())
+                .collect();
+            let diff = Diff { missing_modules, ..ledger.settle(found) };
+            return with_texts_filtered(diff, OldAndNew { old: self, new });
         }
         let is_wanted = is_wanted.unwrap_or(&|_| true);
         let mut found = self.diff_keys(new, is_wanted, ledger.value_paths, MergeSource::OfOptions);

@@ -85,7 +85,8 @@ fn first_unknown_word(body: &Node) -> Option<usize> {
             if let Kind::Call(call) = &node.kind
                 && call.receiver.is_none()
                 && let Some(name) = call.name.as_str()
-                && !is_listed(name, DECLARATIONS)
+                // As a value, a bare word such as `git` in `git => URL` has lost its colon.
+                && (!is_listed(name, DECLARATIONS) || call.is_word && !std::ptr::eq(node, statement))
                 && !is_listed(name, PLAIN_METHODS)
                 && !defined.contains(&name)
             {

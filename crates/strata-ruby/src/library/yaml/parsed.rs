@@ -140,12 +140,8 @@ fn has_aliases(text: &str) -> Option<bool> {
             return None;
         }
         if let WrittenForm::Alias(_) = node.form {
-            let anchor = node.alias_of?;
-            let is_scalar = matches!(nodes[anchor].form, WrittenForm::Scalar(_));
-            // Nothing links an empty collection with its alias.
-            if !is_scalar && nodes.get(anchor + 1)?.parent != Some(anchor) {
-                return None;
-            }
+            // An empty collection is not linked with its alias. Only code that changes one in place could tell.
+            node.alias_of?;
             found = true;
         }
     }

@@ -1,11 +1,14 @@
-//! Writes the first line of a diff, such as "3 of 40 hosts change, 2 may; 1 new", and chooses the
-//! hosts to list with it.
+//! Writes the first line of a diff, and chooses the hosts to list with it.
+//!
+//! The line says what fails, how many of the compared hosts change, and what the largest gap is:
+//! "1 host fails; 3 of 40 hosts change, 2 may; `nginx` is not installed".
 
 use std::collections::BTreeSet;
 
-use strata_diagnostics::{count, one_line};
+use strata_diagnostics::{count, one_line, thousands};
 use strata_files::OldAndNew;
 
+use super::largest_gap::{data_of_missing_modules, first_and_more, largest_gap};
 use super::{Block, LayoutOptions};
 use crate::diff::Diff;
 use crate::diff::change::{Change, Effect};
@@ -19,13 +22,22 @@ use crate::model::{HostId, host_noun};
 /// The number of lines that a reader is taken to see without scrolling.
 const FIRST_SCREEN: usize = 16;
 
-/// Writes the answer, followed by the counts of new and retired hosts, of destructions, and of what was not compared.
 pub(super) fn headline(diff: &Diff, options: &LayoutOptions<'_>) -> String {
-    let answer = match options.pair {
-        Some(names) => answer_for_pair(diff, names, options),
-        None => answer_for_hosts(diff),
-    };
-    let mut clauses = vec![answer];
+    let mut clauses = Vec::new();
+    if let Some(names) = options.pair {
+        // Two hosts only differ in an error, but two versions of one module are a change.
+        if !options.are_peers {
+            clauses.extend(new_errors_of_pair(diff));
+        }
+        clauses.push(answer_for_pair(diff, names, options));
+    } else {
+        clauses.extend(failing_hosts(diff));
+        clauses.extend(errors_without_hosts(diff));
+        if clauses.is_empty() {
+            clauses.extend(failing_trials(diff));
+        }
+        clauses.push(answer_for_hosts(diff));
+    }
     for (kind, adjective) in [(Kind::Added, "new"), (Kind::Removed, "retired")] {
         let groups = diff.resources.iter().chain(&diff.groups);
         let hosts = count_hosts(diff.hosts, groups.filter(|group| changes_presence(group, kind)));
@@ -33,25 +45,58 @@ pub(super) fn headline(diff: &Diff, options: &LayoutOptions<'_>) -> String {
             clauses.push(format!("{hosts} {adjective}"));
         }
     }
-    let with_errors = diff.remainders.iter().filter(|remainder| remainder.is_error());
-    let errors = with_errors.map(|remainder| remainder.changes.len()).sum();
-    if errors > 0 {
-        clauses.push(count(errors, "new error"));
-    }
     clauses.extend(destructions(diff));
-    if !diff.unknown.is_empty() {
-        clauses.push(format!("{} may differ", count(diff.unknown.len(), "unknown value")));
-    }
-    if !diff.gaps.is_empty() {
-        let items = diff.gaps.values().map(BTreeSet::len).sum();
-        clauses.push(format!("{} not compared", count(items, "item")));
-    }
-    match diff.not_read.len() {
+    match diff.not_compiled.len() {
         0 => {}
-        1 => clauses.push("1 changed file was not read".to_owned()),
-        files => clauses.push(format!("{files} changed files were not read")),
+        1 => clauses.push("1 was not compiled".to_owned()),
+        hosts => clauses.push(format!("{} were not compiled", thousands(hosts))),
     }
+    clauses.extend(largest_gap(diff));
     clauses.join("; ")
+}
+
+/// Counts the hosts that start failing, and the further ones that may.
+fn failing_hosts(diff: &Diff) -> Option<String> {
+    let with = |is_wanted: fn(&Change) -> bool| {
+        let groups = diff.resources.iter().chain(&diff.groups);
+        count_hosts(diff.hosts, groups.filter(|group| group.changes.iter().any(is_wanted)))
+    };
+    let certain = with(Change::fails);
+    let possible = with(|change| change.fails() || change.is_possible_failure()) - certain;
+    let failing =
+        format!("{} {}", count(certain, diff.noun()), if certain == 1 { "fails" } else { "fail" });
+    match (certain, possible) {
+        (0, 0) => None,
+        (0, _) => Some(format!("{} may fail", count(possible, diff.noun()))),
+        (_, 0) => Some(failing),
+        _ => Some(format!("{failing}, {} may", thousands(possible))),
+    }
+}
+
+/// Says that a further typical host, which was tried for code that no sample runs, has a new error.
+fn failing_trials(diff: &Diff) -> Option<String> {
+    let trials = diff.remainders.iter().filter(|remainder| remainder.is_trial());
+    let mut changes = trials.flat_map(|remainder| &remainder.changes);
+    changes
+        .any(|change| change.fails() || change.is_possible_failure())
+        .then(|| "other hosts than the samples may fail".to_owned())
+}
+
+/// Names the files with a new error.
+fn errors_without_hosts(diff: &Diff) -> Option<String> {
+    let with_errors: Vec<_> =
+        diff.remainders.iter().filter(|remainder| remainder.is_error()).collect();
+    if with_errors.is_empty() {
+        return None;
+    }
+    let errors = with_errors.iter().map(|remainder| remainder.changes.len()).sum();
+    let subjects = with_errors.iter().map(|remainder| &remainder.subject);
+    Some(format!("{} in {}", count(errors, "new error"), first_and_more(subjects)))
+}
+
+fn new_errors_of_pair(diff: &Diff) -> Option<String> {
+    let errors = differences(diff).into_iter().filter(|change| change.fails()).count();
+    (errors > 0).then(|| count(errors, "new error"))
 }
 
 /// Lists the hosts that change, unless the headline or the headings on the first screen say who they are.
@@ -110,12 +155,28 @@ fn destructions(diff: &Diff) -> Option<String> {
 /// Says how many of the compared hosts change.
 fn answer_for_hosts(diff: &Diff) -> String {
     let [certain, possible] = diff.affected_hosts();
-    let noun = if diff.has_samples { host_noun(true, false) } else { diff.noun() };
-    let all = count(diff.hosts, noun);
+    let compared = diff.hosts - diff.not_compiled.len();
+    let noun = if !diff.not_compiled.is_empty() {
+        format!("compiled {}", diff.noun())
+    } else if diff.has_samples {
+        host_noun(true, false).to_owned()
+    } else {
+        diff.noun().to_owned()
+    };
+    let all = count(compared, &noun);
     if certain > 0 {
         let verb = if certain == 1 { "changes" } else { "change" };
         let others = if possible > 0 { format!(", {possible} may") } else { String::new() };
         return format!("{certain} of {all} {verb}{others}");
+    }
+    let (modules, readers) = data_of_missing_modules(diff);
+    if readers > 0 && readers >= possible {
+        let verb = if readers == 1 { "gets" } else { "get" };
+        let state = if modules.len() == 1 { "is" } else { "are" };
+        let modules = first_and_more(&modules);
+        return format!(
+            "{readers} of {all} {verb} new data for {modules}, which {state} not installed"
+        );
     }
     if possible > 0 {
         return format!("{possible} of {all} may change");
@@ -128,15 +189,11 @@ fn answer_for_hosts(diff: &Diff) -> String {
     if diff.remainders.iter().any(|remainder| remainder.kind == RemainderKind::Unreached) {
         return format!("hosts may change: some changed code runs on none of {all}");
     }
-    if !diff.is_conclusive() {
-        let compared = if diff.about.has_plans {
-            "values"
-        } else if diff.has_catalogs {
-            "catalogs"
-        } else {
-            "data"
-        };
-        return format!("{}s may change: no difference in the {compared} of {all}", diff.noun());
+    if compared == 0 && diff.hosts > 0 {
+        return format!("no {} was compared", diff.noun());
+    }
+    if !diff.is_conclusive() || !diff.unread_data.is_empty() {
+        return format!("no change found in {all}");
     }
     format!("no {noun} changes ({} compared)", diff.hosts)
 }

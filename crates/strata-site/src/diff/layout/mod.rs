@@ -26,6 +26,7 @@ mod focus;
 mod folding;
 mod grouping;
 mod headline;
+mod largest_gap;
 mod line_writer;
 mod names;
 pub mod node;

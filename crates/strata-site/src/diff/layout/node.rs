@@ -46,9 +46,9 @@ pub struct Node {
     pub cause: Option<String>,
     /// The node's rank among its siblings. A cut drops the highest ranks first.
     pub cut_rank: usize,
-    /// Whether every cut keeps the node. `super::cut` sets it.
+    /// Whether every cut keeps the node. `cut` sets it.
     pub is_essential: bool,
-    /// The node's rank in the whole diff. `super::cut` computes it from the ranks of the node and its ancestors.
+    /// The node's rank in the whole diff. `cut` computes it from the ranks of the node and its ancestors.
     pub cut_round: usize,
     /// Whether the node counts siblings that were cut, as in "… and 3 more changes".
     pub is_count: bool,

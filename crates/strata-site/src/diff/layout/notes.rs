@@ -8,13 +8,6 @@ use super::LayoutOptions;
 use crate::diff::Diff;
 use crate::diff::outline::{Note, Topic};
 
-/// The short note for a diff whose hosts are samples.
-const SAMPLES_NOTE: &str =
-    "Real hosts may differ; describe them in `strata-hosts.yaml`, or run `strata fetch hosts`.";
-
-/// The same note for a module in its own repository, which has no hosts to fetch.
-const MODULE_SAMPLES_NOTE: &str = "Real hosts may differ.";
-
 pub(super) fn closing_notes(diff: &Diff, options: &LayoutOptions<'_>) -> Vec<Note> {
     let mut notes = diff.closing_notes();
     if let Some(line) = diff.not_read_in_words(options.is_whole()) {
@@ -27,22 +20,10 @@ pub(super) fn closing_notes(diff: &Diff, options: &LayoutOptions<'_>) -> Vec<Not
     if options.is_whole() {
         add_full_lists(&mut notes, diff);
     } else {
-        shorten_sample_notes(&mut notes, diff);
+        // The headline says that the hosts are samples.
+        notes.retain(|note| note.topic != Topic::Samples);
     }
     notes
-}
-
-/// Replaces the notes about what samples assume with one short warning at the end.
-fn shorten_sample_notes(notes: &mut Vec<Note>, diff: &Diff) {
-    let count_before = notes.len();
-    notes.retain(|note| note.topic != Topic::Samples);
-    let has_assumptions = notes.len() < count_before;
-
-    let has_changes = !diff.is_empty() || !diff.remainders.is_empty();
-    if has_assumptions || (diff.has_samples && has_changes) {
-        let text = if diff.is_of_module { MODULE_SAMPLES_NOTE } else { SAMPLES_NOTE };
-        notes.push(Note::new(Topic::Samples, text.to_owned()));
-    }
 }
 
 /// Lists everything that was not compared. The other notes name only the first few items.

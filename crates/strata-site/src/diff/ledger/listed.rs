@@ -78,7 +78,12 @@ impl ListedHosts {
     pub(super) fn add_changes(&self, keys: &mut Vec<Group>, resources: &[Group]) {
         let mut tally = Tally::default();
         for host in self.differing() {
+            let has_change = |group: &Group| group.hosts.binary_search(&host).is_ok();
+            // Saved facts are complete, so they only explain a change.
+            let is_idle = self.with_other_saved_facts.contains(&host)
+                && !keys.iter().chain(resources).any(has_change);
             let edits = match &self.facts[&host] {
+                OldAndNew { old: Some(old), new: Some(new) } if is_idle || old == new => continue,
                 OldAndNew { old: Some(old), new: Some(new) } => {
                     let old = State::Value(Value::map(old.clone()));
                     let new = State::Value(Value::map(new.clone()));

@@ -69,6 +69,8 @@ impl Ledger<'_> {
             moved_keys: found.moved_keys,
             secret_inputs: SecretInputs::default(),
             certainty: Vec::new(),
+            not_compiled: self.not_compiled(),
+            missing_modules: BTreeSet::new(),
             remainders: found.remainders,
             has_typical_hosts: false,
             assumptions: BTreeSet::new(),
@@ -82,6 +84,18 @@ impl Ledger<'_> {
         self.report_gaps_and_hosts(&mut diff.gaps);
         self.report_paths(&mut diff);
         diff
+    }
+
+    fn not_compiled(&self) -> Vec<HostId> {
+        let mut hosts = Vec::new();
+        for (id, host) in (0..).zip(&self.hosts) {
+            if host.evidence.is_none()
+                && matches!(host.gap, Some(Gap::Skipped | Gap::Failing | Gap::Encrypted))
+            {
+                hosts.push(id);
+            }
+        }
+        hosts
     }
 
     /// Closes all hosts, and drops the lookups that still fail or are unknown.

@@ -124,7 +124,7 @@ impl SharedDoubt<'_> {
 /// Returns the cause of a change's doubt, or `None` if it has no doubt that can be shared.
 fn cause_of(change: &Change) -> Option<Cause<'_>> {
     // An error needs its own line, and the indirect doubts of a section are only counted.
-    if change.may_break || change.is_indirect {
+    if change.is_possible_failure() || change.is_indirect {
         return None;
     }
     let reason = change.edit.doubt.as_deref()?;

@@ -15,7 +15,7 @@ use hashbrown::HashSet;
 use super::Weight;
 use crate::diff::Diff;
 use crate::diff::change::{Change, Effect};
-use crate::diff::edit::Role;
+use crate::diff::edit::{Kind, Role};
 use crate::diff::remainder::Remainder;
 use crate::model::HostId;
 
@@ -23,7 +23,7 @@ use crate::model::HostId;
 pub(super) struct Listing<'d> {
     diff: &'d Diff,
     is_verbose: bool,
-    /// The hosts that are new or retired. One line stands for all their changes.
+    /// The hosts that are new or retired. One line stands for their changes, except for the inputs of a unit.
     new_or_retired_hosts: HashSet<HostId>,
     /// The keys that change some resource, or may.
     causing_keys: HashSet<&'d str>,
@@ -78,7 +78,8 @@ impl<'d> Listing<'d> {
         if self.diff.has_typical_hosts && self.causing_keys.contains(edit.key.as_str()) {
             hosts.to_mut().retain(|&host| self.is_affected(host));
         }
-        if !self.new_or_retired_hosts.is_empty() {
+        let is_new_input = edit.kind == Kind::Added && edit.is_of_input();
+        if !self.new_or_retired_hosts.is_empty() && !is_new_input {
             hosts.to_mut().retain(|host| !self.new_or_retired_hosts.contains(host));
         }
         hosts

@@ -52,7 +52,7 @@ pub struct Section<'d> {
 pub enum Outlook {
     /// A catalog or a lookup starts failing.
     Breaks,
-    /// A typical host starts failing, perhaps only because of its assumptions.
+    /// A host starts failing, unless an assumption is wrong or unseen code prevents it.
     MayBreak,
     /// The hosts change.
     Changes,
@@ -100,11 +100,16 @@ impl Diff {
 
     /// Counts the hosts that change, and the further ones that may, for a headline.
     ///
-    /// Unlike [`Self::changed`] and [`Self::may_change`], it leaves out a class parameter that changes no resource.
+    /// Unlike [`Self::changed`] and [`Self::may_change`], it leaves out a class parameter that changes no resource, and the hosts that were not compiled.
     pub fn affected_hosts(&self) -> [usize; 2] {
         let mut changing = 0;
         let mut maybe_changing = 0;
-        for &is_certain in self.certainty.iter().flatten() {
+        for (host, certainty) in (0..).zip(&self.certainty) {
+            let Some(is_certain) =
+                certainty.filter(|_| self.not_compiled.binary_search(&host).is_err())
+            else {
+                continue;
+            };
             if is_certain {
                 changing += 1;
             } else {
@@ -120,7 +125,7 @@ impl Outlook {
     pub const fn remark(self) -> Option<&'static str> {
         match self {
             Self::Breaks | Self::Changes => None,
-            Self::MayBreak => Some("may break"),
+            Self::MayBreak => Some("may fail"),
             Self::MayChange => Some("may change"),
             Self::NoEffect => Some("without effect"),
         }

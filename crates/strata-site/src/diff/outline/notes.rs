@@ -58,12 +58,7 @@ impl Diff {
         }
         if !assumptions.is_empty() {
             let summary = Assumption::summary(&assumptions);
-            let mut text = format!("Samples assume {summary}, so real hosts may differ.");
-            if !self.is_of_module {
-                text.push_str(
-                    " Describe them in `strata-hosts.yaml`, or run `strata fetch hosts`.",
-                );
-            }
+            let text = format!("Samples assume {summary}, so real hosts may differ.");
             notes.push(Note::new(Topic::Samples, text));
         } else if !self.possible.is_empty() {
             let samples: BTreeSet<_> = self.possible.values().flatten().collect();
@@ -117,11 +112,6 @@ impl Note {
         Self { topic, text, diagnostic: None }
     }
 
-    /// Whether this is the note that lists the assumptions of the samples.
-    fn lists_assumptions(&self) -> bool {
-        self.topic == Topic::Samples && self.diagnostic.is_none()
-    }
-
     /// Appends the details and the help of its message to the text, or else only the help, if the result `fits`.
     fn add_help(&mut self, fits: impl Fn(&str) -> bool) {
         let Some(Diagnostic { notes: all_details, hint, .. }) = &self.diagnostic else { return };
@@ -155,11 +145,6 @@ impl FittedNotes {
     /// Keeps as many notes as fit, and spends the rest of the room on their help. `height` counts the lines of a text.
     pub fn new(mut notes: Vec<Note>, height: impl Fn(&str) -> usize) -> Self {
         notes.sort_by_key(|note| note.topic);
-        // The assumptions already say that the hosts are samples, so no other note needs to.
-        if notes.iter().any(Note::lists_assumptions) {
-            notes.retain(|note| note.topic != Topic::Samples || note.lists_assumptions());
-        }
-
         let mut free_lines = MAX_LINES;
         let total_height: usize = notes.iter().map(|note| height(&note.text)).sum();
         if total_height > free_lines {
@@ -181,8 +166,6 @@ impl FittedNotes {
                 free_lines = room - height(&note.text);
             }
         }
-        // The note about samples has the first claim to the room, but is shown last.
-        notes.sort_by_key(|note| note.topic == Topic::Samples);
         Self { shown: notes, rest }
     }
 }

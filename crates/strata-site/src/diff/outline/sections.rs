@@ -101,8 +101,8 @@ fn host_outlooks(diff: &Diff) -> Vec<Outlook> {
 }
 
 /// Returns the outlook of a change by itself, whatever else happens to its hosts.
-const fn own_outlook(change: &Change) -> Outlook {
-    if change.may_break {
+fn own_outlook(change: &Change) -> Outlook {
+    if change.is_possible_failure() {
         return Outlook::MayBreak;
     }
     if change.edit.doubt.is_some() {

@@ -49,7 +49,8 @@ impl Weight {
     /// The caller decides, because the edits of a bundle or of one Terraform module do not say which they are.
     pub(crate) fn as_resource(change: &Change, is_resource: bool) -> Self {
         let edit = &change.edit;
-        if change.may_break || matches!(edit.kind, Kind::Fails | Kind::Recovers | Kind::StillFails)
+        if change.is_possible_failure()
+            || matches!(edit.kind, Kind::Fails | Kind::Recovers | Kind::StillFails)
         {
             return Self::Failure;
         }

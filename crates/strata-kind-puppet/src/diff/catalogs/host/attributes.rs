@@ -37,6 +37,9 @@ impl<'p> HostPair<'p> {
     /// Compares an attribute that the code sets on at least one side.
     fn add_parameter(&mut self, resources: OldAndNew<&Resource>, name: Key) {
         let entries = resources.map(|resource| resource.parameters.entry(name));
+        if is_same_mode(resources.new, name, entries.map(|entry| entry?.value.as_str())) {
+            return;
+        }
         let mut at = SideLocation::NONE;
         if let Some((side, entry)) = newest(entries)
             && let Some(address) = entry.key_origin.address()
@@ -137,6 +140,19 @@ pub(super) fn newest_condition(resources: OldAndNew<&Resource>) -> Option<&Value
 /// A missing value counts as undef, because an opaque value may be undef too.
 fn is_different(values: OldAndNew<Option<&Value>>) -> Option<bool> {
     differs(values.old.unwrap_or(&Value::NULL), values.new.unwrap_or(&Value::NULL))
+}
+
+/// Whether two texts are the same mode of a file, as `644` and `0644` are.
+fn is_same_mode(resource: &Resource, attribute: Key, texts: OldAndNew<Option<&str>>) -> bool {
+    if attribute.as_str() != Some("mode")
+        || !matches!(resource.ty, "File" | "Concat" | "Concat_file")
+    {
+        return false;
+    }
+    // Puppet takes three or four digits.
+    let modes = texts
+        .map(|text| u32::from_str_radix(text.filter(|text| matches!(text.len(), 3 | 4))?, 8).ok());
+    modes.old.is_some() && modes.old == modes.new
 }
 
 fn is_relationship(attribute: Key) -> bool {

@@ -77,7 +77,7 @@ pub(super) fn has_new_tolerated_error(catalogs: OldAndNew<&HostCatalog>) -> bool
 }
 
 /// Whether a tolerated error only names code that the repository neither has nor lists. The server may have it.
-fn is_of_unlisted_code(error: &Diagnostic, catalog: &Catalog) -> bool {
+pub(crate) fn is_of_unlisted_code(error: &Diagnostic, catalog: &Catalog) -> bool {
     if !catalog.has_failed_statement {
         return true;
     }
@@ -224,11 +224,9 @@ impl HostPair<'_> {
         for error in &new.excused_errors {
             if !is_among(error, &old.excused_errors) {
                 let doubt = ErrorTrend::Starts.doubt(error);
-                self.push_doubt(
-                    format!("{doubt}, unless code that Strata cannot see declares it"),
-                    self.causes.only_key(),
-                    self.locate(DiffSide::New, span_of(error)),
-                );
+                let doubt = format!("{doubt}, unless code that Strata cannot see declares it");
+                let at = self.locate(DiffSide::New, span_of(error));
+                self.push_doubt(doubt, self.causes.only_key(), at).may_fail = true;
             }
         }
     }
@@ -264,6 +262,8 @@ impl HostPair<'_> {
     /// Adds a doubt for an error, and returns its change.
     fn add_error(&mut self, trend: ErrorTrend, error: &Diagnostic) -> &mut Change {
         let at = self.locate(trend.side(), span_of(error));
-        self.push_doubt(trend.doubt(error), self.causes.only_key(), at)
+        let change = self.push_doubt(trend.doubt(error), self.causes.only_key(), at);
+        change.may_fail = trend == ErrorTrend::Starts;
+        change
     }
 }

@@ -40,7 +40,7 @@ use super::changed_keys::ChangedKeys;
 use super::changes::{SideLocation, add_last, host_may_change};
 use super::comparison::{CatalogComparison, HostToCompare};
 use super::host::HostOutcome;
-use super::host::errors::ErrorTrend;
+use super::host::errors::{ErrorTrend, is_of_unlisted_code};
 use crate::catalog::HostCatalog;
 use crate::code::Uses;
 use crate::diff::remainder;
@@ -66,8 +66,8 @@ pub(super) struct TypicalComparison<'t> {
     first_hosts: Mutex<BTreeMap<String, HostId>>,
     /// The root keys that differ in any data file, if nothing but those and `changed_code` has changed.
     edited_keys: Option<HashSet<Key>>,
-    /// The errors of the old side, each as the doubt that it would be if it were new.
-    old_errors: Mutex<HashSet<String>>,
+    /// The errors of the old side, each as the doubt that it would be if it were new, and whether a named host has it.
+    old_errors: Mutex<BTreeMap<String, bool>>,
     /// Whether a sample is left out although it probably reaches the change.
     has_skipped: AtomicBool,
     work: WorkDone,
@@ -161,19 +161,26 @@ impl<'t> TypicalComparison<'t> {
     /// Keeps an error from counting as a break if other samples already had it.
     ///
     /// For example, a new node of a role inherits the errors that come from the assumptions about that role.
+    /// A made-up host lacks the data of a real one, so its errors excuse no named host.
     fn excuse_old_errors(&self, found: &mut Differences) {
         for group in found.resources.iter_mut().flatten() {
+            let is_named = group
+                .hosts
+                .iter()
+                .any(|host| self.fleets.new.typical_hosts[*host as usize].is_named());
             for change in &mut group.changes {
-                if self.is_excused(change) {
+                if self.is_excused(change, is_named) {
                     change.may_break = false;
                 }
             }
         }
     }
 
-    fn is_excused(&self, change: &Change) -> bool {
+    fn is_excused(&self, change: &Change, is_of_named_host: bool) -> bool {
         let Some(doubt) = &change.edit.doubt else { return false };
-        !change.is_regression && lock(&self.old_errors).contains(doubt)
+        let had_named_host = lock(&self.old_errors).get(doubt).copied();
+        !change.is_regression
+            && had_named_host.is_some_and(|had_named_host| had_named_host || !is_of_named_host)
     }
 
     /// Records the lines, the errors and the work of a host's catalogs.
@@ -190,13 +197,17 @@ impl<'t> TypicalComparison<'t> {
         for code in &self.changed_code {
             code.mark_reached_lines(catalogs);
         }
+        let is_trial = !std::ptr::eq(fleet, self.fleets.new);
+        let is_named = !is_trial && fleet.typical_hosts[host as usize].is_named();
         for error in &catalogs.old.tolerated_errors {
-            lock(&self.old_errors).insert(ErrorTrend::Starts.doubt(error));
+            // The server has such a module for all hosts, or for none.
+            let is_of_any_host = is_of_unlisted_code(error, catalogs.old);
+            *lock(&self.old_errors).entry(ErrorTrend::Starts.doubt(error)).or_default() |=
+                is_named || is_of_any_host;
         }
         let (part, _) = fleet.place(host);
         self.work.add(&part.site, catalogs.new);
 
-        let is_trial = !std::ptr::eq(fleet, self.fleets.new);
         if is_trial {
             return;
         }

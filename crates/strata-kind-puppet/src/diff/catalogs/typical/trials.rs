@@ -124,7 +124,7 @@ impl TypicalComparison<'_> {
             let of_remainders = found.remainders.iter().flat_map(|remainder| &remainder.changes);
             let mut shown = changes::of_resources(found).chain(of_remainders);
             let is_shown = doubt.is_some() && shown.any(|other| other.edit.doubt == *doubt);
-            if !self.is_excused(&change) && !is_shown {
+            if !self.is_excused(&change, false) && !is_shown {
                 errors.push(change);
             }
         }

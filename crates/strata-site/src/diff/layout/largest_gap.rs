@@ -1,0 +1,98 @@
+//! Names, for the end of a headline, the largest thing that a diff has not compared. The notes have the others.
+
+use std::collections::BTreeSet;
+
+use strata_diagnostics::{count, one_line};
+
+use crate::diff::edit::Kind;
+use crate::diff::group::{Group, count_hosts};
+use crate::diff::{Diff, Gap};
+
+/// A longer name loses its start.
+const MAX_NAME: usize = 60;
+
+pub(super) fn largest_gap(diff: &Diff) -> Option<String> {
+    // The last of the largest wins, so the least telling ones come first.
+    let mut clauses = Vec::new();
+    if !diff.not_read.is_empty() {
+        let names = if diff.unread_data.is_empty() { &diff.not_read } else { &diff.unread_data };
+        let verb = if names.len() == 1 { "was" } else { "were" };
+        // A file that is no data seldom reaches a host.
+        clauses
+            .push((diff.unread_data.len(), format!("{} {verb} not read", first_and_more(names))));
+    }
+    if !diff.unknown.is_empty() {
+        let verb = if diff.unknown.len() == 1 { "is" } else { "are" };
+        clauses.push((
+            diff.unknown.len(),
+            format!("{} {verb} unknown, and may differ", first_and_more(&diff.unknown)),
+        ));
+    }
+    let is_failing =
+        |group: &&Group| group.changes.iter().any(|change| change.edit.kind == Kind::StillFails);
+    let failing = count_hosts(diff.hosts, diff.groups.iter().filter(is_failing));
+    if failing > 0 {
+        let verb = if failing == 1 { "has" } else { "have" };
+        clauses.push((
+            failing,
+            format!("{} {verb} an error on both sides", count(failing, diff.noun())),
+        ));
+    }
+    for (gap, items) in diff.gaps.iter().rev() {
+        clauses.extend(in_words(diff, *gap, items).map(|words| (items.len(), words)));
+    }
+    clauses.into_iter().max_by_key(|(size, _)| *size).map(|(_, words)| words)
+}
+
+/// Returns `None` for a gap that the headline has elsewhere.
+fn in_words(diff: &Diff, gap: Gap, items: &BTreeSet<String>) -> Option<String> {
+    let names = first_and_more(items);
+    let verb =
+        |one: &'static str, several: &'static str| if items.len() == 1 { one } else { several };
+    Some(match gap {
+        Gap::Skipped => return None,
+        Gap::Module if diff.affected_hosts()[0] == 0 && data_of_missing_modules(diff).1 > 0 => {
+            return None;
+        }
+        Gap::Module => format!("{names} {} not installed", verb("is", "are")),
+        Gap::Failing => format!("{names} {} on both sides", verb("fails", "fail")),
+        Gap::FailingStack => format!("values of {names} fail on both sides"),
+        Gap::Encrypted => format!("{names} {} on encrypted values", verb("depends", "depend")),
+        Gap::Untypical => format!("the role of {} is unknown", count(items.len(), "sample")),
+        Gap::Unreached => format!("no sample runs some changed lines of {names}"),
+        Gap::UncalledModule => format!("no stack calls {names}"),
+        Gap::Submodule => format!("{names} {} not checked out", verb("is", "are")),
+        Gap::Untracked => format!("{names} {} not in git", verb("is", "are")),
+        Gap::Variable => format!("{names} {} on an unknown variable", verb("depends", "depend")),
+        _ => format!("{names} {} not compared", verb("was", "were")),
+    })
+}
+
+/// Lists the missing modules that own a changed key, and counts the hosts that get such a key.
+pub(super) fn data_of_missing_modules(diff: &Diff) -> (BTreeSet<String>, usize) {
+    let mut modules = BTreeSet::new();
+    let mut groups = Vec::new();
+    for group in &diff.groups {
+        let owners = group.changes.iter().filter_map(|change| change.edit.key.split_once("::"));
+        let missing: Vec<_> =
+            owners.filter_map(|(owner, _)| diff.missing_modules.get(owner)).cloned().collect();
+        if !missing.is_empty() && diff.not_compiled.is_empty() {
+            modules.extend(missing);
+            groups.push(group);
+        }
+    }
+    (modules, count_hosts(diff.hosts, groups.into_iter()))
+}
+
+/// Writes "`a`" or "`a` and 2 more". There must be at least one name.
+pub(super) fn first_and_more<'n>(names: impl IntoIterator<Item = &'n String>) -> String {
+    let mut names = names.into_iter();
+    let mut first = one_line(names.next().expect("there is a name"));
+    if let Some((cut, _)) = first.char_indices().rev().nth(MAX_NAME) {
+        first.replace_range(..cut, "…");
+    }
+    match names.count() {
+        0 => format!("`{first}`"),
+        more => format!("`{first}` and {more} more"),
+    }
+}
