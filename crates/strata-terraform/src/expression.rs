@@ -29,7 +29,7 @@ pub struct Expression {
     pub(crate) is_json: bool,
     shape: OnceLock<u64>,
     calls: OnceLock<Arc<Calls>>,
-    /// The argument, if it is a call of `jsonencode` or `yamlencode`.
+    /// The argument, if it is a call of `jsonencode` or `yamlencode`, or a list of one such call.
     pub(crate) encoded: Option<Box<Self>>,
 }
 
@@ -263,7 +263,14 @@ pub(crate) fn with_origins(
 }
 
 fn encoded(syntax: schema::Expression<'_>) -> Option<schema::Expression<'_>> {
-    let schema::Expression::Native(ast::Expression::Call(call)) = syntax else { return None };
+    let schema::Expression::Native(mut syntax) = syntax else { return None };
+    // This is how a `helm_release` gets its values.
+    if let ast::Expression::Tuple(list) = syntax
+        && list.elements().count() == 1
+    {
+        syntax = list.elements().next()?;
+    }
+    let ast::Expression::Call(call) = syntax else { return None };
     let is_encoding = matches!(&*call.name(), "jsonencode" | "yamlencode") && !call.is_expanding();
     let mut arguments = call.arguments();
     match (arguments.next(), arguments.next()) {

@@ -101,3 +101,45 @@ fn an_old_error_that_the_module_path_uncovers_is_a_doubt() {
         site.says(4, &after(&format!("{widen}; {new_user}")), "starts failing");
     }
 }
+
+#[test]
+fn a_role_that_works_for_a_named_host_passes_without_that_hosts_data() {
+    needs!("git");
+    let site = site(&[
+        ("manifests/site.pp", "node web1 { include role::web }"),
+        ("modules/role/manifests/web.pp", "class role::web { }"),
+        ("data/nodes/web1.yaml", "web::port: 1"),
+        WEB,
+    ]);
+    let include = "sed -i 's/{/{ include web/' modules/role/manifests/web.pp";
+    site.run(&after(include));
+    site.says(4, &after(&format!("{include}; echo 'a: 1' >data/nodes/web1.yaml")), "needs a value");
+}
+
+#[test]
+fn a_reference_to_undef_is_no_error() {
+    needs!("git");
+    let site = site(&[("manifests/site.pp", "node web1 { }")]);
+    let code =
+        "notify { a: require => Class[undef], message => String(File[undef, \"/a\"].length) }";
+    site.says(
+        0,
+        &after(&format!("echo 'node web1 {{ {code} }}' >manifests/site.pp")),
+        r#"message: "1""#,
+    );
+}
+
+#[test]
+fn a_class_in_both_branches_of_an_opaque_condition_leaves_the_role_known() {
+    needs!("git");
+    let main = "node web1 { if $facts['rack'] { class { 'ntp': a => 1 } } else { class { 'ntp': a => 2 } } }
+        node web2 { include web }";
+    let site = site(&[
+        ("Puppetfile", "mod 'puppetlabs-ntp', '1.0.0'"),
+        ("manifests/site.pp", main),
+        ("modules/web/manifests/init.pp", "class web ($port) { notify { a: message => $port } }"),
+        ("data/common.yaml", "web::port: 1"),
+    ]);
+    let text = site.run(&after("echo 'web::port: 2' >data/common.yaml"));
+    assert!(text.contains("1 host  web2") && !text.contains("role"), "{text}");
+}

@@ -263,3 +263,27 @@ fn lint_blames_the_path_with_a_dollar_and_not_its_files() {
     assert!(output.contains("hiera.yaml:3:") && output.contains("data/b.yaml"), "{output}");
     assert!(!output.contains("data/stage/a.yaml"), "{output}");
 }
+
+#[test]
+fn a_word_without_its_colon_breaks_a_puppetfile() {
+    needs!("git");
+    let site = site(&[LEVELS, MAIN, PUPPETFILE]);
+    site.run(r#"echo "mod 'b', git => 'https://localhost/b'" >>Puppetfile"#);
+    site.says(4, GATE, "1 new error in `Puppetfile`");
+}
+
+#[test]
+fn a_type_needs_a_module_that_something_lists() {
+    needs!("git");
+    let site = site(&[LEVELS, MAIN, PUPPETFILE, SPARE]);
+    let with_type = |name| format!("echo 'class spare ({name} $a) {{ }}' >{}; {GATE}", SPARE.0);
+    site.run(&with_type("Clock::Zone"));
+    site.says(4, &with_type("Clok::Zone"), "nothing lists the module `clok`");
+}
+
+#[test]
+fn a_leading_zero_changes_no_mode() {
+    needs!("git");
+    let site = site(&[LEVELS, FACTS, ("manifests/site.pp", "file { '/a': mode => '644' }")]);
+    site.says(0, "sed -i s/644/0644/ manifests/site.pp; strata diff", "no host changes");
+}

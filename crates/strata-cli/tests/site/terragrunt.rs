@@ -578,3 +578,25 @@ fn a_stack_with_other_gaps_switches_no_check_off() {
     site.run(r#"echo 'variable "zone" {}' >>app/main.tf; echo 'zone = "a"' >>app/test.tfvars"#);
     site.says(4, "strata diff --fail-on errors", "`var.zone` has no value here");
 }
+
+#[test]
+fn a_wrong_template_fails_its_unit_and_destroys_nothing() {
+    needs!("git");
+    let site = repository(
+        r#"put units/db/terragrunt.hcl ''; put units/db/main.tf 'resource "terraform_data" "db" {}'
+        put live/terragrunt.stack.hcl 'unit "db" {' 'source = "../units/db"' 'path = "db"' 'depends_on = [unit.db]' '}'"#,
+    );
+    let text = site.diff_after(4, "sed -i s,units/db,units/bd, live/*");
+    assert!(text.starts_with("1 stack fails; 1 of "), "{text}");
+    has(&text, "live/terragrunt.stack.hcl:2");
+    assert!(!text.contains("destroys"), "{text}");
+}
+
+#[test]
+fn the_values_of_a_helm_release_are_compared_by_path() {
+    needs!("git");
+    let site = repository(
+        r#"put app/main.tf 'resource "helm_release" "a" {' 'values = [yamlencode({ web = { port = 80 } })]' '}'"#,
+    );
+    has(&site.diff_after(4, "sed -i s/80/81/ app/main.tf"), "values.web.port: 80 → 81");
+}

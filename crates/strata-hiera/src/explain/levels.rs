@@ -4,7 +4,7 @@ use std::rc::Rc;
 
 use strata_diagnostics::{Diagnostics, redact_url};
 use strata_lookup::{Explanation, Layer, LevelReport, LookupKey, Outcome};
-use strata_value::Origin;
+use strata_value::{Origin, Value};
 
 use crate::backends::Source;
 use crate::backends::functions::{Backend, Format};
@@ -15,17 +15,13 @@ use crate::host::Host;
 use crate::lookup::invocation::Invocation;
 
 enum Presence {
-    Here(Origin),
+    Here(Origin, Value),
     Not(Outcome),
 }
 
 impl Host<'_> {
     /// Reports on each location of each level, in search order.
-    pub(super) fn level_reports(
-        &self,
-        key: &LookupKey,
-        explanation: &Explanation,
-    ) -> Vec<LevelReport> {
+    pub(super) fn add_level_reports(&self, key: &LookupKey, explanation: &mut Explanation) {
         let mut reports = Vec::new();
         let mut present = Vec::new();
         let mut run = Invocation::default();
@@ -44,7 +40,7 @@ impl Host<'_> {
         }
         // The outcomes depend on how many levels have the key.
         let is_merge = explanation.strategy != "first" && present.len() > 1;
-        for (nth, (at, origin)) in present.into_iter().enumerate() {
+        for (nth, &(at, origin, _)) in present.iter().enumerate() {
             reports[at].outcome = match nth {
                 _ if explanation.result.is_err() => Outcome::Present(origin),
                 _ if is_merge => Outcome::Merged(origin),
@@ -52,7 +48,10 @@ impl Host<'_> {
                 _ => Outcome::Shadowed(origin),
             };
         }
-        reports
+        explanation.levels = reports;
+        explanation.credit_part(key, true, |position, _| {
+            present.iter().find(|(at, ..)| *at == position).map(|(.., value)| value.clone())
+        });
     }
 
     fn layers_of(&self, key: &LookupKey, run: &mut Invocation<'_>) -> Vec<Rc<Provider>> {
@@ -71,7 +70,7 @@ impl Host<'_> {
         key: &LookupKey,
         run: &mut Invocation<'_>,
         reports: &mut Vec<LevelReport>,
-        present: &mut Vec<(usize, Origin)>,
+        present: &mut Vec<(usize, Origin, Value)>,
     ) {
         let entry = provider.entry(level);
         let report = |location: Option<String>, template: &str, origin, outcome| LevelReport {
@@ -97,8 +96,8 @@ impl Host<'_> {
                 Target::Path(text) | Target::Uri(text) => Some(redact_url(text)),
             };
             let outcome = match self.presence(Source { provider, level, location }, key, run) {
-                Presence::Here(origin) => {
-                    present.push((reports.len(), origin));
+                Presence::Here(origin, value) => {
+                    present.push((reports.len(), origin, value));
                     Outcome::Won(origin)
                 }
                 Presence::Not(outcome) => outcome,
@@ -119,7 +118,7 @@ impl Host<'_> {
             _ if self.lacks_file(location) => return Presence::Not(missing()),
             Backend::Unknown(unknown) => {
                 let reason = match self.interpret(source, unknown, key, run) {
-                    Ok(Reply::Found(value)) => return Presence::Here(value.origin()),
+                    Ok(Reply::Found(value)) => return Presence::Here(value.origin(), value),
                     Ok(Reply::Missing) => return Presence::Not(Outcome::NoSuchKey),
                     Ok(Reply::Unknown(reason)) => reason,
                     Err(diagnostics) => return Presence::Not(failed(&diagnostics)),
@@ -135,7 +134,7 @@ impl Host<'_> {
             }
             _ => {
                 return match self.value_at(source, key, run) {
-                    Ok(Some(value)) => Presence::Here(value.origin()),
+                    Ok(Some(value)) => Presence::Here(value.origin(), value),
                     Ok(None) => Presence::Not(Outcome::NoSuchKey),
                     Err(diagnostics) => Presence::Not(failed(&diagnostics)),
                 };
@@ -143,7 +142,9 @@ impl Host<'_> {
         };
         match self.file(location, format) {
             Ok(Some(file)) => match file.map.entry(key.root()) {
-                Some(entry) => Presence::Here(entry.value.origin().or(entry.key_origin)),
+                Some(entry) => {
+                    Presence::Here(entry.value.origin().or(entry.key_origin), entry.value.clone())
+                }
                 None if file.map.is_empty() => Presence::Not(Outcome::NoKeys),
                 None => Presence::Not(Outcome::NoSuchKey),
             },

@@ -35,7 +35,7 @@ impl Host<'_> {
             explanation.decisions = log.iter().filter_map(dug).collect();
         }
         self.explain_strategy(key, query, &mut explanation);
-        explanation.levels = self.level_reports(key, &explanation);
+        self.add_level_reports(key, &mut explanation);
         explanation.difference = self.difference(key, query, &explanation.result);
         explanation
     }

@@ -1,6 +1,7 @@
 //! `--explain`: where a value comes from and why it won, as text and as JSON.
 
 mod json;
+mod part;
 mod rows;
 mod table;
 mod text;

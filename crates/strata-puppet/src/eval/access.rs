@@ -145,6 +145,7 @@ impl Evaluator<'_> {
                     Text { text: name.to_string(), ..Text::default() }
                 }
                 View::String(_) | View::Opaque => Text::of(&title),
+                View::Undef => continue,
                 _ => {
                     let message = format!("a title must be a String, not {}", type_phrase(&title));
                     return Err(Stop::error(span, message));
@@ -154,7 +155,9 @@ impl Evaluator<'_> {
             references.push(self.provenance.computed(reference, span, [title.origin()]));
         }
         Ok(match keys {
-            [key] if !matches!(view(key), View::Array(_)) => references.swap_remove(0),
+            [key] if !matches!(view(key), View::Array(_)) => {
+                references.pop().unwrap_or(Value::NULL)
+            }
             _ => Value::list(references),
         })
     }

@@ -1,8 +1,7 @@
 //! Explains a value in the form that Hiera's explanations have.
 
 use strata_lookup::{
-    Answer, Dialect, Explanation, FoundIn, Layer, LevelReport, LookupKey, Outcome, Query,
-    StrategySource,
+    Answer, Explanation, FoundIn, Layer, LevelReport, LookupKey, Outcome, Query, StrategySource,
 };
 use strata_merge::{DecisionLog, Lists};
 use strata_value::{Key, Origin, Path, Value};
@@ -36,12 +35,13 @@ impl LayeredFleet {
             decisions.extend(log.iter().filter_map(|(path, it)| Some((key.below(path)?, *it))));
         }
         let evaluated = self.table.form.evaluated();
-        let levels = if let Some(kind) = evaluated {
-            kind.reports(host, key)
-        } else if let Some(reports) = self.table.form.reports(self, host, key) {
-            reports
-        } else {
-            self.reports_on_part(host, key, deep_merge.is_some())
+        let of_parts = self.table.form.reports(self, host, key);
+        let is_of_root_key = of_parts.is_none();
+        let levels = match evaluated {
+            Some(kind) => kind.reports(host, key),
+            None => {
+                of_parts.unwrap_or_else(|| self.reports(host, key.root(), deep_merge.is_some()))
+            }
         };
         let strategy_source = match deep_merge {
             Some(origin) if !self.about.is_plain() => {
@@ -53,7 +53,7 @@ impl LayeredFleet {
             Some(_) => levels.iter().any(|level| matches!(level.outcome, Outcome::Merged(_))),
             None => deep_merge.is_some() || self.about.is_plain(),
         };
-        Explanation {
+        let mut explanation = Explanation {
             key: key.as_str().to_owned(),
             levels,
             result,
@@ -63,54 +63,14 @@ impl LayeredFleet {
             decisions,
             references: evaluated.map(|kind| kind.references(host, key)).unwrap_or_default(),
             difference: None,
-        }
-    }
-
-    /// Like [`Self::reports`], but only the layers that have the part which a key digs into count.
-    fn reports_on_part(&self, host: HostId, key: &LookupKey, is_deep: bool) -> Vec<LevelReport> {
-        let mut reports = self.reports(host, key.root(), is_deep);
-        if !key.is_path() && key.segments().is_empty() {
-            return reports;
-        }
-        let mut merged = Vec::new();
-        for (position, report) in reports.iter_mut().enumerate() {
-            let is_merged = matches!(report.outcome, Outcome::Merged(_));
-            let (Outcome::Won(at) | Outcome::Merged(at) | Outcome::Shadowed(at)) =
-                &mut report.outcome
-            else {
-                continue;
-            };
-            // A secret does not tell which parts it has.
-            let Some((_, whole)) = self
-                .written_at(host, key.root(), *at)
-                .filter(|(_, whole)| whole.marks().is_empty())
-            else {
-                continue;
-            };
-            let Ok(Some(part)) = key.dig(&whole, Dialect::Hiera) else {
-                report.outcome = Outcome::NoSuchKey;
-                continue;
-            };
-            *at = part.origin().or(*at);
-            if is_merged {
-                merged.push((position, *at, part));
-            }
-        }
-
-        // Only maps merge, and lists if the kind joins them. For anything else, the highest layer wins.
-        let joins = |part: &Value| {
-            part.as_map().is_some()
-                || part.as_seq().is_some() && self.table.form.lists() != Lists::Replace
         };
-        let joined = merged.iter().take_while(|(.., part)| joins(part)).count();
-        for (rank, (position, at, _)) in merged.into_iter().enumerate() {
-            if rank == 0 && joined < 2 {
-                reports[position].outcome = Outcome::Won(at);
-            } else if rank >= joined {
-                reports[position].outcome = Outcome::Shadowed(at);
-            }
+        if is_of_root_key {
+            let joins_lists = evaluated.is_none() && self.table.form.lists() != Lists::Replace;
+            explanation.credit_part(key, joins_lists, |_, origin| {
+                self.written_at(host, key.root(), origin).map(|(_, whole)| whole)
+            });
         }
-        reports
+        explanation
     }
 
     /// Reports on each level, highest first, and last on the variable's default.

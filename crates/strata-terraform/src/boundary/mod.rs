@@ -160,11 +160,12 @@ impl Module {
             return Vec::new();
         };
         let mut missing = Vec::new();
-        for from_top in paths.iter().filter_map(Value::as_str) {
+        for value in paths {
+            let Some(from_top) = value.as_str() else { continue };
             missing.push(MissingPath {
                 address: "terragrunt".to_owned(),
                 path: path::join(top, from_top),
-                span: unit.file.span(0..0),
+                span: value.origin().address().map_or_else(|| unit.file.span(0..0), Span::at),
             });
         }
         missing

@@ -222,6 +222,10 @@ impl OpenStack {
         if lacks_module {
             self.inputs.opaque.insert(PLACE_OF_SOURCE.to_owned());
         }
+        let lacks_template = missing_path.as_ref().is_some_and(|path| path.ends_with(UNIT_FILE));
+        if lacks_template {
+            self.inputs.opaque.insert(STACK_DIRECTORY.to_owned());
+        }
         // Show missing files as a setting. Terragrunt would fail, unless a submodule or a script brings them.
         let missing = self.missing_paths(unit, missing_path.as_deref(), top);
         if !missing.is_empty() {
@@ -285,14 +289,16 @@ impl OpenStack {
         let Checkout { files, repository, .. } = &self.checkout;
         let mut missing = Vec::new();
         if let Some(module) = missing_module {
-            missing.push(Value::text(below(top, module).unwrap_or(module)));
+            missing.push(
+                Value::text(below(top, module).unwrap_or(module)).at(unit.origin_of_source()),
+            );
         }
-        for file in unit.dependency_files() {
+        for (file, origin) in unit.dependency_files() {
             if let Some(path) = below(top, &file)
                 && !files.exists(&repository.locate(path))
                 && !self.checkout.may_generate(path::parent(path), &self.stack.environment)
             {
-                missing.push(Value::text(path));
+                missing.push(Value::text(path).at(origin));
             }
         }
         missing

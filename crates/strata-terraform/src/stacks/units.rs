@@ -157,7 +157,8 @@ impl Survey<'_> {
         for env_fallback in [EnvFallback::Default, EnvFallback::Unknown] {
             let unit = self.checkout.unit(stack, env_fallback);
             let footprint = &unit.footprint;
-            let named = [unit.paths_in_inputs(&top), unit.dependency_files()].concat();
+            let mut named = unit.paths_in_inputs(&top);
+            named.extend(unit.dependency_files().into_iter().map(|(file, _)| file));
             for path in footprint.loaded.iter().chain(&footprint.looked_at).chain(&named) {
                 reach.files.extend(from_top(&top, path));
             }

@@ -37,7 +37,7 @@ use std::sync::Arc;
 
 use strata_diagnostics::Diagnostics;
 use strata_files::path;
-use strata_value::{Entry, Key, Map, Value};
+use strata_value::{Entry, Key, Map, Origin, Value};
 
 use crate::review::ANY;
 use crate::stacks::Checkout;
@@ -259,9 +259,22 @@ impl Unit {
         Ok(())
     }
 
-    /// Lists the files of the units that this one depends on.
-    pub(crate) fn dependency_files(&self) -> Vec<String> {
-        self.dependencies().into_iter().map(DependencyBlock::into_unit_file).collect()
+    /// Lists the files of the units that this one depends on, each with the origin of its block.
+    pub(crate) fn dependency_files(&self) -> Vec<(String, Origin)> {
+        let with_origin = |dependency: DependencyBlock<'_>| {
+            let origin =
+                member(dependency.block, "config_path").unwrap_or(dependency.block).origin();
+            (dependency.into_unit_file(), origin)
+        };
+        self.dependencies().into_iter().map(with_origin).collect()
+    }
+
+    /// Returns where the `source` of its template or its module is written.
+    pub(crate) fn origin_of_source(&self) -> Origin {
+        let settings = self.config.as_ref().ok().map(|config| &config.settings);
+        let terraform = settings.and_then(|settings| settings.get(Key::new("terraform")));
+        let source = terraform.and_then(|terraform| member(terraform, "source"));
+        source.or(self.template_source.as_ref()).map_or(Origin::NONE, Value::origin)
     }
 
     fn dependencies(&self) -> Vec<DependencyBlock<'_>> {

@@ -36,9 +36,8 @@ pub(crate) const STACK_FILE: &str = "terragrunt.stack.hcl";
 /// It is also the [place](RemoteCall::place) of a remote template.
 pub(crate) const STACK_DIRECTORY: &str = ".terragrunt-stack";
 
-/// The attributes of a `unit` or a `stack` that Strata knows.
-const ATTRIBUTES: [&str; 6] =
-    ["mutable", "no_dot_terragrunt_stack", "no_validation", "path", "source", "values"];
+/// The attributes of a `unit` or a `stack` that Strata cannot follow. Terragrunt ignores those that it does not know.
+const UNSUPPORTED_ATTRIBUTES: [&str; 2] = ["enabled", "update_source_with_cas"];
 
 /// Everything that one stack file of the repository generates.
 pub(crate) struct Expansion {
@@ -231,6 +230,9 @@ impl Expander<'_> {
             return Ok(None);
         }
         frame.locals()?;
+        // They have the generated paths of the components, as in `unit.shop.path`.
+        frame.define("unit", Value::dynamic());
+        frame.define("stack", Value::dynamic());
         let mut declarations: Vec<Declaration> = Vec::new();
         for block in &file.settings.blocks {
             if depth == MAX_STACK_DEPTH || self.components.len() > MAX_COMPONENTS {
@@ -320,7 +322,7 @@ impl Declaration {
     }
 }
 
-/// Whether a stack file has only `locals`, and `unit` and `stack` blocks with known attributes.
+/// Whether a stack file has only `locals`, and `unit` and `stack` blocks that Strata can follow.
 fn is_supported(file: &TerragruntFile) -> bool {
     let is_component = |name: Key| matches!(name.as_str(), Some("unit" | "stack"));
     for block in &file.settings.blocks {
@@ -328,12 +330,12 @@ fn is_supported(file: &TerragruntFile) -> bool {
             return false;
         }
         for (name, _) in &block.body.attributes {
-            if !ATTRIBUTES.contains(&name.as_str().unwrap_or_default()) {
+            if UNSUPPORTED_ATTRIBUTES.contains(&name.as_str().unwrap_or_default()) {
                 return false;
             }
         }
     }
-    !file.has_includes() && !file.references().any(|reference| is_component(reference.root))
+    !file.has_includes()
 }
 
 fn invalid(block: &Block, message: &str, hint: &str) -> Diagnostics {

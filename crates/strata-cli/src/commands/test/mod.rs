@@ -120,7 +120,12 @@ fn status_of(verdicts: &[Verdict]) -> Status {
 fn unfinished(tests: &[&Test], fleet: &dyn AnyFleet) -> Diagnostic {
     let message = format!("cannot finish {}", count(tests.len(), "test"));
     let mut note = fleet::unknown(message, &[fleet]);
-    if fleet.has_samples() && fleet.unknown_level_flags().is_empty() {
+    let is_of_catalogs = tests.iter().all(|test| test.keys().next().is_none());
+    if is_of_catalogs {
+        note.notes =
+            vec!["the result depends on an opaque value, such as a missing module".to_owned()];
+        note.hint = Some("`strata catalog --node HOST` shows it".to_owned());
+    } else if fleet.has_samples() && fleet.unknown_level_flags().is_empty() {
         note.notes = vec!["no sample has the variables that decide it".to_owned()];
         note = note.hint(if fleet.is_of_module() {
             "describe a host with `--node` and `--fact`"
@@ -131,9 +136,6 @@ fn unfinished(tests: &[&Test], fleet: &dyn AnyFleet) -> Diagnostic {
         note.notes = vec!["the result depends on an encrypted value".to_owned()];
         note.hint =
             Some("pass `--reveal` to decrypt it, or assert only `lookup(KEY) != nil`".to_owned());
-    } else if tests.iter().all(|test| test.keys().next().is_none()) {
-        note.notes = vec!["the result depends on an opaque value".to_owned()];
-        note.hint = Some("`strata catalog --node HOST` shows it".to_owned());
     }
     let names: Vec<_> = tests.iter().map(|test| format!("`{}`", one_line(test.name()))).collect();
     note.note(format!("not finished: {}", names.join(", ")))

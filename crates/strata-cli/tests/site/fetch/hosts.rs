@@ -123,8 +123,8 @@ fn a_level_with_an_unfetched_fact_is_never_all_clear() {
     site.run(r#"sed -i 's/paths: ./&"%{facts.rack}.yaml", /' hiera.yaml; echo 'port: 4' >data/r1.yaml; commit"#);
     for edit in ["s/4/5/", "s/1/6/"] {
         site.run(&format!("git checkout -q .; sed -i '{edit}' data/*.yaml"));
-        site.says(1, "strata diff", "is unknown, and may differ");
-        site.says(1, "strata diff --data-only", "is unknown, and may differ");
+        site.says(1, "strata diff", "on data that Strata cannot read");
+        site.says(1, "strata diff --data-only", "on data that Strata cannot read");
     }
 }
 

@@ -79,7 +79,7 @@ fn failing_trials(diff: &Diff) -> Option<String> {
     let mut changes = trials.flat_map(|remainder| &remainder.changes);
     changes
         .any(|change| change.fails() || change.is_possible_failure())
-        .then(|| "other hosts than the samples may fail".to_owned())
+        .then(|| "hosts that are unlike the samples may fail".to_owned())
 }
 
 /// Names the files with a new error.
@@ -184,10 +184,10 @@ fn answer_for_hosts(diff: &Diff) -> String {
 
     // No compared host changes, but that may not be the whole answer.
     if diff.remainders.iter().any(Remainder::is_trial) {
-        return format!("hosts may change as follows, though none of {all} does");
+        return format!("none of {all} changes, but others may");
     }
     if diff.remainders.iter().any(|remainder| remainder.kind == RemainderKind::Unreached) {
-        return format!("hosts may change: some changed code runs on none of {all}");
+        return format!("some changed code runs on none of {all}, so others may change");
     }
     if compared == 0 && diff.hosts > 0 {
         return format!("no {} was compared", diff.noun());

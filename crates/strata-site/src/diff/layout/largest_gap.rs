@@ -22,10 +22,10 @@ pub(super) fn largest_gap(diff: &Diff) -> Option<String> {
             .push((diff.unread_data.len(), format!("{} {verb} not read", first_and_more(names))));
     }
     if !diff.unknown.is_empty() {
-        let verb = if diff.unknown.len() == 1 { "is" } else { "are" };
+        let verb = if diff.unknown.len() == 1 { "depends" } else { "depend" };
         clauses.push((
             diff.unknown.len(),
-            format!("{} {verb} unknown, and may differ", first_and_more(&diff.unknown)),
+            format!("{} {verb} on data that Strata cannot read", first_and_more(&diff.unknown)),
         ));
     }
     let is_failing =
@@ -39,7 +39,9 @@ pub(super) fn largest_gap(diff: &Diff) -> Option<String> {
         ));
     }
     for (gap, items) in diff.gaps.iter().rev() {
-        clauses.extend(in_words(diff, *gap, items).map(|words| (items.len(), words)));
+        // Unknown roles are the same for each change, so any other gap says more.
+        let size = if *gap == Gap::Untypical { 0 } else { items.len() };
+        clauses.extend(in_words(diff, *gap, items).map(|words| (size, words)));
     }
     clauses.into_iter().max_by_key(|(size, _)| *size).map(|(_, words)| words)
 }

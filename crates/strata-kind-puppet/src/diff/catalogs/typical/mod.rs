@@ -33,7 +33,7 @@ use strata_puppet::Catalog;
 use strata_site::diff::ledger::HostEvidence;
 use strata_site::diff::tally::Tally;
 use strata_site::diff::{Change, Differences, Gap, Ledger};
-use strata_site::model::HostId;
+use strata_site::model::{HostId, host_name};
 use strata_value::Key;
 
 use super::changed_keys::ChangedKeys;
@@ -68,6 +68,8 @@ pub(super) struct TypicalComparison<'t> {
     edited_keys: Option<HashSet<Key>>,
     /// The errors of the old side, each as the doubt that it would be if it were new, and whether a named host has it.
     old_errors: Mutex<BTreeMap<String, bool>>,
+    /// The classes of the named hosts that compile on the new side.
+    working_classes: Mutex<HashSet<String>>,
     /// Whether a sample is left out although it probably reaches the change.
     has_skipped: AtomicBool,
     work: WorkDone,
@@ -87,6 +89,7 @@ impl<'t> TypicalComparison<'t> {
             name_branches: NameBranches::find(fleets.new, &changed_code, found),
             changed_code,
             old_errors: Mutex::default(),
+            working_classes: Mutex::default(),
             has_skipped: AtomicBool::default(),
             uses: fleets.new.parts.iter().map(|_| OnceLock::new()).collect(),
             first_hosts: Mutex::default(),
@@ -168,12 +171,19 @@ impl<'t> TypicalComparison<'t> {
                 .hosts
                 .iter()
                 .any(|host| self.fleets.new.typical_hosts[*host as usize].is_named());
+            let only_lacks_data = group.hosts.iter().all(|host| self.is_of_working_role(*host));
             for change in &mut group.changes {
-                if self.is_excused(change, is_named) {
+                if only_lacks_data || self.is_excused(change, is_named) {
                     change.may_break = false;
                 }
+                change.may_fail &= !only_lacks_data;
             }
         }
+    }
+
+    /// Whether a sample is made up for a role class, which works for a named host with that host's own data.
+    fn is_of_working_role(&self, host: HostId) -> bool {
+        lock(&self.working_classes).contains(host_name(&self.fleets.new.facts[host as usize]))
     }
 
     fn is_excused(&self, change: &Change, is_of_named_host: bool) -> bool {
@@ -204,6 +214,10 @@ impl<'t> TypicalComparison<'t> {
             let is_of_any_host = is_of_unlisted_code(error, catalogs.old);
             *lock(&self.old_errors).entry(ErrorTrend::Starts.doubt(error)).or_default() |=
                 is_named || is_of_any_host;
+        }
+        if is_named && !catalogs.new.has_failed_statement {
+            let classes = catalogs.new.classes.iter().map(|class| class.name.clone());
+            lock(&self.working_classes).extend(classes);
         }
         let (part, _) = fleet.place(host);
         self.work.add(&part.site, catalogs.new);
