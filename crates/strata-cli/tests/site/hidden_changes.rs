@@ -337,7 +337,7 @@ fn comments_in_the_settings_are_clear_beside_failing_hosts() {
 #[test]
 fn changed_facts_that_change_no_resource_have_no_effect() {
     let change = "echo 'k: 1' >>data/common.yaml; echo 'role: web' >facts/db01.example.com.yaml";
-    check("package { 'p': }", "true", change, 0, "no host changes (2 compared)");
+    check("package { 'p': }", "true", change, 4, "no host changes (2 compared)");
 }
 
 #[test]

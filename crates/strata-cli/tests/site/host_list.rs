@@ -77,7 +77,7 @@ fn data_that_no_listed_host_reads_gets_a_sample() {
     check(&site, "sed -i s/1/2/ data/roles/mail.yaml", "", 4, "1 host  role=mail");
     // A host may have this rack, and the other change must not hide that.
     let both = "sed -i s/5/6/ data/racks/r1.yaml; sed -i s/1/2/ data/roles/db.yaml";
-    check(&site, both, "", 4, "no host reads 1 changed file: `data/racks/r1.yaml`");
+    check(&site, both, "", 4, "1 host  rack=r1");
 }
 
 #[test]

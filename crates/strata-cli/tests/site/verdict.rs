@@ -12,16 +12,16 @@ const PROJECT: &str = r#"rm -rf ./* ./.[a-z]*; mkdir -p facts layers/roles tests
     ssh-keygen -qt ed25519 -N '' -f ~/signer
     printf '[site]\ndata-hierarchy = "layers/hierarchy.yaml"\n' >strata.toml
     echo 'layers: [{path: all.yaml}, {path: "roles/${facts.role}.yaml", optional: true}]' >layers/hierarchy.yaml
-    echo 'mode: "0644"' >layers/all.yaml
+    echo '{mode: "0644", pin: orchid}' >layers/all.yaml
     echo '[{name: compiles, compiles: true}]' >tests/site.yaml
-    printf 'variable "%s" { type = string }\n' mode port >main.hcl
+    printf 'variable "%s" { type = string }\n' mode pin port >main.hcl
     for role in db mail web; do
         mkdir $role; echo 'port: "80"' >layers/roles/$role.yaml; echo 'port ${port} ${pin}' >$role/a.tpl
         printf '%s\n' "module \"$role\" {" "source = \"./$role\"" "for_each = facts.role == \"$role\" ? {a = 1} : {}" \
-            'mode = var.mode' 'port = var.port' '}' >>main.hcl
-        printf 'variable "%s" { type = string }\n' mode port >$role/main.hcl
+            'mode = var.mode' 'pin = sensitive(var.pin)' 'port = var.port' '}' >>main.hcl
+        printf 'variable "%s" { type = string }\n' mode pin port >$role/main.hcl
         printf '%s\n' 'resource "file" "a" {' "path = \"/$role\"" 'mode = var.mode' \
-            'content = templatefile("a.tpl", {port = var.port, pin = sensitive("orchid")})' '}' >>$role/main.hcl
+            'content = templatefile("a.tpl", {port = var.port, pin = var.pin})' '}' >>$role/main.hcl
     done"#;
 
 /// A change for the role `$role`, and words that each refusal must have.
@@ -39,7 +39,7 @@ const MISTAKES: [(&str, &str); 8] = [
 
 const COMMANDS: [&str; 6] = [
     "strata validate",
-    "strata lint --catalogs --fail-on errors --select failing-host,type-mismatch,missing-value",
+    "strata lint --catalogs --fail-on errors",
     "strata test",
     "strata diff --fail-on errors",
     "strata publish --to ~/store --signing-key ~/signer --plaintext",
@@ -68,7 +68,12 @@ proptest! {
         }
 
         let reaches_host = old_hosts.contains(&role) || new_host == Some(role);
+        // `lint` also checks the layers that no host reads.
+        let is_of_unread_layer = !reaches_host && mistake.contains("layers/");
         for command in COMMANDS {
+            if is_of_unread_layer && command.contains("lint") {
+                continue;
+            }
             let output = site.output(command);
             let text = crate::unwrapped(&String::from_utf8_lossy(&output.stdout));
             prop_assert_eq!(output.status.success(), !reaches_host, "{}\n{}", command, text);

@@ -48,6 +48,9 @@ impl Unit {
         } else {
             Self::stand_in(&session, component)
         };
+        if !key.reads_template {
+            unit.copies = None;
+        }
         let mut calls = component.outer_calls.clone();
         if let Some(mut call) = component.call.clone() {
             if !key.reads_template {
