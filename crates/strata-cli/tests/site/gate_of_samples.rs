@@ -143,3 +143,24 @@ fn a_class_in_both_branches_of_an_opaque_condition_leaves_the_role_known() {
     let text = site.run(&after("echo 'web::port: 2' >data/common.yaml"));
     assert!(text.contains("1 host  web2") && !text.contains("role"), "{text}");
 }
+
+#[test]
+fn a_guessed_system_refuses_no_path() {
+    needs!("git");
+    let site = site(&[("manifests/site.pp", "node windows1 { }")]);
+    let with_file = |path| after(&format!("echo 'file {{ \"{path}\": }}' >>manifests/site.pp"));
+    site.run(&with_file("/etc/motd"));
+    site.says(4, &with_file("etc/motd"), "absolute path");
+}
+
+#[test]
+fn the_first_line_tells_of_old_failures_and_their_repair() {
+    needs!("git");
+    let site = site(&[("manifests/site.pp", "node web1 { }"), ("data/common.yaml", "a: [")]);
+    site.says(
+        1,
+        "echo 'b: [' >data/common.yaml; strata diff",
+        "no host was compared; 1 host fails on both sides",
+    );
+    site.says(0, &after("echo 'a: 1' >data/common.yaml"), "1 host stops failing;");
+}

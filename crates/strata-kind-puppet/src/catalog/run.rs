@@ -15,6 +15,8 @@ impl Fleet {
         let facts = &part.site.hosts[local];
         // The family tells Windows from the others too.
         let system = facts.lookup("facts.kernel").or_else(|| facts.lookup("facts.os.family"));
+        // The system of a sample is a guess, so its paths may be those of any system.
+        let system = system.filter(|_| !self.has_samples());
         let machine = Machine::new(
             system.as_ref().and_then(Value::as_str),
             self.has_samples(),

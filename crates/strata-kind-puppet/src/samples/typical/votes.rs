@@ -25,6 +25,8 @@ const TOOLS: [(&str, &str); 6] = [
     ("powershell", "windows"),
 ];
 
+const UNIX_DIRECTORIES: [&str; 4] = ["/etc/", "/opt/", "/usr/", "/var/"];
+
 #[derive(Default)]
 struct Votes {
     of_families: BTreeMap<&'static str, usize>,
@@ -42,12 +44,17 @@ pub(super) fn ranked_systems(site: &Site, file_names: &[String]) -> Vec<System> 
         votes.add(mentions(&words.join(" ")), 1);
     }
     let texts = site.code.own_manifests();
+    let mut with_unix_paths = 0;
     for text in texts.iter().step_by(texts.len().div_ceil(MAX_FILES).max(1)) {
+        with_unix_paths += usize::from(UNIX_DIRECTORIES.iter().any(|path| text.contains(path)));
         votes.add(mentions(text), 1);
         for (_, family) in TOOLS.iter().filter(|(tool, _)| text.contains(tool)) {
             *votes.of_families.entry(family).or_default() += 1;
         }
     }
+
+    // Code for Unix seldom names its system, while code for Windows does.
+    votes.of_families.retain(|family, count| *family != "windows" || *count > with_unix_paths);
 
     let mut all: Vec<_> = System::all().map(|system| votes.with_likely_release(system)).collect();
     all.sort_by_key(|system| {

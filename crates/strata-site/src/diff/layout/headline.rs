@@ -36,6 +36,7 @@ pub(super) fn headline(diff: &Diff, options: &LayoutOptions<'_>) -> String {
         if clauses.is_empty() {
             clauses.extend(failing_trials(diff));
         }
+        clauses.extend(recovering_hosts(diff));
         clauses.push(answer_for_hosts(diff));
     }
     for (kind, adjective) in [(Kind::Added, "new"), (Kind::Removed, "retired")] {
@@ -73,6 +74,19 @@ fn failing_hosts(diff: &Diff) -> Option<String> {
     }
 }
 
+fn recovering_hosts(diff: &Diff) -> Option<String> {
+    let hosts = count_hosts_with(diff, Kind::Recovers);
+    let verb = if hosts == 1 { "stops" } else { "stop" };
+    (hosts > 0).then(|| format!("{} {verb} failing", count(hosts, diff.noun())))
+}
+
+/// Counts the hosts to which something happens as a whole.
+pub(super) fn count_hosts_with(diff: &Diff, kind: Kind) -> usize {
+    let is_wanted = |change: &Change| change.edit.kind == kind && change.edit.key == WHOLE_HOST;
+    let groups = diff.resources.iter().chain(&diff.groups);
+    count_hosts(diff.hosts, groups.filter(|group| group.changes.iter().any(is_wanted)))
+}
+
 /// Says that a further typical host, which was tried for code that no sample runs, has a new error.
 fn failing_trials(diff: &Diff) -> Option<String> {
     let trials = diff.remainders.iter().filter(|remainder| remainder.is_trial());
@@ -101,6 +115,10 @@ fn new_errors_of_pair(diff: &Diff) -> Option<String> {
 
 /// Lists the hosts that change, unless the headline or the headings on the first screen say who they are.
 pub(super) fn hosts_to_list(diff: &Diff, blocks: &[Block]) -> Vec<HostId> {
+    // Below a line that starts with a failure, they would read as the hosts that fail.
+    if failing_hosts(diff).is_some() {
+        return Vec::new();
+    }
     let mut on_first_screen = BTreeSet::new();
     let mut changing = BTreeSet::new();
     let mut lines_above = 0;
@@ -189,7 +207,7 @@ fn answer_for_hosts(diff: &Diff) -> String {
     if diff.remainders.iter().any(|remainder| remainder.kind == RemainderKind::Unreached) {
         return format!("some changed code runs on none of {all}, so others may change");
     }
-    if compared == 0 && diff.hosts > 0 {
+    if compared == count_hosts_with(diff, Kind::StillFails) && diff.hosts > 0 {
         return format!("no {} was compared", diff.noun());
     }
     if !diff.is_conclusive() || !diff.unread_data.is_empty() {

@@ -4,14 +4,20 @@ use std::collections::BTreeSet;
 
 use strata_diagnostics::{count, one_line};
 
+use super::headline::count_hosts_with;
 use crate::diff::edit::Kind;
-use crate::diff::group::{Group, count_hosts};
+use crate::diff::group::count_hosts;
 use crate::diff::{Diff, Gap};
 
 /// A longer name loses its start.
 const MAX_NAME: usize = 60;
 
 pub(super) fn largest_gap(diff: &Diff) -> Option<String> {
+    let failing = count_hosts_with(diff, Kind::StillFails);
+    if failing > 0 {
+        let verb = if failing == 1 { "fails" } else { "fail" };
+        return Some(format!("{} {verb} on both sides", count(failing, diff.noun())));
+    }
     // The last of the largest wins, so the least telling ones come first.
     let mut clauses = Vec::new();
     if !diff.not_read.is_empty() {
@@ -26,16 +32,6 @@ pub(super) fn largest_gap(diff: &Diff) -> Option<String> {
         clauses.push((
             diff.unknown.len(),
             format!("{} {verb} on data that Strata cannot read", first_and_more(&diff.unknown)),
-        ));
-    }
-    let is_failing =
-        |group: &&Group| group.changes.iter().any(|change| change.edit.kind == Kind::StillFails);
-    let failing = count_hosts(diff.hosts, diff.groups.iter().filter(is_failing));
-    if failing > 0 {
-        let verb = if failing == 1 { "has" } else { "have" };
-        clauses.push((
-            failing,
-            format!("{} {verb} an error on both sides", count(failing, diff.noun())),
         ));
     }
     for (gap, items) in diff.gaps.iter().rev() {
