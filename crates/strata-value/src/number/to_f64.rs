@@ -55,6 +55,6 @@ fn round_off(n: &UBig, bits: usize) -> UBig {
 
 /// `2^exponent`, from [`LEAST`] to 1023.
 fn power_of_two(exponent: isize) -> f64 {
-    let bits = if exponent >= -1022 { (exponent + 1023) << 52 } else { 1 << (exponent - LEAST) };
-    f64::from_bits(bits.unsigned_abs() as u64)
+    let above = |least: isize| exponent.abs_diff(least) as u64;
+    f64::from_bits(if exponent >= -1022 { above(-1023) << 52 } else { 1 << above(LEAST) })
 }
