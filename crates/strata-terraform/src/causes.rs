@@ -150,8 +150,12 @@ impl Origins {
 
     /// Returns those of a variable that no call sets.
     pub(crate) fn of_variable(view: View<'_>, node: Node, path: &[Step], span: Span) -> Self {
-        let mut trace = view.configuration.trace_of(node, path).unwrap_or_default();
-        if trace.causes.is_empty() {
+        let trace = view.configuration.trace_of(node, path);
+        let is_input = trace.is_some() && view.configuration.unit.is_some();
+        let mut trace = trace.unwrap_or_default();
+        if trace.causes.is_empty() && is_input {
+            trace.causes.push(Cause { source: Source::Name, address: "inputs".to_owned(), span });
+        } else if trace.causes.is_empty() {
             trace.causes.push(Cause::of_unset(view.state.address(node), span));
         }
         Self::of_trace(trace)
@@ -178,9 +182,15 @@ impl<'c> Search<'c> {
                 }
                 Link::Own(value) => {
                     digest::of_value(&value).hash(&mut self.hasher);
-                    if value.contains_unknown()
-                        && let Some((outside, switch)) = place.switch_of(reference.root)
-                    {
+                    if !value.contains_unknown() {
+                        continue;
+                    }
+                    let Some((outside, switch)) = place.switch_of(reference.root) else { continue };
+                    if let Some(trace) = self.view.configuration.traces.of_passed_on(&value) {
+                        // The other elements of the collection do not matter to it.
+                        (switch.code(), trace.identity).hash(&mut self.hasher);
+                        trace.causes.into_iter().for_each(|cause| self.add(cause));
+                    } else {
                         // An instance gets only its own entry of a map.
                         let iterator = place.names.get(reference.root);
                         let key =

@@ -48,6 +48,17 @@ impl Traces {
         trace
     }
 
+    /// Like [`Self::of`], if each unknown part has come from outside as it is.
+    pub(crate) fn of_passed_on(&self, value: &Value) -> Option<Trace> {
+        let mut has_traces = true;
+        replace_unknown(value, &mut |_, unknown| {
+            let origin = unknown.origin().address();
+            has_traces &= origin.is_some() && self.0.contains_key(&origin);
+            unknown.clone()
+        });
+        has_traces.then(|| self.of(value))
+    }
+
     pub(crate) fn with_placeholders(&self, value: &Value) -> Value {
         replace_unknown(value, &mut |_, unknown| {
             Value::string(described(&self.of(unknown).causes)).at(unknown.origin())

@@ -156,11 +156,14 @@ fn a_guessed_system_refuses_no_path() {
 #[test]
 fn the_first_line_tells_of_old_failures_and_their_repair() {
     needs!("git");
-    let site = site(&[("manifests/site.pp", "node web1 { }"), ("data/common.yaml", "a: [")]);
+    let site = site(&[
+        ("manifests/site.pp", "node web1 { notify { lookup(a): } }"),
+        ("data/common.yaml", "a: ["),
+    ]);
     site.says(
-        1,
+        4,
         "echo 'b: [' >data/common.yaml; strata diff",
         "no host was compared; 1 host fails on both sides",
     );
-    site.says(0, &after("echo 'a: 1' >data/common.yaml"), "1 host stops failing;");
+    site.says(0, &after("echo 'a: b' >data/common.yaml"), "1 host stops failing;");
 }

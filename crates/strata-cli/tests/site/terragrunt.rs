@@ -600,3 +600,42 @@ fn the_values_of_a_helm_release_are_compared_by_path() {
     );
     has(&site.diff_after(4, "sed -i s/80/81/ app/main.tf"), "values.web.port: 80 → 81");
 }
+
+#[test]
+fn a_new_element_of_a_list_leaves_the_instances_of_the_others() {
+    needs!("git");
+    let site = units(
+        r#"put modules/lb/main.tf 'variable "all" { type = list(object({ name = string, size = number })) }' \
+            'resource "terraform_data" "lb" {' \
+            'for_each = { for lb in var.all : lb.name => lb }' 'input = each.value.size' '}'
+        put lb/terragrunt.hcl 'terraform { source = "../modules/lb" }' 'dependency "db" { config_path = "../live/db" }' \
+            'inputs = { all = [' '{ name = "old", size = dependency.db.outputs.size },' '] }'"#,
+    );
+    let add = r#"sed -i '/"old"/{p; s/old/new/; s/size }/size + 1 }/}' lb/*"#;
+    let text = site.diff_after(4, add);
+    assert!(text.contains(r#"lb["new"]"#) && !text.contains(r#"lb["old"]"#), "{text}");
+    has(&site.diff_after(4, "git restore .; sed -i 's/size }/size + 1 }/' lb/*"), r#"lb["old"]"#);
+}
+
+#[test]
+fn a_new_unit_that_fails_is_new_too() {
+    needs!("git");
+    let new =
+        r#"put live/web/terragrunt.hcl 'include { path = find_in_parent_folders("rot.hcl") }'"#;
+    let text = units("").diff_after(4, &format!("{PUT}\n{new}"));
+    assert!(text.starts_with("1 stack fails; 1 of 3 stacks changes; 1 new\n"), "{text}");
+    has(&text, "`rot.hcl`");
+}
+
+#[test]
+fn one_unknown_member_leaves_the_rest_of_a_tried_file_known() {
+    needs!("git");
+    let site = units(
+        r#"put shared.hcl 'locals {' 'account = get_aws_account_id()' 'web = { size = 3 }' '}'
+        unit live/web 'locals { shared = try(read_terragrunt_config("../../shared.hcl"), {}) }' \
+            'inputs = try(local.shared.locals.web, {})'"#,
+    );
+    let text = site.diff_after(4, "sed -i s/3/4/ shared.hcl");
+    assert!(text.starts_with("1 of 3 stacks changes\n"), "{text}");
+    has(&text, "3 → 4");
+}

@@ -24,7 +24,7 @@ use super::compare::{StackComparer, StackDifferences};
 use super::hiding::{self, SecretInputs};
 use super::moved::changes_of_move;
 use super::outcome::StackOutcome;
-use super::paths::{LOCK_FILE, aliases, has_extension};
+use super::paths::{LOCK_FILE, aliases, has_extension, is_terraform_file};
 use super::plan::LoadRecipe;
 use super::side::{EvaluatedSide, SideRecipe, all_items, all_units, has_unread_code};
 use super::unseen::may_read_unseen;
@@ -85,13 +85,20 @@ impl StackPair<'_> {
             }
             (Ok(old), Ok(new)) => OldAndNew { old, new },
             (Ok(old), Err(errors)) => {
-                let outcome =
+                let mut outcome =
                     StackOutcome::of_whole_stack(Kind::Fails, State::Missing, failed(&errors));
+                if !exists.old {
+                    let new = Change::of_host(Kind::Added, State::Missing, State::Missing);
+                    outcome.changes.planned.push(new);
+                }
                 return StackOutcome { has_failed_before: has_error(&old), ..outcome };
             }
             (Err(errors), Ok(_)) => {
                 let kind = if exists.new { Kind::Recovers } else { Kind::Removed };
-                return StackOutcome::of_whole_stack(kind, failed(&errors), State::Missing);
+                let mut outcome =
+                    StackOutcome::of_whole_stack(kind, failed(&errors), State::Missing);
+                outcome.changes.planned.extend(self.changes_of_move());
+                return outcome;
             }
             (Err(_), Err(errors)) => {
                 if let Some(outcome) = self.outcome_if_unreached() {
@@ -105,13 +112,8 @@ impl StackPair<'_> {
             }
         };
         let mut outcome = self.compare_sides(&sides, exists);
-        if let OldAndNew { old: Some(old), new: Some(new) } = self.stacks
-            && exists.old
-        {
-            outcome
-                .changes
-                .planned
-                .splice(..0, changes_of_move(OldAndNew { old, new }, self.context));
+        if exists.old {
+            outcome.changes.planned.splice(..0, self.changes_of_move());
         }
         if self.stacks.old.is_none() {
             outcome.has_failed_before = self.would_have_failed(&outcome);
@@ -121,6 +123,11 @@ impl StackPair<'_> {
             self.add_blocks_that_defaults_turn_off(&mut outcome, &sides);
         }
         outcome
+    }
+
+    fn changes_of_move(&self) -> Vec<Change> {
+        let OldAndNew { old: Some(old), new: Some(new) } = self.stacks else { return Vec::new() };
+        changes_of_move(OldAndNew { old, new }, self.context)
     }
 
     /// Whether a new stack with errors would have had one in the old revision too. Then only the guess is new.
@@ -300,7 +307,11 @@ impl StackPair<'_> {
             if self.is_file_of_twin(path, sides) {
                 outcome.files_of_twins.insert(name.to_owned());
             } else {
-                outcome.add_doubt(&format!("it may read `{name}`, with a result that is unknown"));
+                let mut reason = format!("it may read `{name}`, with a result that is unknown");
+                if all_units(sides).any(Footprint::lacks_remote_template) {
+                    reason += "; to rule that out, run `strata fetch modules`";
+                }
+                outcome.add_doubt(&reason);
                 return;
             }
         }
@@ -478,9 +489,9 @@ fn name_single_cause(changes: &mut StackChanges) {
 
 /// Reduces the changes of a new stack to its resources and errors, and the inputs of a unit. These say what is new.
 fn show_as_new_stack(changes: &mut StackChanges, new_side: &EvaluatedSide) {
-    if new_side.plan.unit.is_none() {
-        changes.inputs.clear();
-    }
+    let is_default =
+        |change: &Change| change.new_locations.iter().all(|at| is_terraform_file(&at.file));
+    changes.inputs.retain(|change| new_side.plan.unit.is_some() && !is_default(change));
     changes.planned.retain(|change| {
         change.edit.kind == Kind::Fails || is_resource(&change.edit.key, new_side)
     });

@@ -21,6 +21,10 @@ pub(super) struct AttributeCode {
     /// An unknown argument makes that whole call unknown, but the arguments after it still decide
     /// their members.
     pub merge_arguments: Vec<Self>,
+    /// The first argument, if the expression is a call of `try` that only picks a value or reads a file.
+    ///
+    /// One unknown member makes that whole call unknown, although the argument has not failed.
+    pub tried: Option<Box<Self>>,
     /// Whether the expression only returns what another file has computed.
     pub only_reads_config: bool,
     pub file_reads: Vec<FileRead>,
@@ -74,6 +78,7 @@ impl AttributeCode {
         Self {
             expression: compiled(syntax, file),
             merge_arguments,
+            tried: tried(syntax).map(|argument| Box::new(Self::new(argument, file))),
             only_reads_config: only_reads_config(syntax),
             file_reads,
             selections: Selection::all_in(syntax, file),
@@ -121,6 +126,12 @@ impl PathBranch {
 
 fn compiled(syntax: ast::Expression<'_>, file: &SourceFile) -> Expression {
     Expression::new(schema::Expression::Native(syntax), file)
+}
+
+fn tried(syntax: ast::Expression<'_>) -> Option<ast::Expression<'_>> {
+    let ast::Expression::Call(call) = syntax else { return None };
+    let first = call.arguments().next().filter(|_| call.name() == "try")?;
+    (matches!(first, ast::Expression::Traversal(_)) || only_reads_config(first)).then_some(first)
 }
 
 fn reads_files(function: &str) -> bool {

@@ -234,6 +234,12 @@ impl Frame {
             }
             result => result?,
         };
+        if !value.unmark().0.is_known()
+            && let Some(Ok(tried)) = code.tried.as_deref().map(|tried| self.value(tried))
+            && tried.unmark().0.is_known()
+        {
+            return Ok(tried);
+        }
         let events = self.session.notes().events[first_event..].to_vec();
         if value.contains_unknown() {
             self.note_unknown_paths(code);

@@ -214,11 +214,8 @@ impl FunctionContext {
         if searched.iter().any(|path| self.session.machine.is_unavailable(path)) {
             return Ok(self.unknown_result("find_in_parent_folders"));
         }
-        Err(FunctionError::new("no directory above has this file")
-            .detail(format!(
-                "it looks for `{name}` above `{}`",
-                self.session.display(&self.directory)
-            ))
+        Err(FunctionError::new(format!("no directory above has `{name}`"))
+            .detail(format!("it looks above `{}`", self.session.display(&self.directory)))
             .hint("correct the name, or pass a fallback"))
     }
 

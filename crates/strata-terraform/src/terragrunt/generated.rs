@@ -14,7 +14,7 @@ use super::merge::{Merger, PartialObject, Strategy};
 use super::parsed::UnitKey;
 use super::session::Session;
 use super::stack_file::{Component, ComponentState, Expansion};
-use super::{ModuleOfUnit, Unit, resolved};
+use super::{Footprint, ModuleOfUnit, Unit, resolved};
 use crate::review::ANY;
 use crate::stacks::Checkout;
 use crate::{Mention, MentionKind, RemoteCall};
@@ -30,6 +30,14 @@ pub struct Generation {
     pub is_whole_stack: bool,
     /// The calls of its remote template, and of the remote stacks around it.
     pub calls: Vec<RemoteCall>,
+}
+
+impl Footprint {
+    /// Whether the unit comes from a template that is not fetched.
+    pub fn lacks_remote_template(&self) -> bool {
+        let mut calls = self.generation.iter().flat_map(|generation| &generation.calls);
+        calls.any(|call| call.read.is_none())
+    }
 }
 
 impl Unit {

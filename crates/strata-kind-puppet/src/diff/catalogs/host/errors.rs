@@ -226,7 +226,9 @@ impl HostPair<'_> {
                 let doubt = ErrorTrend::Starts.doubt(error);
                 let doubt = format!("{doubt}, unless code that Strata cannot see declares it");
                 let at = self.locate(DiffSide::New, span_of(error));
-                self.push_doubt(doubt, self.causes.only_key(), at).may_fail = true;
+                // A failed lookup may have kept the old side from getting that far.
+                let is_new = !self.catalogs.old.has_failed_lookup;
+                self.push_doubt(doubt, self.causes.only_key(), at).may_fail = is_new;
             }
         }
     }
