@@ -29,6 +29,10 @@ impl TestedCatalog for Compiled<'_> {
         self.found(|resource| name.matches_id(&resource.ty.to_string(), &resource.id))
     }
 
+    fn all_types(&self) -> Vec<&'static str> {
+        strata_apply::type_names().collect()
+    }
+
     fn of_type(&self, ty: Option<&str>) -> FoundResources {
         self.found(|resource| match ty {
             Some(ty) => resource.ty.to_string().eq_ignore_ascii_case(ty),

@@ -4,13 +4,14 @@
 //! in them, so [`WrittenSecrets`] finds those.
 
 use std::collections::{BTreeMap, BTreeSet};
+use std::path::Path;
 
-use hashbrown::HashMap;
+use hashbrown::{HashMap, HashSet};
 use strata_files::{DiffSide, OldAndNew};
 use strata_hiera::index::Reader;
 use strata_site::diff::compare::keys_of_both;
 use strata_site::diff::{
-    Change, Diff, Differences, Edit, Excerpt, Gap, Kind, Ledger, Remainder, RemainderKind,
+    Change, Diff, Differences, Edit, Effect, Excerpt, Gap, Kind, Ledger, Remainder, RemainderKind,
     WHOLE_HOST,
 };
 use strata_site::model::marks::hidden_if;
@@ -56,6 +57,7 @@ pub(super) fn add_texts(
         changes.extend(of_file);
     }
 
+    let renamed = renamed_file(files);
     for (path, file) in &files.pending {
         // The loop above has the data files, and a trial has shown the unreached lines.
         if file.gap == Gap::Variable
@@ -67,7 +69,10 @@ pub(super) fn add_texts(
         let has_gap =
             ledger.has_gap(path, &[Gap::Code, Gap::Template, Gap::File, Gap::PrivateData]);
         if is_vague || has_gap || idle.contains(path) {
-            changes.push(changed_lines(files, &secrets, path, &file.name, &|_| true));
+            changes.push(match &renamed {
+                Some(paths) if paths.new == *path => renamed_lines(files, &secrets, *paths),
+                _ => changed_lines(files, &secrets, path, &file.name, &|_| true),
+            });
             readers.extend(readers_of(path));
         }
     }
@@ -96,7 +101,10 @@ fn has_only_doubts(files: &TreeChanges<'_>, found: &Differences) -> bool {
     let mut has_any = false;
     for group in found.resources.iter().flatten() {
         for change in &group.changes {
-            if !change.edit.is_vague() {
+            if !change.edit.is_vague()
+                && change.edit.kind != Kind::StillFails
+                && change.effect != Effect::Inert
+            {
                 return false;
             }
             has_any = true;
@@ -252,15 +260,62 @@ fn changed_lines(
     if kind == Kind::Removed || texts.old.len().max(texts.new.len()) > MAX_BYTES {
         return change;
     }
-    let Some(hidden) = secrets.lines_in(path, texts) else { return change };
+    if let Some(hidden) = secrets.lines_in(path, texts) {
+        add_lines(&mut change.edit, texts, &hidden, is_wanted);
+    }
+    change
+}
 
-    let edit = &mut change.edit;
+/// Finds the paths of a manifest that has a new name: the only removed one, and an added one with most of its lines.
+fn renamed_file<'t>(files: &TreeChanges<'t>) -> Option<OldAndNew<&'t str>> {
+    let mut removed = Vec::new();
+    let mut added = Vec::new();
+    for &path in
+        files.pending.keys().filter(|path| Path::new(path).extension() == Some("pp".as_ref()))
+    {
+        match files.texts(path) {
+            OldAndNew { old: Some(text), new: None } => removed.push((path, text)),
+            OldAndNew { old: None, new: Some(text) } => added.push((path, text)),
+            _ => {}
+        }
+    }
+    let ([(old, old_text)], [(new, new_text)]) = (&removed[..], &added[..]) else { return None };
+    let old_lines: HashSet<_> = old_text.lines().collect();
+    let kept = new_text.lines().filter(|line| old_lines.contains(line)).count();
+    let is_small = old_text.len().max(new_text.len()) <= MAX_BYTES;
+    (is_small && 2 * kept > new_text.lines().count()).then_some(OldAndNew { old: *old, new: *new })
+}
+
+/// Shows a renamed file by the lines in which it differs from the old one.
+fn renamed_lines(
+    files: &TreeChanges<'_>,
+    secrets: &WrittenSecrets<'_>,
+    paths: OldAndNew<&str>,
+) -> Change {
+    let whole =
+        Edit::whole(&files.pending[paths.new].name, Kind::Added, State::Missing, State::Missing);
+    let mut change = Change::new(Edit { is_of_file: true, ..whole });
+    let texts = OldAndNew { old: files.texts(paths.old).old, new: files.texts(paths.new).new };
+    let texts = texts.as_ref().map(|text| text.as_deref().unwrap_or_default());
+    if let Some(hidden) =
+        secrets.lines_in(paths.new, texts).filter(|_| !secrets.is_filtered(paths.old))
+    {
+        add_lines(&mut change.edit, texts, &hidden, &|_| true);
+    }
+    change
+}
+
+fn add_lines(
+    edit: &mut Edit,
+    texts: OldAndNew<&str>,
+    hidden: &HashSet<&str>,
+    is_wanted: &dyn Fn(usize) -> bool,
+) {
     edit.excerpt = Excerpt::of_strings(texts);
     edit.excerpt.retain(|hunk| is_wanted(hunk.start));
     edit.excerpt.hide(|line, _| hidden.contains(line.trim()));
     edit.is_excerpt = !edit.excerpt.hunks.is_empty();
     edit.take_lines();
-    change
 }
 
 /// Hides the copies of known secrets in the remainders that were not evaluated.

@@ -41,6 +41,8 @@ pub struct Change {
     pub is_of_blind_spot: bool,
     /// Whether it is a doubt that only follows from another doubt.
     pub is_indirect: bool,
+    /// Whether it is a doubt that does not concern the typical host of a sample, but only others.
+    pub is_of_untypical_hosts: bool,
     /// Whether it is a new error of a typical host.
     pub may_break: bool,
     /// Whether it is a new error that unseen code or an opaque value may prevent. Such an error passes the gate.
@@ -106,6 +108,7 @@ impl Change {
             assumes: BTreeSet::new(),
             is_of_blind_spot: false,
             is_indirect: false,
+            is_of_untypical_hosts: false,
             may_break: false,
             may_fail: false,
             is_regression: false,

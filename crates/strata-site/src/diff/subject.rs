@@ -55,6 +55,25 @@ impl Edit {
         self.key == "inputs" || self.key.starts_with("var.")
     }
 
+    /// Whether a stack gets a backend, loses it, or gets one of another type or at another place.
+    pub(crate) fn moves_state(&self) -> bool {
+        const PLACES: [&str; 7] = [
+            "address",
+            "bucket",
+            "container_name",
+            "key",
+            "path",
+            "prefix",
+            "storage_account_name",
+        ];
+        let is_backend =
+            matches!((self.key.as_str(), self.attribute()), ("terraform", Some("backend")));
+        let steps = self.steps();
+        let is_place =
+            steps.last().is_some_and(|step| PLACES.contains(&step.trim_start_matches('.')));
+        is_backend && self.doubt.is_none() && (steps.len() <= 2 || is_place)
+    }
+
     /// Whether a resource gets an `ensure` that takes it off the host.
     pub(crate) fn makes_absent(&self) -> bool {
         let ensure = match &self.path[self.key.len()..] {

@@ -117,7 +117,21 @@ pub fn may_be_password(text: &str) -> bool {
 
 /// Whether another value would hardly have this text by chance, as it may have `8080` or `postgres`.
 pub fn is_distinctive(text: &str) -> bool {
-    may_be_password(text) && !is_plain_word(text)
+    may_be_password(text) && !is_plain_word(text) && !is_region(text)
+}
+
+/// Whether a text names a region of a cloud, such as `eu-west-1` or `us-central1`. Paths often have one.
+fn is_region(text: &str) -> bool {
+    const DIRECTIONS: [&str; 5] = ["north", "south", "east", "west", "central"];
+    let Some((area, rest)) = text.split_once('-') else { return false };
+    let name = rest.trim_end_matches(|c: char| c.is_ascii_digit()).trim_end_matches('-');
+    let is_direction = DIRECTIONS
+        .iter()
+        .any(|direction| name.starts_with(direction) && name.len() <= "southeast".len());
+    is_plain_word(area)
+        && is_direction
+        && rest.len() <= name.len() + "-10".len()
+        && rest.len() > name.len()
 }
 
 /// Keeps the texts that are [distinctive](is_distinctive).

@@ -19,6 +19,11 @@ pub trait TestedCatalog {
 
     /// Lists the resources of a type, or all.
     fn of_type(&self, ty: Option<&str>) -> FoundResources;
+
+    /// Lists all types that a resource can have. It is empty if the kind of site has no such list.
+    fn all_types(&self) -> Vec<&'static str> {
+        Vec::new()
+    }
 }
 
 #[derive(Default)]

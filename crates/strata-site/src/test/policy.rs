@@ -7,6 +7,7 @@ use std::cell::RefCell;
 use std::collections::BTreeMap;
 use std::rc::Rc;
 
+use strata_diagnostics::did_you_mean;
 use strata_value::{Entry, Key, Origin, Value};
 
 use super::catalog::{FoundResource, FoundResources, TestedCatalog};
@@ -47,6 +48,9 @@ pub(super) fn check(
     };
 
     let with_all = with_only(&|_| true);
+    if let Some(problem) = misspelled_type(&calls.borrow(), catalog) {
+        return Truth::Fails(problem);
+    }
     let read: Vec<_> = calls.borrow().values().cloned().collect();
     let all = || read.iter().flat_map(|found| &found.list);
     let is_complete = !read.iter().any(|found| found.may_be_more) && all().all(is_known);
@@ -76,6 +80,27 @@ pub(super) fn check(
         (None, failure) if is_complete => failure,
         (None, _) => Truth::Unknown,
     }
+}
+
+/// Finds a call that lists nothing because of a typo. Most policies would hold then.
+fn misspelled_type(calls: &Calls, catalog: &dyn TestedCatalog) -> Option<Problem> {
+    for (ty, found) in calls {
+        if let Some(ty) = ty
+            && found.list.is_empty()
+            && let Some(meant) = did_you_mean(ty, catalog.all_types())
+            && !meant.eq_ignore_ascii_case(ty)
+        {
+            let error =
+                (format!("unknown resource type `{ty}`"), Some(format!("did you mean `{meant}`?")));
+            return Some(Problem::Condition {
+                text: None,
+                error: Some(error),
+                lookups: Vec::new(),
+                resources: Vec::new(),
+            });
+        }
+    }
+    None
 }
 
 const fn is_known(resource: &FoundResource) -> bool {

@@ -28,6 +28,9 @@ use crate::model::{HostId, Location};
 /// The most resources to show below a key in which two hosts differ. More are only counted.
 const MAX_CONSEQUENCES: usize = 3;
 
+/// The most inputs of a new stack that get a line each.
+const MAX_NEW_INPUTS: usize = 6;
+
 struct TreeBuilder<'b> {
     diff: &'b Diff,
     options: &'b LayoutOptions<'b>,
@@ -93,12 +96,14 @@ impl TreeBuilder<'_> {
             take_indirect_doubts(&mut items)
         };
 
+        let inputs_node = self.take_inputs_of_new_stack(&mut items, &first_section.hosts);
         let mut nodes = self.change_nodes(items, &first_section.hosts);
         sort_and_rank(&mut nodes);
         // In a stack, what is destroyed matters more than any variable.
         if self.options.compared == Compared::Sites {
             put_keys_first(&mut nodes);
         }
+        nodes.extend(inputs_node);
         for section in sections {
             for doubt in &section.doubts {
                 nodes.push(statements::shared_doubt(doubt, self.options));
@@ -106,6 +111,24 @@ impl TreeBuilder<'_> {
         }
         nodes.extend(closing_node);
         Tree { heading: self.heading(first_section), nodes }
+    }
+
+    /// Removes the variables of a new stack if they are many, and returns one node that lists them.
+    fn take_inputs_of_new_stack(
+        &self,
+        items: &mut Vec<Item<'_>>,
+        hosts: &[HostId],
+    ) -> Option<Node> {
+        let is_new_variable = |item: &Item<'_>| {
+            let edit = &item.change.edit;
+            edit.key.starts_with("var.") && edit.is_one_sided() && edit.new.value().is_some()
+        };
+        let are_many = items.iter().filter(|item| is_new_variable(item)).count() > MAX_NEW_INPUTS;
+        if !are_many || self.options.is_whole() || !self.diff.are_new(hosts) {
+            return None;
+        }
+        let variables: Vec<_> = items.extract_if(.., |item| is_new_variable(item)).collect();
+        Some(statements::inputs_of_new_stack(variables, self.options))
     }
 
     /// Lists the changes of some sections that the options select, each change once.

@@ -47,6 +47,7 @@ pub(super) fn headline(diff: &Diff, options: &LayoutOptions<'_>) -> String {
         }
     }
     clauses.extend(destructions(diff));
+    clauses.extend(new_backends(diff));
     match diff.not_compiled.len() {
         0 => {}
         1 => clauses.push("1 was not compiled".to_owned()),
@@ -170,6 +171,22 @@ fn destructions(diff: &Diff) -> Option<String> {
     Some(format!("destroys {words}"))
 }
 
+/// Counts the stacks whose state gets another place. Until someone moves it, they would create everything again.
+fn new_backends(diff: &Diff) -> Option<String> {
+    let groups = diff.resources.iter().chain(&diff.groups);
+    let moves_state = |group: &&Group| group.changes.iter().any(|change| change.edit.moves_state());
+    let stacks = count_hosts(diff.hosts, groups.filter(moves_state));
+    (diff.about.has_plans && stacks > 0)
+        .then(|| format!("the backend of {} changes", count(stacks, "stack")))
+}
+
+/// Whether the only doubts are about other hosts than the typical ones.
+fn doubts_only_other_hosts(diff: &Diff) -> bool {
+    let changes = diff.resources.iter().flat_map(|group| &group.changes);
+    let mut effective = changes.filter(|change| change.effect != Effect::Inert).peekable();
+    effective.peek().is_some() && effective.all(|change| change.is_of_untypical_hosts)
+}
+
 /// Says how many of the compared hosts change.
 fn answer_for_hosts(diff: &Diff) -> String {
     let [certain, possible] = diff.affected_hosts();
@@ -196,12 +213,13 @@ fn answer_for_hosts(diff: &Diff) -> String {
             "{readers} of {all} {verb} new data for {modules}, which {state} not installed"
         );
     }
-    if possible > 0 {
+    let only_others = doubts_only_other_hosts(diff);
+    if possible > 0 && !only_others {
         return format!("{possible} of {all} may change");
     }
 
     // No compared host changes, but that may not be the whole answer.
-    if diff.remainders.iter().any(Remainder::is_trial) {
+    if only_others || diff.remainders.iter().any(Remainder::is_trial) {
         return format!("none of {all} changes, but others may");
     }
     if diff.remainders.iter().any(|remainder| remainder.kind == RemainderKind::Unreached) {

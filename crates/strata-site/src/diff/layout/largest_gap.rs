@@ -7,7 +7,7 @@ use strata_diagnostics::{count, one_line};
 use super::headline::count_hosts_with;
 use crate::diff::edit::Kind;
 use crate::diff::group::count_hosts;
-use crate::diff::{Diff, Gap};
+use crate::diff::{Diff, Gap, Remainder};
 
 /// A longer name loses its start.
 const MAX_NAME: usize = 60;
@@ -57,8 +57,19 @@ fn in_words(diff: &Diff, gap: Gap, items: &BTreeSet<String>) -> Option<String> {
         Gap::FailingStack => format!("values of {names} fail on both sides"),
         Gap::Encrypted => format!("{names} {} on encrypted values", verb("depends", "depend")),
         Gap::Untypical => format!("the role of {} is unknown", count(items.len(), "sample")),
+        Gap::Decryption => {
+            format!("the level {names} {} other options for decryption", verb("has", "have"))
+        }
+        Gap::Puppetfile => format!("the module of {names} {} not fetched", verb("is", "are")),
+        // The answer says that already.
+        Gap::Unreached
+            if diff.affected_hosts() == [0, 0]
+                && !diff.remainders.iter().any(Remainder::is_trial) =>
+        {
+            return None;
+        }
         Gap::Unreached => format!("no sample runs some changed lines of {names}"),
-        Gap::UncalledModule => format!("no stack calls {names}"),
+        Gap::UncalledModule => format!("no stack is known to call {names}"),
         Gap::Submodule => format!("{names} {} not checked out", verb("is", "are")),
         Gap::Untracked => format!("{names} {} not in git", verb("is", "are")),
         Gap::Variable => format!("{names} {} on an unknown variable", verb("depends", "depend")),

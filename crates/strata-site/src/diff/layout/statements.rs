@@ -1,8 +1,9 @@
 //! Builds the *statements* of a block: the nodes that are about a whole host, or about many resources at once.
 
 use std::collections::BTreeSet;
+use std::path::Path;
 
-use strata_diagnostics::first_of;
+use strata_diagnostics::{first_of, one_line};
 
 use super::LayoutOptions;
 use super::grouping::{count_by_type, group_by};
@@ -11,7 +12,7 @@ use super::sign::Sign;
 use crate::diff::Diff;
 use crate::diff::change::Effect;
 use crate::diff::edit::{Edit, Kind, Role, WHOLE_HOST};
-use crate::diff::outline::{Item, SharedDoubt};
+use crate::diff::outline::{Item, SharedDoubt, Weight};
 use crate::model::HostId;
 
 /// Describes a change of whole hosts, such as a failing catalog or a new host.
@@ -69,6 +70,32 @@ fn new_or_retired_host(
         Detail::words(&words)
     } else {
         Detail::list(&format!("{words}: "), count_by_type(resources))
+    }
+}
+
+/// Lists the variables of a new stack. Its own file has those that tell it from the others, so they come first.
+pub(super) fn inputs_of_new_stack(
+    mut variables: Vec<Item<'_>>,
+    options: &LayoutOptions<'_>,
+) -> Node {
+    const MAX_LINES: usize = 2;
+    variables.sort_by_key(|item| {
+        let mut files = item.change.new_locations.iter().map(|location| Path::new(&location.file));
+        !files.any(|file| file.ends_with("terragrunt.hcl"))
+    });
+    let mut texts = Vec::new();
+    for Item { change, .. } in &variables {
+        if let Some(value) = change.edit.new.value() {
+            let name = one_line(change.edit.key.trim_start_matches("var."));
+            texts.push(format!("{name}: {}", options.value_text(value)));
+        }
+    }
+    let detail = Detail::wrapped_list("", texts, MAX_LINES);
+    Node {
+        place: options.place(variables[0].change),
+        subjects: variables.iter().map(|item| item.change.edit.key.clone()).collect(),
+        weight: Weight::Input,
+        ..Node::new(NodeKind::Key, Sign::Added, "inputs".to_owned(), detail)
     }
 }
 

@@ -85,6 +85,13 @@ impl<'d> Listing<'d> {
         hosts
     }
 
+    /// Whether a brief outline shows a change as an input of stacks that are all new.
+    pub(super) fn is_input_of_new_stacks(&self, hosts: &[HostId], change: &Change) -> bool {
+        !self.is_verbose
+            && change.edit.is_of_input()
+            && hosts.iter().all(|host| self.new_or_retired_hosts.contains(host))
+    }
+
     /// Whether a host has a change that takes effect, or may.
     fn is_affected(&self, host: HostId) -> bool {
         self.diff.certainty[host as usize].is_some()

@@ -20,7 +20,7 @@ pub use doubts::SharedDoubt;
 pub use notes::{FittedNotes, Note, Topic};
 pub(crate) use weight::Weight;
 
-use super::{Change, Diff, Remainder};
+use super::{Change, Diff, Kind, Remainder};
 use crate::model::HostId;
 
 /// The changes of a diff, the most important first.
@@ -96,6 +96,16 @@ impl Diff {
             idle_keys.push(section);
         }
         Outline { sections: sections::build(self, is_verbose), idle_keys }
+    }
+
+    /// Whether only the new side has these hosts.
+    pub(crate) fn are_new(&self, hosts: &[HostId]) -> bool {
+        let is_arrival =
+            |change: &Change| change.edit.is_of_presence() && change.edit.kind == Kind::Added;
+        let arrivals = self.resources.iter().filter(|group| group.changes.iter().any(is_arrival));
+        hosts
+            .iter()
+            .all(|host| arrivals.clone().any(|group| group.hosts.binary_search(host).is_ok()))
     }
 
     /// Counts the hosts that change, and the further ones that may, for a headline.

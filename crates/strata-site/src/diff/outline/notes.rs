@@ -5,6 +5,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use strata_diagnostics::{Diagnostic, Severity, count, one_line};
 
 use crate::diff::Diff;
+use crate::diff::WHOLE_HOST;
 use crate::diff::gaps::listed;
 use crate::model::{Assumption, HostId};
 
@@ -67,7 +68,9 @@ impl Diff {
             let text = format!("{keys} may change for {samples}, depending on unknown variables");
             notes.push(Note::new(Topic::Omission, text));
         }
-        if !self.no_effect.is_empty() {
+        // A repair has no key to name, and the headline has it.
+        let mut idle = self.no_effect.iter().flat_map(|group| &group.changes);
+        if idle.any(|change| change.edit.key != WHOLE_HOST) {
             notes.push(Note::new(Topic::NoEffect, self.idle_keys_in_words()));
         }
         notes
@@ -82,7 +85,7 @@ impl Diff {
             for change in &group.changes {
                 // The changes are sorted by key, and the hosts need to be added only once for each.
                 let key = change.edit.key.as_str();
-                if previous_key != Some(key) {
+                if previous_key != Some(key) && key != WHOLE_HOST {
                     by_key.entry(key).or_default().extend(&group.hosts);
                 }
                 previous_key = Some(key);

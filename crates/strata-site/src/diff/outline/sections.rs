@@ -128,6 +128,12 @@ impl<'d> SectionBuilder<'d> {
         if hosts.is_empty() {
             return Vec::new();
         }
+        if self.listing.is_input_of_new_stacks(&hosts, change) {
+            // Grouped by equal values, the inputs of one stack would be all over the diff.
+            let alone =
+                |&host| SectionId { outlook: Outlook::Changes, hosts: Cow::Owned(vec![host]) };
+            return hosts.iter().map(alone).collect();
+        }
         if !self.takes_outlook_of_host(change) {
             return vec![SectionId { outlook: own_outlook(change), hosts }];
         }

@@ -84,7 +84,13 @@ impl Section<'_> {
     /// Among the sections with resources, the number of hosts matters more than the kind of change,
     /// unless that is a removal. So the other kinds all count as [`Weight::Change`].
     pub(super) fn weight(&self) -> Weight {
+        let mut keys = self.entries.iter().flat_map(|entry| &entry.keys);
+        let has_value_of_stack = keys.any(|item| {
+            item.change.edit.is_of_input() || item.change.edit.key.starts_with("local.")
+        });
         match self.entries.iter().map(Entry::weight).min() {
+            // A value of many stacks explains the resources of a few.
+            Some(Weight::Key) if has_value_of_stack => Weight::Change,
             Some(Weight::Unmanaged | Weight::Addition | Weight::Doubt | Weight::AbsentAddition) => {
                 Weight::Change
             }

@@ -6,6 +6,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
+use strata_site::diff::Change;
 use strata_site::diff::tally::Tally;
 use strata_site::model::HostId;
 use strata_value::Key;
@@ -51,7 +52,13 @@ impl TypicalComparison<'_> {
                             && keys_by_host[host].contains(key)
                         {
                             Arc::make_mut(&mut compared.idle_keys).remove(key);
-                            add_doubt(tally, *host, key, &doubt);
+                            let change =
+                                host_may_change(doubt.clone(), Some(key), SideLocation::NONE);
+                            add_last(
+                                tally,
+                                vec![*host],
+                                Change { is_of_untypical_hosts: true, ..change },
+                            );
                         }
                     }
                 }
