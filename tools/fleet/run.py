@@ -20,6 +20,7 @@ import test_agent
 import test_assets
 import test_cluster
 import test_deploy
+import test_leftovers
 import test_lockout
 import test_mixed
 import test_nats
@@ -48,7 +49,8 @@ TESTS: dict[str, Callable[[Lab], None]] = {
         test_release,
         test_publish,
         test_agent,
-        test_lockout,
+        test_leftovers,
+    test_lockout,
         test_assets,
         test_deploy,
         test_nats,
@@ -62,6 +64,7 @@ TESTS: dict[str, Callable[[Lab], None]] = {
 TESTS = test_sequences.TESTS | test_tiers.TESTS | TESTS | test_upgrade.TESTS | test_mixed.TESTS
 # Each command and each kind of store once, and what the last release has left on hosts and in stores.
 SAMPLE = [
+    "test_leftovers.test_deploy_and_the_agent_share_one_record",
     "test_release.test_a_directory_behind_a_web_server",
     "test_release.test_a_host_refuses_what_a_store_has_changed",
     "test_publish.test_a_prune_leaves_exactly_what_is_needed",

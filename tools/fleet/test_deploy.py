@@ -95,12 +95,15 @@ def test_it_applies_what_it_has_planned(lab: Lab) -> None:
     agree_after(lab, change_the_inputs).exits(0)
     assert (host.version(), host.read("/srv/role")) == (1, "planned")
 
-    lab.strata("deploy", "--plan").exits(4).says("file.role  /srv/role  no longer managed")
+    lab.strata("deploy", "--plan").exits(4).says("no longer managed: file.role (/srv/role)")
     lab.strata("deploy", "--yes").exits(0).says("no longer managed")
     main = lab.site / "main.hcl"
     main.write_text(main.read_text().replace('"file" "secret"', '"file" "renamed"'))
-    assert lab.strata("deploy").exits(0).out == "1 host: 1 as desired\n"
+    assert "secret" not in lab.strata("deploy").exits(0).says("file.role", "1 host: 1 as desired").out
     assert host.read("/srv/role") == "planned"
+    lab.strata("deploy", "--prune", stdin="y\n").exits(0).says("- file.role")
+    assert lab.strata("deploy").exits(0).out == "1 host: 1 as desired\n"
+    assert host.read("/srv/role") is None
 
 
 def test_a_host_that_changes_after_the_plan_gets_a_new_question(lab: Lab) -> None:
@@ -249,7 +252,7 @@ def test_only_applies_a_part_where_there_is_one(lab: Lab) -> None:
     lab.strata("deploy", "--yes").exits(0)
     lab.configure(2)
     part = lab.strata("deploy", "--yes", "--only", 'file.version["first"]').exits(0)
-    assert "no longer managed" not in part.out
+    part.says("no longer managed: file.extra")
     assert (second.read("/srv/first"), second.read("/srv/last")) == ("2 on web2\n", "1 on web2\n")
     lab.strata("deploy", "--plan").exits(4).says("no longer managed")
 

@@ -5,6 +5,7 @@ from collections.abc import Callable
 
 from lab import Host, Lab, Word
 from servers import S3, Nats
+from test_leftovers import EXTRA
 from test_release import pair, run_all
 from upgrade import SMALL_MESSAGES
 
@@ -52,6 +53,18 @@ def share(lab: Lab, store: Word, first: Word, second: Word) -> None:
     publish(lab.program, 4, "--sequence", "20")
 
 
+def rollback(lab: Lab) -> None:
+    """The released agent applies a rollback too, but prunes nothing."""
+    one, two = mixed_pair(lab)
+    for version, more in [(1, ""), (2, EXTRA)]:
+        lab.configure(version, more)
+        lab.publish(lab.store).exits(0)
+        run_all(lab, lab.store)
+    lab.publish(lab.store, "--rollback").exits(0)
+    assert run_all(lab, lab.store) == [1, 1]
+    assert (one.read("/srv/extra"), two.read("/srv/extra")) == ("x", None)
+
+
 def small_messages(lab: Lab) -> None:
     share(lab, Nats(lab, settings=SMALL_MESSAGES).start().store, RELEASED, lab.program)
 
@@ -61,6 +74,7 @@ if RELEASED:
     TESTS = {
         "test_mixed.directory": lambda lab: share(lab, lab.store, lab.program, RELEASED),
         "test_mixed.s3": lambda lab: share(lab, S3(lab).store, lab.program, RELEASED),
+        "test_mixed.rollback": rollback,
         "test_mixed.small_messages": small_messages,
         "test_mixed.new_buckets": lambda lab: share(lab, Nats(lab).start().store, lab.program, RELEASED),
         "test_mixed.old_buckets": lambda lab: share(lab, Nats(lab).start().store, RELEASED, lab.program),

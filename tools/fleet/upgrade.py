@@ -4,6 +4,7 @@ import hashlib
 import json
 import ssl
 import threading
+from collections.abc import Sequence
 from functools import partial
 from http.server import BaseHTTPRequestHandler, HTTPServer, SimpleHTTPRequestHandler
 from pathlib import Path
@@ -134,9 +135,9 @@ def deployed_pair(lab: Lab) -> list[Host]:
     return [lab.host("web1").with_sshd(), lab.host("web2").with_sshd()]
 
 
-def managed_agent(lab: Lab) -> Host:
+def managed_agent(lab: Lab, layers: Sequence[str] = ("systemd",)) -> Host:
     """Returns a host with the packaged unit. Its store is at the same path on every machine."""
-    host = lab.host("web1", layers=["systemd"])
+    host = lab.host("web1", layers=layers)
     (lab.site / "facts/web1.json").write_text('{"role": "web"}')
     host.write(f"/usr/lib/systemd/system/{UNIT.name}", UNIT.read_text())
     host.write(SETTINGS, "store: /var/store\ninterval: 8000h\n")

@@ -38,6 +38,10 @@ pub(crate) fn sha256(mut reader: impl Read) -> io::Result<(String, u64)> {
     }
 }
 
+pub(crate) fn sha256_of(bytes: &[u8]) -> String {
+    hex::encode(Sha256::digest(bytes))
+}
+
 fn text(bytes: &[u8]) -> Option<&str> {
     let is_text = bytes.len() <= MAX_TEXT_BYTES && !bytes.contains(&0);
     is_text.then(|| str::from_utf8(bytes).ok())?

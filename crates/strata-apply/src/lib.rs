@@ -43,6 +43,8 @@ mod extract;
 mod health;
 #[cfg(unix)]
 mod host;
+#[cfg(unix)]
+mod memory;
 mod options;
 #[cfg(unix)]
 mod problem;
@@ -57,6 +59,8 @@ mod types;
 
 #[cfg(unix)]
 pub use extract::extract;
+#[cfg(unix)]
+pub use memory::Leftover;
 pub use options::{Diffs, Mode, Options};
 #[cfg(unix)]
 pub use run::{Event, Health, HealthResult, Outcome, Run, RunLock, StateDirectory, Tally, selects};

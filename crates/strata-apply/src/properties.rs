@@ -38,7 +38,7 @@ pub(crate) struct Properties<'a> {
     pub(crate) label: &'a str,
     /// The marked values that were read as plain strings or numbers.
     pub(crate) secrets: Secrets,
-    ty: &'a str,
+    pub(crate) ty: &'a str,
     /// The location of the resource.
     pub(crate) span: Span,
     /// Reports unknown properties only by location, without a name or a suggestion.
@@ -89,6 +89,11 @@ impl<'a> Properties<'a> {
 
     pub(crate) fn is_secret(&self, name: &str) -> bool {
         self.entry(name).is_some_and(|entry| entry.value.contains_marks())
+    }
+
+    /// Returns a value as it is written, for a property that the type has read already.
+    pub(crate) fn peek(&self, name: &str) -> Option<&Value> {
+        self.entry(name).map(|entry| &entry.value)
     }
 
     /// Returns a value without its marks. Ask [`Self::is_secret`] before showing it.

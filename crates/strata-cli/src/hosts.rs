@@ -21,6 +21,11 @@ pub(crate) struct SelectOptions {
 }
 
 impl SelectOptions {
+    #[cfg(unix)]
+    pub(crate) fn of(node: Option<&str>) -> Self {
+        Self { node: Vec::from_iter(node.map(str::to_owned)), condition: None }
+    }
+
     pub(crate) fn plain(&self) -> Select {
         let mut select = Select::default();
         select.names.clone_from(&self.node);
@@ -73,6 +78,11 @@ pub(crate) struct FactOptions {
 }
 
 impl FactOptions {
+    #[cfg(unix)]
+    pub(crate) fn of(words: &[String]) -> Self {
+        Self { fact: words.to_vec() }
+    }
+
     pub(crate) const fn is_given(&self) -> bool {
         !self.fact.is_empty()
     }

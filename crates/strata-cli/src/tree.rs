@@ -41,7 +41,7 @@ pub(crate) struct TreeOptions {
     /// Treat a level as empty if Strata cannot run its function, such as `hiera_vault`; repeatable
     #[arg(long, value_name = "LEVEL", help_heading = "Tree")]
     assume_missing: Vec<String>,
-    /// The environment: `%{environment}` in Hiera, one of plain settings, or an inventory of Ansible
+    /// The environment: `%{environment}` in Hiera, one of plain settings, an inventory of Ansible, or a fact of a project
     #[arg(short = 'E', long, value_name = "NAME", help_heading = "Tree", add = candidates::environments())]
     pub(crate) environment: Option<String>,
     /// The rules to follow where implementations differ

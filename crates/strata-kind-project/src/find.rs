@@ -34,7 +34,7 @@ impl Kind for ProjectKind {
         &Usage {
             about: ABOUT,
             signs: "layered project or CCM document that a `strata.toml` names",
-            options: &["--data-hierarchy", "--fact", "--facts", "--like"],
+            options: &["--data-hierarchy", "--environment", "--fact", "--facts", "--like"],
             instead_of_options: "it is only for a Hiera tree; remove it, or name a tree with `--config`",
             tables: &["group"],
             site_settings: SITE_SETTINGS,

@@ -34,6 +34,7 @@ mod directory;
 mod document;
 mod editor;
 mod find;
+mod first_project;
 mod links;
 pub mod lint;
 mod lock;
@@ -48,6 +49,7 @@ mod ungathered;
 
 pub use diff::diff;
 pub use find::ProjectKind;
+pub use first_project::first_project;
 pub use lock::{LockUpdate, ModuleLocker};
 pub use manifest::ABOUT;
 pub use open::{OpenProject, OutsideFiles, ProjectFiles, ProjectReading};

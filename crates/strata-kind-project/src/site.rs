@@ -151,6 +151,10 @@ impl HostSource for ProjectSite {
         site.hint_for_facts("save `strata facts`")
     }
 
+    fn has_environment_fact(&self) -> bool {
+        true
+    }
+
     fn assign_environments(&self, site: &OpenSite, hosts: &mut Vec<Facts>) {
         let fact = EnvironmentFact::of(&site.settings);
         *hosts = parallel::map(hosts, |host| fact.applied_to(host.clone()));

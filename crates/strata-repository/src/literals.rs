@@ -1,24 +1,39 @@
 //! Finds the files that the strings in HCL may name, as `file("${path.module}/values-${var.stage}.yaml")` does.
 
+use std::collections::BTreeSet;
 use std::path::PathBuf;
 
 use globset::{GlobBuilder, GlobSetBuilder};
-use strata_files::path::PathExt as _;
+use strata_files::path::{PathExt as _, join};
+use strata_site::diff::FileClass;
 
 use crate::{OpenSite, real};
 
 /// Returns those of some [real] paths that a string in a module names from its directory.
 pub fn named_in_modules(site: &OpenSite, paths: &[PathBuf]) -> Vec<PathBuf> {
     let mut globs = GlobSetBuilder::new();
-    for module in site.first_modules() {
+    let mut modules = site.first_modules();
+    let mut seen = BTreeSet::new();
+    while let Some(module) = modules.pop() {
+        let directory = real(&module);
+        if !seen.insert(directory.clone()) {
+            continue;
+        }
+        let directory = globset::escape(&directory.slashed());
         for file in site.module_files(&module) {
             let Ok(Some(bytes)) = site.files().read(&file, crate::input::MAX_BYTES) else {
                 continue;
             };
-            let directory = globset::escape(&real(&module).slashed());
-            for pattern in String::from_utf8_lossy(&bytes).split('"').filter_map(pattern) {
-                let whole = strata_files::path::join(&directory, &pattern);
-                if let Ok(glob) = GlobBuilder::new(&whole).literal_separator(true).build() {
+            for string in String::from_utf8_lossy(&bytes).split('"') {
+                // It may be the source of a module. Any other path has no files of one.
+                if string.starts_with("./") || string.starts_with("../") {
+                    modules.push(join(&module, string));
+                }
+                if let Some(pattern) = pattern(string)
+                    && let Ok(glob) = GlobBuilder::new(&join(&directory, &pattern))
+                        .literal_separator(true)
+                        .build()
+                {
                     globs.add(glob);
                 }
             }
@@ -31,9 +46,9 @@ pub fn named_in_modules(site: &OpenSite, paths: &[PathBuf]) -> Vec<PathBuf> {
 /// Turns a string into a glob, unless it is not the path of data. Each interpolation stands for any name.
 fn pattern(string: &str) -> Option<String> {
     let is_from_module = string.starts_with("${path.");
-    let has_format_of_data =
-        [".json", ".toml", ".yaml", ".yml"].iter().any(|end| string.ends_with(end));
-    if !has_format_of_data && !is_from_module {
+    let starts_with_directory = string.contains('/')
+        && string.starts_with(|first: char| first.is_alphanumeric() || first == '.');
+    if !is_from_module && !starts_with_directory && FileClass::of(string) != FileClass::Data {
         return None;
     }
     let mut rest = if is_from_module { string.split_once("}/")?.1 } else { string };

@@ -51,7 +51,11 @@ pub struct OpenSite {
 impl OpenSite {
     /// Opens what a search has found. `hosts` are the `given` options, with the facts that the site file names.
     pub fn new(found: FoundSite, settings: Settings, given: Options, hosts: Options) -> Self {
-        let options = Options { tree: found.tree, ..hosts };
+        let mut options = Options { tree: found.tree, ..hosts };
+        if found.site.has_environment_fact() {
+            options.select =
+                options.select.in_environment(options.tree.environment.take().as_deref());
+        }
         let mut site = Self::unread(found.site, settings, given, options);
         site.guess = found.guess;
         site.renew_kind(&mut ChangeReach::everything());

@@ -195,6 +195,18 @@ impl Select {
         }
     }
 
+    /// Keeps only the hosts of an environment, for a site that takes it from a fact.
+    #[must_use]
+    pub fn in_environment(mut self, environment: Option<&str>) -> Self {
+        if let Some(name) = environment {
+            let own = format!("environment == {name:?}");
+            self.condition = Some(
+                self.condition.map_or_else(|| own.clone(), |other| format!("({other}) and {own}")),
+            );
+        }
+        self
+    }
+
     /// Parses the globs and the condition, which is added to `sources`.
     pub fn compile(&self, sources: &SourceMap) -> Result<Selection, Diagnostics> {
         Selection::new(&self.names, self.condition.as_deref(), sources)

@@ -16,6 +16,11 @@ pub fn image_of(options: &Options) -> Option<Image> {
     Image::at(options.root.as_deref()?, options.host_name())
 }
 
+/// Gathers the facts that a deployment would get from the host of a run, and the warnings about them.
+pub fn gather_facts(options: &Options) -> Result<(Map, Vec<String>), String> {
+    Gatherer::new(options).gather()
+}
+
 pub(crate) struct Gatherer {
     manager: Manager,
 }

@@ -151,7 +151,10 @@ impl Report {
         texts.for_each(|text| shorten(text, MAX_MESSAGE_BYTES));
         let mut kept = MAX_RESOURCES;
         loop {
-            self.runs.iter_mut().for_each(|run| run.resources.truncate(kept));
+            for run in &mut self.runs {
+                run.resources.truncate(kept);
+                run.limit_leftovers(kept);
+            }
             let json = to_json(&self);
             if json.len() as u64 <= MAX_REPORT_BYTES || kept == 1 {
                 return json;

@@ -26,7 +26,7 @@ use sha2::{Digest as _, Sha256};
 use strata_diagnostics::{Diagnostics, Severity};
 use strata_sources::workers;
 
-pub use facts::image_of;
+pub use facts::{gather_facts, image_of};
 pub use record::{Counts, Record, RecordedResource, Recorder, Release, Trigger};
 pub use state::{HostState, Pause};
 pub use store::ReleaseStore;

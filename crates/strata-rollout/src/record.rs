@@ -6,12 +6,15 @@
 use std::time::Instant;
 
 use serde::{Deserialize, Serialize};
-use strata_apply::{Event, Options, Outcome, Tally};
+use strata_apply::{Event, Leftover, Options, Outcome, Run, Tally};
 use strata_diagnostics::{Diagnostic, Diagnostics};
 
 use crate::{HostState, Result, code};
 
 pub(crate) const FORMAT: &str = "strata-run/1";
+
+/// The leftovers that a record lists. It counts the others, and `strata status` on the host names all.
+const MAX_LEFTOVERS: usize = 100;
 
 /// What one run did to a host. It has no secret, no content of a file and no output of a program.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
@@ -39,6 +42,12 @@ pub struct Record {
     pub counts: Counts,
     /// Those that changed or failed.
     pub resources: Vec<RecordedResource>,
+    /// What has left the configuration, and is still on the host. A record lists at most 100.
+    #[serde(default)]
+    pub leftovers: Vec<Leftover>,
+    /// The number of further leftovers.
+    #[serde(default)]
+    pub unlisted_leftovers: usize,
     /// Why no resource had its turn.
     pub error: Option<String>,
     /// What the run has made do with, such as earlier facts.
@@ -128,6 +137,18 @@ impl Record {
     /// Whether it has finished without a failure, and had all that it needed.
     pub fn is_clean(&self) -> bool {
         self.failures().is_empty() && self.notes.is_empty()
+    }
+
+    /// Names its leftovers, in at most two lines.
+    pub fn leftover_lines(&self) -> Vec<String> {
+        Leftover::summary(&self.leftovers, self.unlisted_leftovers)
+    }
+
+    /// Keeps at most so many leftovers, and counts the others. Those of a rollback stay longest.
+    pub(crate) fn limit_leftovers(&mut self, most: usize) {
+        self.leftovers.sort_by_key(|leftover| !leftover.undone);
+        self.unlisted_leftovers += self.leftovers.len().saturating_sub(most);
+        self.leftovers.truncate(most);
     }
 
     /// Says why the host may not be as desired, once for each cause.
@@ -232,6 +253,13 @@ impl<'s> Recorder<'s> {
         if event.reboot.is_some() {
             self.record.notes.push(format!("{} asks for a reboot", event.resource));
         }
+    }
+
+    /// Adds what a run knows after its last event.
+    pub fn add_ending(&mut self, run: &Run<'_>) {
+        self.record.leftovers = run.leftovers().to_vec();
+        self.record.limit_leftovers(MAX_LEFTOVERS);
+        self.record.notes.extend(run.record_warning().map(|warning| warning.message.clone()));
     }
 
     /// Writes the record. Returns it, with a warning if that has failed.

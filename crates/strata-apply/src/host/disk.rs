@@ -64,6 +64,11 @@ impl Temporary {
         self.destination.with_file_name(&self.name)
     }
 
+    /// The number that it keeps under its final name.
+    pub(crate) fn inode(&self) -> io::Result<u64> {
+        Ok(fs::statat(&self.directory, &self.name, AtFlags::SYMLINK_NOFOLLOW)?.st_ino)
+    }
+
     /// Gives it its name, and syncs the directory. Sync the content first.
     pub(crate) fn commit(self) -> io::Result<()> {
         fs::renameat(&self.directory, &self.name, &self.directory, file_name(&self.destination))?;

@@ -14,6 +14,7 @@ use std::path::{Component, Path, PathBuf};
 
 use rustix::fs::{Access, OFlags};
 use rustix::io::Errno;
+use serde::{Deserialize, Serialize};
 
 use super::disk;
 use crate::problem::{Context as _, Problem, Result};
@@ -60,7 +61,7 @@ pub(crate) enum FileKind {
     Special,
 }
 
-#[derive(Clone, Copy, PartialEq, Eq)]
+#[derive(Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 pub(crate) struct Attributes {
     pub(crate) uid: u32,
     pub(crate) gid: u32,

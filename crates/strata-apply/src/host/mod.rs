@@ -7,6 +7,7 @@ mod caches;
 mod command;
 pub(crate) mod disk;
 mod files;
+pub(crate) mod journal;
 mod locate;
 mod lock;
 mod pending;
@@ -26,6 +27,7 @@ use accounts::Accounts;
 pub(crate) use caches::Caches;
 pub(crate) use command::Output;
 pub(crate) use files::{Attributes, Entry, FileKind, Files, Metadata};
+use journal::Journal;
 pub(crate) use lock::Lock;
 pub(crate) use pending::Pending;
 
@@ -40,6 +42,8 @@ pub(crate) struct Host {
     pub(crate) state: PathBuf,
     /// Held while applying.
     pub(crate) lock: Option<Rc<Lock>>,
+    /// Set while applying resources that have an owner.
+    pub(crate) journal: Option<Rc<Journal>>,
     /// Counts the steps performed. An answer cached at an earlier count is stale.
     pub(crate) generation: u64,
     /// The paths of all resources, by file name.
@@ -82,6 +86,7 @@ impl Host {
             pending: Pending::default(),
             state: PathBuf::new(),
             lock: None,
+            journal: None,
             generation: 0,
             managed: HashMap::new(),
             secrets: Secrets::default(),
@@ -115,6 +120,11 @@ impl Host {
     /// Whether any resource manages this resolved path, however it spells it.
     pub(crate) fn manages(&self, path: &Path) -> bool {
         self.has_manager(path, |_| true)
+    }
+
+    /// Lists the paths of all resources, as they spell them, in any order.
+    pub(crate) fn managed_paths(&self) -> impl Iterator<Item = &PathBuf> {
+        self.managed.values().flat_map(HashMap::keys)
     }
 
     /// Like [`Self::manages`], but ignores the current resource.

@@ -11,8 +11,9 @@ use super::owed::Owed;
 use super::{STATE, resolve_root, state};
 use crate::host::Host;
 use crate::host::disk::{self, Temporary};
+use crate::memory::leftovers_on;
 use crate::problem::{Context as _, Result};
-use crate::{Mode, Options};
+use crate::{Leftover, Mode, Options};
 
 /// The directory in which a host keeps its lock and its owed refreshes. `purge` spares it.
 ///
@@ -56,25 +57,7 @@ impl StateDirectory {
 
     /// Replaces a file atomically and durably. Only its owner can read it.
     pub fn write(&self, name: &str, content: &[u8]) -> Result<(), Diagnostics> {
-        self.at(name, |host, path| {
-            let directory = path.parent().unwrap_or(path);
-            state::create_directories(host, directory)?;
-            let prefix = Temporary::prefix(path);
-            for entry in
-                std::fs::read_dir(host.files.on_disk(directory)).into_iter().flatten().flatten()
-            {
-                // A killed writer has left it. If it stays, the next one tries again.
-                if Temporary::prefix_in(&entry.file_name()) == Some(&prefix) {
-                    let _ = disk::remove(&host.files, &directory.join(entry.file_name()), false);
-                }
-            }
-            let written = Temporary::file(&host.files, path).and_then(|(new, mut file)| {
-                file.write_all(content)?;
-                file.sync_all()?;
-                new.commit()
-            });
-            written.or_cannot("write", path)
-        })
+        self.at(name, |host, path| write_state(host, path, content))
     }
 
     /// Removes a file. Returns whether there was one.
@@ -109,6 +92,15 @@ impl StateDirectory {
         })
     }
 
+    /// Lists the leftovers of all projects and manifests that are still on the host.
+    pub fn leftovers(&self) -> Result<Vec<Leftover>, Diagnostics> {
+        self.at("", |host, directory| {
+            let mut host = host.clone();
+            directory.clone_into(&mut host.state);
+            leftovers_on(&host)
+        })
+    }
+
     fn at<T>(
         &self,
         name: &str,
@@ -120,4 +112,23 @@ impl StateDirectory {
             state::directory(&host).and_then(|directory| act(&host, &directory.join(name)));
         result.map_err(|problem| problem.diagnostic(STATE).into())
     }
+}
+
+/// Replaces a file in the state directory. See [`StateDirectory::write`].
+pub(crate) fn write_state(host: &Host, path: &Path, content: &[u8]) -> Result<()> {
+    let directory = path.parent().unwrap_or(path);
+    state::create_directories(host, directory)?;
+    let prefix = Temporary::prefix(path);
+    for entry in std::fs::read_dir(host.files.on_disk(directory)).into_iter().flatten().flatten() {
+        // A killed writer has left it. If it stays, the next one tries again.
+        if Temporary::prefix_in(&entry.file_name()) == Some(&prefix) {
+            let _ = disk::remove(&host.files, &directory.join(entry.file_name()), false);
+        }
+    }
+    let written = Temporary::file(&host.files, path).and_then(|(new, mut file)| {
+        file.write_all(content)?;
+        file.sync_all()?;
+        new.commit()
+    });
+    written.or_cannot("write", path)
 }

@@ -33,8 +33,8 @@ impl Run<'_> {
             sum.add(&(&event.resource, event.outcome, &event.actions, &event.diff, &event.because));
         }
         for path in planned.planned_in(root) {
-            let is_leftover = path.file_name().and_then(Temporary::prefix_in).is_some();
-            if is_leftover || planned.is_on_disk(path) {
+            let is_temporary = path.file_name().and_then(Temporary::prefix_in).is_some();
+            if is_temporary || planned.is_on_disk(path) {
                 continue;
             }
             let Ok(old) = sum.disk.entry(path) else { continue };

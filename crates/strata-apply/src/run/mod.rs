@@ -7,14 +7,16 @@ mod event;
 mod fingerprint;
 mod health;
 mod owed;
+mod prune;
 mod recheck;
+mod remember;
 mod select;
 mod state;
 mod subscriptions;
 mod tally;
 mod turn;
 
-use std::collections::{BTreeMap, HashMap};
+use std::collections::{BTreeMap, HashMap, VecDeque};
 use std::ops::Range;
 use std::path::{Path, PathBuf};
 use std::rc::Rc;
@@ -22,14 +24,17 @@ use std::rc::Rc;
 use strata_diagnostics::{Code, Diagnostic, Diagnostics};
 
 use crate::host::Host;
+use crate::memory::Memory;
 use crate::problem::Problem;
 use crate::source::{Body, Resource, Resources};
-use crate::{Mode, Options};
+use crate::{Leftover, Mode, Options};
 
 pub use directory::StateDirectory;
+pub(crate) use directory::write_state;
 pub use event::{Event, Health, HealthResult, Outcome};
 use owed::Owed;
 pub(crate) use owed::boot_id;
+use prune::PendingPrune;
 pub use select::selects;
 pub use state::RunLock;
 use subscriptions::Subscriptions;
@@ -60,6 +65,18 @@ pub struct Run<'a> {
     last_pieces: HashMap<&'a str, usize>,
     /// The events of the pieces so far, by the index of the last one.
     unfinished: BTreeMap<usize, Event>,
+    /// The events of leftovers, which come before the next turn.
+    queued: VecDeque<Event>,
+    memory: Option<Memory<'a>>,
+    pending_prune: Option<PendingPrune>,
+    /// The resources that were passed over for the prune.
+    waiting: VecDeque<usize>,
+    /// Why the run has not pruned.
+    prune_hold: Option<String>,
+    /// Set at the end of the run.
+    leftovers: Option<Vec<Leftover>>,
+    record_warning: Option<Diagnostic>,
+    unused_forget: Option<&'a str>,
 }
 
 impl<'a> Run<'a> {
@@ -116,7 +133,7 @@ impl<'a> Run<'a> {
             }
         }
         let pieces = (0..list.len()).filter(|at| selected[*at] && list[*at].is_piece);
-        Ok(Self {
+        let mut run = Self {
             last_pieces: pieces.map(|at| (&*list[at].id, at)).collect(),
             unfinished: BTreeMap::new(),
             to_recheck: 0..0,
@@ -129,7 +146,19 @@ impl<'a> Run<'a> {
             rehearsal: None,
             records: vec![None; list.len()],
             next: 0,
-        })
+            queued: VecDeque::new(),
+            memory: None,
+            pending_prune: None,
+            waiting: VecDeque::new(),
+            prune_hold: None,
+            leftovers: None,
+            record_warning: None,
+            unused_forget: None,
+        };
+        if let Some(owner) = resources.owner.as_ref().filter(|_| options.mode != Mode::Monitor) {
+            run.remember(owner)?;
+        }
+        Ok(run)
     }
 
     /// Returns the ids of the selected resources that have had no turn.
@@ -160,13 +189,26 @@ impl<'a> Run<'a> {
         last.flatten().copied().unwrap_or(index)
     }
 
+    /// Returns the resource whose turn it is. Those that wait for a prune come once that is over.
+    fn next_index(&mut self) -> Option<usize> {
+        while let Some(index) = (self.next..self.list.len()).find(|&index| self.selected[index]) {
+            self.next = index + 1;
+            if !self.pending_prune.as_ref().is_some_and(|prune| prune.waits[index]) {
+                return Some(index);
+            }
+            self.waiting.push_back(index);
+        }
+        if self.pending_prune.is_some() { None } else { self.waiting.pop_front() }
+    }
+
     /// Takes turns until a resource ends.
     fn next_turn(&mut self) -> Option<Event> {
         let mut parts = Vec::new();
         while !self.host.options.is_interrupted() || !parts.is_empty() {
-            let index = (self.next..self.list.len()).find(|&index| self.selected[index])?;
-            self.next = index + 1;
+            let index = self.next_index()?;
+            let is_second_turn = self.records[index].is_some();
             let mut event = self.take_turn(index);
+            event.is_recheck = is_second_turn;
             if self.list[index].is_part {
                 parts.push(event);
                 continue;
@@ -214,16 +256,21 @@ impl<'a> Run<'a> {
             owed,
             subscriptions,
             records,
+            release: self.memory.as_ref().and_then(|memory| memory.owner.release),
             event,
             record: Record::default(),
         }
         .take();
         self.records[index] = Some(record);
         if !noop && (event.changed || self.host.generation != generation) {
-            self.to_recheck.end = index;
+            // After waiting for a prune, it comes later than resources with a higher index.
+            let has_waited = index + 1 < self.next;
+            self.to_recheck.end =
+                if has_waited { self.list.len() } else { self.to_recheck.end.max(index) };
         }
-        if event.outcome == Outcome::Failed {
-            self.next = resource.after_failure.unwrap_or(self.next);
+        if let Some(next) = resource.after_failure.filter(|_| event.outcome == Outcome::Failed) {
+            self.next = self.next.max(next);
+            self.waiting.retain(|waiting| *waiting >= next);
         }
         event
     }
@@ -233,15 +280,22 @@ impl Iterator for Run<'_> {
     type Item = Event;
 
     fn next(&mut self) -> Option<Event> {
-        if let Some(event) = self.next_turn() {
+        if let Some(event) = self.queued.pop_front().or_else(|| self.next_turn()) {
             return Some(event);
+        }
+        if let Some(pending) = self.pending_prune.take_if(|_| !self.host.options.is_interrupted()) {
+            self.queued = self.prune(&pending);
+            return self.next();
         }
         // After an interruption, the changes of the first pieces must still be reported.
         if let Some((_, event)) = self.unfinished.pop_first() {
             return Some(event);
         }
         while !self.host.options.is_interrupted() {
-            let index = self.to_recheck.next()?;
+            let Some(index) = self.to_recheck.next() else {
+                self.finish_record();
+                break;
+            };
             if let Some(event) = self.recheck(index).or_else(|| self.recheck_health(index)) {
                 return Some(event);
             }
@@ -315,7 +369,7 @@ fn open_state(
     let record = directory.join(state::OWED);
     let own = [record.clone(), directory.join(state::LOCK), directory];
     let paths: Vec<_> = list.iter().flat_map(Resource::paths).chain(own.clone()).collect();
-    state::remove_leftovers(host, &paths).map_err(failed)?;
+    state::remove_temporaries(host, &paths).map_err(failed)?;
     host.pending.current = Rc::default();
     for path in own {
         host.manage(path, true);

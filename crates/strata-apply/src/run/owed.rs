@@ -40,6 +40,8 @@ pub(super) struct Debt {
     pub(super) is_old: bool,
     /// Whether other subscribers got a copy, because this one was no longer declared.
     pub(super) is_passed_on: bool,
+    /// Whether its cause is a pruned leftover, which no resource subscribes to any more.
+    pub(super) is_of_prune: bool,
 }
 
 impl Owed {
@@ -116,12 +118,16 @@ impl Owed {
         let others = self.all().filter(|(name, cause, _)| !self.is_reserved(name, cause));
         let entries = others.chain(reserved).map(|(subscriber, cause, debt)| {
             let changed_at = debt.changed_at.map(|time| time.as_micros() as u64);
-            json!({
+            let mut entry = json!({
                 "subscriber": subscriber,
                 "because": cause,
                 "changed_at": changed_at,
                 "passed_on": debt.is_passed_on,
-            })
+            });
+            if debt.is_of_prune {
+                entry["pruned"] = true.into();
+            }
+            entry
         });
         let entries: Vec<_> = entries.collect();
         if !entries.is_empty() {
@@ -154,7 +160,12 @@ impl Owed {
             let debts = self.debts.entry(entry["subscriber"].as_str()?.to_owned()).or_default();
             debts.insert(
                 entry["because"].as_str()?.to_owned(),
-                Debt { changed_at, is_old: true, is_passed_on: entry["passed_on"] == true },
+                Debt {
+                    changed_at,
+                    is_old: true,
+                    is_passed_on: entry["passed_on"] == true,
+                    is_of_prune: entry["pruned"] == true,
+                },
             );
         }
         Some(())

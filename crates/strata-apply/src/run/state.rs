@@ -1,4 +1,4 @@
-//! The state directory, its lock, and the leftovers of a killed run.
+//! The state directory, its lock, and the temporary files of a killed run.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::env;
@@ -68,7 +68,7 @@ pub(super) fn lock(host: &mut Host, directory: &Path) -> Result<RunLock, Diagnos
     let file = open_lock(host, directory, &path).map_err(|problem| problem.diagnostic(STATE))?;
     let lock = Lock::take(file, &host.files.on_disk(&path), &host.options)
         .map_err(|problem| problem.diagnostic(LOCKED))?;
-    remove_leftovers(host, &lock.unfinished).map_err(|problem| problem.diagnostic(STATE))?;
+    remove_temporaries(host, &lock.unfinished).map_err(|problem| problem.diagnostic(STATE))?;
     Ok(RunLock(lock))
 }
 
@@ -88,7 +88,7 @@ pub(super) fn create_directories(host: &Host, directory: &Path) -> Result<()> {
 }
 
 /// Removes the temporary files that a killed run left for these paths or their directories.
-pub(super) fn remove_leftovers(host: &mut Host, paths: &[PathBuf]) -> Result<()> {
+pub(super) fn remove_temporaries(host: &mut Host, paths: &[PathBuf]) -> Result<()> {
     let mut prefixes: BTreeMap<_, BTreeSet<_>> = BTreeMap::new();
     for path in paths {
         for (path, parent) in path.ancestors().zip(path.ancestors().skip(1)) {

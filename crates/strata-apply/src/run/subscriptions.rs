@@ -97,6 +97,17 @@ impl<'a> Subscriptions<'a> {
         self.subscribers[index].as_ref().map(|subscription| subscription.name.as_str())
     }
 
+    /// Lists the names of the subscribers of a resource.
+    pub(super) fn subscribers_of(&self, index: usize) -> Vec<String> {
+        let names: BTreeSet<_> = self.listeners[index].iter().map(|(name, _)| name).collect();
+        names.into_iter().cloned().collect()
+    }
+
+    /// Whether some resource has this name.
+    pub(super) fn has(&self, name: &str) -> bool {
+        self.claimed.contains_key(name)
+    }
+
     pub(super) fn causes(&self, name: &str) -> &BTreeSet<&'a str> {
         &self.claimed[name]
     }
@@ -117,7 +128,7 @@ impl<'a> Subscriptions<'a> {
         let is_own = |cause: &str| {
             own.causes.contains(cause) || own.is_global && !self.claimed[&own.name].contains(cause)
         };
-        let debts = owed.of(&own.name).filter(|(cause, _)| is_own(cause));
+        let debts = owed.of(&own.name).filter(|(cause, debt)| debt.is_of_prune || is_own(cause));
         debts.map(|(cause, debt)| (cause.clone(), *debt)).collect()
     }
 }

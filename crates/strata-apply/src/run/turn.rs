@@ -7,11 +7,13 @@ use std::rc::Rc;
 use std::time::Instant;
 
 use super::owed::{Debt, Owed};
+use super::remember::author_of;
 use super::subscriptions::Subscriptions;
 use super::{Event, Outcome};
 use crate::Mode;
 use crate::change::Change;
 use crate::host::Host;
+use crate::host::journal::Note;
 use crate::problem::{Problem, ProblemKind, Result};
 use crate::source::{Body, Resource};
 use crate::types::{Desired, Refresh};
@@ -35,6 +37,11 @@ pub(super) struct Record {
 }
 
 impl Record {
+    /// Whether it has failed, or was skipped for a failure or a reboot.
+    pub(super) fn is_unfinished(&self) -> bool {
+        self.failure.is_some() || self.outcome == Outcome::Skipped && self.reboot.is_some()
+    }
+
     pub(super) const fn has_reached_its_state(&self) -> bool {
         !matches!(self.outcome, Outcome::Failed | Outcome::Skipped | Outcome::Unknown)
     }
@@ -47,6 +54,8 @@ pub(super) struct Turn<'r> {
     pub(super) owed: &'r mut Owed,
     pub(super) subscriptions: &'r Subscriptions<'r>,
     pub(super) records: &'r [Option<Record>],
+    /// The release that the resource is from.
+    pub(super) release: Option<u64>,
     pub(super) event: Event,
     pub(super) record: Record,
 }
@@ -245,6 +254,7 @@ impl<'r> Turn<'r> {
         if let Some(lock) = &self.host.lock {
             lock.note_paths(&paths);
         }
+        self.note_author(change);
         let result = self.owed.save(self.host).map_err(Problem::harmless).and_then(|()| {
             steps.iter().enumerate().try_for_each(|(done, step)| {
                 let result = step.perform(self.host);
@@ -264,6 +274,24 @@ impl<'r> Turn<'r> {
             self.owed.set(name, cause, if is_untouched { previous } else { Some(debt) });
         }
         result
+    }
+
+    /// Tells the journal whose steps follow, and notes the things among them that are not paths.
+    fn note_author(&self, change: &Change) {
+        let Some(journal) = &self.host.journal else { return };
+        let author =
+            author_of(self.resource, self.subscriptions.subscribers_of(self.index), self.release);
+        for thing in self.resource.things.iter().filter(|thing| thing.is_present) {
+            journal.add(Note::Thing {
+                author: author.clone(),
+                key: thing.key.clone(),
+                removal: thing.removal.clone(),
+                creates: change.outcome == Outcome::Created,
+            });
+        }
+        let whole = self.resource.desired().and_then(Desired::whole_path);
+        let entry = whole.and_then(|whole| self.host.files.entry(whole.path).ok());
+        journal.set_author(author, entry.map(|entry| entry.path));
     }
 
     fn sum_up(&mut self, members: Range<usize>) -> Result<()> {

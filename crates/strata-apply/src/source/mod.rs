@@ -4,7 +4,9 @@ mod bundle;
 mod contradictions;
 #[cfg(unix)]
 mod manifest;
+mod owner;
 mod relations;
+mod removal;
 mod resource;
 
 #[cfg(unix)]
@@ -12,8 +14,13 @@ pub use bundle::is_same_host;
 pub use bundle::{CatalogCheck, health_check_names, property_names};
 #[cfg(unix)]
 pub use manifest::{LoadedManifest, ManifestFiles, ManifestSource};
+pub use owner::Owner;
+#[cfg(unix)]
+pub(crate) use owner::OwnerName;
 #[cfg(unix)]
 pub(crate) use relations::Relations;
+#[cfg(unix)]
+pub(crate) use removal::Removal;
 pub use resource::Resources;
 #[cfg(unix)]
 pub(crate) use resource::{Body, Resource, declared_paths};

@@ -6,6 +6,8 @@ use std::rc::Rc;
 use strata_diagnostics::{Diagnostic, Diagnostics, Span};
 use strata_value::Value;
 
+use super::owner::Owner;
+use super::removal::NamedThing;
 use crate::Mode;
 use crate::properties::{Properties, one_of, suggestion};
 use crate::schema::claims::{Claims, Declared, DeclaredPaths, Thing};
@@ -21,6 +23,8 @@ use crate::{
 /// Validated resources, in the order in which they run.
 #[derive(Default)]
 pub struct Resources<'a> {
+    /// Without an owner, the host keeps no record of them, and they have no leftovers.
+    pub owner: Option<Owner>,
     pub(crate) list: Vec<Resource<'a>>,
     /// Every secret of the source.
     pub(crate) secrets: Secrets,
@@ -55,8 +59,12 @@ pub(crate) struct Resource<'a> {
     pub(crate) is_part: bool,
     /// Whether it is one of several turns of a resource. The last one reports for all.
     pub(crate) is_piece: bool,
+    /// Whether `--skip-unknown` has left it out. Nobody knows what it manages then.
+    pub(crate) is_of_unknown_type: bool,
     /// Marked values that its messages may quote.
     pub(crate) secrets: Secrets,
+    /// What it manages besides paths.
+    pub(crate) things: Vec<NamedThing>,
 }
 
 pub(crate) enum Body<'a> {
@@ -84,7 +92,9 @@ impl<'a> Resource<'a> {
             after_failure: None,
             is_part: false,
             is_piece: false,
+            is_of_unknown_type: false,
             secrets: Secrets::default(),
+            things: Vec::new(),
         }
     }
 
@@ -92,13 +102,14 @@ impl<'a> Resource<'a> {
     pub(crate) fn read(id: &str, read: Reader, mut p: Properties<'_>) -> Result<Self, Diagnostics> {
         let body = Body::Single(read(&mut p));
         let health_checks = HealthCheck::read_all(&mut p);
+        let things = NamedThing::all_of(id, &p);
         let (secrets, span) = (std::mem::take(&mut p.secrets), p.span);
         let mut errors = Diagnostics::new();
         errors.extend(p.finish().into_iter().map(|error| error.path(id)));
         if !errors.is_empty() {
             return Err(errors);
         }
-        Ok(Self { span, health_checks, secrets, ..Self::new(id, body) })
+        Ok(Self { span, health_checks, secrets, things, ..Self::new(id, body) })
     }
 
     pub(crate) fn desired(&self) -> Option<&dyn Desired> {

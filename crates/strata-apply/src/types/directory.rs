@@ -3,7 +3,7 @@
 use std::path::{Path, PathBuf};
 
 use super::path::{self, PathStep, SETGID};
-use super::{Desired, Refresh};
+use super::{Desired, Refresh, WholePath};
 use crate::Outcome;
 use crate::change::Change;
 use crate::host::{Attributes, Entry, FileKind, Host};
@@ -47,6 +47,11 @@ impl Desired for Directory {
 
     fn key(&self) -> Option<String> {
         self.subject()
+    }
+
+    fn whole_path(&self) -> Option<WholePath<'_>> {
+        let whole = WholePath { access: Some(&self.access), ..WholePath::new(&self.path) };
+        self.absent.is_none().then_some(whole)
     }
 
     fn paths(&self) -> Vec<PathBuf> {

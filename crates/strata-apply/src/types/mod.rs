@@ -28,6 +28,7 @@ use crate::change::Change;
 use crate::host::{Caches, Host};
 use crate::problem::Result;
 use crate::schema::claims::{Claims, Declared};
+use crate::schema::path::Access;
 
 /// The state that one resource describes.
 pub(crate) trait Desired: Declared {
@@ -64,9 +65,14 @@ pub(crate) trait Desired: Declared {
         self.paths().first().map(|path| path.display().to_string())
     }
 
-    /// The paths that `purge` spares, and whose leftover temporary files a run removes.
+    /// The paths that `purge` spares, and whose stale temporary files a run removes.
     fn paths(&self) -> Vec<PathBuf> {
         Vec::new()
+    }
+
+    /// The file, link or directory that it puts on the host, if that is all that it does.
+    fn whole_path(&self) -> Option<WholePath<'_>> {
+        None
     }
 
     /// The paths that only the host knows to be its, and that `purge` spares too.
@@ -85,6 +91,11 @@ pub(crate) trait Desired: Declared {
         true
     }
 
+    /// For a removal: whether the host has what it removes.
+    fn has_work(&self, host: &mut Host) -> Result<bool> {
+        Ok(!self.check(host, None)?.steps.is_empty())
+    }
+
     /// Returns `None` if a refresh means nothing to the type.
     fn subscriber(&self) -> Option<Subscriber> {
         None
@@ -98,6 +109,22 @@ pub(crate) trait Desired: Declared {
     /// Whether a second check must find nothing to do.
     fn converges(&self) -> bool {
         true
+    }
+}
+
+/// A path, and what a resource says about it.
+pub(crate) struct WholePath<'d> {
+    pub(crate) path: &'d Path,
+    pub(crate) access: Option<&'d Access>,
+    pub(crate) sets_content: bool,
+    /// Whether a program must accept new content. It may read other files too.
+    pub(crate) is_validated: bool,
+}
+
+impl<'d> WholePath<'d> {
+    /// A path with content, and without attributes.
+    pub(crate) const fn new(path: &'d Path) -> Self {
+        Self { path, access: None, sets_content: true, is_validated: false }
     }
 }
 

@@ -3,7 +3,7 @@
 use std::path::PathBuf;
 
 use super::path::{self, PathStep};
-use super::{Desired, Refresh};
+use super::{Desired, Refresh, WholePath};
 use crate::Outcome;
 use crate::change::Change;
 use crate::host::{FileKind, Host};
@@ -43,6 +43,10 @@ impl Desired for Symlink {
     fn prepare(&self, host: &mut Host) -> Result<()> {
         declared_edits::declare(host, &self.path, Edit::Whole);
         Ok(())
+    }
+
+    fn whole_path(&self) -> Option<WholePath<'_>> {
+        self.target.is_some().then(|| WholePath::new(&self.path))
     }
 
     fn paths(&self) -> Vec<PathBuf> {

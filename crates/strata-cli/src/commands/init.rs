@@ -8,6 +8,7 @@ use std::sync::Arc;
 use strata_diagnostics::{Diagnostic, SourceMap};
 use strata_files::path::PathExt as _;
 use strata_hiera::Facts;
+use strata_kind_project::first_project;
 use strata_kind_puppet::repository::Survey;
 use strata_kind_settings::{files_of_environment, table_of_patterns};
 use strata_repository::Settings;
@@ -36,6 +37,9 @@ pub(crate) struct Args {
     /// Each variable in braces matches a part of a name. The files that fit give the environments.
     #[arg(value_name = "PATTERN")]
     patterns: Vec<String>,
+    /// Start a layered project, with two hosts, layers, a template and a test
+    #[arg(long, conflicts_with = "patterns")]
+    project: bool,
 }
 
 /// The most environments to show. `strata hosts` lists all.
@@ -56,7 +60,7 @@ pub(crate) fn run(args: &Args, global: Global, report: &Report) -> Result<Status
     let here = Path::new("");
     let options = TreeOptions::default().plain();
     let (found, draft) = if args.patterns.is_empty() {
-        for (path, text) in first_files(here) {
+        for (path, text) in if args.project { first_project(here)? } else { first_files(here) } {
             let status = write(&path, text)?;
             if status != Status::Success {
                 return Ok(status);

@@ -5,8 +5,8 @@ use std::sync::Arc;
 
 use strata_diagnostics::{Diagnostic, Diagnostics, SourceMap};
 use strata_kind_project::compile::{
-    CompileOptions, FoundProject, HostFinder, ProjectCompiler, ProjectHost, UnusedLayers,
-    find_project, unused_layers, with_layers_of,
+    CompileOptions, FoundProject, HostFinder, ProjectCompiler, ProjectHost, ProjectIdentity,
+    UnusedLayers, find_project, unused_layers, with_layers_of,
 };
 use strata_kind_project::{EnvironmentFact, find_facts};
 use strata_manifest::Failure;
@@ -21,7 +21,7 @@ use crate::{directories, interrupt};
 #[cfg(unix)]
 use strata_kind_project::compile::SelectedNames;
 
-#[derive(clap::Args, Debug)]
+#[derive(clap::Args, Debug, Default)]
 pub(crate) struct ProjectArgs {
     /// The root module: a directory of `*.hcl` and `*.hcl.json` files. Its site file applies [default: the
     /// working directory, or else the site's]
@@ -53,6 +53,16 @@ impl ProjectArgs {
         self.site_facts = find_facts(&with_layers).ok().flatten();
         // Only a site file lets a command without a selection or facts take all hosts.
         if hosts.is_selected() || hosts.from.facts.is_some() { with_layers } else { site.clone() }
+    }
+
+    /// Stands for the project in a directory, without any option.
+    #[cfg(unix)]
+    pub(crate) fn of(directory: &Path) -> Self {
+        Self { directory: Some(directory.to_owned()), ..Self::default() }
+    }
+
+    pub(crate) const fn identity(&self) -> &ProjectIdentity {
+        &self.found.identity
     }
 
     #[cfg(unix)]
@@ -107,12 +117,15 @@ impl ProjectArgs {
     }
 }
 
-#[derive(clap::Args, Debug)]
+#[derive(clap::Args, Debug, Default)]
 pub(crate) struct HostArgs {
     #[command(flatten)]
     pub(crate) from: HostSource,
     #[command(flatten)]
     select: SelectOptions,
+    /// Select the hosts with this `environment`, which is a fact
+    #[arg(short = 'E', long, value_name = "NAME", help_heading = "Hosts")]
+    environment: Option<String>,
     /// Whether a lone `--node` is a name even if it looks like a glob.
     #[arg(skip)]
     is_literal: bool,
@@ -132,7 +145,7 @@ pub(crate) struct HostArgs {
     environment_fact: EnvironmentFact,
 }
 
-#[derive(clap::Args, Debug)]
+#[derive(clap::Args, Debug, Default)]
 #[group(multiple = false)]
 pub(crate) struct HostSource {
     /// The facts of one or more hosts: output of `strata facts`, `facter` or `puppet query`, `-` for standard
@@ -208,7 +221,7 @@ impl HostArgs {
     }
 
     fn select(&self) -> Select {
-        let mut select = self.select.plain();
+        let mut select = self.select.plain().in_environment(self.environment.as_deref());
         select.is_literal = self.is_literal;
         select
     }
@@ -244,6 +257,16 @@ impl HostArgs {
 
 #[cfg(unix)]
 impl HostArgs {
+    /// Stands for `--node`, `--facts` and `--fact` of a command that has them for manifests too.
+    pub(crate) fn of(node: Option<&str>, facts: Option<&Path>, single: &[String]) -> Self {
+        Self {
+            from: HostSource { facts: facts.map(Path::to_owned), hosts: None },
+            select: SelectOptions::of(node),
+            given: FactOptions::of(single),
+            ..Self::default()
+        }
+    }
+
     /// Returns `--hosts`, `--facts` or the site's facts.
     pub(crate) fn path(&self, site: &Settings) -> Result<Option<PathBuf>, Diagnostics> {
         let given = self.from.hosts.clone().or_else(|| self.from.facts.clone());

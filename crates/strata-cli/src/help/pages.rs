@@ -214,7 +214,7 @@ pub(super) const PAGES: &[Page] = &[
     Page {
         command: "strata apply",
         examples: &[
-            "sudo strata apply web1.bundle",
+            "sudo strata apply . --prune",
             "ssh web1 sudo strata apply - < web1.bundle",
             "strata apply manifest.yaml --root image",
         ],

@@ -102,7 +102,7 @@ fn compiling_again_replaces_only_bundles_that_differ() {
     let compile = |more| strata(&host, &format!("compile . --hosts hosts --out-dir out{more}"));
     let inode = || host.path("/m/out/web1.bundle").metadata().unwrap().ino();
     host.sh("mkdir m/out; install -m 644 m/source m/out/web1.bundle");
-    compile("").exits(0).says("without a host name");
+    compile("").exits(0).says("without the name of the host");
     compile(" --replace").exits(0).says("1 replaced");
     assert!(host.stat("/m/out/web1.bundle").starts_with("0600"));
     let before = inode();

@@ -12,6 +12,7 @@ mod engine;
 mod files;
 mod harness;
 mod keys;
+mod leftovers;
 mod lines;
 mod manifests;
 mod mounts;

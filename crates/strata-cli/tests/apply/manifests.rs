@@ -278,8 +278,8 @@ fn the_content_decides_what_a_source_is() {
         piped(&bundle[..length]).exits(2).says("bundle");
     }
     host.strata(&["plan", "source", "--fact", "a=b"]).exits(2).says("only applies to manifests");
-    host.strata(&["plan", "."]).exits(2).says("strata compile");
-    host.strata(&["plan", "main.hcl"]).exits(2).says("strata compile");
+    host.strata(&["plan", "."]).exits(4).says("file.a");
+    host.strata(&["plan", "main.hcl"]).exits(2).says("pass the directory");
     host.strata(&["plan", "missing"]).exits(1);
 }
 

@@ -149,6 +149,14 @@ fn run(command: &str, directory: &mut PathBuf, scratch: &Path) -> Result<String,
             strata_testing::command("git").args(arguments).current_dir(directory),
             "",
         )),
+        ["ls", path] => Ok(strata_testing::output_of(
+            strata_testing::command("ls").arg(directory.join(path)),
+            "",
+        )),
+        ["ssh-keygen", arguments @ ..] => {
+            succeed(strata_testing::command("ssh-keygen").args(arguments).current_dir(directory))?;
+            Ok(String::new())
+        }
         ["sed", "-i", script, path] => {
             succeed(
                 strata_testing::command("sed")

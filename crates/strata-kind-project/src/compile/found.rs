@@ -9,7 +9,7 @@ use strata_files::path::PathExt as _;
 use strata_manifest::outline;
 use strata_repository::{Settings, shortened};
 
-use super::manifest_of;
+use super::{ProjectIdentity, manifest_of};
 use crate::settings::ProjectSettings;
 use crate::{Project, find};
 
@@ -24,6 +24,8 @@ pub struct FoundProject {
     pub manifest: Option<PathBuf>,
     /// Without a manifest, a warning about the layers that `lookup` finds.
     pub left_out: Option<Diagnostic>,
+    /// How its hosts know it.
+    pub identity: ProjectIdentity,
 }
 
 /// Completes the directory and the manifest of a command line.
@@ -34,7 +36,8 @@ pub fn find_project(
 ) -> FoundProject {
     let root_module = root_module_for(settings, directory);
     let manifest = manifest.map(Path::to_owned).or_else(|| manifest_of(settings, &root_module));
-    let mut found = FoundProject { root_module, manifest, ..FoundProject::default() };
+    let identity = ProjectIdentity::of(&root_module, settings);
+    let mut found = FoundProject { root_module, manifest, left_out: None, identity };
     if found.manifest.is_some() || !found.root_module.is_dir() {
         return found;
     }

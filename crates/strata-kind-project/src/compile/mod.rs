@@ -12,6 +12,7 @@ mod found;
 #[cfg(unix)]
 mod groups;
 pub(crate) mod hosts;
+mod identity;
 mod inventory;
 mod left_out;
 #[cfg(unix)]
@@ -37,6 +38,7 @@ use assets::Assets;
 pub(super) use disk::{OnDisk, cannot_open};
 pub use found::{FoundProject, find_project, with_layers_of};
 pub use hosts::{HostFinder, ProjectHost};
+pub use identity::ProjectIdentity;
 use left_out::OpenUnusedLayers;
 pub use left_out::{UnusedLayers, unused_layers};
 use warnings::HostWarnings;

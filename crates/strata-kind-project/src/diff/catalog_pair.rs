@@ -13,14 +13,14 @@ use strata_files::{DiffSide, OldAndNew};
 use strata_manifest::Step;
 use strata_site::diff::attributes::{self, Forms};
 use strata_site::diff::compare::keys_of_both;
-use strata_site::diff::{Change, Edit, Effect, Kind};
+use strata_site::diff::{Change, Edit, Effect, Kind, ResourceFate};
 use strata_site::layers::diff::LayerComparison;
 use strata_site::model::source::span;
 use strata_site::model::{Location, State};
 use strata_value::{Key, Value};
 
 use super::resources::only_cause;
-use super::subscriptions;
+use super::{purge, subscriptions};
 use crate::catalog::{Compiled, CompiledResource, root_of};
 
 /// The attributes are data already.
@@ -63,9 +63,11 @@ pub(super) fn compare<'c>(
             None => pair.add_new_resource(new),
         }
     }
+    let mut paths = None;
     for old in &old_resources {
         if unmatched.contains_key(old.id.as_str()) {
-            pair.add_removed_resource(old);
+            let paths = paths.get_or_insert_with(|| purge::managed_paths(&new_resources));
+            pair.add_removed_resource(old, purge::fate(old, paths, &new_resources));
         }
     }
     subscriptions::add_refreshes(&new_resources, &mut pair.found.changes);
@@ -106,11 +108,11 @@ impl CatalogPair<'_> {
         self.add_edits(vec![edit], &causes, DiffSide::New, resource.span);
     }
 
-    fn add_removed_resource(&mut self, resource: &CompiledResource) {
+    fn add_removed_resource(&mut self, resource: &CompiledResource, fate: Option<ResourceFate>) {
         let compiled = &self.compiled.old;
         let causes = self.causes(|| keys_read_by(&compiled.steps(resource, None)).collect());
         let edit = Edit::whole(&resource.id, Kind::Removed, State::Missing, State::Missing);
-        self.add_edits(vec![edit], &causes, DiffSide::Old, resource.span);
+        self.add_edits(vec![Edit { fate, ..edit }], &causes, DiffSide::Old, resource.span);
     }
 
     /// Compares a resource that both catalogs have.

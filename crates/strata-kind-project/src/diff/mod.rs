@@ -7,6 +7,7 @@ mod catalog_pair;
 pub(crate) mod ccm;
 mod files;
 mod misnamed;
+mod purge;
 mod resources;
 mod revisions;
 mod subscriptions;

@@ -15,8 +15,15 @@ pub use environment::EnvironmentFact;
 use groups::{GroupSettings, read_groups};
 
 /// Its settings in the table `[site]`.
-pub(crate) const SITE_SETTINGS: &[&str] =
-    &["data-hierarchy", "configuration", "document", "data-key", "environment-fact"];
+pub(crate) const SITE_SETTINGS: &[&str] = &[
+    "data-hierarchy",
+    "configuration",
+    "document",
+    "data-key",
+    "environment-fact",
+    "project",
+    "prune",
+];
 
 /// The settings of other kinds that may stand beside those.
 const SHARED_SETTINGS: [&str; 2] = ["facts", "tool"];
@@ -25,6 +32,9 @@ const SHARED_SETTINGS: [&str; 2] = ["facts", "tool"];
 pub(crate) struct ProjectSettings {
     pub project: Option<Project>,
     environment_fact: EnvironmentFact,
+    /// The name under which hosts remember its resources.
+    pub name: Option<String>,
+    pub prunes: bool,
     #[cfg_attr(not(unix), allow(dead_code, reason = "only Unix can deploy"))]
     pub groups: Vec<GroupSettings>,
 }
@@ -75,6 +85,15 @@ impl ProjectSettings {
                     settings.environment_fact =
                         reader.string(value).map(EnvironmentFact::new).unwrap_or_default();
                 }
+                ("project", _) => settings.name = reader.string(value).map(str::to_owned),
+                ("prune", _) => match value.as_bool() {
+                    Some(prunes) => settings.prunes = prunes,
+                    None => reader.error(
+                        value.span,
+                        "expected true or false",
+                        "write it without quotes",
+                    ),
+                },
                 (_, Some(_)) if is_foreign => {
                     let message = format!("`{name}` is only for a Hiera tree");
                     reader.error(key.span, &message, "remove it; a site file describes one site");

@@ -9,6 +9,7 @@ use strata_value::{Entry, Key, Kind, Map, Marks, Path, Step, Value};
 
 use super::damage::Damage;
 use super::digest::from_hex;
+use super::encode::Project;
 use super::text;
 use crate::{Catalog, InstanceKey, Output, Resource};
 
@@ -16,6 +17,7 @@ use crate::{Catalog, InstanceKey, Output, Resource};
 pub(super) struct Decoded {
     pub(super) catalog: Catalog,
     pub(super) host: Option<Arc<str>>,
+    pub(super) project: Option<Project>,
     pub(super) assets: Vec<([u8; 32], usize)>,
 }
 
@@ -27,7 +29,10 @@ pub(super) fn catalog(value: &Value) -> Result<Decoded, Damage> {
         ..Catalog::default()
     };
     let host = member(value, "host").ok().map(string).transpose()?;
-    Ok(Decoded { catalog, host, assets: list(value, "assets", asset)? })
+    let prunes = member(value, "leftovers").is_ok_and(|word| word.as_str() == Some(text::PRUNE));
+    let name = member(value, "project").ok().map(string).transpose()?;
+    let project = name.map(|name| Project { name: name.to_string(), prunes });
+    Ok(Decoded { catalog, host, project, assets: list(value, "assets", asset)? })
 }
 
 fn output(entry: &Entry) -> Result<Output, Damage> {

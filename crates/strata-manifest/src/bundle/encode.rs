@@ -27,6 +27,15 @@ impl fmt::Debug for Encoded {
     }
 }
 
+/// The project that a bundle is from. A host keeps one record of its resources for each.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Project {
+    /// The same in each checkout.
+    pub name: String,
+    /// Whether a run removes the files that have left the project.
+    pub prunes: bool,
+}
+
 /// A catalog cannot be encoded. The error never contains a value.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum EncodeError {
@@ -85,9 +94,18 @@ pub fn encode(catalog: &Catalog) -> Result<Encoded, EncodeError> {
 
 /// Like [`encode`], but also records the name of the host. The name does not affect the digest.
 pub fn encode_for(catalog: &Catalog, host: Option<&str>) -> Result<Encoded, EncodeError> {
+    encode_in(catalog, host, None)
+}
+
+/// Like [`encode_for`], but also records the project, which does not affect the digest either.
+pub fn encode_in(
+    catalog: &Catalog,
+    host: Option<&str>,
+    project: Option<&Project>,
+) -> Result<Encoded, EncodeError> {
     let state = text::state(catalog, true)?;
     let digest = text::digest(&state);
-    let document = text::document(digest, host, &state);
+    let document = text::document(digest, host, project, &state);
 
     let assets = catalog.assets.values().map(|asset| asset.content.len());
     let mut bytes = Vec::with_capacity(tar::size(assets.chain([document.len()])));

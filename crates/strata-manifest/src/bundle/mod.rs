@@ -10,7 +10,7 @@
 //! detects any changed byte.
 //!
 //! The catalog's digest is the SHA-256 of its own text without the members before `outputs`. That
-//! text lists each asset's SHA-256, so the digest covers the assets too, but not the host's name.
+//! text lists each asset's SHA-256, so the digest covers the assets too, but not the names of the host and the project.
 //!
 //! ```
 //! use strata_manifest::bundle::{Bundle, encode};
@@ -39,6 +39,6 @@ mod text;
 pub use damage::{Damage, Part};
 pub use digest::Digest;
 pub(crate) use digest::{Hex, from_hex};
-pub use encode::{EncodeError, Encoded, encode, encode_for};
+pub use encode::{EncodeError, Encoded, Project, encode, encode_for, encode_in};
 pub use read::Bundle;
 pub use strata_diagnostics::messages::BUNDLES as PAGES;

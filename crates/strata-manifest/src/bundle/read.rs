@@ -8,7 +8,7 @@ use strata_value::json::Reader;
 use super::damage::{Damage, Part};
 use super::decode::{self, Decoded};
 use super::digest::{Digest, sha256};
-use super::encode::{CATALOG, asset_name};
+use super::encode::{CATALOG, Project, asset_name};
 use super::tar::{Archive, ArchiveError};
 use super::text::{self, MAX_DEPTH};
 use crate::{Asset, Catalog};
@@ -22,11 +22,12 @@ pub struct Bundle {
     catalog: Catalog,
     digest: Digest,
     host: Option<Arc<str>>,
+    project: Option<Project>,
 }
 
 impl Bundle {
     /// Reads a bundle and verifies the archive, the digest and every asset. Accepts exactly the
-    /// output of [`encode_for`](super::encode_for).
+    /// output of [`encode_in`](super::encode_in).
     ///
     /// Runs in linear time. Values may nest up to 512 levels.
     pub fn read(bytes: &[u8]) -> Result<Self, Damage> {
@@ -40,14 +41,14 @@ impl Bundle {
         let mut archive = Archive::new(bytes);
         let document = std::str::from_utf8(archive.file(CATALOG)?)
             .map_err(|error| Damage::catalog(format!("{error}")))?;
-        let Decoded { mut catalog, host, assets } = decode::catalog(&value(document)?)?;
+        let Decoded { mut catalog, host, project, assets } = decode::catalog(&value(document)?)?;
         for (sha256, size) in assets {
             let content = asset(&mut archive, sha256, size)?;
             catalog.assets.insert(sha256, Asset { content });
         }
         archive.end()?;
-        let digest = check_canonical(&catalog, host.as_deref(), document)?;
-        Ok(Self { catalog, digest, host })
+        let digest = check_canonical(&catalog, host.as_deref(), project.as_ref(), document)?;
+        Ok(Self { catalog, digest, host, project })
     }
 
     /// The desired state, with sensitive values marked. A sensitive output is marked as a whole.
@@ -65,12 +66,17 @@ impl Bundle {
         self.host.as_deref()
     }
 
+    /// The project that the bundle was compiled from, if it records one.
+    pub const fn project(&self) -> Option<&Project> {
+        self.project.as_ref()
+    }
+
     /// Returns the text of `catalog.json`. Sensitive values become `"(sensitive)"` unless `reveal`
     /// is set.
     pub fn catalog_json(&self, reveal: bool) -> String {
         let state = text::state(&self.catalog, reveal);
         let state = state.ok().expect("`read` already encoded this catalog");
-        text::document(self.digest, self.host(), &state)
+        text::document(self.digest, self.host(), self.project(), &state)
     }
 
     /// Like [`Self::catalog_json`], but returns a value. Preserves member order and exact numbers.
@@ -88,7 +94,13 @@ impl Bundle {
         for resource in &mut catalog.resources {
             resource.attributes = resource.attributes.map_values(|_, entry| mark(&entry.value));
         }
-        Self { catalog, digest: self.digest, host: self.host.clone() }.catalog_value(false)
+        Self {
+            catalog,
+            digest: self.digest,
+            host: self.host.clone(),
+            project: self.project.clone(),
+        }
+        .catalog_value(false)
     }
 }
 
@@ -121,12 +133,13 @@ fn asset(
 fn check_canonical(
     catalog: &Catalog,
     host: Option<&str>,
+    project: Option<&Project>,
     document: &str,
 ) -> Result<Digest, Damage> {
     let state = text::state(catalog, true)
         .map_err(|error| Damage::catalog(format!("{} has an invalid value", error.of)))?;
     let digest = text::digest(&state);
-    if text::document(digest, host, &state) == document {
+    if text::document(digest, host, project, &state) == document {
         return Ok(digest);
     }
     if document.ends_with(&state) {

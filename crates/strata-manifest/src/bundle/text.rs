@@ -1,6 +1,6 @@
 //! Serializes `catalog.json`, as specified under "Format" in `docs/bundles.md`.
 //!
-//! It is one line without whitespace: `format`, `digest`, `host` and `checksum` if there is a host,
+//! It is one line without whitespace: `format`, `digest`, any names and their `checksum`,
 //! `outputs` by name, `resources` in dependency order, `assets` by SHA-256. Keys inside values are
 //! sorted by code point.
 
@@ -11,12 +11,16 @@ use strata_value::json::{self, JsonError, Order};
 use strata_value::{Key, Map, Marks, Path, Step, Value};
 
 use super::digest::{Digest, Hex};
+use super::encode::Project;
 use crate::{Catalog, InstanceKey, Output, Resource};
 
 /// The nesting of a value in a bundle. Writing or reading a deeper one is an error.
 pub(super) const MAX_DEPTH: u32 = 512;
 
 pub(super) const HIDDEN: &str = "(sensitive)";
+
+/// The value of `leftovers` for a project that prunes.
+pub(super) const PRUNE: &str = "prune";
 
 pub(super) struct WriteError {
     /// The output or resource, as messages name it.
@@ -29,16 +33,38 @@ pub(super) enum Reason {
     TooDeep,
 }
 
-/// Without a host the layout is that of version 1, which earlier releases can read.
-pub(super) fn document(digest: Digest, host: Option<&str>, state: &str) -> String {
-    let Some(host) = host else {
-        return format!(r#"{{"format":"strata-bundle/1","digest":"{digest}",{state}"#);
+/// Uses the lowest version that has room for the names, so that earlier releases can read more bundles.
+pub(super) fn document(
+    digest: Digest,
+    host: Option<&str>,
+    project: Option<&Project>,
+    state: &str,
+) -> String {
+    let mut names = Vec::from_iter(host.map(|host| ("host", host)));
+    if let Some(project) = project {
+        names.push(("project", &project.name));
+        names.push(("leftovers", if project.prunes { PRUNE } else { "keep" }));
+    }
+    let version = if project.is_some() {
+        3
+    } else if host.is_some() {
+        2
+    } else {
+        1
     };
-    // The digest does not cover the name, so it cannot reveal damage to it.
-    let checksum = Digest::of(&format!("{digest} {host}"));
-    let mut head = format!(r#"{{"format":"strata-bundle/2","digest":"{digest}","host":"#);
-    json::write_string(host, &mut head).expect("writing to a String cannot fail");
-    format!(r#"{head},"checksum":"{checksum}",{state}"#)
+    let mut head = format!(r#"{{"format":"strata-bundle/{version}","digest":"{digest}","#);
+    if names.is_empty() {
+        return head + state;
+    }
+    // The digest does not cover the names, so it cannot reveal damage to them.
+    let mut covered = digest.to_string();
+    for (member, name) in names {
+        covered.extend([" ", name]);
+        head.extend(["\"", member, "\":"]);
+        json::write_string(name, &mut head).expect("writing to a String cannot fail");
+        head.push(',');
+    }
+    format!(r#"{head}"checksum":"{}",{state}"#, Digest::of(&covered))
 }
 
 pub(super) fn digest(state: &str) -> Digest {

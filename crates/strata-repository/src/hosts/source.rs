@@ -35,6 +35,11 @@ pub trait HostSource {
 
     // Environments.
 
+    /// Whether a fact gives each host its environment, so that `--environment` only selects hosts.
+    fn has_environment_fact(&self) -> bool {
+        false
+    }
+
     /// Puts hosts into the environments that their complete facts name.
     fn assign_environments(&self, _site: &OpenSite, _hosts: &mut Vec<Facts>) {}
 

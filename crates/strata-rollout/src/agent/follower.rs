@@ -171,9 +171,12 @@ impl Follower {
         self.wanted_key.clone_from(&entry.key);
         let new =
             Accepted { format: FORMAT.to_owned(), release: index.release, signer, host, entry };
-        let is_same = |old: &Accepted| old.entry.object == new.entry.object && old.host == new.host;
+        let has_bundle =
+            |old: &Accepted| old.entry.object == new.entry.object && old.host == new.host;
+        let is_same =
+            |old: &Accepted| has_bundle(old) && old.entry.ownership == new.entry.ownership;
         let good_file = self.last_good.read().unwrap_or_default();
-        let known = self.parse(&good_file).filter(|(old, _)| is_same(old));
+        let known = self.parse(&good_file).filter(|(old, _)| has_bundle(old));
         let stored = match &known {
             Some((_, stored)) => stored.to_vec(),
             None => new.entry.read(&self.store)?,
@@ -182,7 +185,7 @@ impl Follower {
         let file = [to_json(&new), stored].concat();
 
         // Under another key, the same bundle may remove its own signer.
-        let has_worked = known.is_some_and(|(old, _)| old.signer == new.signer);
+        let has_worked = known.is_some_and(|(old, _)| is_same(&old) && old.signer == new.signer);
         let was_current =
             self.untried.take().is_none() && self.accepted.as_ref().is_some_and(is_same);
         if !has_worked {

@@ -22,6 +22,9 @@ impl Log<'_> {
         for note in &record.notes {
             self.write(Level::Warn, &format!("{source}: {note}"));
         }
+        for line in record.leftover_lines() {
+            self.write(Level::Info, &format!("{source}: {line}"));
+        }
         match &record.error {
             Some(error) => self.write(Level::Error, &format!("{source}: not applied: {error}")),
             None if !record.finished => {

@@ -3,7 +3,7 @@
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 
-use strata_apply::{Event, Health, ManifestSource, Mode, Options, Outcome, Resources, Run};
+use strata_apply::{Event, Health, ManifestSource, Mode, Options, Outcome, Owner, Resources, Run};
 use strata_diagnostics::{Diagnostics, SourceMap};
 use strata_value::Value;
 
@@ -149,7 +149,9 @@ impl Runner<'_> {
             follower.bundle(file).map_err(obstacle)?.ok_or(Obstacle::NoCopy)?;
         record.digest = Some(bundle.digest().to_string());
         record.release = Some(accepted.release.clone());
-        let resources = &Resources::of_catalog(bundle.catalog(), false).map_err(obstacle)?;
+        let mut resources = Resources::of_catalog(bundle.catalog(), false).map_err(obstacle)?;
+        resources.owner = accepted.entry.ownership.owner(accepted.release.sequence);
+        let resources = &resources;
         let is_untried = follower.untried.as_deref() == Some(file);
         if is_untried && options.mode == Mode::Apply {
             self.lifeline().check_plan(resources, &accepted).map_err(obstacle)?;
@@ -193,7 +195,8 @@ impl Runner<'_> {
             source.registers = self.registrar.is_some();
         }
         let mut warnings = Diagnostics::new();
-        let loaded = source.load(&opened.file, options, &mut warnings).map_err(obstacle)?;
+        let mut loaded = source.load(&opened.file, options, &mut warnings).map_err(obstacle)?;
+        loaded.resources.owner = Owner::manifest(manifest.name.as_ref());
         if options.mode == Mode::Apply {
             warnings.concise(sources).for_each(|warning| self.log.write(Level::Warn, &warning));
         }
@@ -227,6 +230,7 @@ impl Runner<'_> {
         let mut recorder = Recorder::start(&self.state, record.clone());
         let trial = Trial::begin(loaded.versions, recorder.notes());
         let findings = self.take_turns(&mut run, &record.source, |event| recorder.add(event));
+        recorder.add_ending(&run);
 
         // The run still has the lock.
         let repairs = lifeline.repair(&run, loaded.release);

@@ -11,7 +11,7 @@ use zeroize::Zeroizing;
 use super::cipher::ConnectionKey;
 use super::protocol::{self, Answer, Ending, Hello, Request};
 use super::{host_run, step};
-use crate::facts::{self, Gatherer};
+use crate::facts;
 use crate::{HostState, summary};
 
 /// Answers that are ready together are encrypted together. Each may have a diff of two megabytes.
@@ -38,7 +38,7 @@ pub fn serve(
         boot: fs::read_to_string("/proc/sys/kernel/random/boot_id").ok(),
         trouble: host_run::trouble(&state),
         is_drained: state.is_drained().map_err(|it| io::Error::other(summary(&it)))?,
-        knows_parts: true,
+        knows_projects: true,
     };
     protocol::write(&mut output, &hello)?;
     let mut peer_key = None;
@@ -93,7 +93,7 @@ fn done(result: Result<(), String>) -> Answer {
 }
 
 fn facts(options: &Options) -> Answer {
-    let gathered = Gatherer::new(options).gather();
+    let gathered = facts::gather_facts(options);
     let answer = gathered
         .and_then(|(all, warnings)| Ok(Answer::Facts { json: facts::to_json(&all)?, warnings }));
     answer.unwrap_or_else(Answer::Refused)

@@ -7,7 +7,6 @@ use std::time::{Duration, Instant};
 use strata_apply::{Diffs, Event, Mode, Options, Outcome, Reboot, Resources, Run, RunLock};
 use strata_manifest::bundle::Bundle;
 
-use super::managed::ManagedResources;
 use super::protocol::{Answer, Ending, RebootRequest, RunRequest};
 use crate::{HostState, Record, Recorder, Result, Trigger, facts, summary};
 
@@ -37,7 +36,11 @@ pub(super) fn run(
     options.is_strict = request.is_strict;
     let bundle = &Bundle::read(bytes).map_err(|damage| damage.diagnostic("<stdin>"))?;
     options.check_host(bundle)?;
-    let resources = &Resources::of_catalog(bundle.catalog(), false)?;
+    let mut resources = Resources::of_bundle(bundle, false)?;
+    if let Some(owner) = &mut resources.owner {
+        owner.forget.clone_from(&request.forget);
+    }
+    let resources = &resources;
     let host = HostRun { request, bundle, resources, options, state, answers };
     if request.is_plan {
         return host.report_plan().map(Answer::Done);
@@ -85,6 +88,9 @@ impl<'r> HostRun<'r> {
         let trouble = self.trouble_once_idle()?;
         let (mut run, mut events, mut ending) = self.plan()?;
         if !events.iter().any(Event::may_change) {
+            if self.request.saves_record && run.has_outdated_record() {
+                ending.notes.extend(self.save_record()?);
+            }
             events.extend(run.check_health());
         } else if self.request.always_checks_health && trouble.is_none() {
             ending.seems_unhealthy = !run.seems_healthy();
@@ -92,6 +98,17 @@ impl<'r> HostRun<'r> {
         self.send(&events);
         ending.is_finished = !self.options.is_interrupted();
         Ok(self.with_trouble(ending, trouble))
+    }
+
+    /// Saves the record of a host that has nothing to change. Returns a warning if that fails.
+    fn save_record(&self) -> Result<Option<String>> {
+        let _lock = RunLock::take(&self.options)?;
+        // Another run may have come before the lock.
+        let (mut run, events, _) = self.plan()?;
+        if !events.iter().any(Event::may_change) {
+            run.save_record();
+        }
+        Ok(run.record_warning().map(|warning| warning.message.clone()))
     }
 
     /// A part of a run cannot cure what is wrong with the rest, so there it is only a warning.
@@ -124,10 +141,11 @@ impl<'r> HostRun<'r> {
     fn plan(&self) -> Result<(Run<'r>, Vec<Event>, Ending)> {
         let mut run = Run::start(self.resources, &self.options(Mode::Plan, self.request.diffs))?;
         let events: Vec<_> = run.by_ref().collect();
-        let mut ending = self.ending(&ManagedResources::of(self.bundle.catalog(), &events));
+        let mut ending = self.ending(&run);
         ending.owes_refreshes = !self.is_whole() && !run.owed().is_empty();
-        let shown = format!("{} {:?}", run.fingerprint(&events), ending.unmanaged);
-        Ok((run, events, Ending { plan: Some(crate::sha256(shown.as_bytes())), ..ending }))
+        ending.notes.extend(run.record_warning().map(|warning| warning.message.clone()));
+        ending.plan = Some(crate::sha256(run.fingerprint(&events).as_bytes()));
+        Ok((run, events, ending))
     }
 
     fn apply(&self, lock: RunLock) -> Result<Ending> {
@@ -142,10 +160,10 @@ impl<'r> HostRun<'r> {
             self.send(std::slice::from_ref(&event));
             events.push(event);
         }
+        recorder.add_ending(&run);
         let record = recorder.finish_with_notes(options.is_interrupted());
 
-        let managed = ManagedResources::of(self.bundle.catalog(), &events);
-        let mut ending = self.ending(&managed);
+        let mut ending = self.ending(&run);
         ending.machine = Some(facts::identity(&options));
         for event in &events {
             if let Some(Reboot { command, timeout, .. }) = event.reboot.clone() {
@@ -166,28 +184,15 @@ impl<'r> HostRun<'r> {
         if ending.reboots.is_empty() {
             ending.notes.extend(record.notes);
         }
-        if ending.is_finished
-            && self.is_whole()
-            && let Err(errors) = managed.write(self.state)
-        {
-            ending.notes.push(summary(&errors));
-        }
         Ok(ending)
     }
 
-    fn ending(&self, managed: &ManagedResources) -> Ending {
-        let mut ending =
-            Ending { is_finished: !self.options.is_interrupted(), ..Ending::default() };
-        if ending.is_finished && self.is_whole() {
-            match ManagedResources::read(self.state) {
-                Ok(earlier) => ending.unmanaged = earlier.missing_in(managed),
-                Err(errors) => {
-                    let why = summary(&errors);
-                    ending.notes.push(format!("the host's earlier resources are unknown: {why}"));
-                }
-            }
+    fn ending(&self, run: &Run<'_>) -> Ending {
+        Ending {
+            is_finished: !self.options.is_interrupted(),
+            leftovers: run.leftovers().to_vec(),
+            ..Ending::default()
         }
-        ending
     }
 
     fn options(&self, mode: Mode, diffs: Diffs) -> Options {

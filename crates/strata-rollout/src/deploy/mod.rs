@@ -24,7 +24,6 @@ mod host;
 mod host_run;
 mod local_mark;
 mod machine;
-mod managed;
 mod order;
 mod pool;
 mod program;
@@ -44,6 +43,7 @@ use std::sync::{Mutex, PoisonError};
 
 use strata_apply::Diffs;
 use strata_manifest::Catalog;
+use strata_manifest::bundle::Project;
 use strata_value::Map;
 
 pub use batches::Batch;
@@ -89,6 +89,12 @@ pub struct DeployOptions {
     pub site: String,
     /// Limits each run to the resources that these name, and their dependencies. A host without any stays as it is.
     pub only: Vec<String>,
+    /// The project under whose name the hosts remember the resources, and whether they prune.
+    pub project: Option<Project>,
+    /// The leftovers that the hosts let go of; see [`strata_apply::Owner::forget`].
+    pub forget: Vec<String>,
+    /// Whether nothing will be applied. Otherwise a host without changes saves its record during its plan.
+    pub only_plans: bool,
     /// In their order. They need [`Self::max_failures`], with which each host gets a plan first.
     pub groups: Vec<HostGroup>,
     /// Whether a host that is not reached counts as failed after all.
@@ -137,6 +143,9 @@ impl DeployOptions {
             state: None,
             site: String::new(),
             only: Vec::new(),
+            project: None,
+            forget: Vec::new(),
+            only_plans: false,
             groups: Vec::new(),
             counts_unreachable: false,
             is_strict: false,

@@ -10,7 +10,7 @@
 use std::io::{self, BufRead, Read as _, Write};
 
 use serde::{Deserialize, Serialize};
-use strata_apply::{Diffs, Event, HealthResult, Outcome, Reboot};
+use strata_apply::{Diffs, Event, HealthResult, Leftover, Outcome, Reboot};
 use strata_value::Value;
 
 use super::MachineIdentity;
@@ -41,6 +41,7 @@ pub(super) enum Request {
 }
 
 #[derive(Serialize, Deserialize)]
+#[expect(clippy::struct_excessive_bools, reason = "they are independent")]
 pub(super) struct RunRequest {
     pub is_plan: bool,
     #[serde(with = "DiffsForm")]
@@ -58,6 +59,12 @@ pub(super) struct RunRequest {
     /// Whether a warning fails its resource.
     #[serde(default)]
     pub is_strict: bool,
+    /// The patterns of `--forget`.
+    #[serde(default)]
+    pub forget: Vec<String>,
+    /// Whether a plan without changes saves the host's record, since no run may follow.
+    #[serde(default)]
+    pub saves_record: bool,
 }
 
 #[derive(Serialize, Deserialize)]
@@ -80,8 +87,8 @@ pub(super) struct Ending {
     pub trouble: Option<String>,
     /// Whether a health check fails before the planned changes, which may be the cure.
     pub seems_unhealthy: bool,
-    /// The resources that have left the configuration.
-    pub unmanaged: Vec<String>,
+    #[serde(default)]
+    pub leftovers: Vec<Leftover>,
     /// The machine after a run, which may have changed its name or its keys.
     pub machine: Option<MachineIdentity>,
     /// What the run has asked for.
@@ -116,9 +123,9 @@ pub(super) struct Hello {
     pub trouble: Option<String>,
     #[serde(default)]
     pub is_drained: bool,
-    /// Whether it knows steps and [`RunRequest::only`]. A build that ignores that would apply everything.
+    /// Whether it reads bundles that name their project. A build that does not is replaced.
     #[serde(default)]
-    pub knows_parts: bool,
+    pub knows_projects: bool,
 }
 
 /// The parts of an [`Event`] that are shown.

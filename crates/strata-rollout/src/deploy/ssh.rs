@@ -12,7 +12,7 @@ use std::process::{Child, ChildStdin, ChildStdout, Command, Stdio};
 use super::cipher::{self, ConnectionKey};
 use super::program::Programs;
 use super::protocol::{self, Answer, Hello, MARK, Request};
-use super::{DeployOptions, HOST_COMMAND, HostGroup, SudoPassword};
+use super::{DeployOptions, HOST_COMMAND, SudoPassword};
 
 /// Only root can write there, which matters for a program that root runs.
 const DIRECTORY: &str = "/usr/local/lib/strata";
@@ -155,12 +155,9 @@ impl Session {
         let Ok(mut hello) = serde_json::from_slice::<Hello>(&line) else {
             return Ok(Greeting::Missing(String::from_utf8_lossy(&line).trim().to_owned()));
         };
-        let Some(host_key) = hello.key.take() else { return Ok(Greeting::EarlierBuild) };
-        let DeployOptions { only, groups, .. } = route.options;
-        let needs_parts = !only.is_empty() || groups.iter().any(HostGroup::has_steps);
-        if needs_parts && !hello.knows_parts {
+        let Some(host_key) = hello.key.take().filter(|_| hello.knows_projects) else {
             return Ok(Greeting::EarlierBuild);
-        }
+        };
         let key = ConnectionKey::new();
         let request = Request::Encrypt(key.public());
         let mut session = Self { ssh, input, output, key, host_key, unread: VecDeque::new() };

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeSet;
 
-use strata_apply::{Event, Outcome};
+use strata_apply::{Event, Leftover, Outcome};
 use strata_manifest::Catalog;
 
 use super::MachineIdentity;
@@ -20,8 +20,8 @@ pub struct Target {
     pub failure: Option<Failure>,
     /// Warnings that concern no resource.
     pub notes: Vec<String>,
-    /// The resources that have left the configuration since the host's last deployment.
-    pub unmanaged: Vec<String>,
+    /// What has left the configuration, and is still on the host.
+    pub leftovers: Vec<Leftover>,
     /// Why the host needs a run even without changes, such as a failed last run.
     pub trouble: Option<String>,
     /// Whether the host has changed since its plan. The events are then those of a new plan.
@@ -121,7 +121,7 @@ impl Target {
             events: Vec::new(),
             failure: None,
             notes: Vec::new(),
-            unmanaged: Vec::new(),
+            leftovers: Vec::new(),
             trouble: None,
             is_outdated: false,
             steps: Vec::new(),
@@ -196,7 +196,7 @@ impl Target {
 
     pub(super) fn forget_events(&mut self) {
         self.events.clear();
-        self.unmanaged.clear();
+        self.leftovers.clear();
     }
 
     pub(super) fn spare(&mut self) {

@@ -188,8 +188,12 @@ impl Deployment<'_> {
             let plan = is_plan.then(String::new);
             return Ok(Ending { is_finished: true, plan, ..Ending::default() });
         }
-        let bundle = bundle::encode_for(&compiled.catalog, compiled.host.as_deref())
-            .map_err(|it| Failure::Refused(it.to_string()))?;
+        let bundle = bundle::encode_in(
+            &compiled.catalog,
+            compiled.host.as_deref(),
+            self.options.project.as_ref(),
+        )
+        .map_err(|it| Failure::Refused(it.to_string()))?;
         let encrypted = session.encrypt(&bundle.bytes).map_err(Failure::Refused)?;
         drop(bundle);
         let is_bound = target.is_reviewed || self.skips_steps(target);
@@ -201,6 +205,8 @@ impl Deployment<'_> {
             always_checks_health: self.options.max_failures.is_some(),
             only,
             is_strict: self.options.is_strict,
+            forget: self.options.forget.clone(),
+            saves_record: !self.options.only_plans,
         };
         session.send(&Request::Run(request), &encrypted).map_err(Failure::Unreachable)?;
         drop(encrypted);
@@ -214,8 +220,7 @@ impl Deployment<'_> {
                         target.note(note);
                     }
                     target.owes_refreshes = ending.owes_refreshes;
-                    // After a reboot, there is a second run.
-                    target.unmanaged.extend_from_slice(&ending.unmanaged);
+                    target.leftovers.clone_from(&ending.leftovers);
                     let signal = || Failure::Unfinished("a signal has ended the run".to_owned());
                     return if ending.is_finished { Ok(ending) } else { Err(signal()) };
                 }

@@ -5,6 +5,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use serde::{Deserialize, Serialize};
 use sha2::{Digest as _, Sha256};
 
+use super::ownership::Ownership;
 use super::prune::{Announcement, Doomed};
 use super::{Signers, SigningKey, refusal};
 use crate::store::REQUESTS_AT_ONCE;
@@ -54,6 +55,8 @@ pub(crate) struct Entry {
     /// The fingerprints of the signers that it installs. A rollback needs them, and cannot decrypt the bundle.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub signers: Option<Vec<String>>,
+    #[serde(flatten)]
+    pub ownership: Ownership,
 }
 
 impl Index {

@@ -15,6 +15,7 @@ mod admission;
 mod base;
 mod index;
 mod lockout;
+mod ownership;
 mod pending;
 mod prune;
 mod seal;

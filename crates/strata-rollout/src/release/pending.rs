@@ -1,6 +1,7 @@
 //! Makes the next release of a store.
 
 use std::num::NonZeroUsize;
+use std::ops::RangeInclusive;
 use std::sync::{Mutex, MutexGuard, PoisonError};
 
 use strata_diagnostics::{Diagnostic, Diagnostics};
@@ -9,6 +10,7 @@ use strata_value::Map;
 
 use super::base::Base;
 use super::index::object_name;
+use super::ownership::Ownership;
 use super::prune::Prune;
 use super::seal::HostKey;
 use super::{
@@ -32,6 +34,12 @@ pub struct PublishOptions {
     pub keeps_other_hosts: bool,
     /// Deletes all but this many releases, which include the new one.
     pub keep: Option<NonZeroUsize>,
+    /// The name under which hosts remember the resources. A rollback keeps the one that they have.
+    pub project: Option<String>,
+    /// Whether the selected hosts remove their leftovers.
+    pub prunes: bool,
+    /// The leftovers that those hosts let go of; see [`strata_apply::Owner::forget`].
+    pub forget: Vec<String>,
 }
 
 /// A release in the making. No agent sees any of it before [`Self::finish`].
@@ -132,12 +140,15 @@ impl<'s> PendingRelease<'s> {
         let digest = encoded.digest.to_string();
         let fingerprint = key.as_ref().map(|key| key.fingerprint.clone());
         let signers = lockout::signers_in(catalog)?;
+        let undone = self.base.entries.get(host).map(|known| known.ownership.undone.clone());
+        let ownership = self.ownership(self.options.project.clone(), undone.unwrap_or_default());
         if let Some(known) = self.base.entries.get(host)
             && known.digest == digest
             && known.key == fingerprint
         {
             if known.is_intact(self.store)? {
-                locked(&self.entries).insert(host.to_owned(), Entry { signers, ..known.clone() });
+                locked(&self.entries)
+                    .insert(host.to_owned(), Entry { signers, ownership, ..known.clone() });
                 return Ok(());
             }
             locked(&self.repaired).push(host.to_owned());
@@ -149,7 +160,14 @@ impl<'s> PendingRelease<'s> {
         let object = sha256(&bytes);
         self.base.doomed.require_spared(&object_name(&object), self.store)?;
         self.store.put(&object_name(&object), &bytes)?;
-        let entry = Entry { digest, object, size: bytes.len() as u64, key: fingerprint, signers };
+        let entry = Entry {
+            digest,
+            object,
+            size: bytes.len() as u64,
+            key: fingerprint,
+            signers,
+            ownership,
+        };
         locked(&self.entries).insert(host.to_owned(), entry);
         Ok(())
     }
@@ -185,8 +203,11 @@ impl<'s> PendingRelease<'s> {
                 (Some(old), Some(new)) if old.key.is_some() && old.key != new.key => {
                     "is encrypted to another key"
                 }
-                (Some(old), _) => {
-                    selected.insert(host.to_owned(), old.clone());
+                (Some(old), new) => {
+                    selected.insert(
+                        host.to_owned(),
+                        self.restored_entry(old, index.release.sequence, new),
+                    );
                     continue;
                 }
             };
@@ -204,6 +225,33 @@ impl<'s> PendingRelease<'s> {
         locked(&self.entries).extend(selected);
         self.restored = Some(index.release);
         Ok(())
+    }
+
+    /// Returns the entry of a host that goes back to `old`, which is from the release `sequence`.
+    fn restored_entry(&self, old: &Entry, sequence: u64, current: Option<&Entry>) -> Entry {
+        let last = self.base.sequence();
+        let undone = match current {
+            // The host has this bundle, and has had no other that is still to undo. So a repeated rollback changes nothing.
+            Some(current)
+                if current.object == old.object
+                    && current.ownership.has_undone_all(sequence + 1..=last.saturating_sub(1)) =>
+            {
+                current.ownership.undone.clone()
+            }
+            _ => old.ownership.undone_with(sequence + 1..=last),
+        };
+        let project =
+            current.and_then(|it| it.ownership.project.as_ref()).or(old.ownership.project.as_ref());
+        Entry { ownership: self.ownership(project.cloned(), undone), ..old.clone() }
+    }
+
+    fn ownership(&self, project: Option<String>, undone: Vec<RangeInclusive<u64>>) -> Ownership {
+        Ownership {
+            project,
+            prune: self.options.prunes,
+            forget: self.options.forget.clone(),
+            undone,
+        }
     }
 
     /// Signs the index, replaces that of the store, and prunes.
@@ -297,11 +345,15 @@ impl<'s> PendingRelease<'s> {
     /// Whether the current release has these bundles and this key. The same bundles are worth a release under
     /// another key, because the earlier one may be about to go.
     fn is_current(&self, entries: &Part) -> bool {
-        let current = self.base.entries.iter().map(|(host, entry)| (host, &entry.object));
+        let current =
+            self.base.entries.iter().map(|(host, entry)| (host, &entry.object, &entry.ownership));
         self.options.sequence.is_none()
             && self.base.signer == Some(self.key.fingerprint())
             && !self.base.has_lost_parts
-            && entries.iter().map(|(host, entry)| (host, &entry.object)).eq(current)
+            && entries
+                .iter()
+                .map(|(host, entry)| (host, &entry.object, &entry.ownership))
+                .eq(current)
     }
 
     /// Makes the new index, and uploads all that it names.

@@ -1,12 +1,14 @@
-//! The *fate* of a Terraform resource: whether its object is destroyed, moved, forgotten or imported.
+//! The *fate* of a resource that comes or goes: whether its object is destroyed, moved, forgotten or imported.
 
 use super::Diff;
 
-/// The action that Terraform takes on an object whose address is new or gone.
+/// What a run does to an object whose address is new or gone. All but a purge are actions of Terraform.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum ResourceFate {
     /// It is destroyed.
     Destroyed,
+    /// The directory with this id deletes the file.
+    Purged(String),
     /// It stays, and had this address.
     MovedFrom(String),
     /// It goes to this address, in a module that Strata has not read. With a doubt, that address may not exist.

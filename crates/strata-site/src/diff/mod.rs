@@ -33,6 +33,7 @@ pub mod outline;
 mod paths;
 pub(crate) mod printed_path;
 mod progress;
+pub mod purge;
 pub mod refreshes;
 mod remainder;
 pub mod subject;

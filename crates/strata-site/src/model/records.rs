@@ -149,6 +149,7 @@ fn reason_for_doubt(change: &Change) -> Option<&str> {
 fn fate_field(fate: &ResourceFate) -> Field {
     match fate {
         ResourceFate::Destroyed => flag("destroyed"),
+        ResourceFate::Purged(directory) => ("purged_by", Value::string(directory)),
         ResourceFate::MovedFrom(from) => ("moved_from", Value::string(from)),
         ResourceFate::MovedTo(to) => ("moved_to", Value::string(to)),
         ResourceFate::Imported => flag("imported"),

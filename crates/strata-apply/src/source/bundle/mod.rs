@@ -11,8 +11,10 @@ use std::ops::Range;
 
 use strata_diagnostics::{Diagnostic, Diagnostics, Span};
 use strata_manifest::Catalog;
+use strata_manifest::bundle::Bundle;
 use strata_value::{Key, Map, Value};
 
+use super::owner::Owner;
 use super::relations::Relations;
 use super::resource::{Body, Resource, Resources, declared_paths, unknown_type};
 use crate::properties::{Dialect, Properties};
@@ -52,6 +54,14 @@ const NEWER_TYPES: [&str; 9] =
     ["block", "git", "ini_setting", "line", "mount", "reboot", "repository", "ssh_key", "sysctl"];
 
 impl Resources<'_> {
+    /// Like [`Self::of_catalog`], and takes the [owner](Self::owner) from the bundle.
+    pub fn of_bundle(bundle: &Bundle, skip_unknown: bool) -> Result<Self, Diagnostics> {
+        let owner = bundle
+            .project()
+            .map(|project| Owner { prunes: project.prunes, ..Owner::project(&project.name) });
+        Ok(Self { owner, ..Self::of_catalog(bundle.catalog(), skip_unknown)? })
+    }
+
     /// Validates a catalog, and derives the order of its resources. With `skip_unknown`, resources of unknown types count as met.
     pub fn of_catalog(catalog: &Catalog, skip_unknown: bool) -> Result<Self, Diagnostics> {
         let catalog = &catalog.with_secrets_marked();
@@ -124,7 +134,8 @@ impl<'c> Loader<'c> {
                     .attributes
                     .get(Key::new("path"))
                     .and_then(|path| path.unmark().0.as_str().map(Into::into));
-                Resource::new(id, Body::LeftOut("unknown type".into(), Vec::from_iter(path)))
+                let body = Body::LeftOut("unknown type".into(), Vec::from_iter(path));
+                Resource { is_of_unknown_type: true, ..Resource::new(id, body) }
             }
             None => return Err(unknown_type(ty, &TYPES.map(|(name, _)| name)).path(id).into()),
         };

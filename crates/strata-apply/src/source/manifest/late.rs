@@ -9,7 +9,7 @@ use crate::problem::Result;
 use crate::schema::claims::{Claims, Declared};
 use crate::secret::Secrets;
 use crate::source::{Body, Resource};
-use crate::types::{Desired, Refresh, Subscriber};
+use crate::types::{Desired, Refresh, Subscriber, WholePath};
 
 pub(super) struct Late<'a, F> {
     /// The resource with placeholders.
@@ -61,6 +61,10 @@ impl<'a, F: Fn(&mut Host) -> Result<Resource<'a>>> Desired for Late<'a, F> {
 
     fn subject(&self) -> Option<String> {
         self.draft.subject()
+    }
+
+    fn whole_path(&self) -> Option<WholePath<'_>> {
+        self.draft.whole_path()
     }
 
     fn paths(&self) -> Vec<PathBuf> {

@@ -257,7 +257,7 @@ impl<'a> Item<'a> {
 
     fn of_unknown_type(&self) -> Result<Resource<'a>, Diagnostics> {
         if self.scope.source.skip_unknown {
-            return Ok(self.left_out("unknown type"));
+            return Ok(Resource { is_of_unknown_type: true, ..self.left_out("unknown type") });
         }
         let kind = self.declaration.kind();
         let error = unknown_type(kind, &ResourceKind::ALL.map(ResourceKind::name));

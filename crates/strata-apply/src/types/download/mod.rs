@@ -11,7 +11,7 @@ use std::path::{Path, PathBuf};
 
 use strata_sources::{Download, DownloadError};
 
-use super::{Desired, Refresh, path};
+use super::{Desired, Refresh, WholePath, path};
 use crate::change::Change;
 use crate::diff;
 use crate::host::{Entry, FileKind, Host};
@@ -50,6 +50,10 @@ impl Desired for DownloadedFile {
         self.remote.add_secrets(&mut host.secrets);
         declared_edits::declare(host, &self.file.path, Edit::Whole);
         self.file.prepare(host)
+    }
+
+    fn whole_path(&self) -> Option<WholePath<'_>> {
+        Some(WholePath { sets_content: self.file.replaces, ..self.file.whole_path()? })
     }
 
     fn paths(&self) -> Vec<PathBuf> {

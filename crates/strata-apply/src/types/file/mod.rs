@@ -8,7 +8,7 @@ use std::path::PathBuf;
 use strata_value::secret_content;
 
 use super::path;
-use super::{Desired, Refresh};
+use super::{Desired, Refresh, WholePath};
 use crate::change::Change;
 use crate::host::{Attributes, Entry, FileKind, Host};
 use crate::problem::{Problem, Result};
@@ -77,6 +77,15 @@ impl Desired for File {
             None => {}
         }
         Ok(())
+    }
+
+    fn whole_path(&self) -> Option<WholePath<'_>> {
+        Some(WholePath {
+            path: &self.path,
+            access: Some(&self.access),
+            sets_content: self.source.is_some() && self.replaces,
+            is_validated: self.validate.is_some(),
+        })
     }
 
     fn paths(&self) -> Vec<PathBuf> {

@@ -9,6 +9,7 @@ use strata_value::secret_content;
 
 use crate::change::{Change, Step};
 use crate::host::disk::{self, Temporary};
+use crate::host::journal::{Filling, Stamp};
 use crate::host::{Attributes, Entry, FileKind, Host, Metadata};
 use crate::problem::{Context as _, Problem, Result};
 use crate::schema::command::Command;
@@ -176,18 +177,21 @@ impl Write {
 
 impl Step for Write {
     fn perform(&self, host: &mut Host) -> Result<()> {
-        let fill = |mut file: &fs::File| {
-            file.write_all(&self.content.bytes).or_cannot("write", &self.entry.path)
-        };
+        let path = &self.entry.path;
+        let fill =
+            |mut file: &fs::File| file.write_all(&self.content.bytes).or_cannot("write", path);
+        let filling = || Filling::of_bytes(&self.content.bytes);
         let prepare = || self.prepare(host, fill).map_err(Problem::harmless);
         if !self.in_place {
-            return prepare()?.commit().or_cannot("replace", &self.entry.path);
+            return host.commit(prepare()?, path, filling).or_cannot("replace", path);
         }
         if self.validate.is_some() {
             prepare()?;
         }
-        let written = self.overwrite(host).or_cannot("overwrite", &self.entry.path);
-        written.map_err(|problem| {
+        let action =
+            host.action_of_write(path, Stamp { filling: filling(), attributes: self.attributes });
+        let written = host.noting(path, action, None, || self.overwrite(host));
+        written.or_cannot("overwrite", path).map_err(|problem| {
             problem.help("the file may be incomplete; fix the cause and apply again")
         })
     }
@@ -244,8 +248,10 @@ impl Step for Download {
             Ok(())
         };
         let new = self.write.prepare(host, fill).map_err(Problem::harmless)?;
-        let version = self.remote.version().with_content(sha256);
-        let commit = |_: &mut Host| new.commit().or_cannot("replace", path);
+        let version = self.remote.version().with_content(sha256.clone());
+        let commit = |host: &mut Host| {
+            host.commit(new, path, || Filling::File(sha256)).or_cannot("replace", path)
+        };
         Receipt::around(host, &self.declared_path, std::slice::from_ref(path), version, commit)
     }
 

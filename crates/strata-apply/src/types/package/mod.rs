@@ -97,6 +97,12 @@ impl Desired for Package {
         }
     }
 
+    /// A check would simulate the transaction, which takes a second.
+    fn has_work(&self, host: &mut Host) -> Result<bool> {
+        let manager = self.register(host, false)?;
+        Ok(!state::installed(host, manager, &self.name)?.versions.is_empty())
+    }
+
     fn subject(&self) -> Option<String> {
         Some(self.name.clone())
     }

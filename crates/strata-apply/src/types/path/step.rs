@@ -6,6 +6,7 @@ use rustix::fs::OFlags;
 
 use crate::change::Step;
 use crate::host::disk::{self, Temporary};
+use crate::host::journal::{Filling, PathAction};
 use crate::host::{Attributes, FileKind, Host, Metadata};
 use crate::problem::{Context as _, Result};
 use crate::schema::command::Command;
@@ -30,18 +31,26 @@ impl Step for PathStep {
                 let (new, directory) =
                     Temporary::directory(files, path).or_cannot("create", path)?;
                 label(host, &directory, path, "dir")?;
-                set(directory, *attributes).and_then(|()| new.commit()).or_cannot("create", path)
+                set(directory, *attributes)
+                    .and_then(|()| host.commit(new, path, || Filling::Directory))
+                    .or_cannot("create", path)
             }
-            Self::SetAttributes(path, attributes) => {
-                disk::open_in_place(files, path, OFlags::RDONLY)
-                    .and_then(|file| set(file, *attributes))
-                    .or_cannot("set the attributes of", path)
+            &Self::SetAttributes(ref path, new) => {
+                let change = || {
+                    let file = disk::open_in_place(files, path, OFlags::RDONLY)?;
+                    let old = Attributes::of(&file.metadata()?);
+                    host.noting(path, PathAction::SetAttributes { old, new }, None, || {
+                        set(file, new)
+                    })
+                };
+                change().or_cannot("set the attributes of", path)
             }
             Self::Link { path, target } => Temporary::link(files, path, target)
-                .and_then(Temporary::commit)
+                .and_then(|new| host.commit(new, path, || Filling::of_link(target)))
                 .or_cannot("create", path),
             Self::Remove { path, with_contents } => {
-                disk::remove(files, path, *with_contents).or_cannot("remove", path)
+                let remove = || disk::remove(files, path, *with_contents);
+                host.noting(path, PathAction::Remove, None, remove).or_cannot("remove", path)
             }
         }
     }

@@ -1,6 +1,6 @@
 //! The lines of text for an event, which `apply` and `deploy` share.
 
-use strata_apply::{Event, Mode, Outcome};
+use strata_apply::{Event, Leftover, Mode, Outcome};
 
 use crate::output::brief::painted;
 
@@ -46,6 +46,16 @@ pub(in crate::commands) fn of_event(event: &Event, mode: Mode) -> Vec<Line> {
     }
     lines.extend(event.messages.iter().map(|message| ("", format!("    {message}"))));
     lines
+}
+
+/// Names leftovers in one line. `in_detail`, each gets its own lines, with its reason and its removal.
+pub(in crate::commands) fn of_leftovers(leftovers: &[Leftover], in_detail: bool) -> Vec<Vec<Line>> {
+    let styled = |lines: Vec<String>| lines.into_iter().map(|line| (YELLOW, line)).collect();
+    if in_detail {
+        leftovers.iter().map(|leftover| styled(leftover.details())).collect()
+    } else {
+        Leftover::summary(leftovers, 0).into_iter().map(|line| styled(vec![line])).collect()
+    }
 }
 
 fn detail(event: &Event, mode: Mode) -> String {

@@ -5,6 +5,8 @@ pub(super) mod lines;
 #[cfg(unix)]
 mod print;
 #[cfg(unix)]
+mod project;
+#[cfg(unix)]
 mod run;
 #[cfg(unix)]
 mod source;
@@ -40,10 +42,12 @@ pub(crate) struct PlanArgs {
     #[arg(long)]
     no_guards: bool,
     #[command(flatten)]
+    leftovers: LeftoverArgs,
+    #[command(flatten)]
     source: SourceArgs,
 }
 
-/// Bring this host to the state that a bundle or a Choria CCM manifest describes
+/// Bring this host to the state of a project, a bundle or a Choria CCM manifest
 ///
 /// Everything is validated before the first change. If a resource fails, its dependents are skipped
 /// and the rest continue. A refresh that does not happen is made by the next run.
@@ -63,9 +67,20 @@ pub(crate) struct ApplyArgs {
 }
 
 #[derive(clap::Args, Debug)]
+pub(super) struct LeftoverArgs {
+    /// Remove the files, links and empty directories that have left the configuration, if Strata created
+    /// them and nobody has changed them
+    #[arg(long)]
+    pub(super) prune: bool,
+    /// Leave a leftover on the host, and no longer name it: an id or a path, with `*` and `?` as wildcards
+    #[arg(long, value_name = "ID")]
+    pub(super) forget: Vec<String>,
+}
+
+#[derive(clap::Args, Debug)]
 #[group(skip)]
 struct SourceArgs {
-    /// A bundle or a manifest; `-` is standard input. A manifest and its files can also be a
+    /// The directory of a project, a bundle or a manifest; `-` is standard input. A manifest and its files can also be a
     /// `.tar.gz` at `http(s)://…` or, in NATS, at `obj://BUCKET/NAME`
     #[arg(value_name = "SOURCE")]
     file: PathBuf,
@@ -80,9 +95,19 @@ struct SourceArgs {
 }
 
 impl PlanArgs {
-    /// Returns the source if its site must have the facts of `--node`. Otherwise a site's facts must not reach this host.
+    /// Returns the source if it is a project, or if its site must have the facts of `--node`. Otherwise a site's
+    /// facts must not reach this host.
     pub(crate) fn source_in_site(&self) -> Option<PathBuf> {
-        self.source.context.facts.needs_site().then(|| self.source.file.clone())
+        (self.source.is_project() || self.source.context.facts.needs_site())
+            .then(|| self.source.file.clone())
+    }
+}
+
+impl SourceArgs {
+    fn is_project(&self) -> bool {
+        self.file.as_os_str() != "-"
+            && self.file.is_dir()
+            && !self.file.join("manifest.yaml").exists()
     }
 }
 

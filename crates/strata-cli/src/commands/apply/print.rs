@@ -55,7 +55,12 @@ impl Printer {
         }
     }
 
-    pub(super) fn finish(mut self, run: &Run<'_>, is_interrupted: bool) -> io::Result<()> {
+    pub(super) fn finish(
+        mut self,
+        run: &Run<'_>,
+        is_interrupted: bool,
+        prunes: bool,
+    ) -> io::Result<()> {
         let (not_reached, owed) = (run.not_reached(), run.owed());
         if self.format == Format::Json {
             let mut summary: Json = COUNTS
@@ -67,6 +72,7 @@ impl Printer {
                 std::mem::replace(&mut summary["changed"], self.tally.changes().into());
             summary["interrupted"] = is_interrupted.into();
             (summary["not_reached"], summary["owed"]) = (not_reached.into(), owed.into());
+            summary["leftovers"] = json!(run.leftovers());
             self.write(&json!({ "summary": summary }).to_string());
         } else {
             if is_interrupted {
@@ -80,6 +86,11 @@ impl Printer {
                 }
             }
             if !self.global.quiet {
+                for (style, text) in
+                    lines::of_leftovers(run.leftovers(), prunes || self.global.verbose).concat()
+                {
+                    self.line(style, &text);
+                }
                 self.line("", &self.summary());
             }
         }

@@ -54,11 +54,32 @@ impl PlanArgs {
         options.diffs = self.diff.map_or(options.diffs, Diffs::from);
         let printer = Printer::new(self.format, options.mode, global);
         let name = input::name(&self.source.file);
-        self.source.load(options, site, global, report, |resources, digest, options, sources| {
-            let mut record = Record::new(Trigger::Apply, &name, options);
-            record.digest = Some(digest);
-            execute(resources, options, record, printer, sources, report)
-        })
+        self.source.load(
+            options,
+            site,
+            global,
+            report,
+            |mut resources, digest, options, sources| {
+                if let Some(owner) = &mut resources.owner {
+                    owner.prunes |= self.leftovers.prune;
+                    owner.forget = self.leftovers.forget;
+                } else if self.leftovers.prune || !self.leftovers.forget.is_empty() {
+                    let warning = Diagnostic::warning(
+                        "apply-state",
+                        format!("`{name}` names no project, so it has no leftovers"),
+                    );
+                    report.show(
+                        &warning
+                            .hint("run `strata init` in the project, and compile it again")
+                            .into(),
+                        sources,
+                    );
+                }
+                let mut record = Record::new(Trigger::Apply, &name, options);
+                record.digest = Some(digest);
+                execute(&resources, options, record, printer, sources, report)
+            },
+        )
     }
 }
 
@@ -79,6 +100,10 @@ fn execute(
             return Ok(Status::of_errors(&errors, Run::OPERATIONAL));
         }
     };
+    if let Some(pattern) = run.unused_forget_pattern() {
+        let error = Diagnostic::error("usage", format!("no leftover matches `{pattern}`"));
+        return Err(Failure::Usage(error.hint("`strata plan -v` lists them").into()));
+    }
     let state = HostState::new(options.root.as_deref())?;
     let mut recorder = (options.mode == Mode::Apply).then(|| Recorder::start(&state, record));
     let mut failures = Vec::new();
@@ -94,7 +119,11 @@ fn execute(
         printer.event(&event);
     }
     let is_interrupted = interrupt::flag().load(Ordering::Relaxed);
-    if let Some(recorder) = recorder {
+    if let Some(warning) = run.record_warning() {
+        report.show(&warning.clone().into(), sources);
+    }
+    if let Some(mut recorder) = recorder {
+        recorder.add_ending(&run);
         report.show(&recorder.finish(is_interrupted).1, sources);
     }
     let has_failed = !failures.is_empty();
@@ -108,7 +137,8 @@ fn execute(
             report.show(&Diagnostic { severity: Severity::Warning, ..error }.into(), sources);
         }
     }
-    printer.finish(&run, is_interrupted)?;
+    let prunes = resources.owner.as_ref().is_some_and(|owner| owner.prunes);
+    printer.finish(&run, is_interrupted, prunes)?;
     Ok(match options.mode {
         _ if has_failed || is_interrupted => Status::Operational,
         Mode::Plan if has_work => Status::Found,

@@ -1,9 +1,9 @@
-//! Reads the bundle or manifest to apply.
+//! Reads the project, bundle or manifest to apply.
 
 use std::io::{self, Write as _};
 use std::sync::Arc;
 
-use strata_apply::{ManifestSource, Options, Resources};
+use strata_apply::{ManifestSource, Options, Owner, Resources};
 use strata_ccm::{Document, Manifest};
 use strata_diagnostics::{Diagnostic, Diagnostics, SourceFile, SourceMap};
 use strata_manifest::bundle::Bundle;
@@ -15,14 +15,11 @@ use super::SourceArgs;
 use crate::commands::render::{Outside, Purpose};
 use crate::global::{Global, MessageFormat};
 use crate::input::{self, Notation};
-use crate::remote;
 use crate::report::{Failure, Report, Status};
+use crate::{compiling, remote};
 
 /// A bundle is a tar archive, which starts with the name of its first member.
 const BUNDLE_START: &[u8] = b"catalog.json\0";
-
-const COMPILE: &str =
-    "compile the project with `strata compile DIR --out FILE`, then pass that file";
 
 enum Source {
     /// With its digest.
@@ -38,9 +35,23 @@ impl SourceArgs {
         site: &Settings,
         global: Global,
         report: &Report,
-        run: impl FnOnce(&Resources<'_>, String, &Options, &SourceMap) -> Result<Status, Failure>,
+        run: impl FnOnce(Resources<'_>, String, &Options, &SourceMap) -> Result<Status, Failure>,
     ) -> Result<Status, Failure> {
         options.fetch = self.context.servers.options();
+        if self.is_project() {
+            let sources = Arc::default();
+            let compiled = self.compile(&options, site, &sources, report);
+            report.list_files(global.verbose, &sources);
+            return match compiled {
+                Ok(bundle) => run(
+                    self.resources_of(&bundle, &options)?,
+                    bundle.digest().to_string(),
+                    &options,
+                    &sources,
+                ),
+                Err(failure) => Ok(compiling::show(failure, report, &sources)),
+            };
+        }
         // Not `servers.fetcher()`, which would let a signal end the run in the middle of a resource.
         let mut outside = self.context.outside(&self.file, Fetcher::new(options.fetch.clone()));
         let (sources, mut warnings) = (SourceMap::default(), Diagnostics::new());
@@ -50,7 +61,7 @@ impl SourceArgs {
         };
         let file = match self.read(&mut outside, &options, &sources) {
             Ok(Source::Bundle(resources, digest)) => {
-                return run(&resources, digest, &options, &sources);
+                return run(resources, digest, &options, &sources);
             }
             Ok(Source::Manifest(file)) => file,
             Err(errors) => return Ok(refuse(&errors)),
@@ -69,7 +80,7 @@ impl SourceArgs {
         warnings.extend(outside.warnings());
         report.show(&warnings, &sources);
         report.list_files(global.verbose, &sources);
-        let manifest = match loaded.map_err(|errors| refuse(&errors)) {
+        let mut manifest = match loaded.map_err(|errors| refuse(&errors)) {
             Ok(_) if warnings.has_errors() => return Ok(Status::Invalid),
             Ok(manifest) => manifest,
             Err(_) if outside.has_server_failed() => return Ok(Status::Operational),
@@ -78,7 +89,8 @@ impl SourceArgs {
         report.may_go_on()?;
         show_message(&manifest.pre_message, global, report);
         let digest = Record::digest_of(file.text().as_bytes());
-        let status = run(&manifest.resources, digest, &options, &sources)?;
+        manifest.resources.owner = Owner::manifest(&self.file);
+        let status = run(manifest.resources, digest, &options, &sources)?;
         report.show(&outside.warnings(), &sources);
         if status != Status::Invalid {
             show_message(&manifest.post_message, global, report);
@@ -100,11 +112,7 @@ impl SourceArgs {
             Err(usage(format!("`{name}` is {what}, not a bundle or a manifest"), help))
         };
         if self.file.as_os_str() != "-" && self.file.is_dir() {
-            let has_manifest = self.file.join("manifest.yaml").exists();
-            return wrong(
-                "a directory",
-                if has_manifest { "pass the `manifest.yaml` in it" } else { COMPILE },
-            );
+            return wrong("a directory", "pass the `manifest.yaml` in it");
         }
         let bytes = input::bytes(&self.file).map_err(|error| *error)?;
         if bytes.is_empty() {
@@ -125,7 +133,7 @@ impl SourceArgs {
         let (problem, help) = match Document::read(file, Document::DATA_KEY) {
             Ok(document) if Manifest::is_manifest(&document) => return None,
             _ if Notation::of_path(&self.file) == Some(Notation::Hcl) => {
-                ("is HCL, not a bundle or a manifest", COMPILE)
+                ("is HCL, not a bundle or a manifest", "pass the directory of the project")
             }
             Ok(_) => (
                 "is not a bundle, and has no `ccm` section",
@@ -139,15 +147,22 @@ impl SourceArgs {
     fn bundle(&self, bytes: &[u8], options: &Options) -> Result<Source, Diagnostics> {
         let bundle =
             Bundle::read(bytes).map_err(|damage| damage.diagnostic(&input::name(&self.file)))?;
-        if let Some(option) = self.context.rendering_option() {
+        if let Some(option) = self.context.given().next() {
             let help = "remove it; a bundle gets its facts and data from `strata compile`";
             return Err(usage(format!("`{option}` only applies to manifests"), help));
         }
+        Ok(Source::Bundle(self.resources_of(&bundle, options)?, bundle.digest().to_string()))
+    }
+
+    fn resources_of(
+        &self,
+        bundle: &Bundle,
+        options: &Options,
+    ) -> Result<Resources<'static>, Diagnostics> {
         if !self.any_host {
-            options.check_host(&bundle)?;
+            options.check_host(bundle)?;
         }
-        let resources = Resources::of_catalog(bundle.catalog(), self.skip_unknown)?;
-        Ok(Source::Bundle(resources, bundle.digest().to_string()))
+        Resources::of_bundle(bundle, self.skip_unknown)
     }
 }
 

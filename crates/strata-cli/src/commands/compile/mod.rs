@@ -99,6 +99,12 @@ impl Args {
         Ok(self)
     }
 
+    /// Only a site's bundles name their project. Others depend on nothing but their state and their host.
+    fn recorded_project(&self) -> Option<bundle::Project> {
+        let identity = self.project.identity();
+        identity.has_site_file.then(|| identity.project())
+    }
+
     fn compile_one(
         &self,
         out: &Path,
@@ -107,7 +113,8 @@ impl Args {
     ) -> Result<Status, manifest::Failure> {
         let project = self.project.open(&self.host, self.servers.options(), sources, report)?;
         let host = self.host.one(sources)?;
-        let bundle = compile(&project, &host, &host.facts(sources)?)?;
+        let bundle =
+            compile(&project, self.recorded_project().as_ref(), &host, &host.facts(sources)?)?;
         report.show(&project.warnings(), sources);
         store::write_one(out, &bundle, self.replace).map(|()| Status::Success)
     }
@@ -125,8 +132,10 @@ impl Args {
         let is_new = !out.exists();
         let store = BundleDirectory::create(out, self.replace)?;
         let batch = HostBatch { project: &project, hosts: &hosts, sources };
+        let recorded = self.recorded_project();
         let outcome = batch.run(global, |host, facts| {
-            store.put(format!("{}.bundle", host.name).as_ref(), &compile(&project, host, facts)?)
+            let bundle = compile(&project, recorded.as_ref(), host, facts)?;
+            store.put(format!("{}.bundle", host.name).as_ref(), &bundle)
         });
         let status = outcome.report("compiled", store.notes(), report, sources);
         store.sync()?;
@@ -140,12 +149,15 @@ impl Args {
 
 fn compile(
     project: &ProjectCompiler<'_>,
+    recorded: Option<&bundle::Project>,
     host: &ProjectHost,
     facts: &Value,
 ) -> Result<Encoded, manifest::Failure> {
     let catalog = project.compile(&host.name, facts)?;
-    bundle::encode_for(&catalog, host.recorded_name(facts)).map_err(|error| manifest::Failure {
-        diagnostics: vec![Diagnostic::error("bundle-value", error.to_string())],
-        cause: Cause::Configuration,
+    bundle::encode_in(&catalog, host.recorded_name(facts), recorded).map_err(|error| {
+        manifest::Failure {
+            diagnostics: vec![Diagnostic::error("bundle-value", error.to_string())],
+            cause: Cause::Configuration,
+        }
     })
 }

@@ -60,9 +60,7 @@ impl<'a> BundleDirectory<'a> {
         if self.may_replace {
             self.publisher.replace(name, &bytes, &new.bytes).map_err(write_error)?;
             self.replaced.fetch_add(1, Ordering::Relaxed);
-        } else if Bundle::read(&bytes)
-            .is_ok_and(|old| old.host().is_none() && old.digest() == new.digest)
-        {
+        } else if only_lacks_names(&bytes, new) {
             self.nameless.fetch_add(1, Ordering::Relaxed);
         } else {
             // Without the file's name, all hosts share one error.
@@ -82,7 +80,10 @@ impl<'a> BundleDirectory<'a> {
         let counts = [
             (&self.replaced, "replaced"),
             (&self.kept, "unchanged"),
-            (&self.nameless, "unchanged, but without a host name; `--replace` adds it"),
+            (
+                &self.nameless,
+                "unchanged, but without the name of the host or the project; `--replace` adds it",
+            ),
         ];
         let counts = counts.map(|(count, what)| (count.load(Ordering::Relaxed), what)).into_iter();
         counts
@@ -90,6 +91,16 @@ impl<'a> BundleDirectory<'a> {
             .map(|(count, what)| format!("{count} {what}"))
             .collect()
     }
+}
+
+/// Whether an existing bundle is the same as a new one, apart from the names that it lacks.
+fn only_lacks_names(existing: &[u8], new: &Encoded) -> bool {
+    let (Ok(old), Ok(new)) = (Bundle::read(existing), Bundle::read(&new.bytes)) else {
+        return false;
+    };
+    old.digest() == new.digest()
+        && old.project().is_none()
+        && old.host().is_none_or(|host| new.host() == Some(host))
 }
 
 /// Writes the bundle of `--out`. Without `may_replace`, even an equal bundle is in the way.

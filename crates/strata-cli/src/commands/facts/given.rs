@@ -2,7 +2,7 @@
 //!
 //! In every command, later sources win: the machine, the environment, the file, and single facts.
 
-use std::path::PathBuf;
+use std::path::{Path, PathBuf};
 
 use strata_diagnostics::{Diagnostic, Diagnostics, SourceMap};
 use strata_facts::built_in_facts;
@@ -55,6 +55,11 @@ impl FactArgs {
     /// Whether only the site can have the facts of `--node`.
     pub(in crate::commands) fn needs_site(&self) -> bool {
         self.host.node().is_some() && self.facts.is_none() && !self.host.is_given()
+    }
+
+    /// Returns the arguments of `--node` and `--facts`.
+    pub(in crate::commands) fn node_and_file(&self) -> (Option<&str>, Option<&Path>) {
+        (self.host.node(), self.facts.as_deref())
     }
 
     /// Returns each option, and whether it is given.

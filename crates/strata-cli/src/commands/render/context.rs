@@ -44,6 +44,13 @@ pub(in crate::commands) struct ContextArgs {
     registration: String,
 }
 
+/// The arguments of `--node`, `--facts` and `--fact`.
+pub(in crate::commands) struct HostOptions<'a> {
+    pub node: Option<&'a str>,
+    pub facts: Option<&'a Path>,
+    pub single: &'a [String],
+}
+
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(in crate::commands) enum Purpose {
     Render,
@@ -70,8 +77,19 @@ impl ContextArgs {
         Outside::of(file, fetcher, &self.registration)
     }
 
-    /// Returns the first given option that only affects rendering.
-    pub(in crate::commands) fn rendering_option(&self) -> Option<&'static str> {
+    /// Returns the options that describe a host. The error is a given option that a project does not take.
+    pub(in crate::commands) fn of_host(&self) -> Result<HostOptions<'_>, &'static str> {
+        if let Some(other) =
+            self.given().find(|name| !["--node", "--facts", "--fact"].contains(name))
+        {
+            return Err(other);
+        }
+        let (node, facts) = self.facts.node_and_file();
+        Ok(HostOptions { node, facts, single: &self.fact })
+    }
+
+    /// Lists the given options that only affect rendering.
+    pub(in crate::commands) fn given(&self) -> impl Iterator<Item = &'static str> {
         let own = [
             ("--data-file", !self.data.is_empty()),
             ("--hiera", self.hiera.is_some()),
@@ -81,7 +99,7 @@ impl ContextArgs {
         ];
         own.into_iter()
             .chain(self.facts.options())
-            .find_map(|(name, is_given)| is_given.then_some(name))
+            .filter_map(|(name, is_given)| is_given.then_some(name))
     }
 
     pub(in crate::commands) fn load<'o>(

@@ -27,6 +27,8 @@ use crate::output::{self, Format, as_data};
 use crate::remote;
 use crate::report::{Failure, Report, Status};
 use context::Context;
+#[cfg(unix)]
+pub(super) use context::HostOptions;
 pub(super) use context::{ContextArgs, Purpose};
 use template::Engine;
 pub(super) use world::Outside;

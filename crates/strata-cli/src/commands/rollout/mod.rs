@@ -16,7 +16,7 @@ use std::path::PathBuf;
 
 use clap::ValueEnum;
 
-use super::apply::Diff;
+use super::apply::{Diff, LeftoverArgs};
 use crate::compiling::{HostArgs, ProjectArgs};
 use crate::remote;
 
@@ -39,6 +39,8 @@ pub(crate) struct DeployArgs {
     /// Limit each run to these resources and their dependencies; `*` and `?` are wildcards
     #[arg(long, value_name = "ID")]
     only: Vec<String>,
+    #[command(flatten)]
+    leftovers: LeftoverArgs,
     /// Finish this many hosts, or this share of them, before the next ones start: `5` or `10%`
     #[arg(long, value_name = "SIZE")]
     batch: Option<String>,
@@ -137,6 +139,8 @@ pub(crate) struct PublishArgs {
     /// Then delete all but the last N releases, which include this one [default: delete nothing]
     #[arg(long, value_name = "N", help_heading = "Release")]
     keep: Option<NonZeroUsize>,
+    #[command(flatten)]
+    leftovers: LeftoverArgs,
     #[command(flatten)]
     host: HostArgs,
     #[command(flatten)]

@@ -73,6 +73,10 @@ impl PublishArgs {
         options.allows_plaintext = self.plaintext;
         options.sequence = self.sequence;
         options.keep = self.keep;
+        let project = self.project.identity().project();
+        options.project = Some(project.name);
+        options.prunes = project.prunes || self.leftovers.prune;
+        options.forget.clone_from(&self.leftovers.forget);
         options.keeps_other_hosts =
             self.host.is_selected() || self.rollback.is_none() && self.host.from.facts.is_some();
         let key = SigningKey::read(&self.key)?;

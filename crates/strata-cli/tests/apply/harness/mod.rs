@@ -118,10 +118,13 @@ impl Host {
         found
     }
 
-    /// Describes the state directory without the records of runs, which differ each time.
+    /// Describes the state directory without the records of runs and of resources, which differ each time.
     pub(crate) fn state(&self) -> BTreeMap<String, String> {
         let mut all = self.snapshot("/var/lib/strata");
-        all.retain(|path, _| !path.starts_with("/var/lib/strata/runs"));
+        all.retain(|path, _| {
+            !path.starts_with("/var/lib/strata/runs")
+                && !path.starts_with("/var/lib/strata/managed")
+        });
         all
     }
 
@@ -173,7 +176,8 @@ impl Host {
         let subcommand = *subcommand.expect("the subcommand must come first");
         let mut command = self.launcher(self.kind == Kind::System, "/m");
         command.args([if self.kind == Kind::System { "strata" } else { STRATA }, subcommand]);
-        if self.kind != Kind::System && matches!(subcommand, "plan" | "apply") {
+        if self.kind != Kind::System && matches!(subcommand, "plan" | "apply" | "agent" | "status")
+        {
             let has_root = arguments.iter().any(|word| word.starts_with("--root"));
             assert!(!has_root, "the harness chooses `--root`");
             command.arg("--root").arg(self.path("/"));

@@ -5,11 +5,12 @@ mod idle;
 mod killed;
 mod killed_types;
 mod random;
+mod rollbacks;
 mod secrets;
 mod true_plan;
 
 /// Writes a resource in HCL. `; ` separates its attributes.
-fn resource(id: &str, attributes: &str) -> String {
+pub(crate) fn resource(id: &str, attributes: &str) -> String {
     let (ty, name) = id.split_once('.').unwrap();
     format!("resource {ty:?} {name:?} {{\n{}\n}}\n", attributes.replace("; ", "\n"))
 }

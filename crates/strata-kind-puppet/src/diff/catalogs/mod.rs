@@ -32,6 +32,7 @@ mod host;
 mod missing;
 mod order;
 mod private;
+mod purge;
 mod reach;
 mod reads;
 mod ruby_helpers;

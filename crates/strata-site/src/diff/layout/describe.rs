@@ -87,7 +87,8 @@ impl LayoutOptions<'_> {
 
     /// Whether a resource still exists after an edit has removed it from the configuration.
     fn outlives_removal(&self, edit: &Edit) -> bool {
-        self.unmanages(edit) || !matches!(edit.fate, None | Some(ResourceFate::Destroyed))
+        self.unmanages(edit)
+            || !matches!(edit.fate, None | Some(ResourceFate::Destroyed | ResourceFate::Purged(_)))
     }
 
     /// Describes the members that a list gains or loses, or one member that replaces another.

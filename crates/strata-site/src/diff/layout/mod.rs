@@ -215,7 +215,11 @@ impl LayoutOptions<'_> {
 
     /// Whether an edit says that a resource leaves the configuration, and stays on the host.
     fn unmanages(&self, edit: &Edit) -> bool {
-        !self.are_peers && !self.has_plans() && self.is_resource(edit) && edit.drops_resource()
+        !self.are_peers
+            && !self.has_plans()
+            && self.is_resource(edit)
+            && edit.drops_resource()
+            && edit.fate.is_none()
     }
 }
 

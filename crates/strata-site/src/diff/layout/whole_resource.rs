@@ -32,6 +32,9 @@ impl LayoutOptions<'_> {
             (Some(ResourceFate::MovedTo(address)), _) => &format!("moved to {address}"),
             (Some(ResourceFate::Forgotten), _) => UNMANAGED,
             (Some(ResourceFate::Destroyed), _) => "DESTROYED",
+            (Some(ResourceFate::Purged(directory)), _) => {
+                &format!("DELETED by the purge of {directory}")
+            }
             // An output is described like any other value.
             _ if type_of(&edit.key) == "output" => return None,
             (_, Kind::Added) => return Some(self.new_resource_detail(edit)),

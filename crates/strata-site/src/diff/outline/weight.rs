@@ -55,7 +55,9 @@ impl Weight {
             return Self::Failure;
         }
         let is_retired_host = edit.kind == Kind::Removed && edit.is_of_presence();
-        if is_retired_host || edit.fate == Some(ResourceFate::Destroyed) {
+        if is_retired_host
+            || matches!(edit.fate, Some(ResourceFate::Destroyed | ResourceFate::Purged(_)))
+        {
             return Self::Removal;
         }
         if edit.is_vague() {

@@ -22,7 +22,7 @@ use crate::properties::Properties;
 use crate::schema::claims::{Claims, Declared};
 use crate::schema::command::Command;
 use crate::secret::Text;
-use crate::types::{Desired, Refresh, path};
+use crate::types::{Desired, Refresh, WholePath, path};
 
 const ATTRIBUTE: &str = "user.strata.post";
 
@@ -84,6 +84,10 @@ impl Desired for Processed {
         change.diff.take_if(|_| host.options.diffs != Diffs::All);
         let unprocessed = std::mem::take(&mut change.steps);
         Ok(change.action("runs `post`").step(Process { file: self.clone(), entry, unprocessed }))
+    }
+
+    fn whole_path(&self) -> Option<WholePath<'_>> {
+        Some(WholePath::new(&self.path))
     }
 
     fn paths(&self) -> Vec<PathBuf> {

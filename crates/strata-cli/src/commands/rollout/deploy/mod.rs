@@ -24,6 +24,7 @@ use crate::global::Global;
 use crate::report::{Failure, Report, Status};
 use crate::{directories, interrupt, remote};
 use compiler::Compiler;
+use print::Printer;
 
 pub(crate) fn run(
     mut args: DeployArgs,
@@ -37,6 +38,10 @@ pub(crate) fn run(
     let root_module = args.project.root_module();
     let mut options = args.options()?;
     options.is_strict = global.strict;
+    let mut identity = args.project.identity().project();
+    identity.prunes |= args.leftovers.prune;
+    let printer = Printer { global, prunes: identity.prunes };
+    options.project = Some(identity);
     if !args.host.is_selected() && !root_module.exists() {
         let message = format!("cannot find the directory `{}`", root_module.display());
         let error = Diagnostic::error("usage", message)
@@ -105,11 +110,11 @@ pub(crate) fn run(
     }
     count_warnings(&targets, report);
     if !args.yes || report.may_go_on().is_err() {
-        print::results(targets.iter(), Mode::Plan, global)?;
+        printer.results(targets.iter(), Mode::Plan)?;
     }
     report.may_go_on()?;
     if !args.plan {
-        roll_out(&deployment, &mut targets, !args.yes, global, report)?;
+        roll_out(&deployment, &mut targets, !args.yes, printer, report)?;
         count_warnings(&targets, report);
     }
     Ok(match of_compiling {
@@ -128,7 +133,7 @@ fn roll_out(
     deployment: &Deployment<'_>,
     targets: &mut [Target],
     asks: bool,
-    global: Global,
+    printer: Printer,
     report: &Report,
 ) -> Result<(), Failure> {
     let mut has_results = false;
@@ -152,11 +157,11 @@ fn roll_out(
         has_results |= due(targets) == 0 || targets.iter().any(has_news);
         if asks && due(targets) > 0 {
             let open = targets.iter().filter(|target| target.is_due() || target.has_failed());
-            print::results(open, Mode::Plan, global)?;
+            printer.results(open, Mode::Plan)?;
         }
     }
     if has_results || !asks {
-        print::results(targets.iter(), Mode::Apply, global)?;
+        printer.results(targets.iter(), Mode::Apply)?;
     }
     Ok(())
 }
@@ -206,6 +211,8 @@ impl DeployArgs {
         options.counts_unreachable = self.stop_if_unreachable;
         options.programs.clone_from(&self.program);
         options.only.clone_from(&self.only);
+        options.forget.clone_from(&self.leftovers.forget);
+        options.only_plans = self.plan;
         options.jobs = self.jobs.into();
         options.diffs = self.diff.into();
         options.interrupt = Some(interrupt::flag());

@@ -11,21 +11,30 @@ use crate::global::{Global, MessageFormat};
 use crate::output::print_result;
 use crate::report::{self, Status};
 
-/// With `--quiet`, it prints only failures.
-pub(super) fn results<'t>(
-    targets: impl Iterator<Item = &'t Target>,
-    mode: Mode,
-    global: Global,
-) -> Result<(), report::Failure> {
-    let targets: Vec<_> = targets.collect();
-    let items: Items<'_> =
-        targets.iter().map(|target| (&*target.name, items(target, mode, global))).collect();
-    let summary = summary(&targets, mode);
-    let written = print_result(Status::Success, |out| {
-        groups::print(&items, global, out)?;
-        if global.quiet { Ok(()) } else { writeln!(out, "{summary}") }
-    });
-    written.map(drop)
+#[derive(Clone, Copy)]
+pub(super) struct Printer {
+    pub global: Global,
+    /// Whether the hosts prune. Each leftover that stays then says why.
+    pub prunes: bool,
+}
+
+impl Printer {
+    /// With `--quiet`, it prints only failures.
+    pub(super) fn results<'t>(
+        self,
+        targets: impl Iterator<Item = &'t Target>,
+        mode: Mode,
+    ) -> Result<(), report::Failure> {
+        let targets: Vec<_> = targets.collect();
+        let items: Items<'_> =
+            targets.iter().map(|target| (&*target.name, items(target, mode, self))).collect();
+        let summary = summary(&targets, mode);
+        let written = print_result(Status::Success, |out| {
+            groups::print(&items, self.global, out)?;
+            if self.global.quiet { Ok(()) } else { writeln!(out, "{summary}") }
+        });
+        written.map(drop)
+    }
 }
 
 /// A terminal has a line of progress instead.
@@ -43,7 +52,7 @@ pub(super) fn log(target: &Target, has_ended: bool) {
     super::say(&format!("{}: {word}\n", lines::shown("", &target.name, false)));
 }
 
-fn items(target: &Target, mode: Mode, global: Global) -> Vec<Vec<Line>> {
+fn items(target: &Target, mode: Mode, Printer { global, prunes }: Printer) -> Vec<Vec<Line>> {
     if mode == Mode::Apply && target.is_due() {
         let detail = if target.has_changes() { ": its changes remain" } else { "" };
         return vec![vec![(YELLOW, format!("  not started{detail}"))]];
@@ -52,8 +61,9 @@ fn items(target: &Target, mode: Mode, global: Global) -> Vec<Vec<Line>> {
         target.events.iter().filter(|event| !global.quiet || event.outcome == Outcome::Failed);
     let mut items: Vec<_> = events.map(|event| lines::of_event(event, mode)).collect();
     if !global.quiet {
-        for resource in &target.unmanaged {
-            items.push(vec![("", format!("  {resource}  no longer managed"))]);
+        for item in lines::of_leftovers(&target.leftovers, prunes || global.verbose) {
+            items
+                .push(item.into_iter().map(|(style, text)| (style, format!("  {text}"))).collect());
         }
         if mode == Mode::Plan && target.is_due() {
             items.extend(target.steps.iter().map(|step| vec![("", format!("> {step}"))]));

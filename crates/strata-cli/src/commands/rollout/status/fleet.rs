@@ -8,9 +8,9 @@ use std::time::{Duration, Instant};
 use serde_json::{Value as Json, json};
 use strata_diagnostics::{Diagnostics, SourceMap, count};
 use strata_repository::Settings;
-use strata_rollout::ReleaseStore;
 use strata_rollout::fleet::{FleetHost, FleetStatus, Standing};
 use strata_rollout::release::Signers;
+use strata_rollout::{Record, ReleaseStore};
 
 use super::State;
 use crate::commands::apply::lines::{GREEN, RED, YELLOW, shown};
@@ -105,9 +105,16 @@ impl State for FleetStatus {
             shown("", &self.release.to_string(), false),
             shown("", &self.published, false)
         )?;
-        let is_shown = |host: &&FleetHost| global.verbose || host.standing != Standing::Current;
-        let items: Items<'_> =
-            self.hosts.iter().filter(is_shown).map(|host| (&*host.name, items(host))).collect();
+        let mut items = Items::new();
+        for host in &self.hosts {
+            let is_shown = global.verbose || host.standing != Standing::Current;
+            let mut own = if is_shown { standing_items(host) } else { Vec::new() };
+            let runs = host.report.iter().flat_map(|report| &report.runs);
+            own.extend(runs.flat_map(Record::leftover_lines).map(|line| vec![(YELLOW, line)]));
+            if !own.is_empty() {
+                items.push((&*host.name, own));
+            }
+        }
         groups::print(&items, global, out)?;
         writeln!(
             out,
@@ -123,7 +130,7 @@ fn hosts_with(fleet: &FleetStatus, standing: Standing) -> usize {
     fleet.hosts.iter().filter(|host| host.standing == standing).count()
 }
 
-fn items(host: &FleetHost) -> Vec<Vec<(&'static str, String)>> {
+fn standing_items(host: &FleetHost) -> Vec<Vec<(&'static str, String)>> {
     let found = STANDINGS.iter().find(|it| it.0 == host.standing);
     let (_, words, style) = *found.expect("the table has every standing");
     let line = |cause: &String| match host.standing {

@@ -4,11 +4,12 @@ use std::io::{self, Write};
 use std::path::Path;
 
 use serde_json::{Value as Json, json};
+use strata_apply::Leftover;
 use strata_diagnostics::Diagnostics;
 use strata_rollout::{HostState, Pause, Record, Trigger};
 
 use super::State;
-use crate::commands::apply::lines::{Line, RED, YELLOW, shown};
+use crate::commands::apply::lines::{Line, RED, YELLOW, of_leftovers, shown};
 use crate::global::Global;
 
 pub(super) struct Host {
@@ -18,6 +19,7 @@ pub(super) struct Host {
     is_personal: bool,
     /// Each subscriber, with the resource that has changed.
     owed: Vec<(String, String)>,
+    leftovers: Vec<Leftover>,
     pause: Option<Pause>,
 }
 
@@ -27,8 +29,18 @@ impl Host {
         let runs = state.last_runs()?;
         let is_open = runs.first().is_some_and(|run| !run.finished && run.error.is_none());
         let is_running = is_open && state.directory().is_locked()?;
+        let mut problems = state.doubts(&runs)?;
+        let leftovers = state.directory().leftovers().unwrap_or_else(|errors| {
+            problems.extend(
+                errors
+                    .into_iter()
+                    .map(|error| format!("the leftovers are unknown: {}", error.message)),
+            );
+            Vec::new()
+        });
         Ok(Self {
-            problems: state.doubts(&runs)?,
+            problems,
+            leftovers,
             runs,
             is_running,
             is_personal: state.is_personal(),
@@ -53,7 +65,7 @@ impl State for Host {
             .iter()
             .map(|(id, cause)| json!({ "resource": id, "because": cause }))
             .collect();
-        json!({ "runs": self.runs, "running": self.is_running, "owed": owed, "paused": self.pause, "problems": self.problems })
+        json!({ "runs": self.runs, "running": self.is_running, "owed": owed, "paused": self.pause, "problems": self.problems, "leftovers": self.leftovers })
     }
 
     fn print(&self, global: Global, out: &mut dyn Write) -> io::Result<()> {
@@ -71,6 +83,7 @@ impl State for Host {
             lines.extend(of_run(run, at == 0 && self.is_running));
         }
         lines.extend(self.problems.iter().map(|problem| (RED, problem.clone())));
+        lines.extend(of_leftovers(&self.leftovers, global.verbose).concat());
         for (id, cause) in &self.owed {
             lines.push((
                 YELLOW,

@@ -8,7 +8,7 @@ use strata_puppet::catalog::{Resource, forms};
 use strata_puppet::opaque::comparable;
 use strata_site::diff::change::edit_without_values;
 use strata_site::diff::subject::is_absent;
-use strata_site::diff::{Edit, Kind, attributes};
+use strata_site::diff::{Edit, Kind, ResourceFate, attributes};
 use strata_site::model::Location;
 use strata_value::Value;
 
@@ -16,7 +16,7 @@ use super::HostPair;
 use crate::catalog::{Unlogged, reason_of};
 use crate::diff::catalogs::changes::{SideLocation, possible_edit};
 use crate::diff::catalogs::contents::{FORMS, of_file};
-use crate::diff::catalogs::{order, served};
+use crate::diff::catalogs::{order, purge, served};
 
 /// The name by which resources are matched.
 #[derive(PartialEq, Eq, Hash)]
@@ -59,7 +59,7 @@ impl HostPair<'_> {
                 unmatched.get_mut(&ResourceName::of(resource)).and_then(VecDeque::pop_front)
             };
             let Some(earlier) = earlier else {
-                self.add_one_sided(DiffSide::New, resource);
+                self.add_one_sided(DiffSide::New, resource, None);
                 continue;
             };
             let pair = OldAndNew { old: earlier, new: resource };
@@ -81,10 +81,12 @@ impl HostPair<'_> {
                 self.mark_moot(first_change, pair, containers.contains(&position));
             }
         }
+        let mut paths = None;
         for resource in &old[common_start..] {
             let left_over = &unmatched[&ResourceName::of(resource)];
             if left_over.iter().any(|other| std::ptr::eq(*other, resource)) {
-                self.add_one_sided(DiffSide::Old, resource);
+                let paths = paths.get_or_insert_with(|| purge::managed_paths(new));
+                self.add_one_sided(DiffSide::Old, resource, purge::fate(resource, paths));
             }
         }
     }
@@ -100,7 +102,7 @@ impl HostPair<'_> {
     }
 
     /// Adds a resource that only `side` has.
-    fn add_one_sided(&mut self, side: DiffSide, resource: &Resource) {
+    fn add_one_sided(&mut self, side: DiffSide, resource: &Resource, fate: Option<ResourceFate>) {
         let mut kind = match side {
             DiffSide::Old => Kind::Removed,
             DiffSide::New => Kind::Added,
@@ -119,7 +121,7 @@ impl HostPair<'_> {
             Kind::Added => attributes::of_new(&resource.reference(), &resource.parameters, FORMS),
             _ => edit_without_values(&resource.reference(), kind),
         };
-        self.push(resource, Edit { doubt, ..edit }, cause, self.locate(side, resource.span));
+        self.push(resource, Edit { doubt, fate, ..edit }, cause, self.locate(side, resource.span));
         if let Some(change) = self.changes.last_mut() {
             change.was_absent = kind == Kind::Removed && is_absent(resource.parameter("ensure"));
         }

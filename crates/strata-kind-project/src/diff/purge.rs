@@ -1,0 +1,49 @@
+//! Tells whether a `directory` with `purge` deletes a file that leaves a project.
+
+use strata_site::diff::ResourceFate;
+use strata_site::diff::purge::{ManagedPaths, Purge};
+use strata_site::diff::subject::is_absent;
+use strata_value::{Key, Value};
+
+use crate::catalog::CompiledResource;
+
+pub(super) fn managed_paths(resources: &[CompiledResource]) -> ManagedPaths<'_> {
+    let mut paths = ManagedPaths::default();
+    for resource in resources {
+        let is_set = |name: &str| attribute(resource, name).and_then(Value::as_bool) == Some(true);
+        if let Some(path) = path_of(resource) {
+            let purge = is_set("purge")
+                .then(|| Purge { id: resource.id.clone(), is_recursive: is_set("recurse") });
+            paths.add(path, purge);
+        }
+    }
+    paths
+}
+
+/// `paths` are those of the `new` resources.
+pub(super) fn fate(
+    old: &CompiledResource,
+    paths: &ManagedPaths<'_>,
+    new: &[CompiledResource],
+) -> Option<ResourceFate> {
+    if !matches!(old.ty.as_str(), Some("file" | "symlink")) || is_absent(attribute(old, "ensure")) {
+        return None;
+    }
+    let path = path_of(old)?;
+    paths.fate_of(path).filter(|_| !new.iter().any(|directory| has_in_source(directory, path)))
+}
+
+/// Whether a file has moved into the `source` of a directory.
+fn has_in_source(directory: &CompiledResource, file: &str) -> bool {
+    let inside = path_of(directory).and_then(|top| strata_files::path::below(top, file));
+    let files = attribute(directory, "source").and_then(Value::as_map);
+    inside.zip(files).is_some_and(|(inside, files)| files.get(Key::new(inside)).is_some())
+}
+
+fn path_of(resource: &CompiledResource) -> Option<&str> {
+    attribute(resource, "path")?.as_str()
+}
+
+fn attribute<'r>(resource: &'r CompiledResource, name: &str) -> Option<&'r Value> {
+    resource.attributes.get(Key::new(name))
+}

@@ -1,0 +1,52 @@
+//! What a release tells a host about its [leftovers](strata_apply::Leftover).
+//!
+//! That is in the index and not in the bundle, so that an earlier agent, which ignores it, can still read the bundle.
+//! A rollback can set it too, although it cannot decrypt the bundle.
+
+use std::ops::RangeInclusive;
+
+use serde::{Deserialize, Serialize};
+use strata_apply::Owner;
+
+/// A host that has missed more rollbacks than these only names what the oldest have left.
+const MAX_ROLLBACKS: usize = 16;
+
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(default)]
+pub(crate) struct Ownership {
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub project: Option<String>,
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    pub prune: bool,
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub forget: Vec<String>,
+    /// The releases that rollbacks have undone. Later releases keep the list, since a host may miss the rollback.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub undone: Vec<RangeInclusive<u64>>,
+}
+
+impl Ownership {
+    pub(crate) fn owner(&self, release: u64) -> Option<Owner> {
+        let mut owner = Owner::project(self.project.as_deref()?);
+        owner.prunes = self.prune;
+        owner.forget.clone_from(&self.forget);
+        owner.release = Some(release);
+        owner.undone.clone_from(&self.undone);
+        Some(owner)
+    }
+
+    /// Returns the undone releases after a rollback to this one, which undoes the `later` ones.
+    ///
+    /// Suppose that 3 is a rollback to 1, and so has undone 2. A rollback to 2 then undoes only 3.
+    pub(super) fn undone_with(&self, later: RangeInclusive<u64>) -> Vec<RangeInclusive<u64>> {
+        let mut undone = self.undone.clone();
+        if !later.is_empty() {
+            undone.push(later);
+        }
+        undone.split_off(undone.len().saturating_sub(MAX_ROLLBACKS))
+    }
+
+    pub(super) fn has_undone_all(&self, mut releases: RangeInclusive<u64>) -> bool {
+        releases.all(|number| self.undone.iter().any(|range| range.contains(&number)))
+    }
+}

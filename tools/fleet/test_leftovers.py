@@ -1,0 +1,99 @@
+"""What has left a project, as `deploy`, `publish` and the agent see it."""
+
+from lab import Lab, soon
+from systemd import server
+from test_deploy import fleet
+from upgrade import managed_agent
+
+EXTRA = 'resource "file" "extra" {\npath = "/srv/extra"\ncontent = "x"\n}'
+NGINX = """
+    resource "package" "nginx" {}
+    resource "service" "nginx" {
+      depends_on = [resource.package.nginx]
+      health_check { command = "/usr/sbin/nginx -t" }
+    }
+"""
+BAD_SITE = """
+    resource "file" "zz_site" {
+      path       = "/etc/nginx/conf.d/site.conf"
+      content    = "no such directive;\\n"
+      depends_on = [resource.package.nginx]
+      notify     = [resource.service.nginx]
+    }
+"""
+
+
+def test_a_rollback_brings_a_broken_service_back(lab: Lab) -> None:
+    host = managed_agent(lab, ["web", "systemd"])
+    host.write("/etc/strata/signers", lab.sh(f"cat {lab.key}.pub"))
+    with server(host) as systemd:
+        systemd.sh("apt-get update -qq")
+        (lab.site / "main.hcl").write_text(NGINX)
+        lab.publish(lab.store).exits(0)
+        systemd.sh("systemctl start strata-agent")
+        lab.strata("status", "--from", lab.store, "--wait", "120").exits(0)
+
+        (lab.site / "site.hcl").write_text(BAD_SITE)
+        lab.publish(lab.store).exits(0)
+        lab.strata("status", "--from", lab.store, "--wait", "120").exits(4).says("service.nginx")
+        assert systemd.sh("systemctl is-active nginx || true") == "failed"
+
+        lab.publish(lab.store, "--rollback").exits(0)
+        soon("the rollback", lambda: host.last_run()["release"]["sequence"] == 3 and host.last_run()["finished"])
+        assert [it["outcome"] for it in host.last_run()["resources"]] == ["removed", "modified"]
+        assert (systemd.sh("systemctl is-active nginx"), host.read("/etc/nginx/conf.d/site.conf")) == ("active", None)
+
+        (lab.site / "main.hcl").write_text("")
+        (lab.site / "site.hcl").unlink()
+        lab.publish(lab.store, "--prune").exits(0)
+        lab.strata("status", "--from", lab.store, "--wait", "120").exits(0).says("package.nginx, service.nginx")
+
+
+def test_deploy_and_the_agent_share_one_record(lab: Lab) -> None:
+    (host,) = fleet(lab, 1)
+    lab.configure(1, EXTRA)
+    lab.strata("deploy", "--yes").exits(0)
+    lab.configure(1)
+    lab.publish(lab.store).exits(0)
+    host.once(lab.store).exits(0).says("no longer managed: file.extra")
+    lab.strata("status", "--from", lab.store).exits(0).says("no longer managed: file.extra", "1 current")
+
+    # The bundles are the same, but the agent has something new to do.
+    lab.publish(lab.store, "--prune").exits(0).says("published release 2")
+    host.once(lab.store).exits(0)
+    assert host.read("/srv/extra") is None
+
+
+def test_a_host_without_changes_starts_its_record(lab: Lab) -> None:
+    (host,) = fleet(lab, 1)
+    lab.configure(1, EXTRA)
+    lab.strata("deploy", "--yes").exits(0)
+    host.sh("rm -r /var/lib/strata/managed")
+    lab.strata("deploy", "--plan").exits(0)
+    assert not host.path("/var/lib/strata/managed").exists()
+    lab.strata("deploy").exits(0)
+
+    lab.configure(1)
+    lab.strata("deploy", "--prune").exits(0).says("file.extra (/srv/extra) stays: Strata did not create it")
+    lab.strata("deploy", "--forget", "file.extra", stdin="y\n").exits(0).says("forgotten")
+    assert lab.strata("deploy").exits(0).out == "1 host: 1 as desired\n"
+
+
+def test_status_names_what_a_rollback_must_leave(lab: Lab) -> None:
+    host = lab.host("web1").with_facts()
+    for more in ["", EXTRA]:
+        lab.configure(1, more)
+        lab.publish(lab.store).exits(0)
+        host.once(lab.store).exits(0)
+    host.write("/srv/extra", "edited")
+    lab.publish(lab.store, "--rollback", "1").exits(0)
+    lab.publish(lab.store, "--rollback", "1").exits(0).says("no changes")
+    host.once(lab.store).exits(0)
+    line = "not rolled back: file.extra (/srv/extra): it has changed since Strata wrote it"
+    host.strata("status").exits(0).says(line)
+    lab.strata("status", "--from", lab.store).exits(0).says(line)
+
+    lab.configure(1)
+    lab.publish(lab.store, "--forget", "/srv/extra").exits(0)
+    host.once(lab.store).exits(0)
+    assert "rolled back" not in host.strata("status").exits(0).out
