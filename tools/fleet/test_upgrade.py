@@ -219,6 +219,8 @@ def deploy(archive: Path, lab: Lab) -> None:
     second.sh("mv /keys /etc/ssh/keys")
     lab.strata("deploy", "--yes", "--node", "web2").exits(1).says("are drained: `web1`")
 
+    # Only the state says that this file was managed.
+    first.write("/srv/retired", "")
     lab.strata("deploy", "--yes").exits(0).says("file.retired", "no longer managed")
     first.strata("status").exits(0)
 

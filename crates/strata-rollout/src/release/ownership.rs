@@ -35,6 +35,12 @@ impl Ownership {
         Some(owner)
     }
 
+    /// Whether hosts that have this would do nothing new with `next`. The project's name alone can wait for a release.
+    pub(super) fn amounts_to(&self, next: &Self) -> bool {
+        let project = self.project.clone().or_else(|| next.project.clone());
+        Self { project, ..self.clone() } == *next
+    }
+
     /// Returns the undone releases after a rollback to this one, which undoes the `later` ones.
     ///
     /// Suppose that 3 is a rollback to 1, and so has undone 2. A rollback to 2 then undoes only 3.

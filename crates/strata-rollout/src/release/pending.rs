@@ -345,15 +345,16 @@ impl<'s> PendingRelease<'s> {
     /// Whether the current release has these bundles and this key. The same bundles are worth a release under
     /// another key, because the earlier one may be about to go.
     fn is_current(&self, entries: &Part) -> bool {
-        let current =
-            self.base.entries.iter().map(|(host, entry)| (host, &entry.object, &entry.ownership));
+        let is_known = |(host, entry): (&String, &Entry)| {
+            self.base.entries.get(host).is_some_and(|current| {
+                current.object == entry.object && current.ownership.amounts_to(&entry.ownership)
+            })
+        };
         self.options.sequence.is_none()
             && self.base.signer == Some(self.key.fingerprint())
             && !self.base.has_lost_parts
-            && entries
-                .iter()
-                .map(|(host, entry)| (host, &entry.object, &entry.ownership))
-                .eq(current)
+            && entries.len() == self.base.entries.len()
+            && entries.iter().all(is_known)
     }
 
     /// Makes the new index, and uploads all that it names.
