@@ -24,7 +24,11 @@ pub fn named_in_modules(site: &OpenSite, paths: &[PathBuf]) -> Vec<PathBuf> {
             let Ok(Some(bytes)) = site.files().read(&file, crate::input::MAX_BYTES) else {
                 continue;
             };
-            for string in String::from_utf8_lossy(&bytes).split('"') {
+            let text = String::from_utf8_lossy(&bytes);
+            let mut before = "";
+            for string in text.split('"') {
+                let is_tree = std::mem::replace(&mut before, string).ends_with("assets(");
+                let string = if is_tree { &format!("{string}/**") } else { string };
                 // It may be the source of a module. Any other path has no files of one.
                 if string.starts_with("./") || string.starts_with("../") {
                     modules.push(join(&module, string));
@@ -57,6 +61,7 @@ fn pattern(string: &str) -> Option<String> {
         pattern.extend([before, "*"]);
         rest = after.split_once('}')?.1;
     }
-    let pattern = (pattern + rest).replace("%s", "*").replace("**", "*");
+    let depth = if rest.ends_with("/**") { "*" } else { "" };
+    let pattern = (pattern + rest).replace("%s", "*").replace("**", "*") + depth;
     pattern.contains(char::is_alphabetic).then_some(pattern)
 }

@@ -189,7 +189,12 @@ impl RecordedResource {
             Outcome::Refreshed => "refreshed",
             Outcome::AsDesired | Outcome::Unknown | Outcome::Skipped => return None,
         };
-        let message = event.reason.clone().unwrap_or_else(|| event.actions.join(", "));
+        let mut message = event.reason.clone().unwrap_or_else(|| event.actions.join(", "));
+        // The configuration may no longer say what it was.
+        if let Some(subject) = event.subject.as_ref().filter(|_| event.outcome == Outcome::Removed)
+        {
+            message = format!("{subject} {message}").trim_end().into();
+        }
         Some(Self { id: event.resource.clone(), outcome: outcome.to_owned(), message })
     }
 }

@@ -66,7 +66,7 @@ impl Item {
         Ok(None)
     }
 
-    fn is_as_written(&self, entry: &Entry, host: &Host) -> Result<bool> {
+    pub(super) fn is_as_written(&self, entry: &Entry, host: &Host) -> Result<bool> {
         let Some(written) = &self.written else { return Ok(false) };
         Ok(entry.attributes() == Some(written.attributes)
             && Filling::of_entry(host, entry)?.as_ref() == Some(&written.filling))

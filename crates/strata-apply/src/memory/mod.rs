@@ -15,10 +15,11 @@ mod file;
 mod inspect;
 mod leftover;
 mod record;
+mod reshape;
 mod survey;
 mod trace;
 
-use std::path::PathBuf;
+use std::path::{Path, PathBuf};
 use std::rc::Rc;
 
 use crate::host::Host;
@@ -96,9 +97,14 @@ impl<'a> Memory<'a> {
         let Some(record) = &mut self.record else { return Vec::new() };
         let declared = Declared::new(self.list, host);
         let mut forgotten = Vec::new();
+        // Who lets go of a directory means its contents too.
+        let selects_path = |path: &str| {
+            let mut above = Path::new(path).ancestors().filter_map(Path::to_str);
+            above.any(|own| selects(pattern.trim_end_matches('/'), own))
+        };
         let mut forgets = |resource: &str, subject: Option<String>, is_shown: bool| {
-            let matches = selects(pattern, resource)
-                || subject.as_deref().is_some_and(|it| selects(pattern, it));
+            let matches =
+                selects(pattern, resource) || subject.as_deref().is_some_and(selects_path);
             if matches && is_shown {
                 forgotten.push(Leftover {
                     resource: resource.to_owned(),

@@ -232,6 +232,10 @@ impl<'a> Run<'a> {
     fn take_turn(&mut self, index: usize) -> Event {
         let resource = &self.list[index];
         let generation = self.host.generation;
+        let in_the_way = match &self.memory {
+            Some(memory) => memory.in_the_way_of(resource, &self.host),
+            None => Vec::new(),
+        };
         let noop = resource.mode == Mode::Plan && self.host.options.mode != Mode::Monitor;
         let (host, owed) = if noop {
             let (host, owed) =
@@ -256,6 +260,7 @@ impl<'a> Run<'a> {
             owed,
             subscriptions,
             records,
+            in_the_way,
             release: self.memory.as_ref().and_then(|memory| memory.owner.release),
             event,
             record: Record::default(),

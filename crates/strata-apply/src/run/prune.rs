@@ -33,7 +33,10 @@ impl Run<'_> {
     pub(super) fn prepare_prune(&mut self) -> Result<()> {
         let Some(memory) = &mut self.memory else { return Ok(()) };
         let doomed = memory.doomed(&self.host)?;
-        if doomed.is_empty() {
+        // What a replaced link has led to is a leftover only afterwards.
+        let replaces = |resource| !memory.in_the_way_of(resource, &self.host).is_empty();
+        let may_prune = memory.owner.prunes || !memory.owner.undone.is_empty();
+        if doomed.is_empty() && !(may_prune && self.list.iter().any(replaces)) {
             return Ok(());
         }
         self.prune_hold = self.gap_in_source();

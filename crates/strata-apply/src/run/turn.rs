@@ -3,6 +3,7 @@
 use std::collections::BTreeSet;
 use std::mem;
 use std::ops::Range;
+use std::path::PathBuf;
 use std::rc::Rc;
 use std::time::Instant;
 
@@ -11,11 +12,12 @@ use super::remember::author_of;
 use super::subscriptions::Subscriptions;
 use super::{Event, Outcome};
 use crate::Mode;
-use crate::change::Change;
+use crate::change::{Change, Step as _};
 use crate::host::Host;
 use crate::host::journal::Note;
 use crate::problem::{Problem, ProblemKind, Result};
 use crate::source::{Body, Resource};
+use crate::types::path::PathStep;
 use crate::types::{Desired, Refresh};
 
 /// What later resources need to know about a turn.
@@ -54,6 +56,8 @@ pub(super) struct Turn<'r> {
     pub(super) owed: &'r mut Owed,
     pub(super) subscriptions: &'r Subscriptions<'r>,
     pub(super) records: &'r [Option<Record>],
+    /// What Strata has put at the resource's path while that was another kind of file.
+    pub(super) in_the_way: Vec<PathBuf>,
     /// The release that the resource is from.
     pub(super) release: Option<u64>,
     pub(super) event: Event,
@@ -98,7 +102,10 @@ impl<'r> Turn<'r> {
         match &resource.body {
             Body::Group(members) => self.sum_up(members.clone())?,
             _ if [resource.mode, self.host.options.mode].contains(&Mode::Monitor) => {}
-            _ => resource.desired().map_or(Ok(()), |desired| self.converge(desired))?,
+            _ => {
+                self.make_way()?;
+                resource.desired().map_or(Ok(()), |desired| self.converge(desired))?;
+            }
         }
         if self.host.is_plan() {
             if let Some(id) = self.record.reboot.as_ref().filter(|id| **id != resource.id)
@@ -115,6 +122,23 @@ impl<'r> Turn<'r> {
             .health_checks
             .iter()
             .try_for_each(|check| check.run(self.host, &mut self.event.health))
+    }
+
+    fn make_way(&mut self) -> Result<()> {
+        for path in mem::take(&mut self.in_the_way) {
+            if let Some(journal) = &self.host.journal {
+                let author = author_of(self.resource, Vec::new(), self.release);
+                journal.set_author(author, Some(path.clone()));
+            }
+            let step = PathStep::Remove { path, with_contents: false };
+            if self.host.is_plan() {
+                step.assume(self.host);
+            } else {
+                self.host.generation += 1;
+                step.perform(self.host)?;
+            }
+        }
+        Ok(())
     }
 
     fn is_managed(&mut self) -> Result<bool> {

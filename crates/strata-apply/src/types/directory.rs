@@ -50,8 +50,8 @@ impl Desired for Directory {
     }
 
     fn whole_path(&self) -> Option<WholePath<'_>> {
-        let whole = WholePath { access: Some(&self.access), ..WholePath::new(&self.path) };
-        self.absent.is_none().then_some(whole)
+        let whole = WholePath::new(&self.path, super::Shape::Directory);
+        self.absent.is_none().then_some(WholePath { access: Some(&self.access), ..whole })
     }
 
     fn paths(&self) -> Vec<PathBuf> {

@@ -115,16 +115,24 @@ pub(crate) trait Desired: Declared {
 /// A path, and what a resource says about it.
 pub(crate) struct WholePath<'d> {
     pub(crate) path: &'d Path,
+    pub(crate) shape: Shape,
     pub(crate) access: Option<&'d Access>,
     pub(crate) sets_content: bool,
     /// Whether a program must accept new content. It may read other files too.
     pub(crate) is_validated: bool,
 }
 
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(crate) enum Shape {
+    File,
+    Link,
+    Directory,
+}
+
 impl<'d> WholePath<'d> {
     /// A path with content, and without attributes.
-    pub(crate) const fn new(path: &'d Path) -> Self {
-        Self { path, access: None, sets_content: true, is_validated: false }
+    pub(crate) const fn new(path: &'d Path, shape: Shape) -> Self {
+        Self { path, shape, access: None, sets_content: true, is_validated: false }
     }
 }
 

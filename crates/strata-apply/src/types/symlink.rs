@@ -46,7 +46,7 @@ impl Desired for Symlink {
     }
 
     fn whole_path(&self) -> Option<WholePath<'_>> {
-        self.target.is_some().then(|| WholePath::new(&self.path))
+        self.target.is_some().then(|| WholePath::new(&self.path, super::Shape::Link))
     }
 
     fn paths(&self) -> Vec<PathBuf> {

@@ -326,3 +326,31 @@ fn the_list_of_an_earlier_deployment_is_taken_over() {
     }
     assert!(!host.exists("/var/lib/strata/deployed.json"));
 }
+
+#[test]
+fn a_path_changes_its_kind_unless_somebody_has_changed_it() {
+    let file = ("file.x", r#"path = "/srv/t/x"; content = "x""#);
+    let link = ("symlink.x", r#"path = "/srv/t/x"; target = "kept""#);
+    let directory = ("directory.x", r#"path = "/srv/t/x""#);
+    let inner = ("file.y", r#"path = "/srv/t/x/y"; content = "y""#);
+    let host = after_change(Host::folder(), &[KEPT, file], &[KEPT, link]);
+    let kind_after = |resources: &[(&str, &str)], options: &[&str], status| {
+        declare(&host, resources);
+        run(&host, "apply", options).exits(status);
+        host.sh("stat -c %F srv/t/x")
+    };
+    assert_eq!(kind_after(&[KEPT, link], &[], 0), "symbolic link\n");
+    assert_eq!(kind_after(&[KEPT, directory, inner], &[], 0), "directory\n");
+    assert_eq!(kind_after(&[KEPT, file], &[], 1), "directory\n");
+    assert_eq!(kind_after(&[KEPT, file], &["--prune"], 0), "regular file\n");
+    host.write("/srv/t/x", "by hand");
+    assert_eq!(kind_after(&[KEPT, link], &["--prune"], 1), "regular file\n");
+}
+
+#[test]
+fn forgetting_a_directory_keeps_its_contents() {
+    let inner = ("file.y", r#"path = "/srv/t/x/y"; content = "y""#);
+    let host = after_change(Host::folder(), &[KEPT, inner], &[KEPT]);
+    run(&host, "apply", &["--prune", "--forget", "/srv/t/x/"]).exits(0);
+    assert!(host.exists("/srv/t/x/y"));
+}

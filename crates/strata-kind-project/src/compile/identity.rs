@@ -1,7 +1,7 @@
 //! Names a project for the records on its hosts.
 //!
 //! The name must be the same in each checkout, and differ between two projects of one host. By default, it is the
-//! name of the repository and the path in it, such as `infra/web`.
+//! name of the repository and the path in it, such as `acme/infra/web`.
 
 use std::path::{Path, PathBuf};
 
@@ -61,8 +61,13 @@ fn name_of_origin(top: &Path) -> Option<String> {
     )
     .ok()?;
     let url = String::from_utf8_lossy(&url);
-    let mut names = url.trim().trim_end_matches(".git").rsplit(['/', ':', '\\']);
-    names
-        .find(|name| !matches!(*name, "" | "."))
-        .map(|name| name.trim_end_matches(".git").to_owned())
+    let url = url.trim().trim_end_matches('/').trim_end_matches(".git");
+    let mut names = url.rsplit(['/', ':', '\\']).filter(|name| !matches!(*name, "" | "."));
+    let name = names.next()?;
+    // On a server, two teams may each have a `config`.
+    let is_remote = url.contains('@') || url.contains("://") && !url.starts_with("file:");
+    Some(match names.next().filter(|_| is_remote) {
+        Some(owner) => format!("{}/{name}", owner.rsplit('@').next().unwrap_or(owner)),
+        None => name.to_owned(),
+    })
 }

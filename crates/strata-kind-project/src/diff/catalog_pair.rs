@@ -5,6 +5,7 @@
 //! An attribute that is computed from an encrypted value is unknown on both sides. It may change if anything in
 //! its derivation does: an expression, a plain value, or a ciphertext.
 
+use std::cell::LazyCell;
 use std::collections::BTreeSet;
 
 use hashbrown::HashMap;
@@ -57,17 +58,21 @@ pub(super) fn compare<'c>(
 
     let mut unmatched: HashMap<_, _> =
         old_resources.iter().map(|resource| (resource.id.as_str(), resource)).collect();
+    let paths = LazyCell::new(|| purge::managed_paths(&new_resources));
     for new in &new_resources {
-        match unmatched.remove(new.id.as_str()) {
-            Some(old) => pair.compare_attributes(OldAndNew { old, new }),
-            None => pair.add_new_resource(new),
+        let Some(old) = unmatched.remove(new.id.as_str()) else {
+            pair.add_new_resource(new);
+            continue;
+        };
+        let first_change = pair.found.changes.len();
+        pair.compare_attributes(OldAndNew { old, new });
+        for Change { edit, .. } in &mut pair.found.changes[first_change..] {
+            edit.fate = purge::fate_of_edit(edit, old, &paths, &new_resources);
         }
     }
-    let mut paths = None;
     for old in &old_resources {
         if unmatched.contains_key(old.id.as_str()) {
-            let paths = paths.get_or_insert_with(|| purge::managed_paths(&new_resources));
-            pair.add_removed_resource(old, purge::fate(old, paths, &new_resources));
+            pair.add_removed_resource(old, purge::fate(old, &paths, &new_resources));
         }
     }
     subscriptions::add_refreshes(&new_resources, &mut pair.found.changes);

@@ -1,8 +1,9 @@
 //! Tells whether a `directory` with `purge` deletes a file that leaves a project.
 
-use strata_site::diff::ResourceFate;
+use strata_site::diff::attributes::attribute_path;
 use strata_site::diff::purge::{ManagedPaths, Purge};
 use strata_site::diff::subject::is_absent;
+use strata_site::diff::{Edit, Kind, ResourceFate};
 use strata_value::{Key, Value};
 
 use crate::catalog::CompiledResource;
@@ -46,4 +47,21 @@ fn path_of(resource: &CompiledResource) -> Option<&str> {
 
 fn attribute<'r>(resource: &'r CompiledResource, name: &str) -> Option<&'r Value> {
     resource.attributes.get(Key::new(name))
+}
+
+/// Says whether an edit of a resource that stays deletes a file: the one at its old path, or one of its `source`.
+pub(super) fn fate_of_edit(
+    edit: &Edit,
+    old: &CompiledResource,
+    paths: &ManagedPaths<'_>,
+    new: &[CompiledResource],
+) -> Option<ResourceFate> {
+    if edit.path == attribute_path(&old.id, Key::new("path")) {
+        return fate(old, paths, new);
+    }
+    let source = attribute_path(&old.id, Key::new("source"));
+    let mut files = attribute(old, "source")?.as_map()?.iter().map(|entry| entry.key);
+    let file = files.find(|file| edit.path == attribute_path(&source, *file))?;
+    let path = strata_files::path::join(path_of(old)?, file.as_str()?);
+    paths.fate_of(&path).filter(|_| edit.kind == Kind::Removed)
 }

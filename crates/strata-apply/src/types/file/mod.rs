@@ -82,6 +82,7 @@ impl Desired for File {
     fn whole_path(&self) -> Option<WholePath<'_>> {
         Some(WholePath {
             path: &self.path,
+            shape: super::Shape::File,
             access: Some(&self.access),
             sets_content: self.source.is_some() && self.replaces,
             is_validated: self.validate.is_some(),

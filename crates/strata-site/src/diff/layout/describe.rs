@@ -117,6 +117,14 @@ impl LayoutOptions<'_> {
         {
             return detail;
         }
+        if let Some(ResourceFate::Purged(directory)) = &edit.fate {
+            // The edit is that of a `path`, or of a file in a `source`.
+            let paths = edit.old.value().and_then(Value::as_str).zip(edit.new.value());
+            let moved =
+                paths.map(|(old, new)| format!("{}; {old} is ", new.as_str().unwrap_or_default()));
+            let start = moved.unwrap_or_default();
+            return Detail::words(&format!("{start}DELETED by the purge of {directory}"));
+        }
         match edit.kind {
             Kind::Fails => self.failure_detail(edit),
             Kind::StillFails => {

@@ -87,7 +87,7 @@ impl Desired for Processed {
     }
 
     fn whole_path(&self) -> Option<WholePath<'_>> {
-        Some(WholePath::new(&self.path))
+        Some(WholePath::new(&self.path, crate::types::Shape::File))
     }
 
     fn paths(&self) -> Vec<PathBuf> {
