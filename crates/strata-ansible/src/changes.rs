@@ -160,7 +160,7 @@ fn has_same_order(old: &Value, new: &Value) -> bool {
 }
 
 /// Returns the name of something that differs, and that a template may read.
-fn changed_input(
+pub(crate) fn changed_input(
     mentions: &Mentions,
     changed: &BTreeSet<String>,
     shared: &SharedChanges,

@@ -1,9 +1,12 @@
 //! `ansible.cfg`.
 
+use std::sync::Arc;
+
 use hashbrown::{HashMap, HashSet};
 use strata_diagnostics::{Diagnostic, Diagnostics, SourceFile, Span};
-use strata_files::path;
+use strata_files::{Files, path};
 
+use crate::given::Given;
 use crate::store::{Store, Text};
 
 const CODE: &str = "ansible-config";
@@ -22,6 +25,7 @@ const NOT_FOLLOWED: [(&str, &str); 5] = [
 
 /// The settings that matter to values. Paths start where those of the store do, and those outside of it are left out.
 #[derive(Default)]
+#[expect(clippy::struct_excessive_bools, reason = "the settings are independent")]
 pub(crate) struct Config {
     /// `None` if there is no file.
     pub path: Option<String>,
@@ -40,12 +44,25 @@ pub(crate) struct Config {
     pub repairs_group_names: bool,
     /// Whether `fact_caching` keeps facts between runs.
     pub caches_facts: bool,
+    /// `ansible_managed`, as written.
+    pub managed_text: Option<String>,
+    /// The opposite of `error_on_missing_handler`.
+    pub allows_missing_handlers: bool,
+    /// `vault_password_file`, as written.
+    pub password_file: Option<String>,
     /// The endings of the names that an inventory folder skips. `None` stands for Ansible's own list.
     pub ignored_endings: Option<Vec<String>>,
     /// The regular expressions for further names that it skips.
     pub ignored_patterns: Vec<String>,
     /// The settings that change values in a way that Strata does not follow, such as `precedence`.
     pub warnings: Diagnostics,
+}
+
+/// Returns the `vault_password_file` of the `ansible.cfg` in a directory, as it is written.
+pub fn password_file(files: Arc<dyn Files>, directory: &str) -> Option<String> {
+    Config::read(&Store::new(files, Arc::default(), Given::default()), directory)
+        .ok()?
+        .password_file
 }
 
 impl Config {
@@ -66,7 +83,11 @@ impl Config {
         let paths = |key, separator| settings.paths(key, separator, directory);
         let plugins = ["filter_plugins", "test_plugins", "lookup_plugins", "vars_plugins"];
         let modules = ["library", "module_utils", "action_plugins", "connection_plugins"];
-        let is_private = settings.text("private_role_vars").to_lowercase();
+        let optional = |key| Some(settings.text(key).to_owned()).filter(|text| !text.is_empty());
+        let flag = |key| {
+            optional(key)
+                .map(|text| ["y", "yes", "on", "1", "true", "t"].contains(&&*text.to_lowercase()))
+        };
         Ok(Self {
             path: Some(path),
             inventory: paths("inventory", ','),
@@ -77,8 +98,10 @@ impl Config {
             plugins_path: plugins.map(|key| paths(key, ':')).concat(),
             modules_path: modules.map(|key| paths(key, ':')).concat(),
             merges_maps: settings.text("hash_behaviour") == "merge",
-            has_private_role_variables: (!is_private.is_empty())
-                .then(|| ["y", "yes", "on", "1", "true", "t"].contains(&&*is_private)),
+            has_private_role_variables: flag("private_role_vars"),
+            managed_text: optional("ansible_managed"),
+            allows_missing_handlers: flag("error_on_missing_handler") == Some(false),
+            password_file: optional("vault_password_file"),
             repairs_group_names: matches!(
                 settings.text("force_valid_group_names"),
                 "always" | "silently"
@@ -203,7 +226,7 @@ fn without_comment(line: &str) -> &str {
     comment.map_or(line, |(at, _)| line[..at].trim_end())
 }
 
-fn unquoted(text: &str) -> &str {
+pub(crate) fn unquoted(text: &str) -> &str {
     let inside = |quote| text.strip_prefix(quote)?.strip_suffix(quote);
     inside('"').or(inside('\'')).unwrap_or(text)
 }

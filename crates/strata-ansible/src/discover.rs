@@ -2,7 +2,7 @@
 
 use strata_files::{Entries, Files, path};
 
-use crate::inventory::looks_like_inventory;
+use crate::inventory::{looks_like_broken_inventory, looks_like_inventory};
 use crate::store::Store;
 
 /// The search goes this many directories down.
@@ -122,7 +122,7 @@ impl<'s> Candidates<'s> {
         // A list of names without a group could be any file.
         let has_structure =
             is_named || is_yaml(file) || text.lines().any(|line| line.starts_with('['));
-        is_named && is_script
+        is_named && (is_script || looks_like_broken_inventory(&text))
             || is_plugin
             || is_encrypted
             || has_structure && looks_like_inventory(&text)

@@ -10,8 +10,9 @@ use strata_diagnostics::{Diagnostic, Diagnostics, SourceFile};
 use strata_files::path;
 use strata_value::{Entry, Key, Kind, Map, Origin, Value};
 
+use crate::hidden::Hides;
 use crate::jinja::{Templates, is_template};
-use crate::store::{Content, EXTENSIONS, Store, span};
+use crate::store::{Cache, Content, EXTENSIONS, Store, span};
 use crate::tagged;
 
 /// In the name of a file of variables, this may come before the extension.
@@ -31,6 +32,7 @@ pub struct Layer {
     pub errors: Diagnostics,
     /// Whether the whole file is encrypted, so that even its names are unknown.
     pub is_encrypted: bool,
+    pub(crate) hides: Hides,
     pub(crate) definitions: Vec<Arc<Definition>>,
 }
 
@@ -63,7 +65,9 @@ pub(crate) enum Rank {
     PlayFile,
     Role,
     Parameters,
+    /// The variable of `-e` that puts a host into a play.
     Extra,
+    Given,
 }
 
 /// A layer at its place in the order of precedence.
@@ -86,7 +90,7 @@ pub(crate) struct Segment {
     pub names: Vec<Key>,
     /// Those of the names whose values need an evaluation.
     pub computed: Vec<Key>,
-    pub has_encrypted_file: bool,
+    pub hides: Hides,
     winners: HashMap<Key, Arc<Definition>>,
 }
 
@@ -96,13 +100,15 @@ pub(crate) struct Layers {
     pub templates: Templates,
     /// `hash_behaviour = merge`
     pub merges_maps: bool,
+    /// For a directory, whether its encrypted files have only names with `vault_`.
+    pub conventions: Cache<bool>,
     of_files: Mutex<HashMap<String, Option<Arc<Layer>>>>,
     of_sections: Mutex<HashMap<(Origin, Value), Arc<Layer>>>,
 }
 
 impl Level {
     /// The names of [the steps](Self::step), weakest first.
-    pub const STEPS: [&str; 12] = [
+    pub const STEPS: [&str; 13] = [
         "role defaults",
         "inventory group",
         "group_vars/all",
@@ -115,6 +121,7 @@ impl Level {
         "role vars",
         "role parameters",
         "assumed",
+        "extra vars",
     ];
 
     /// Its position in [`Self::STEPS`].
@@ -152,6 +159,7 @@ impl Layers {
             store,
             templates: Templates::default(),
             merges_maps,
+            conventions: Cache::default(),
             of_files: Mutex::default(),
             of_sections: Mutex::default(),
         }
@@ -209,7 +217,7 @@ impl Layers {
     pub(crate) fn segment(&self, levels: Vec<Level>) -> Arc<Segment> {
         let mut segment = Segment::default();
         for level in &levels {
-            segment.has_encrypted_file |= level.layer.is_encrypted;
+            segment.hides = segment.hides.max(level.layer.hides);
             for definition in &level.layer.definitions {
                 let name = definition.entry.key;
                 let winner = if let Some(below) = segment.winners.get(&name) {
@@ -244,9 +252,11 @@ impl Layers {
         let document = self.store.document(path)?;
         let empty = self.layer(path, document.source.clone(), &Map::default());
         Some(match &document.content {
-            Content::Encrypted => Layer { is_encrypted: true, ..empty },
+            Content::Encrypted => {
+                Layer { is_encrypted: true, hides: self.hidden_in(path), ..empty }
+            }
             Content::Broken(errors) => Layer { errors: errors.clone(), ..empty },
-            Content::Plain(value) => {
+            Content::Plain(value) | Content::Decrypted(value) => {
                 if let Some(values) = variables_in(value) {
                     return Some(self.layer(path, document.source.clone(), &values));
                 }
@@ -260,6 +270,10 @@ impl Layers {
     }
 
     fn layer(&self, file: &str, source: Option<Arc<SourceFile>>, values: &Map) -> Layer {
+        let values = match &self.store.given.vault {
+            Some(vault) => &values.map_values(|_, entry| vault.with_inline_secrets(&entry.value)),
+            None => values,
+        };
         Layer {
             file: file.to_owned(),
             source,
@@ -267,6 +281,7 @@ impl Layers {
             values: values.map_values(|_, entry| tagged::untagged(&entry.value)),
             errors: Diagnostics::new(),
             is_encrypted: false,
+            hides: Hides::Nothing,
             definitions: values.iter().map(|entry| self.definition(entry.clone())).collect(),
         }
     }
@@ -274,7 +289,8 @@ impl Layers {
     fn definition(&self, entry: Entry) -> Arc<Definition> {
         let mut reads: Option<Reads> = None;
         for (_, leaf) in entry.value.leaves() {
-            if let Some(text) = leaf.as_str().filter(|text| is_template(text)) {
+            let plain = leaf.as_str().filter(|text| is_template(text));
+            if let Some(text) = plain.or(tagged::text_of(tagged::SECRET_TEMPLATE, leaf)) {
                 let mentions = self.templates.mentions(text);
                 let reads = reads.get_or_insert_default();
                 reads.variables.extend(mentions.variables.iter().map(|name| Key::new(name)));

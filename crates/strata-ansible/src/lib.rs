@@ -21,6 +21,7 @@
 // From the files to the hosts.
 mod config;
 mod discover;
+mod given;
 mod inventory;
 mod layers;
 mod placement;
@@ -28,11 +29,14 @@ mod plays;
 mod project;
 mod store;
 mod tagged;
+mod vault;
 
-// From a host to its values.
+// From a host to its values and its files.
+mod hidden;
 mod jinja;
 mod lookups;
 mod precedence;
+mod run;
 mod stack;
 mod values;
 
@@ -42,13 +46,18 @@ mod lint;
 mod names;
 mod reach;
 mod shared;
+mod syntax;
 
 pub use changes::KeyChange;
+pub use config::password_file;
 pub use discover::{Inputs, OF_INVENTORIES, is_installed};
+pub use given::Given;
 pub use layers::{Layer, Level};
 pub use lint::Findings;
-pub use plays::ScopeId;
+pub use plays::{ScopeId, assignments};
 pub use project::{Host, Layout, Project};
-pub use reach::{FileReach, FileRole, Reach};
+pub use reach::{BrokenReference, FileReach, FileRole, Reach};
+pub use run::{Line, RenderedFile, Run, RunChanges, RunInputs, TaskFailure};
 pub use shared::SharedChanges;
 pub use values::{Answer, Flaw, Selection, Values, Variant};
+pub use vault::Vault;

@@ -8,11 +8,11 @@ use strata_diagnostics::{Diagnostic, did_you_mean};
 use strata_files::path;
 use strata_value::{Entry, Origin, Value};
 
-use crate::discover::text_of;
 use crate::inventory::terms_of;
 use crate::jinja::is_template;
-use crate::layers::{Layer, Rank};
-use crate::plays::{Target, members};
+use crate::layers::Rank;
+use crate::placement::Placement;
+use crate::plays::members;
 use crate::project::{Fleet, Project};
 use crate::stack::Stack;
 use crate::store::span;
@@ -42,7 +42,8 @@ impl Project {
         findings.errors.extend(self.plays.errors.values().flatten().cloned());
         findings
             .errors
-            .extend(self.named_templates().iter().filter_map(|file| self.error_in_template(file)));
+            .extend(self.templates().iter().filter_map(|file| self.error_in_template(file)));
+        findings.errors.extend(self.plays.files.iter().flat_map(|file| self.errors_in_tasks(file)));
 
         let mut seen = HashSet::new();
         let mut layers = self.layers.files();
@@ -52,7 +53,9 @@ impl Project {
         layers.retain(|layer| seen.insert(Arc::as_ptr(layer)));
         let mut files = self.plays.files.clone();
         for layer in &layers {
-            findings.errors.extend(self.errors_in_values(layer));
+            if !self.plays.files.contains(&layer.file) {
+                findings.errors.extend(self.errors_in_values(layer));
+            }
             if layer.is_whole_file {
                 files.insert(layer.file.clone());
             }
@@ -70,52 +73,6 @@ impl Project {
             findings.dead_values = self.dead_values(hosts);
         }
         findings
-    }
-
-    /// Lists the files that `template` tasks name without Jinja.
-    pub(crate) fn named_templates(&self) -> BTreeSet<String> {
-        let mut seen = HashSet::new();
-        let mut files = BTreeSet::new();
-        for play in &self.plays.all {
-            for used in &play.effects.uses {
-                let Target::Source { name, is_template: true } = &used.target else { continue };
-                let Some(name) = name.as_str().filter(|name| !is_template(name)) else { continue };
-                let roles = &play.scopes[used.scope].directories;
-                if seen.insert((name, roles, path::parent(&play.file))) {
-                    files.extend(self.find_source(play, used.scope, "templates", name));
-                }
-            }
-        }
-        files
-    }
-
-    pub(crate) fn error_in_template(&self, file: &str) -> Option<Diagnostic> {
-        let store = &self.layers.store;
-        let text = text_of(store, file)?;
-        // A header may choose other delimiters.
-        if text.starts_with("#jinja2:") || text.starts_with("$ANSIBLE_VAULT") {
-            return None;
-        }
-        let message = self.layers.templates.syntax_error(&text)?;
-        let source = store.sources.add_private(store.files.display(file), text.into());
-        Some(Diagnostic::error("ansible-jinja", message).at(source.span(0..0), "").hide_source())
-    }
-
-    fn errors_in_values(&self, layer: &Layer) -> Vec<Diagnostic> {
-        let mut errors = Vec::new();
-        for definition in layer.definitions.iter().filter(|definition| definition.reads.is_some()) {
-            for (_, leaf) in definition.entry.value.leaves() {
-                let Some(text) = leaf.as_str().filter(|text| is_template(text)) else { continue };
-                if let Some(message) = self.layers.templates.syntax_error(text) {
-                    let error = Diagnostic::error("ansible-jinja", message)
-                        .at(span(leaf.origin()), "")
-                        .path(definition.entry.key.to_string())
-                        .hint("if the braces are for another program, write `!unsafe` before the value");
-                    errors.push(error.hide_source());
-                }
-            }
-        }
-        errors
     }
 
     fn unread_files(&self) -> Vec<Diagnostic> {
@@ -251,10 +208,8 @@ impl Project {
 
     /// The defaults of a role are meant to be replaced, and a play without known hosts may need any value.
     fn dead_values(&self, hosts: &[&Values]) -> Vec<(Entry, Vec<Origin>)> {
-        let has_unplaced_play = self
-            .fleets
-            .iter()
-            .any(|fleet| fleet.placements.iter().any(|placement| placement.hosts.is_none()));
+        let has_unplaced_play =
+            self.fleets.iter().any(|fleet| fleet.placements.iter().any(Placement::is_incomplete));
         let mut needed = HashSet::new();
         let mut dead: HashMap<Origin, (Entry, Vec<Origin>)> = HashMap::new();
         let mut order = Vec::new();
@@ -263,7 +218,7 @@ impl Project {
             let levels = values
                 .levels
                 .iter()
-                .filter(|level| !level.is_of_role() && level.rank != Rank::Extra);
+                .filter(|level| !level.is_of_role() && level.rank < Rank::Extra);
             for level in levels {
                 for entry in
                     level.layer.values.iter().filter(|entry| entry.key_origin != Origin::NONE)

@@ -12,7 +12,7 @@ use strata_value::{Entry, Key, Map, Value};
 use crate::inventory::{HostId, terms_of};
 use crate::jinja::{Evaluator, is_template};
 use crate::layers::{Level, Rank, Segment};
-use crate::names::pieces;
+use crate::names::{has_word, pieces};
 use crate::plays::{Play, members};
 use crate::project::{Fleet, Project};
 use crate::stack::Stack;
@@ -25,14 +25,28 @@ pub(crate) const LOCAL_NAMES: [&str; 2] = ["localhost", "127.0.0.1"];
 pub(crate) struct Placement {
     /// `None` if only a run can tell.
     pub hosts: Option<Vec<HostId>>,
+    /// Whether a group that only a run makes may add hosts, or take some away.
+    pub is_open: bool,
     /// For the hosts that only `-e` selects, the variable that it passes.
     pub extra_variables: HashMap<HostId, Arc<Segment>>,
+}
+
+impl Placement {
+    /// Whether the play may have hosts that Strata cannot name.
+    pub(crate) const fn is_incomplete(&self) -> bool {
+        self.hosts.is_none() || self.is_open
+    }
 }
 
 impl Project {
     pub(crate) fn place(&self, play: &Play, fleet: &Fleet, is_dynamic: bool) -> Placement {
         let mut placement = Placement {
             hosts: self.hosts_of(play, fleet, None, is_dynamic),
+            is_open: self
+                .terms_of(play, fleet, None)
+                .into_iter()
+                .flatten()
+                .any(|term| self.is_of_run(&term, fleet)),
             ..Placement::default()
         };
         let mut placed: BTreeSet<_> = placement.hosts.iter().flatten().copied().collect();
@@ -55,24 +69,30 @@ impl Project {
         extra: Option<&Arc<Segment>>,
         is_dynamic: bool,
     ) -> Option<Vec<HostId>> {
-        let terms = self.terms_of(play, fleet, extra)?;
+        let mut terms = self.terms_of(play, fleet, extra)?;
+        let count = terms.len();
+        terms.retain(|term| !self.is_of_run(term, fleet));
+        let is_open = terms.len() < count;
+        if is_open && terms.iter().all(|term| term.starts_with(['&', '!'])) {
+            return None;
+        }
         let inventory = &fleet.inventory;
         let mut hosts = inventory.matching(&terms.join(",")).ok()?;
-        let mut is_local = false;
-        for term in terms.iter().flat_map(|text| terms_of(text)) {
-            let name = term.trim_start_matches(['&', '!']);
-            if inventory.group(name).is_none()
-                && inventory.host(name).is_none()
-                && self.may_make_group(name)
-            {
-                return None;
-            }
-            is_local |= LOCAL_NAMES.contains(&term.as_str());
-        }
+        let is_local = terms.iter().any(|term| LOCAL_NAMES.contains(&term.as_str()));
         if is_local && LOCAL_NAMES.iter().all(|name| inventory.host(name).is_none()) {
             hosts.push(fleet.implicit_host());
         }
-        if hosts.is_empty() && (is_dynamic || is_local) { None } else { Some(hosts) }
+        if hosts.is_empty() && (is_dynamic || is_local || is_open) { None } else { Some(hosts) }
+    }
+
+    /// Whether a term names a group that only a task makes.
+    fn is_of_run(&self, term: &str, fleet: &Fleet) -> bool {
+        let name = term.trim_start_matches(['&', '!']);
+        fleet.inventory.group(name).is_none()
+            && fleet.inventory.host(name).is_none()
+            && !LOCAL_NAMES.contains(&name)
+            && !name.contains(['*', '[', '~', '?'])
+            && self.may_make_group(name)
     }
 
     /// Evaluates the `hosts` of a play.
@@ -87,7 +107,11 @@ impl Project {
             let stack = Stack::of_pattern(self, fleet, play, extra);
             pattern = Evaluator::new(&stack, &self.layers.templates).evaluate(&pattern).ok()?;
         }
-        members(Some(&pattern)).iter().map(|member| Some(member.as_str()?.to_owned())).collect()
+        let mut terms = Vec::new();
+        for member in members(Some(&pattern)) {
+            terms.extend(terms_of(member.as_str()?));
+        }
+        Some(terms)
     }
 
     /// Lists the values that the groups suggest, if a pattern has one variable as a part of a name. Short ones are first.
@@ -100,24 +124,36 @@ impl Project {
             for around in pieces(text).windows(2) {
                 let start = around[0].rsplit(SEPARATORS).next().unwrap_or_default();
                 let end = around[1].split(SEPARATORS).next().unwrap_or_default();
-                for group in
-                    fleet.inventory.groups.iter().filter(|_| !start.is_empty() || !end.is_empty())
-                {
+                // In `web:&{{ stage }}`, any group may be the stage. But `{{ target }}` alone says nothing.
+                let is_whole_term = start.is_empty() && end.is_empty();
+                if is_whole_term && !around[0].ends_with('&') {
+                    continue;
+                }
+                for group in fleet.inventory.groups.iter().filter(|group| !group.hosts.is_empty()) {
                     let value =
                         group.name.strip_prefix(start).and_then(|rest| rest.strip_suffix(end));
                     // `app_workers_live` belongs to another play.
                     values.extend(
                         value
-                            .filter(|value| !value.is_empty() && !value.contains('_'))
-                            .map(|value| (value.len(), value)),
+                            .filter(|value| {
+                                !value.is_empty() && (is_whole_term || !value.contains('_'))
+                            })
+                            .map(|value| {
+                                (
+                                    is_whole_term.then(|| self.rank_as_stage(value)),
+                                    value.len(),
+                                    value,
+                                )
+                            }),
                     );
                 }
             }
         }
+        names.retain(|name| self.extra_variables.get(Key::new(name)).is_none());
         let Some(name) = names.first().filter(|_| names.len() == 1) else { return Vec::new() };
         let origin = play.pattern.origin();
         let mut segments = Vec::new();
-        for (_, value) in values {
+        for (.., value) in values {
             let entry = Entry {
                 key: Key::new(name),
                 key_origin: origin,
@@ -130,7 +166,25 @@ impl Project {
         }
         segments
     }
+
+    /// Says how little a group looks like a stage. A play names the groups for what hosts do.
+    fn rank_as_stage(&self, group: &str) -> u8 {
+        let has_group = |play: &Play| {
+            let patterns = members(Some(&play.pattern));
+            patterns.iter().filter_map(Value::as_str).any(|text| has_word(pieces(text)[0], group))
+        };
+        if STAGES.iter().any(|start| group.starts_with(start)) {
+            0
+        } else if matches!(group, "all" | "ungrouped") {
+            3
+        } else {
+            1 + u8::from(self.plays.all.iter().any(has_group))
+        }
+    }
 }
+
+/// The starts of the usual names of stages.
+const STAGES: [&str; 7] = ["dev", "live", "prod", "qa", "stag", "test", "uat"];
 
 /// These end a name in a pattern.
 const SEPARATORS: [char; 5] = [':', ',', '&', '!', ' '];

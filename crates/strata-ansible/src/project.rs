@@ -10,9 +10,12 @@ use strata_value::{Key, Value};
 
 use crate::config::Config;
 use crate::discover::{Candidates, Inputs, is_inside, name_of};
+use crate::given::Given;
+use crate::hidden::Hides;
 use crate::inventory::{GroupId, Inventory, Section, terms_of};
+use crate::jinja::Mentions;
 use crate::layers::{Layers, Segment, owner_of};
-use crate::lookups::Lookups;
+use crate::lookups::{Lookups, places_of};
 use crate::names::{fits, is_any_name, may_name};
 use crate::placement::{LOCAL_NAMES, Placement};
 use crate::plays::{self, Play, Plays, ScopeId, Target};
@@ -32,6 +35,8 @@ pub struct Layout {
     pub playbooks: Option<Vec<String>>,
     /// A guess takes these files, whatever they look like.
     pub known: Inputs,
+    /// The password, the facts and the variables of a run.
+    pub given: Given,
 }
 
 /// One state of a repository with Ansible's files.
@@ -50,6 +55,9 @@ pub struct Project {
     pub(crate) set_names: HashSet<Key>,
     pub(crate) has_plugins: bool,
     pub(crate) lookups: Lookups,
+    pub(crate) extra_variables: Arc<Segment>,
+    /// What each task reads, or each condition, for which the flag is set.
+    pub(crate) mentions_of_tasks: Mutex<HashMap<(Value, bool), Arc<Mentions>>>,
 }
 
 /// One inventory, with the plays that its hosts have.
@@ -68,6 +76,9 @@ pub(crate) struct Fleet {
     /// The levels of some groups, with those in one of the play directories.
     pub segments: Mutex<HashMap<GroupsAndDirectory, Arc<Segment>>>,
 }
+
+/// With its name and its sources.
+type ReadInventory = (String, Vec<String>, Result<Inventory, Diagnostics>);
 
 type GroupsAndDirectory = (Vec<GroupId>, Option<usize>);
 
@@ -118,7 +129,7 @@ impl Layout {
 impl Project {
     /// Reads the inventories, the playbooks and the roles. Variables are read when a host needs them.
     pub fn read(files: Arc<dyn Files>, sources: Arc<SourceMap>, layout: &Layout) -> Self {
-        let store = Store::new(files, sources);
+        let store = Store::new(files, sources, layout.given.clone());
         let directory = &layout.directory;
         let mut errors = Diagnostics::new();
         let config = Config::read(&store, directory).unwrap_or_else(|broken| {
@@ -134,7 +145,14 @@ impl Project {
         let inventories = inventories_of(layout, &config, &candidates, &layers.store);
         let plays = plays::read(&layers, &config, directory, &playbooks);
 
+        let extra_variables = layers.of_extra_variables().unwrap_or_else(|broken| {
+            errors.extend(broken);
+            Arc::default()
+        });
+
         let mut project = Self {
+            extra_variables,
+            mentions_of_tasks: Mutex::default(),
             directory: directory.clone(),
             config,
             layers,
@@ -149,14 +167,10 @@ impl Project {
             lookups: Lookups::default(),
         };
         project.survey_directories();
+        let inventories = project.read_inventories(inventories, layout.inventories.is_empty());
         let has_several = inventories.len() > 1;
-        for (name, sources) in inventories {
-            match Inventory::read(
-                &project.layers.store,
-                &project.config,
-                &project.layers.templates,
-                &sources,
-            ) {
+        for (name, sources, inventory) in inventories {
+            match inventory {
                 Ok(inventory) => project.add_fleet(name, sources, inventory, has_several),
                 Err(errors) => project.errors.extend(errors),
             }
@@ -266,13 +280,6 @@ impl Project {
         let unread: BTreeSet<_> =
             self.fleets.iter().flat_map(|fleet| &fleet.inventory.unread).collect();
         note(Vec::from_iter(unread), "cannot run", "groups stand in for the hosts");
-        let layers = self.layers.files();
-        let encrypted = layers.iter().filter(|layer| layer.is_encrypted).map(|layer| &layer.file);
-        note(
-            encrypted.collect(),
-            "cannot decrypt",
-            "Strata assumes that this replaces no plain value",
-        );
         let absent: BTreeSet<_> =
             self.plays.all.iter().flat_map(|play| &play.effects.absent_roles).collect();
         note(
@@ -297,6 +304,20 @@ impl Project {
         notes
     }
 
+    /// Names the encrypted files so far that may replace a value. A diff and a rendered file assume that they do not.
+    pub fn note_of_encrypted_files(&self) -> Option<Diagnostic> {
+        let layers = self.layers.files();
+        let hiding = layers.iter().filter(|layer| layer.hides == Hides::Anything);
+        let files: Vec<_> = hiding.map(|layer| &layer.file).collect();
+        (!files.is_empty()).then(|| {
+            let message = format!(
+                "cannot decrypt {}; Strata assumes that this replaces no plain value",
+                first_of(files)
+            );
+            Diagnostic::info("ansible-unread", message)
+        })
+    }
+
     pub(crate) fn fleet_of(&self, host: &Host) -> &Fleet {
         &self.fleets[host.fleet]
     }
@@ -306,7 +327,7 @@ impl Project {
         self.play_directories.iter().position(|directory| directory == path::parent(&play.file))
     }
 
-    /// Finds the file for a `src` without Jinja, as Ansible does. `folder` is `files` or `templates`.
+    /// Finds the file for a `src` without Jinja in a scope. `folder` is `files` or `templates`.
     pub(crate) fn find_source(
         &self,
         play: &Play,
@@ -314,18 +335,11 @@ impl Project {
         folder: &str,
         name: &str,
     ) -> Option<String> {
-        if path::is_absolute(name) {
-            return None;
-        }
-        let roles = play.scopes[scope].directories.iter().map(String::as_str);
-        for top in roles.chain([path::parent(&play.file)]) {
-            for file in [path::join(&path::join(top, folder), name), path::join(top, name)] {
-                if self.layers.store.is_file(&file) {
-                    return Some(file);
-                }
-            }
-        }
-        None
+        let mut search_path = play.scopes[scope].directories.clone();
+        search_path.push(path::parent(&play.file).to_owned());
+        places_of(&search_path, folder, name)
+            .into_iter()
+            .find(|file| self.layers.store.is_file(file))
     }
 
     /// Whether a task may make a group with this name.
@@ -339,7 +353,7 @@ impl Project {
         self.plays.all.iter().any(|play| {
             let is_loaded =
                 |target: &Target| matches!(target, Target::File { path, .. } if path == file);
-            let mut names = play.variable_files.iter().flatten().filter_map(Value::as_str);
+            let mut names = play.variable_file_names().filter_map(Value::as_str);
             names.any(|name| !is_any_name(name) && may_name(name, file))
                 || play.effects.uses.iter().any(|used| is_loaded(&used.target))
         })
@@ -366,6 +380,39 @@ impl Project {
             }
         }
         names
+    }
+
+    /// A guess takes each file in `inventory/` by itself. If one needs the groups of another, the folder is the source.
+    fn read_inventories(
+        &self,
+        listed: Vec<(String, Vec<String>)>,
+        is_guess: bool,
+    ) -> Vec<ReadInventory> {
+        let Layers { store, templates, .. } = &self.layers;
+        let read = |sources: &[String]| Inventory::read(store, &self.config, templates, sources);
+        let mut all = Vec::new();
+        let mut folders = BTreeSet::new();
+        for (name, sources) in listed {
+            let inventory = read(&sources);
+            if let ([source], true) = (&sources[..], is_guess && inventory.is_err())
+                && path::parent(source) != self.directory
+            {
+                folders.insert(path::parent(source).to_owned());
+            }
+            all.push((name, sources, inventory));
+        }
+        for folder in folders {
+            let sources = vec![folder.clone()];
+            // A folder skips some files that fail by themselves.
+            let has_all = |inventory: &Inventory| {
+                inventory.warnings.iter().all(|it| it.code != crate::inventory::CODE)
+            };
+            if let Some(inventory) = read(&sources).ok().filter(has_all) {
+                all.retain(|(_, own, _)| !own.iter().any(|source| is_inside(source, &folder)));
+                all.push((name_of(&folder, &self.directory), sources, Ok(inventory)));
+            }
+        }
+        all
     }
 
     fn survey_directories(&mut self) {

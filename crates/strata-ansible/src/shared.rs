@@ -25,6 +25,11 @@ pub struct SharedChanges {
 }
 
 impl SharedChanges {
+    /// Whether nothing differs.
+    pub fn is_empty(&self) -> bool {
+        self.groups.is_empty() && self.keys.is_empty() && self.plays.is_empty()
+    }
+
     /// Names something that differs, and that a template may read.
     pub(crate) fn input_of(&self, mentions: &Mentions) -> Option<String> {
         if let Some(group) = mentions.groups.intersection(&self.groups).next() {

@@ -6,13 +6,16 @@ use std::sync::Arc;
 use hashbrown::HashMap;
 use strata_value::{Key, Map, Value};
 
+use crate::hidden::Hides;
 use crate::inventory::short_name;
-use crate::jinja::{Binding, Evaluator, Variables};
-use crate::layers::{Definition, Level, Rank, Segment};
+use crate::jinja::{Binding, Evaluator, TemplateFile, Variables};
+use crate::layers::{Definition, Layer, Level, Rank, Segment};
 use crate::lookups::Lookup;
 use crate::placement::LOCAL_NAMES;
-use crate::plays::{Condition, Play, Scope};
+use crate::plays::{Condition, Play, Scope, VariableFile};
 use crate::project::{Fleet, Host, Project};
+use crate::run::TaskContext;
+use crate::values::Setter;
 
 /// The variables that Ansible defines from the inventory and the play.
 pub(crate) const MAGIC: [&str; 5] = [
@@ -25,7 +28,7 @@ pub(crate) const MAGIC: [&str; 5] = [
 
 /// The variables that depend on the run, or on the machine that it starts from.
 const OF_RUN: &str = "discovered_interpreter_python environment gather_subset inventory_dir inventory_file item \
-    module_setup play_hosts playbook_dir role_name role_names role_path role_uuid";
+    module_setup packages play_hosts playbook_dir role_name role_names role_path role_uuid services";
 
 /// The starts of the names of facts, and of those that modules add to them.
 const OF_FACTS: [&str; 4] = ["ansible_", "facter_", "getent_", "ohai_"];
@@ -33,6 +36,7 @@ const OF_FACTS: [&str; 4] = ["ansible_", "facter_", "getent_", "ohai_"];
 pub(crate) const UNCLEAR_MERGE: &str = "has maps that Ansible may not merge";
 
 #[derive(Clone)]
+#[expect(clippy::struct_excessive_bools, reason = "they are independent")]
 pub(crate) struct Stack<'p> {
     pub project: &'p Project,
     fleet: &'p Fleet,
@@ -50,6 +54,16 @@ pub(crate) struct Stack<'p> {
     pub extra: Option<Arc<Segment>>,
     /// Something that may define any further name.
     pub unseen_source: Option<String>,
+    /// Whether that is only a role which the repository lacks.
+    lacks_only_roles: bool,
+    /// What its encrypted files may define.
+    pub hides: Hides,
+    /// The entries of `vars_files` that are not among the segments.
+    pub open_files: Vec<OpenFile>,
+    /// Whether a value is unknown if an unseen file may replace it.
+    is_cautious: bool,
+    /// What only one task has.
+    pub task: Option<&'p TaskContext<'p>>,
     /// Whether it is for a task, whose own `vars` it lacks.
     is_of_task: bool,
     /// Whether it is for the name of a file, in which the directories of a run stand for any path.
@@ -58,12 +72,22 @@ pub(crate) struct Stack<'p> {
     causes: RefCell<HashMap<String, (String, bool)>>,
 }
 
+/// An entry of `vars_files` whose name needs a run, or that the repository lacks.
+#[derive(Clone)]
+pub(crate) struct OpenFile {
+    /// As it is written.
+    pub name: String,
+    /// The files that it may be. Without any, it may have any variable.
+    pub candidates: Vec<Arc<Layer>>,
+}
+
 impl<'p> Stack<'p> {
     /// Returns the variables of a host outside of any play.
     pub(crate) fn of_host(project: &'p Project, host: &'p Host, directory: Option<usize>) -> Self {
         let mut stack =
             Self { host: Some(host), directory, ..Self::empty(project, project.fleet_of(host)) };
         stack.add(0, project.segments_of(host, directory));
+        stack.segments.push(Arc::clone(&project.extra_variables));
         if host.is_stand_in {
             stack.unseen_source = Some("the real inventory".to_owned());
         }
@@ -92,6 +116,7 @@ impl<'p> Stack<'p> {
         stack.add_play(play, extra);
         // A default such as that of `target | default('web')` is the usual case.
         stack.unseen_source = None;
+        stack.hides = Hides::Nothing;
         stack
     }
 
@@ -106,9 +131,23 @@ impl<'p> Stack<'p> {
         stack
     }
 
+    /// Adds the `vars` of a task and of those around it.
+    pub(crate) fn with_task_variables(
+        mut self,
+        [variables, parameters]: &[Arc<Segment>; 2],
+    ) -> Self {
+        self.add(self.segments.len() - 1, std::slice::from_ref(variables));
+        self.add(self.segments.len(), std::slice::from_ref(parameters));
+        self
+    }
+
+    fn extra_definition(&self, name: Key) -> Option<&Arc<Definition>> {
+        self.project.extra_variables.get(name).or_else(|| self.extra.as_ref()?.get(name))
+    }
+
     /// Returns the variable that wins for a name.
     pub(crate) fn definition(&self, name: Key) -> Option<Arc<Definition>> {
-        if let Some(definition) = self.extra.as_ref().and_then(|extra| extra.get(name)) {
+        if let Some(definition) = self.extra_definition(name) {
             return Some(Arc::clone(definition));
         }
         let layers = &self.project.layers;
@@ -145,13 +184,44 @@ impl<'p> Stack<'p> {
         self.play.is_some()
     }
 
-    /// Whether a task may replace the value of a name.
-    pub(crate) fn may_be_set(&self, name: Key) -> bool {
-        let Some(position) = self.play else { return false };
-        let effects = &self.project.plays.all[position].effects;
+    /// Says what may replace the value of a name during a run, if anything does.
+    pub(crate) fn setter_of(&self, name: Key) -> Option<Setter> {
+        let effects = &self.project.plays.all[self.play?].effects;
         let is_parameter = self.parameters.is_some_and(|parameters| parameters.get(name).is_some());
-        effects.set_names.contains(&name) && !is_parameter
-            || self.is_of_task && effects.local_names.contains(&name)
+        let is_of_task = effects.set_names.contains(&name) && !is_parameter
+            || self.is_of_task && effects.local_names.contains(&name);
+        let mut candidates = self.open_files.iter().flat_map(|file| &file.candidates);
+        let setter = if is_of_task {
+            Setter::Task
+        } else if candidates.any(|layer| layer.values.get(name).is_some())
+            && !self.is_above_files(name)
+        {
+            Setter::VariableFile
+        } else {
+            return None;
+        };
+        self.extra_definition(name).is_none().then_some(setter)
+    }
+
+    /// Lists its levels, strongest first.
+    fn levels(&self) -> impl Iterator<Item = &Level> {
+        self.segments.iter().rev().flat_map(|segment| segment.levels.iter().rev())
+    }
+
+    /// Whether a name has a definition that beats `vars_files`.
+    fn is_above_files(&self, name: Key) -> bool {
+        self.levels()
+            .any(|level| level.rank > Rank::PlayFile && level.layer.values.get(name).is_some())
+    }
+
+    /// Whether a file that Strata cannot see may replace the definition of a name.
+    fn may_be_replaced(&self, name: Key) -> bool {
+        let text = name.as_str().unwrap_or_default();
+        let mut above = self.levels().take_while(|level| level.layer.values.get(name).is_none());
+        let has_absent_file = self.open_files.iter().any(|file| file.candidates.is_empty());
+        self.extra_definition(name).is_none()
+            && (self.hides.covers(text) && above.any(|level| level.layer.hides.covers(text))
+                || has_absent_file && !self.is_above_files(name))
     }
 
     /// Returns the variable behind the reason for an unknown value, and whether it simply has no definition here.
@@ -167,8 +237,12 @@ impl<'p> Stack<'p> {
 
     /// Whether one of some conditions is certainly false. `scope` is that of the task which has inherited them.
     pub(crate) fn rules_out(&self, conditions: &[Condition], scope: usize) -> bool {
+        if conditions.is_empty() {
+            return false;
+        }
+        let stack = Self { is_cautious: true, ..self.clone() };
         conditions.iter().any(|condition| {
-            self.condition(&condition.expression, condition.scope.unwrap_or(scope))
+            stack.condition(&condition.expression, condition.scope.unwrap_or(scope))
                 == Some(Value::bool(false))
         })
     }
@@ -194,6 +268,11 @@ impl<'p> Stack<'p> {
             parameters: None,
             extra: None,
             unseen_source: None,
+            lacks_only_roles: false,
+            hides: Hides::Nothing,
+            open_files: Vec::new(),
+            is_cautious: false,
+            task: None,
             is_of_task: false,
             is_of_path: false,
             causes: RefCell::default(),
@@ -201,9 +280,7 @@ impl<'p> Stack<'p> {
     }
 
     fn add(&mut self, position: usize, segments: &[Arc<Segment>]) {
-        if segments.iter().any(|segment| segment.has_encrypted_file) {
-            self.unseen_source.get_or_insert_with(|| "an encrypted file".to_owned());
-        }
+        self.hides = segments.iter().map(|segment| segment.hides).fold(self.hides, Hides::max);
         self.segments.splice(position..position, segments.iter().cloned());
     }
 
@@ -211,29 +288,43 @@ impl<'p> Stack<'p> {
         self.extra = extra.cloned();
         self.add(0, std::slice::from_ref(&play.defaults));
         self.add(self.segments.len(), std::slice::from_ref(&play.variables));
-        for alternatives in &play.variable_files {
-            self.add_variable_file(play, alternatives);
+        for entry in &play.variable_files {
+            self.add_variable_file(play, entry);
         }
         self.add(self.segments.len(), std::slice::from_ref(&play.exports));
         self.segments.extend(extra.cloned());
-        self.unseen_source =
-            self.unseen_source.take().or_else(|| play.effects.unseen_source.clone());
+        if self.unseen_source.is_none() {
+            self.lacks_only_roles = play.effects.unseen_source.is_none();
+            self.unseen_source = play.effects.any_unseen_source();
+        }
     }
 
     /// Adds the first of some files that exists. Their names see only the variables so far.
-    fn add_variable_file(&mut self, play: &Play, alternatives: &[Value]) {
+    fn add_variable_file(&mut self, play: &Play, entry: &VariableFile) {
         let layers = &self.project.layers;
-        for written in alternatives {
+        let mut is_missing = true;
+        for written in &entry.alternatives {
             let text = written.as_str().unwrap_or_default().replace("{{ playbook_dir }}/", "");
             let name = Evaluator::new(self, &layers.templates).evaluate(&Value::string(text));
-            let Some(name) = name.as_ref().ok().and_then(Value::as_str) else { break };
+            let Some(name) = name.as_ref().ok().and_then(Value::as_str) else {
+                is_missing = false;
+                break;
+            };
             if let Some(layer) = layers.of_vars_files(&play.file, name) {
                 let level =
                     Level::new(Rank::PlayFile, &format!("play in {}", play.file).into(), layer);
                 return self.add(self.segments.len(), &[layers.segment(vec![level])]);
             }
         }
-        self.unseen_source.get_or_insert_with(|| format!("the `vars_files` of {}", play.file));
+        let name = entry.alternatives.first().and_then(Value::as_str).unwrap_or_default();
+        if layers.store.given.assumes_missing(name) {
+            return;
+        }
+        let candidates = if is_missing { Vec::new() } else { entry.candidates.clone() };
+        if candidates.is_empty() || candidates.iter().any(|layer| layer.is_encrypted) {
+            self.unseen_source.get_or_insert_with(|| format!("the `vars_files` of {}", play.file));
+        }
+        self.open_files.push(OpenFile { name: name.to_owned(), candidates });
     }
 
     fn unknown(&self, name: &str, why: &str, is_missing: bool) -> Binding {
@@ -261,8 +352,10 @@ impl<'p> Stack<'p> {
             }
             "ansible_play_hosts_all" if is_static => {
                 let placement = self.fleet.placements.get(self.play?)?;
-                let hosts =
-                    placement.hosts.as_ref().filter(|_| placement.extra_variables.is_empty())?;
+                let hosts = placement
+                    .hosts
+                    .as_ref()
+                    .filter(|_| placement.extra_variables.is_empty() && !placement.is_open)?;
                 names_of(Some(hosts).filter(|hosts| !hosts.contains(&self.fleet.implicit_host()))?)
             }
             "group_names" => {
@@ -283,14 +376,23 @@ impl Variables for Stack<'_> {
                 None => self.unknown(name, "depends on the run", false),
             };
         }
+        if let Some(binding) = self.task.and_then(|task| task.loop_variable(name)) {
+            return binding;
+        }
         // A name that was never interned is in no file.
         let key = Key::known(name);
-        if key.is_some_and(|key| self.may_be_set(key)) {
-            return self.unknown(name, "may be set by a task", false);
+        let fact = || self.project.layers.store.given.fact(&self.host?.limit, name);
+        if let Some(setter) = key.and_then(|key| self.setter_of(key)) {
+            return self.unknown(name, &format!("may be set by {}", setter.noun()), false);
         } else if key.is_some_and(|key| self.has_unclear_merge(key)) {
             return self.unknown(name, UNCLEAR_MERGE, false);
         } else if let Some(definition) = key.and_then(|key| self.definition(key)) {
+            if self.is_cautious && self.may_be_replaced(definition.entry.key) {
+                return self.unknown(name, "may be replaced by an unseen file", false);
+            }
             return Binding::Written(definition.entry.value.clone());
+        } else if let Some(value) = self.task.and_then(|task| task.supplied(name)).or_else(fact) {
+            return Binding::Final(value);
         } else if self.is_of_path && ["inventory_dir", "playbook_dir", "role_path"].contains(&name)
         {
             // With two parts, `dirname` leaves one.
@@ -300,9 +402,17 @@ impl Variables for Stack<'_> {
         } else if OF_FACTS.iter().any(|start| name.starts_with(start)) {
             return self.unknown(name, "is a fact", false);
         }
+        // An absent role hardly has what the repository had to define before.
+        let is_removed = self.lacks_only_roles
+            && self.task.zip(key).is_some_and(|(task, key)| task.removed.contains(&key));
         match &self.unseen_source {
-            Some(source) => self.unknown(name, &format!("may come from {source}"), true),
-            None => Binding::Undefined,
+            _ if self.hides.covers(name) => {
+                self.unknown(name, "may come from an encrypted file", true)
+            }
+            Some(source) if !is_removed => {
+                self.unknown(name, &format!("may come from {source}"), true)
+            }
+            _ => Binding::Undefined,
         }
     }
 
@@ -329,13 +439,28 @@ impl Variables for Stack<'_> {
     }
 
     fn read(&self, folder: &str, name: &str) -> Result<Arc<str>, String> {
-        let Lookup { files, text } = self.project.look_up(self.play, folder, name);
+        let Lookup { files, text } = match self.task {
+            Some(task) => self.project.look_up_in(&task.search_path, folder, name),
+            None => self.project.look_up(self.play, folder, name),
+        };
         let reason = match text {
             Ok(text) => return Ok(text),
             Err(reason) => reason.to_owned(),
         };
         self.causes.borrow_mut().insert(reason.clone(), ("lookup".to_owned(), files.is_empty()));
         Err(reason)
+    }
+
+    fn include(&self, name: &str) -> Result<Option<TemplateFile>, String> {
+        let task = self.task.filter(|task| task.template_directory.is_some());
+        let task =
+            task.ok_or("Strata follows `include` and `import` only in the template of a task")?;
+        let directories: Vec<_> =
+            task.search_path.iter().chain(&task.template_directory).cloned().collect();
+        let Lookup { files, text } = self.project.look_up_in(&directories, "templates", name);
+        let Some(path) = files.first() else { return Ok(None) };
+        let path = self.project.layers.store.files.display(path).into();
+        Ok(Some(TemplateFile { path, text: text? }))
     }
 
     fn has_plugins(&self) -> bool {

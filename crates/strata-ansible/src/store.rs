@@ -10,6 +10,8 @@ use strata_diagnostics::{Diagnostic, Diagnostics, SourceFile, SourceMap, Span};
 use strata_files::{Entries, FileError, Files, path};
 use strata_value::{Origin, Value};
 
+use crate::given::Given;
+use crate::vault::with_all_secret;
 pub(crate) use data::{loses_digits, parse, tagged};
 
 /// The endings of a file of variables, in the order in which Ansible tries them.
@@ -22,6 +24,8 @@ const MAX_FOLDER_DEPTH: usize = 32;
 pub(crate) struct Store {
     pub files: Arc<dyn Files>,
     pub sources: Arc<SourceMap>,
+    pub given: Given,
+    existence: Cache<bool>,
     texts: Cache<Result<Option<Text>, Diagnostics>>,
     documents: Cache<Option<Arc<Document>>>,
     listings: Cache<Result<Option<Arc<[String]>>, FileError>>,
@@ -39,6 +43,8 @@ pub(crate) struct Document {
 pub(crate) enum Content {
     /// An empty file is null.
     Plain(Value),
+    /// Each scalar is a [secret](crate::tagged::SECRET).
+    Decrypted(Value),
     /// A whole file of Vault or of `sops`.
     Encrypted,
     Broken(Diagnostics),
@@ -56,14 +62,16 @@ pub(crate) enum Text {
 }
 
 /// Computes the value of each path once, and holds no lock for the other paths meanwhile.
-struct Cache<T>(Mutex<HashMap<String, Arc<OnceLock<T>>>>);
+pub(crate) struct Cache<T>(Mutex<HashMap<String, Arc<OnceLock<T>>>>);
 
-impl<T: Clone> Cache<T> {
-    fn new() -> Self {
+impl<T> Default for Cache<T> {
+    fn default() -> Self {
         Self(Mutex::default())
     }
+}
 
-    fn get(&self, path: &str, compute: impl FnOnce() -> T) -> T {
+impl<T: Clone> Cache<T> {
+    pub(crate) fn get(&self, path: &str, compute: impl FnOnce() -> T) -> T {
         let mut cells = self.0.lock().unwrap_or_else(PoisonError::into_inner);
         let cell = Arc::clone(cells.entry_ref(path).or_default());
         drop(cells);
@@ -72,13 +80,15 @@ impl<T: Clone> Cache<T> {
 }
 
 impl Store {
-    pub(crate) fn new(files: Arc<dyn Files>, sources: Arc<SourceMap>) -> Self {
+    pub(crate) fn new(files: Arc<dyn Files>, sources: Arc<SourceMap>, given: Given) -> Self {
         Self {
             files,
             sources,
-            texts: Cache::new(),
-            documents: Cache::new(),
-            listings: Cache::new(),
+            given,
+            existence: Cache::default(),
+            texts: Cache::default(),
+            documents: Cache::default(),
+            listings: Cache::default(),
         }
     }
 
@@ -90,7 +100,7 @@ impl Store {
     fn read_document(&self, path: &str) -> Option<Document> {
         let mut warnings = Diagnostics::new();
         let (source, content) = match self.text(path).transpose()? {
-            Ok(Text::Encrypted) => (None, Content::Encrypted),
+            Ok(Text::Encrypted) => (None, self.content_of_encrypted(path)),
             Ok(Text::Plain { source, has_byte_order_mark }) => {
                 let value = parse(&source, has_byte_order_mark, &mut warnings);
                 (Some(source), value.map_or_else(Content::Broken, Content::Plain))
@@ -98,6 +108,37 @@ impl Store {
             Err(errors) => (None, Content::Broken(errors)),
         };
         Some(Document { source, content, warnings })
+    }
+
+    fn content_of_encrypted(&self, path: &str) -> Content {
+        let text = self.given.vault.as_ref().and_then(|_| crate::discover::text_of(self, path));
+        let decrypted = text.and_then(|text| {
+            self.decrypted(&text, &self.sources.add_private(self.files.display(path), "\n".into()))
+        });
+        match decrypted {
+            Some(Ok(value)) => Content::Decrypted(value),
+            Some(Err(errors)) => Content::Broken(errors),
+            None => Content::Encrypted,
+        }
+    }
+
+    /// Reads the data in a whole file of Vault, if the password fits. Its plain text is in no source, so nothing can quote it.
+    pub(crate) fn decrypted(
+        &self,
+        text: &str,
+        place: &SourceFile,
+    ) -> Option<Result<Value, Diagnostics>> {
+        let plaintext = self.given.vault.as_ref()?.decrypt(text)?;
+        let file = SourceFile::without_place("", plaintext.as_str().into());
+        Some(match parse(&file, false, &mut Diagnostics::new()) {
+            Ok(value) if value.is_null() => Ok(Value::NULL),
+            Ok(value) => Ok(with_all_secret(&value, Origin::at(place.base()))),
+            Err(_) => {
+                let error =
+                    Diagnostic::error("ansible-structure", "the decrypted text is not YAML");
+                Err(error.at(place.span(0..0), "").hint("run `ansible-vault edit`").into())
+            }
+        })
     }
 
     /// Returns `None` if there is no such file.
@@ -140,6 +181,9 @@ impl Store {
     ///
     /// Each directory is listed once. One that cannot be listed counts as a file, whose document is broken.
     pub(crate) fn variable_files(&self, directory: &str, name: &str) -> Vec<String> {
+        if let Some((folder, name)) = name.rsplit_once('/') {
+            return self.variable_files(&path::join(directory, folder), name);
+        }
         let names = match self.listing(directory) {
             Ok(Some(names)) => names,
             Ok(None) => return Vec::new(),
@@ -204,8 +248,12 @@ impl Store {
         matches!(self.files.read(path, 0), Ok(None))
     }
 
+    pub(crate) fn exists(&self, path: &str) -> bool {
+        self.existence.get(path, || self.files.exists(path))
+    }
+
     pub(crate) fn is_file(&self, path: &str) -> bool {
-        self.files.exists(path) && !self.is_directory(path)
+        self.exists(path) && !self.is_directory(path)
     }
 
     pub(crate) fn is_directory(&self, path: &str) -> bool {

@@ -2,10 +2,16 @@
 
 use std::convert::Infallible;
 
-use strata_value::{Capsule, CapsuleData, Kind, Marks, Value};
+use strata_value::{Capsule, CapsuleData, Kind, Marks, Value, json};
 
 /// `!vault`. No output may show its text.
 pub(crate) const VAULT: &str = "vault";
+
+/// A decrypted scalar, as JSON.
+pub(crate) const SECRET: &str = "secret";
+
+/// A string with Jinja in a decrypted file.
+pub(crate) const SECRET_TEMPLATE: &str = "secret template";
 
 /// A string at or below `!unsafe`, which is no template.
 pub(crate) const UNSAFE: &str = "unsafe";
@@ -25,13 +31,22 @@ pub(crate) fn text_of<'v>(tag: &str, value: &'v Value) -> Option<&'v str> {
     }
 }
 
-/// Returns a leaf as plain data, if it has a tag. A value of Vault becomes a secret without its text.
+/// Returns the scalar of a [`SECRET`], without a mark.
+pub(crate) fn revealed(json: &str) -> Value {
+    json::parse(json).unwrap_or(Value::NULL)
+}
+
+/// Returns a leaf as plain data, if it has a tag. A value of Vault becomes a secret, without its text unless it is decrypted.
 pub(crate) fn as_data(leaf: &Value) -> Option<Value> {
-    let data = match text_of(UNSAFE, leaf).or_else(|| text_of(TIMESTAMP, leaf)) {
-        Some(text) => Value::string(text),
-        None => {
-            text_of(VAULT, leaf).map(|_| Value::text("(encrypted)").marked(Marks::SENSITIVE))?
-        }
+    let Kind::Capsule(Capsule { type_name, data: CapsuleData::Text(text) }) = leaf.kind() else {
+        return None;
+    };
+    let data = match *type_name {
+        UNSAFE | TIMESTAMP => Value::string(text.clone()),
+        VAULT => Value::text("(encrypted)").marked(Marks::SENSITIVE),
+        SECRET => revealed(text).marked(Marks::SENSITIVE),
+        SECRET_TEMPLATE => Value::string(text.clone()).marked(Marks::SENSITIVE),
+        _ => return None,
     };
     Some(data.at(leaf.origin()))
 }

@@ -11,11 +11,12 @@ use std::sync::Arc;
 use hashbrown::{HashMap, HashSet};
 use strata_diagnostics::Diagnostics;
 use strata_files::path;
-use strata_value::{Key, Origin, Path, Value};
+use strata_value::{Key, Marks, Origin, Path, Value};
 
 use crate::changes::are_alike;
+use crate::hidden::Hides;
 use crate::jinja::{Binding, Evaluator, Failure, Variables as _, is_template};
-use crate::layers::Level;
+use crate::layers::{Layer, Level};
 use crate::plays::ScopeId;
 use crate::project::{Host, Project};
 use crate::stack::{MAGIC, Stack, UNCLEAR_MERGE};
@@ -38,6 +39,10 @@ pub struct Values {
     /// The names of its variables, in alphabetical order.
     pub keys: Vec<Key>,
     pub(crate) host: usize,
+    /// The entries of `vars_files` that the repository lacks.
+    pub(crate) absent_files: Vec<String>,
+    /// The files that a computed entry of `vars_files` may be.
+    possible_files: Vec<Arc<Layer>>,
     pub(crate) frames: Vec<Frame>,
     /// For each name, the frames that have evaluated it, in ascending order.
     records: HashMap<Key, Vec<(usize, Answer)>>,
@@ -89,6 +94,27 @@ pub struct Variant {
     pub scopes: Vec<ScopeId>,
 }
 
+/// What may give a variable another value during a run.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(crate) enum Setter {
+    Task,
+    VariableFile,
+}
+
+impl Setter {
+    pub(crate) const fn noun(self) -> &'static str {
+        match self {
+            Self::Task => "a task",
+            Self::VariableFile => "a computed entry of `vars_files`",
+        }
+    }
+
+    fn flaw(self, value: &Value) -> Flaw {
+        let cause = if self == Self::Task { "tasks" } else { "vars_files" };
+        Flaw::new(&Path::default(), value, format!("{} may set it", self.noun()), cause)
+    }
+}
+
 impl Selection {
     /// Whether it leaves out anything.
     pub const fn is_given(&self) -> bool {
@@ -118,9 +144,8 @@ impl Answer {
             && self.flaws.iter().zip(&other.flaws).all(is_alike)
     }
 
-    fn add_doubt_of_tasks(&mut self) {
-        let flaw =
-            Flaw::new(&Path::default(), &self.value, "a task may set it".to_owned(), "tasks");
+    fn add_doubt(&mut self, setter: Setter) {
+        let flaw = setter.flaw(&self.value);
         if self.flaws.first().is_none_or(|first| first.reason != flaw.reason) {
             self.flaws.insert(0, flaw);
         }
@@ -162,6 +187,17 @@ impl Values {
     /// Lists the definitions of a variable that win in some scope.
     pub fn winners(&self, key: Key) -> Vec<Origin> {
         self.answers(key).filter_map(|(_, answer)| Some(answer?.definition)).collect()
+    }
+
+    /// Returns the definition of a variable that wins in a scope.
+    pub fn definition_in(&self, scope: ScopeId, key: Key) -> Option<Origin> {
+        Some(self.answers(key).find(|(own, _)| *own == Some(scope))?.1?.definition)
+    }
+
+    /// Names the host's encrypted files that may have variables.
+    pub fn encrypted_files(&self) -> Vec<&String> {
+        let layers = self.levels.iter().map(|level| &level.layer);
+        layers.filter(|layer| layer.hides != Hides::Nothing).map(|layer| &layer.file).collect()
     }
 
     /// Lists the scopes in which the host runs anything.
@@ -240,6 +276,10 @@ impl Project {
                 values.add_frame(frame, &inner, &names_that_differ(&inner, &stack));
                 segments.extend(own.segments().map(Arc::clone));
             }
+            for file in stack.open_files {
+                values.absent_files.extend(file.candidates.is_empty().then_some(file.name));
+                values.possible_files.extend(file.candidates);
+            }
             segments.extend(stack.segments);
         }
         let is_inventory = selection.play.as_deref() == Some("none");
@@ -295,9 +335,14 @@ impl Project {
         let flaw = |reason, cause| Some(Flaw::new(&Path::default(), &Value::NULL, reason, cause));
         if values.scopes().any(|scope| self.plays.all[scope.play].effects.set_names.contains(&key))
         {
-            return flaw("a task may set it".to_owned(), "tasks");
+            return Some(Setter::Task.flaw(&Value::NULL));
+        } else if values.possible_files.iter().any(|layer| layer.values.get(key).is_some()) {
+            return Some(Setter::VariableFile.flaw(&Value::NULL));
+        } else if let Some(file) = values.absent_files.first() {
+            return flaw(format!("the absent `{file}` may set it"), "vars_files");
         }
-        let level = values.levels.iter().rfind(|level| level.layer.is_encrypted)?;
+        let name = key.to_string();
+        let level = values.levels.iter().rfind(|level| level.layer.hides.covers(&name))?;
         flaw(format!("the encrypted `{}` may set it", level.layer.file), "Vault")
     }
 
@@ -332,7 +377,7 @@ impl Project {
                     .any(|(scope, answer)| answer.is_none() && scope.is_some_and(sets_it))
             {
                 for (_, answer) in values.records.get_mut(&name).into_iter().flatten() {
-                    answer.add_doubt_of_tasks();
+                    answer.add_doubt(Setter::Task);
                 }
             }
         }
@@ -392,7 +437,7 @@ impl Project {
                     at > 0
                         || play.effects.has_tasks
                         || play.scopes.len() == 1
-                        || play.effects.unseen_source.is_some()
+                        || play.effects.any_unseen_source().is_some()
                 }
             };
             if is_wanted && line.is_none_or(|line| line == play.line || line == scope.line) {
@@ -423,7 +468,7 @@ fn names_that_differ(stack: &Stack<'_>, parent: &Stack<'_>) -> Vec<Key> {
     for name in stack.segments.iter().filter(is_own).flat_map(|segment| &segment.names) {
         let is_same = match (stack.definition(*name), parent.definition(*name)) {
             (Some(own), Some(other)) => {
-                Arc::ptr_eq(&own, &other) && stack.may_be_set(*name) == parent.may_be_set(*name)
+                Arc::ptr_eq(&own, &other) && stack.setter_of(*name) == parent.setter_of(*name)
             }
             _ => false,
         };
@@ -434,12 +479,13 @@ fn names_that_differ(stack: &Stack<'_>, parent: &Stack<'_>) -> Vec<Key> {
     let is_new_play = stack.is_in_play() != parent.is_in_play();
     if is_new_play {
         for name in parent.segments.iter().flat_map(|segment| &segment.names) {
-            if stack.may_be_set(*name) && known.insert(*name) {
+            if stack.setter_of(*name).is_some() && known.insert(*name) {
                 names.push(*name);
             }
         }
     }
-    let has_other_gaps = stack.unseen_source.is_some() != parent.unseen_source.is_some();
+    let has_other_gaps = stack.unseen_source.is_some() != parent.unseen_source.is_some()
+        || stack.hides != parent.hides;
     if names.is_empty() && !is_new_play && !has_other_gaps {
         return names;
     }
@@ -456,7 +502,7 @@ fn names_that_differ(stack: &Stack<'_>, parent: &Stack<'_>) -> Vec<Key> {
             let Some(reads) = &definition.reads else { return false };
             let differs = |name: &Key| {
                 known.contains(name)
-                    || is_new_play && (stack.may_be_set(*name) || of_play.contains(name))
+                    || is_new_play && (stack.setter_of(*name).is_some() || of_play.contains(name))
             };
             let is_affected =
                 has_other_gaps || reads.is_open || reads.variables.iter().any(differs);
@@ -489,13 +535,21 @@ fn answer_of(name: Key, stack: &Stack<'_>, evaluator: &Evaluator<'_>) -> Option<
                     ..Flaw::new(path, leaf, "it is encrypted".to_owned(), "Vault")
                 });
             }
-            if !leaf.as_str().is_some_and(is_template) {
+            if !leaf.as_str().is_some_and(is_template)
+                && tagged::text_of(tagged::SECRET_TEMPLATE, leaf).is_none()
+            {
                 return Ok(tagged::as_data(leaf));
             }
-            let result = evaluator.evaluate(leaf);
-            Ok(result
-                .map_err(|failure| answer.flaws.push(Flaw::of(failure, path, leaf, stack)))
-                .ok())
+            let (result, is_secret) = evaluator.watching(|| evaluator.evaluate(leaf));
+            Ok(match result {
+                Ok(value) if is_secret => Some(value.marked(Marks::SENSITIVE)),
+                Ok(value) => Some(value),
+                Err(failure) => {
+                    let failure = if is_secret { failure.without_names() } else { failure };
+                    answer.flaws.push(Flaw::of(failure, path, leaf, stack));
+                    tagged::as_data(leaf)
+                }
+            })
         });
         answer.value = value;
     }
@@ -507,8 +561,8 @@ fn answer_of(name: Key, stack: &Stack<'_>, evaluator: &Evaluator<'_>) -> Option<
             "merge",
         ));
     }
-    if stack.may_be_set(name) {
-        answer.add_doubt_of_tasks();
+    if let Some(setter) = stack.setter_of(name) {
+        answer.add_doubt(setter);
     }
     Some(answer)
 }

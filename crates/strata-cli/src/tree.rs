@@ -38,7 +38,7 @@ pub(crate) struct TreeOptions {
     /// The main manifest, as for `puppet apply` [default: from environment.conf, or manifests]
     #[arg(long, value_name = "PATH", help_heading = "Tree")]
     manifest: Option<PathBuf>,
-    /// Treat a level as empty if Strata cannot run its function, such as `hiera_vault`; repeatable
+    /// Treat a level as empty if Strata cannot run its function, such as `hiera_vault`, or an encrypted file of Ansible; repeatable
     #[arg(long, value_name = "LEVEL", help_heading = "Tree")]
     assume_missing: Vec<String>,
     /// The environment: `%{environment}` in Hiera, one of plain settings, an inventory of Ansible, or a fact of a project
@@ -66,6 +66,12 @@ pub(crate) struct TreeOptions {
     /// Take the values that this role sees
     #[arg(long, value_name = "NAME", help_heading = "Ansible")]
     role: Option<String>,
+    /// Set variables as a run does: `NAME=VALUE`, JSON, or `@FILE`; repeatable
+    #[arg(short, long, value_name = "VARS", help_heading = "Ansible")]
+    extra_vars: Vec<String>,
+    /// Decrypt Vault in memory with the password in this file [default: that of ansible.cfg]
+    #[arg(long, value_name = "FILE", help_heading = "Ansible")]
+    vault_password_file: Option<PathBuf>,
     /// Puppet's setting: its hiera.yaml is the default global layer
     #[arg(long, value_name = "DIR", hide = true)]
     confdir: Option<PathBuf>,
@@ -105,6 +111,8 @@ impl TreeOptions {
             data_hierarchy: given.data_hierarchy,
             play: given.play,
             role: given.role,
+            extra_vars: given.extra_vars,
+            vault_password_file: given.vault_password_file,
             kind: kinds.into_iter().find_map(|(name, is_chosen)| is_chosen.then_some(name)),
             may_lack_hierarchy: false,
             cache: crate::directories::cache(),

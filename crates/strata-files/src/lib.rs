@@ -28,12 +28,15 @@ mod decrypt;
 mod disk;
 mod error;
 mod files;
+#[cfg(feature = "gitignore")]
+pub mod gitignore;
 mod glob;
 pub mod limits;
 mod memory;
 mod old_and_new;
 pub mod path;
 mod path_pattern;
+pub mod recent;
 pub mod walk;
 
 pub use changes::Changes;

@@ -24,7 +24,15 @@ impl Kind for AnsibleKind {
         &Usage {
             about: ABOUT,
             signs: "`ansible.cfg`, `group_vars` or `roles` of Ansible",
-            options: &["--environment", "--play", "--role"],
+            options: &[
+                "--assume-missing",
+                "--environment",
+                "--extra-vars",
+                "--facts",
+                "--play",
+                "--role",
+                "--vault-password-file",
+            ],
             instead_of_options: "select a host with `--node`, and an inventory with `--environment`",
             tables: &["ansible"],
             site_settings: &[],
@@ -50,7 +58,7 @@ impl Kind for AnsibleKind {
             return Ok(None);
         };
         let selection = Selection { play: tree.play.clone(), role: tree.role.clone() };
-        Ok(Some(FoundSite { guess, ..FoundSite::new(AnsibleSite { layout, selection }, tree) }))
+        Ok(Some(FoundSite { guess, ..FoundSite::new(AnsibleSite::new(layout, selection), tree) }))
     }
 }
 

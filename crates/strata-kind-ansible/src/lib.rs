@@ -5,6 +5,7 @@
 mod diff;
 mod find;
 mod fleet;
+mod given;
 mod lint;
 mod settings;
 mod site;

@@ -15,6 +15,7 @@ pub fn lint(fleet: &LayeredFleet, settings: &Settings) -> Report {
     lint.add_unread_layers();
     if let Some(form) = fleet.form() {
         lint.report.findings.extend(check(form));
+        lint.report.notices.extend(form.project.note_of_encrypted_files());
     }
     // The findings say more than a warning about broken files.
     for note in fleet.notes() {

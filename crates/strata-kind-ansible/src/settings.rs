@@ -32,13 +32,15 @@ fn read_layout(reader: &mut SettingsReader<'_>, table: &Toml<'_>) -> Layout {
             "directory" => {
                 layout.directory = path::join(&home, reader.string(value).unwrap_or("."));
             }
+            "assume-missing" => layout.given.assumed_missing = reader.owned_strings(value),
             "playbooks" => layout.playbooks = Some(read_paths(reader, value)),
             "inventories" => {
                 for (name, sources) in reader.entries(value) {
                     layout.inventories.push((name.name.to_string(), read_paths(reader, sources)));
                 }
             }
-            _ => reader.unknown_setting(key, &["directory", "inventories", "playbooks"]),
+            _ => reader
+                .unknown_setting(key, &["assume-missing", "directory", "inventories", "playbooks"]),
         }
     }
     layout

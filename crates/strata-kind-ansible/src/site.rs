@@ -1,9 +1,9 @@
 //! An Ansible project as a site. Its hosts are those of its inventories.
 
 use std::path::PathBuf;
-use std::sync::Arc;
+use std::sync::{Arc, OnceLock};
 
-use strata_ansible::{FileRole, Layout, Project, Reach, Selection};
+use strata_ansible::{FileRole, Given, Layout, Project, Reach, Selection};
 use strata_diagnostics::{Diagnostic, Diagnostics, first_of};
 use strata_files::path::PathExt as _;
 use strata_lookup::Facts;
@@ -19,12 +19,29 @@ use crate::{ABOUT, fleet_of, listed_hosts_of, read_project};
 pub(crate) struct AnsibleSite {
     pub layout: Layout,
     pub selection: Selection,
+    /// A pipe gives its password only once.
+    given: OnceLock<Result<Given, Diagnostics>>,
 }
 
 impl AnsibleSite {
+    pub(crate) const fn new(layout: Layout, selection: Selection) -> Self {
+        Self { layout, selection, given: OnceLock::new() }
+    }
+
+    /// Adds the password, the facts and the variables of the command line to a layout.
+    pub(crate) fn completed(
+        &self,
+        layout: &Layout,
+        site: &OpenSite,
+    ) -> Result<Layout, Diagnostics> {
+        let given = self.given.get_or_init(|| crate::given::read(site, &self.layout)).clone()?;
+        Ok(Layout { given, ..layout.clone() })
+    }
+
     /// Reads the working tree. It fails if an inventory is broken, or if the options name nothing.
     fn project_of(&self, site: &OpenSite) -> Result<Project, Diagnostics> {
-        let project = Project::read(site.working_tree(), Arc::clone(site.sources()), &self.layout);
+        let layout = self.completed(&self.layout, site)?;
+        let project = Project::read(site.working_tree(), Arc::clone(site.sources()), &layout);
         if project.errors().has_errors() {
             return Err(project.errors().clone());
         }
@@ -77,11 +94,12 @@ impl SiteKind for AnsibleSite {
 
     fn layers(
         &self,
-        _: &OpenSite,
+        site: &OpenSite,
         reading: &Reading,
         hosts: &Arc<[Facts]>,
     ) -> Result<LayeredFleet, Diagnostics> {
-        Ok(fleet_of(read_project(&self.layout, reading), &self.selection, reading, hosts))
+        let layout = self.completed(&self.layout, site)?;
+        Ok(fleet_of(read_project(&layout, reading), &self.selection, reading, hosts))
     }
 
     /// Tasks and templates count too, so that an editor shows their errors.

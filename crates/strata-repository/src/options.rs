@@ -46,6 +46,8 @@ pub struct TreeOptions {
     pub data_hierarchy: Option<PathBuf>,
     pub play: Option<String>,
     pub role: Option<String>,
+    pub extra_vars: Vec<String>,
+    pub vault_password_file: Option<PathBuf>,
     /// Selects the sites of one kind by its [name](strata_site::About::name), as `--settings` does.
     pub kind: Option<&'static str>,
     /// Whether Puppet code without any `hiera.yaml` is a site too. It has no data.
@@ -112,6 +114,8 @@ impl Options {
             ("--data-hierarchy", tree.data_hierarchy.is_some()),
             ("--play", tree.play.is_some()),
             ("--role", tree.role.is_some()),
+            ("--extra-vars", !tree.extra_vars.is_empty()),
+            ("--vault-password-file", tree.vault_password_file.is_some()),
         ];
         all.into_iter().filter(|(_, is_given)| *is_given).map(|(name, _)| name)
     }

@@ -66,7 +66,6 @@ mod number;
 mod overlay;
 mod parsed;
 mod passed;
-mod recent;
 mod remote;
 mod resolve;
 mod review;

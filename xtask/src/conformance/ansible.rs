@@ -1,10 +1,10 @@
-//! Looks up the variables of `ansible/vectors.jsonl`. Strata renders no template files, so those vectors do not count.
+//! Looks up the variables of `ansible/vectors.jsonl`, and renders its files.
 
 use std::path::Path;
 use std::sync::Arc;
 
 use serde_json::Value as Json;
-use strata_ansible::{Layout, Selection};
+use strata_ansible::{Layout, Selection, Vault};
 use strata_files::Memory;
 use strata_hiera::LookupKey;
 use strata_kind_ansible::{fleet_of, hosts_of, read_project};
@@ -13,14 +13,9 @@ use strata_site::{host_name, lint};
 
 use super::{Suite, vectors};
 
-/// The vectors with a value that is unknown by design: it is encrypted, a task sets it, or it changes a list.
-const WITH_UNKNOWN: [&str; 5] = [
-    "precedence/include-vars-and-set-fact",
-    "jinja/building-by-mutation",
-    "vault/file",
-    "vault/file-with-a-label",
-    "vault/inline-is-always-a-string",
-];
+/// The vectors with a value that is unknown by design: a task sets it, or it changes a list.
+const WITH_UNKNOWN: [&str; 2] =
+    ["precedence/include-vars-and-set-fact", "jinja/building-by-mutation"];
 
 /// The vectors in which Ansible fails, and Strata goes on with a message of this code.
 const WITH_MESSAGE: [(&str, &str); 3] = [
@@ -41,7 +36,9 @@ pub(super) fn run(directory: &Path, suite: &mut Suite) -> Result<(), String> {
         let name = case["name"].as_str().ok_or("a case has no name")?;
         if let Some((_, code)) = WITH_MESSAGE.iter().find(|(own, _)| *own == name) {
             vectors::check(suite, name, || check_message(&case, code));
-        } else if !name.starts_with("templates/") {
+        } else if case["keys"].is_null() {
+            vectors::check(suite, name, || check_files(&case));
+        } else {
             vectors::check(suite, name, || check(&case, WITH_UNKNOWN.contains(&name)));
         }
     }
@@ -79,6 +76,21 @@ fn check(case: &Json, may_be_unknown: bool) -> Result<(), String> {
     if must_fail { Err("expected an error".to_owned()) } else { Ok(()) }
 }
 
+fn check_files(case: &Json) -> Result<(), String> {
+    let fleet = fleet(case)?;
+    let mut texts = serde_json::Map::new();
+    for file in fleet.table.form.written_files(&fleet, 0).unwrap_or_default() {
+        if let Some(omission) = file.omissions.first() {
+            return Err(format!("{}: {omission}", file.path));
+        }
+        texts.insert(
+            file.path,
+            file.lines.into_iter().map(|line| line.text).collect::<String>().into(),
+        );
+    }
+    vectors::difference(&texts.into(), &case["want"], "files").map_or(Ok(()), Err)
+}
+
 fn check_message(case: &Json, code: &str) -> Result<(), String> {
     let report = strata_kind_ansible::lint(&fleet(case)?, &lint::Settings::default());
     let mut messages = report.findings.iter().chain(&report.notices);
@@ -96,6 +108,7 @@ fn fleet(case: &Json) -> Result<LayeredFleet, String> {
         files.map(|(path, text)| (path.as_str(), text.as_str().unwrap_or_default())).collect();
     let reading = Reading::new(Arc::new(files), Arc::default());
     let mut layout = Layout::new(".");
+    layout.given.vault = case["vault_password"].as_str().map(|it| Arc::new(Vault::new(it.into())));
     let sources = strings(&case["inventory"]);
     if !sources.is_empty() {
         layout.inventories.push(("inventory".to_owned(), sources));
@@ -106,7 +119,8 @@ fn fleet(case: &Json) -> Result<LayeredFleet, String> {
     }
 
     let selection = Selection {
-        play: Some(last_play(case).unwrap_or_else(|| "none".to_owned())),
+        play: Some(last_play(case).unwrap_or_else(|| "none".to_owned()))
+            .filter(|_| !case["keys"].is_null()),
         role: case["role"].as_str().map(str::to_owned),
     };
     let mut hosts = hosts_of(&project);
@@ -138,7 +152,10 @@ fn find(fleet: &LayeredFleet, key: &str) -> Result<Found, String> {
         }
         Ok(None) => Found::Missing,
         Ok(Some(value)) => {
-            let text = strata_value::json::write(&value, &strata_value::json::Options::default());
+            let text = strata_value::json::write(
+                &value.unmark_deep().0,
+                &strata_value::json::Options::default(),
+            );
             let text = text.map_err(|error| error.to_string())?;
             Found::Value(serde_json::from_str(&text).map_err(|error| error.to_string())?)
         }

@@ -23,6 +23,17 @@ pub(crate) fn looks_like_inventory(text: &str) -> bool {
     is_map_of(&root, is_group) && groups.iter().any(|group| has_members(&group.value))
 }
 
+/// Whether a text is meant as a YAML inventory, but does not parse.
+pub(crate) fn looks_like_broken_inventory(text: &str) -> bool {
+    let has_members =
+        |line: &str| line.starts_with(' ') && matches!(line.trim(), "hosts:" | "children:");
+    let file = SourceFile::without_place("", text.into());
+    // A template of an inventory has statements.
+    text.lines().any(has_members)
+        && !text.contains("{%")
+        && store::parse(&file, false, &mut Diagnostics::new()).is_err()
+}
+
 fn is_map_of(value: &Value, fits: fn(&Value) -> bool) -> bool {
     value.is_null() || value.as_map().is_some_and(|map| map.iter().all(|entry| fits(&entry.value)))
 }

@@ -22,7 +22,7 @@ use crate::jinja::Templates;
 use crate::store::{Store, span};
 
 pub(crate) use address::short_name;
-pub(crate) use guess::looks_like_inventory;
+pub(crate) use guess::{looks_like_broken_inventory, looks_like_inventory};
 pub(crate) use pattern::terms_of;
 
 /// A position in [`Inventory::hosts`].
@@ -36,7 +36,7 @@ pub(crate) const ALL: GroupId = 0;
 /// The hosts of one inventory. More are an error, because a typo in a range can ask for billions.
 const MAX_HOSTS: usize = 100_000;
 
-const CODE: &str = "ansible-inventory";
+pub(crate) const CODE: &str = "ansible-inventory";
 
 #[derive(Default)]
 pub(crate) struct Inventory {

@@ -1,15 +1,16 @@
 //! Evaluates expressions. An `Err` is a raised failure, which no filter around it can catch.
 
-use strata_value::Value;
+use strata_value::{Key, Value};
 
 use super::arguments::Arguments;
 use super::parse::{Call, Callee, Expr};
-use super::render::Rendering;
+use super::render::{Local, Rendering};
 use super::{Failure, Outcome, access, filters, functions, limits, operators, python, special};
 
-/// The lookup `template` sets these for its file, and for all variables that it uses.
-const SET_FOR_FILES: [&str; 8] = [
+/// The lookup `template` sets these for its file and for all variables that it uses, and `include` passes on `loop`.
+const SET_FOR_FILES: [&str; 9] = [
     "ansible_managed",
+    "loop",
     "template_destpath",
     "template_fullpath",
     "template_host",
@@ -104,14 +105,29 @@ impl<'r> Rendering<'r> {
         }
     }
 
-    pub(super) fn local(&self, name: &str) -> Option<&Value> {
-        self.locals.iter().rev().find(|(local, _)| *local == name).map(|(_, value)| value)
+    pub(super) fn local(&self, name: &str) -> Option<&Local<'r>> {
+        self.locals.iter().rfind(|local| local.name == name)
     }
 
     pub(super) fn name(&self, name: &str) -> Value {
-        if let Some(value) = self.local(name) {
-            return value.clone();
-        }
+        let local = self.local(name);
+        let value = match local {
+            _ if self.trace.is_some()
+                && self.template.mutations.names.iter().any(|own| own == name) =>
+            {
+                special::new(special::UNKNOWN, format!("the template changes `{name}` in place"))
+            }
+            Some(local) => local.value.clone(),
+            None if !self.sees_variables => {
+                special::new(special::UNKNOWN, format!("an import without context reads `{name}`"))
+            }
+            None => self.variable(name),
+        };
+        self.add_input(name, &value, local);
+        value
+    }
+
+    fn variable(&self, name: &str) -> Value {
         match name {
             "hostvars" | "vars" if self.host.is_some() => {
                 return special::failed(Failure::unsupported(name));
@@ -130,7 +146,7 @@ impl<'r> Rendering<'r> {
     }
 
     fn loop_attribute(&self, name: &str) -> Outcome {
-        let (index, length) = self.position;
+        let (index, length) = self.position.ok_or_else(|| Failure::unsupported("loop"))?;
         Ok(match name {
             "index" => python::count(index + 1),
             "index0" => python::count(index),
@@ -162,7 +178,19 @@ impl<'r> Rendering<'r> {
                 }
                 self.plugin(call.callee, &call.name, subject, &rest)
             }
-            (Callee::Method, Some((subject, rest))) => self.method(&call.name, subject, &rest)?,
+            (Callee::Method, Some((subject, rest))) => {
+                let member = subject.as_map().and_then(|map| map.get(Key::known(&call.name)?));
+                match member.and_then(|member| self.call_macro(member, &rest)) {
+                    Some(result) => result?,
+                    None => self.method(&call.name, subject, &rest)?,
+                }
+            }
+            _ if self.local(&call.name).is_some() => {
+                let callee = self.name(&call.name);
+                special::raise(&callee)?;
+                self.call_macro(&callee, arguments)
+                    .ok_or_else(|| Failure::unsupported(&call.name))??
+            }
             _ => {
                 let result = self.function(call, arguments);
                 self.capture(result)

@@ -28,8 +28,7 @@ impl<'r> Rendering<'r> {
             Some(host) => self.evaluator.variables.find_of_host(host, name),
             None => self.evaluator.variables.find(name),
         };
-        if self.local(name).is_some() || matches!(binding, Binding::Written(_) | Binding::Final(_))
-        {
+        if !matches!(binding, Binding::Unknown(_) | Binding::Undefined) {
             return Err(Failure::Unknown(format!("it calls the variable `{name}`")));
         }
         if NAMES.contains(&name) {

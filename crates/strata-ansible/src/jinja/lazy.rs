@@ -11,15 +11,19 @@ use crate::tagged;
 /// Searching a collection of up to this size for templates is as quick as finding it in the cache.
 const SMALL_COLLECTION: u32 = 32;
 
+/// The types of the values that [`Evaluator::force`] replaces.
+const LAZY: [&str; 4] = [TEMPLATE, TEMPLATE_OF_HOST, tagged::SECRET, tagged::SECRET_TEMPLATE];
+
 #[derive(Default)]
 pub(super) struct Memory {
     /// The lazy form of each variable of the evaluator's own host.
     variables: HashMap<String, Value>,
-    /// `None` means that the template is being evaluated.
-    results: HashMap<(Value, Origin, Extent), Option<Value>>,
+    /// Each with whether it is a secret. `None` means that the template is being evaluated.
+    results: HashMap<(Value, Origin, Extent), Option<(Value, bool)>>,
     /// The variable that was read last. It is part of a cycle that closes now.
     last_variable: String,
     pub(super) namespaces_made: u64,
+    pub(super) modules: Vec<super::modules::Module>,
 }
 
 /// How much of a template's result is evaluated.
@@ -44,8 +48,10 @@ impl Evaluator<'_> {
         if let Some(lazy) = known {
             return self.force(&lazy);
         }
-        let lazy = self.bound(name, self.variables.find(name), None);
-        self.memory.borrow_mut().variables.insert(name.to_owned(), lazy.clone());
+        let (lazy, is_secret) = self.watching(|| self.bound(name, self.variables.find(name), None));
+        if !is_secret {
+            self.memory.borrow_mut().variables.insert(name.to_owned(), lazy.clone());
+        }
         self.force(&lazy)
     }
 
@@ -53,6 +59,10 @@ impl Evaluator<'_> {
         match binding {
             Binding::Written(written) => self.defer(&written, host),
             Binding::Final(value) => value,
+            Binding::Secret(value) => {
+                self.count_secret();
+                value
+            }
             Binding::Unknown(reason) => special::new(UNKNOWN, reason),
             Binding::Undefined => special::new(special::UNDEFINED, name),
         }
@@ -85,6 +95,14 @@ impl Evaluator<'_> {
                 let (host, text) = both.split_once('\n').unwrap_or_default();
                 (Some(host), text)
             }
+            Some((tagged::SECRET_TEMPLATE, text)) => {
+                self.count_secret();
+                (None, text)
+            }
+            Some((tagged::SECRET, json)) => {
+                self.count_secret();
+                return tagged::revealed(json).at(value.origin());
+            }
             _ => return value.clone(),
         };
         self.once(value, Extent::Top, &|| {
@@ -109,7 +127,7 @@ impl Evaluator<'_> {
                 }
                 Value::map(entries)
             }
-            _ if special::is(TEMPLATE, value) || special::is(TEMPLATE_OF_HOST, value) => {
+            _ if special::parts(value).is_some_and(|(type_name, _)| LAZY.contains(&type_name)) => {
                 let whole = || self.resolve(&self.force(value)).unwrap_or_else(special::failed);
                 self.once(value, Extent::Whole, &whole)
             }
@@ -140,7 +158,12 @@ impl Evaluator<'_> {
         let key = (template.clone(), template.origin(), extent);
         let earlier = self.memory.borrow().results.get(&key).cloned();
         match earlier {
-            Some(Some(result)) => return result,
+            Some(Some((result, is_secret))) => {
+                if is_secret {
+                    self.count_secret();
+                }
+                return result;
+            }
             Some(None) => {
                 let message = format!("`{}` depends on itself", self.memory.borrow().last_variable);
                 return special::failed(
@@ -151,10 +174,10 @@ impl Evaluator<'_> {
         }
         self.memory.borrow_mut().results.insert(key.clone(), None);
         let interruptions = self.budget.interruptions();
-        let result = evaluate();
+        let (result, is_secret) = self.watching(evaluate);
         let results = &mut self.memory.borrow_mut().results;
         if self.budget.interruptions() == interruptions {
-            results.insert(key, Some(result.clone()));
+            results.insert(key, Some((result.clone(), is_secret)));
         } else {
             results.remove(&key);
         }
@@ -188,7 +211,8 @@ fn deferred(written: &Value, host: Option<&str>) -> Value {
         (Kind::Capsule(_) | Kind::Marked(_) | Kind::Unknown(_), _) => match special::parts(written)
         {
             Some((tagged::UNSAFE, text)) => Value::string(text),
-            Some((tagged::TIMESTAMP, _)) => written.clone(),
+            Some((tagged::TIMESTAMP | tagged::SECRET, _)) => written.clone(),
+            Some((tagged::SECRET_TEMPLATE, _)) if host.is_none() => written.clone(),
             Some((tagged::VAULT, _)) => special::new(UNKNOWN, "it needs an encrypted value"),
             _ => special::new(UNKNOWN, "it needs a value that Strata cannot read"),
         },

@@ -11,6 +11,10 @@ use super::{Failure, Outcome, access, format, limits, special};
 const MUTATIONS: &str =
     "add append clear extend insert pop popitem remove reverse setdefault sort update";
 
+pub(super) fn is_mutation(name: &str) -> bool {
+    python::is_listed(name, MUTATIONS)
+}
+
 impl Rendering<'_> {
     pub(super) fn method(
         &self,
@@ -18,7 +22,7 @@ impl Rendering<'_> {
         subject: &Value,
         arguments: &Arguments<'_, '_>,
     ) -> Outcome {
-        if python::is_listed(name, MUTATIONS) || name.starts_with('_') {
+        if is_mutation(name) || name.starts_with('_') {
             return Err(Failure::Unknown(format!(
                 "Strata does not evaluate `.{name}`, which changes a value"
             )));

@@ -13,8 +13,11 @@ mod format;
 mod functions;
 mod lazy;
 mod limits;
+mod loops;
 mod methods;
+mod modules;
 mod operators;
+mod page;
 mod parse;
 mod predicates;
 mod python;
@@ -24,13 +27,15 @@ mod special;
 #[cfg(test)]
 mod tests;
 
-use std::cell::RefCell;
+use std::cell::{Cell, RefCell};
 use std::collections::BTreeSet;
 use std::sync::Arc;
 
 use strata_value::{Origin, Value};
 
 use cache::Cache;
+pub(crate) use page::{Page, Piece, PieceKind};
+pub(crate) use parse::Syntax;
 use parse::{Body, Escapes, Template};
 
 /// Says why there is no value.
@@ -50,6 +55,21 @@ impl Failure {
         Self::Error(message.into(), Origin::NONE)
     }
 
+    pub(crate) fn reason(&self) -> String {
+        match self {
+            Self::Undefined(name) => format!("`{name}` is not defined"),
+            Self::Error(reason, _) | Self::Unknown(reason) => reason.clone(),
+        }
+    }
+
+    /// For an evaluation that has used a secret. The missing key of a map may be that secret.
+    pub(crate) fn without_names(self) -> Self {
+        match self {
+            Self::Undefined(_) => Self::Unknown("it needs a name that is not defined".to_owned()),
+            other => other,
+        }
+    }
+
     fn unsupported(name: &str) -> Self {
         Self::Unknown(format!("Strata does not evaluate this use of `{name}`"))
     }
@@ -63,6 +83,8 @@ pub(crate) enum Binding {
     Written(Value),
     /// Its strings are no templates, as in `groups`.
     Final(Value),
+    /// Like [`Self::Final`], and computed from a secret.
+    Secret(Value),
     /// With the reason.
     Unknown(String),
     Undefined,
@@ -81,8 +103,18 @@ pub(crate) trait Variables {
     /// Reads a file for a lookup. `folder` is `files` or `templates`. The error is the reason why it is unknown.
     fn read(&self, folder: &str, name: &str) -> Result<Arc<str>, String>;
 
+    /// Finds the file for `include` or `import`, if there is one. The error is the reason why it is unknown.
+    fn include(&self, _name: &str) -> Result<Option<TemplateFile>, String> {
+        Err("Strata follows `include` and `import` only in the template of a task".to_owned())
+    }
+
     /// Whether the repository has plug-ins, which may be any filter or test that Ansible lacks.
     fn has_plugins(&self) -> bool;
+}
+
+pub(crate) struct TemplateFile {
+    pub path: Arc<str>,
+    pub text: Arc<str>,
 }
 
 /// What a template may read, in any of its branches.
@@ -99,6 +131,7 @@ pub(crate) struct Mentions {
     pub paths: BTreeSet<String>,
     /// Whether it has `vars`, or a lookup of variables or of a template, and so may read other variables.
     pub reads_by_name: bool,
+    pub has_lookup: bool,
     /// What it takes from the `hostvars` of other hosts.
     pub of_peers: PeerUse,
 }
@@ -121,6 +154,7 @@ impl Mentions {
         self.words.extend(other.words.iter().cloned());
         self.paths.extend(other.paths.iter().cloned());
         self.reads_by_name |= other.reads_by_name;
+        self.has_lookup |= other.has_lookup;
         self.of_peers = self.of_peers.max(other.of_peers);
     }
 
@@ -154,8 +188,7 @@ impl Mentions {
 /// Parses each text once, for all threads.
 #[derive(Default)]
 pub(crate) struct Templates {
-    of_values: Cache<String, Arc<Template>>,
-    of_files: Cache<String, Arc<Template>>,
+    by_syntax: [Cache<String, Arc<Template>>; Syntax::COUNT],
     regexes: Cache<String, Option<Arc<fancy_regex::Regex>>>,
     /// Large written collections by address, each with its lazy form. Keeping the collection reserves the address.
     collections: Cache<usize, (Value, Value)>,
@@ -170,25 +203,31 @@ pub(crate) fn is_template(text: &str) -> bool {
 }
 
 impl Templates {
-    /// Returns the syntax error of a value, unless Ansible may parse it.
-    pub(crate) fn syntax_error(&self, text: &str) -> Option<String> {
-        match &self.parsed(text, Escapes::OnlyInBlocks).body {
-            Body::Invalid(message) => Some(message.clone()),
+    /// Returns the syntax error of a text with its line, unless Ansible may parse it.
+    pub(crate) fn syntax_error(&self, whole: &str, syntax: Syntax) -> Option<(String, usize)> {
+        let (text, syntax) = parse::without_header(whole, syntax);
+        match &self.parsed(text, syntax).body {
+            Body::Invalid(message, line) => {
+                Some((message.clone(), line + usize::from(text.len() < whole.len())))
+            }
             Body::Statements(_) | Body::Unsupported(_) => None,
         }
     }
 
     /// For a text that does not parse, each name counts as a variable.
     pub(crate) fn mentions(&self, text: &str) -> Arc<Mentions> {
-        Arc::clone(&self.parsed(text, Escapes::OnlyInBlocks).mentions)
+        Arc::clone(&self.parsed(text, Syntax::OF_VALUES).mentions)
     }
 
-    fn parsed(&self, text: &str, escapes: Escapes) -> Arc<Template> {
-        let cache = match escapes {
-            Escapes::OnlyInBlocks => &self.of_values,
-            Escapes::Everywhere => &self.of_files,
-        };
-        cache.get_or_make(text, || Arc::new(parse::template(text, escapes)))
+    /// Like [`Self::mentions`], for the text of a file.
+    pub(crate) fn mentions_in_file(&self, text: &str) -> Arc<Mentions> {
+        let (text, syntax) = parse::without_header(text, Syntax::OF_FILES);
+        Arc::clone(&self.parsed(text, syntax).mentions)
+    }
+
+    fn parsed(&self, text: &str, syntax: Syntax) -> Arc<Template> {
+        self.by_syntax[syntax.number()]
+            .get_or_make(text, || Arc::new(parse::template(text, syntax)))
     }
 }
 
@@ -198,11 +237,30 @@ pub(crate) struct Evaluator<'e> {
     templates: &'e Templates,
     memory: RefCell<lazy::Memory>,
     budget: limits::Budget,
+    /// Counts each use of a decrypted value, or of something that is computed from one.
+    secrets_read: Cell<u64>,
 }
 
 impl<'e> Evaluator<'e> {
     pub(crate) fn new(variables: &'e dyn Variables, templates: &'e Templates) -> Self {
-        Self { variables, templates, memory: RefCell::default(), budget: limits::Budget::default() }
+        Self {
+            variables,
+            templates,
+            memory: RefCell::default(),
+            budget: limits::Budget::default(),
+            secrets_read: Cell::new(0),
+        }
+    }
+
+    /// Also returns whether `work` uses a secret. Its result is then one too, and so is the name in a failure.
+    pub(crate) fn watching<T>(&self, work: impl FnOnce() -> T) -> (T, bool) {
+        let before = self.secrets_read.get();
+        let result = work();
+        (result, self.secrets_read.get() > before)
+    }
+
+    fn count_secret(&self) {
+        self.secrets_read.set(self.secrets_read.get() + 1);
     }
 
     /// Evaluates all templates in a written value. The result has only plain data, with the origin of its template.

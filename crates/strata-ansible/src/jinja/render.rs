@@ -1,24 +1,54 @@
 //! Runs the statements of a template, and joins what they print.
 
+use std::cell::RefCell;
+use std::rc::Rc;
+use std::sync::Arc;
+
 use hashbrown::HashMap;
 use strata_value::{Origin, Value};
 
-use super::parse::{Body, Escapes, Loop, Statement, Target};
+use super::page::{Inputs, Page};
+use super::parse::{Action, Body, Escapes, Loop, Statement, Syntax, Target, Template};
 use super::{Evaluator, Failure, Outcome, limits, python, special};
 use crate::tagged;
 
 /// The state of one template while it is evaluated.
 pub(super) struct Rendering<'r> {
     pub evaluator: &'r Evaluator<'r>,
+    pub template: &'r Arc<Template>,
+    pub syntax: Syntax,
     /// The host whose variables it sees, if it comes from `hostvars`.
     pub host: Option<&'r str>,
     pub origin: Origin,
     /// The innermost and latest come last.
-    pub locals: Vec<(&'r str, Value)>,
-    /// The position in the innermost loop, and its length.
-    pub position: (usize, usize),
+    pub locals: Vec<Local<'r>>,
+    /// Inside a loop or a macro, the number of locals outside of all those.
+    pub top_level: Option<usize>,
+    /// The number under which its macros find those locals, once it has any.
+    pub module: Option<usize>,
+    /// False for an import without context.
+    pub sees_variables: bool,
+    /// The position in the innermost loop and its length, if they are known.
+    pub position: Option<(usize, usize)>,
     /// The attributes of each namespace, by its number.
     pub namespaces: HashMap<String, HashMap<&'r str, Value>>,
+    /// For a file, what the present expression has read so far.
+    pub trace: Option<RefCell<Inputs>>,
+}
+
+#[derive(Clone)]
+pub(super) struct Local<'r> {
+    pub name: &'r str,
+    pub value: Value,
+    pub inputs: Option<Rc<Inputs>>,
+}
+
+/// Takes what the statements print.
+pub(super) enum Output<'o> {
+    /// The first failure ends the template.
+    Values(&'o mut Vec<Value>),
+    /// A failure makes only its statement unknown.
+    Page(&'o mut Page),
 }
 
 impl Evaluator<'_> {
@@ -30,26 +60,36 @@ impl Evaluator<'_> {
         host: Option<&str>,
         origin: Origin,
     ) -> Value {
-        let template = self.templates.parsed(text, escapes);
-        let mut rendering = Rendering {
-            evaluator: self,
-            host,
-            origin,
-            locals: Vec::new(),
-            position: (0, 0),
-            namespaces: HashMap::new(),
-        };
-        let result = match (&template.body, &template.missing_plugin) {
-            (_, Some(message)) if !self.variables.has_plugins() => Err(Failure::error(message)),
-            (Body::Invalid(message), _) => Err(Failure::error(message)),
-            (Body::Unsupported(reason), _) => Err(Failure::Unknown((*reason).to_owned())),
-            (Body::Statements(statements), _) => rendering.template(statements, text),
-        };
+        let syntax = Syntax::usual(escapes);
+        let template = self.templates.parsed(text, syntax);
+        let mut rendering = Rendering { host, origin, ..Rendering::new(self, &template, syntax) };
+        let result = rendering.value(text);
         rendering.capture(result)
     }
 }
 
 impl<'r> Rendering<'r> {
+    pub(super) fn new(
+        evaluator: &'r Evaluator<'r>,
+        template: &'r Arc<Template>,
+        syntax: Syntax,
+    ) -> Self {
+        Self {
+            evaluator,
+            template,
+            syntax,
+            host: None,
+            origin: Origin::NONE,
+            locals: Vec::new(),
+            top_level: None,
+            module: None,
+            sees_variables: true,
+            position: None,
+            namespaces: HashMap::new(),
+            trace: None,
+        }
+    }
+
     /// Turns a failure into a value.
     pub(super) fn capture(&self, result: Outcome) -> Value {
         match result {
@@ -61,9 +101,21 @@ impl<'r> Rendering<'r> {
         }
     }
 
-    fn template(&mut self, statements: &'r [Statement], source: &str) -> Outcome {
+    /// Fails if the template cannot run at all.
+    pub(super) fn statements(&self) -> Outcome<&'r [Statement]> {
+        match (&self.template.body, &self.template.missing_plugin) {
+            (_, Some(message)) if !self.evaluator.variables.has_plugins() => {
+                Err(Failure::error(message))
+            }
+            (Body::Invalid(message, _), _) => Err(Failure::error(message)),
+            (Body::Unsupported(reason), _) => Err(Failure::Unknown((*reason).to_owned())),
+            (Body::Statements(statements), _) => Ok(statements),
+        }
+    }
+
+    fn value(&mut self, source: &str) -> Outcome {
         let mut printed = Vec::new();
-        if let Err(failure) = self.run(statements, &mut printed) {
+        if let Err(failure) = self.run(self.statements()?, &mut Output::Values(&mut printed)) {
             // A failure that was printed earlier wins.
             for value in &printed {
                 self.evaluator.resolve(value)?;
@@ -71,8 +123,6 @@ impl<'r> Rendering<'r> {
             return Err(failure);
         }
         let result = self.join(printed)?;
-        // A string ends with at least as many newlines as its template.
-        let newlines = |text: &str| text.len() - text.trim_end_matches('\n').len();
         match result.as_str().or(tagged::text_of(special::MARKUP, &result)) {
             Some(text) if newlines(text) < newlines(source) => {
                 Ok(Value::string(text.to_owned() + &"\n".repeat(newlines(source) - newlines(text))))
@@ -82,16 +132,19 @@ impl<'r> Rendering<'r> {
     }
 
     /// A single value keeps its type.
-    fn join(&self, mut printed: Vec<Value>) -> Outcome {
+    pub(super) fn join(&self, mut printed: Vec<Value>) -> Outcome {
         if printed.len() <= 1 {
             return Ok(printed.pop().unwrap_or(Value::NULL));
         }
         let mut text = String::new();
         for value in &printed {
-            let value = special::printable(&self.evaluator.resolve(value)?)?;
-            self.append(&mut text, &value)?;
+            self.append_printed(&mut text, value)?;
         }
         Ok(Value::string(text))
+    }
+
+    pub(super) fn append_printed(&self, text: &mut String, value: &Value) -> Outcome<()> {
+        self.append(text, &special::printable(&self.evaluator.resolve(value)?)?)
     }
 
     /// Appends Python's form of a resolved value.
@@ -101,81 +154,129 @@ impl<'r> Rendering<'r> {
         if text.len() > limits::MAX_BYTES { Err(limits::too_large()) } else { Ok(()) }
     }
 
-    fn run(&mut self, statements: &'r [Statement], printed: &mut Vec<Value>) -> Outcome<()> {
+    pub(super) fn run(&mut self, statements: &'r [Statement], out: &mut Output<'_>) -> Outcome<()> {
         let _nesting = self.evaluator.budget.enter()?;
         for statement in statements {
-            match statement {
-                Statement::Print(expr) => {
-                    let value = self.evaluate(expr)?;
-                    if !value.is_null() {
-                        printed.push(value);
-                    }
-                }
-                Statement::If { condition, then, otherwise } => {
-                    let branch = if self.holds(condition)? { then } else { otherwise };
-                    self.run(branch, printed)?;
-                }
-                Statement::For(node) => self.run_loop(node, printed)?,
-                Statement::Set(target, expr) => {
-                    let value = self.evaluate(expr)?;
-                    self.assign(target, value)?;
-                }
-                Statement::SetBlock(target, body) => {
-                    let mut inner = Vec::new();
-                    self.run_frame(body, &mut inner)?;
-                    let value = self.join(inner).map_err(special::doubt)?;
-                    self.assign(target, value)?;
-                }
+            match out {
+                Output::Values(_) => self.perform(statement, out)?,
+                Output::Page(page) => self.perform_on_page(statement, page)?,
             }
         }
         Ok(())
     }
 
-    fn run_frame(&mut self, statements: &'r [Statement], printed: &mut Vec<Value>) -> Outcome<()> {
-        let outer_locals = self.locals.len();
-        self.run(statements, printed)?;
-        self.locals.truncate(outer_locals);
+    pub(super) fn perform(
+        &mut self,
+        statement: &'r Statement,
+        out: &mut Output<'_>,
+    ) -> Outcome<()> {
+        match &statement.action {
+            Action::Print(expr) => {
+                let value = self.evaluate(expr)?;
+                match out {
+                    _ if value.is_null() => {}
+                    Output::Values(printed) => printed.push(value),
+                    Output::Page(page) => self.print_on_page(statement, &value, page)?,
+                }
+            }
+            Action::If { condition, then, otherwise } => {
+                let branch = if self.holds(condition)? { then } else { otherwise };
+                out.under(self.inputs(), |out| self.run(branch, out))?;
+            }
+            Action::For(node) => self.run_loop(node, out)?,
+            Action::Set(target, expr) => {
+                let value = self.evaluate(expr)?;
+                self.assign(target, value, self.inputs().as_ref())?;
+            }
+            Action::SetBlock(target, body) => {
+                let mut inner = Vec::new();
+                self.in_frame(|own| own.run(body, &mut Output::Values(&mut inner)))?;
+                let value = self.join(inner).map_err(special::doubt)?;
+                self.assign(target, value, self.inputs().as_ref())?;
+            }
+            Action::Macro(target, position) => {
+                let value = self.define(*position);
+                self.assign(target, value, None)?;
+            }
+            Action::Include { name, is_optional } => self.include(name, *is_optional, out)?,
+            Action::Import { name, targets, has_context } => {
+                self.import(name, targets, *has_context)?;
+            }
+        }
         Ok(())
     }
 
-    fn run_loop(&mut self, node: &'r Loop, printed: &mut Vec<Value>) -> Outcome<()> {
+    /// Drops the locals that `work` adds.
+    pub(super) fn in_frame<T>(&mut self, work: impl FnOnce(&mut Self) -> T) -> T {
+        let (outer_locals, top_level, position) =
+            (self.locals.len(), self.top_level, self.position);
+        self.top_level.get_or_insert(outer_locals);
+        let result = work(self);
+        self.locals.truncate(outer_locals);
+        (self.top_level, self.position) = (top_level, position);
+        result
+    }
+
+    fn run_loop(&mut self, node: &'r Loop, out: &mut Output<'_>) -> Outcome<()> {
         let source = self.evaluate(&node.source)?;
-        let outer_locals = self.locals.len();
         let mut elements = self.elements("for", &source)?;
+        let inputs = self.inputs();
         if let Some(condition) = &node.condition {
             // Jinja tests each element only when it needs it, so a namespace could change in between.
             if !self.namespaces.is_empty() {
                 return Err(Failure::unsupported("for"));
             }
             for element in std::mem::take(&mut elements) {
-                self.assign(&node.target, self.evaluator.force(&element))?;
-                if self.holds(condition).map_err(special::doubt)? {
-                    elements.push(element);
-                }
-                self.locals.truncate(outer_locals);
+                let holds = self.in_frame(|own| {
+                    own.assign_element(&node.target, &element, inputs.as_ref())?;
+                    own.holds(condition).map_err(special::doubt)
+                })?;
+                elements.extend(holds.then_some(element));
             }
         }
-        let outer_position = self.position;
-        for (index, element) in elements.iter().enumerate() {
-            self.position = (index, elements.len());
-            self.assign(&node.target, self.evaluator.force(element))?;
-            self.run(&node.body, printed)?;
-            self.locals.truncate(outer_locals);
-        }
-        self.position = outer_position;
-        if elements.is_empty() { self.run_frame(&node.otherwise, printed) } else { Ok(()) }
+        out.under(self.inputs(), |out| {
+            for (index, element) in elements.iter().enumerate() {
+                self.in_frame(|own| {
+                    own.position = Some((index, elements.len()));
+                    own.assign_element(&node.target, element, inputs.as_ref())?;
+                    own.run(&node.body, out)
+                })?;
+            }
+            if elements.is_empty() {
+                self.in_frame(|own| own.run(&node.otherwise, out))
+            } else {
+                Ok(())
+            }
+        })
     }
 
-    fn assign(&mut self, target: &'r Target, value: Value) -> Outcome<()> {
+    /// Assigns a lazy part of a value with these inputs.
+    fn assign_element(
+        &mut self,
+        target: &'r Target,
+        element: &Value,
+        inputs: Option<&Rc<Inputs>>,
+    ) -> Outcome<()> {
+        let (value, is_secret) = self.evaluator.watching(|| self.evaluator.force(element));
+        let secret = inputs.filter(|_| is_secret).map(|inputs| Rc::new(inputs.as_secret()));
+        self.assign(target, value, secret.as_ref().or(inputs))
+    }
+
+    pub(super) fn assign(
+        &mut self,
+        target: &'r Target,
+        value: Value,
+        inputs: Option<&Rc<Inputs>>,
+    ) -> Outcome<()> {
         match target {
-            Target::Name(name) => self.locals.push((name, value)),
+            Target::Name(name) => self.locals.push(Local { name, value, inputs: inputs.cloned() }),
             Target::Several(targets) => {
                 let parts = self.elements("set", &value)?;
                 if parts.len() != targets.len() {
                     return Err(Failure::error("the numbers of names and values differ"));
                 }
                 for (target, part) in targets.iter().zip(&parts) {
-                    self.assign(target, self.evaluator.force(part))?;
+                    self.assign_element(target, part, inputs)?;
                 }
             }
             Target::Attribute { namespace, name } => {
@@ -184,6 +285,11 @@ impl<'r> Rendering<'r> {
                 let attributes =
                     self.namespaces.get_mut(number).ok_or_else(|| Failure::unsupported("set"))?;
                 attributes.insert(name, value);
+                // The trace now has the inputs of both the value and the namespace.
+                let inputs = self.inputs();
+                for local in self.locals.iter_mut().filter(|local| local.value == owner) {
+                    local.inputs.clone_from(&inputs);
+                }
             }
         }
         Ok(())
@@ -202,4 +308,9 @@ impl<'r> Rendering<'r> {
         self.evaluator.budget.spend(elements.len() as u64)?;
         Ok(elements)
     }
+}
+
+/// Counts the line breaks at the end. A result gets at least as many as its template has.
+pub(super) fn newlines(text: &str) -> usize {
+    text.len() - text.trim_end_matches('\n').len()
 }

@@ -31,6 +31,8 @@ pub(super) const HOSTVARS: &str = "hostvars";
 pub(super) const HOST: &str = "hostvars[…]";
 pub(super) const VARS: &str = "vars";
 pub(super) const OMIT: &str = "omit";
+/// With the number of its module, and its position there.
+pub(super) const MACRO: &str = "macro";
 /// A method of a map that is not called.
 pub(super) const METHOD: &str = "method";
 

@@ -5,6 +5,7 @@
 
 mod playbooks;
 mod roles;
+mod steps;
 mod tasks;
 
 use std::collections::{BTreeMap, BTreeSet};
@@ -14,8 +15,10 @@ use hashbrown::HashSet;
 use strata_diagnostics::Diagnostics;
 use strata_value::{Key, Value};
 
-use crate::layers::{Level, Segment};
+use crate::layers::{Layer, Level, Segment};
 pub(crate) use playbooks::read;
+pub(crate) use steps::{Action, Step};
+pub use tasks::assignments;
 
 /// All plays of a project. A playbook that several others import has its plays only once.
 #[derive(Default)]
@@ -42,8 +45,7 @@ pub(crate) struct Play {
     pub body: Value,
     /// Its own `vars`, and those of its imports.
     pub variables: Arc<Segment>,
-    /// Each entry of `vars_files` is a list of alternatives.
-    pub variable_files: Vec<Vec<Value>>,
+    pub variable_files: Vec<VariableFile>,
     /// The `defaults` of its public roles.
     pub defaults: Arc<Segment>,
     /// Their `vars`.
@@ -53,10 +55,39 @@ pub(crate) struct Play {
     pub effects: Effects,
 }
 
+/// An entry of `vars_files`.
+pub(crate) struct VariableFile {
+    /// The first that exists counts.
+    pub alternatives: Vec<Value>,
+    /// The files that it may be, if any name is computed.
+    pub candidates: Vec<Arc<Layer>>,
+}
+
+/// A name without Jinja that leads to nothing.
+#[derive(Clone)]
+pub(crate) struct Missing {
+    /// What it should name, such as `role`.
+    pub noun: &'static str,
+    pub name: Value,
+    /// The file that has the name.
+    pub file: String,
+    /// Where Ansible looks for it.
+    pub places: Vec<String>,
+    pub scope: usize,
+    /// `None` if Ansible needs it before it runs any task.
+    pub conditions: Option<Vec<Condition>>,
+}
+
 /// What the roles and the tasks of a play do.
 #[derive(Default)]
 pub(crate) struct Effects {
     pub uses: Vec<Use>,
+    /// Its tasks, other than blocks and includes.
+    pub steps: Vec<Arc<Step>>,
+    /// The names that `notify` can have.
+    pub handlers: Vec<String>,
+    /// It lacks the `src` of tasks, and their handlers.
+    pub missing: Vec<Missing>,
     /// The expressions in the `when` of its tasks, each with its scope.
     pub conditions: Vec<(Value, usize)>,
     /// Whether the play has tasks outside of roles, other than those that include a role.
@@ -67,7 +98,7 @@ pub(crate) struct Effects {
     pub facts: Vec<(Key, Value)>,
     /// The names in the `vars` of tasks, and those of loops.
     pub local_names: HashSet<Key>,
-    /// Something that may define any further name, such as "the absent role `ntp`".
+    /// Something that may define any further name, such as `include_vars`.
     pub unseen_source: Option<String>,
     pub absent_roles: BTreeSet<String>,
     /// The groups that tasks make, as written.
@@ -119,6 +150,21 @@ pub(crate) enum Target {
     Role(Value),
 }
 
+impl Play {
+    /// Lists the names in its `vars_files`.
+    pub(crate) fn variable_file_names(&self) -> impl Iterator<Item = &Value> {
+        self.variable_files.iter().flat_map(|entry| &entry.alternatives)
+    }
+}
+
+impl Effects {
+    /// Like [`Self::unseen_source`], or else an absent role.
+    pub(crate) fn any_unseen_source(&self) -> Option<String> {
+        let role = || self.absent_roles.first().map(|name| format!("the absent role `{name}`"));
+        self.unseen_source.clone().or_else(role)
+    }
+}
+
 impl Scope {
     pub(crate) fn segments(&self) -> [&Arc<Segment>; 3] {
         [&self.defaults, &self.variables, &self.parameters]
@@ -138,7 +184,7 @@ fn without_repeats(levels: Vec<Level>) -> Vec<Level> {
     kept
 }
 
-fn member<'v>(map: &'v Value, name: &str) -> Option<&'v Value> {
+pub(crate) fn member<'v>(map: &'v Value, name: &str) -> Option<&'v Value> {
     map.as_map()?.get(Key::new(name)).filter(|value| !value.is_null())
 }
 

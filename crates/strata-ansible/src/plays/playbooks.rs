@@ -8,7 +8,9 @@ use strata_files::path;
 use strata_value::{Key, Origin, Value};
 
 use super::roles::{PlayReader, Position};
-use super::{Condition, Play, Plays, member, members, short_name, without_repeats};
+use super::{
+    Condition, Missing, Play, Plays, VariableFile, member, members, short_name, without_repeats,
+};
 use crate::config::Config;
 use crate::layers::{Layers, Level, Rank, variables_in};
 use crate::store::{Content, span};
@@ -98,13 +100,23 @@ impl Loader<'_> {
 
     /// Returns the level for the `vars` of a play, a role or a task.
     pub(super) fn level_of(
-        &self,
+        &mut self,
         owner: &Value,
         file: &str,
         rank: Rank,
         name: &Arc<str>,
     ) -> Option<Level> {
-        let layer = self.layers.of_section(file, &variables_in(member(owner, "vars")?)?)?;
+        let written = member(owner, "vars")?;
+        let Some(variables) = variables_in(written) else {
+            self.error(
+                file,
+                written.origin(),
+                "variables must be a map",
+                "write each as `name: value`",
+            );
+            return None;
+        };
+        let layer = self.layers.of_section(file, &variables)?;
         Some(Level::new(rank, name, layer))
     }
 
@@ -158,7 +170,17 @@ impl Loader<'_> {
         let Some(target) = target else {
             // It has a computed name, or comes from a collection. A play without a pattern stands for it.
             self.plays.unread_imports.extend(name.as_str().map(str::to_owned));
-            return vec![self.add_play(file, entry, &Value::NULL, outer)];
+            let position = self.add_play(file, entry, &Value::NULL, outer);
+            let places = imported_path(file, name).filter(|path| crate::discover::is_yaml(path));
+            self.plays.all[position].effects.missing.extend(places.map(|place| Missing {
+                noun: "playbook",
+                name: name.clone(),
+                file: file.to_owned(),
+                places: vec![place],
+                scope: 0,
+                conditions: None,
+            }));
+            return vec![position];
         };
         if self.open.contains(&target) || self.open.len() > MAX_DEPTH {
             self.error(
@@ -189,11 +211,13 @@ impl Loader<'_> {
         variables.extend(import.variables.iter().cloned());
 
         let layers = self.layers;
-        let position = Position::of_play(file, line, import.conditions.clone());
+        let mut position = Position::of_play(file, line, import.conditions.clone());
+        position.keywords.inherit(play);
         let mut reader = PlayReader::new(self, path::parent(file), &position);
         reader.listed_roles(&members(member(play, "roles")), &position);
         for name in TASK_LISTS {
-            reader.tasks(&members(member(play, name)), &position);
+            let inner = if name == "handlers" { &position.in_handlers() } else { &position };
+            reader.tasks(&members(member(play, name)), inner);
         }
         for prompt in members(member(play, "vars_prompt")) {
             reader
@@ -217,6 +241,8 @@ impl Loader<'_> {
             layer.is_some_and(|layer| !layer.is_encrypted)
         };
         let unseen_files: Vec<_> = files.iter().filter(|entry| !is_plain(entry)).cloned().collect();
+        let variable_files =
+            files.iter().map(|entry| reader.variable_file(entry, &position)).collect();
         let body = vec![Value::map(body), Value::list(conditions), Value::list(unseen_files)];
         let play = Play {
             playbook: import.playbook.clone().unwrap_or_else(|| file.to_owned()),
@@ -225,7 +251,7 @@ impl Loader<'_> {
             pattern: pattern.clone(),
             body: Value::list(body),
             variables: layers.segment(variables),
-            variable_files: files.iter().map(|entry| members(Some(entry))).collect(),
+            variable_files,
             defaults: layers.segment(without_repeats(reader.defaults)),
             exports: layers.segment(without_repeats(reader.exports)),
             scopes: reader.scopes,
@@ -243,6 +269,28 @@ impl Loader<'_> {
             own.extend(&names);
             names.clone_from(own);
         }
+    }
+}
+
+impl PlayReader<'_, '_> {
+    fn variable_file(&mut self, entry: &Value, position: &Position) -> VariableFile {
+        let alternatives = members(Some(entry));
+        let directories = [path::join(self.directory, "vars"), self.directory.to_owned()];
+        let mut candidates = Vec::new();
+        for name in &alternatives {
+            for directory in &directories {
+                let files = self.candidates(name, std::slice::from_ref(directory));
+                let layers = files.iter().filter_map(|file| self.loader.layers.of_file(file));
+                candidates.extend(layers.filter(|layer| !layer.errors.has_errors()));
+            }
+        }
+        if let Some(name) = entry.as_str()
+            && self.loader.layers.of_vars_files(position.file(), name).is_none()
+        {
+            let places = directories.iter().map(|directory| path::join(directory, name)).collect();
+            self.add_missing("file", entry, places, false, position);
+        }
+        VariableFile { alternatives, candidates }
     }
 }
 

@@ -5,10 +5,12 @@
 
 use std::sync::Arc;
 
+use hashbrown::HashSet;
 use strata_files::path;
 use strata_value::{Map, Value};
 
 use super::playbooks::{Loader, MAX_DEPTH};
+use super::steps::Keywords;
 use super::{Condition, Effects, Scope, Target, Use, member, members, without_repeats};
 use crate::jinja::is_template;
 use crate::layers::{Level, Rank};
@@ -31,6 +33,8 @@ pub(super) struct PlayReader<'r, 'l> {
     pub effects: Effects,
     pub defaults: Vec<Level>,
     pub exports: Vec<Level>,
+    /// The files that only a chain of computed names leads to, each with its scope.
+    pub guessed_files: HashSet<(String, usize)>,
     uses_of_roles: usize,
 }
 
@@ -51,11 +55,15 @@ pub(super) struct Position {
     pub parameters: Vec<Level>,
     /// Whether a dynamic include has led here, so that Ansible reads this only during the run.
     pub is_dynamic: bool,
+    /// Whether a computed name has led here, which may mean another file.
+    pub is_guessed: bool,
+    pub is_of_handlers: bool,
+    pub keywords: Keywords,
 }
 
 /// One use of a role.
 pub(super) struct Role {
-    name: String,
+    pub name: String,
     pub directory: String,
     defaults: Vec<Level>,
     variables: Vec<Level>,
@@ -80,7 +88,16 @@ impl Position {
             variables: Vec::new(),
             parameters: Vec::new(),
             is_dynamic: false,
+            is_guessed: false,
+            is_of_handlers: false,
+            keywords: Keywords::default(),
         }
+    }
+
+    pub(super) fn in_handlers(&self) -> Self {
+        let keywords =
+            Keywords { doubt: Some("only a change runs the handler"), ..self.keywords.clone() };
+        Self { is_of_handlers: true, keywords, ..self.clone() }
     }
 
     pub(super) fn file(&self) -> &str {
@@ -127,6 +144,7 @@ impl<'r, 'l> PlayReader<'r, 'l> {
             effects: Effects::default(),
             defaults: Vec::new(),
             exports: Vec::new(),
+            guessed_files: HashSet::new(),
             uses_of_roles: 0,
         }
     }
@@ -135,7 +153,8 @@ impl<'r, 'l> PlayReader<'r, 'l> {
     pub(super) fn listed_roles(&mut self, entries: &[Value], play: &Position) {
         let mut roles = Vec::new();
         for entry in entries {
-            let position = Position { line: self.loader.line_of(entry), ..play.clone() };
+            let mut position = Position { line: self.loader.line_of(entry), ..play.clone() };
+            position.keywords.inherit(entry);
             let Some(role) = self.role_of_entry(entry, &position, &[]) else { continue };
             if self.loader.config.has_private_role_variables != Some(true) {
                 self.publish(&role);
@@ -235,8 +254,15 @@ impl<'r, 'l> PlayReader<'r, 'l> {
             return None;
         }
         let user = users.last().or(position.roles.last().map(|role| &role.directory));
-        let Some(directory) = self.find(name, user) else {
-            self.effects.unseen_source.get_or_insert_with(|| format!("the absent role `{name}`"));
+        let places = self.places_of(name, user);
+        let Some(directory) = places.iter().find(|place| self.is_role(place)).cloned() else {
+            self.add_missing(
+                "role",
+                &Value::string(name).at(written.origin()),
+                places,
+                true,
+                position,
+            );
             self.effects.absent_roles.insert(name.to_owned());
             return None;
         };
@@ -325,9 +351,9 @@ impl<'r, 'l> PlayReader<'r, 'l> {
         roles
     }
 
-    /// Searches as Ansible does. `user` is the directory of the role that names it.
-    fn find(&self, name: &str, user: Option<&String>) -> Option<String> {
-        let Loader { config, home, layers, .. } = &*self.loader;
+    /// Lists where Ansible looks for a role. `user` is the directory of the role that names it.
+    fn places_of(&self, name: &str, user: Option<&String>) -> Vec<String> {
+        let Loader { config, home, .. } = &*self.loader;
         let mut candidates = Vec::new();
         if let [namespace, collection, role] = name.split('.').collect::<Vec<_>>()[..] {
             let inside = format!("ansible_collections/{namespace}/{collection}/roles/{role}");
@@ -345,13 +371,15 @@ impl<'r, 'l> PlayReader<'r, 'l> {
         // The last is not among Ansible's, but a wrapper or `ANSIBLE_ROLES_PATH` often adds it.
         parents.extend([self.directory.to_owned(), (*home).to_owned(), path::join(home, "roles")]);
         candidates.extend(parents.iter().map(|parent| path::join(parent, name)));
-        // The directory of a submodule exists even without its files.
-        let is_role = |directory: &String| {
-            let folders =
-                ["tasks", "defaults", "vars", "meta", "handlers", "templates", "files", "library"];
-            folders.iter().any(|folder| layers.store.is_directory(&path::join(directory, folder)))
-        };
-        candidates.into_iter().filter(|_| !path::is_absolute(name)).find(is_role)
+        if path::is_absolute(name) { Vec::new() } else { candidates }
+    }
+
+    /// The directory of a submodule exists even without its files.
+    fn is_role(&self, directory: &str) -> bool {
+        let folders =
+            ["tasks", "defaults", "vars", "meta", "handlers", "templates", "files", "library"];
+        let store = &self.loader.layers.store;
+        folders.iter().any(|folder| store.is_directory(&path::join(directory, folder)))
     }
 
     /// Adds the scopes of a role and of its dependencies, and reads their tasks.
@@ -368,16 +396,26 @@ impl<'r, 'l> PlayReader<'r, 'l> {
         self.scopes.push(self.scope_of(role, &position));
 
         let store = &self.loader.layers.store;
-        let main = Value::text("main");
-        for (folder, name) in [("tasks", first_tasks.unwrap_or(&main)), ("handlers", &main)] {
-            let folder = path::join(&role.directory, folder);
-            let files = match name.as_str() {
-                Some(text) if !is_template(text) => store.variable_files(&folder, text),
-                _ => self.candidates(name, &[folder]),
-            };
+        let folder = path::join(&role.directory, "tasks");
+        let name = first_tasks.cloned().unwrap_or(Value::text("main"));
+        if let Some(text) = name.as_str().filter(|text| !is_template(text)) {
+            let files = store.variable_files(&folder, text);
+            if files.is_empty() && first_tasks.is_some() {
+                self.add_missing("file", &name, vec![path::join(&folder, text)], true, outer);
+            }
             for file in files {
                 self.task_file(&file, &Value::NULL, &position);
             }
+        } else {
+            // The name may lack the extension.
+            let pattern = Value::string(format!("{}{{{{ }}}}", name.as_str().unwrap_or_default()));
+            for file in self.candidates(&pattern, &[folder]) {
+                let inner = Position { is_guessed: true, ..position.choosing(Some(&name), &file) };
+                self.task_file(&file, &Value::NULL, &inner);
+            }
+        }
+        for file in store.variable_files(&path::join(&role.directory, "handlers"), "main") {
+            self.task_file(&file, &Value::NULL, &position.in_handlers());
         }
     }
 

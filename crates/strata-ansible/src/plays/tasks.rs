@@ -1,12 +1,14 @@
 //! Reads tasks for the files that they use, the roles that they include, and the names that they set.
 
 use strata_files::path;
-use strata_value::{Entry, Key, Value};
+use strata_value::{Entry, Key, Map, Value};
 
 use super::playbooks::MAX_DEPTH;
 use super::roles::{PlayReader, Position};
-use super::{Condition, Target, member, members, short_name};
+use super::{Action, Condition, Target, member, members, short_name};
+use crate::config::unquoted;
 use crate::discover::{file_name, files_below};
+use crate::hidden::Hides;
 use crate::jinja::is_template;
 use crate::layers::Rank;
 use crate::names::{fits, has_lookup, is_any_name};
@@ -15,7 +17,7 @@ use crate::names::{fits, has_lookup, is_any_name};
 const MAX_USES: usize = 200_000;
 
 /// The argument that stands for the words of a module's free form that have no `=`.
-const FREE_FORM: &str = "free-form";
+pub(super) const FREE_FORM: &str = "free-form";
 
 impl PlayReader<'_, '_> {
     pub(super) fn tasks(&mut self, tasks: &[Value], position: &Position) {
@@ -47,8 +49,17 @@ impl PlayReader<'_, '_> {
         self.add_use(Target::File { path: file.to_owned(), name: name.clone() }, position);
         // A computed name may also fit a file that has no tasks, which is no error.
         let is_list = self.loader.value_in(file).is_some_and(|value| value.as_seq().is_some());
-        if is_list || !name.as_str().is_some_and(is_template) {
+        let is_computed = name.as_str().is_some_and(is_template);
+        if is_list || !is_computed {
             let mut inner = position.clone();
+            if is_computed && position.is_guessed {
+                // Following each order in which such files could include each other would never end.
+                if !self.guessed_files.insert((file.to_owned(), position.scope)) {
+                    return;
+                }
+                inner.conditions.clone_from(&self.scopes[position.scope].conditions);
+            }
+            inner.is_guessed |= is_computed;
             inner.files.push(file.to_owned());
             let tasks = self.loader.list_in(file);
             self.tasks(&tasks, &inner);
@@ -97,7 +108,7 @@ impl PlayReader<'_, '_> {
     pub(super) fn may_load(&mut self, file: &str) {
         let Some(layer) = self.loader.layers.of_file(file) else { return };
         self.effects.set_names.extend(layer.values.iter().map(|entry| entry.key));
-        if layer.is_encrypted || layer.errors.has_errors() {
+        if layer.hides != Hides::Nothing || layer.errors.has_errors() {
             self.effects.unseen_source.get_or_insert_with(|| format!("`{file}`"));
         }
     }
@@ -109,17 +120,30 @@ impl PlayReader<'_, '_> {
             .iter()
             .any(|entry| matches!(action_of(entry), "include_tasks" | "include_role"));
         self.inherit(task, is_dynamic, &mut position);
+        if position.is_of_handlers {
+            self.add_handler(task, &position);
+        }
+        if is_dynamic {
+            position.keywords.outer = Some(position.step(Action::Include, task, &Value::NULL));
+        }
 
         let mut is_work = true;
+        let mut module = Some((Action::Other, Value::NULL));
         for entry in entries {
             let arguments = arguments_of(&entry.value, member(task, "args"));
             let argument =
                 |name| member(&arguments, name).or_else(|| member(&arguments, FREE_FORM));
             let named = |name| names_of(argument(name), task);
             match action_of(entry) {
-                "block" | "rescue" | "always" => {
+                section @ ("block" | "rescue" | "always") => {
                     is_work = false;
-                    self.tasks(&members(Some(&entry.value)), &position);
+                    let mut inner = position.clone();
+                    inner.keywords.ignores_errors |=
+                        section == "block" && member(task, "rescue").is_some();
+                    if section == "rescue" {
+                        inner.keywords.doubt = Some("only a failure runs the task");
+                    }
+                    self.tasks(&members(Some(&entry.value)), &inner);
                 }
                 "include_role" | "import_role" => {
                     is_work = false;
@@ -129,16 +153,19 @@ impl PlayReader<'_, '_> {
                             !self.loader.config.has_private_role_variables.unwrap_or(is_dynamic)
                         }
                     };
-                    for name in
-                        names_of(member(&arguments, "name").or(member(&arguments, "role")), task)
-                    {
-                        self.included_role(&name, &arguments, is_public, &position);
+                    let written = member(&arguments, "name").or(member(&arguments, "role"));
+                    for name in names_of(written, task) {
+                        let inner = position.choosing(written, name.as_str().unwrap_or_default());
+                        self.included_role(&name, &arguments, is_public, &inner);
                     }
                 }
                 "include_tasks" | "import_tasks" | "include" => {
-                    self.include_tasks(&named("file"), &position);
+                    module = None;
+                    self.include_tasks(task, argument("file"), is_dynamic, &position);
                 }
-                "include_vars" => self.include_variables(&named("file"), &arguments, &position),
+                "include_vars" => {
+                    self.include_variables(task, argument("file"), &arguments, &position);
+                }
                 "set_fact" => self.set_facts(&arguments, task),
                 "register" => {
                     if let Some(name) = entry.value.as_str() {
@@ -147,16 +174,24 @@ impl PlayReader<'_, '_> {
                 }
                 "group_by" => self.add_groups(argument("key")),
                 "add_host" => self.add_host(&arguments),
-                "script" => self.add_sources(named("cmd"), false, &position),
+                "script" => {
+                    self.add_sources(named("cmd"), false, &position);
+                    module = Some((Action::Script, arguments.clone()));
+                }
                 // The `src` of these is on the host.
                 "fetch" | "file" | "slurp" | "mount" | "ansible.posix.mount" => {}
-                _ if member(&arguments, "remote_src").and_then(Value::as_bool) == Some(true) => {}
+                _ if member(&arguments, "remote_src").is_some_and(may_be_true) => {}
                 "name" | "vars" | "args" | "when" | "environment" => {}
                 action => {
                     let options =
                         ["variable_start_string", "block_start_string", "comment_start_string"];
                     let has_usual_delimiters =
                         options.iter().all(|option| member(&arguments, option).is_none());
+                    match action {
+                        "template" => module = Some((Action::Template, arguments.clone())),
+                        "copy" => module = Some((Action::Copy, arguments.clone())),
+                        _ => {}
+                    }
                     let sources = names_of(member(&arguments, "src"), task);
                     if sources.iter().filter_map(Value::as_str).any(is_template) {
                         self.add_sources(paths_beside_action(task), false, &position);
@@ -172,6 +207,9 @@ impl PlayReader<'_, '_> {
         if is_work {
             self.effects.has_tasks |= position.scope == 0;
             self.add_lookups(task, &position);
+            if let Some((action, arguments)) = module {
+                self.effects.steps.push(position.step(action, task, &arguments));
+            }
         }
     }
 
@@ -184,6 +222,7 @@ impl PlayReader<'_, '_> {
                 .push(Condition { expression, scope: is_dynamic.then_some(position.scope) });
         }
         position.is_dynamic |= is_dynamic;
+        position.keywords.inherit(task);
         let owner = format!("task in {}", position.file()).into();
         let rank = if is_dynamic { Rank::Parameters } else { Rank::Role };
         if let Some(level) = self.loader.level_of(task, position.file(), rank, &owner) {
@@ -199,17 +238,48 @@ impl PlayReader<'_, '_> {
         }
     }
 
-    fn include_tasks(&mut self, names: &[Value], position: &Position) {
+    fn include_tasks(
+        &mut self,
+        task: &Value,
+        written: Option<&Value>,
+        is_dynamic: bool,
+        position: &Position,
+    ) {
         let directories = self.search_path("tasks", position);
-        for name in names {
-            for file in self.candidates(name, &directories) {
-                self.task_file(&file, name, position);
+        for name in names_of(written, task) {
+            let files = self.candidates(&name, &directories);
+            if files.is_empty() {
+                self.add_missing_file(task, &name, &directories, !is_dynamic, position);
+            }
+            for file in files {
+                self.task_file(&file, &name, &position.choosing(written, &file));
             }
         }
     }
 
-    fn include_variables(&mut self, names: &[Value], arguments: &Value, position: &Position) {
-        let mut names = names.to_vec();
+    fn add_missing_file(
+        &mut self,
+        task: &Value,
+        name: &Value,
+        directories: &[String],
+        is_static: bool,
+        position: &Position,
+    ) {
+        if member(task, "with_first_found").is_none() {
+            let text = name.as_str().unwrap_or_default();
+            let places = directories.iter().map(|directory| path::join(directory, text)).collect();
+            self.add_missing("file", name, places, is_static, position);
+        }
+    }
+
+    fn include_variables(
+        &mut self,
+        task: &Value,
+        written: Option<&Value>,
+        arguments: &Value,
+        position: &Position,
+    ) {
+        let mut names = names_of(written, task);
         if let Some(directory) = member(arguments, "dir").and_then(Value::as_str) {
             names.push(Value::string(format!("{directory}/{{{{ file }}}}")));
         }
@@ -218,8 +288,18 @@ impl PlayReader<'_, '_> {
         self.effects.set_names.extend(container.map(Key::new));
         let mut has_file = false;
         for name in names {
-            for file in self.candidates(&name, &directories) {
+            let files = self.candidates(&name, &directories);
+            if files.is_empty() {
+                self.add_missing_file(task, &name, &directories, false, position);
+            }
+            for file in files {
                 has_file = true;
+                if let Some(layer) = self.loader.layers.of_file(&file)
+                    && layer.errors.has_errors()
+                    && !name.as_str().is_some_and(is_any_name)
+                {
+                    self.loader.plays.errors.insert(file.clone(), layer.errors.clone());
+                }
                 if container.is_none() {
                     self.may_load(&file);
                 }
@@ -319,6 +399,12 @@ impl PlayReader<'_, '_> {
     }
 }
 
+/// The arguments in a string have words in the place of booleans.
+fn may_be_true(value: &Value) -> bool {
+    let is_false = |word: &str| ["no", "false", "0", "off"].contains(&&*word.to_lowercase());
+    value.as_bool() != Some(false) && !value.as_str().is_some_and(is_false)
+}
+
 /// Lists the strings that an argument may be. If it is the item of a loop, those are the items as they are written.
 fn names_of(argument: Option<&Value>, task: &Value) -> Vec<Value> {
     let Some(text) = argument.and_then(Value::as_str) else { return Vec::new() };
@@ -362,11 +448,20 @@ fn arguments_of(written: &Value, more: Option<&Value>) -> Value {
         };
         // Interning each word of each command would take memory for nothing.
         if name.chars().all(|c| c.is_alphanumeric() || "_-".contains(c)) {
-            let value = Value::string(text.trim_matches(['"', '\''])).at(written.origin());
+            let value = Value::string(unquoted(text)).at(written.origin());
             entries.push(Entry { key: Key::new(name), key_origin: written.origin(), value });
         }
     }
     Value::map(entries)
+}
+
+/// Reads words such as `stage=live motd='a b'`, if all have a `=`.
+pub fn assignments(text: &str) -> Option<Map> {
+    let arguments = arguments_of(&Value::string(text), None);
+    arguments
+        .as_map()
+        .filter(|map| !map.is_empty() && map.get(Key::new(FREE_FORM)).is_none())
+        .cloned()
 }
 
 /// Splits at the blanks outside of quotes and Jinja.

@@ -1,10 +1,11 @@
 //! [`Reach`]: which hosts a file matters to, other than through their values. All paths here are identities.
 
+mod breaks;
 mod classify;
 mod readers;
 mod users;
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::sync::{Mutex, OnceLock, PoisonError};
 
 use hashbrown::HashMap;
@@ -17,15 +18,20 @@ use crate::plays::ScopeId;
 use crate::project::Project;
 use crate::store::Content;
 use crate::values::Values;
+pub use breaks::BrokenReference;
 pub use classify::FileRole;
+pub(crate) use readers::add_mentions;
 pub use users::FileReach;
 
 /// Finds the users of files in one state of a project.
 pub struct Reach<'p> {
-    project: &'p Project,
+    pub(crate) project: &'p Project,
     /// The values of the hosts in question.
     hosts: Vec<&'p Values>,
     identities: Mutex<HashMap<&'p str, String>>,
+    /// The texts of `requirements.yml` and the like.
+    lists_of_roles: OnceLock<Vec<String>>,
+    templates: OnceLock<BTreeSet<String>>,
     texts: OnceLock<Vec<readers::SourceText>>,
     strings_like_paths: OnceLock<HashMap<String, Vec<usize>>>,
 }
@@ -40,6 +46,8 @@ impl<'p> Reach<'p> {
             project,
             hosts,
             identities: Mutex::default(),
+            lists_of_roles: OnceLock::new(),
+            templates: OnceLock::new(),
             texts: OnceLock::new(),
             strings_like_paths: OnceLock::new(),
         }
@@ -78,7 +86,7 @@ impl<'p> Reach<'p> {
                     .levels
                     .iter()
                     .map(|level| Value::map(level.layer.values.clone()));
-                let files = play.variable_files.iter().flatten().cloned();
+                let files = play.variable_file_names().cloned();
                 let parts: Vec<_> = [step, play.pattern.clone()]
                     .into_iter()
                     .chain(variables)
@@ -100,22 +108,29 @@ impl<'p> Reach<'p> {
         }
     }
 
-    /// Returns the errors in a playbook, in a file of a role, or in a template that a task names.
+    /// Returns the errors in a playbook, in a file of a role, in variables, or in a template.
     pub fn errors_in(&self, file: &str) -> Diagnostics {
-        let mut errors =
-            self.project.plays.errors.iter().filter(|(own, _)| self.identity(own) == file);
-        if let Some((_, errors)) = errors.next() {
-            return errors.clone();
+        let project = self.project;
+        let is_file = |own: &String| {
+            file_name(own) == file_name(file) && project.layers.store.files.identity(own) == file
+        };
+        let mut errors = Diagnostics::new();
+        if let Some((_, own)) =
+            project.plays.errors.iter().find(|(own, _)| self.identity(own) == file)
+        {
+            errors.extend(own.clone());
         }
-        let mut templates = self
-            .project
-            .named_templates()
-            .into_iter()
-            .filter(|own| file_name(own) == file_name(file));
-        let own = templates.find(|own| self.project.layers.store.files.identity(own) == file);
-        own.and_then(|own| self.project.error_in_template(&own))
-            .map(Diagnostics::from)
-            .unwrap_or_default()
+        if let Some(own) = project.plays.files.iter().find(|own| is_file(own)) {
+            errors.extend(project.errors_in_tasks(own));
+        } else if let Some(layer) = project.layers.files().iter().find(|layer| is_file(&layer.file))
+        {
+            errors.extend(project.errors_in_values(layer));
+        } else if let Some(own) =
+            self.templates.get_or_init(|| project.templates()).iter().find(|own| is_file(own))
+        {
+            errors.extend(project.error_in_template(own));
+        }
+        errors
     }
 
     fn identity(&self, path: &'p str) -> String {
@@ -131,7 +146,7 @@ impl<'p> Reach<'p> {
     }
 
     fn is_unplaced(&self, play: usize) -> bool {
-        self.project.fleets.iter().any(|fleet| fleet.placements[play].hosts.is_none())
+        self.project.fleets.iter().any(|fleet| fleet.placements[play].is_incomplete())
     }
 
     fn hosts_in(&self, play: usize) -> impl Iterator<Item = &&'p Values> {

@@ -35,7 +35,7 @@ impl<'p> Reach<'p> {
     /// Lists the templates and the tasks that may read something which differs for other hosts, each with its name.
     pub fn readers_of(&self, shared: &SharedChanges) -> Vec<(String, String)> {
         let mut readers = Vec::new();
-        if shared.groups.is_empty() && shared.keys.is_empty() && shared.plays.is_empty() {
+        if shared.is_empty() {
             return readers;
         }
         for source in self.texts() {
@@ -51,7 +51,7 @@ impl<'p> Reach<'p> {
     pub(super) fn mentions_of<'s>(&self, source: &'s SourceText) -> &'s Mentions {
         source.mentions.get_or_init(|| match &source.data {
             Some(data) => Arc::new(self.mentions_in(data)),
-            None => self.project.layers.templates.mentions(&source.text),
+            None => self.project.layers.templates.mentions_in_file(&source.text),
         })
     }
 
@@ -96,7 +96,9 @@ impl<'p> Reach<'p> {
     /// Whether the tasks or the templates of a scope may read a variable.
     pub fn may_read(&self, id: ScopeId, key: &str) -> bool {
         let play = &self.project.plays.all[id.play];
-        if key.starts_with("ansible_") || id.scope == 0 && play.effects.unseen_source.is_some() {
+        if key.starts_with("ansible_")
+            || id.scope == 0 && play.effects.any_unseen_source().is_some()
+        {
             return true;
         }
         for source in self.texts() {
@@ -108,6 +110,54 @@ impl<'p> Reach<'p> {
             }
         }
         false
+    }
+
+    /// Whether any task or template reads a variable.
+    pub(crate) fn is_read(&self, name: &str) -> bool {
+        self.texts()
+            .iter()
+            .any(|it| has_word(&it.text, name) && self.mentions_of(it).variables.contains(name))
+    }
+
+    /// Lists the lines of the tasks, the templates and the values that read a variable, each with its file.
+    pub fn lines_that_read(&self, name: &str) -> BTreeSet<(String, usize)> {
+        let store = &self.project.layers.store;
+        let home = store.files.identity(".");
+        let mut lines = BTreeSet::new();
+        for source in self.texts().iter().filter(|source| has_word(&source.text, name)) {
+            let mentions = self.mentions_of(source);
+            let is_of_peers =
+                mentions.variables.contains("hostvars") && mentions.words.contains(name);
+            if !mentions.variables.contains(name) && !is_of_peers {
+                continue;
+            }
+            for (number, line) in (1..).zip(source.text.lines()) {
+                // In YAML, a name before a colon is a key. In a template, plain text may have the same word.
+                let code = match &source.data {
+                    Some(_) => line
+                        .trim_start_matches([' ', '-'])
+                        .strip_prefix(&format!("{name}:"))
+                        .unwrap_or(line),
+                    None => line.find('{').map_or(line, |start| &line[start..]),
+                };
+                let is_plain = source.data.is_none() && !line.contains(['{', '}']);
+                if has_word(code, name) && !is_plain && !line.trim_start().starts_with("- name:") {
+                    lines.insert((path::from_directory(&home, &source.file), number));
+                }
+            }
+        }
+        let layers = self.hosts.iter().flat_map(|values| &values.levels).map(|level| &level.layer);
+        let mut seen = hashbrown::HashSet::new();
+        for layer in layers.filter(|layer| seen.insert(Arc::as_ptr(layer))) {
+            for entry in &layer.values {
+                let inputs = self.project.inputs_of(&entry.value);
+                let origins =
+                    inputs.iter().filter(|(input, _)| input == name).map(|(_, origin)| origin);
+                let places = origins.filter_map(|origin| store.sources.locate(origin.address()?));
+                lines.extend(places.map(|place| (place.file.name().to_owned(), place.line)));
+            }
+        }
+        lines
     }
 
     /// Whether a scope may run a file of tasks, or render a template.
@@ -181,7 +231,12 @@ impl<'p> Reach<'p> {
 }
 
 /// Adds the mentions of all strings in YAML. Below some keys, a string without braces is an expression.
-fn add_mentions(value: &Value, is_expression: bool, templates: &Templates, all: &mut Mentions) {
+pub(crate) fn add_mentions(
+    value: &Value,
+    is_expression: bool,
+    templates: &Templates,
+    all: &mut Mentions,
+) {
     if let Some(map) = value.as_map() {
         for entry in map {
             let name = entry.key.as_str().unwrap_or_default();

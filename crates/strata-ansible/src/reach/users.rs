@@ -143,7 +143,7 @@ impl<'p> Reach<'p> {
                     && (is_beside || !is_vague)
                     && may_name(name, file)
             };
-            if play.variable_files.iter().flatten().filter_map(Value::as_str).any(may_be_file) {
+            if play.variable_file_names().filter_map(Value::as_str).any(may_be_file) {
                 let scope = ScopeId { play: position, scope: 0 };
                 found.hosts.extend(
                     self.hosts_in(position).map(|values| (values.host, BTreeSet::from([scope]))),

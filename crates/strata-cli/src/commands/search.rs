@@ -8,7 +8,7 @@ use strata_diagnostics::{Diagnostic, Diagnostics, SourceMap};
 use strata_repository::Settings;
 use strata_site::records::{self, list, number, record};
 use strata_site::search::{FoundValue, ValueIndex, ValueReach, Words};
-use strata_site::{AnyFleet, host_label};
+use strata_site::{AnyFleet, Location, host_label};
 use strata_value::Value;
 use strata_value::written_path::WrittenPath;
 
@@ -22,10 +22,14 @@ use crate::{output, terminal};
 /// The matches of each kind that a terminal shows, unless `--verbose` is given.
 const SHOWN: usize = 20;
 
+/// The most keys whose readers are listed.
+const MAX_READ_KEYS: usize = 100;
+
 /// Find keys, paths, values and hosts by a part of their text
 ///
 /// A match has all the words, in any letter case. Values are searched as they are written, with the
-/// paths inside them, and as hosts get them from tokens. Secrets, facts and code are not searched.
+/// paths inside them, and as hosts get them from tokens. Secrets, facts and code are not searched,
+/// but for Ansible it lists the lines that read a variable.
 #[derive(clap::Args, Debug)]
 pub(crate) struct Args {
     /// The words to find, for example `10.0.0.7`, `db.host` or `web port`
@@ -53,6 +57,8 @@ struct Matches<'f> {
     keys: Vec<&'f str>,
     values: Vec<FoundValue>,
     hosts: Vec<&'f str>,
+    /// The lines that read the best of the keys, or the name that is searched for.
+    readers: Vec<(&'f str, Location)>,
 }
 
 pub(crate) fn run(
@@ -76,7 +82,11 @@ pub(crate) fn run(
             fields.add(Some(site), [("sites", list([site.record()]))]);
         }
         report.show(&not_searched(&index), &SourceMap::default());
-        if !(matches.keys.is_empty() && matches.values.is_empty() && matches.hosts.is_empty()) {
+        if !(matches.keys.is_empty()
+            && matches.values.is_empty()
+            && matches.hosts.is_empty()
+            && matches.readers.is_empty())
+        {
             status = status.joined(Status::Success);
         }
     }
@@ -132,9 +142,14 @@ impl<'f> Matches<'f> {
                 keys.insert(0, key);
             }
         }
+        // A variable may be read, and be defined nowhere.
+        let mut read = if keys.contains(&words.text()) { Vec::new() } else { vec![words.text()] };
+        read.extend(keys.iter().take(MAX_READ_KEYS));
+        let readers = fleet.readers_of(&read);
         Self {
             fleet,
             words,
+            readers,
             keys,
             values: index.find(words, usize::MAX).1,
             hosts: names(words.best(fleet.names().into_iter().map(host_label))),
@@ -157,6 +172,9 @@ impl<'f> Matches<'f> {
         };
         let keys = lines(self.keys.iter().take(shown).map(key).collect());
         let values = lines(self.values_with_reach(shown).map(value).collect());
+        let reader =
+            |(key, location): &(&str, Location)| [one_line(key), brief.locations([location])];
+        let readers = lines(self.readers.iter().take(shown).map(reader).collect());
         let hosts = self.hosts.iter().take(shown).map(|name| one_line(name)).collect();
 
         let color = global.colors(&io::stdout());
@@ -164,6 +182,7 @@ impl<'f> Matches<'f> {
         for (noun, total, lines) in [
             ("key", self.keys.len(), keys),
             ("value", self.values.len(), values),
+            ("reader", self.readers.len(), readers),
             (self.fleet.plain_noun(), self.hosts.len(), hosts),
         ] {
             if total > 0 {
@@ -186,7 +205,7 @@ impl<'f> Matches<'f> {
         values.iter().zip(ValueReach::of_all(self.fleet, values))
     }
 
-    fn fields(&self) -> [(&'static str, Value); 3] {
+    fn fields(&self) -> [(&'static str, Value); 4] {
         let key = |key: &&str| {
             let locations = records::locations(&self.fleet.definitions(key));
             record([("key", Value::string(*key)), ("locations", locations)])
@@ -199,9 +218,13 @@ impl<'f> Matches<'f> {
             }
             record(fields)
         };
+        let reader = |(key, location): &(&str, Location)| {
+            record([("key", Value::string(*key)), ("location", records::location(location))])
+        };
         [
             ("keys", list(self.keys.iter().map(key))),
             ("values", list(self.values_with_reach(usize::MAX).map(value))),
+            ("readers", list(self.readers.iter().map(reader))),
             ("hosts", list(self.hosts.iter().map(|name| Value::string(*name)))),
         ]
     }

@@ -4,6 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::path::Path;
 
 use strata_ansible::{FileReach, FileRole, ScopeId, SharedChanges};
+use strata_diagnostics::Diagnostic;
 use strata_files::path::{PathExt as _, from_directory};
 use strata_files::{Changes, DiffSide, OldAndNew};
 use strata_site::diff::change::host_fails;
@@ -28,6 +29,8 @@ pub(super) struct Account<'a, 'f> {
     pub shows_files: bool,
     /// The new errors in playbooks, roles and templates.
     pub errors: Vec<Remainder>,
+    /// The changed files that a task may render or copy, with the paths that lead to them.
+    pub sources: BTreeSet<String>,
 }
 
 /// What one changed file does.
@@ -53,6 +56,9 @@ impl Account<'_, '_> {
                 continue;
             }
             self.add_errors(path, &name);
+            if sides.new.reach.data_in(path).is_none() {
+                self.sources.extend(names_of(path, changes));
+            }
             let kind =
                 match (sides.old.fleet.files.exists(path), sides.new.fleet.files.exists(path)) {
                     (false, true) => Kind::Added,
@@ -165,17 +171,46 @@ impl Account<'_, '_> {
         }
         let before = self.sides.old.reach.errors_in(path);
         errors.retain(|error| !is_among(error, &before));
-        let changes: Vec<_> = errors
-            .into_iter()
-            .map(|error| host_fails(error, &self.sides.new.fleet.sources))
-            .collect();
-        if !changes.is_empty() {
-            self.errors.push(Remainder {
+        for error in errors {
+            self.add_error(name, error);
+        }
+    }
+
+    /// `root` is the top of the repository.
+    pub(super) fn add_broken_references(&mut self, root: &str) {
+        let OldAndNew { old, new } = self.sides;
+        for broken in new.reach.references_broken_since(&old.reach) {
+            if !new.has_ignored(root, &broken.places) {
+                self.add_error(
+                    &self.name_of(&new.fleet.files.identity(&broken.file)),
+                    broken.error,
+                );
+            }
+        }
+    }
+
+    fn add_error(&mut self, name: &str, error: Diagnostic) {
+        let change = host_fails(error, &self.sides.new.fleet.sources);
+        // An error in a value that wins is among the changes of its hosts.
+        let is_shown = |other: &Change| {
+            other
+                .edit
+                .new
+                .error()
+                .zip(change.edit.new.error())
+                .is_some_and(|(a, b)| a.location == b.location)
+        };
+        if self.of_hosts.iter().flat_map(|of_host| &of_host.changes).any(is_shown) {
+            return;
+        }
+        match self.errors.iter_mut().find(|known| known.subject == name) {
+            Some(known) => known.changes.push(change),
+            None => self.errors.push(Remainder {
                 kind: RemainderKind::Error,
                 subject: name.to_owned(),
                 readers: Vec::new(),
-                changes,
-            });
+                changes: vec![change],
+            }),
         }
     }
 }

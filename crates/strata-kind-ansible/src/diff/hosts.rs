@@ -37,6 +37,7 @@ impl HostComparison<'_> {
         let mut changed_names = BTreeSet::new();
         if self.compare_groups(&mut found) {
             changed_names.insert("group_names".to_owned());
+            found.keys.push(Key::new("group_names"));
         }
         self.compare_roles(values, &mut found);
         let has_other_roles = found.changes.iter().any(|change| !change.scopes.is_empty());
@@ -108,8 +109,6 @@ impl HostComparison<'_> {
         for group in old.symmetric_difference(&new) {
             let kind = if new.contains(group) { Kind::Added } else { Kind::Removed };
             found.changes.push(named_change(&format!("group {group}"), kind));
-            // Any task may ask for the groups of its host.
-            found.is_of_all_scopes = true;
         }
         old != new
     }

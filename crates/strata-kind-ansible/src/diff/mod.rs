@@ -2,9 +2,11 @@
 //!
 //! `revisions` reads both sides and pairs their hosts. A host changes if one of its values does, if it joins or leaves a group or a role, or if a changed file reaches it.
 //! `hosts` finds the first two, and `files` the third. Both evaluate all hosts, because one may read another's values.
+//! `rendered` then shows what those changes do to the files of each host.
 
 mod files;
 mod hosts;
+mod rendered;
 mod revisions;
 mod runs;
 
@@ -12,12 +14,14 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use hashbrown::HashMap;
 use strata_ansible::{Reach, ScopeId, SharedChanges, Values};
-use strata_files::OldAndNew;
+use strata_files::gitignore::is_ignored_and_absent;
+use strata_files::{OldAndNew, path};
 use strata_repository::DiffRequest;
 use strata_site::diff::hiding::moved_in_layers;
 use strata_site::diff::tally::{ChangeOfHosts, Tally};
 use strata_site::diff::{
     Change, Diff, DiffPaths, Edit, GroupCollector, Kind, Ledger, WHOLE_HOST, fold,
+    groups_of_resources,
 };
 use strata_site::layers::LayeredFleet;
 use strata_site::layers::diff::files::add_untracked;
@@ -28,6 +32,7 @@ use strata_value::Key;
 use crate::fleet::AnsibleForm;
 use crate::{ABOUT, hosts_of, position_of};
 use hosts::HostComparison;
+use rendered::RunComparison;
 use runs::PlaybookRun;
 
 /// What has changed for one host.
@@ -69,9 +74,7 @@ fn diff(
     let shared = shared_changes(&sides);
     let mut of_hosts = parallel::map_deep(&fleets.old.all_hosts(), |host| {
         let forms = OldAndNew { old: sides.old.form, new: sides.new.form };
-        let position = forms.new.positions[*host as usize];
-        let inventory =
-            position.map(|position| forms.new.project.hosts()[position].inventory.as_str());
+        let inventory = sides.new.inventory_of(*host);
         HostComparison { fleets, forms, hosts: OldAndNew { old: *host, new: *host }, paths }
             .compare(
                 inventory.and_then(|name| shared.get(name)).unwrap_or(&SharedChanges::default()),
@@ -80,22 +83,45 @@ fn diff(
     keep_wanted(&mut of_hosts, is_wanted);
 
     let shows_files = is_wanted.is_none() && !sides.new.form.selection.is_given();
-    let mut account =
-        files::Account { sides: &sides, of_hosts: &mut of_hosts, shows_files, errors: Vec::new() };
+    let mut account = files::Account {
+        sides: &sides,
+        of_hosts: &mut of_hosts,
+        shows_files,
+        errors: Vec::new(),
+        sources: BTreeSet::new(),
+    };
     account.add_changed_files(&mut ledger);
+    let root = ledger.changes().map_or("", |changes| &changes.root);
+    account.add_broken_references(root);
     for (inventory, shared) in &shared {
         account.add_readers(inventory, shared, &mut ledger);
     }
-    let remainders = account.errors;
+    let files::Account { errors: remainders, sources, .. } = account;
+    let comparison =
+        RunComparison { sides: &sides, files: &sources, root, audience: request.audience };
+    let resources = shows_files.then(|| {
+        let none = SharedChanges::default();
+        let changes = parallel::map_deep(&fleets.new.all_hosts(), |&host| {
+            let shared = sides.new.inventory_of(host).and_then(|name| shared.get(name));
+            comparison.changes_of(host, &of_hosts[host as usize], shared.unwrap_or(&none))
+        });
+        let tally = fold::fold(tally_of(changes), 2, |host| name_variables(&sides.new, host));
+        groups_of_resources(
+            tally,
+            Some(&fleets.new.hosts.iter().map(strata_site::host_name).collect::<Vec<_>>()),
+        )
+    });
     if let Some(changes) = ledger.changes() {
         add_untracked(fleets.new, changes, &mut ledger);
     }
     let runs = if request.wants_plans { runs::runs_for(&sides.new, &of_hosts) } else { Vec::new() };
 
     let groups = GroupCollector::default();
-    groups.add(fold::fold(tally_of(of_hosts), 2, |host| name_variables(&sides.new, host)));
+    let tally = tally_of(of_hosts.into_iter().map(|of_host| of_host.changes).collect());
+    groups.add(fold::fold(tally, 2, |host| name_variables(&sides.new, host)));
     let mut found = groups.finish();
     found.remainders = remainders;
+    found.resources = resources;
     found.written_secrets = moved_in_layers(fleets);
     for host in ledger.host_ids() {
         ledger.close_host(host);
@@ -118,7 +144,10 @@ pub(crate) fn diff_hosts(
     comparison.add_unknown_values(&mut found);
     let mut of_hosts = vec![found];
     keep_wanted(&mut of_hosts, is_wanted);
-    let changes = tally_of(of_hosts).into_sorted().into_iter().map(|tallied| tallied.change);
+    let changes = tally_of(vec![of_hosts.remove(0).changes])
+        .into_sorted()
+        .into_iter()
+        .map(|tallied| tallied.change);
     Diff { about: ABOUT, ..Diff::of_changes(changes.collect()) }
 }
 
@@ -138,6 +167,23 @@ impl<'f> Side<'f> {
             form,
             reach: Reach::new(&form.project, values.into_iter().flatten().collect()),
             hosts,
+        })
+    }
+
+    fn inventory_of(&self, host: HostId) -> Option<&'f str> {
+        Some(&self.form.project.hosts()[self.form.positions[host as usize]?].inventory)
+    }
+
+    /// Whether the machine of a run may have a file at one of some places, since git ignores it or has it elsewhere.
+    fn has_ignored(&self, root: &str, places: &[String]) -> bool {
+        let files = &*self.fleet.files;
+        let modules = files.read(&path::join(root, ".gitmodules"), 1 << 20).ok().flatten();
+        let modules = String::from_utf8_lossy(modules.as_deref().unwrap_or_default());
+        let modules = modules.lines().filter_map(|line| line.trim().strip_prefix("path = "));
+        let modules: Vec<_> = modules.map(|module| path::join(root, module)).collect();
+        places.iter().map(|place| path::join(&files.identity("."), place)).any(|place| {
+            is_ignored_and_absent(files, root, &place)
+                || modules.iter().any(|it| path::below(it, &place).is_some())
         })
     }
 
@@ -193,10 +239,10 @@ fn name_variables(side: &Side<'_>, host: HostId) -> Vec<fold::Variable<'static>>
     vec![("inventory_hostname", name.clone()), ("inventory_hostname_short", short_name.to_owned())]
 }
 
-fn tally_of(of_hosts: Vec<HostChanges>) -> Tally {
+fn tally_of(of_hosts: Vec<Vec<Change>>) -> Tally {
     let mut tally = Tally::default();
     for (host, of_host) in (0..).zip(of_hosts) {
-        for (position, change) in of_host.changes.into_iter().enumerate() {
+        for (position, change) in of_host.into_iter().enumerate() {
             tally.merge(ChangeOfHosts::new(vec![host], change, position));
         }
     }

@@ -14,7 +14,7 @@ use strata_site::layers::Reading;
 use strata_site::model::State;
 use strata_site::{host_name, parallel};
 
-use super::runs::PlaybookRun;
+use crate::fleet::AnsibleForm;
 use crate::settings::AnsibleSettings;
 use crate::site::{AnsibleSite, in_inventory, note_of_guess};
 use crate::{fleet_of, hosts_of, position_of, read_project};
@@ -28,10 +28,11 @@ impl AnsibleSite {
     ) -> Result<SiteDiff, Diagnostics> {
         let readings = sides.files().map(|files| Reading::new(files, Arc::default()));
         // A revision follows its own site file, if that has the table.
-        let layouts = DiffSide::BOTH.map(|side| {
+        let [old_layout, new_layout] = DiffSide::BOTH.map(|side| {
             let own = sides.settings[side].as_ref().and_then(AnsibleSettings::layout_in);
-            (own.unwrap_or_else(|| self.layout.clone()), &readings[side])
+            self.completed(own.as_ref().unwrap_or(&self.layout), site)
         });
+        let layouts = [(old_layout?, &readings.old), (new_layout?, &readings.new)];
         let mut projects =
             parallel::map_deep(&layouts, |(layout, reading)| read_project(layout, reading));
         let mut new = projects.remove(1);
@@ -45,7 +46,8 @@ impl AnsibleSite {
         }
 
         let all = hosts_of_both(&old, &new);
-        if all.is_empty() && new.errors().has_errors() {
+        // With neither side to compare, a gate that passes would claim too much.
+        if (all.is_empty() || old.errors().has_errors()) && new.errors().has_errors() {
             return Err(with_notes(new.errors().clone(), &readings.new.sources));
         }
         if !new.errors().has_errors() {
@@ -77,9 +79,15 @@ impl AnsibleSite {
         };
         let (diff, runs) = super::diff(fleets.as_ref().map(Arc::as_ref), ledger, request);
         // The assumptions matter only to a result that rests on them.
-        let notes = if diff.is_empty() { Vec::new() } else { fleets.new.notes() };
+        let mut notes = Vec::new();
+        if !diff.is_empty() {
+            let form = fleets.new.form::<AnsibleForm>();
+            notes.extend(form.and_then(|form| form.project.note_of_encrypted_files()));
+            notes.extend(fleets.new.notes());
+        }
+        let extra_variables = &site.options.tree.extra_vars;
         let plans = Plans {
-            commands: runs.iter().map(PlaybookRun::command).collect(),
+            commands: runs.iter().map(|run| run.command(extra_variables)).collect(),
             unplanned: broken_files(&diff),
             hint_for_unplanned: "`strata diff` shows the error",
             ..Plans::default()
@@ -102,7 +110,9 @@ fn broken_files(diff: &Diff) -> BTreeSet<String> {
         files.insert(remainder.subject.clone());
     }
     for change in diff.groups.iter().flat_map(|group| &group.changes) {
-        if let (Kind::Fails, State::Failed(error)) = (change.edit.kind, &change.edit.new) {
+        if let (Kind::Fails | Kind::StillFails, State::Failed(error)) =
+            (change.edit.kind, &change.edit.new)
+        {
             files.extend(error.location.as_ref().map(|location| location.file.clone()));
         }
     }

@@ -25,10 +25,13 @@ pub(super) struct PlaybookRun {
     /// The `NAME=VALUE` for `-e`, if a pattern needs one to have the hosts.
     extra_variable: Option<String>,
     /// The hosts and groups for `--limit`.
-    limit: BTreeSet<String>,
+    limit: Vec<String>,
 }
 
-/// A changed variable needs the playbooks whose tasks or templates name it. If none does, it needs all that its host runs.
+/// Linux takes 128 KiB for one argument, and a whole line may be the argument of `sh -c`.
+const MAX_LIMIT_BYTES: usize = 30_000;
+
+/// A changed variable needs the playbooks whose tasks or templates name it.
 pub(super) fn runs_for(side: &Side<'_>, of_hosts: &[HostChanges]) -> Vec<PlaybookRun> {
     let project = &side.form.project;
     let mut readers = HashMap::new();
@@ -50,7 +53,7 @@ pub(super) fn runs_for(side: &Side<'_>, of_hosts: &[HostChanges]) -> Vec<Playboo
                 }
             }
         }
-        if of_host.is_of_all_scopes || scopes.is_empty() && !of_host.keys.is_empty() {
+        if of_host.is_of_all_scopes {
             scopes.extend(values.scopes());
         }
         for scope in scopes.union(&of_host.scopes) {
@@ -65,33 +68,64 @@ pub(super) fn runs_for(side: &Side<'_>, of_hosts: &[HostChanges]) -> Vec<Playboo
     let directory = project.layout().directory;
     let mut runs = Vec::new();
     for ((inventory, playbook, extra_variable), limit) in limits {
-        runs.push(PlaybookRun {
-            directory: directory.clone(),
-            playbook: playbook.to_owned(),
-            inventory: inventory.to_vec(),
-            extra_variable,
-            limit,
-        });
+        for limit in in_parts(limit) {
+            runs.push(PlaybookRun {
+                directory: directory.clone(),
+                playbook: playbook.to_owned(),
+                inventory: inventory.to_vec(),
+                extra_variable: extra_variable.clone(),
+                limit,
+            });
+        }
     }
     runs
 }
 
+fn in_parts(names: BTreeSet<String>) -> Vec<Vec<String>> {
+    let mut parts = Vec::new();
+    let mut part = Vec::new();
+    let mut bytes = 0;
+    for name in names {
+        bytes += name.len() + 1;
+        part.push(name);
+        if bytes > MAX_LIMIT_BYTES {
+            parts.push(std::mem::take(&mut part));
+            bytes = 0;
+        }
+    }
+    parts.extend((!part.is_empty()).then_some(part));
+    parts
+}
+
 impl PlaybookRun {
-    pub(super) fn command(&self) -> PlanCommand {
-        PlanCommand { line: self.line(), record: self.record() }
+    /// `given` are the user's own arguments of `-e`.
+    pub(super) fn command(&self, given: &[String]) -> PlanCommand {
+        PlanCommand { line: self.line(given), record: self.record() }
     }
 
-    fn line(&self) -> String {
+    fn line(&self, given: &[String]) -> String {
         let mut command =
             format!("ansible-playbook {}", shell::word(&self.path_in(&self.playbook)));
         for source in &self.inventory {
             let _ = write!(command, " -i {}", shell::word(&self.path_in(source)));
         }
-        if let Some(variable) = &self.extra_variable {
+        for variable in self.extra_variable.iter().chain(given) {
+            let variable = match variable.strip_prefix('@') {
+                Some(file) if !strata_files::path::is_absolute(file) => {
+                    &format!("@{}", self.path_in(file))
+                }
+                _ => variable,
+            };
             let _ = write!(command, " -e {}", shell::word(variable));
         }
         let limit: Vec<_> = self.limit.iter().map(|name| shell::word(name)).collect();
-        let _ = write!(command, " --check --diff --limit {}", limit.join(","));
+        let mut limit = limit.join(",");
+        // Without a comma, Ansible would split a name at a colon or a space.
+        if matches!(&self.limit[..], [name] if name.contains([':', ' '])) {
+            limit.push(',');
+        }
+        let separator = if limit.trim_start_matches('\'').starts_with('-') { '=' } else { ' ' };
+        let _ = write!(command, " --check --diff --limit{separator}{limit}");
         if self.directory == "." {
             command
         } else {

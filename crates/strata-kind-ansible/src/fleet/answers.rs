@@ -4,7 +4,7 @@
 //! names to their values. Both come with a [`Doubt`], so that no command takes them for the real value.
 
 use strata_ansible::{Answer, Flaw, ScopeId, Values};
-use strata_diagnostics::{Diagnostic, Diagnostics, Span};
+use strata_diagnostics::{Diagnostic, Diagnostics, Span, shell};
 use strata_lookup::{Dialect, LevelReport, LookupKey, Reference};
 use strata_site::layers::{Doubt, Evaluated, Found};
 use strata_site::model::HostId;
@@ -21,9 +21,7 @@ pub(super) struct Part {
 
 impl Evaluated for AnsibleForm {
     fn encrypted_files(&self, host: HostId) -> Vec<&String> {
-        let levels = self.values_of(host).into_iter().flat_map(|values| &values.levels);
-        let encrypted = levels.filter(|level| level.layer.is_encrypted);
-        encrypted.map(|level| &level.layer.file).collect()
+        self.values_of(host).map(Values::encrypted_files).unwrap_or_default()
     }
 
     fn find(&self, host: HostId, key: &LookupKey) -> Result<Found, Diagnostics> {
@@ -35,6 +33,12 @@ impl Evaluated for AnsibleForm {
                 return Err(error_of(flaw, key.root()).into());
             }
             found.doubts.push(doubt_of(flaw, key));
+        }
+        // A value that is unknown anyway needs no second reason.
+        if found.doubts.is_empty()
+            && let Some(file) = self.project.file_that_may_replace(values, key.root())
+        {
+            found.doubts.push(doubt_of_file(file, key));
         }
         if parts.len() > 1 {
             found.doubts.insert(0, self.doubt_of_scopes(&parts, key));
@@ -118,6 +122,15 @@ fn doubt_of(flaw: &Flaw, key: &LookupKey) -> Doubt {
     let message = format!("`{}` is unknown: {}", key.as_str(), flaw.reason);
     let error = Diagnostic::error(Doubt::UNKNOWN, message).at(span(flaw.origin), "").hide_source();
     Doubt { cause: flaw.cause.clone(), error }
+}
+
+fn doubt_of_file(file: &str, key: &LookupKey) -> Doubt {
+    let message = format!("`{file}` may change `{}`, and Strata cannot read it", key.as_str());
+    let hint = format!(
+        "pass `--vault-password-file` for a file of Vault, or `--assume-missing {}` to treat it as empty",
+        shell::word(file)
+    );
+    Doubt { cause: file.to_owned(), error: Diagnostic::error(Doubt::UNKNOWN, message).hint(hint) }
 }
 
 pub(crate) fn error_of(flaw: &Flaw, key: Key) -> Diagnostic {

@@ -4,11 +4,12 @@
 
 mod answers;
 mod explain;
+mod files;
 
 use std::sync::{Arc, OnceLock};
 
 use hashbrown::{HashMap, HashSet};
-use strata_ansible::{Layout, Project, Selection, Values};
+use strata_ansible::{Layout, Project, Reach, Selection, Values};
 use strata_codec::yaml::Flavor;
 use strata_diagnostics::{Diagnostic, Diagnostics, Span};
 use strata_files::OldAndNew;
@@ -18,10 +19,11 @@ use strata_site::layers::diff::WantedKeys;
 use strata_site::layers::{
     Choice, Evaluated, Form, Layer, LayerId, LayeredFleet, Level, Reading, RootKey, Table,
 };
-use strata_site::model::{About, HostId, host_name, parallel};
+use strata_site::model::{About, HostId, Location, WrittenFile, host_name, parallel};
 use strata_value::{Entry, Key, Map, Value};
 
 pub(crate) use answers::error_of;
+pub(crate) use files::distinct_files;
 
 /// Describes Ansible.
 pub(crate) const ABOUT: &About = &About {
@@ -216,6 +218,21 @@ impl Form for AnsibleForm {
 
     fn is_whole_file(&self, _: &LayeredFleet, layer: LayerId) -> bool {
         self.layers[layer].is_whole_file
+    }
+
+    fn readers_of<'k>(&self, keys: &[&'k str]) -> Vec<(&'k str, Location)> {
+        let hosts = (0..self.positions.len() as HostId).filter_map(|host| self.values_of(host));
+        let reach = Reach::new(&self.project, hosts.collect());
+        let mut readers = Vec::new();
+        for key in keys {
+            let lines = reach.lines_that_read(key).into_iter();
+            readers.extend(lines.map(|(file, line)| (*key, Location { file, line })));
+        }
+        readers
+    }
+
+    fn written_files(&self, fleet: &LayeredFleet, host: HostId) -> Option<Vec<WrittenFile>> {
+        Some(self.values_of(host).map(|values| self.files_of(fleet, values)).unwrap_or_default())
     }
 
     fn notes(&self) -> Vec<Diagnostic> {

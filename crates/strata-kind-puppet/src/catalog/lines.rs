@@ -7,49 +7,10 @@ use strata_puppet::catalog::{Cause, Line};
 use strata_value::{Key, Origin, Value};
 
 use super::{Content, HostCatalog, Reason};
-use strata_site::model::Location;
+use strata_site::model::{ExplainedLine, Location};
 
 /// How many lines of comments a template may have inside one text, before the search for the next line gives up.
 const MAX_SKIPPED_LINES: usize = 50;
-
-/// One line of a content, with its origins.
-#[derive(Debug)]
-pub struct ExplainedLine {
-    /// With its line break, and without its secrets.
-    pub text: String,
-    /// The line of a template, a manifest or a file that writes it.
-    pub location: Option<Location>,
-    /// Whether it is written there as it is. Then its reasons are only those of conditions and loops.
-    pub is_verbatim: bool,
-    /// The keys, defaults and facts behind it. Those of its values come before those of its conditions.
-    pub reasons: Vec<Reason>,
-}
-
-impl ExplainedLine {
-    /// Lists the reasons that are worth a glance, each name once. A default counts only in the first place.
-    ///
-    /// A verbatim line has only the keys and facts that decide whether it is there, unless the line above has them too.
-    pub fn main_reasons(&self, above: Option<&Self>) -> Vec<&Reason> {
-        let mut names = HashSet::new();
-        let mut main = Vec::new();
-        for reason in &self.reasons {
-            let name = match reason {
-                _ if self.is_verbatim
-                    && above.is_some_and(|above| above.reasons.contains(reason)) =>
-                {
-                    continue;
-                }
-                Reason::Data(name, _) | Reason::Host(name) => name,
-                Reason::Default(name, _) if !self.is_verbatim && main.is_empty() => name,
-                _ => continue,
-            };
-            if names.insert(name) {
-                main.push(reason);
-            }
-        }
-        main
-    }
-}
 
 /// Whether a value is a string of several lines.
 pub(crate) fn has_lines(value: &Value) -> bool {

@@ -110,13 +110,7 @@ impl HostCatalog {
                 content.lines.iter().map(|line| record([("text", Value::string(&line.shown))])),
             );
         }
-        list(self.explain_lines(content).into_iter().map(|line| {
-            record([
-                ("text", Value::string(line.text)),
-                ("location", optional(line.location.as_ref())),
-                ("from", list(line.reasons.iter().map(reason_record))),
-            ])
-        }))
+        list(self.explain_lines(content).iter().map(|line| line.record(true)))
     }
 
     fn placed(&self, reason: Value, span: Span) -> Vec<Field> {

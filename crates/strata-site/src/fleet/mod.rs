@@ -84,6 +84,11 @@ pub trait AnyFleet: Any + Send + Sync {
     /// Lists where a root key is written, in the data that some host reads.
     fn definitions(&self, key: &str) -> Vec<Location>;
 
+    /// Lists the lines that read some root keys, if the kind can tell.
+    fn readers_of<'k>(&self, _keys: &[&'k str]) -> Vec<(&'k str, Location)> {
+        Vec::new()
+    }
+
     /// Compares the wanted root keys of two hosts, or else all of them and the catalogs. The result has one host, whose id is 0.
     fn compare_hosts(&self, hosts: OldAndNew<HostId>, is_wanted: WantedKeys<'_>) -> Diff;
 

@@ -209,6 +209,10 @@ impl AnyFleet for LayeredFleet {
         all
     }
 
+    fn readers_of<'k>(&self, keys: &[&'k str]) -> Vec<(&'k str, Location)> {
+        self.table.form.readers_of(keys)
+    }
+
     fn compare_hosts(&self, hosts: OldAndNew<HostId>, is_wanted: WantedKeys<'_>) -> Diff {
         self.diff_hosts(hosts, is_wanted, DiffPaths::default())
     }

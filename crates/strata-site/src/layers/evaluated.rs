@@ -60,7 +60,7 @@ impl LayeredFleet {
         }
         let message = format!("the result lacks the variables of {}", first_of(files));
         let error = Diagnostic::error(Doubt::UNKNOWN, message);
-        Some(error.hint("Strata cannot decrypt them; look up single keys"))
+        Some(error.hint("pass `--vault-password-file`, or look up single keys"))
     }
 
     /// Names what may give a host another value than [`Self::value`] returns.

@@ -16,7 +16,7 @@ use super::{Evaluated, Evaluation, Layer, LayerId, LayeredFleet, Level, NamedVal
 use crate::diff::tally::Tally;
 use crate::diff::{Diff, DiffPaths, Group, Ledger};
 use crate::model::hosts::Column;
-use crate::model::{HostId, Location, SecretInputs};
+use crate::model::{HostId, Location, SecretInputs, WrittenFile};
 use crate::secrets::{EncryptedKeys, PublishingFilter};
 use crate::test::catalog::{BlankCatalog, TestedCatalog};
 
@@ -98,6 +98,16 @@ pub trait Form: Any + Send + Sync {
     /// Whether a part of a value only stands for what a run will give.
     fn has_placeholder(&self, _value: &Value) -> bool {
         false
+    }
+
+    /// Lists the lines of code, of templates and of values that read some root keys, if the kind can tell.
+    fn readers_of<'k>(&self, _keys: &[&'k str]) -> Vec<(&'k str, Location)> {
+        Vec::new()
+    }
+
+    /// Renders the files of a host, if the kind has those instead of a catalog.
+    fn written_files(&self, _fleet: &LayeredFleet, _host: HostId) -> Option<Vec<WrittenFile>> {
+        None
     }
 
     // Files.

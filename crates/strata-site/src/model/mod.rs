@@ -3,6 +3,7 @@
 mod about;
 mod assumption;
 pub mod hosts;
+mod lines;
 pub mod marks;
 pub mod parallel;
 pub mod paths;
@@ -21,6 +22,7 @@ pub mod text;
 pub use about::About;
 pub use assumption::Assumption;
 pub use hosts::{HostId, host_label};
+pub use lines::{ExplainedLine, WrittenFile};
 pub use marks::Ciphertext;
 pub use resource_glob::ResourceGlob;
 pub use row::Row;

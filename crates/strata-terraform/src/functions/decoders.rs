@@ -8,7 +8,7 @@ use std::sync::LazyLock;
 use strata_eval::{Body, Builtin, Function, FunctionError, Functions};
 use strata_value::{Key, Value};
 
-use crate::recent::RecentResults;
+use strata_files::recent::RecentResults;
 
 type Decoded = Result<Value, FunctionError>;
 type Decode = fn(&[Value]) -> Decoded;

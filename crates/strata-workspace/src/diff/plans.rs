@@ -12,8 +12,9 @@ use super::Review;
 use crate::{KINDS, Sites};
 
 impl Sites {
-    /// Finds the sites of the chosen kind, or else of the first that has commands. Scripts read the list of only one.
+    /// Finds the sites of the chosen kind, or else of all that have commands.
     pub fn with_commands(settings: &Settings, options: &Options) -> Result<Self, Diagnostics> {
+        let mut all: Option<Self> = None;
         let usages = KINDS.iter().map(|kind| kind.usage()).filter(|usage| usage.has_commands);
         for name in usages.map(|usage| usage.about.name) {
             if options.tree.kind.is_some_and(|chosen| chosen != name) {
@@ -21,18 +22,21 @@ impl Sites {
             }
             let mut of_kind = options.clone();
             of_kind.tree.kind = Some(name);
-            match Self::find(settings, &of_kind) {
+            match (Self::find(settings, &of_kind), &mut all) {
                 // There is no such site, or the options are for another kind.
-                Err(errors)
+                (Err(errors), _)
                     if options.tree.kind.is_none()
                         && errors.iter().all(|error| error.code == "usage") => {}
-                found => return found,
+                // The names that select hosts are those of one kind.
+                (_, Some(_)) if options.selects() => {}
+                (found, Some(all)) => all.selected.extend(found?.selected),
+                (found, None) => all = Some(found?),
             }
         }
         let message = "`--to-plan` needs Terraform stacks or an Ansible project";
-        Err(Diagnostic::error("usage", message)
-            .hint("run Strata at the top of the repository")
-            .into())
+        let error =
+            Diagnostic::error("usage", message).hint("run Strata at the top of the repository");
+        all.ok_or_else(|| error.into())
     }
 }
 
@@ -40,7 +44,8 @@ impl Review<'_> {
     /// Lists the commands of all sites. It fails if the list may lack one.
     pub fn commands(&self) -> Result<Vec<&PlanCommand>, Diagnostics> {
         let commands: Vec<_> = self.results().flat_map(|result| &result.plans.commands).collect();
-        let Some((site, first)) = self.diffs.first() else { return Ok(commands) };
+        let lacking = self.diffs.iter().find(|(_, result)| !result.plans.unplanned.is_empty());
+        let Some((site, first)) = lacking.or(self.diffs.first()) else { return Ok(commands) };
         let mut names: BTreeSet<_> =
             self.results().flat_map(|result| &result.plans.unplanned).cloned().collect();
         let mut hint = first.plans.hint_for_unplanned;

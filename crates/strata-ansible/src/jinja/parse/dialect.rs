@@ -1,5 +1,7 @@
 //! Bridges the differences between the syntax of Ansible's Jinja and that of `minijinja`.
 
+use std::ops::RangeInclusive;
+
 use minijinja::machinery::{Token, tokenize};
 use minijinja::syntax::SyntaxConfig;
 
@@ -143,9 +145,15 @@ fn translate_tag<'t>(tag: &'t str, has_escapes: bool, out: &mut String) -> Optio
 }
 
 /// Refuses what `minijinja` would misread or could not hold on the stack.
-/// Returns whether the text has a form that Jinja may accept although `minijinja` does not.
-pub(super) fn survey(source: &str, syntax: SyntaxConfig) -> Result<bool, &'static str> {
+/// Returns the lines of each tag with a form that Jinja may accept although `minijinja` does not.
+pub(super) fn survey(
+    source: &str,
+    syntax: SyntaxConfig,
+) -> Result<Vec<RangeInclusive<usize>>, &'static str> {
+    let mut rare_tags = Vec::new();
+    let mut first_line = 0;
     let mut may_be_valid = false;
+    let mut is_in_targets = false;
     // For each open bracket, whether it is a subscript.
     let mut brackets: Vec<bool> = Vec::new();
     // For each open block, the depth outside of it.
@@ -160,21 +168,29 @@ pub(super) fn survey(source: &str, syntax: SyntaxConfig) -> Result<bool, &'stati
         let Ok((token, span)) = item else {
             // Only Jinja reads a huge integer, or the `1else` in `0 if 1else 2`.
             let unread = source.get(end_of_previous..).unwrap_or_default().trim_start();
-            return Ok(may_be_valid || unread.starts_with(|c: char| c.is_ascii_digit()));
+            may_be_valid |= unread.starts_with(|c: char| c.is_ascii_digit());
+            break;
         };
         end_of_previous = span.end_offset as usize;
         let follows_operand = ends_operand(&previous);
         match (&previous, &token) {
-            (_, Token::VariableStart | Token::BlockStart) => operators = 0,
+            (_, Token::VariableStart | Token::BlockStart) => {
+                operators = 0;
+                first_line = usize::from(span.start_line);
+            }
             (Token::BlockStart, Token::Ident(name)) => {
                 is_in_set = *name == "set";
+                is_in_targets = *name == "for";
                 may_be_valid |= RARE_STATEMENTS.contains(name);
-                if matches!(*name, "endif" | "endfor" | "endset") {
+                if matches!(*name, "endif" | "endfor" | "endset" | "endmacro") {
                     block_depth = blocks.pop().unwrap_or(0);
-                } else if matches!(*name, "if" | "for" | "set") {
+                } else if matches!(*name, "if" | "for" | "set" | "macro") {
                     blocks.push(block_depth);
                     block_depth += 1;
-                } else if *name == "elif" || RARE_STATEMENTS.contains(name) {
+                } else if *name == "elif"
+                    || RARE_STATEMENTS.contains(name)
+                        && !matches!(*name, "from" | "import" | "include")
+                {
                     block_depth += 1;
                 }
             }
@@ -204,8 +220,14 @@ pub(super) fn survey(source: &str, syntax: SyntaxConfig) -> Result<bool, &'stati
                 block_depth = blocks.pop().unwrap_or(0);
             }
             (_, Token::Plus) => may_be_valid |= !follows_operand,
-            (_, Token::Comma) => may_be_valid |= brackets.last() != Some(&false),
+            (_, Token::Ident("in")) => is_in_targets = false,
+            (_, Token::Comma) => may_be_valid |= !is_in_targets && brackets.last() != Some(&false),
             _ => {}
+        }
+        if matches!(token, Token::VariableEnd | Token::BlockEnd)
+            && std::mem::take(&mut may_be_valid)
+        {
+            rare_tags.push(first_line..=usize::from(span.end_line));
         }
         match token {
             Token::ParenOpen | Token::BraceOpen => brackets.push(false),
@@ -226,7 +248,8 @@ pub(super) fn survey(source: &str, syntax: SyntaxConfig) -> Result<bool, &'stati
         test_name = test_name.after(&token);
         previous = token;
     }
-    Ok(may_be_valid)
+    rare_tags.extend(may_be_valid.then_some(first_line..=usize::MAX));
+    Ok(rare_tags)
 }
 
 /// The progress through `is not a.b`.

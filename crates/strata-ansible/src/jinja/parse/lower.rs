@@ -1,159 +1,63 @@
-//! Converts the tree of `minijinja`, and notes what it mentions.
+//! Converts the expressions in the tree of `minijinja`, and notes what they mention.
 
 use std::sync::Arc;
 
 use minijinja::machinery::ast::{self, BinOpKind, CallArg, CompareOpKind, Stmt, UnaryOpKind};
 use strata_value::Value;
 
-use super::{Body, Call, Callee, Expr, Loop, Statement, Target, Template, skim};
-use crate::jinja::{Mentions, PeerUse, filters, functions, is_template, special};
+use super::{Body, Call, Callee, Expr, Macro, Mutations, Template, skim};
+use crate::jinja::{Mentions, PeerUse, filters, functions, is_template, methods, special};
 
 pub(super) const RARE_SYNTAX: &str = "Strata does not evaluate this form of Jinja";
 pub(super) const TOO_DEEP: &str = "it is nested too deeply";
 
-/// Python compiles at most 20 nested loops.
-const MAX_FRAMES: usize = 12;
 const MAX_DEPTH: usize = 64;
 
 /// The error is the reason why the template is unknown.
-type Lowered<T> = Result<T, &'static str>;
+pub(super) type Lowered<T> = Result<T, &'static str>;
 
 #[derive(Default)]
-struct Lowering<'s> {
-    mentions: Mentions,
+pub(super) struct Lowering<'s> {
+    pub source: &'s str,
+    /// The offset of each line break in the source.
+    pub line_ends: Vec<usize>,
+    pub mentions: Mentions,
     missing_plugin: Option<String>,
+    pub macros: Vec<Macro>,
+    pub mutations: Mutations,
+    /// For each `set`, its name, and whether that gets a new, empty collection.
+    pub assignments: Vec<(&'s str, bool)>,
     /// The names that are certainly set at this point.
-    bound: Vec<&'s str>,
-    /// The number of loops and `set` blocks around this point.
-    frame: usize,
+    pub bound: Vec<&'s str>,
+    /// The number of loops, macros and `set` blocks around this point.
+    pub frame: usize,
     /// The variables that such frames have read, each with its frame.
-    read_in_frames: Vec<(&'s str, usize)>,
-    is_conditional: bool,
+    pub read_in_frames: Vec<(&'s str, usize)>,
+    pub is_conditional: bool,
     depth: usize,
 }
 
-pub(super) fn template(tree: &Stmt<'_>) -> Lowered<Template> {
+pub(super) fn template<'s>(tree: &Stmt<'s>, source: &'s str) -> Lowered<Template> {
     let Stmt::Template(root) = tree else { return Err(RARE_SYNTAX) };
-    let mut lowering = Lowering::default();
+    let line_ends = source.match_indices('\n').map(|(at, _)| at).collect();
+    let mut lowering = Lowering { source, line_ends, ..Lowering::default() };
     let body = Body::Statements(lowering.statements(&root.children)?);
+    let mut mutations = lowering.mutations;
+    for name in &mutations.names {
+        let mut own = lowering.assignments.iter().filter(|(other, _)| other == name).peekable();
+        mutations.is_open |= own.peek().is_none() || own.any(|(_, is_new)| !is_new);
+    }
     Ok(Template {
         body,
         mentions: Arc::new(lowering.mentions),
         missing_plugin: lowering.missing_plugin,
+        macros: lowering.macros,
+        mutations,
     })
 }
 
 impl<'s> Lowering<'s> {
-    fn statements(&mut self, nodes: &[Stmt<'s>]) -> Lowered<Vec<Statement>> {
-        let outer_names = self.bound.len();
-        let mut statements = Vec::with_capacity(nodes.len());
-        for node in nodes {
-            if !matches!(node, Stmt::EmitRaw(data) if data.raw.is_empty()) {
-                statements.push(self.statement(node)?);
-            }
-        }
-        self.bound.truncate(outer_names);
-        Ok(statements)
-    }
-
-    fn statement(&mut self, node: &Stmt<'s>) -> Lowered<Statement> {
-        Ok(match node {
-            Stmt::EmitRaw(data) => Statement::Print(Expr::Constant(Value::string(data.raw))),
-            Stmt::EmitExpr(print) => {
-                let printed = self.expr(&print.expr)?;
-                if printed.has_whole_peers() {
-                    self.mentions.add_peer_use(PeerUse::All);
-                }
-                Statement::Print(printed)
-            }
-            Stmt::IfCond(branch) => {
-                let was_conditional = std::mem::replace(&mut self.is_conditional, true);
-                let condition = self.expr(&branch.expr)?;
-                let then = self.statements(&branch.true_body)?;
-                let otherwise = self.statements(&branch.false_body)?;
-                self.is_conditional = was_conditional;
-                Statement::If { condition, then, otherwise }
-            }
-            Stmt::ForLoop(node) if !node.recursive => {
-                Statement::For(Box::new(self.for_loop(node)?))
-            }
-            Stmt::Set(set) => {
-                let value = self.expr(&set.expr)?;
-                Statement::Set(self.target(&set.target)?, value)
-            }
-            Stmt::SetBlock(set) if set.filter.is_none() => {
-                let was_conditional = self.enter_frame()?;
-                let body = self.statements(&set.body)?;
-                self.leave_frame(was_conditional);
-                Statement::SetBlock(self.target(&set.target)?, body)
-            }
-            _ => return Err("Strata evaluates only the statements `if`, `for` and `set`"),
-        })
-    }
-
-    fn for_loop(&mut self, node: &ast::ForLoop<'s>) -> Lowered<Loop> {
-        let source = self.expr(&node.iter)?;
-        let was_conditional = self.enter_frame()?;
-        let outer_names = self.bound.len();
-        let target = self.target(&node.target)?;
-        let condition = match &node.filter_expr {
-            Some(condition) => Some(self.expr(condition)?),
-            None => None,
-        };
-        self.bound.push("loop");
-        let body = self.statements(&node.body)?;
-        self.bound.truncate(outer_names);
-        let otherwise = self.statements(&node.else_body)?;
-        self.leave_frame(was_conditional);
-        Ok(Loop { target, source, condition, body, otherwise })
-    }
-
-    fn enter_frame(&mut self) -> Lowered<bool> {
-        self.frame += 1;
-        if self.frame > MAX_FRAMES {
-            return Err(TOO_DEEP);
-        }
-        Ok(std::mem::take(&mut self.is_conditional))
-    }
-
-    fn leave_frame(&mut self, was_conditional: bool) {
-        self.frame -= 1;
-        self.is_conditional = was_conditional;
-    }
-
-    fn target(&mut self, node: &ast::Expr<'s>) -> Lowered<Target> {
-        match node {
-            ast::Expr::Var(name) => {
-                // A later `set` outside of a loop hides the variable from that loop.
-                if self
-                    .read_in_frames
-                    .iter()
-                    .any(|&(read, frame)| read == name.id && frame > self.frame)
-                {
-                    return Err(RARE_SYNTAX);
-                }
-                self.bound.push(name.id);
-                Ok(Target::Name(name.id.to_owned()))
-            }
-            ast::Expr::List(list) if !list.items.is_empty() => {
-                let mut targets = Vec::new();
-                for item in &list.items {
-                    targets.push(self.target(item)?);
-                }
-                Ok(Target::Several(targets))
-            }
-            ast::Expr::GetAttr(get) => match &get.expr {
-                ast::Expr::Var(owner) => Ok(Target::Attribute {
-                    namespace: owner.id.to_owned(),
-                    name: get.name.to_owned(),
-                }),
-                _ => Err(RARE_SYNTAX),
-            },
-            _ => Err(RARE_SYNTAX),
-        }
-    }
-
-    fn expr(&mut self, node: &ast::Expr<'s>) -> Lowered<Expr> {
+    pub(super) fn expr(&mut self, node: &ast::Expr<'s>) -> Lowered<Expr> {
         self.depth += 1;
         if self.depth > MAX_DEPTH {
             return Err(TOO_DEEP);
@@ -211,7 +115,9 @@ impl<'s> Lowering<'s> {
 
     fn name(&mut self, name: &'s str) -> Lowered<Expr> {
         let is_bound = self.bound.contains(&name);
-        if name == "self" || (name == "loop" && (is_bound || self.frame > 0)) {
+        if matches!(name, "self" | "caller" | "kwargs" | "varargs")
+            || (name == "loop" && (is_bound || self.frame > 0))
+        {
             return Err(RARE_SYNTAX);
         }
         if !is_bound {
@@ -390,6 +296,10 @@ impl<'s> Lowering<'s> {
             {
                 self.missing_plugin = filters::missing(callee, name);
             }
+            Callee::Method if methods::is_mutation(name) => match &call.positional[0] {
+                Expr::Name(own) => self.mutations.names.push(own.clone()),
+                _ => self.mutations.is_open = true,
+            },
             Callee::Function if !functions::NAMES.contains(&name) => drop(self.name(name)?),
             Callee::Function if matches!(name, "lookup" | "query" | "q") => {
                 self.mention_lookup(&call.positional);
@@ -401,6 +311,7 @@ impl<'s> Lowering<'s> {
 
     fn mention_lookup(&mut self, arguments: &[Expr]) {
         let plugin = arguments.first().and_then(Expr::as_str).map(filters::short_name);
+        self.mentions.has_lookup = true;
         self.mentions.reads_by_name |=
             matches!(plugin, None | Some("vars" | "varnames" | "template"));
         for term in arguments.iter().filter_map(Expr::as_str) {
@@ -421,7 +332,7 @@ impl Expr {
     }
 
     /// Whether its result may have all variables of another host.
-    fn has_whole_peers(&self) -> bool {
+    pub(super) fn has_whole_peers(&self) -> bool {
         match self {
             Self::Attribute(owner, _) => owner.is_name("hostvars"),
             Self::Item(parts) => {

@@ -5,6 +5,7 @@ use std::io::{self, IsTerminal as _};
 use strata_diagnostics::{Diagnostic, Diagnostics};
 use strata_kind_puppet::Fleet;
 use strata_kind_puppet::catalog::{FinishedFile, HostCatalog, visible_line};
+use strata_site::layers::LayeredFleet;
 use strata_site::parallel;
 
 use super::listing::Listing;
@@ -14,8 +15,18 @@ use crate::terminal::{self, Lines};
 
 impl Command<'_> {
     pub(super) fn print_file(&self, path: &str) -> Result<(Status, Diagnostics), Failure> {
+        if let Some(fleet) = self.fleet.downcast::<LayeredFleet>().filter(|_| self.names.len() == 1)
+            && let Some(files) =
+                parallel::map_deep(&[0], |host| fleet.table.form.written_files(fleet, *host))
+                    .remove(0)
+        {
+            return match fleet.result(0) {
+                Ok(_) => self.print_written_file(path, &files),
+                Err(errors) => Ok((Status::of_errors(errors, &OPERATIONAL), errors.clone())),
+            };
+        }
         let Some(fleet) = self.fleet.downcast::<Fleet>().filter(|_| self.names.len() == 1) else {
-            let error = Diagnostic::error("usage", "`--file` needs one host of a Puppet site");
+            let error = Diagnostic::error("usage", "`--file` needs one host of Puppet or Ansible");
             let hint = "pass one `--node`, or name the file's resource instead";
             return Ok((Status::Invalid, error.hint(hint).into()));
         };
@@ -33,14 +44,26 @@ impl Command<'_> {
             messages.push(Diagnostic::error("catalog-no-resource", message).hint(hint));
             return Ok((Status::NotFound, messages));
         };
-        for omission in file.omissions() {
-            let message = format!("this is not all of `{name}`: {}", one_line(&omission));
+        let omissions = file.omissions();
+        self.print_bytes(path, &self.bytes(&compiled, file), &omissions)
+    }
+
+    /// `omissions` say why the bytes are not exactly the file.
+    pub(super) fn print_bytes(
+        &self,
+        path: &str,
+        bytes: &[u8],
+        omissions: &[String],
+    ) -> Result<(Status, Diagnostics), Failure> {
+        let mut messages = Diagnostics::new();
+        for omission in omissions {
+            let message =
+                format!("this is not all of `{}`: {}", one_line(path), one_line(omission));
             messages.push(Diagnostic::warning("catalog-incomplete", message));
         }
         let status = if messages.is_empty() { Status::Success } else { Status::Operational };
-        let bytes = self.bytes(&compiled, file);
         let lines = Lines::wrapped_if(self.args.explain && self.args.format == Format::Text);
-        terminal::show(status, self.global, lines, |out| out.write_all(&bytes))?;
+        terminal::show(status, self.global, lines, |out| out.write_all(bytes))?;
         Ok((status, messages))
     }
 
@@ -51,15 +74,18 @@ impl Command<'_> {
         }
         if explains && file.binary.is_none() {
             let color = self.global.colors(&io::stdout());
-            let listing = Listing { compiled, explains, is_verbose: self.global.verbose, color };
-            return listing.text(&file.content, "").into();
+            let listing = Listing { is_verbose: self.global.verbose, color };
+            return listing.explained(&compiled.explain_lines(&file.content), "").into();
         }
-        let bytes = file.binary.unwrap_or_else(|| file.content.shown().into());
-        if !io::stdout().is_terminal() {
-            return bytes;
-        }
-        // A terminal would obey the control characters in a stranger's file.
-        let text = String::from_utf8_lossy(&bytes);
-        text.split_inclusive('\n').map(|it| visible_line(it) + "\n").collect::<String>().into()
+        printable(file.binary.unwrap_or_else(|| file.content.shown().into()))
     }
+}
+
+pub(super) fn printable(bytes: Vec<u8>) -> Vec<u8> {
+    if !io::stdout().is_terminal() {
+        return bytes;
+    }
+    // A terminal would obey the control characters in a stranger's file.
+    let text = String::from_utf8_lossy(&bytes);
+    text.split_inclusive('\n').map(|it| visible_line(it) + "\n").collect::<String>().into()
 }

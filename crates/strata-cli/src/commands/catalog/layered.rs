@@ -22,6 +22,10 @@ impl Command<'_> {
         fleet: &LayeredFleet,
         host: HostId,
     ) -> Result<Shown, Diagnostics> {
+        if let Some(files) = fleet.table.form.written_files(fleet, host) {
+            fleet.result(host).as_ref().map_err(Clone::clone)?;
+            return Ok(self.of_written_files(host, &files));
+        }
         let compiled = compile(fleet, host)?;
         let (resources, matches) =
             select::among(&compiled.resources, &self.args.resources, |glob, resource| {

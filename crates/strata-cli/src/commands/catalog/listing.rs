@@ -8,7 +8,7 @@
 
 use std::fmt::Write as _;
 
-use strata_kind_puppet::catalog::{Content, ExplainedLine, HostCatalog, visible_line};
+use strata_kind_puppet::catalog::{ExplainedLine, visible_line};
 
 use super::text::phrases;
 use crate::output::brief::painted;
@@ -19,24 +19,27 @@ const MAX_REASONS: usize = 2;
 /// A longer line does not push the reasons of the others to the right.
 const MAX_ALIGNED: usize = 40;
 
-pub(super) struct Listing<'c> {
-    pub compiled: &'c HostCatalog,
-    pub explains: bool,
+pub(super) struct Listing {
     pub is_verbose: bool,
     pub color: bool,
 }
 
-impl Listing<'_> {
-    pub(super) fn text(&self, content: &Content, indent: &str) -> String {
+impl Listing {
+    pub(super) fn plain<'l>(
+        &self,
+        lines: impl Iterator<Item = &'l String>,
+        indent: &str,
+    ) -> String {
         let mut out = String::new();
-        if !self.explains {
-            for line in &content.lines {
-                let line = format!("{indent}{} {}", self.faint("│"), visible_line(&line.shown));
-                let _ = writeln!(out, "{}", line.trim_end());
-            }
-            return out;
+        for line in lines {
+            let line = format!("{indent}{} {}", self.faint("│"), visible_line(line));
+            let _ = writeln!(out, "{}", line.trim_end());
         }
-        let lines = self.compiled.explain_lines(content);
+        out
+    }
+
+    pub(super) fn explained(&self, lines: &[ExplainedLine], indent: &str) -> String {
+        let mut out = String::new();
         let mut rows = Vec::new();
         for (at, line) in lines.iter().enumerate() {
             let text = visible_line(&line.text).replace('\t', "    ");

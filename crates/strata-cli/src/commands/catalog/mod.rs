@@ -5,6 +5,7 @@ mod layered;
 mod listing;
 mod select;
 mod text;
+mod written;
 
 use std::collections::BTreeSet;
 use std::io::{self, Write as _};
@@ -29,7 +30,7 @@ use crate::output;
 use crate::report::{Failure, Report, Status, one_line};
 use crate::terminal::{Lines, Screen, unless_unread};
 
-/// Show the resources that Puppet code or a layered project gives a host
+/// Show the resources that Puppet code or a layered project gives a host, or the files of Ansible
 ///
 /// Evaluates the code and its templates, and applies nothing. A value that only a server can compute
 /// is shown as «the reason», and a resource that depends on one as `maybe`. It needs no private key, and
@@ -41,7 +42,7 @@ pub(crate) struct Args {
     resources: Vec<ResourceGlob>,
     /// Print the file that the host gets at this path
     ///
-    /// It comes from `content`, from a `source` in a module, or from the fragments of `concat`. If a part
+    /// It comes from `content`, from a `source`, from the fragments of `concat`, or from a template of Ansible. If a part
     /// is secret or unknown, the rest is printed and the status is 1. `--explain` adds each line's origins.
     #[arg(long, value_name = "FILE", conflicts_with = "resources")]
     file: Option<String>,

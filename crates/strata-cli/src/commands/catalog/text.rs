@@ -119,8 +119,13 @@ impl<'c> Page<'c> {
 
     fn lines(&mut self, name: &str, content: &Content) {
         let Self { compiled, explains, color, .. } = *self;
-        let listing = Listing { compiled, explains, is_verbose: self.brief.is_verbose, color };
-        let _ = write!(self.text, "  {name}\n{}", listing.text(content, "    "));
+        let listing = Listing { is_verbose: self.brief.is_verbose, color };
+        let lines = if explains {
+            listing.explained(&compiled.explain_lines(content), "    ")
+        } else {
+            listing.plain(content.lines.iter().map(|line| &line.shown), "    ")
+        };
+        let _ = write!(self.text, "  {name}\n{lines}");
     }
 
     fn resource(&mut self, resource: &Resource, shows_lines: bool) {

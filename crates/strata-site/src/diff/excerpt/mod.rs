@@ -34,7 +34,7 @@ pub struct Excerpt {
     /// Whether the text has a word for a secret, and the inputs of its lines are unknown.
     ///
     /// A publication then judges the changed lines together, and shows no others.
-    pub(crate) has_untraced_lines: bool,
+    pub has_untraced_lines: bool,
 }
 
 /// One run of changed lines. Each line has its line break, and no secret.

@@ -9,18 +9,20 @@ const CAPACITY: usize = 32;
 /// The results for the strings that were used last.
 ///
 /// The key is the content, so all stacks and revisions can share one cache, and no result is ever stale.
-pub(crate) struct RecentResults<V>(Mutex<VecDeque<(Box<str>, Slot<V>)>>);
+pub struct RecentResults<V>(Mutex<VecDeque<(Box<str>, Slot<V>)>>);
 
 /// Threads that ask for one string wait here for the first, without locking the cache.
 type Slot<V> = Arc<OnceLock<V>>;
 
 impl<V: Clone> RecentResults<V> {
-    pub(crate) const fn new() -> Self {
+    /// Returns an empty cache.
+    #[expect(clippy::new_without_default, reason = "it is for a static")]
+    pub const fn new() -> Self {
         Self(Mutex::new(VecDeque::new()))
     }
 
     /// Returns the kept result for `text`, or computes and keeps it.
-    pub(crate) fn get_or_compute(&self, text: &str, compute: impl FnOnce() -> V) -> V {
+    pub fn get_or_compute(&self, text: &str, compute: impl FnOnce() -> V) -> V {
         self.slot(text).get_or_init(compute).clone()
     }
 

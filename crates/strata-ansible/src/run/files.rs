@@ -1,0 +1,307 @@
+//! The files that the modules `template` and `copy` write.
+
+use std::sync::Arc;
+
+use strata_diagnostics::Span;
+use strata_files::path;
+use strata_value::{Key, Map, Marks, Value};
+
+use super::context::without_top;
+use super::lines::{Line, add_new, lines_of};
+use super::{TaskFailure, Turn, Walk};
+use crate::discover::{file_name, files_below};
+use crate::jinja::{Failure, Page, Piece, Syntax, TemplateFile, is_template};
+use crate::lookups::places_of;
+use crate::plays::{Action, ScopeId, member};
+use crate::store::span;
+
+/// The content of a larger file is unknown, and counts as unchanged.
+const MAX_BYTES: u64 = 64 << 20;
+
+/// A file that a task gives a host.
+pub struct RenderedFile {
+    /// Its path on the host. It may have unknown and hidden pieces, as a line does.
+    pub destination: String,
+    /// Its content.
+    pub lines: Vec<Line>,
+    /// Its `mode`, `owner` and `group`, as far as they are known.
+    pub attributes: Map,
+    /// The path of its template or its source, as the project's files have it.
+    pub source: Option<String>,
+    /// The task.
+    pub span: Span,
+    /// The play and the role of the task.
+    pub scope: ScopeId,
+    /// The handlers that a change triggers.
+    pub handlers: Vec<String>,
+    /// Why the host may not get it.
+    pub doubt: Option<String>,
+    /// The variables that decide whether it does, and where.
+    pub inputs: Vec<String>,
+}
+
+impl Walk<'_> {
+    pub(super) fn write(&mut self, turn: &Turn) {
+        let step = self.step;
+        let Some(written) = member(&step.arguments, "dest") else { return };
+        let lines = lines_of(&self.page_of_string(written, turn).pieces, false);
+        let destination: String = lines.iter().map(|line| line.shown.as_str()).collect();
+        let mut turn = turn.clone();
+        turn.inputs.extend(lines.into_iter().flat_map(|line| line.names));
+        if self.flag("force", &turn) == Some(false) {
+            turn.doubt = Some("it keeps an existing file".to_owned());
+        }
+        let Some((name, folder)) = step.source() else {
+            if let Some(content) = member(&step.arguments, "content") {
+                let page = self.page_of_string(content, &turn);
+                self.add_file(destination, None, &page, &turn);
+            }
+            return;
+        };
+        turn.inputs.extend(self.project.inputs_of(name).into_iter().map(|(name, _)| name));
+        match self.sources(name, folder, &turn) {
+            Ok(sources) => {
+                for (source, inside) in sources {
+                    let destination = match inside {
+                        Some(inside) => format!("{}/{inside}", destination.trim_end_matches('/')),
+                        None if destination.ends_with('/') => {
+                            destination.clone() + file_name(&source)
+                        }
+                        None => destination.clone(),
+                    };
+                    let page = self.page_of_file(&source, &destination, &turn);
+                    self.add_file(destination, Some(source), &page, &turn);
+                }
+            }
+            Err(reason) => {
+                let page = self.unknown_page(name, reason);
+                self.add_file(destination, None, &page, &turn);
+            }
+        }
+    }
+
+    /// Lists the files of a `src`. Those of a directory come with their paths below the destination.
+    fn sources(
+        &mut self,
+        written: &Value,
+        folder: &str,
+        turn: &Turn,
+    ) -> Result<Vec<(String, Option<String>)>, String> {
+        let store = &self.project.layers.store;
+        let name = self.path(self.step, turn, written).map_err(|failure| failure.reason())?;
+        let places = match without_top(&name) {
+            inside if inside.len() < name.len() => vec![path::clean(inside)],
+            _ if name.starts_with(['/', '~', '$']) => {
+                return Err("its source is outside of the repository".to_owned());
+            }
+            _ => places_of(&self.step.search_path(self.play), folder, &name),
+        };
+        let Some(source) = places.iter().find(|place| store.exists(place)) else {
+            // A name without Jinja needs no host, and is checked for all at once.
+            if written.as_str().is_some_and(is_template) {
+                let message = format!("the file `{}` does not exist", without_top(&name));
+                self.add_failure(TaskFailure {
+                    places,
+                    ..self.failure(message, span(written.origin()), turn)
+                });
+            }
+            return Err("the repository lacks its source".to_owned());
+        };
+        if !store.is_directory(source) {
+            return Ok(vec![(source.clone(), None)]);
+        }
+        let top = if name.ends_with('/') { source } else { path::parent(source) };
+        let with_path = |file: String| {
+            let inside = path::from_directory(top, &file);
+            (file, Some(inside))
+        };
+        Ok(files_below(store, source, &|_| true).into_iter().map(with_path).collect())
+    }
+
+    fn page_of_file(&mut self, source: &str, destination: &str, turn: &Turn) -> Page {
+        let (step, store) = (self.step, &self.project.layers.store);
+        let path: Arc<str> = store.files.display(source).into();
+        let mut page = Page::default();
+        let text = self.project.plain_text(source).filter(|_| !step.has_own_syntax());
+        let Some(text) = text else {
+            let bytes = store.files.read(source, MAX_BYTES).ok().flatten();
+            let reason = if step.has_own_syntax() {
+                "the task changes the syntax of its template"
+            } else {
+                "its source is encrypted, large or no text"
+            };
+            page.pieces.push(Piece::of_unknown_file(
+                &path,
+                1,
+                bytes.as_deref().unwrap_or_default(),
+                reason.to_owned(),
+            ));
+            return page;
+        };
+        if step.action == Action::Copy {
+            page.pieces.push(Piece {
+                text: text.to_string(),
+                file: path,
+                line: 1,
+                ..Piece::default()
+            });
+            return page;
+        }
+        let mut syntax = Syntax::OF_FILES;
+        syntax.trim_blocks = self.flag("trim_blocks", turn).unwrap_or(true);
+        syntax.lstrip_blocks = self.flag("lstrip_blocks", turn).unwrap_or(false);
+        let mut context = self.context(step, turn);
+        context.template_directory = Some(path::parent(source).to_owned());
+        let managed = self.project.config.managed_text.as_deref().unwrap_or("Ansible managed");
+        let name = step.source().and_then(|(name, _)| self.path(step, turn, name).ok());
+        for (variable, text) in [
+            ("ansible_managed", Some(managed).filter(|text| !text.contains(['{', '%']))),
+            ("template_path", name.as_deref().filter(|name| !name.starts_with('/'))),
+            ("template_destpath", Some(destination).filter(|text| !text.contains(['«', '(']))),
+        ] {
+            context.supplied.extend(text.map(|text| (variable, text.to_owned())));
+        }
+        let page =
+            self.with_evaluator(&context, |it| it.page(&TemplateFile { path, text }, 1, syntax));
+        if let Some((failure, position)) = &page.failure {
+            let piece = page
+                .pieces
+                .get(*position)
+                .filter(|piece| *piece.file == *store.files.display(source));
+            let place = self.project.span_of_line(source, piece.map_or(1, |piece| piece.line));
+            // The check of the changed files has a syntax error already.
+            if !matches!(failure, Failure::Error(message, _) if message.starts_with("invalid Jinja"))
+            {
+                self.fail(failure, place, turn);
+            }
+        }
+        page
+    }
+
+    /// Renders an argument of the task.
+    fn page_of_string(&self, written: &Value, turn: &Turn) -> Page {
+        let is_of_words = self
+            .step
+            .task
+            .as_map()
+            .into_iter()
+            .flatten()
+            .any(|it| it.value.origin() == written.origin());
+        // In `content="a\nb"`, Ansible replaces the escapes.
+        let Some(text) = written.as_str().filter(|text| !is_of_words || !text.contains('\\'))
+        else {
+            return self.unknown_page(
+                written,
+                "Strata does not evaluate this form of argument".to_owned(),
+            );
+        };
+        let (path, line) = self.place_of(written);
+        if !is_template(text) {
+            let mut page = Page::default();
+            page.pieces.push(Piece { text: text.to_owned(), file: path, line, ..Piece::default() });
+            return page;
+        }
+        let file = TemplateFile { path, text: text.into() };
+        self.with_evaluator(&self.context(self.step, turn), |it| {
+            it.page(&file, line, Syntax::OF_VALUES)
+        })
+    }
+
+    fn unknown_page(&self, written: &Value, reason: String) -> Page {
+        let (path, line) = self.place_of(written);
+        let names = self.project.inputs_of(written).into_iter().map(|(name, _)| name).collect();
+        let mut hasher = std::hash::DefaultHasher::new();
+        std::hash::Hash::hash(written, &mut hasher);
+        let source = std::hash::Hasher::finish(&hasher).to_le_bytes();
+        let mut page = Page::default();
+        page.pieces.push(Piece { names, ..Piece::of_unknown_file(&path, line, &source, reason) });
+        page
+    }
+
+    /// Returns the file of an argument, and the line on which its text starts.
+    fn place_of(&self, written: &Value) -> (Arc<str>, usize) {
+        let store = &self.project.layers.store;
+        let address = written.origin().address().unwrap_or_default();
+        let line = store.sources.file_at(address).map_or(1, |file| {
+            let offset = address - file.base();
+            let is_block =
+                file.text().get(offset as usize..).is_some_and(|rest| rest.starts_with(['|', '>']));
+            file.line_at(offset) + usize::from(is_block)
+        });
+        (store.files.display(&self.step.file).into(), line)
+    }
+
+    /// Returns an argument of the task, if it is known.
+    fn argument(&self, name: &str, turn: &Turn) -> Option<Value> {
+        self.known(member(&self.step.arguments, name)?, turn)
+    }
+
+    fn known(&self, written: &Value, turn: &Turn) -> Option<Value> {
+        let context = self.context(self.step, turn);
+        let (value, is_secret) =
+            self.with_evaluator(&context, |it| it.watching(|| it.evaluate(written)));
+        value.ok().map(|value| if is_secret { value.marked(Marks::SENSITIVE) } else { value })
+    }
+
+    fn flag(&self, name: &str, turn: &Turn) -> Option<bool> {
+        let value = self.argument(name, turn)?;
+        let of_word =
+            || Some(["yes", "true", "on", "1"].contains(&&*value.as_str()?.to_lowercase()));
+        value.as_bool().or_else(of_word)
+    }
+
+    fn add_file(&mut self, destination: String, source: Option<String>, page: &Page, turn: &Turn) {
+        let step = self.step;
+        let mut lines = lines_of(&page.pieces, step.keywords.is_hidden);
+        for line in &mut lines {
+            self.add_indirect_inputs(&mut line.names, turn);
+            self.add_indirect_inputs(&mut line.unknown_names, turn);
+            self.add_indirect_inputs(&mut line.conditions, turn);
+        }
+        let mut attributes = Vec::new();
+        for name in ["mode", "owner", "group"] {
+            let Some(value) = self.argument(name, turn) else { continue };
+            // YAML has read `0644` as a number.
+            let mode = value.as_int().filter(|_| name == "mode").map(|mode| format!("{mode:04o}"));
+            attributes.push((Key::new(name), mode.map_or(value, Value::string)));
+        }
+        let handlers = step
+            .keywords
+            .notify
+            .iter()
+            .map(|written| self.known(written, turn).unwrap_or(written.clone()));
+        let handlers: Vec<_> = handlers.flat_map(|it| crate::plays::members(Some(&it))).collect();
+        let mut inputs = turn.inputs.clone();
+        self.add_indirect_inputs(&mut inputs, turn);
+        self.run.files.push(RenderedFile {
+            destination,
+            lines,
+            attributes: Map::from_iter(attributes),
+            source,
+            span: span(step.task.origin()),
+            scope: self.scope,
+            handlers: handlers.iter().filter_map(Value::as_str).map(str::to_owned).collect(),
+            doubt: turn.doubt.clone(),
+            inputs,
+        });
+    }
+
+    /// Adds the variables of the host behind a loop's item, or behind one of the task's own `vars`.
+    fn add_indirect_inputs(&self, names: &mut Vec<String>, turn: &Turn) {
+        let mut next = 0;
+        while let Some(name) = names.get(next).cloned() {
+            next += 1;
+            for variable in turn.variables.iter().filter(|variable| variable.name == name) {
+                add_new(names, &variable.inputs);
+            }
+            for level in self.step.variables.iter().flatten() {
+                let written = Key::known(&name).and_then(|key| level.layer.values.get(key));
+                for (input, _) in
+                    written.into_iter().flat_map(|value| self.project.inputs_of(value))
+                {
+                    add_new(names, &[input]);
+                }
+            }
+        }
+    }
+}
