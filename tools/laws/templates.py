@@ -17,7 +17,6 @@ TEMPLATES = 12
 PASSWORD = "orchid-lantern"
 VARIABLES = """\
 port: 443
-on: true
 name: shop
 none: ~
 ports: [80, "{{ port }}"]
@@ -43,7 +42,7 @@ EXPRESSIONS = [
     "total.sum",
     "own",
     # Strata does not know these.
-    "name | password_hash('sha512', 'salt') | length",
+    "name | to_uuid",
     "answer",
 ]
 CONDITIONS = ["port > 80", "empty", "gone is defined", "answer == 42", "answer == 0"]

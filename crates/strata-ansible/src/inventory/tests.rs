@@ -4,7 +4,11 @@ use super::*;
 
 /// Reads `i`. Returns the names of the hosts, and the messages.
 fn read(files: &[(&str, &str)]) -> (String, String) {
-    let store = Store::new(Arc::new(files.iter().copied().collect::<Memory>()), Arc::default());
+    let store = Store::new(
+        Arc::new(files.iter().copied().collect::<Memory>()),
+        Arc::default(),
+        crate::Given::default(),
+    );
     let result = Config::read(&store, ".").and_then(|config| {
         Inventory::read(&store, &config, &Templates::default(), &["i".to_owned()])
     });

@@ -241,8 +241,7 @@ impl Loader<'_> {
             layer.is_some_and(|layer| !layer.is_encrypted)
         };
         let unseen_files: Vec<_> = files.iter().filter(|entry| !is_plain(entry)).cloned().collect();
-        let variable_files =
-            files.iter().map(|entry| reader.variable_file(entry, &position)).collect();
+        let variable_files = files.iter().map(|entry| reader.variable_file(entry)).collect();
         let body = vec![Value::map(body), Value::list(conditions), Value::list(unseen_files)];
         let play = Play {
             playbook: import.playbook.clone().unwrap_or_else(|| file.to_owned()),
@@ -273,7 +272,7 @@ impl Loader<'_> {
 }
 
 impl PlayReader<'_, '_> {
-    fn variable_file(&mut self, entry: &Value, position: &Position) -> VariableFile {
+    fn variable_file(&self, entry: &Value) -> VariableFile {
         let alternatives = members(Some(entry));
         let directories = [path::join(self.directory, "vars"), self.directory.to_owned()];
         let mut candidates = Vec::new();
@@ -283,12 +282,6 @@ impl PlayReader<'_, '_> {
                 let layers = files.iter().filter_map(|file| self.loader.layers.of_file(file));
                 candidates.extend(layers.filter(|layer| !layer.errors.has_errors()));
             }
-        }
-        if let Some(name) = entry.as_str()
-            && self.loader.layers.of_vars_files(position.file(), name).is_none()
-        {
-            let places = directories.iter().map(|directory| path::join(directory, name)).collect();
-            self.add_missing("file", entry, places, false, position);
         }
         VariableFile { alternatives, candidates }
     }

@@ -140,7 +140,7 @@ fn a_play_on_localhost_has_that_host() {
     site.diff_of(
         "sed -i s/test.example/qa.example/ group_vars/all.yml",
         4,
-        "test1, test2, localhost",
+        "test2, localhost",
     );
     site.says(0, "strata diff --to-plan", "dns.yml --check --diff --limit localhost");
 }

@@ -115,7 +115,7 @@ fn a_variable_needs_the_playbooks_whose_conditions_read_it() {
 #[test]
 fn an_import_that_strata_cannot_read_is_no_all_clear() {
     let Some(site) = project("put site.yml '- hosts: web' '  tasks: [debug: {}]'") else { return };
-    for name in ["acme.base.harden", "\"{{ stage }}.yml\"", "absent.yml"] {
+    for name in ["acme.base.harden", "\"{{ stage }}.yml\""] {
         let change = format!("git checkout -q .; echo '- import_playbook: {name}' >>site.yml");
         site.says(1, &format!("{change}; strata diff"), "only a run can tell");
     }

@@ -3,6 +3,7 @@
 #![cfg(target_os = "linux")]
 
 mod ansible;
+mod ansible_files;
 mod ansible_peers;
 mod ansible_plays;
 mod backends;
