@@ -29,9 +29,9 @@ jobs:
           fetch-depth: 0
           persist-credentials: false
       - uses: actions/setup-go@v6
-        with: {go-version: "1.26", cache: false}
+        with: {go-version: "1.27", cache: false}
       - uses: actions/setup-node@v6
-        with: {node-version: "20"}
+        with: {node-version: "26"}
       - uses: mamba-org/setup-micromamba@v3
         with: {init-shell: none, micromamba-binary-path: /usr/local/bin/micromamba}
       - name: Prepare the container

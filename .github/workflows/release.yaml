@@ -7,7 +7,7 @@ permissions:
   contents: read
 env:
   # A fixed compiler lets others reproduce the packages.
-  RUSTUP_TOOLCHAIN: 1.95.0
+  RUSTUP_TOOLCHAIN: 1.100.1
 jobs:
   # These packages are optimized with a profile, which is published with them.
   linux:
@@ -24,7 +24,7 @@ jobs:
         with:
           persist-credentials: false
       - uses: actions/setup-node@v6
-        with: {node-version: "20"}
+        with: {node-version: "26"}
       - name: Prepare the container
         shell: bash
         run: |
@@ -74,7 +74,7 @@ jobs:
       - uses: actions/download-artifact@v7
         with: {path: dist, merge-multiple: true}
       - uses: actions/setup-python@v6
-        with: {python-version: "3.x"}
+        with: {python-version: "3.15"}
       - name: Install the wheel and run it
         shell: bash
         run: |

@@ -38,7 +38,7 @@ fn granit_events(bencher: Bencher<'_, '_>) {
     let text = strata_bench::document();
     let scalars = || {
         let events = Parser::new_from_str(&text).map(|event| event.expect("a valid document"));
-        events.filter(|(event, _)| matches!(event, Event::Scalar(..))).count()
+        events.filter(|(event, _)| matches!(event, Event::Scalar { .. })).count()
     };
     let wanted = leaves_and_keys(&value(&text));
     bencher.counter(bytes(&text)).bench_local(|| assert_eq!(scalars(), wanted));

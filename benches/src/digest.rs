@@ -21,7 +21,7 @@ impl Digest {
                 json::write(value, &json::Options::default()).expect("data sets hold plain values")
             },
         );
-        for byte in text.bytes().chain([b'\n']) {
+        for byte in text.bytes().chain(*b"\n") {
             self.0 = (self.0 ^ u64::from(byte)).wrapping_mul(0x0100_0000_01B3);
         }
     }

@@ -1,6 +1,6 @@
 module strata/hcl-reference
 
-go 1.25
+go 1.27
 
 require (
 	github.com/hashicorp/hcl/v2 v2.24.0

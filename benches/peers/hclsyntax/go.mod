@@ -1,6 +1,6 @@
 module strata/benches/peers/hclsyntax
 
-go 1.23.0
+go 1.27
 
 require (
 	github.com/hashicorp/hcl/v2 v2.24.0

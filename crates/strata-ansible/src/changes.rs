@@ -125,7 +125,7 @@ impl Project {
         let mut counts: HashMap<String, usize> = HashMap::new();
         let mut answers = BTreeMap::new();
         for (scope, answer) in values.answers(key) {
-            let label = scope.map(|scope| self.describe(scope, false)).unwrap_or_default();
+            let label = scope.map_or_default(|scope| self.describe(scope, false));
             let count = counts.entry_ref(&label).or_default();
             *count += 1;
             answers.insert((label, *count), (scope, answer));

@@ -263,7 +263,7 @@ impl Project {
         order.retain(|origin| {
             let file =
                 origin.address().and_then(|address| self.layers.store.sources.file_at(address));
-            let name = file.map(|file| file.name().to_owned()).unwrap_or_default();
+            let name = file.map_or_default(|file| file.name().to_owned());
             !needed.contains(origin)
                 && !*verdicts.entry(name).or_insert_with_key(|name| self.may_load_by_name(name))
         });

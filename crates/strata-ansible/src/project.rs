@@ -505,7 +505,7 @@ impl Project {
         }
         for play in &self.plays.all {
             for pattern in plays::members(Some(&play.pattern)) {
-                let terms = pattern.as_str().map(terms_of).unwrap_or_default();
+                let terms = pattern.as_str().map_or_default(terms_of);
                 let is_name =
                     |term: &String| term.chars().all(|c| c.is_alphanumeric() || "_-".contains(c));
                 names.extend(terms.into_iter().filter(is_name));

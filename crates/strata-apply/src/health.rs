@@ -41,7 +41,7 @@ impl HealthCheck {
         if health == Health::Ok {
             return Ok(());
         }
-        let name = self.name.as_ref().map(|name| format!(" `{name}`")).unwrap_or_default();
+        let name = self.name.as_ref().map_or_default(|name| format!(" `{name}`"));
         let mut problem = result.map_or_else(|problem| problem, |output| output.failure());
         if health == Health::Warning {
             host.warn(format!("health check{name}: {}", problem.message));

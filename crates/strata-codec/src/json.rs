@@ -198,7 +198,7 @@ impl DocumentBuilder<'_> {
         }
         // In a private file, the character may be the start of an unquoted secret.
         let found = rest.chars().next().filter(|_| !self.source.file().is_private());
-        let found = found.map(|c| format!(", found `{c}`")).unwrap_or_default();
+        let found = found.map_or_default(|c| format!(", found `{c}`"));
         self.syntax_error(at, &format!("expected a value{found}"))
             .hint("put strings in double quotes; the only keywords are `true`, `false` and `null`")
     }

@@ -26,7 +26,7 @@ fn format_line(
     help: Option<&String>,
 ) -> String {
     let location = diagnostic.primary.as_ref().and_then(|label| sources.describe(label.span));
-    let location = location.map(|location| format!("{location}: ")).unwrap_or_default();
+    let location = location.map_or_default(|location| format!("{location}: "));
     let path = diagnostic.path.as_ref().map(|path| format!("at `{path}`"));
     let help = help.map(|help| format!("help: {help}"));
     let details = path.into_iter().chain(help).collect::<Vec<_>>().join("; ");

@@ -112,7 +112,7 @@ impl MapScope {
 
     /// Lists the names of its variables, and of the facts that need not be fetched for that.
     pub fn variable_names(&self) -> Vec<&str> {
-        let of_source = self.source.as_ref().map(|it| it.names()).unwrap_or_default();
+        let of_source = self.source.as_ref().map_or_default(|it| it.names());
         [of_source, keys_of(self.facts.as_ref()), keys_of(Some(&self.variables))].concat()
     }
 

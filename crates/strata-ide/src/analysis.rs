@@ -149,7 +149,7 @@ impl Analysis {
             Names::Puppet => puppet::completions(request, offset),
             Names::Settings => settings::completions(request, offset),
         });
-        found.map(Completions::finish).unwrap_or_default()
+        found.map_or_default(Completions::finish)
     }
 
     /// Says for each root key in a range of a data file for how many hosts its value wins.

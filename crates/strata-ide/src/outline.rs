@@ -19,7 +19,7 @@ pub fn symbols(path: &Path, text: &str) -> Vec<Symbol> {
     match FileKind::of(path) {
         FileKind::Puppet(language) => of_puppet(text, language),
         kind if kind.is_hcl() && !is_json(path) => {
-            Body::cast(parse_body(text).root()).map(of_hcl).unwrap_or_default()
+            Body::cast(parse_body(text).root()).map_or_default(of_hcl)
         }
         FileKind::Other => Vec::new(),
         _ => {
@@ -113,7 +113,7 @@ fn of_hcl(body: Body<'_>) -> Vec<Symbol> {
                 for label in block.labels() {
                     name.extend([" ", label.node().text()]);
                 }
-                let children = block.body().map(of_hcl).unwrap_or_default();
+                let children = block.body().map_or_default(of_hcl);
                 Symbol { children, ..symbol(&name, kind, block.range(), block.def_range()) }
             }
         });

@@ -316,7 +316,7 @@ impl Scope for Host {
     }
 
     fn names_in(&self, reference: &str) -> Vec<&str> {
-        self.scope.as_ref().map(|scope| scope.names_in(reference)).unwrap_or_default()
+        self.scope.as_ref().map_or_default(|scope| scope.names_in(reference))
     }
 
     fn knows(&self, reference: &str) -> bool {
@@ -329,6 +329,6 @@ impl Scope for Host {
     }
 
     fn why_unreadable(&self, reference: &str) -> strata_hiera::UnknownFact {
-        self.scope.as_ref().map(|scope| scope.why_unreadable(reference)).unwrap_or_default()
+        self.scope.as_ref().map_or_default(|scope| scope.why_unreadable(reference))
     }
 }

@@ -18,7 +18,7 @@ impl EnvironmentTables {
     }
 
     pub(crate) fn of(settings: &Settings) -> Vec<EnvironmentTable> {
-        settings.of_kind::<Self>().map(|tables| tables.0.clone()).unwrap_or_default()
+        settings.of_kind::<Self>().map_or_default(|tables| tables.0.clone())
     }
 }
 

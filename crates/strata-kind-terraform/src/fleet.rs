@@ -152,7 +152,7 @@ fn read(checkout: Checkout, reading: &Reading, hosts: &[Facts]) -> Table {
         choices.push(own);
         let names = |data: &Data| data.variables.iter().map(|variable| variable.name).collect();
         stacks.declared.push(data.as_ref().ok().map(names));
-        stacks.dropped.push(data.as_ref().map(|stack| stack.dropped.clone()).unwrap_or_default());
+        stacks.dropped.push(data.as_ref().map_or_default(|stack| stack.dropped.clone()));
         let unknown = data.as_ref().map(|data| data.unknown_in_code.clone());
         stacks.unknown_in_code.push(unknown.unwrap_or_default());
         results.push(data.and_then(|stack| stack.values));

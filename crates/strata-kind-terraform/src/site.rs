@@ -120,7 +120,7 @@ impl HostSource for StackSite {
             return Err(errors);
         }
         let hosts = stacks.iter().map(|stack| host_of_stack(stack, &self.repository)).collect();
-        Ok((hosts, note.map(Diagnostics::from).unwrap_or_default()))
+        Ok((hosts, note.map_or_default(Diagnostics::from)))
     }
 
     fn hint_for_hosts(&self, _: &OpenSite) -> Result<String, Diagnostics> {

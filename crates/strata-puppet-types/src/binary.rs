@@ -130,7 +130,7 @@ fn decode_leniently(text: &str) -> Vec<u8> {
     if sextets.len() % 4 == 1 {
         sextets.pop();
     }
-    unpack(&sextets).map(|(bytes, _)| bytes).unwrap_or_default()
+    unpack(&sextets).map_or_default(|(bytes, _)| bytes)
 }
 
 fn decode_url_safe(text: &str) -> Option<Vec<u8>> {

@@ -33,7 +33,7 @@ impl<'t> Branch<'t> {
         is_undef: bool,
     ) -> impl Iterator<Item = Self> {
         let (mut next, mut pending, mut seen) =
-            (Some(self), SmallVec::<[Self; 4]>::new(), BTreeSet::new());
+            (Some(self), SmallVec::<Self, 4>::new(), BTreeSet::new());
         std::iter::from_fn(move || {
             loop {
                 let branch = next.take().or_else(|| pending.pop())?;

@@ -110,7 +110,7 @@ pub(super) fn is_format_list(value: &Value) -> bool {
 
 /// The formats in a value that passed [`is_format_list`].
 pub(super) fn formats(value: &Value) -> impl Iterator<Item = &str> {
-    let list = value.as_seq().map(|list| &**list).unwrap_or_default();
+    let list = value.as_seq().map_or_default(|list| &**list);
     value.as_str().into_iter().chain(list.iter().filter_map(Value::as_str))
 }
 

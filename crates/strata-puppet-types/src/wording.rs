@@ -58,7 +58,7 @@ fn brief(ty: &Type, limit: usize) -> String {
 
 fn listed(items: impl IntoIterator<Item: ToString>, separator: &str) -> String {
     let mut items = items.into_iter();
-    let mut text = items.next().map(|first| first.to_string()).unwrap_or_default();
+    let mut text = items.next().map_or_default(|first| first.to_string());
     while let Some(item) = items.next() {
         text.push_str(separator);
         if text.len() > 2 * MAX_SHOWN {

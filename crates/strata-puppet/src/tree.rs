@@ -188,7 +188,7 @@ impl<'a> Expr<'a> {
 
     /// This node and all below it, in source order.
     pub(crate) fn descendants(&self) -> impl Iterator<Item = &Self> {
-        let mut pending: smallvec::SmallVec<[&Self; 8]> = smallvec::smallvec![self];
+        let mut pending = smallvec::SmallVec::<&Self, 8>::from([self]);
         std::iter::from_fn(move || {
             let next = pending.pop()?;
             pending.extend(next.children.iter().rev());

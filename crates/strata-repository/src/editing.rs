@@ -94,12 +94,12 @@ impl OpenSite {
 
     /// See [`HclModules::first_modules`].
     pub fn first_modules(&self) -> Vec<String> {
-        self.kind.modules().map(|modules| modules.first_modules(self)).unwrap_or_default()
+        self.kind.modules().map_or_default(|modules| modules.first_modules(self))
     }
 
     /// See [`HclModules::root_modules_of`].
     pub fn root_modules_of(&self, file: &Path) -> Vec<String> {
-        self.kind.modules().map(|modules| modules.root_modules_of(self, file)).unwrap_or_default()
+        self.kind.modules().map_or_default(|modules| modules.root_modules_of(self, file))
     }
 
     /// Returns the hosts or the stacks whose root module is a [real] directory, if it is one.

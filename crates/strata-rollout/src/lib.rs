@@ -63,7 +63,7 @@ fn sha256(bytes: &[u8]) -> String {
 /// Returns the first error in one line, for a record or a log.
 fn summary(errors: &Diagnostics) -> String {
     let first = errors.iter().find(|it| it.severity == Severity::Error);
-    first.map(|error| error.message.clone()).unwrap_or_default()
+    first.map_or_default(|error| error.message.clone())
 }
 
 fn to_json(value: &impl serde::Serialize) -> Vec<u8> {

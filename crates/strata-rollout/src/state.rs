@@ -217,6 +217,6 @@ mod tests {
         let sources: Vec<usize> = records.iter().map(|it| it.source.parse().unwrap()).collect();
         assert_eq!(sources, (21..=120).rev().collect::<Vec<_>>());
         assert_eq!(records[0].failures(), ["the run did not finish"]);
-        assert!(records[1].failures().is_empty());
+        assert_eq!(records[1].failures(), [] as [std::string::String; 0]);
     }
 }

@@ -44,5 +44,5 @@ impl Table {
 /// A fact is plain text if it is a string.
 pub(crate) fn cell_of_fact(value: Option<&Value>) -> Cell {
     let text = |value: &Value| value.as_str().map_or_else(|| records::json(value), str::to_owned);
-    Cell::from(value.map(text).unwrap_or_default().as_str())
+    Cell::from(value.map_or_default(text).as_str())
 }

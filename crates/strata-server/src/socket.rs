@@ -37,7 +37,7 @@ impl AsyncRead for Socket<'_> {
         if this.unread.is_empty() {
             let mut bytes = [0; 4096];
             let mut received = ReadBuf::new(&mut bytes);
-            ready!(Pin::new(&mut this.stream).poll_read(context, &mut received))?;
+            ready!(Pin::new(&mut *this.stream).poll_read(context, &mut received))?;
             this.unread = this.escaper.escape(received.filled());
         }
         let length = buffer.remaining().min(this.unread.len());
@@ -61,7 +61,7 @@ impl AsyncWrite for Socket<'_> {
         parts: &[io::IoSlice<'_>],
     ) -> Poll<io::Result<usize>> {
         let this = self.get_mut();
-        let written = Pin::new(&mut this.stream).poll_write_vectored(context, parts);
+        let written = Pin::new(&mut *this.stream).poll_write_vectored(context, parts);
         if written.is_ready() {
             return written;
         }

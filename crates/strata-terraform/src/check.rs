@@ -124,8 +124,7 @@ impl Check<'_> {
             if member.name == "dynamic" {
                 self.iterators.extend(member.labels.iter().cloned());
                 let renamed = members(inner).into_iter().find(|it| it.name == "iterator");
-                for name in renamed.and_then(|it| it.expression).map(variables).unwrap_or_default()
-                {
+                for name in renamed.and_then(|it| it.expression).map_or_default(variables) {
                     self.iterators.extend(name.root().map(str::to_owned));
                 }
             }

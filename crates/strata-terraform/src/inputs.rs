@@ -126,7 +126,7 @@ impl<'m> Assignments<'m> {
             settings: BTreeMap::new(),
             messages: Diagnostics::new(),
             files: Vec::new(),
-            traces: unit.map(|it| it.traces.clone()).unwrap_or_default(),
+            traces: unit.map_or_default(|it| it.traces.clone()),
             takes_any: unit.is_some_and(|it| it.has_unread_code),
         };
         if let Some(unit) = unit {

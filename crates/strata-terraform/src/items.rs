@@ -265,7 +265,7 @@ impl<'c> Run<'c, '_> {
             None => located(&value, &|path| span_in(&written, path, span)),
         });
         let mut item = Item::new(self.state.address(node), ItemKind::Value, span, value);
-        for path in item.value.as_ref().map(unknown_paths).unwrap_or_default() {
+        for path in item.value.as_ref().map_or_default(unknown_paths) {
             let origins = match definition.clone() {
                 Some((place, expression)) => Origins::of(view, [(place, expression, path.clone())]),
                 None => Origins::of_variable(view, node, &path, span),
@@ -383,7 +383,7 @@ impl<'c> Run<'c, '_> {
 
         let mut item = Item::new(self.state.address(node), ItemKind::Block, block.span, value);
         item.address = format!("{}{}", item.block, instance.key);
-        for path in item.value.as_ref().map(unknown_paths).unwrap_or_default() {
+        for path in item.value.as_ref().map_or_default(unknown_paths) {
             let origins = Origins::of(self.view(), arguments.starts(&path));
             item.unknowns.push((path, origins));
         }

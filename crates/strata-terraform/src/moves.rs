@@ -24,7 +24,7 @@ impl Module {
             let texts = &self.configuration.modules[frame.module].declarations.blocks().texts;
             let blocks = |name: &str| {
                 let all = texts.get(name).and_then(|it| it.written.as_ref()?.as_seq());
-                all.map(|it| it.to_vec()).unwrap_or_default()
+                all.map_or_default(|it| it.to_vec())
             };
             let address = |block: &Value, name: &str| {
                 Some(format!("{}{}", frame.prefix, member(block, name)?.as_str()?))

@@ -189,8 +189,7 @@ impl<'c, 's> Run<'c, 's> {
             Kind::Local => Ok(assigned.map_or(Value::NULL, |it| it.value)),
             // The attribute of a missing output is an error where it is used, which `try` can catch.
             Kind::Output => {
-                let marks =
-                    declared.outputs.get(node.text()).map(|it| it.marks).unwrap_or_default();
+                let marks = declared.outputs.get(node.text()).map_or_default(|it| it.marks);
                 Ok(assigned.map_or(Value::NULL, |it| it.value).marked(marks))
             }
             Kind::Instances => self.expand(node, assigned.map(|it| it.value)),

@@ -21,7 +21,7 @@ pub(crate) fn add(all: &mut Option<Value>, member: &Member<'_>, file: &SourceFil
     let place = all.as_ref().map_or(value.origin(), Value::origin);
     *all = Some(match (&*member.name, all.take()) {
         ("moved" | "import" | "removed", earlier) => {
-            let mut blocks = earlier.as_ref().map(elements).unwrap_or_default();
+            let mut blocks = earlier.as_ref().map_or_default(elements);
             blocks.extend(elements(&value));
             Value::tuple(blocks).at(place)
         }

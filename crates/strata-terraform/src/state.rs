@@ -369,8 +369,7 @@ impl<'c> View<'c> {
             names.map(|name| (name, self.value(Node { frame, kind: Kind::Output, name }))).collect()
         };
         let instances = self.state.instances.get(&call).into_iter().flatten();
-        let values =
-            instances.map(|it| (it.key, Value::object(it.frame.map(outputs).unwrap_or_default())));
+        let values = instances.map(|it| (it.key, Value::object(it.frame.map_or_default(outputs))));
         let switch = self.state.block(self.configuration, call).and_then(|it| it.switch.as_ref());
         collected(switch, values.collect())
     }

@@ -100,8 +100,8 @@ mod tests {
     fn a_very_deep_value_is_dropped_compared_and_shown_without_recursion() {
         let deep = nested(LEVELS, Value::int(1));
         assert_eq!(deep.depth(), LEVELS);
-        assert!(deep == nested(LEVELS, Value::int(1)));
-        assert!(deep != nested(LEVELS, Value::int(2)));
+        assert_eq!(deep, nested(LEVELS, Value::int(1)));
+        assert_ne!(deep, nested(LEVELS, Value::int(2)));
         assert_eq!(deep.total_cmp(&nested(LEVELS, Value::int(2))), std::cmp::Ordering::Less);
         assert!(format!("{deep:?}").len() < 1_000);
         let mut set = hashbrown::HashSet::new();

@@ -23,7 +23,7 @@ impl Sites {
         for other in diffs {
             not_read = &not_read & &std::mem::take(&mut other.not_read);
         }
-        let root = self.selected[0].repository().map(|found| found.root).unwrap_or_default();
+        let root = self.selected[0].repository().map_or_default(|found| found.root);
         self.settings.remove_ignored(&mut not_read, &root);
         for site in &self.selected {
             site.settings.remove_ignored(&mut not_read, &root);

@@ -130,7 +130,7 @@ fn unread_data(directory: &Path, text: &str, options: &Options) -> BTreeSet<Stri
     // A broken site gets its site file too. Its errors are left to the commands that use it.
     let sites = Settings::of_file(KINDS, &file, directory, directory)
         .and_then(|settings| Sites::find(&settings, options));
-    sites.map(|sites| sites.unread_data(directory)).unwrap_or_default()
+    sites.map_or_default(|sites| sites.unread_data(directory))
 }
 
 /// Returns a comment that would ignore some unread data.

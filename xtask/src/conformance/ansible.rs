@@ -119,8 +119,8 @@ fn fleet(case: &Json) -> Result<LayeredFleet, String> {
     }
 
     let selection = Selection {
-        play: Some(last_play(case).unwrap_or_else(|| "none".to_owned()))
-            .filter(|_| !case["keys"].is_null()),
+        play: (!case["keys"].is_null())
+            .then(|| last_play(case).unwrap_or_else(|| "none".to_owned())),
         role: case["role"].as_str().map(str::to_owned),
     };
     let mut hosts = hosts_of(&project);

@@ -10,7 +10,7 @@ fn the_page_has_the_required_counts() {
     let counts: toml::Table = COUNTS.parse().unwrap();
     let suites = counts["suite"].as_table().unwrap();
     let rows: Vec<_> = PAGE.lines().filter_map(|line| line.split_once("<!-- ")).collect();
-    assert!(!rows.is_empty());
+    assert_ne!(rows, [] as [(&str, &str); 0]);
     for (title, rest) in rows {
         let (names, cells) = rest.split_once(" -->").unwrap();
         let is_named = |suite: &str| {

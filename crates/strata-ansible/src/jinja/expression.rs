@@ -94,7 +94,7 @@ impl<'r> Rendering<'r> {
             }
             (Expr::Map(_), parts) => {
                 let mut pairs = Vec::new();
-                for pair in parts.chunks_exact(2) {
+                for pair in parts.as_chunks::<2>().0 {
                     special::raise(&pair[0])?;
                     pairs.push((pair[0].clone(), pair[1].clone()));
                 }

@@ -44,7 +44,7 @@ impl Lock {
         let mut lines = text.lines();
         let holder = lines.next().and_then(|pid| pid.trim().parse::<u32>().ok());
         if !is_free {
-            let holder = holder.map(|pid| format!(" (process {pid})")).unwrap_or_default();
+            let holder = holder.map_or_default(|pid| format!(" (process {pid})"));
             return Err(Problem::new(format!("another run{holder} holds `{}`", path.display()))
                 .help("try again later, or wait with `--wait SECONDS`"));
         }

@@ -120,12 +120,12 @@ impl<'a> Resource<'a> {
     }
 
     pub(crate) fn claims(&self) -> Claims {
-        self.desired().map(Declared::claims).unwrap_or_default()
+        self.desired().map_or_default(Declared::claims)
     }
 
     /// Returns the resource, followed by its later pieces. `at` is its index.
     pub(super) fn into_pieces(mut self, at: usize, others: &DeclaredPaths) -> Vec<Self> {
-        let later = self.desired().map(|it| it.later_pieces(others)).unwrap_or_default();
+        let later = self.desired().map_or_default(|it| it.later_pieces(others));
         let health_checks = std::mem::take(&mut self.health_checks);
         self.is_piece = !later.is_empty();
         let mut pieces = vec![self];

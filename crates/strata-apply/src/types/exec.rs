@@ -17,7 +17,7 @@ impl Desired for Exec {
         }
         let command = self.as_user(host, &self.command)?;
         host.locate(&command)?;
-        let line = self.command.written.as_ref().map(ToString::to_string).unwrap_or_default();
+        let line = self.command.written.as_ref().map_or_default(ToString::to_string);
         let more = if line.trim().contains('\n') { " …" } else { "" };
         let outcome = if refresh.is_some() { Outcome::Refreshed } else { Outcome::Changed };
         let first_line = line.trim().lines().next().unwrap_or_default();

@@ -182,7 +182,7 @@ impl Source {
             );
         }
         let (line, column) = self.file.line_column(at);
-        let hint = hint.map(|hint| format!(" ({hint})")).unwrap_or_default();
+        let hint = hint.map_or_default(|hint| format!(" ({hint})"));
         format!("in {name}, line {line}, column {column}: {message}{hint}")
     }
 }

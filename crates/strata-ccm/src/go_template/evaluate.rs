@@ -157,8 +157,8 @@ impl<'t> Renderer<'t> {
         let found = self.pipeline(pipeline, dot)?;
         self.at = pipeline.at;
         let subject = self.branch_on(&found);
-        let marks = found.map(|value| self.state.open(&value).1).unwrap_or_default();
-        let entries = subject.as_map().map(|map| map.sorted()).unwrap_or_default();
+        let marks = found.map_or_default(|value| self.state.open(&value).1);
+        let entries = subject.as_map().map_or_default(|map| map.sorted());
         self.state.spend(entries.len())?;
         let count = match subject.kind() {
             Kind::Null => 0,

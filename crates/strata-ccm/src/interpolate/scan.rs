@@ -69,7 +69,7 @@ impl Form {
 }
 
 /// A scanner state is the index of the open quote, or [`OUTSIDE`].
-const QUOTES: [u8; 3] = [b'"', b'\'', b'`'];
+const QUOTES: [u8; 3] = *b"\"'`";
 const OUTSIDE: usize = QUOTES.len();
 
 /// The closing delimiters reachable from a position, for each scanner state.

@@ -1,6 +1,6 @@
 module record
 
-go 1.25.0
+go 1.27
 
 // The versions that CCM uses.
 require (

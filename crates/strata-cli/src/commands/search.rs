@@ -165,7 +165,7 @@ impl<'f> Matches<'f> {
         let value = |(found, reach): (&FoundValue, ValueReach)| {
             [
                 one_line(&found.printed_path),
-                found.excerpt(self.words).map(|it| brief.value(&it)).unwrap_or_default(),
+                found.excerpt(self.words).map_or_default(|it| brief.value(&it)),
                 brief.locations([&found.location]),
                 reach_in_words(reach, self.fleet.noun()),
             ]

@@ -91,7 +91,7 @@ impl Context {
 
     /// Returns the names that expressions can use, as far as the module has been read.
     pub(crate) fn names(&self) -> Map {
-        let module = self.module.as_ref().map(Module::names).unwrap_or_default();
+        let module = self.module.as_ref().map_or_default(Module::names);
         let own =
             self.variables.iter().filter(|it| it.key.as_str() != Some("var") || module.is_empty());
         module.iter().chain(own).map(|entry| (entry.key, entry.value.clone())).collect()

@@ -56,7 +56,7 @@ fn with_pages(mut parent: Command, path: &str, length: Length) -> Command {
 /// The summary and the examples come first, and the rest of the description after the usage.
 fn with_long_help(command: Command, page: &Page) -> Command {
     let summary = summary(&command);
-    let whole = command.get_long_about().map(ToString::to_string).unwrap_or_default();
+    let whole = command.get_long_about().map_or_default(ToString::to_string);
     let description = whole.split_once("\n\n").map_or("", |(_, rest)| rest).to_owned();
     let about = if description.is_empty() { "" } else { "{about}\n\n" };
     let end = end(&command, page);
@@ -70,7 +70,7 @@ fn with_long_help(command: Command, page: &Page) -> Command {
 }
 
 fn summary(command: &Command) -> String {
-    command.get_about().map(ToString::to_string).unwrap_or_default()
+    command.get_about().map_or_default(ToString::to_string)
 }
 
 fn examples(lines: &[&str]) -> String {
@@ -83,8 +83,7 @@ fn examples(lines: &[&str]) -> String {
 
 /// Returns a command's own last section, if it has one, and the exit statuses.
 fn end(command: &Command, page: &Page) -> String {
-    let mut text =
-        command.get_after_long_help().map(|own| format!("{own}\n\n")).unwrap_or_default();
+    let mut text = command.get_after_long_help().map_or_default(|own| format!("{own}\n\n"));
     text += statuses(page.statuses).trim_end();
     text
 }

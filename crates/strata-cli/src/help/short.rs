@@ -33,14 +33,14 @@ pub(super) fn added_to(mut command: Command, path: &str, page: &Page) -> Command
 }
 
 fn row(option: &Arg) -> (String, String) {
-    let mut name = option.get_short().map(|letter| format!("-{letter}, ")).unwrap_or_default();
+    let mut name = option.get_short().map_or_default(|letter| format!("-{letter}, "));
     let _ = write!(name, "--{}", option.get_long().unwrap_or_default());
     if option.get_num_args().is_some_and(|count| count.min_values() > 0) {
         for value in option.get_value_names().unwrap_or_default() {
             let _ = write!(name, " {value}");
         }
     }
-    let whole = option.get_help().map(ToString::to_string).unwrap_or_default();
+    let whole = option.get_help().map_or_default(ToString::to_string);
     let end = ENDS.iter().filter_map(|end| whole.find(end)).min().unwrap_or(whole.len());
     (name, whole[..end].to_owned())
 }

@@ -90,7 +90,7 @@ fn an_earlier_bundle_applies() {
     host.write("/m/source", include_bytes!("earlier.bundle"));
     assert_eq!(host.apply().exits(0).ids("refreshed"), ["exec.reload"]);
     for path in ["/srv/t/config", "/srv/t/a"] {
-        assert!(host.apply().exits(0).ids("changed").is_empty());
+        assert_eq!(host.apply().exits(0).ids("changed"), [] as [std::string::String; 0]);
         host.write(path, "edited");
         assert_eq!(host.apply().exits(0).ids("refreshed"), ["exec.reload"]);
     }

@@ -137,11 +137,7 @@ fn a_play_on_localhost_has_that_host() {
     let script = "echo '- {hosts: localhost, tasks: [debug: {var: domain}]}' >dns.yml";
     let Some(site) = ansible(&[], script) else { return };
     assert!(!site.run("strata hosts").contains("localhost"));
-    site.diff_of(
-        "sed -i s/test.example/qa.example/ group_vars/all.yml",
-        4,
-        "test2, localhost",
-    );
+    site.diff_of("sed -i s/test.example/qa.example/ group_vars/all.yml", 4, "test2, localhost");
     site.says(0, "strata diff --to-plan", "dns.yml --check --diff --limit localhost");
 }
 

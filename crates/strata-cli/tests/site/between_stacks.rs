@@ -152,7 +152,7 @@ fn readers_of_a_state_need_a_plan() {
     let Some(site) = repository(ROOTS) else { return };
     assert_eq!(site.to_plan_after("sed -i s/10/11/ net/main.tf"), ["dns", "mail", "net"]);
     assert_eq!(site.to_plan_after(r#"sed -i 's/"a"/"b"/' net/main.tf"#), ["net"]);
-    assert!(site.to_plan_after("rm -r net").is_empty());
+    assert_eq!(site.to_plan_after("rm -r net"), [] as [std::string::String; 0]);
 }
 
 #[test]

@@ -174,7 +174,7 @@ fn files_are_listed_in_order() {
     assert_eq!(String::from_utf8_lossy(&listed).lines().collect::<Vec<_>>(), names);
     let written = strata(directory.path(), &[], b"").stdout;
     assert_eq!(written, listed);
-    assert!(strata(directory.path(), &["--check"], b"").stdout.is_empty());
+    assert_eq!(strata(directory.path(), &["--check"], b"").stdout, [] as [u8; 0]);
 }
 
 /// Lines of HCL, and of other languages that turn up in files with HCL extensions.

@@ -58,20 +58,20 @@ fn document<'f>(
         })?;
         let at = span.byte_range().unwrap_or_default();
         match event {
-            Event::Comment(..) => {
+            Event::Comment { .. } => {
                 rules.comment(&at)?;
                 comments.push((at.start as u32, at.end as u32));
                 continue;
             }
-            Event::Anchor(..) => {
+            Event::Anchor { .. } => {
                 rules.anchor_name(&at)?;
                 continue;
             }
-            Event::DocumentStart(..) | Event::StreamEnd => {
+            Event::DocumentStart { .. } | Event::StreamEnd { .. } => {
                 rules.prologue(at.start)?;
                 continue;
             }
-            Event::DocumentEnd => {
+            Event::DocumentEnd { .. } => {
                 rules.gap(previous.end..at.start, is_after_plain)?;
                 count =
                     documents::end(at.start, previous, flavor, source, &mut builder.maps.warnings)?;
@@ -81,8 +81,8 @@ fn document<'f>(
         }
         is_after_plain = false;
         match event {
-            Event::Scalar(text, style, anchor, tag) => {
-                let is_plain = style == ScalarStyle::Plain;
+            Event::Scalar { value: text, style, anchor_id: anchor, tag, .. } => {
+                let is_plain = style.is_plain();
                 let is_missing = is_plain && at.is_empty();
                 // The parser reports an omitted scalar as `~`.
                 let text = if is_missing { "" } else { &*text };
@@ -91,7 +91,7 @@ fn document<'f>(
                     rules.key(previous.end..at.start, &at, is_missing)?;
                 }
                 let sign: &[u8] = match style {
-                    ScalarStyle::Literal | ScalarStyle::Folded => b"|>",
+                    ScalarStyle::Literal { .. } | ScalarStyle::Folded { .. } => b"|>",
                     _ if is_missing && !has_properties && builder.pending_key().is_none() => b"-",
                     _ => b"",
                 };
@@ -106,7 +106,7 @@ fn document<'f>(
                 let at = if is_missing { at.clone() } else { missing_at..at.end };
                 builder.scalar(ScalarNode { text, is_plain, at, missing_at, anchor, tag })?;
             }
-            Event::SequenceStart(style, anchor, tag) => {
+            Event::SequenceStart { style, anchor_id: anchor, tag, .. } => {
                 let tag = tag.and_then(|tag| tag_of(&tag, &span, flavor));
                 tag.iter().try_for_each(|tag| rules.tag(&tag.at))?;
                 let is_block = style == StructureStyle::Block;
@@ -120,21 +120,21 @@ fn document<'f>(
                 previous = start..start;
                 continue;
             }
-            Event::MappingStart(style, anchor, tag) => {
+            Event::MappingStart { style, anchor_id: anchor, tag, .. } => {
                 let tag = tag.and_then(|tag| tag_of(&tag, &span, flavor));
                 tag.iter().try_for_each(|tag| rules.tag(&tag.at))?;
                 rules.begin(style);
                 builder.begin_map(at.start, anchor, tag.as_ref())?;
             }
-            Event::SequenceEnd | Event::MappingEnd => {
+            Event::SequenceEnd { .. } | Event::MappingEnd { .. } => {
                 rules.end();
                 builder.end()?;
             }
-            Event::Alias(anchor) => {
+            Event::Alias { anchor_id: anchor, .. } => {
                 rules.anchor_name(&at)?;
                 builder.alias(Some(anchor), at.clone())?;
             }
-            Event::UnresolvedAlias(_) => builder.alias(None, at.clone())?,
+            Event::UnresolvedAlias { .. } => builder.alias(None, at.clone())?,
             _ => {}
         }
         previous = at;

@@ -82,39 +82,43 @@ struct Reader<'t> {
 impl Reader<'_> {
     fn event(&mut self, event: &Event<'_>, at: Range<usize>) {
         match event {
-            Event::DocumentStart(..) if self.text[at.clone()].starts_with("---") => {
+            Event::DocumentStart { .. } if self.text[at.clone()].starts_with("---") => {
                 self.end = at.start + 3;
             }
-            Event::Scalar(text, style, anchor, tag) => {
+            Event::Scalar { value: text, style, anchor_id: anchor, tag, .. } => {
                 let value = match style {
-                    ScalarStyle::Plain => {
+                    ScalarStyle::Plain { .. } => {
                         Scalar::plain(text, Flavor::Core).ok().map(Scalar::into_value)
                     }
                     _ => None,
                 };
-                let is_block = matches!(style, ScalarStyle::Literal | ScalarStyle::Folded);
+                let is_block =
+                    matches!(style, ScalarStyle::Literal { .. } | ScalarStyle::Folded { .. });
                 let value = value.unwrap_or_else(|| Value::string(&**text));
                 self.begin(at, is_block, WrittenForm::Scalar(value));
                 self.add_properties(*anchor, tag.as_deref());
                 self.finish(Some(text));
             }
-            Event::Alias(_) | Event::UnresolvedAlias(_) => {
-                self.begin(at, false, WrittenForm::Alias(matches!(event, Event::Alias(_))));
-                if let (Event::Alias(anchor), Some(node)) = (event, self.nodes.last_mut()) {
+            Event::Alias { .. } | Event::UnresolvedAlias { .. } => {
+                self.begin(at, false, WrittenForm::Alias(matches!(event, Event::Alias { .. })));
+                if let (Event::Alias { anchor_id: anchor, .. }, Some(node)) =
+                    (event, self.nodes.last_mut())
+                {
                     node.alias_of = self.anchors.get(anchor).copied();
                 }
                 self.finish(None);
             }
-            Event::MappingStart(style, anchor, tag) | Event::SequenceStart(style, anchor, tag) => {
+            Event::MappingStart { style, anchor_id: anchor, tag, .. }
+            | Event::SequenceStart { style, anchor_id: anchor, tag, .. } => {
                 let is_flow = *style != StructureStyle::Block;
-                let is_map = matches!(event, Event::MappingStart(..));
+                let is_map = matches!(event, Event::MappingStart { .. });
                 let form =
                     if is_map { WrittenForm::Map(is_flow) } else { WrittenForm::List(is_flow) };
                 // A block collection starts with its first entry, which is yet to come.
                 self.begin(at.start..if is_flow { at.end } else { at.start }, false, form);
                 self.add_properties(*anchor, tag.as_deref());
             }
-            Event::MappingEnd | Event::SequenceEnd => {
+            Event::MappingEnd { .. } | Event::SequenceEnd { .. } => {
                 let form = self.open.last().map(|(node, _)| &self.nodes[*node].form);
                 if matches!(form, Some(WrittenForm::Map(true) | WrittenForm::List(true)))
                     && !at.is_empty()

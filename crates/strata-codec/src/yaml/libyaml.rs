@@ -213,11 +213,11 @@ impl<'f> Rules<'f> {
         style: ScalarStyle,
     ) -> Result<(), ReadError> {
         match style {
-            ScalarStyle::Literal | ScalarStyle::Folded => {
+            ScalarStyle::Literal { .. } | ScalarStyle::Folded { .. } => {
                 header.map_or(Ok(()), |start| self.block_scalar(&(start..at.end)))
             }
-            ScalarStyle::Plain if self.is_active && self.flow > 0 => self.plain_in_flow(at),
-            ScalarStyle::DoubleQuoted if self.is_active => self.double_quoted(at),
+            ScalarStyle::Plain { .. } if self.is_active && self.flow > 0 => self.plain_in_flow(at),
+            ScalarStyle::DoubleQuoted { .. } if self.is_active => self.double_quoted(at),
             _ => Ok(()),
         }
     }

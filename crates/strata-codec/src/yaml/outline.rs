@@ -2,7 +2,7 @@
 
 use std::ops::Range;
 
-use granit_parser::{Event, Parser, ScalarStyle, StructureStyle};
+use granit_parser::{Event, Parser, StructureStyle};
 use hashbrown::HashMap;
 use strata_value::Key;
 
@@ -113,29 +113,32 @@ const OPEN: usize = usize::MAX;
 impl Reader<'_> {
     fn event(&mut self, event: &Event<'_>, at: Range<usize>) {
         match event {
-            Event::Comment(..) => self.outline.comments.push(at),
+            Event::Comment { .. } => self.outline.comments.push(at),
             _ if self.outline.end.is_some() => {}
-            Event::DocumentEnd | Event::StreamEnd => self.outline.end = Some(self.end),
-            Event::Scalar(text, style, anchor, tag) => {
-                let is_plain = *style == ScalarStyle::Plain && tag.is_none() && !at.is_empty();
+            Event::DocumentEnd { .. } | Event::StreamEnd { .. } => {
+                self.outline.end = Some(self.end);
+            }
+            Event::Scalar { value: text, style, anchor_id: anchor, tag, .. } => {
+                let is_plain = style.is_plain() && tag.is_none() && !at.is_empty();
                 self.outline.plain.extend(is_plain.then(|| at.clone()));
                 self.begin_node(&at, *anchor, || name(text, is_plain));
                 self.end_node(self.lone_dash(&at).unwrap_or(at));
             }
-            Event::Alias(anchor) => {
+            Event::Alias { anchor_id: anchor, .. } => {
                 self.share(*anchor);
                 self.begin_node(&at, 0, || None);
                 self.end_node(at);
             }
-            Event::SequenceStart(style, anchor, _) | Event::MappingStart(style, anchor, _) => {
+            Event::SequenceStart { style, anchor_id: anchor, .. }
+            | Event::MappingStart { style, anchor_id: anchor, .. } => {
                 self.begin_node(&at, *anchor, || None);
                 self.open.push(Collection {
-                    is_map: matches!(event, Event::MappingStart(..)),
+                    is_map: matches!(event, Event::MappingStart { .. }),
                     is_flow: *style != StructureStyle::Block,
                     ..Collection::default()
                 });
             }
-            Event::SequenceEnd | Event::MappingEnd => {
+            Event::SequenceEnd { .. } | Event::MappingEnd { .. } => {
                 let has_bracket =
                     self.open.pop().is_some_and(|open| open.is_flow) && !at.is_empty();
                 self.end_node(at.start..at.start + usize::from(has_bracket));

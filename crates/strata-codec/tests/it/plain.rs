@@ -143,7 +143,7 @@ pub(crate) fn write(out: &mut String, tree: &Tree, indent: usize) {
 }
 
 fn write_value(out: &mut String, value: &Tree, indent: usize, comment: Option<&str>, in_map: bool) {
-    let comment = comment.map(|c| format!(" {c}")).unwrap_or_default();
+    let comment = comment.map_or_default(|c| format!(" {c}"));
     let _ = match value {
         Tree::Scalar(text) | Tree::Flow(text) => writeln!(out, " {text}{comment}"),
         Tree::Nothing => writeln!(out, "{comment}"),

@@ -18,7 +18,7 @@ fn get<'v>(value: &'v Value, key: &str) -> Option<&'v Value> {
 }
 
 fn list(value: Option<&Value>) -> Vec<Value> {
-    value.and_then(Value::as_seq).map(|s| s.to_vec()).unwrap_or_default()
+    value.and_then(Value::as_seq).map_or_default(|s| s.to_vec())
 }
 
 fn read(name: &str, text: &str) -> Result<Document, Diagnostics> {
@@ -62,7 +62,7 @@ fn data_files() {
     let mut compared = 0;
     let mut failures = Vec::new();
     for path in files.filter_map(|file| Some(file.ok()?.path())) {
-        let name = path.file_name().map(|n| n.to_string_lossy().into_owned()).unwrap_or_default();
+        let name = path.file_name().map_or_default(|n| n.to_string_lossy().into_owned());
         if !name.starts_with("backends-") || name.contains("eyaml") {
             continue;
         }

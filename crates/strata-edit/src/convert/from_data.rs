@@ -288,7 +288,7 @@ impl Writer<'_> {
             return key(name);
         }
         let tree = parse_template(name);
-        let pieces = Template::cast(tree.root()).map(pieces).unwrap_or_default();
+        let pieces = Template::cast(tree.root()).map_or_default(pieces);
         match literal(&pieces) {
             Some(text) if tree.errors().is_empty() => key(&text),
             _ => match self.template(name, value) {
@@ -313,7 +313,7 @@ impl Writer<'_> {
             );
             return String::new();
         }
-        let pieces = Template::cast(tree.root()).map(pieces).unwrap_or_default();
+        let pieces = Template::cast(tree.root()).map_or_default(pieces);
         if let [Piece::Sequence(node)] = pieces.as_slice()
             && let Some(expression) = node.expressions().next()
             && let Some(source) = embeddable(expression.text())

@@ -48,8 +48,9 @@ impl<'t> Ruler<'t> {
     fn note_wide(&mut self, start: usize, end: usize) {
         self.wide.push(&self.text[start..end]);
         let rest = &self.text.as_bytes()[end..];
-        let is_all_plain = |chunk: &&[u8]| chunk.iter().fold(true, |all, it| all & is_plain(*it));
-        let whole = rest.chunks_exact(32).take_while(is_all_plain).count() * 32;
+        let is_all_plain =
+            |chunk: &&[u8; 32]| chunk.iter().fold(true, |all, it| all & is_plain(*it));
+        let whole = rest.as_chunks::<32>().0.iter().take_while(is_all_plain).count() * 32;
         let more = rest[whole..].iter().take_while(|byte| is_plain(**byte)).count();
         self.plain_until = u32::try_from(end + whole + more).unwrap_or(u32::MAX);
     }

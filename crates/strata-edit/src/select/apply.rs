@@ -121,8 +121,7 @@ impl Outline {
             Language::Hcl => Self::hcl(file).map_err(|_| broken())?,
             Language::Json => Self::json(file).map_err(|_| broken())?,
             Language::Yaml => Self::yaml(file).map_err(|errors| {
-                let reason =
-                    errors.into_iter().next().map(|error| error.message).unwrap_or_default();
+                let reason = errors.into_iter().next().map_or_default(|error| error.message);
                 Refusal::layout(&format!("the file would no longer be valid: {reason}"))
             })?,
         };

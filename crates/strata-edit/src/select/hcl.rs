@@ -158,7 +158,7 @@ impl Outline {
         }
         // A block on one line can hold only one attribute.
         let old = Some(text[inside.clone()].trim()).filter(|it| !it.is_empty());
-        let old = old.map(|old| format!("{indent}{old}\n{blank}")).unwrap_or_default();
+        let old = old.map_or_default(|old| format!("{indent}{old}\n{blank}"));
         Ok(vec![self.edit(inside, &format!("\n{old}{lines}\n{outer}"))])
     }
 

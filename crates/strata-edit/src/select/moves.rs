@@ -164,7 +164,7 @@ impl Outline {
     }
 
     fn refused(&self, item: &Move, errors: Diagnostics) -> Diagnostics {
-        let reason = errors.into_iter().next().map(|error| error.message).unwrap_or_default();
+        let reason = errors.into_iter().next().map_or_default(|error| error.message);
         self.cannot_move(item, &reason)
     }
 

@@ -46,9 +46,9 @@ pub(crate) struct Evaluation<'e> {
     code: &'e Code,
     scope: &'e Scope<'e>,
     /// Loop variables and splat elements, indexed by slot.
-    locals: SmallVec<[Value; INLINE]>,
+    locals: SmallVec<Value, INLINE>,
     /// The arguments of all calls in progress.
-    arguments: SmallVec<[Value; INLINE]>,
+    arguments: SmallVec<Value, INLINE>,
     /// The output of all templates in progress.
     buffer: String,
     errors: Errors,

@@ -158,8 +158,7 @@ pub(crate) fn no_element(
         IndexProblem::Missing => {
             let names: Vec<&str> = value
                 .as_map()
-                .map(|map| map.iter().filter_map(|entry| entry.key.as_str()).collect())
-                .unwrap_or_default();
+                .map_or_default(|map| map.iter().filter_map(|entry| entry.key.as_str()).collect());
             let found = wrong("the key was not found".to_owned());
             match (key.as_str(), key_marks.is_empty()) {
                 (Some(text), true) => {

@@ -195,7 +195,7 @@ impl Code {
         &self,
         pairs: Pairs,
     ) -> impl ExactSizeIterator<Item = (InstructionId, InstructionId)> {
-        self.list(pairs.0).chunks_exact(2).map(|pair| (pair[0], pair[1]))
+        self.list(pairs.0).as_chunks::<2>().0.iter().map(|pair| (pair[0], pair[1]))
     }
 
     pub(crate) fn for_(&self, at: u32) -> &For {

@@ -79,7 +79,7 @@ fn the_remainder_includes_every_merged_body() {
     let b = File::new(&sources, "b.hcl", "size = 3\nservice \"db\" {\n}\n");
     let merged = Body::merged([a.body(), b.body()]);
     let (_, rest, errors) = merged.partial_content(&Schema::new().block("service", ["name"]));
-    assert!(errors.is_empty());
+    assert_eq!(errors, [] as [strata_diagnostics::Diagnostic; 0]);
     let (attributes, errors) =
         rest.partial_content(&Schema::new().optional("region")).1.content(&schema());
     assert_eq!(attributes.attributes.len(), 1);

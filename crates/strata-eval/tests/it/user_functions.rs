@@ -149,7 +149,7 @@ function {
 }
 ";
     let (functions, errors) = defined(text, Surroundings::default());
-    assert!(functions.names().is_empty());
+    assert_eq!(functions.names(), [] as [&str; 0]);
     assert_eq!(
         errors,
         [

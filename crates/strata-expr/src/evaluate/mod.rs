@@ -244,7 +244,7 @@ impl<'e> Evaluator<'e> {
     fn map(&mut self, id: ExprId, entries: &[ExprId]) -> EvalResult<Value> {
         self.charge_elements(id, entries.len() / 2)?;
         let mut values = Vec::with_capacity(entries.len() / 2);
-        for entry in entries.chunks_exact(2) {
+        for entry in entries.as_chunks::<2>().0 {
             let key = self.operand(entry[0])?;
             let key = match self.open(&key) {
                 Kind::String(text) => strata_value::Key::new(text),

@@ -202,7 +202,7 @@ impl<'a> JsonNode<'a> {
                 }
             }
             Self::Value(value) => {
-                let entries = map_of(value, budget).map(Map::sorted).unwrap_or_default();
+                let entries = map_of(value, budget).map_or_default(Map::sorted);
                 budget.spend_members(entries.len())?;
                 for entry in entries {
                     if visit(Self::Key(entry.key), Self::Value(&entry.value))? {

@@ -48,10 +48,9 @@ pub fn plain(value: &Value) -> Option<Value> {
         Value::int(n)
     } else if as_location(value).is_some() {
         Value::map(Map::default())
-    } else if let Some(bytes) = as_bytes(value) {
-        Value::string(Base64::encode_string(bytes))
     } else {
-        return None;
+        let bytes = as_bytes(value)?;
+        Value::string(Base64::encode_string(bytes))
     })
 }
 

@@ -16,7 +16,7 @@ use crate::{Result, cannot_write};
 const SCRATCH: &str = ".new-";
 
 /// After this time, such a directory is taken to be left over from a fetch that was killed.
-const ABANDONED_AFTER: Duration = Duration::from_secs(24 * 60 * 60);
+const ABANDONED_AFTER: Duration = Duration::from_hours(24);
 
 /// A module as it was at the last fetch.
 #[derive(Clone, Debug)]

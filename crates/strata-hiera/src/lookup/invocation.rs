@@ -42,7 +42,7 @@ pub(crate) struct Invocation<'q> {
     pub undefined: Vec<String>,
     /// The references that paths have read so far, each with its value. A hierarchy repeats them in many paths.
     pub path_variables: Vec<(String, Option<Value>)>,
-    frames: SmallVec<[Frame; 2]>,
+    frames: SmallVec<Frame, 2>,
     budget: Budget,
 }
 

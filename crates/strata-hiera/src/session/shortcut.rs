@@ -18,7 +18,7 @@ use crate::lookup_options::entries::KeyOptions;
 
 pub(super) struct Shortcut {
     options: Option<Arc<KeyOptions>>,
-    layers: SmallVec<[Rc<Provider>; 3]>,
+    layers: SmallVec<Rc<Provider>, 3>,
 }
 
 impl Shortcut {

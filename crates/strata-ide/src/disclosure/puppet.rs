@@ -118,7 +118,7 @@ impl Disclosure<'_> {
         {
             return Vec::new();
         }
-        let secrets = scope.map(|it| self.hidden_literals(it)).unwrap_or_default();
+        let secrets = scope.map_or_default(|it| self.hidden_literals(it));
         choices.retain(|it| without_texts(it, &secrets) == *it);
         choices
     }

@@ -69,11 +69,8 @@ impl Disclosure<'_> {
         let Some((member, mut rows)) = rows_of_member(&*fleet, key, members) else {
             let mut shown = ShownRows::new(fleet, whole);
             if shown.rows.iter().any(|row| row.state == State::Unknown) {
-                let written = shown
-                    .fleet
-                    .downcast::<Fleet>()
-                    .map(|it| it.written_rows(key))
-                    .unwrap_or_default();
+                let written =
+                    shown.fleet.downcast::<Fleet>().map_or_default(|it| it.written_rows(key));
                 shown.written = self.without_guesses(key, written);
             }
             return ShownValues::Rows(shown);
@@ -101,7 +98,7 @@ impl Disclosure<'_> {
     /// If some rows are left out, these must not be those of the hosts that the user asks about.
     fn readers_first(&self, fleet: &dyn AnyFleet, mut rows: Vec<Row>) -> Vec<Row> {
         if rows.len() > MAX_LINES {
-            let readers = self.file_in(fleet).map(|it| it.readers()).unwrap_or_default();
+            let readers = self.file_in(fleet).map_or_default(|it| it.readers());
             rows.sort_by_cached_key(|row| {
                 row.hosts.iter().all(|host| readers.binary_search(host).is_err())
             });

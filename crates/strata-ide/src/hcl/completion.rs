@@ -199,7 +199,7 @@ impl Modules<'_> {
             ["facts", path @ ..] if is_layered => {
                 let fleet =
                     self.request.workspace.and_then(|it| it.fleet_around(self.request.path).ok());
-                for name in fleet.map(|it| it.fact_names(path)).unwrap_or_default() {
+                for name in fleet.map_or_default(|it| it.fact_names(path)) {
                     all.add(name, SymbolKind::Property, "", "");
                 }
             }

@@ -60,7 +60,7 @@ pub(crate) fn references(
 ) -> Vec<(Place, bool)> {
     let modules = Modules::new(request);
     let mut all = Vec::new();
-    for target in modules.subject(offset).map(|it| it.targets).unwrap_or_default() {
+    for target in modules.subject(offset).map_or_default(|it| it.targets) {
         let declarations = modules.declarations(&target);
         // `each.value` and the variables of a `for` mean something else in each place.
         if declarations.is_empty()

@@ -70,7 +70,7 @@ impl<'r> Modules<'r> {
         }
         let request = self.request;
         let own = request.identity();
-        let paths = request.with_layers().map(|it| it.module_files(&directory)).unwrap_or_default();
+        let paths = request.with_layers().map_or_default(|it| it.module_files(&directory));
         let mut files = Vec::new();
         for path in paths.into_iter().filter(|path| *path != own) {
             let text = request.read(&path);

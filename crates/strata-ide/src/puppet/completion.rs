@@ -147,7 +147,7 @@ fn add_keys(index: CodeIndex<'_>, all: &mut Completions, typed: &str, suffix: &'
 
 fn add_facts(request: &Request<'_>, all: &mut Completions, path: &[&str]) {
     let fleet = request.workspace.and_then(|it| it.fleet_around(request.path).ok());
-    for name in fleet.map(|it| it.fact_names(path)).unwrap_or_default() {
+    for name in fleet.map_or_default(|it| it.fact_names(path)) {
         all.add(name, SymbolKind::Property, "", "");
     }
 }

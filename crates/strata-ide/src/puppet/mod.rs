@@ -74,7 +74,7 @@ pub(crate) fn references(
 ) -> Vec<(Place, bool)> {
     let navigator = Navigator::new(request);
     let mut all = Vec::new();
-    for target in navigator.subject(offset).map(|it| it.targets).unwrap_or_default() {
+    for target in navigator.subject(offset).map_or_default(|it| it.targets) {
         all.extend(navigator.definitions(&target).into_iter().map(|place| (place, true)));
         all.extend(navigator.uses(&target, is_cancelled));
         let in_data = navigator.entries(&target).into_iter().chain(navigator.mentions(&target));

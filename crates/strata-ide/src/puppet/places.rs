@@ -22,7 +22,7 @@ impl Navigator<'_> {
     pub(super) fn definitions(&self, target: &Target) -> Vec<Place> {
         match target {
             Target::Named(name @ (Name::Template(_) | Name::File(_))) => {
-                let paths = self.index.map(|it| it.files_of(name)).unwrap_or_default();
+                let paths = self.index.map_or_default(|it| it.files_of(name));
                 paths
                     .iter()
                     .take(1)
@@ -70,8 +70,7 @@ impl Navigator<'_> {
 
     /// Lists the top scope and the nodes, in the files that have a variable whose name starts so.
     pub(super) fn top_scopes(&self, start: &str) -> Vec<ScopeRef> {
-        let paths =
-            self.index.map(|it| it.main_files_with(&format!("${start}"))).unwrap_or_default();
+        let paths = self.index.map_or_default(|it| it.main_files_with(&format!("${start}")));
         let mut files: Vec<_> = paths.into_iter().filter_map(|path| self.file(path)).collect();
         if let Some(own) =
             self.own.as_ref().filter(|own| !files.iter().any(|it| Rc::ptr_eq(it, own)))

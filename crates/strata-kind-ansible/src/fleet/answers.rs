@@ -21,7 +21,7 @@ pub(super) struct Part {
 
 impl Evaluated for AnsibleForm {
     fn encrypted_files(&self, host: HostId) -> Vec<&String> {
-        self.values_of(host).map(Values::encrypted_files).unwrap_or_default()
+        self.values_of(host).map_or_default(Values::encrypted_files)
     }
 
     fn find(&self, host: HostId, key: &LookupKey) -> Result<Found, Diagnostics> {
@@ -57,11 +57,11 @@ impl Evaluated for AnsibleForm {
     }
 
     fn reports(&self, host: HostId, key: &LookupKey) -> Vec<LevelReport> {
-        self.values_of(host).map(|values| self.explain(values, key)).unwrap_or_default()
+        self.values_of(host).map_or_default(|values| self.explain(values, key))
     }
 
     fn references(&self, host: HostId, key: &LookupKey) -> Vec<Reference> {
-        self.values_of(host).map(|values| self.inputs(values, key)).unwrap_or_default()
+        self.values_of(host).map_or_default(|values| self.inputs(values, key))
     }
 }
 

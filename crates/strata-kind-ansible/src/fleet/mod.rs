@@ -232,7 +232,7 @@ impl Form for AnsibleForm {
     }
 
     fn written_files(&self, fleet: &LayeredFleet, host: HostId) -> Option<Vec<WrittenFile>> {
-        Some(self.values_of(host).map(|values| self.files_of(fleet, values)).unwrap_or_default())
+        Some(self.values_of(host).map_or_default(|values| self.files_of(fleet, values)))
     }
 
     fn notes(&self) -> Vec<Diagnostic> {

@@ -121,7 +121,7 @@ fn without_secrets(
     if marked == *values {
         return failure;
     }
-    let quiet = run(&marked).map(|failure| failure.diagnostics).unwrap_or_default();
+    let quiet = run(&marked).map_or_default(|failure| failure.diagnostics);
     let span_of =
         |error: &Diagnostic| error.primary.as_ref().map_or(Span::NONE, |label| label.span);
     for error in std::mem::take(&mut failure.diagnostics) {
@@ -226,7 +226,7 @@ impl Compiled<'_> {
                 secret_depth.get_or_insert(depth);
             }
             let mut sources =
-                input.map(|path| self.fleet.written_along(self.host, &path)).unwrap_or_default();
+                input.map_or_default(|path| self.fleet.written_along(self.host, &path));
             for (_, written) in &mut sources {
                 *written = hidden_if(secret_depth.is_some(), written);
             }

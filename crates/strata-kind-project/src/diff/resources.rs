@@ -220,7 +220,7 @@ fn change_of_failure(
     if failures.iter().all(Option::is_none) {
         return None;
     }
-    let errors = failures.map(|failure| failure.map(Diagnostics::from).unwrap_or_default());
+    let errors = failures.map(|failure| failure.map_or_default(Diagnostics::from));
     let edit = failure_edit(comparison.fleets, &errors)?;
     Some(resource_change(edit, only_cause(comparison, changed_keys), OldAndNew::default()))
 }

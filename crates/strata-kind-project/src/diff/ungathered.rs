@@ -53,7 +53,7 @@ fn edits_of_layer(
 ) -> Vec<Edit> {
     let values: OldAndNew<Map> = fleets.map(|fleet| {
         let layer = fleet.table.layers.iter().find(|layer| layer.name == name);
-        layer.map(|layer| layer.values.clone()).unwrap_or_default()
+        layer.map_or_default(|layer| layer.values.clone())
     });
     let mut edits = Vec::new();
     for root in keys_of_both(&values.old, &values.new).filter_map(Key::as_str) {

@@ -82,7 +82,7 @@ pub(crate) fn listing_errors(path: &Path, known: &[Facts], site: &Settings) -> D
 #[cfg(unix)]
 fn group_errors(site: &Settings, hosts: &[ProjectHost], path: &Path) -> Vec<Diagnostic> {
     let groups = HostFinder::default().groups(site, hosts, Some(path), &SourceMap::default());
-    groups.err().map(|failure| failure.diagnostics).unwrap_or_default()
+    groups.err().map_or_default(|failure| failure.diagnostics)
 }
 
 /// There is no `deploy` on other systems.

@@ -19,10 +19,7 @@ impl Default for EnvironmentFact {
 impl EnvironmentFact {
     /// Returns the fact that `environment-fact` names, or else the default.
     pub fn of(settings: &Settings) -> Self {
-        settings
-            .of_kind::<ProjectSettings>()
-            .map(|own| own.environment_fact.clone())
-            .unwrap_or_default()
+        settings.of_kind::<ProjectSettings>().map_or_default(|own| own.environment_fact.clone())
     }
 
     /// The path may start with `facts.`, as it does in a condition.

@@ -83,7 +83,7 @@ impl ProjectSettings {
                 ),
                 ("environment-fact", Some(_)) => {
                     settings.environment_fact =
-                        reader.string(value).map(EnvironmentFact::new).unwrap_or_default();
+                        reader.string(value).map_or_default(EnvironmentFact::new);
                 }
                 ("project", _) => settings.name = reader.string(value).map(str::to_owned),
                 ("prune", _) => match value.as_bool() {

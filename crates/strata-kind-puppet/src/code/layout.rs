@@ -394,7 +394,7 @@ impl<'a> Finder<'a> {
     }
 
     fn text(&mut self, path: &str) -> String {
-        self.record(self.files.read(path, u64::MAX)).map(|bytes| lossy(&bytes)).unwrap_or_default()
+        self.record(self.files.read(path, u64::MAX)).map_or_default(|bytes| lossy(&bytes))
     }
 
     fn record<T>(&mut self, result: Result<Option<T>, FileError>) -> Option<T> {

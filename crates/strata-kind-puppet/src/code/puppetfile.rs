@@ -38,7 +38,7 @@ pub(crate) fn syntax_error(tree: &Tree, path: &str, name: &str) -> Option<Diagno
 fn read_with(tree: &Tree, decode: fn(&[u8]) -> String) -> (String, Dependencies) {
     let path = path(tree);
     let contents = tree.files().read(&path, u64::MAX).ok().flatten();
-    (path, contents.map(|bytes| Dependencies::of_puppetfile(&decode(&bytes))).unwrap_or_default())
+    (path, contents.map_or_default(|bytes| Dependencies::of_puppetfile(&decode(&bytes))))
 }
 
 /// Whether the Puppetfile may list modules whose names Strata does not see.
@@ -78,7 +78,7 @@ pub(crate) fn changed_lines(trees: OldAndNew<&Tree>, compared: &[String]) -> Vec
         lines.push(format!("{path}:{} ({})", flaw.line, flaw.reason));
     }
     for added in unmatched(&new.unread, &old.unread, |statement| &statement.identity) {
-        let module = added.module.as_ref().map(|name| format!(" ({name})")).unwrap_or_default();
+        let module = added.module.as_ref().map_or_default(|name| format!(" ({name})"));
         lines.push(format!("{path}:{}{module}", added.line));
     }
     for name in old.names() {

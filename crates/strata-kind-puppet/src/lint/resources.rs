@@ -73,7 +73,7 @@ fn stray_fragments(catalog: &Catalog) -> Vec<Diagnostic> {
         let outer = fragment.declared_by.map(|at| &catalog.resources[at]);
         let written =
             outer.filter(|resource| resource.ty == "Concat::Fragment").unwrap_or(fragment);
-        let target = fragment.parameter("target").map(forms::bare).unwrap_or_default();
+        let target = fragment.parameter("target").map_or_default(forms::bare);
         let message = format!("`{}` is in no file", written.reference());
         let finding = about(written, Rule::StrayFragment, message, written.span);
         findings.push(finding.hint(format!("declare `Concat[{target}]`, or correct the `target`")));

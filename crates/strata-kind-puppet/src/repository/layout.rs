@@ -69,7 +69,7 @@ pub(super) fn home(options: &TreeSetup) -> Result<PathBuf, Diagnostics> {
         return Ok(if own.is_dir() { own } else { base });
     }
     let config = environment_config(options, None)?.or_else(|| global_config(options));
-    Ok(config.as_deref().and_then(Path::parent).map(Path::to_owned).unwrap_or_default())
+    Ok(config.as_deref().and_then(Path::parent).map_or_default(Path::to_owned))
 }
 
 /// Returns where `facts` or `tests` is by default: in the [`home`], unless only a global layer lies there, apart from the code.

@@ -31,7 +31,7 @@ impl Secrets<'_> {
         let hierarchy = &self.site.hierarchy;
         match hierarchy.by_path.get(file.name()).map(|id| &hierarchy.files[*id]) {
             Some(data) if data.document().is_some() => {
-                let shown = file.line(number).map(|line| file.quotable(line)).unwrap_or_default();
+                let shown = file.line(number).map_or_default(|line| file.quotable(line));
                 !has_false_key(data, number) && !content::is_secret(&shown)
             }
             _ if file.hides_values() => true,

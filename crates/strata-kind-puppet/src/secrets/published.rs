@@ -78,10 +78,7 @@ fn add_written_blocks(filter: &mut PublishingFilter<'_>, fleet: &Fleet, diff: &D
 fn add_catalogs(filter: &mut PublishingFilter<'_>, fleet: &Fleet, hosts: &[HostId]) {
     let texts = parallel::map_deep(hosts, |host| {
         // A host that fails has no contents.
-        fleet
-            .explained_catalog(*host)
-            .map(|catalog| in_catalog(filter, &catalog))
-            .unwrap_or_default()
+        fleet.explained_catalog(*host).map_or_default(|catalog| in_catalog(filter, &catalog))
     });
     filter.hidden_texts.extend(texts.into_iter().flatten());
 }

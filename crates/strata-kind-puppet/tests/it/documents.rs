@@ -68,5 +68,5 @@ fn the_configuration_is_checked_too() {
 fn ciphertext_needs_a_level_that_decrypts() {
     let data = (COMMON, "a:\n- >\n  ENC[PKCS7,YW\n  Jj]\nb: use ENC[...] # ENC[PKCS7,YWJj]\n");
     assert_eq!(lines(Rule::IgnoredData, &[data]), [2]);
-    assert!(lines(Rule::IgnoredData, &[data, READ_TWICE]).is_empty());
+    assert_eq!(lines(Rule::IgnoredData, &[data, READ_TWICE]), [] as [usize; 0]);
 }

@@ -70,7 +70,10 @@ fn each_file_is_parsed_once() {
     let key = LookupKey::root_only("m::port");
     assert_eq!(fleet.rows(&key, None, None).unwrap().len(), 2);
     assert!(fleet.explain(0, &key, &Query::default()).result.is_ok());
-    assert!(!builder.site(tree(), &hosts).lint(&lint::Settings::default()).findings.is_empty());
+    assert_ne!(
+        builder.site(tree(), &hosts).lint(&lint::Settings::default()).findings,
+        [] as [strata_diagnostics::Diagnostic; 0]
+    );
 
     for (path, _) in files {
         assert_eq!(counting.reads_of(path), 1, "{path}");
@@ -113,7 +116,10 @@ fn ask_everything(builder: &Builder, tree: &Tree) {
     let fleet = builder.fleet(tree.twin(), &[host()].into());
     let site = builder.site(tree.twin(), &[host()]);
     let settings = strata_site::lint::Settings::default();
-    assert!(!site.lint_with_catalogs(&fleet, &settings).findings.is_empty());
+    assert_ne!(
+        site.lint_with_catalogs(&fleet, &settings).findings,
+        [] as [strata_diagnostics::Diagnostic; 0]
+    );
 }
 
 #[test]

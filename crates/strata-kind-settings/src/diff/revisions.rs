@@ -93,7 +93,7 @@ impl PlainSite {
     fn hosts_in_revision(&self, sides: &Sides, side: DiffSide) -> Result<Vec<Facts>, Diagnostics> {
         let revisions = &sides.files();
         let files = &*revisions[side];
-        let tables = sides.settings[side].as_ref().map(EnvironmentTables::of).unwrap_or_default();
+        let tables = sides.settings[side].as_ref().map_or_default(EnvironmentTables::of);
         if !tables.is_empty() {
             let (hosts, _) = Self { tables, ..self.clone() }.hosts(files)?;
             return Ok(hosts);

@@ -293,7 +293,7 @@ impl Directory<'_> {
 
     fn text(&self, file: &str) -> String {
         let source = guess::source(self.files, self.top, file);
-        source.map(|source| source.text().to_string()).unwrap_or_default()
+        source.map_or_default(|source| source.text().to_string())
     }
 
     fn values(&self, file: &str) -> Option<strata_value::Map> {

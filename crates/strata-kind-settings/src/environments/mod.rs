@@ -122,7 +122,7 @@ impl PlainSite {
     ) -> Result<(Vec<Facts>, Diagnostics), Diagnostics> {
         let (environments, notes) = if self.tables.is_empty() {
             let bases = self.bases(files)?;
-            let mut notes = self.note(&bases).map(Diagnostics::from).unwrap_or_default();
+            let mut notes = self.note(&bases).map_or_default(Diagnostics::from);
             notes.extend(bases.iter().flat_map(|base| base.warnings.clone()));
             notes.extend(self.helmfile_warning(files));
             (guess::environments(&bases), notes)

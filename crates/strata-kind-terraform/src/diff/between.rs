@@ -114,7 +114,7 @@ impl<'b> BetweenStacks<'b> {
         {
             return Vec::new();
         }
-        let mut findings = old.map(|old| renamed_variables(old, &new)).unwrap_or_default();
+        let mut findings = old.map_or_default(|old| renamed_variables(old, &new));
         for finding in self.unset_variables(old, &new) {
             if findings.iter().all(|renamed| renamed.key != finding.key) {
                 findings.push(finding);

@@ -72,7 +72,7 @@ fn compare_instances(
         for address in own.known.difference(&other.known) {
             // The arguments in a sketch may be wrong, so the change has none.
             let mut states = OldAndNew { old: State::Missing, new: State::Missing };
-            let origin = items[side].value.as_ref().map(Value::origin).unwrap_or_default();
+            let origin = items[side].value.as_ref().map_or_default(Value::origin);
             states[side] = State::Value(Value::object(Map::default()).at(origin));
             for mut change in Change::between_blocks(address, states.as_ref(), sources) {
                 if !is_certain || may_keep(address, &sides.new.plan) {

@@ -110,7 +110,7 @@ fn candidates<'c>(
 }
 
 fn state_of(boundary: Option<Arc<StackBoundary>>) -> StateAddress {
-    boundary.map(|boundary| boundary.state.clone()).unwrap_or_default()
+    boundary.map_or_default(|boundary| boundary.state.clone())
 }
 
 /// Removes each old and new stack that fit only each other. Returns the new name for each old one.

@@ -55,7 +55,7 @@ impl Resource {
 
 pub(super) fn depends_on(content: &body::Content<'_>, errors: &mut Vec<Diagnostic>) -> Uses {
     let set = content.attribute("depends_on");
-    Uses::written(set.map(|set| references(set, errors)).unwrap_or_default(), None)
+    Uses::written(set.map_or_default(|set| references(set, errors)), None)
 }
 
 fn references(set: &body::Attribute<'_>, errors: &mut Vec<Diagnostic>) -> Vec<RawReference> {

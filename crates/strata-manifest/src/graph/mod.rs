@@ -45,8 +45,7 @@ pub(crate) fn order(
     let mut walk = Walk::new(&graph);
     let is_validation = |task: &Task| matches!(task, Task::Validation(..));
     for first in [true, false] {
-        for at in 0..graph.tasks.len() {
-            let task = graph.tasks[at].1;
+        for (at, &(_, task)) in graph.tasks.iter().enumerate() {
             let is_wanted = !matches!(task, Task::Whole(_) | Task::Everything(_));
             if is_wanted && is_validation(&task) == first {
                 walk.visit(at);

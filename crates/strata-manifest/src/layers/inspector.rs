@@ -72,7 +72,7 @@ impl<'s> Inspector<'s> {
     pub fn deep_merge(&self, variable: Key) -> Option<Origin> {
         let manifest = &self.0.manifest;
         let is_deep = *manifest.deep.get(self.0.variables.position(variable)?)?;
-        Some(manifest.merge.entry(variable)?.key_origin).filter(|_| is_deep)
+        is_deep.then_some(manifest.merge.entry(variable)?.key_origin)
     }
 
     /// Returns the path of a layer for a host, unless a fact in it is missing or invalid.

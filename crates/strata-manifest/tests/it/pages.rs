@@ -8,7 +8,7 @@ use crate::site::{Files, Site};
 fn codes(example: &str) -> Vec<&'static str> {
     let example = example.split("$ strata ").next().unwrap_or(example);
     let found = Site::new(Files::of(example)).catalog("{}", "{}");
-    let found = found.err().map(|failure| failure.diagnostics).unwrap_or_default();
+    let found = found.err().map_or_default(|failure| failure.diagnostics);
     found.iter().map(|error| error.code).collect()
 }
 

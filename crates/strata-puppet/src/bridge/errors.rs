@@ -94,8 +94,7 @@ impl Session<'_, '_> {
         let report = ruby.with(self).report(exception);
         match report.and_then(|(message, place)| Ok((shown_message(ruby, message)?, place))) {
             Ok((message, place)) if message == HIDDEN => {
-                let class =
-                    ruby.class_of(exception).map(|it| ruby.class_name(it)).unwrap_or_default();
+                let class = ruby.class_of(exception).map_or_default(|it| ruby.class_name(it));
                 PuppetStop::error(
                     span_at(place),
                     format!("Ruby raises {class}, whose message has a secret"),

@@ -22,7 +22,7 @@ impl<'a> Collector<'a> {
         if !ty.string().or(ty.type_name()).is_some_and(|ty| ty.eq_ignore_ascii_case("class")) {
             return;
         }
-        let shared = rest.first().map(hash_keys).unwrap_or_default();
+        let shared = rest.first().map_or_default(hash_keys);
         match Effect::of(function) {
             Some(Effect::DeclaresTitles) => self.declare_resource(titles, [&shared, &[]]),
             Some(Effect::DeclaresHash) if titles.kind == Kind::Hash => {
@@ -59,7 +59,7 @@ impl<'a> Collector<'a> {
 
     pub(super) fn class_resource(&mut self, bodies: &[Expr<'_>]) {
         let is_default = |body: &&Expr<'_>| nodes::Body(body).title().symbol() == "default";
-        let shared = bodies.iter().find(is_default).map(attribute_names).unwrap_or_default();
+        let shared = bodies.iter().find(is_default).map_or_default(attribute_names);
         for body in bodies.iter().filter(|body| !is_default(body)) {
             self.declare_resource(nodes::Body(body).title(), [&attribute_names(body), &shared]);
         }

@@ -39,7 +39,7 @@ impl Environment {
     /// Lists the passages of a manifest, each before those inside it. A file with an error has none.
     pub fn passages(&self, path: &str, module: Option<&str>) -> Vec<Passage> {
         let manifest = self.manifest(path, module.map(Key::new), &mut Reads::new());
-        manifest.ok().flatten().map(|it| passages_of(&it)).unwrap_or_default()
+        manifest.ok().flatten().map_or_default(|it| passages_of(&it))
     }
 
     /// Like [`Self::passages`], for all files of the main manifest.

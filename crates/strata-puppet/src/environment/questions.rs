@@ -220,8 +220,7 @@ impl Environment {
             selected(main.statements(), &own.top).chain(selected(body.iter(), &own.body));
         let mut seen: HashSet<_> = [name].into();
         let mut names = vec![name];
-        for other in statements.last().map(|it| Effects::of(it, self).assigned).unwrap_or_default()
-        {
+        for other in statements.last().map_or_default(|it| Effects::of(it, self).assigned) {
             if seen.insert(other) && self.select(main, Some(other), node).runs_like(&own) {
                 names.push(other);
             }

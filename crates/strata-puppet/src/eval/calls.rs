@@ -52,7 +52,7 @@ impl Evaluator<'_> {
         let block = call.block.as_ref();
         // Most calls have so few arguments that they need no heap.
         if !call.arguments.iter().any(|it| matches!(it.kind, Form::Splat(_))) {
-            let mut arguments = SmallVec::<[_; 4]>::new();
+            let mut arguments = SmallVec::<_, 4>::new();
             let changes = self.bridge.changes.count();
             for argument in &call.arguments {
                 arguments.push(self.argument(call, argument)?);

@@ -12,7 +12,7 @@
 //! branch called `fail`, the first would hold: a host that compiles has taken it.
 
 use hashbrown::{HashMap, HashSet};
-use smallvec::{SmallVec, smallvec};
+use smallvec::SmallVec;
 use strata_value::Value;
 
 use crate::opaque;
@@ -45,7 +45,7 @@ enum Shape {
         sibling: ConditionId,
     },
     /// It holds if any of these alternatives does. Its code ran under the first.
-    Join(SmallVec<[ConditionId; 2]>),
+    Join(SmallVec<ConditionId, 2>),
 }
 
 impl Condition {
@@ -114,7 +114,7 @@ impl Conditions {
         if self.current == ALWAYS {
             return ALWAYS;
         }
-        self.push(Shape::Join(smallvec![self.current]), self.cause(self.current).clone())
+        self.push(Shape::Join(SmallVec::from([self.current])), self.cause(self.current).clone())
     }
 
     /// Makes a join hold under the current condition too.

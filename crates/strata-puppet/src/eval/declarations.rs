@@ -68,7 +68,7 @@ impl Evaluator<'_> {
         let ty = self.eval(&declaration.ty)?;
         let Declaration { is_virtual, is_exported, is_discarded, .. } = *declaration;
         let statement = Statement { ty: &ty, is_virtual, is_exported, is_discarded, span };
-        let mut bodies = SmallVec::<[_; 1]>::new();
+        let mut bodies = SmallVec::<_, 1>::new();
         let mut defaults = None;
         for (title, settings) in &declaration.bodies {
             let value = self.eval(title)?;
@@ -84,7 +84,7 @@ impl Evaluator<'_> {
                     .declare_resource(statement, ty, value, attributes)
                     .map_err(|it| it.via(span, ""));
             }
-            let mut titles: SmallVec<[_; 1]> = flat(&value).iter().cloned().collect();
+            let mut titles: SmallVec<_, 1> = flat(&value).iter().cloned().collect();
             if let Some(at) = titles.iter().position(|title| matches!(view(title), View::Default)) {
                 titles.remove(at);
                 defaults = Some(attributes.clone());
@@ -98,7 +98,7 @@ impl Evaluator<'_> {
         }
         let has_siblings = bodies.iter().map(|it| it.0.len()).sum::<usize>() > 1;
         let is_discarded = is_discarded && !has_siblings;
-        let mut references = SmallVec::<[_; 1]>::new();
+        let mut references = SmallVec::<_, 1>::new();
         for (titles, mut attributes, at) in bodies {
             if let Some(defaults) = &defaults {
                 attributes.fill_from(defaults);

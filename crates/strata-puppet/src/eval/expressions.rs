@@ -182,7 +182,7 @@ impl Evaluator<'_> {
 
     #[inline(never)]
     fn hash(&mut self, pairs: &[(Expr, Expr)], span: Span) -> Outcome<Value> {
-        let mut entries = SmallVec::<[_; 4]>::with_capacity(pairs.len());
+        let mut entries = SmallVec::<_, 4>::with_capacity(pairs.len());
         for (key, value) in pairs {
             entries.push((self.eval(key)?, self.eval(value)?));
         }
@@ -197,7 +197,7 @@ impl Evaluator<'_> {
     #[inline(never)]
     fn interpolate(&mut self, parts: &[Expr], span: Span) -> Outcome<Value> {
         let mut text = std::mem::take(&mut self.spare_text);
-        let mut origins = SmallVec::<[_; 4]>::new();
+        let mut origins = SmallVec::<_, 4>::new();
         let explains = self.provenance.is_kept();
         let ends_line = |part: &Expr| matches!(&part.kind, Form::Literal(it) if it.as_str().is_some_and(|it| it.contains('\n')));
         let has_lines = explains && parts.iter().any(ends_line);

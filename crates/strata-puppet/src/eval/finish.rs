@@ -154,7 +154,7 @@ impl Evaluator<'_> {
             resources,
             roots,
             unrealized: unrealized.map(|it| it.reference.clone()).collect(),
-            hazards: self.hazards.as_ref().map(|it| it.take().all).unwrap_or_default(),
+            hazards: self.hazards.as_ref().map_or_default(|it| it.take().all),
             notices: log
                 .notices
                 .into_iter()

@@ -49,7 +49,7 @@ impl Evaluator<'_> {
             self.scopes.of_classes.insert(definition.name, self.scopes.current);
         }
 
-        let mut unchecked = SmallVec::<[_; 16]>::new();
+        let mut unchecked = SmallVec::<_, 16>::new();
         self.scopes.current_mut().unsettled_parameters = parameters.len() as u32;
         for (at, parameter) in parameters.iter().enumerate() {
             let is_literal = self.bind_default(id, at, parameter)?;

@@ -92,7 +92,7 @@ pub(crate) struct Resource {
     /// Whether the declaration of a class has passed parameters.
     pub has_arguments: bool,
     /// Those from `tag`.
-    pub tags: SmallVec<[Tag; 1]>,
+    pub tags: SmallVec<Tag, 1>,
     /// How many of them stand in the declaration.
     pub declared_tags: usize,
     /// Of a class, the further places that may have declared it first.
@@ -334,7 +334,7 @@ impl Resource {
     }
 
     /// Lists the further references that lead to this resource, and that no other may have.
-    pub(super) fn aliases(&self) -> SmallVec<[ArcStr; 2]> {
+    pub(super) fn aliases(&self) -> SmallVec<ArcStr, 2> {
         let ty = self.ty.name.as_str().unwrap_or_default();
         let mut aliases = SmallVec::new();
         let mut add = |title: &str| {

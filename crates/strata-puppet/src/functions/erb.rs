@@ -44,7 +44,7 @@ pub(crate) struct ErbFile {
 
 impl ErbFile {
     fn new(text: &str, program: Parsed, origin: Origin) -> Arc<Self> {
-        let lasting_names = program.as_deref().map(lasting_names).unwrap_or_default();
+        let lasting_names = program.as_deref().map_or_default(lasting_names);
         Arc::new(Self {
             text: text.into(),
             renderings: program.as_deref().ok().and_then(Renderings::of),

@@ -273,7 +273,7 @@ impl Evaluator<'_> {
         }
         let result = match &callee {
             Callee::Builtin(builtin) if builtin.is_legacy => {
-                let converted: SmallVec<[_; 4]> = arguments.iter().map(legacy::argument).collect();
+                let converted: SmallVec<_, 4> = arguments.iter().map(legacy::argument).collect();
                 let mut result = self.call_builtin(builtin, &converted, block, span)?;
                 self.bridge.changes.separate(&mut result);
                 result
@@ -377,7 +377,7 @@ impl Evaluator<'_> {
             Ok(value) => Ok(value.marked(secrecy(marks))),
             Err(Stop::Unsupported) => {
                 let code = block.map_or(Ok(Value::NULL), |block| self.identity_of_block(block))?;
-                let inputs: SmallVec<[_; 4]> = arguments.iter().chain([&code]).collect();
+                let inputs: SmallVec<_, 4> = arguments.iter().chain([&code]).collect();
                 let is_string = *flow == Flow::Writes
                     && !arguments.first().is_some_and(|it| builtin.may_return_collection(it));
                 let derive = if is_string { opaque::derived_string } else { opaque::derived };

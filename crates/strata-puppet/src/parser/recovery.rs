@@ -161,7 +161,7 @@ impl<'a> Parser<'a> {
     }
 
     pub(super) fn take_strays(&mut self) -> Vec<Expr<'a>> {
-        self.recovery.as_mut().map(|it| std::mem::take(&mut it.strays)).unwrap_or_default()
+        self.recovery.as_mut().map_or_default(|it| std::mem::take(&mut it.strays))
     }
 
     /// Skips the rest of the item that starts with the token at `first`.

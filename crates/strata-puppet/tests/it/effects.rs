@@ -179,7 +179,7 @@ fn a_template_in_latin_1_reads_what_it_names() {
         let code = format!("class c {{ $x = {x} }} include c $r = template('m/t')");
         result(&compile(&code, &files).unwrap())
     });
-    assert!(old != new);
+    assert_ne!(old, new);
 }
 
 #[test]

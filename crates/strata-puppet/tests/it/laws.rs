@@ -43,7 +43,7 @@ fn check_signatures(file: &SourceFile, found: &Signatures) {
         }
     }
     for lookup in &found.lookups {
-        assert!(!slice(file, lookup.span).is_empty());
+        assert_ne!(slice(file, lookup.span), "");
     }
     for refusal in &found.refusals {
         slice(file, refusal.span);

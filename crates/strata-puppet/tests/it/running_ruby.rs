@@ -82,13 +82,13 @@ fn an_opaque_part_has_the_identity_of_its_own_inputs() {
 #[test]
 fn an_opaque_result_depends_on_what_ruby_has_overwritten_or_kept() {
     let [one, other] = [1, 2].map(|n| rendered(&format!("$l = [{n}]"), "<%= @l.pop %><%= $0 %>"));
-    assert!(one != other);
+    assert_ne!(one, other);
     let [one, other] = [1, 2]
         .map(|n| rendered(&format!("inline_template('<% def g() {n} end %>')"), "<%= $0 * g %>"));
-    assert!(one != other);
+    assert_ne!(one, other);
     let [one, other] =
         [1, 2].map(|n| called(&format!("f({n}) $r = f()"), "x ? @kept = x : Time.at(@kept)"));
-    assert!(one != other);
+    assert_ne!(one, other);
 }
 
 #[test]

@@ -26,7 +26,7 @@ impl OpenSite {
         inputs.extend(list.clone());
         inputs.extend(self.options.classified.iter().chain(&self.options.scope).map(real));
         let site_file = self.settings.file().map(real);
-        let environments = self.options.tree.environments().map(real).unwrap_or_default();
+        let environments = self.options.tree.environments().map_or_default(real);
 
         // A fresh export of facts that was never added to git is not part of the change.
         let index = OnceCell::new();

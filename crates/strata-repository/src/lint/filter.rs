@@ -129,5 +129,5 @@ fn identity(finding: &Diagnostic, sources: &SourceMap) -> (Code, Option<(String,
 /// Returns the name of a finding's file, which is empty if it has no location.
 pub(super) fn file_of(finding: &Diagnostic, sources: &SourceMap) -> String {
     let file = finding.primary.as_ref().and_then(|label| sources.file_at(label.span.start));
-    file.map(|file| file.name().to_owned()).unwrap_or_default()
+    file.map_or_default(|file| file.name().to_owned())
 }

@@ -106,7 +106,7 @@ impl LintedHosts {
 
 /// Says that a site has no hosts in an environment, or none at all.
 pub fn note_missing_hosts(site: &OpenSite, environment: Option<&str>) -> Result<(), Diagnostics> {
-    let of = environment.map(|name| format!(" for `{name}`")).unwrap_or_default();
+    let of = environment.map_or_default(|name| format!(" for `{name}`"));
     let note = site.no_facts_note(format!("no facts{of}, so checks per host are skipped"))?;
     site.warn(note.note("if a host is left out, the data that only it reads looks unused").into());
     Ok(())

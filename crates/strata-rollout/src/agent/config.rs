@@ -297,7 +297,7 @@ impl Config {
 
 fn duration(value: &Value) -> Option<Duration> {
     /// It keeps a time in the future from overflowing.
-    const LONGEST: Duration = Duration::from_secs(366 * 24 * 3600);
+    const LONGEST: Duration = Duration::from_hours(8784);
     let nanoseconds = value
         .as_int()
         .filter(|it| *it == 0)

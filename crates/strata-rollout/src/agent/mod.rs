@@ -133,7 +133,7 @@ impl<'a> Agent<'a> {
         let (sender, woken) = sync_channel(1);
         // If the channel is full, the agent is about to wake anyway.
         let wake: Wake = Arc::new(move || _ = sender.try_send(()));
-        let metrics = config.monitor_port.map(|_| Metrics::kept()).unwrap_or_default();
+        let metrics = config.monitor_port.map_or_default(|_| Metrics::kept());
         let monitor =
             config.monitor_port.map(|port| monitor::serve(port, metrics.clone())).transpose()?;
         let service = Service::start(&options, &state, monitor, Arc::clone(&wake));

@@ -22,7 +22,7 @@ use super::{Config, Level, Log, Source, located};
 use crate::{HostState, Record, RecordedResource, Recorder, Result};
 
 /// The most that one resource may take before the agent counts as hung. systemd then restarts it.
-pub(super) const RESOURCE_TIME: Duration = Duration::from_secs(6 * 3600);
+pub(super) const RESOURCE_TIME: Duration = Duration::from_hours(6);
 
 pub(super) struct Runner<'a> {
     pub log: Log<'a>,

@@ -103,7 +103,7 @@ impl Base {
         let may_exist = wanted < self.sequence() && !self.doomed.has(&name);
         let bytes = if may_exist { store.get(&name, MAX_INDEX_BYTES)? } else { None };
         let Some(bytes) = bytes else {
-            let number = sequence.map(|it| format!(" {it}")).unwrap_or_default();
+            let number = sequence.map_or_default(|it| format!(" {it}"));
             let message = format!("`{}` has no earlier release{number}", store.name());
             let hint =
                 "`strata status --from` shows the current release; `--keep` deletes old ones";

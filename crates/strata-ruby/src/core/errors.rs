@@ -115,7 +115,7 @@ struct Exception {
 impl Native for Exception {}
 
 fn state(ruby: &Ruby, exception: Value) -> Result<Exception> {
-    Ok(ruby.as_native::<Exception>(exception)?.map(|it| *it).unwrap_or_default())
+    Ok(ruby.as_native::<Exception>(exception)?.map_or_default(|it| *it))
 }
 
 fn to_s(vm: &Vm<'_>, call: &Call<'_>) -> Result {

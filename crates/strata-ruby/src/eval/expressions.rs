@@ -12,7 +12,7 @@ use crate::stop::Target;
 use crate::syntax::{Kind, Local, Node, Pair};
 use crate::{Encoding, Result, Stop, Text, Value, Vm};
 
-pub(super) type Values = SmallVec<[Value; 4]>;
+pub(super) type Values = SmallVec<Value, 4>;
 
 impl Vm<'_> {
     #[inline]

@@ -4,7 +4,7 @@ use std::cell::Cell;
 use std::rc::Rc;
 use std::sync::Arc;
 
-use smallvec::{SmallVec, smallvec};
+use smallvec::SmallVec;
 use strata_value::Key;
 
 use crate::classes::Owner;
@@ -59,7 +59,7 @@ impl Context {
 
 /// One run of a [`Code`].
 pub(crate) struct Frame {
-    pub(super) slots: SmallVec<[Cell<Value>; 4]>,
+    pub(super) slots: SmallVec<Cell<Value>, 4>,
     pub(crate) context: Rc<Context>,
     /// For a block, the frame around it.
     outer: Option<Rc<Self>>,
@@ -75,7 +75,7 @@ impl Frame {
         home: Target,
     ) -> Rc<Self> {
         Rc::new(Self {
-            slots: smallvec![Cell::new(Value::NIL); code.locals.len()],
+            slots: std::iter::repeat_n(Cell::new(Value::NIL), code.locals.len()).collect(),
             context,
             outer,
             home,

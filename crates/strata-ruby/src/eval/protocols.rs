@@ -146,7 +146,7 @@ impl Vm<'_> {
     pub(crate) fn spread(&self, value: Value, conversion: &str) -> Result<Values> {
         let take_apart = || {
             let Some(array) = self.as_array(value, conversion)? else {
-                return Ok(Values::from_slice(&[value]));
+                return Ok(Values::from([value]));
             };
             let items = self.items(array)?;
             self.spend(items.len() / 2)?;

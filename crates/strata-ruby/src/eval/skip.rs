@@ -164,7 +164,7 @@ impl<'n> Survey<'n> {
         for child in node.children() {
             self.add(child, at, ruby)?;
         }
-        for child in node.code().map(crate::syntax::Code::children).unwrap_or_default() {
+        for child in node.code().map_or_default(crate::syntax::Code::children) {
             self.add(child, Position { blocks: at.blocks + 1, is_in_loop: true }, ruby)?;
         }
         Some(())

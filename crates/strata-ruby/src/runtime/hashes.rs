@@ -82,7 +82,7 @@ impl Ruby {
         let absent = key.address().map(|address| AbsentKey { address, others: Vec::new() });
         let outer = self.absent_key.replace(absent);
         let result = run();
-        (result, self.absent_key.replace(outer).map(|absent| absent.others).unwrap_or_default())
+        (result, self.absent_key.replace(outer).map_or_default(|absent| absent.others))
     }
 
     pub(crate) fn has_absent_key(&self) -> bool {

@@ -78,7 +78,7 @@ impl<'c> Comparison<'c> {
         diff: Option<Arc<Diff>>,
     ) -> Result<Self, Problem> {
         let words = context.words();
-        let groups = diff.as_deref().map(all_groups).unwrap_or_default();
+        let groups = diff.as_deref().map_or_default(all_groups);
         let mut found = Vec::new();
         for (group, (_, members)) in groups.iter().enumerate() {
             for (at, change) in members.changes.iter().enumerate() {

@@ -119,7 +119,7 @@ impl View for KeyHistory<'_> {
 
 /// Continues a line with the link to a root key's history, if it can have one.
 pub(super) fn link(site: &Snapshot, key: &str, host: Option<HostId>) -> Markup {
-    let name = host.map(|host| site.name(host)).unwrap_or_default();
+    let name = host.map_or_default(|host| site.name(host));
     html! {
         @if site.checkout.repository.is_some() && site.has_key(key) {
             " · " a href=(Route::History(key.into()).with("host", name)) { "who changed it" }

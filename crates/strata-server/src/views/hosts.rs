@@ -181,10 +181,7 @@ fn changed(context: Context<'_>) -> Result<Option<Vec<HostId>>, Problem> {
     if let Some(number) = context.address.number("group", usize::MAX)? {
         // The group may be gone after a change, which leaves the list empty.
         return Ok(Some(
-            super::compare::host_sets(&diff)
-                .get(number - 1)
-                .map(|it| it.to_vec())
-                .unwrap_or_default(),
+            super::compare::host_sets(&diff).get(number - 1).map_or_default(|it| it.to_vec()),
         ));
     }
     let mut groups = super::compare::all_groups(&diff);

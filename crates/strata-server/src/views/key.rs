@@ -99,7 +99,7 @@ impl<'c> KeyView<'c> {
             None => fleet.explain(host, &key, &query),
         };
 
-        let all_lines = state.value().map(html::yaml_lines).unwrap_or_default();
+        let all_lines = state.value().map_or_default(html::yaml_lines);
         let paging = Paging::new(context, all_lines.len(), LINES)?;
         let mut lines = Vec::new();
         for (text, origin) in &all_lines[paging.range()] {
@@ -111,7 +111,7 @@ impl<'c> KeyView<'c> {
             lookups: token_lookups(site, host, &key, &explanation),
             reasons: Reasons::new(site, host, &key, &explanation),
             parameter,
-            calls: hiera.map(|it| it.calls(host, &key)).unwrap_or_default(),
+            calls: hiera.map_or_default(|it| it.calls(host, &key)),
             merging_call: site.merging_call(&key).filter(|_| context.get("merge").is_none()),
             rows,
             host,

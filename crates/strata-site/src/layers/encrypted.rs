@@ -26,10 +26,7 @@ impl LayeredFleet {
 
     /// Lists the values of a host that have an encrypted key, with those keys marked.
     pub(super) fn encrypted_values(&self, host: HostId) -> Vec<Value> {
-        self.result(host)
-            .as_ref()
-            .map(|values| self.encrypted_keys().among(values))
-            .unwrap_or_default()
+        self.result(host).as_ref().map_or_default(|values| self.encrypted_keys().among(values))
     }
 
     /// Like [`Self::with_secrets_marked`], for a value that a host has.

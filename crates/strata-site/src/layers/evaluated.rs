@@ -91,6 +91,6 @@ impl LayeredFleet {
 
     fn doubts(&self, host: HostId, key: &LookupKey) -> Vec<Doubt> {
         let found = self.table.form.evaluated().and_then(|kind| kind.find(host, key).ok());
-        found.map(|found| found.doubts).unwrap_or_default()
+        found.map_or_default(|found| found.doubts)
     }
 }

@@ -61,7 +61,7 @@ impl LayeredFleet {
             strategy_source,
             convert_to: None,
             decisions,
-            references: evaluated.map(|kind| kind.references(host, key)).unwrap_or_default(),
+            references: evaluated.map_or_default(|kind| kind.references(host, key)),
             difference: None,
         };
         if is_of_root_key {

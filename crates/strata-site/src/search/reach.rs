@@ -35,7 +35,7 @@ impl ValueReach {
         let mut positions_by_key: BTreeMap<&str, Vec<usize>> = BTreeMap::new();
         for (position, found) in values.iter().enumerate() {
             let path = found.location.file.as_str();
-            let of_file = || fleet.file(path).map(|file| file.readers()).unwrap_or_default();
+            let of_file = || fleet.file(path).map_or_default(|file| file.readers());
             readers.entry(path).or_insert_with(of_file);
             positions_by_key.entry(found.key).or_default().push(position);
         }

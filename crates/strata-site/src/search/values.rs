@@ -202,7 +202,7 @@ impl ValueIndex {
         let path = WrittenPath::to_one_value(words.text()).ok();
         let mut matches = Vec::new();
         for file in &self.files {
-            let at_path = path.as_ref().map(|path| file.steps_to(path)).unwrap_or_default();
+            let at_path = path.as_ref().map_or_default(|path| file.steps_to(path));
             for item in &file.items {
                 let is_at_path = |(key, steps): &(&str, String)| {
                     item.is_entry() && *key == item.path.key && *steps == *item.path.steps

@@ -244,7 +244,7 @@ fn aligned_parts<'v>(values: &[Option<&'v Value>]) -> Vec<(PartName<'v>, Values<
     let mut parts: Vec<(PartName<'v>, Values<'v>)> = Vec::new();
     let mut positions = HashMap::new();
     for (group, value) in values.iter().enumerate() {
-        let own_parts = value.map(parts_of).unwrap_or_default();
+        let own_parts = value.map_or_default(parts_of);
         for (position, (name, part)) in own_parts.into_iter().enumerate() {
             let name = if is_by_position { PartName::Position(position) } else { name };
             // Maps that have their parts in one order need no search.

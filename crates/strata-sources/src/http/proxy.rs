@@ -26,7 +26,7 @@ impl Proxy {
 
     pub(super) fn redacted(&self) -> String {
         let host = self.url.host_str().unwrap_or_default();
-        let port = self.url.port().map(|port| format!(":{port}")).unwrap_or_default();
+        let port = self.url.port().map_or_default(|port| format!(":{port}"));
         format!("{}://{host}{port}", self.url.scheme())
     }
 }

@@ -31,12 +31,14 @@ pub(super) fn hex_sha256(bytes: &[u8]) -> String {
     reqsign_core::hash::hex_sha256(&System, bytes).expect("the hashes of `System` cannot fail")
 }
 
+#[expect(clippy::unused_async_trait_impl, reason = "the trait wants a future, and this one blocks")]
 impl FileRead for System {
     async fn file_read(&self, path: &str) -> Result<Vec<u8>> {
         Ok(std::fs::read(path)?)
     }
 }
 
+#[expect(clippy::unused_async_trait_impl, reason = "the trait wants a future, and this one blocks")]
 impl CommandExecute for System {
     /// The program of `credential_process` may ask the user for a code.
     async fn command_execute(&self, program: &str, args: &[&str]) -> Result<CommandOutput> {

@@ -25,7 +25,7 @@ fn erasing_frees_a_full_bucket() {
     assert!(matches!(unsized_bucket, Err(NatsFailure::SizeRequired { .. })));
 
     let nats = connect(&server, "", None);
-    assert!(nats.keys_below("B", "o", 9).unwrap().is_empty());
+    assert_eq!(nats.keys_below("B", "o", 9).unwrap(), [] as [std::string::String; 0]);
     nats.create_bucket("B").unwrap();
     let value = vec![0; 30_000];
     for key in ["o.a.0", "o.a.1.0", "o.ab.0"] {

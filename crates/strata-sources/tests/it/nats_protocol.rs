@@ -82,7 +82,10 @@ fn expired_entries_count_as_deleted() {
                 Err(FetchError::Nats { failure: NatsFailure::Deleted, .. })
             )
         });
-        assert!(fetcher.latest_messages(&format!("KV_{bucket}"), ">").unwrap().is_empty());
+        assert_eq!(
+            fetcher.latest_messages(&format!("KV_{bucket}"), ">").unwrap(),
+            [] as [std::vec::Vec<u8>; 0]
+        );
     }
 }
 
@@ -124,7 +127,7 @@ fn slow_reads_subjects_up_to_the_limit() {
     messages.push(("r.b".into(), "extra".into()));
     server.publish("R", "r.>", &messages);
     let fetcher = client(&server, |options| options.whole_limit *= 10);
-    assert!(fetcher.latest_messages("R", "r.a.*").unwrap() == expected);
+    assert_eq!(fetcher.latest_messages("R", "r.a.*").unwrap(), expected);
     assert!(matches!(failure(fetcher.latest_messages("R", "r.>")), NatsFailure::TooManySubjects));
 }
 

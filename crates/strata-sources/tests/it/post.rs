@@ -10,7 +10,7 @@ use flate2::Compression;
 use flate2::write::GzEncoder;
 use rustls::pki_types::PrivatePkcs8KeyDer;
 use rustls::server::WebPkiClientVerifier;
-use rustls::{RootCertStore, ServerConfig, ServerConnection, StreamOwned};
+use rustls::{RootCertStore, ServerConnection, StreamOwned};
 use strata_sources::{Address, DownloadError, HttpFailure, Options, Post};
 
 use crate::framing::read_head;
@@ -105,8 +105,10 @@ fn presents_a_client_certificate() {
     let mut roots = RootCertStore::empty();
     roots.add(known.1.cert.der().clone()).unwrap();
     let key = PrivatePkcs8KeyDer::from(known.1.signing_key.serialize_der());
-    let tls = ServerConfig::builder()
-        .with_client_cert_verifier(WebPkiClientVerifier::builder(roots.into()).build().unwrap())
+    let verifier =
+        WebPkiClientVerifier::builder_with_provider(roots.into(), crate::web::provider());
+    let tls = crate::web::tls_server()
+        .with_client_cert_verifier(verifier.build().unwrap())
         .with_single_cert(vec![known.1.cert.der().clone()], key.into());
     let tls = Arc::new(tls.unwrap());
     let send = |cert_file, key_file| {

@@ -6,7 +6,7 @@ use std::sync::Arc;
 use std::{env, fs, thread};
 
 use rustls::pki_types::PrivatePkcs8KeyDer;
-use rustls::{ServerConfig, ServerConnection, StreamOwned};
+use rustls::{ServerConnection, StreamOwned};
 use strata_sources::{Fetcher, Options};
 
 use crate::framing::read_head;
@@ -49,7 +49,7 @@ fn fetch(proxy_scheme: &str, url: &str, script: &[Step<'_>]) -> String {
     let made =
         rcgen::generate_simple_self_signed(["localhost".into(), "127.0.0.1".into()]).unwrap();
     let key = PrivatePkcs8KeyDer::from(made.signing_key.serialize_der());
-    let tls = ServerConfig::builder().with_no_client_auth();
+    let tls = crate::web::tls_server().with_no_client_auth();
     let tls = Arc::new(tls.with_single_cert(vec![made.cert.der().clone()], key.into()).unwrap());
     let directory = tempfile::tempdir().unwrap();
     fs::write(directory.path().join("ca.pem"), made.cert.pem()).unwrap();

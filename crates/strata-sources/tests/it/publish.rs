@@ -92,7 +92,7 @@ fn never_overwrites() {
     }
     assert_eq!(fs::read(at("file")).unwrap(), b"precious");
     assert_eq!(names(directory.path()), ["dangling", "file", "folder", "link"]);
-    assert!(names(&at("folder")).is_empty());
+    assert_eq!(names(&at("folder")), [] as [std::string::String; 0]);
 }
 
 #[test]
@@ -195,7 +195,7 @@ fn a_write_that_fails_leaves_nothing() {
     let limited = ["sh", "-c", "trap '' XFSZ; ulimit -f 1000; exec \"$0\" \"$@\""];
     let status = child_command(&limited, &directory.path().join("a")).status().unwrap();
     assert!(status.success());
-    assert!(names(directory.path()).is_empty());
+    assert_eq!(names(directory.path()), [] as [std::string::String; 0]);
 }
 
 /// Fills a small tmpfs in a private namespace.

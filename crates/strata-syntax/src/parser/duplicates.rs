@@ -74,13 +74,13 @@ impl Parser<'_> {
 #[inline]
 fn hash(bytes: &[u8]) -> u32 {
     let mut hash = bytes.len() as u64;
-    let mut chunks = bytes.chunks_exact(8);
-    for chunk in &mut chunks {
-        let word = u64::from_le_bytes(chunk.try_into().unwrap_or_default());
+    let (chunks, remainder) = bytes.as_chunks::<8>();
+    for chunk in chunks {
+        let word = u64::from_le_bytes(*chunk);
         hash = (hash.rotate_left(5) ^ word).wrapping_mul(0x517c_c1b7_2722_0a95);
     }
     let mut word = 0;
-    for byte in chunks.remainder() {
+    for byte in remainder {
         word = word << 8 | u64::from(*byte);
     }
     hash = (hash.rotate_left(5) ^ word).wrapping_mul(0x517c_c1b7_2722_0a95);

@@ -303,6 +303,6 @@ fn nesting_up_to_the_limit_is_read() {
         assert_eq!(tree.errors()[0].kind, strata_syntax::ErrorKind::TooDeep, "{open}");
     }
     let blocks = |depth: usize| format!("{}{}", "b {\n".repeat(depth), "}\n".repeat(depth));
-    assert!(parse_body(blocks(depth + 1)).errors().is_empty());
-    assert!(!parse_body(blocks(depth + 2)).errors().is_empty());
+    assert_eq!(parse_body(blocks(depth + 1)).errors(), []);
+    assert_ne!(parse_body(blocks(depth + 2)).errors(), []);
 }

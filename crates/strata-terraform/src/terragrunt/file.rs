@@ -188,9 +188,7 @@ fn path_branches(kind: &str, members: &[Member<'_>], file: &SourceFile) -> Vec<P
         "terraform" => "source",
         _ => return Vec::new(),
     };
-    expression_of(attribute, members)
-        .map(|syntax| PathBranch::split(syntax, file))
-        .unwrap_or_default()
+    expression_of(attribute, members).map_or_default(|syntax| PathBranch::split(syntax, file))
 }
 
 fn expression_of<'t>(attribute: &str, members: &[Member<'t>]) -> Option<ast::Expression<'t>> {

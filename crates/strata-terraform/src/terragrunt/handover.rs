@@ -85,7 +85,7 @@ impl Unit {
             locals,
             traces,
             has_unread_code: config.has_unknown_include || generate::may_write_unknown_code(config),
-            calls: generation.map(|generation| generation.calls.clone()).unwrap_or_default(),
+            calls: generation.map_or_default(|generation| generation.calls.clone()),
         };
         if let Some(source) = &self.template_source {
             handover.add_setting("template", source.clone());

@@ -104,7 +104,7 @@ impl Include {
             _ => return Err(invalid(block.span, "the include has no `path`", "name a file")),
         };
         Ok(Self {
-            name: block.label.as_ref().map(ToString::to_string).unwrap_or_default(),
+            name: block.label.as_ref().map_or_default(ToString::to_string),
             path: match path.as_str() {
                 Some(written) => Value::string(resolved(directory, written)),
                 None => path.clone(),

@@ -385,7 +385,7 @@ fn bool_member(value: &Value, name: &str) -> Option<bool> {
 
 /// Returns the entries of an object. A missing value, or one of another type, has none.
 fn entries_of(value: Option<&Value>) -> &[Entry] {
-    value.and_then(Value::as_map).map(Map::entries).unwrap_or_default()
+    value.and_then(Value::as_map).map_or_default(Map::entries)
 }
 
 /// Yields the keys and values of a map or of its entries, to build another map from.

@@ -239,7 +239,7 @@ fn an_edited_list_of_hosts_counts_at_once() {
 
     workspace.apply([Change::Text(list.clone(), "web1: {role: web}".into())]).unwrap();
     assert_eq!(puppet_fleet(&workspace).unwrap().names(), ["web1 (sample)"]);
-    assert!(workspace.findings_in(&list).unwrap().is_empty());
+    assert_eq!(workspace.findings_in(&list).unwrap(), [] as [strata_diagnostics::Diagnostic; 0]);
 
     workspace.apply([Change::Text(list.clone(), "web1: web".into())]).unwrap();
     assert!(puppet_fleet(&workspace).is_err());

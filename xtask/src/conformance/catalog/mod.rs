@@ -100,7 +100,7 @@ fn host(name: &str, given: &Value) -> Facts {
         Some(names) => names.iter().map(|name| (Key::of(name), Value::NULL)).collect::<Map>(),
         None => map(member(classifier, "classes")),
     };
-    let server = json::parse(SERVER).map(|it| map(&it)).unwrap_or_default();
+    let server = json::parse(SERVER).map_or_default(|it| map(&it));
     host.with_classification(map(member(classifier, "parameters")), classes).with_variables(&server)
 }
 
@@ -123,6 +123,6 @@ fn compiled(builder: &Builder, tree: Tree, host: &Facts) -> Value {
     let places =
         labels.filter_map(|it| strata_site::Location::at(it.span.start, fleet.tree(0).sources()));
     let places: Vec<_> = places.map(|it| Value::string(it.to_string())).collect();
-    let message = Value::string(error.map(|it| it.message.as_str()).unwrap_or_default());
+    let message = Value::string(error.map_or_default(|it| it.message.as_str()));
     record([("error", record([("message", message), ("places", Value::list(places))]))])
 }

@@ -76,7 +76,7 @@ impl Block {
 
     fn add_markers(&self, lines: &mut Lines, ssh: Option<Ssh>) -> Result<Range<usize>> {
         let anchor = self.after.as_ref().or(self.before.as_ref());
-        let found = anchor.map(|it| lines.find(|line| is_match(it, line))).unwrap_or_default();
+        let found = anchor.map_or_default(|it| lines.find(|line| is_match(it, line)));
         let position = if self.after.is_some() {
             found.last().map(|at| at + 1)
         } else {

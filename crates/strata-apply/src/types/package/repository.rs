@@ -220,7 +220,7 @@ fn stanza(definition: &Definition, key: Option<&Path>) -> String {
         ("Suites", definition.suites.join(" ")),
         ("Components", definition.components.join(" ")),
         ("Architectures", definition.architectures.join(" ")),
-        ("Signed-By", key.map(|key| key.display().to_string()).unwrap_or_default()),
+        ("Signed-By", key.map_or_default(|key| key.display().to_string())),
         ("Trusted", if definition.is_trusted { "yes" } else { "" }.to_owned()),
     ];
     format!("{HEADER}{}", lines(fields, definition, ": "))
@@ -233,7 +233,7 @@ fn repo(name: &str, definition: &Definition, key: Option<&Path>) -> String {
         ("baseurl", definition.url.clone()),
         ("enabled", "1".to_owned()),
         ("gpgcheck", if definition.is_trusted { "0" } else { "1" }.to_owned()),
-        ("gpgkey", key.map(|key| format!("file://{}", key.display())).unwrap_or_default()),
+        ("gpgkey", key.map_or_default(|key| format!("file://{}", key.display()))),
     ];
     format!("{HEADER}[{name}]\n{}", lines(fields, definition, "="))
 }

@@ -27,5 +27,5 @@ pub(super) fn last_lines(host: &Host, name: &Name, began: SystemTime) -> Vec<Str
     let unit = format!("--unit={}", name.full());
     let output =
         journalctl(&[&unit, &since, "--lines=20", "--output=cat", "--quiet", "--no-pager"]);
-    output.map(|output| output.lines()).unwrap_or_default()
+    output.map_or_default(|output| output.lines())
 }

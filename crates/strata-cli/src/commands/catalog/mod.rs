@@ -305,7 +305,7 @@ impl Command<'_> {
         if !self.is_summary {
             return String::new();
         }
-        let place = location.map(|it| format!("  {it}")).unwrap_or_default();
+        let place = location.map_or_default(|it| format!("  {it}"));
         one_line(&format!("{}  fails: {}{place}", self.names[host as usize], error.message)) + "\n"
     }
 

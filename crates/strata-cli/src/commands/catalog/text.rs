@@ -193,10 +193,7 @@ impl<'c> Page<'c> {
         for (span, reason) in places {
             let location =
                 Location::at(span.start, &self.compiled.sources).filter(|_| !span.is_none());
-            let row = [
-                location.map(|it| one_line(&it.to_string())).unwrap_or_default(),
-                one_line(&reason),
-            ];
+            let row = [location.map_or_default(|it| one_line(&it.to_string())), one_line(&reason)];
             if !rows.contains(&row) {
                 rows.push(row);
             }

@@ -49,7 +49,7 @@ impl Command<'_> {
             let _ = writeln!(text, "# {name}");
         }
         let rows = files.iter().map(|file| {
-            let location = file.location.as_ref().map(ToString::to_string).unwrap_or_default();
+            let location = file.location.as_ref().map_or_default(ToString::to_string);
             [reference(file), location, file.omissions.first().cloned().unwrap_or_default()]
                 .map(|it| one_line(&it))
         });

@@ -135,7 +135,7 @@ pub(crate) fn commands() -> ArgValueCandidates {
 
 fn from_site(list: fn(&Workspace) -> Result<Vec<String>, Diagnostics>) -> ArgValueCandidates {
     ArgValueCandidates::new(move || {
-        let sites = sites().map(|it| it.selected).unwrap_or_default();
+        let sites = sites().map_or_default(|it| it.selected);
         let mut names: Vec<_> = sites.iter().flat_map(list).flatten().collect();
         let mut seen = HashSet::new();
         names.retain(|name| seen.insert(name.clone()));

@@ -79,7 +79,7 @@ fn answer(shell: Shell, text: &str) -> String {
     );
     // Bash also starts a word after `:` and `=` (`COMP_WORDBREAKS` in bash(1)).
     let head = env::var(WORD).ok().and_then(|word| text.strip_suffix(&word));
-    let kept = head.map(|head| Line::parse(head, shell).word).unwrap_or_default();
+    let kept = head.map_or_default(|head| Line::parse(head, shell).word);
     let entry = |candidate: &CompletionCandidate| {
         let value =
             candidate.get_value().to_str().filter(|value| !value.contains(char::is_control))?;
@@ -87,7 +87,7 @@ fn answer(shell: Shell, text: &str) -> String {
         if value.starts_with('-') && !line.word.starts_with('-') {
             return None;
         }
-        let help = candidate.get_help().map(ToString::to_string).unwrap_or_default();
+        let help = candidate.get_help().map_or_default(ToString::to_string);
         Some(match shell {
             Shell::Bash => line.quote_for_bash(value.strip_prefix(&kept)?) + "\n",
             _ => format!("{value}\t{}\n", help.lines().next().unwrap_or_default()),

@@ -24,7 +24,7 @@ pub(super) fn nothing(path: &str, facts: &Value, is_optional: bool) -> Diagnosti
     let severity = if is_optional { Severity::Warning } else { Severity::Error };
     let mut error = Diagnostic::error("facts-not-found", format!("cannot find the fact `{path}`"));
     error.severity = severity;
-    let warnings = Path::parse(path).map(|path| path.warnings()).unwrap_or_default();
+    let warnings = Path::parse(path).map_or_default(|path| path.warnings());
     let error = warnings.iter().fold(error, |error, warning| error.note(warning.to_string()));
     let first = path.split(['.', '|']).next().unwrap_or_default();
     let names = facts.as_map().into_iter().flatten().filter_map(|entry| entry.key.as_str());

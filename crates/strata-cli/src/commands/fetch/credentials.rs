@@ -140,7 +140,7 @@ fn configuration_files() -> Vec<PathBuf> {
     }
     candidates.extend(xdg_directory("XDG_CONFIG_HOME").map(|directory| directory.join("tofurc")));
     let mut files = Vec::from_iter(candidates.into_iter().find(|file| file.exists()));
-    for file in directory.as_deref().map(entries).unwrap_or_default() {
+    for file in directory.as_deref().map_or_default(entries) {
         let name = file.slashed();
         if [".tfrc", ".tfrc.json"].iter().any(|extension| name.ends_with(extension)) {
             files.push(file);

@@ -81,7 +81,7 @@ impl Tally {
         let packages: Vec<_> = wanted.keys().cloned().collect();
         let status = || format!("fetching {}", count(packages.len(), "module"));
         let fetch = || fetch_packages(&packages, Path::new("."), &context.cache, servers);
-        let suffix = revision.map(|it| format!(" (for {it})")).unwrap_or_default();
+        let suffix = revision.map_or_default(|it| format!(" (for {it})"));
         for ((package, stack), result) in wanted.iter().zip(context.report.during(status, fetch)) {
             match result {
                 Ok(Fetched { module, is_new, .. }) => {

@@ -24,7 +24,7 @@ impl Explainer<'_> {
     pub(super) fn text(&self, explanation: &Explanation, detail: Detail) -> String {
         let written = |origin| self.written(explanation, origin);
         let options = TextOptions {
-            terms: self.fleet.map(<dyn AnyFleet>::terms).unwrap_or_default(),
+            terms: self.fleet.map_or_default(<dyn AnyFleet>::terms),
             detail,
             is_full: self.global.verbose,
             color: self.global.colors(&io::stdout()),

@@ -114,7 +114,7 @@ impl<'a> KeyRows<'a> {
             )
         });
         if self.rows.iter().any(|row| row.state.error().is_some()) {
-            (Status::Invalid, unknown.map(Diagnostics::from).unwrap_or_default())
+            (Status::Invalid, unknown.map_or_default(Diagnostics::from))
         } else if let Some(note) = unknown {
             (Status::Operational, note.into())
         } else if self.fleet.about().is_plain()

@@ -123,9 +123,8 @@ pub(super) fn with_other_sites(
     workspace: &Workspace,
     keys: &[String],
 ) -> Diagnostic {
-    let all = Sites::find(&workspace.settings, &Options::default())
-        .map(|it| it.selected)
-        .unwrap_or_default();
+    let all =
+        Sites::find(&workspace.settings, &Options::default()).map_or_default(|it| it.selected);
     for site in all.iter().skip(1) {
         if (site.label.as_deref().is_some() || site.about().name != workspace.about().name)
             && site.has_one_of(keys)

@@ -29,7 +29,7 @@ pub(super) fn text(
     if rows.is_empty() {
         out.push_str("  none\n");
     }
-    let leaves = data.map(leaves).unwrap_or_default();
+    let leaves = data.map_or_default(leaves);
     let steps: Vec<_> = leaves.iter().map(|leaf| step(leaf, trace, sources)).collect();
     out + &derivation::text(&steps, global.verbose, color)
 }
@@ -96,7 +96,7 @@ pub(super) fn data(trace: &Trace, data: Option<&Value>, sources: &SourceMap) -> 
             ("section", text(section(level.outcome).and_then(|at| location(at, sources)))),
         ])
     });
-    let values = data.map(leaves).unwrap_or_default().into_iter().map(|leaf| {
+    let values = data.map_or_default(leaves).into_iter().map(|leaf| {
         let section = trace.section_of(&leaf.source, leaf.origin);
         object([
             ("path", Value::string(leaf.path.to_string())),

@@ -69,7 +69,7 @@ pub(crate) fn run(args: &Args, site: &Settings, report: &Report) -> Result<Statu
         Err(status) => return Ok(status),
     };
     let base_path = args.access.base_path.as_deref().unwrap_or_default();
-    let token = server.record.token.as_ref().map(|token| format!("/{token}")).unwrap_or_default();
+    let token = server.record.token.as_ref().map_or_default(|token| format!("/{token}"));
     let url = format!("http://{}{base_path}{token}/", server.record.address);
     writeln!(io::stdout(), "{url}")?;
     if args.open {

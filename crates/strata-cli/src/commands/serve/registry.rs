@@ -85,7 +85,7 @@ impl Record {
     }
 
     fn prefix(&self) -> String {
-        self.token.as_ref().map(|token| format!("/{token}")).unwrap_or_default()
+        self.token.as_ref().map_or_default(|token| format!("/{token}"))
     }
 }
 

@@ -153,7 +153,7 @@ fn a_half_typed_local_leaves_the_others_a_value_or_a_reason() {
 fn a_fleet_that_is_too_large_to_evaluate_gets_a_note() {
     needs!("git");
     let scratch = site("cluster");
-    assert!(Editor::start(&scratch).findings("main.hcl").is_empty());
+    assert_eq!(Editor::start(&scratch).findings("main.hcl"), [] as [std::string::String; 0]);
     scratch.run(
         "cd facts; first=$(ls | tail -n 1); for n in $(seq 200); do cp $first more$n-$first; done",
     );

@@ -156,7 +156,7 @@ fn add_remainders(
     if comparison.has_typical_hosts() && files.data.len() > 1 {
         found.moved_keys = remainder::moved_keys(files);
     }
-    let idle_code = typical_without_failure.map(TypicalComparison::idle_code).unwrap_or_default();
+    let idle_code = typical_without_failure.map_or_default(TypicalComparison::idle_code);
     let readers_of = |path: &str| match comparison.typical {
         Some(typical) => typical.readers_of_file(path),
         None => Vec::new(),

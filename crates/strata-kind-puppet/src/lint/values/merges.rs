@@ -40,7 +40,7 @@ impl Trial<'_> {
     pub(super) fn cannot_merge(&self, error: Diagnostic, at: Span) -> Diagnostic {
         let file = self.site.sources().file_at(at.start).map(|file| file.base());
         let mut others = self.definitions().filter(|other| Some(other.file.text.base()) != file);
-        let other = others.next().map(|other| span(other.entry.key_origin)).unwrap_or_default();
+        let other = others.next().map_or_default(|other| span(other.entry.key_origin));
         let finding = Rule::MergeConflict.adopt(error).at(at, "").label(other, "merged with this");
         finding.note(format!("Puppet fails to look up `{}`", self.key))
     }

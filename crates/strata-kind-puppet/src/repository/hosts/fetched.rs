@@ -17,7 +17,7 @@ use crate::repository::PuppetSite;
 use crate::repository::settings::HieraSettings;
 
 /// Older hosts get a note.
-const FRESH: Duration = Duration::from_secs(24 * 60 * 60);
+const FRESH: Duration = Duration::from_hours(24);
 
 impl PuppetSite<'_> {
     /// Says what `strata fetch hosts` must bring for this site. It reads all data and all code.

@@ -46,7 +46,7 @@ impl HostSource for HieraSite {
 
     /// These are the environments that have a `hiera.yaml`, if there is a directory of them.
     fn environments(&self, _: &OpenSite) -> Vec<String> {
-        self.setup.environments().map(|base| layout::trees_in(&base.slashed())).unwrap_or_default()
+        self.setup.environments().map_or_default(|base| layout::trees_in(&base.slashed()))
     }
 
     fn environments_in_data(&self, _: &OpenSite) -> BTreeSet<String> {

@@ -155,7 +155,7 @@ fn parse(pattern: &str) -> Option<Hir> {
 
 /// Lists short strings that match a pattern.
 pub(super) fn examples(pattern: &str) -> Vec<String> {
-    parse(pattern).as_ref().map(examples_of).unwrap_or_default()
+    parse(pattern).as_ref().map_or_default(examples_of)
 }
 
 fn examples_of(pattern: &Hir) -> Vec<String> {

@@ -57,7 +57,7 @@ impl TypicalHost {
     /// `/-test$/` and `node /^signer/` give `sample-test.example.com` and `signer-test.example.com`, among others.
     fn candidates(&self, pattern: &Pattern) -> Vec<String> {
         let node = self.node.as_deref().and_then(|node| node.strip_prefix('/')?.strip_suffix('/'));
-        let of_node = node.map(examples).unwrap_or_default();
+        let of_node = node.map_or_default(examples);
         let of_test = examples(pattern.source());
         let mut names = [&of_test[..], &of_node].concat();
         for test in &of_test {

@@ -46,7 +46,7 @@ impl Condition {
         for text in &texts {
             let Some(expression) = ProfileExpression::parse(text) else {
                 let first = properties.iter().find(|property| is_condition(property));
-                let origin = first.map(|property| property.value.origin()).unwrap_or_default();
+                let origin = first.map_or_default(|property| property.value.origin());
                 let error =
                     Diagnostic::error("settings-profile", "this is not a valid profile expression");
                 let hint = "write names with `!`, `&` and `|`, as in `prod & (eu | us)`";

@@ -136,7 +136,7 @@ impl Pass<'_, '_> {
     }
 
     fn application_files(&self, profile: Option<&str>) -> Vec<String> {
-        let suffix = profile.map(|profile| format!("-{profile}")).unwrap_or_default();
+        let suffix = profile.map_or_default(|profile| format!("-{profile}"));
         let mut files = Vec::new();
         for location in locations(self.directory) {
             for extension in EXTENSIONS {

@@ -64,8 +64,7 @@ fn walk(
 /// the map.
 fn keys_below(current: Option<&Value>, removed: Option<&Tree>) -> Vec<Key> {
     let map = current.and_then(Value::as_map);
-    let mut keys: Vec<Key> =
-        map.map(Map::entries).unwrap_or_default().iter().map(|e| e.key).collect();
+    let mut keys: Vec<Key> = map.map_or_default(Map::entries).iter().map(|e| e.key).collect();
     if let Some(tree) = removed
         && (current.is_none() || map.is_some())
     {

@@ -124,7 +124,7 @@ fn check_explanation(inputs: &Inputs<'_>, facts: &strata_value::Value) {
 }
 
 fn check_failure(site: &Site, failure: &Failure) {
-    assert!(!failure.diagnostics.is_empty());
+    assert_ne!(failure.diagnostics, [] as [strata_diagnostics::Diagnostic; 0]);
     assert!(failure.diagnostics.iter().all(|d| d.severity == Severity::Error));
     let mut all = Diagnostics::new();
     all.extend(failure.diagnostics.clone());

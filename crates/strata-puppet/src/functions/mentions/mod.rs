@@ -9,7 +9,7 @@ mod ruby;
 use std::sync::Arc;
 
 use arcstr::ArcStr;
-use smallvec::{SmallVec, smallvec};
+use smallvec::SmallVec;
 use strata_diagnostics::Span;
 use strata_value::{Key, Value};
 
@@ -85,7 +85,7 @@ pub(crate) struct Mentions {
 /// All that some code may read, directly or not.
 pub(crate) struct Reach {
     pub inputs: Vec<Value>,
-    pub visited: SmallVec<[Arc<Mentions>; 2]>,
+    pub visited: SmallVec<Arc<Mentions>, 2>,
 }
 
 impl Mentions {
@@ -210,7 +210,7 @@ impl Evaluator<'_> {
         self.stop_recording();
 
         let inputs = Vec::with_capacity(first.variables.len() + 1);
-        let mut reach = Reach { inputs, visited: smallvec![Arc::clone(first)] };
+        let mut reach = Reach { inputs, visited: SmallVec::from([Arc::clone(first)]) };
         let mut at = 0;
         while let Some(mentions) = reach.visited.get(at).cloned() {
             at += 1;
@@ -459,7 +459,7 @@ impl Evaluator<'_> {
 
     fn text_at(&self, span: Span) -> String {
         let found = self.environment.sources.resolve(span);
-        found.map(|(file, range)| file.text()[range].to_owned()).unwrap_or_default()
+        found.map_or_default(|(file, range)| file.text()[range].to_owned())
     }
 }
 

@@ -170,7 +170,7 @@ impl Service {
         let handover = self.state.read_json::<Handover>(HANDOVER);
         self.state.directory.remove(HANDOVER)?;
         let recent = handover?.filter(|it| !is_late(&it.time, 0, Timestamp::now()));
-        Ok(recent.map(|it| it.sources).unwrap_or_default())
+        Ok(recent.map_or_default(|it| it.sources))
     }
 
     /// Leaves word for [`Self::take_over`].

@@ -73,5 +73,5 @@ pub(super) fn clients() -> Vec<String> {
 /// Returns the output. Without an answer, the agent stops as it was asked to.
 fn systemctl(arguments: &[&str]) -> String {
     let output = Command::new("systemctl").arg("--no-ask-password").args(arguments).output();
-    output.map(|it| String::from_utf8_lossy(&it.stdout).into_owned()).unwrap_or_default()
+    output.map_or_default(|it| String::from_utf8_lossy(&it.stdout).into_owned())
 }

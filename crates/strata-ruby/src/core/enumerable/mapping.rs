@@ -73,7 +73,7 @@ pub(crate) fn to_h(vm: &Vm<'_>, call: &Call<'_>) -> Result {
 
 /// Only the errors of an array name the position.
 fn to_pair(vm: &Vm<'_>, pair: Value, position: Option<usize>) -> Result<(Value, Value)> {
-    let at = || position.map(|it| format!(" at {it}")).unwrap_or_default();
+    let at = || position.map_or_default(|it| format!(" at {it}"));
     let Some(array) = vm.as_array(pair, "to_ary")? else {
         let class = match vm.type_of(pair)? {
             Type::Nil | Type::Bool if position.is_none() => vm.shown(pair)?.into(),

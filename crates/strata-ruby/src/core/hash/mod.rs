@@ -88,7 +88,7 @@ fn from_arguments(vm: &Vm<'_>, call: &Call<'_>) -> Result {
     if call.arguments.len() % 2 == 1 {
         return Err(vm.error(&ARGUMENT_ERROR, "odd number of arguments for Hash"));
     }
-    vm.hash(call.arguments.chunks_exact(2).map(|pair| (pair[0], pair[1])))
+    vm.hash(call.arguments.as_chunks::<2>().0.iter().map(|pair| (pair[0], pair[1])))
 }
 
 fn from_rows(vm: &Vm<'_>, rows: &[Value]) -> Result {

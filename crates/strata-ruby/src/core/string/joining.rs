@@ -97,7 +97,7 @@ fn repeat(vm: &Vm<'_>, call: &Call<'_>) -> Result {
         return Err(vm.error(&ARGUMENT_ERROR, "negative argument"));
     }
     let product = vm.empty_like(call.this)?;
-    for bit in (0..i64::BITS - count.leading_zeros()).rev() {
+    for bit in (0..count.cast_unsigned().bit_width()).rev() {
         vm.spend(1)?;
         vm.append_as_it_is(product, product)?;
         if (count >> bit) & 1 == 1 {

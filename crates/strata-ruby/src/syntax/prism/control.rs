@@ -101,7 +101,7 @@ impl Lowering<'_> {
     }
 
     fn jump(&mut self, jump: Jump, arguments: Option<ArgumentsNode<'_>>, span: Span) -> Kind {
-        let mut values = arguments.map(|it| self.nodes(&it.arguments())).unwrap_or_default();
+        let mut values = arguments.map_or_default(|it| self.nodes(&it.arguments()));
         let value = match &values[..] {
             [] => Kind::Nil.at(span),
             [only] if !matches!(only.kind, Kind::Splat(_)) => values.remove(0),

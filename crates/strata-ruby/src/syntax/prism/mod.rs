@@ -1,5 +1,7 @@
 //! Calls Prism, and lowers its tree.
 
+#![expect(clippy::question_mark, reason = "the last arm of `by_type` is like the others")]
+
 /// A `match` on the type of a Prism node, whose enum has only raw pointers.
 /// Each arm names its casts, and sees the result as `$it`.
 macro_rules! by_type {

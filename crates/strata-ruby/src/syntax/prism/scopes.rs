@@ -35,7 +35,7 @@ impl Scopes {
 
     /// Returns the name of each slot.
     pub(super) fn close(&mut self) -> Vec<Key> {
-        self.0.pop().map(|it| it.names).unwrap_or_default()
+        self.0.pop().map_or_default(|it| it.names)
     }
 
     /// The number of blocks between here and the file, class or method.

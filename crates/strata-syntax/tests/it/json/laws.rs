@@ -138,7 +138,7 @@ proptest! {
 #[test]
 fn depth_has_a_limit() {
     let nested = |depth: usize| format!("{}{}", "[".repeat(depth), "]".repeat(depth));
-    assert!(parse(nested(MAX_DEPTH as usize)).errors().is_empty());
+    assert_eq!(parse(nested(MAX_DEPTH as usize)).errors(), []);
     for text in [nested(MAX_DEPTH as usize + 1), nested(1_000_000), "{\"a\":".repeat(1_000_000)] {
         let document = parse(text);
         assert_eq!(document.errors().len(), 1);

@@ -104,5 +104,5 @@ fn bytes_that_are_not_utf8() {
         "a.json:1:10: error[hcl-encoding]: invalid UTF-8 (help: save the file as UTF-8)"
     );
     assert_eq!(found.len(), 2, "{found:?}");
-    assert!(parse_bytes("{\"é\": 1}".as_bytes()).errors().is_empty());
+    assert_eq!(parse_bytes("{\"é\": 1}".as_bytes()).errors(), []);
 }

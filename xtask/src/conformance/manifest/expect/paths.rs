@@ -89,6 +89,6 @@ mod tests {
         for text in ["main.hcl:3:14", "Line 3, column 14", "line 3 col 1"] {
             assert!(position(text).is_empty(), "{text}");
         }
-        assert!(!position("main.hcl:3").is_empty());
+        assert_ne!(position("main.hcl:3"), [] as [std::string::String; 0]);
     }
 }

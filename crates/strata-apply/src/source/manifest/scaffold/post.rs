@@ -65,7 +65,7 @@ struct Processed {
 
 impl Declared for Processed {
     fn claims(&self) -> Claims {
-        self.unprocessed().map(|file| file.claims()).unwrap_or_default()
+        self.unprocessed().map_or_default(|file| file.claims())
     }
 }
 

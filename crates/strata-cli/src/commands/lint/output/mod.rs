@@ -213,8 +213,7 @@ impl Findings<'_> {
             0 => format!("{partly}checked {files} without facts"),
             hosts => format!("{partly}checked {files} for {}", count(hosts, noun)),
         };
-        let since =
-            self.args.since.as_ref().map(|name| format!(" since `{name}`")).unwrap_or_default();
+        let since = self.args.since.as_ref().map_or_default(|name| format!(" since `{name}`"));
         let Some(worst) = self.all.iter().min_by_key(|finding| finding.severity) else {
             let older = match result.older {
                 0 => String::new(),

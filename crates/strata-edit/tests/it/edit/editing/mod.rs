@@ -14,7 +14,7 @@ const MAX_EDITS: usize = 8;
 /// Before each edit, this also checks the properties of valid files.
 pub(crate) fn any_file_is_edited(text: &str, edits: impl IntoIterator<Item = (usize, usize)>) {
     let mut document = Document::parse(text);
-    assert!(document.changes().is_empty());
+    assert_eq!(document.changes(), [] as [strata_edit::edit::TextEdit; 0]);
     for (what, which) in edits.into_iter().take(MAX_EDITS) {
         let targets = Target::all(&document);
         let target = &targets[which % targets.len()];

@@ -86,7 +86,7 @@ impl Change {
     fn new(choices: &[u8]) -> Self {
         let (edits, old) = choices.split_at(choices.len().min(8));
         let mut new = old.to_vec();
-        for edit in edits.chunks_exact(2) {
+        for edit in edits.as_chunks::<2>().0 {
             // The files use about this many choices.
             if let Some(choice) = new.get_mut(usize::from(edit[0]) % 50) {
                 *choice = edit[1];

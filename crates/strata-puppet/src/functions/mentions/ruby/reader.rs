@@ -107,7 +107,7 @@ impl<'r, 'p> Reader<'r, 'p> {
             Kind::Call(call) => children = self.call(node, call),
             _ => {}
         }
-        children.extend(node.code().map(Code::children).unwrap_or_default());
+        children.extend(node.code().map_or_default(Code::children));
         for child in children {
             self.visit(child);
         }
