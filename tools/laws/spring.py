@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""Law: each environment that Strata finds among Spring's files has the values that Spring Boot binds for its profiles.
+"""Law: each environment has the values that Spring Boot binds, and Strata refuses exactly what Spring Boot refuses.
 
 Case 1 is written by hand, and the others are generated. Needs `strata` and `java` on PATH, and the libraries of
 conventions/pom.xml on CLASSPATH.
@@ -7,15 +7,77 @@ conventions/pom.xml on CLASSPATH.
 
 import json
 import random
-import subprocess
 from pathlib import Path
+from typing import Any
 
-from cases import check, require, run, write
+from cases import check
+from frameworks import (
+    ENCODINGS,
+    YAML_SYNTAX_ERRORS,
+    Answer,
+    Reference,
+    compare,
+    encode,
+    environments,
+    require_equal,
+    write_files,
+)
 
-PROFILES = ["dev", "prod", "eu"]
+RESOURCES = "src/main/resources"
+PROFILES = ["dev", "prod", "eu", "on-prem"]
 CONDITIONS = [*PROFILES, "!prod", "prod & eu", "dev | eu", "dev,prod", "!(dev | eu) & prod", "default"]
 SCALARS = ["db.max-size", "db.maxSize", "db.max_size", "my-app.url", "myApp.url", "log.org", "log.org.acme", "port"]
 WORDS = ["on", "No", "0755", "089", "1_000", "1:30", "0x1F", "1.10", "true", "~", "", "2026-01-05", "y", "${a:b}"]
+
+# Further values of some keys. Each names only the keys above it, so there is no cycle.
+PLACEHOLDERS = {
+    "port": ["${PORT:8080}", "${PORT:}", "${PORT:${OTHER_PORT:80}}"],
+    "db.max-size": ["${port:1}", "${SIZE:${port:2}}"],
+    "my-app.url": ["http://host:${port}/${db.max-size:none}", "${URL:http://host:80}", "${hosts[0]:none}"],
+    "myApp.url": ["${db.maxSize:none}", "${db.${NAME:max-size}:none}", "${port:1}/${SECRET}"],
+}
+
+# Each oddity is added to the end of a YAML file.
+YAML_ENDINGS = {
+    **YAML_SYNTAX_ERRORS,
+    "repeated key": "odd: 1\nodd: 1\n",
+    "repeated section": "odd:\n  one: 1\nodd:\n  two: 2\n",
+    "repeated nested key": "odd:\n  one: 1\n  'one': 2\n",
+    "flat and nested key": "odd.one: 1\nodd:\n  one: 2\n",
+    "two spellings of a key": "odd-key: 1\noddKey: 2\n",
+    "unknown tag": "odd: !secret text\n",
+    "standard tag": "odd: !!str 0755\n",
+    "merge key": "shared: &shared {one: 1, two: 2}\nodd:\n  one: 3\n  <<: *shared\n",
+    "empty map": "odd: {}\n",
+    "empty document": "---\n# nothing\n",
+}
+PROPERTIES_ENDINGS = {
+    "repeated property": "odd=1\nodd=2\n",
+    "bad escape": "odd=C:\\users\n",
+    "needless escape": "odd=D:\\data\\logs\n",
+}
+# Each oddity is a further document, with or without a condition.
+SETTINGS = {
+    "active": {"spring.profiles.active": "eu"},
+    "include": {"spring.profiles.include": "eu"},
+    "include as a list": {"spring.profiles.include[0]": "eu"},
+    "default profile": {"spring.profiles.default": "eu"},
+    "placeholder in active": {"spring.profiles.active": "${PROFILE:dev}"},
+    "key in active": {"stage": "eu", "spring.profiles.active": "${stage}"},
+    "bad condition": {"spring.config.activate.on-profile": "prod & eu | dev"},
+    "missing import": {"spring.config.import": "classpath:missing.yml"},
+    "missing optional import": {"spring.config.import": "optional:classpath:missing.yml"},
+    "import of a directory": {"spring.config.import": "classpath:extra/"},
+    "import of a missing directory": {"spring.config.import": "classpath:missing/"},
+    "list with a hole": {"hosts[0]": "a", "hosts[2]": "c"},
+    "list without a start": {"hosts[1]": "b"},
+    "list of maps with a hole": {"users[1].name": "b"},
+    "list out of order": {"hosts[1]": "b", "hosts[0]": "a"},
+    "placeholder in a list": {"hosts[0]": "${HOST:a}", "hosts[1]": "${port:b}"},
+    "cycle of placeholders": {"one": "${two}", "two": "${one}"},
+    "escaped placeholder": {"odd": "\\\\${port}"},
+}
+ODDITIES = [*YAML_ENDINGS, *PROPERTIES_ENDINGS, *SETTINGS, *ENCODINGS, "directive", "empty file"]
 
 BY_HAND = {
     "application.properties": (
@@ -30,21 +92,22 @@ BY_HAND = {
     "config/application-eu.yaml": "a: 9\nshared.y: []\n",
 }
 
-JAVA = subprocess.Popen(
-    ["java", "-XX:TieredStopAtLevel=1", str(Path(__file__).parent / "conventions/SpringValues.java")],
-    stdin=subprocess.PIPE,
-    stdout=subprocess.PIPE,
-    text=True,
-)
+JAVA = Reference("java", "-XX:TieredStopAtLevel=1", "SpringValues.java")
+
+
+def setting_lines(is_yaml: bool, settings: dict[str, str]) -> list[str]:
+    return [f'{key}: "{value}"' if is_yaml else f"{key}={value}" for key, value in settings.items()]
 
 
 def document(rng: random.Random, is_yaml: bool, settings: dict[str, str]) -> str:
     """Writes some settings, and random others."""
-    lines = [f'{key}: "{value}"' if is_yaml else f"{key}={value}" for key, value in settings.items()]
+    lines = setting_lines(is_yaml, settings)
     keys = {uniform(key): key for key in rng.sample(SCALARS, rng.randint(1, 5))}
     roots = set()
     for key in keys.values():
         value = rng.choice(WORDS) if rng.random() < 0.2 and key != "log.org" else f"v{rng.randrange(10**6)}"
+        if key in PLACEHOLDERS and rng.random() < 0.3:
+            value = rng.choice(PLACEHOLDERS[key])
         root, _, rest = key.partition(".")
         if is_yaml and rest and root not in roots and rng.random() < 0.5:
             roots.add(root)
@@ -59,7 +122,7 @@ def document(rng: random.Random, is_yaml: bool, settings: dict[str, str]) -> str
     return "\n".join(lines) + "\n"
 
 
-def generate(rng: random.Random) -> dict[str, str]:
+def ordinary_files(rng: random.Random) -> dict[str, str]:
     stems = ["application", *(f"application-{name}" for name in [*PROFILES, "default"])]
     names = [f"{at}{stem}.{end}" for at in ["", "config/"] for stem in stems for end in ["yml", "yaml", "properties"]]
     chosen = {rng.choice(names[:3]), *rng.sample(names, rng.randint(1, 8))}
@@ -85,6 +148,54 @@ def generate(rng: random.Random) -> dict[str, str]:
     return files
 
 
+def add_oddity(rng: random.Random, oddity: str, files: dict[str, str]) -> str:
+    """Changes or adds one file, and returns its name."""
+    stem = rng.choice(["application", "application", "application-prod", "application-dev"])
+    is_yaml = oddity not in PROPERTIES_ENDINGS
+    if oddity in SETTINGS or oddity in ["empty file", "CRLF"]:
+        is_yaml = rng.random() < 0.5
+    name = f"{stem}.yml" if is_yaml else f"{stem}.properties"
+    text = files.get(name) or document(rng, is_yaml, {})
+
+    if oddity in YAML_ENDINGS:
+        text += YAML_ENDINGS[oddity]
+    elif oddity in PROPERTIES_ENDINGS:
+        text += PROPERTIES_ENDINGS[oddity]
+    elif oddity in SETTINGS:
+        settings = SETTINGS[oddity]
+        if rng.random() < 0.3:
+            settings = {"spring.config.activate.on-profile": rng.choice(PROFILES)} | settings
+        text += "---\n" if is_yaml else "#---\n"
+        text += "\n".join(setting_lines(is_yaml, settings)) + "\n"
+    elif oddity == "directive":
+        text = f"%YAML 1.1\n---\n{text}"
+    elif oddity == "empty file":
+        text = ""
+    files[name] = text
+
+    if oddity == "import of a directory":
+        files["extra/application.yml"] = document(rng, True, {})
+        files["extra/application-prod.properties"] = document(rng, False, {})
+    return name
+
+
+def generate(rng: random.Random, directory: Path) -> list[str]:
+    """Writes the files of a case, and returns the names of its oddities."""
+    if rng.getstate() == random.Random(1).getstate():
+        write_files(directory / RESOURCES, BY_HAND)
+        return []
+    files = ordinary_files(rng)
+    if rng.random() < 0.3:
+        write_files(directory / RESOURCES, files)
+        return ["no oddity"]
+    oddity = rng.choice(ODDITIES)
+    odd_file = add_oddity(rng, oddity, files)
+    write_files(directory / RESOURCES, files)
+    if oddity in ENCODINGS:
+        encode(directory / RESOURCES / odd_file, oddity)
+    return [oddity]
+
+
 def uniform(key: str) -> str:
     return "".join(letter for letter in key.lower() if letter.isalnum() or letter == ".")
 
@@ -93,50 +204,59 @@ def as_text(value: object) -> object:
     if isinstance(value, list):
         return [as_text(element) for element in value] or ""
     if isinstance(value, dict):
-        return {key: as_text(member) for key, member in value.items()}
+        return {key: as_text(member) for key, member in value.items()} or ""
     return value if isinstance(value, str) else json.dumps(value)
 
 
 def flat(values: dict[str, object], prefix: str = "") -> dict[str, object]:
     result: dict[str, object] = {}
     for key, value in values.items():
-        if isinstance(value, dict):
+        if isinstance(value, dict) and value:
             result |= flat(value, f"{prefix}{key}.")
         elif not uniform(prefix + key).startswith("spring.config.activate"):
             result[uniform(prefix + key)] = as_text(value)
     return result
 
 
-def of_spring(resources: Path, environment: str) -> dict[str, object]:
-    names = [name for name in environment.split("+") if name != "default"]
-    platform = next((name[3:] for name in names if name.startswith("on-")), "none")
-    profiles = ",".join(name for name in names if not name.startswith("on-"))
-    assert JAVA.stdin and JAVA.stdout
-    print(resources, profiles, platform, sep="\t", file=JAVA.stdin, flush=True)
-    answer = json.loads(JAVA.stdout.readline())
-    require(isinstance(answer, dict), f"Spring refuses {environment}: {answer}")
-    return flat(answer)
+def of_spring(directory: Path, environment: str) -> Answer:
+    names = environment.split("+")
+    platform = "kubernetes" if "on-kubernetes" in names else "none"
+    profiles = [name for name in names if name not in ["default", "on-kubernetes"]]
+    answer = JAVA.ask(directory / RESOURCES, ",".join(profiles), platform)
+    if answer.values:
+        # Spring leaves a placeholder that it cannot fill. Only the key `odd` has an escaped one, which looks the same.
+        answer.has_unknown = any("${" in str(value) for key, value in answer.values.items() if key != "odd")
+    return answer
 
 
-def law(rng: random.Random, directory: Path) -> list[str]:
-    is_by_hand = rng.getstate() == random.Random(1).getstate()
-    resources = directory / "src/main/resources"
-    for name, text in (BY_HAND if is_by_hand else generate(rng)).items():
-        write(resources / name, text)
-    events = []
-    for line in run(directory, "strata", "hosts").splitlines():
-        name = line.split()[0]
-        ours = flat(json.loads(run(directory, "strata", "lookup", "--all", "--node", name, "--format", "json")))
-        theirs = of_spring(resources, name)
-        for key in ours.keys() | theirs.keys():
-            own, other = ours.get(key), theirs.get(key)
-            # The type of the program's field decides whether a string with commas is a list.
-            if isinstance(other, list) and isinstance(own, str):
-                other = ",".join(other)
-            require(own == other, f"{name}: {key} is {own!r}, but {other!r} in Spring")
-        events += ["environment", *["combination"] * ("+" in name), *["import"] * ("db-prod" in line)]
+def require_same(name: str, output: str, values: Any) -> None:
+    ours = flat(json.loads(output))
+    theirs = flat(values)
+    for key, value in theirs.items():
+        # The type of the program's field decides whether a string with commas is a list.
+        if isinstance(value, list) and isinstance(ours.get(key), str):
+            theirs[key] = ",".join(map(str, value))
+    require_equal(name, ours, theirs)
+
+
+def judge(directory: Path) -> list[str]:
+    expected = {"default"}
+    for pattern in ["application-*", "config/application-*"]:
+        expected |= {path.stem.removeprefix("application-") for path in (directory / RESOURCES).glob(pattern)}
+    names = environments(directory, expected)
+    answers = {name: of_spring(directory, name) for name in names}
+    events = compare(directory, answers, require_same)
+    for name, answer in answers.items():
+        if "+" in name:
+            events.append("combination")
+        if answer.values and "db.yml" in answer.values.get("spring.config.import", ""):
+            events.append("import")
     return events
 
 
+def law(rng: random.Random, directory: Path) -> list[str]:
+    return generate(rng, directory) + judge(directory)
+
+
 if __name__ == "__main__":
-    check(law, ["environment", "combination", "import"])
+    check(law, ["same values", "refused", "unknown value", "combination", "import", *ODDITIES])
