@@ -20,7 +20,7 @@ jobs:
     timeout-minutes: 60
     container:
       # The scratch hosts are built from the packages of Debian 12, and need mounts and namespaces.
-      image: rust:1.95-bookworm
+      image: rust:1.100-bookworm
       options: --privileged
     steps:
       - uses: actions/checkout@v6
@@ -32,6 +32,9 @@ jobs:
         with: {go-version: "1.27", cache: false}
       - uses: actions/setup-node@v6
         with: {node-version: "26"}
+      - if: matrix.stages == 'conventions'
+        uses: actions/setup-java@v5
+        with: {distribution: temurin, java-version: "25"}
       - uses: mamba-org/setup-micromamba@v3
         with: {init-shell: none, micromamba-binary-path: /usr/local/bin/micromamba}
       - name: Prepare the container

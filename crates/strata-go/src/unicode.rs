@@ -3,6 +3,8 @@
 //! Go uses Unicode's simple case mappings, which map one character to one character: `ß` stays `ß`.
 //! The tables come from Rust's standard library, which may cover a newer Unicode version than Go.
 
+use unicode_properties::{GeneralCategoryGroup, UnicodeGeneralCategory as _};
+
 /// Maps a character to upper case (`unicode.ToUpper`).
 #[inline]
 pub fn to_upper(c: char) -> char {
@@ -47,9 +49,8 @@ pub fn is_print(c: char) -> bool {
     if c.is_ascii() {
         return !c.is_ascii_control();
     }
-    // Rust exposes these categories only through `escape_debug`. That escapes a combining mark at the
-    // start of a string, so put a letter first.
-    let mut bytes = [b'x'; 5];
-    let len = c.encode_utf8(&mut bytes[1..]).len();
-    str::from_utf8(&bytes[..=len]).is_ok_and(|text| text.escape_debug().nth(1) != Some('\\'))
+    !matches!(
+        c.general_category_group(),
+        GeneralCategoryGroup::Other | GeneralCategoryGroup::Separator
+    )
 }

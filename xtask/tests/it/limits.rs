@@ -110,11 +110,15 @@ fn text_after<'a>(source: &'a str, marker: &str) -> Result<&'a str, String> {
     }
 }
 
-/// Evaluates integers, `*`, `<<` and `Duration::from_secs(…)`.
+/// Evaluates integers, `*`, `<<` and durations, which count in seconds.
 fn evaluate(expression: &str) -> Option<u64> {
     let expression = expression.trim();
     if let Some(seconds) = expression.strip_prefix("Duration::from_secs(") {
         evaluate(seconds.strip_suffix(')')?)
+    } else if let Some(minutes) = expression.strip_prefix("Duration::from_mins(") {
+        Some(evaluate(minutes.strip_suffix(')')?)? * 60)
+    } else if let Some(hours) = expression.strip_prefix("Duration::from_hours(") {
+        Some(evaluate(hours.strip_suffix(')')?)? * 3600)
     } else if let Some((left, right)) = expression.rsplit_once("<<") {
         Some(evaluate(left)? << evaluate(right)?)
     } else if let Some((left, right)) = expression.rsplit_once('*') {
