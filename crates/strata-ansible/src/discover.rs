@@ -115,7 +115,10 @@ impl<'s> Candidates<'s> {
             return false;
         }
         let Some(text) = self.text(file) else { return false };
-        let is_script = text.starts_with("#!") && text.contains("--list");
+        // A script that asks Ansible for the list is no source of it.
+        let is_script = text.starts_with("#!")
+            && text.contains("--list")
+            && !text.contains("ansible-inventory");
         let is_plugin = is_yaml(file) && text.lines().any(|line| line.starts_with("plugin:"));
         let is_encrypted =
             text.starts_with("$ANSIBLE_VAULT") && ["hosts", "inventory"].contains(&stem);

@@ -57,7 +57,7 @@ pub use lint::Findings;
 pub use plays::{ScopeId, assignments};
 pub use project::{Host, Layout, Project};
 pub use reach::{BrokenReference, FileReach, FileRole, Reach};
-pub use run::{Line, RenderedFile, Run, RunChanges, RunInputs, TaskFailure};
+pub use run::{EvaluatedTask, Line, RenderedFile, Run, RunChanges, RunInputs, TaskFailure};
 pub use shared::SharedChanges;
 pub use values::{Answer, Flaw, Selection, Values, Variant};
 pub use vault::Vault;

@@ -104,7 +104,7 @@ fn facts_in(file: &Path) -> Result<Map, Diagnostics> {
     let facts = json::parse(&text).ok().and_then(|value| unwrapped(&value));
     facts.ok_or_else(|| {
         Diagnostic::error(
-            "facts-invalid",
+            "facts-syntax",
             format!("`{}` is no JSON object with facts", file.slashed()),
         )
         .hint("pass the directory of the cache `jsonfile`, or that of `ansible -m setup --tree`")

@@ -18,6 +18,7 @@ use strata_value::{Key, Value};
 use crate::layers::{Layer, Level, Segment};
 pub(crate) use playbooks::read;
 pub(crate) use steps::{Action, Step};
+pub(crate) use tasks::arguments_of;
 pub use tasks::assignments;
 
 /// All plays of a project. A playbook that several others import has its plays only once.

@@ -434,7 +434,7 @@ fn paths_beside_action(task: &Value) -> Vec<Value> {
 }
 
 /// Returns the arguments of a module as a map, also if they are a string such as `src=a dest={{ b }}`.
-fn arguments_of(written: &Value, more: Option<&Value>) -> Value {
+pub(crate) fn arguments_of(written: &Value, more: Option<&Value>) -> Value {
     let mut entries: Vec<Entry> =
         more.and_then(Value::as_map).into_iter().flatten().cloned().collect();
     entries.extend(written.as_map().into_iter().flatten().cloned());

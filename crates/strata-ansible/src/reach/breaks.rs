@@ -28,11 +28,11 @@ pub struct BrokenReference {
 impl Reach<'_> {
     /// Lists the references that some run needs, and that were not broken in the `old` state.
     pub fn references_broken_since(&self, old: &Reach<'_>) -> Vec<BrokenReference> {
-        let missing = self.missing();
+        let missing = self.missing(Some(old));
         if missing.is_empty() {
             return Vec::new();
         }
-        let before = old.missing();
+        let before = old.missing(None);
         // A task may move to another file, and still lack the same thing.
         let mut known: HashSet<_> =
             before.iter().map(|(_, it)| (it.noun, it.name.clone())).collect();
@@ -78,13 +78,13 @@ impl Reach<'_> {
     }
 
     /// Lists all broken references, each with its play.
-    fn missing(&self) -> Vec<(usize, Missing)> {
+    fn missing(&self, old: Option<&Reach<'_>>) -> Vec<(usize, Missing)> {
         let mut all = Vec::new();
         for (position, play) in self.project.plays.all.iter().enumerate() {
             let mut own = play.effects.missing.clone();
             for step in play.effects.steps.iter().filter(|step| !step.keywords.ignores_errors) {
                 own.extend(self.missing_source(play, step));
-                own.extend(self.missing_handlers(play, step));
+                own.extend(self.missing_handlers(play, step, old));
             }
             all.extend(own.into_iter().map(|missing| (position, missing)));
         }
@@ -102,7 +102,7 @@ impl Reach<'_> {
         (!exists).then(|| missing_in(step, noun, name, places))
     }
 
-    fn missing_handlers(&self, play: &Play, step: &Step) -> Vec<Missing> {
+    fn missing_handlers(&self, play: &Play, step: &Step, old: Option<&Reach<'_>>) -> Vec<Missing> {
         let effects = &play.effects;
         let mut missing = Vec::new();
         for name in &step.keywords.notify {
@@ -111,7 +111,8 @@ impl Reach<'_> {
                 .handlers
                 .iter()
                 .any(|handler| handler == text || is_template(handler) && fits(handler, text))
-                && effects.absent_roles.is_empty()
+                && (effects.absent_roles.is_empty()
+                    || old.is_some_and(|old| old.had_handler(play, text)))
                 && !effects.uses.iter().any(|used| matches!(used.target, Target::Role(_)))
                 && !self.project.config.allows_missing_handlers
             {
@@ -119,6 +120,20 @@ impl Reach<'_> {
             }
         }
         missing
+    }
+
+    /// Whether this state defines a handler itself for a play of a later one, beside the same absent roles.
+    fn had_handler(&self, later: &Play, name: &str) -> bool {
+        let mut plays = self
+            .project
+            .plays
+            .all
+            .iter()
+            .filter(|play| play.playbook == later.playbook && play.pattern == later.pattern);
+        plays.any(|play| {
+            play.effects.handlers.iter().any(|handler| handler == name)
+                && play.effects.absent_roles == later.effects.absent_roles
+        })
     }
 
     /// Whether any host may come to a reference.

@@ -4,11 +4,11 @@ use std::collections::BTreeSet;
 use std::hash::{DefaultHasher, Hash as _, Hasher as _};
 use std::sync::{Arc, PoisonError};
 
-use hashbrown::HashSet;
+use hashbrown::{HashMap, HashSet};
 use strata_files::{DiffSide, OldAndNew};
 use strata_value::{Key, Value};
 
-use super::{RenderedFile, Run, TaskFailure};
+use super::{EvaluatedTask, Interest, RenderedFile, Run, TaskFailure};
 use crate::changes::changed_input;
 use crate::jinja::{Mentions, is_template};
 use crate::lookups::places_of;
@@ -22,6 +22,8 @@ use crate::values::Values;
 pub(crate) struct Summary {
     /// The same in two states if the task and those around it are.
     identity: u64,
+    /// The same in two states if the task itself is written alike.
+    text: u64,
     mentions: Vec<Arc<Mentions>>,
     /// The identity of its template, its file or its directory.
     source: Option<String>,
@@ -45,8 +47,34 @@ pub struct RunInputs<'i> {
 pub struct RunChanges {
     /// The files of the tasks that the change may reach.
     pub files: OldAndNew<Vec<RenderedFile>>,
+    /// The other tasks that only one state has written that way, in the roles that both have.
+    pub tasks: OldAndNew<Vec<EvaluatedTask>>,
     /// The certain failures that only the new state has.
     pub failures: Vec<TaskFailure>,
+}
+
+/// The tasks of one host in one state, before any is evaluated.
+#[derive(Default)]
+struct WrittenTasks<'p> {
+    /// How often it has the tasks with each identity. It may use one role several times.
+    uses: HashMap<u64, usize>,
+    texts: HashSet<u64>,
+    /// `None` stands for the plays' own tasks.
+    roles: HashSet<Option<&'p str>>,
+}
+
+impl<'p> WrittenTasks<'p> {
+    fn of(project: &'p Project, values: &Values) -> Self {
+        let mut tasks = Self::default();
+        for (scope, step) in project.steps_of(values) {
+            let play = &project.plays.all[scope.play];
+            let summary = project.summary(play, step);
+            *tasks.uses.entry(summary.identity).or_default() += 1;
+            tasks.texts.insert(summary.text);
+            tasks.roles.insert(play.scopes[step.scope].role.as_deref());
+        }
+        tasks
+    }
 }
 
 impl RunChanges {
@@ -59,7 +87,7 @@ impl RunChanges {
     ) -> Self {
         let projects = sides.map(|reach| reach.project);
         let Some(old) = old else {
-            let mut failures = projects.new.run_steps(new, &[], &|_, _| true).failures;
+            let mut failures = projects.new.run_steps(new, &[], &|_, _| Interest::Effects).failures;
             // Any other failure is as likely to be one of all hosts.
             failures.retain(|it| {
                 (it.undefined.is_some() || !it.places.is_empty()) && is_certain(it, &[], sides)
@@ -67,19 +95,26 @@ impl RunChanges {
             return Self { failures, ..Self::default() };
         };
         let values = OldAndNew { old, new };
-        let identities = OldAndNew::from_fn(|side| {
-            let project = projects[side];
-            let steps = project.steps_of(values[side]).into_iter();
-            let summaries =
-                steps.map(|(scope, step)| project.summary(&project.plays.all[scope.play], step));
-            summaries.map(|summary| summary.identity).collect::<HashSet<_>>()
-        });
+        let written = OldAndNew::from_fn(|side| WrittenTasks::of(projects[side], values[side]));
         let is_gone = |key: &Key| new.keys.binary_search_by(|other| other.cmp_text(*key)).is_err();
         let removed: Vec<_> = old.keys.iter().copied().filter(is_gone).collect();
         let run_on = |side: DiffSide, removed: &[Key]| -> Run {
             projects[side].run_steps(values[side], removed, &|play, step| {
                 let summary = projects[side].summary(play, step);
-                !identities[side.other()].contains(&summary.identity) || summary.reads(inputs)
+                let (own, other) = (&written[side], &written[side.other()]);
+                let role = play.scopes[step.scope].role.as_deref();
+                if step.action == Action::Other
+                    && other.roles.contains(&role)
+                    && !other.texts.contains(&summary.text)
+                {
+                    Interest::Arguments
+                } else if own.uses.get(&summary.identity) != other.uses.get(&summary.identity)
+                    || summary.reads(inputs)
+                {
+                    Interest::Effects
+                } else {
+                    Interest::Nothing
+                }
             })
         };
         let (before, after) = (run_on(DiffSide::Old, &[]), run_on(DiffSide::New, &removed));
@@ -88,7 +123,8 @@ impl RunChanges {
             before.failures.iter().all(|known| known.message != failure.message)
                 && is_certain(failure, &removed, sides)
         });
-        Self { files: OldAndNew { old: before.files, new: after.files }, failures }
+        let tasks = OldAndNew { old: before.tasks, new: after.tasks };
+        Self { files: OldAndNew { old: before.files, new: after.files }, tasks, failures }
     }
 }
 
@@ -122,6 +158,8 @@ impl Project {
         step.summary.get_or_init(|| {
             let mut hasher = DefaultHasher::new();
             let mut mentions = Vec::new();
+            step.task.hash(&mut hasher);
+            let text = hasher.finish();
             (&play.playbook, &play.scopes[step.scope].role).hash(&mut hasher);
             for link in step.chain() {
                 (&link.action, &link.task, &link.arguments).hash(&mut hasher);
@@ -166,7 +204,7 @@ impl Project {
             // Both states must agree on whether they run the task.
             (&source, is_open).hash(&mut hasher);
             let source = source.map(|file| self.layers.store.files.identity(&file));
-            Summary { identity: hasher.finish(), mentions, source, is_open }
+            Summary { identity: hasher.finish(), text, mentions, source, is_open }
         })
     }
 

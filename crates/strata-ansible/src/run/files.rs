@@ -9,8 +9,8 @@ use strata_value::{Key, Map, Marks, Value};
 use super::context::without_top;
 use super::lines::{Line, add_new, lines_of};
 use super::{TaskFailure, Turn, Walk};
-use crate::discover::{file_name, files_below};
-use crate::jinja::{Failure, Page, Piece, Syntax, TemplateFile, is_template};
+use crate::discover::{file_name, files_below, is_jinja};
+use crate::jinja::{Page, Piece, Syntax, TemplateFile, is_template};
 use crate::lookups::places_of;
 use crate::plays::{Action, ScopeId, member};
 use crate::store::span;
@@ -169,9 +169,11 @@ impl Walk<'_> {
                 .get(*position)
                 .filter(|piece| *piece.file == *store.files.display(source));
             let place = self.project.span_of_line(source, piece.map_or(1, |piece| piece.line));
-            // The check of the changed files has a syntax error already.
-            if !matches!(failure, Failure::Error(message, _) if message.starts_with("invalid Jinja"))
-            {
+            // The check of the changed files has a syntax error already, if it can tell that this is a template.
+            let is_computed =
+                step.source().and_then(|(name, _)| name.as_str()).is_some_and(is_template);
+            let is_checked = is_jinja(source) || !is_computed;
+            if !is_checked || self.project.error_in_template(source).is_none() {
                 self.fail(failure, place, turn);
             }
         }
@@ -236,7 +238,7 @@ impl Walk<'_> {
         self.known(member(&self.step.arguments, name)?, turn)
     }
 
-    fn known(&self, written: &Value, turn: &Turn) -> Option<Value> {
+    pub(super) fn known(&self, written: &Value, turn: &Turn) -> Option<Value> {
         let context = self.context(self.step, turn);
         let (value, is_secret) =
             self.with_evaluator(&context, |it| it.watching(|| it.evaluate(written)));
@@ -287,7 +289,7 @@ impl Walk<'_> {
     }
 
     /// Adds the variables of the host behind a loop's item, or behind one of the task's own `vars`.
-    fn add_indirect_inputs(&self, names: &mut Vec<String>, turn: &Turn) {
+    pub(super) fn add_indirect_inputs(&self, names: &mut Vec<String>, turn: &Turn) {
         let mut next = 0;
         while let Some(name) = names.get(next).cloned() {
             next += 1;

@@ -6,6 +6,7 @@ mod compare;
 mod context;
 mod files;
 mod lines;
+mod tasks;
 
 use strata_diagnostics::Span;
 use strata_value::{Key, Value};
@@ -22,6 +23,7 @@ pub(crate) use context::TaskContext;
 use context::{Item, LoopVariable};
 pub use files::RenderedFile;
 pub use lines::Line;
+pub use tasks::EvaluatedTask;
 
 /// The most times that one task runs on a host. A longer loop is unknown.
 const MAX_TURNS: usize = 5_000;
@@ -31,6 +33,8 @@ const MAX_TURNS: usize = 5_000;
 pub struct Run {
     /// In the order of the tasks.
     pub files: Vec<RenderedFile>,
+    /// The other tasks that were asked for, in their order.
+    pub tasks: Vec<EvaluatedTask>,
     /// The ways in which tasks fail.
     pub failures: Vec<TaskFailure>,
 }
@@ -52,6 +56,16 @@ pub struct TaskFailure {
     scope: ScopeId,
 }
 
+/// What a run wants to know about a task.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Interest {
+    Nothing,
+    /// Its files and failures.
+    Effects,
+    /// Its arguments too.
+    Arguments,
+}
+
 /// One task on its way through the includes around it.
 struct Walk<'w> {
     project: &'w Project,
@@ -63,6 +77,8 @@ struct Walk<'w> {
     /// The variables that only an older state has.
     removed: &'w [Key],
     turns: usize,
+    /// The turns so far, if the task's arguments are wanted.
+    evaluated: Option<Vec<EvaluatedTask>>,
     run: &'w mut Run,
 }
 
@@ -79,8 +95,9 @@ struct Turn {
 impl Project {
     /// Renders the files that the tasks `template` and `copy` give a host.
     pub fn run(&self, values: &Values) -> Run {
-        self.run_steps(values, &[], &|_, step| {
-            matches!(step.action, Action::Template | Action::Copy)
+        self.run_steps(values, &[], &|_, step| match step.action {
+            Action::Template | Action::Copy => Interest::Effects,
+            _ => Interest::Nothing,
         })
     }
 
@@ -88,13 +105,14 @@ impl Project {
         &self,
         values: &Values,
         removed: &[Key],
-        is_wanted: &dyn Fn(&Play, &Step) -> bool,
+        interest_in: &dyn Fn(&Play, &Step) -> Interest,
     ) -> Run {
         let mut run = Run::default();
         let mut stack = None;
         for (scope, step) in self.steps_of(values) {
             let play = &self.plays.all[scope.play];
-            if !is_wanted(play, step) {
+            let interest = interest_in(play, step);
+            if interest == Interest::Nothing {
                 continue;
             }
             stack.take_if(|(position, _)| *position != scope.play);
@@ -102,8 +120,21 @@ impl Project {
                 (scope.play, Stack::of_play(self, &self.hosts()[values.host], scope.play))
             });
             let turn = Turn { doubt: step.keywords.doubt.map(str::to_owned), ..Turn::default() };
-            Walk { project: self, play, stack, step, scope, removed, turns: 0, run: &mut run }
-                .enter(&step.chain(), &turn);
+            let evaluated = (interest == Interest::Arguments).then(Vec::new);
+            let mut walk = Walk {
+                project: self,
+                play,
+                stack,
+                step,
+                scope,
+                removed,
+                turns: 0,
+                evaluated,
+                run: &mut run,
+            };
+            walk.enter(&step.chain(), &turn);
+            let task = walk.evaluated.and_then(EvaluatedTask::of_turns);
+            run.tasks.extend(task);
         }
         run
     }
@@ -249,6 +280,9 @@ impl Walk<'_> {
         }
         if matches!(step.action, Action::Template | Action::Copy) && !step.keywords.is_delegated {
             self.write(turn);
+        } else if self.evaluated.is_some() {
+            let task = self.evaluate_task(turn);
+            self.evaluated.get_or_insert_default().push(task);
         }
     }
 
@@ -300,13 +334,16 @@ impl Walk<'_> {
     }
 }
 
-/// Whether a key of a task is its module, or `args`.
+/// Whether a key of a task is its module, or `args`, and a failure in it stops the task.
 fn has_arguments(key: Key) -> bool {
+    let name = key.as_str().unwrap_or_default();
+    // `debug` and `assert` go on after some failures, and are often there to find them.
+    !is_keyword(name) && !["assert", "debug", "fail"].iter().any(|module| name.ends_with(module))
+}
+
+fn is_keyword(name: &str) -> bool {
     const KEYWORDS: &str = "async become become_method become_user changed_when check_mode connection delay \
         delegate_to environment failed_when ignore_errors listen loop loop_control name no_log notify poll register \
         remote_user retries run_once tags until vars when";
-    let name = key.as_str().unwrap_or_default();
-    // `debug` and `assert` go on after some failures, and are often there to find them.
-    let is_lenient = ["assert", "debug", "fail"].iter().any(|module| name.ends_with(module));
-    !name.starts_with("with_") && !is_lenient && !KEYWORDS.split(' ').any(|keyword| keyword == name)
+    name.starts_with("with_") || KEYWORDS.split(' ').any(|keyword| keyword == name)
 }

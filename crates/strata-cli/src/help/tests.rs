@@ -119,10 +119,12 @@ const SHARED: &str = "\
 --environmentpath DIR
 --exclude GLOB
 --explain
+--extra-vars -e VARS
 --fact NAME=VALUE
 --facts -f PATH
 --fail-on KIND
 --file FILE
+--forget ID
 --format FORMAT
 --from FORMAT | URL
 --global-config FILE
@@ -146,6 +148,7 @@ const SHARED: &str = "\
 --open
 --out-dir DIR
 --play FILE[:LINE]
+--prune
 --query QUERY
 --quiet -q
 --read-env
@@ -168,6 +171,7 @@ const SHARED: &str = "\
 --to FORMAT | URL
 --var NAME=EXPR
 --var-file FILE
+--vault-password-file FILE
 --verbose -v
 --wait SECONDS
 --where EXPR

@@ -350,7 +350,8 @@ fn a_path_changes_its_kind_unless_somebody_has_changed_it() {
 #[test]
 fn forgetting_a_directory_keeps_its_contents() {
     let inner = ("file.y", r#"path = "/srv/t/x/y"; content = "y""#);
-    let host = after_change(Host::folder(), &[KEPT, inner], &[KEPT]);
+    let outer = ("directory.x", r#"path = "/srv/t/x""#);
+    let host = after_change(Host::folder(), &[KEPT, outer, inner], &[KEPT]);
     run(&host, "apply", &["--prune", "--forget", "/srv/t/x/"]).exits(0);
     assert!(host.exists("/srv/t/x/y"));
 }

@@ -120,3 +120,52 @@ fn a_search_lists_the_readers_of_a_variable() {
     let Some(site) = ansible(&[], "") else { return };
     site.says(0, "strata search proxy_port", &format!("proxy_port  {TEMPLATE}:2"));
 }
+
+#[test]
+fn an_edited_task_shows_its_arguments_on_each_host() {
+    let task = r#"- {name: Open the port, ufw: {port: "{{ proxy_port }}", rule: limit}}"#;
+    let Some(site) = ansible(&[], &format!("echo '{task}' >>{TASKS}")) else { return };
+    let text =
+        site.expect(4, &format!("sed -i 's/proxy_port /proxy_port + 1 /' {TASKS}; strata diff"));
+    for wanted in ["Task[Open the port]", "443 → 444", "8080 → 8081"] {
+        assert!(text.contains(wanted), "{text}");
+    }
+    let narrow = format!("sed -i 's/ufw:/when: proxy_port == 443, ufw:/' {TASKS}");
+    let text = site.expect(4, &format!("git checkout -q .; {narrow}; strata diff --node test1"));
+    assert!(text.contains("Task[Open the port]  no longer managed"), "{text}");
+    let hide = format!("sed -i 's/limit}}/{SECRET}}}, no_log: true/' {TASKS}");
+    let text = site.expect(4, &format!("git checkout -q .; {hide}; strata diff"));
+    assert!(text.contains("Task[Open the port]") && !text.contains(SECRET), "{text}");
+}
+
+#[test]
+fn another_use_of_a_role_shows_its_file() {
+    let script = format!(
+        r#"echo '- copy: {{content: a, dest: "/etc/{{{{ site }}}}"}}' >>{TASKS}
+        sed -i 's/- proxy/- {{role: proxy, vars: {{site: one}}}}/' web.yml"#
+    );
+    let Some(site) = ansible(&[], &script) else { return };
+    let change = r"sed -i 's/one}}/&\n    - {role: proxy, vars: {site: two}}/' web.yml";
+    site.says(4, &format!("{change}; strata diff"), "+ File[/etc/two]");
+}
+
+#[test]
+fn an_absent_role_does_not_excuse_a_renamed_handler() {
+    let script = format!(
+        r"sed -i '1s/$/\n  notify: reload/' {TASKS}; sed -i 's/- proxy/- proxy\n    - acme.ntp/' web.yml
+        mkdir -p roles/proxy/handlers; echo '- {{name: reload, command: a}}' >roles/proxy/handlers/main.yml"
+    );
+    let Some(site) = ansible(&[], &script) else { return };
+    let gate =
+        "sed -i s/reload/Reload/ roles/proxy/handlers/main.yml; strata diff --fail-on errors";
+    site.says(4, gate, "the handler `reload` does not exist");
+}
+
+#[test]
+fn the_gate_stops_broken_jinja_behind_a_computed_name() {
+    let task = r#"- template: {src: "{{ name | default(\"a\") }}.conf", dest: /etc/a}"#;
+    let script = format!("echo '{task}' >>{TASKS}; echo text >roles/proxy/templates/a.conf");
+    let Some(site) = ansible(&[], &script) else { return };
+    let gate = "echo '{% if a %}' >>roles/proxy/templates/a.conf; strata diff --fail-on errors";
+    site.says(4, gate, "invalid Jinja");
+}

@@ -16,7 +16,7 @@ use strata_value::{Key, Value};
 use super::{HostChanges, Side};
 use crate::fleet::distinct_files;
 
-const FORMS: Forms = Forms { has_secret: Value::contains_marks, plain: Value::clone };
+pub(super) const FORMS: Forms = Forms { has_secret: Value::contains_marks, plain: Value::clone };
 
 pub(super) struct RunComparison<'c, 'f> {
     pub sides: &'c OldAndNew<Side<'f>>,
@@ -54,6 +54,7 @@ impl RunComparison<'_, '_> {
 
         let comparison = FileComparison { all: self, keys: &keys, causes: &found.changes };
         let mut changes = comparison.compare(run.files.map(distinct_files));
+        changes.extend(self.compare_tasks(run.tasks, &found.changes));
         // An error in a value is among the changes of the variables.
         if !found.changes.iter().any(Change::fails) {
             changes

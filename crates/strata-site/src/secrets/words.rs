@@ -65,12 +65,14 @@ const MIN_TOKEN_BYTES: usize = 20;
 /// This is for text that a message quotes without knowing its values, such as an excerpt or a comment.
 pub fn suggests_secret(text: &str) -> bool {
     let text = text.to_ascii_lowercase();
+    let mut previous = "";
     for word in text.split(|c: char| !c.is_ascii_alphabetic()) {
-        if ends_with_one_of(singular(word), &SECRET_ENDINGS)
-            || ends_with_one_of(singular(word), &VAGUE_ENDINGS)
-        {
+        let is_suspect = ends_with_one_of(singular(word), &SECRET_ENDINGS)
+            || ends_with_one_of(singular(word), &VAGUE_ENDINGS);
+        if is_suspect && !ends_with_one_of(&format!("{previous}{word}"), &HARMLESS_ENDINGS) {
             return true;
         }
+        previous = word;
     }
     SECRET_WORDS.iter().any(|word| text.contains(word))
 }

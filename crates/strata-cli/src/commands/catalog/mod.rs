@@ -30,7 +30,7 @@ use crate::output;
 use crate::report::{Failure, Report, Status, one_line};
 use crate::terminal::{Lines, Screen, unless_unread};
 
-/// Show the resources that Puppet code or a layered project gives a host, or the files of Ansible
+/// Show the resources or files that a host gets
 ///
 /// Evaluates the code and its templates, and applies nothing. A value that only a server can compute
 /// is shown as «the reason», and a resource that depends on one as `maybe`. It needs no private key, and
