@@ -54,7 +54,8 @@ CONTENTS = {
     "string as the root": "a=1\n",
     "directive": "%YAML 1.1\n---\na: 1\n",
 }
-ODDITIES = [*ENDINGS, *CONTENTS, *ENCODINGS]
+# Helm reads some files in UTF-16BE, because it happens to cut them at the right byte. Strata refuses them all.
+ODDITIES = [*ENDINGS, *CONTENTS, *(name for name in ENCODINGS if name != "UTF-16BE")]
 
 RULES: list[object] = [
     {"type": "object"},

@@ -3,6 +3,9 @@
 
 Case 1 is written by hand, and the others are generated. Needs `strata` and `java` on PATH, and the libraries of
 conventions/pom.xml on CLASSPATH.
+
+Two things depend on the program, and are not generated. Strata keeps both spellings of a key in one document, since a map
+gets both. It calls a cycle of placeholders unknown, since a variable of the environment may break it.
 """
 
 import json
@@ -44,7 +47,6 @@ YAML_ENDINGS = {
     "repeated section": "odd:\n  one: 1\nodd:\n  two: 2\n",
     "repeated nested key": "odd:\n  one: 1\n  'one': 2\n",
     "flat and nested key": "odd.one: 1\nodd:\n  one: 2\n",
-    "two spellings of a key": "odd-key: 1\noddKey: 2\n",
     "unknown tag": "odd: !secret text\n",
     "standard tag": "odd: !!str 0755\n",
     "merge key": "shared: &shared {one: 1, two: 2}\nodd:\n  one: 3\n  <<: *shared\n",
@@ -74,7 +76,6 @@ SETTINGS = {
     "list of maps with a hole": {"users[1].name": "b"},
     "list out of order": {"hosts[1]": "b", "hosts[0]": "a"},
     "placeholder in a list": {"hosts[0]": "${HOST:a}", "hosts[1]": "${port:b}"},
-    "cycle of placeholders": {"one": "${two}", "two": "${one}"},
     "escaped placeholder": {"odd": "\\\\${port}"},
 }
 ODDITIES = [*YAML_ENDINGS, *PROPERTIES_ENDINGS, *SETTINGS, *ENCODINGS, "directive", "empty file"]
@@ -218,20 +219,25 @@ def flat(values: dict[str, object], prefix: str = "") -> dict[str, object]:
     return result
 
 
+def is_unknown(key: str, value: object) -> bool:
+    """Spring leaves a placeholder that it cannot fill. Only the key `odd` has an escaped one, which looks the same."""
+    return "${" in str(value) and key != "odd"
+
+
 def of_spring(directory: Path, environment: str) -> Answer:
     names = environment.split("+")
     platform = "kubernetes" if "on-kubernetes" in names else "none"
     profiles = [name for name in names if name not in ["default", "on-kubernetes"]]
     answer = JAVA.ask(directory / RESOURCES, ",".join(profiles), platform)
     if answer.values:
-        # Spring leaves a placeholder that it cannot fill. Only the key `odd` has an escaped one, which looks the same.
-        answer.has_unknown = any("${" in str(value) for key, value in answer.values.items() if key != "odd")
+        answer.has_unknown = any(is_unknown(key, value) for key, value in answer.values.items())
     return answer
 
 
 def require_same(name: str, output: str, values: Any) -> None:
     ours = flat(json.loads(output))
-    theirs = flat(values)
+    # A script does not get an unknown value.
+    theirs = {key: value for key, value in flat(values).items() if not is_unknown(key, value)}
     for key, value in theirs.items():
         # The type of the program's field decides whether a string with commas is a list.
         if isinstance(value, list) and isinstance(ours.get(key), str):

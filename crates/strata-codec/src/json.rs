@@ -27,11 +27,17 @@ pub enum Mode {
     Exact,
     /// Also accepts comments (`// …`, `/* … */`) and unknown escapes, as Ruby does.
     Ruby,
-    /// Like [`Mode::Ruby`], and also accepts trailing commas.
+    /// Like [`Mode::Strict`], and also accepts comments and trailing commas, as .NET does.
     Lenient,
 }
 
 impl Mode {
+    /// Returns the mode for a file of settings: [`Self::Lenient`] for ASP.NET's, and else [`Self::Strict`].
+    pub fn for_name(path: &str) -> Self {
+        let name = path.rsplit('/').next().unwrap_or(path).to_ascii_lowercase();
+        if name.starts_with("appsettings") { Self::Lenient } else { Self::Strict }
+    }
+
     const fn is_strict(self) -> bool {
         matches!(self, Self::Strict | Self::Exact)
     }
@@ -40,7 +46,7 @@ impl Mode {
         Extensions {
             // The strict modes recognize comments too, so that the error can name them.
             comments: true,
-            unknown_escapes: !self.is_strict(),
+            unknown_escapes: self == Self::Ruby,
             trailing_commas: self == Self::Lenient,
             ..Extensions::default()
         }
@@ -58,31 +64,13 @@ pub fn read(file: &SourceFile, mode: Mode, limits: &Limits) -> Result<Document, 
     if is_exact { document.without_warnings() } else { Ok(document) }
 }
 
-/// Like [`Mode::Lenient`], but gives the values that [`Flavor::Core`](crate::yaml::Flavor::Core) does.
-///
-/// Decimals are exact, and a file without a value is null.
-pub fn read_like_yaml(file: &SourceFile, limits: &Limits) -> Result<Document, Diagnostics> {
-    if is_blank(file.text()) {
-        let (warnings, comments) = Default::default();
-        return Ok(Document { value: Value::NULL, documents: 0, warnings, comments });
-    }
-    document(Source::new(file), Mode::Lenient, true, limits).map_err(|e| Diagnostics::from(*e))
-}
-
-/// Whether a text has only white space and comments.
-fn is_blank(text: &str) -> bool {
-    let mut rest = text.trim_start();
-    loop {
-        let after_comment = match (rest.strip_prefix("//"), rest.strip_prefix("/*")) {
-            (Some(line), _) => Some(line.split_once('\n').map_or("", |it| it.1)),
-            (_, Some(block)) => block.split_once("*/").map(|it| it.1),
-            _ => None,
-        };
-        match after_comment {
-            Some(after) => rest = after.trim_start(),
-            None => return rest.is_empty(),
-        }
-    }
+/// Like [`read`], but decimals are exact, as in [`Flavor::Core`](crate::yaml::Flavor::Core).
+pub fn read_like_yaml(
+    file: &SourceFile,
+    mode: Mode,
+    limits: &Limits,
+) -> Result<Document, Diagnostics> {
+    document(Source::new(file), mode, true, limits).map_err(|e| Diagnostics::from(*e))
 }
 
 fn document(

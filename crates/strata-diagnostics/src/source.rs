@@ -210,6 +210,15 @@ impl SourceFile {
         }
     }
 
+    /// Returns a part of the file as a file of its own, whose spans point into the whole file.
+    ///
+    /// `text` stands for the bytes from the offset `start` on.
+    #[must_use]
+    pub fn part(&self, start: usize, text: &str) -> Self {
+        let base = self.span(start..start).start;
+        Self { base, is_private: self.is_private, ..Self::without_place(&self.name, text.into()) }
+    }
+
     /// Returns the name used in messages.
     pub fn name(&self) -> &str {
         &self.name

@@ -6,7 +6,7 @@ use strata_site::model::HostId;
 use strata_value::{Key, Map, Value};
 
 use crate::Convention;
-use crate::conventions::{convention_of, key_in};
+use crate::conventions::{convention_of, helm, key_in};
 
 /// What one file has at a path.
 struct Written {
@@ -58,7 +58,8 @@ pub(crate) fn reports_on_plain_files(
         .result(host)
         .as_ref()
         .map(|values| written(values, &key_in(fleet, host, values, key)).value);
-    let merges_lists = convention_of(fleet, host) == Some(Convention::AspNet);
+    let convention = convention_of(fleet, host);
+    let merges_lists = convention == Some(Convention::AspNet);
     let can_merge = |value: &Value| is_map(value) || merges_lists && value.as_seq().is_some();
     let mut reports = Vec::new();
     let mut is_replaced = false;
@@ -68,6 +69,12 @@ pub(crate) fn reports_on_plain_files(
         let layer = &fleet.table.layers[*id];
         let Written { value, replaces } =
             written(&layer.values, &key_in(fleet, host, &layer.values, key));
+        // Helm fills in the defaults of its chart last, so only what the result has can replace them.
+        if convention == Some(Convention::Helm)
+            && helm::chart_of(&layer.file, &*fleet.files).is_some()
+        {
+            is_replaced = false;
+        }
         let outcome = match (value, layer.errors.iter().next()) {
             (_, Some(error)) => Outcome::Failed(error.message.clone()),
             (None, _) if layer.values.is_empty() => Outcome::NoKeys,

@@ -1,14 +1,16 @@
 //! Finds a site of plain settings: the environments that the site file lists, or else the first directory with a guess.
 
+use std::path::Path;
 use std::sync::Arc;
 
 use strata_diagnostics::Diagnostics;
+use strata_files::path::{self, PathExt as _};
 use strata_repository::settings::{KindSettings, SettingsReader};
-use strata_repository::{FoundSite, Kind, Search, TreeOptions, Usage};
+use strata_repository::{FoundSite, Kind, Search, TreeOptions, Usage, disk};
 
 use crate::ABOUT;
-use crate::environments::PlainSite;
-use crate::environments::guess::Base;
+use crate::environments::guess::{Base, has_helmfile};
+use crate::environments::{PlainSite, helmfile};
 use crate::settings::EnvironmentTables;
 
 /// The kind of plain settings.
@@ -33,6 +35,11 @@ impl Kind for SettingsKind {
         Arc::new(EnvironmentTables::read(reader))
     }
 
+    fn hint_for_init(&self, directory: &Path) -> Option<String> {
+        let directory = path::join(".", &directory.slashed());
+        has_helmfile(&*disk(), &directory).then(|| helmfile::HINT.to_owned())
+    }
+
     fn find(
         &self,
         search: &Search<'_>,
@@ -45,6 +52,8 @@ impl Kind for SettingsKind {
         let mut found = None;
         for directory in search.directories() {
             let mut site = PlainSite::new(&directory, Vec::new());
+            site.is_stacked =
+                search.settings.of_kind::<EnvironmentTables>().is_some_and(|own| own.is_stacked);
             let bases = site.claim_bases(search)?;
             if bases.iter().any(Base::is_complete) {
                 found = Some((site, bases));

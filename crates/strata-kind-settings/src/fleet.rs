@@ -1,32 +1,27 @@
-//! Reads plain settings into a table of layers.
-//!
-//! Each environment is a host, and its fact `files` lists its layers, lowest first. Environments differ in how many
-//! they have, so there are as many levels as any of them needs.
+//! Plain settings as a fleet. Each environment is a host, and its fact `files` lists its layers, lowest first.
 
-use std::collections::BTreeMap;
 use std::sync::Arc;
 
-use strata_diagnostics::{Diagnostics, SourceFile, Span};
+use strata_diagnostics::{Diagnostics, SourceFile};
 use strata_files::DecryptSops;
 use strata_lookup::{Facts, LevelReport, LookupKey};
 use strata_settings::shared::overlay;
-use strata_site::diff::DiffPaths;
 use strata_site::diff::tally::Tally;
+use strata_site::diff::{DiffPaths, Edit};
 use strata_site::layers::diff::{LayerComparison, WantedKeys};
 use strata_site::layers::lint::fix::LayerEntry;
 use strata_site::layers::lint::fix::doubt::Doubts;
-use strata_site::layers::{
-    Choice, Form, Layer, LayerId, LayeredFleet, Level, Reading, RootKey, Table,
-};
+use strata_site::layers::{Form, LayerId, LayeredFleet, Reading, Uncertain};
 use strata_site::model::{About, HostId, parallel};
 use strata_site::secrets::EncryptedKeys;
-use strata_value::{Entry, Key, Map, Origin, Value};
+use strata_value::{Key, Map, Value};
 
-use crate::conventions::{LayerBuilder, LooseKeys, convention_of, convention_of_layer, key_in};
-use crate::diff::edits_of_spelling;
+use crate::conventions::json_dialects::are_equal_for_aspnet;
+use crate::conventions::{LooseKeys, convention_of, convention_of_layer, has_properties, key_in};
 use crate::explain::reports_on_plain_files;
 use crate::lint::fix::of_other_readers;
-use crate::{Convention, Utf16, file};
+use crate::uncertain::HostDoubts;
+use crate::{Convention, file, refusals, table};
 
 const FILES: &str = "files";
 
@@ -47,9 +42,26 @@ pub(crate) const ABOUT: &About = &About {
 };
 
 pub(crate) struct SettingsForm {
+    /// For each environment, the convention that it follows.
+    pub conventions: Vec<Option<Convention>>,
     /// For each layer, what its reader has noticed. Only `lint` shows that.
     pub warnings: Vec<Diagnostics>,
     loose_keys: LooseKeys,
+    /// For each environment.
+    pub doubts: Vec<HostDoubts>,
+    has_doubts: bool,
+}
+
+impl SettingsForm {
+    pub(crate) fn new(
+        conventions: Vec<Option<Convention>>,
+        warnings: Vec<Diagnostics>,
+        loose_keys: LooseKeys,
+        doubts: Vec<HostDoubts>,
+    ) -> Self {
+        let has_doubts = !doubts.iter().all(HostDoubts::is_empty);
+        Self { conventions, warnings, loose_keys, doubts, has_doubts }
+    }
 }
 
 impl Form for SettingsForm {
@@ -68,7 +80,7 @@ impl Form for SettingsForm {
     }
 
     fn has_own_merge(&self, fleet: &LayeredFleet, host: HostId) -> bool {
-        convention_of(fleet, host).is_some()
+        convention_of(fleet, host).is_some_and(Convention::has_properties)
     }
 
     fn merges_lists_by_position(&self, fleet: &LayeredFleet, host: HostId) -> bool {
@@ -85,8 +97,16 @@ impl Form for SettingsForm {
     }
 
     fn is_whole_file(&self, fleet: &LayeredFleet, layer: LayerId) -> bool {
-        // A convention splits and respells the keys.
-        convention_of_layer(fleet, layer).is_none()
+        !has_properties(fleet, layer)
+    }
+
+    fn uncertain(&self) -> Option<&dyn Uncertain> {
+        if self.has_doubts { Some(self) } else { None }
+    }
+
+    fn is_blind_to(&self, fleet: &LayeredFleet, host: HostId, edit: &Edit) -> bool {
+        let (Some(old), Some(new)) = (edit.old.value(), edit.new.value()) else { return false };
+        convention_of(fleet, host) == Some(Convention::AspNet) && are_equal_for_aspnet(old, new)
     }
 
     fn encrypted_keys(&self, fleet: &LayeredFleet) -> EncryptedKeys {
@@ -96,11 +116,14 @@ impl Form for SettingsForm {
     fn further_edits(
         &self,
         comparison: &LayerComparison<'_>,
-        groups: &[Vec<HostId>],
+        _groups: &[Vec<HostId>],
         is_wanted: WantedKeys<'_>,
-        paths: DiffPaths<'_>,
+        _paths: DiffPaths<'_>,
     ) -> Tally {
-        edits_of_spelling(comparison, groups, is_wanted, paths)
+        if is_wanted.is_some() || comparison.two_hosts.is_some() {
+            return Tally::default();
+        }
+        refusals::new_failures(comparison)
     }
 
     fn forbids_fixes(&self, fleet: &LayeredFleet, layer: LayerId) -> Option<&'static str> {
@@ -134,7 +157,7 @@ pub fn merge_settings(
     sops: Option<&dyn DecryptSops>,
 ) -> Result<(Map, Diagnostics), Diagnostics> {
     const WORTH_A_THREAD: usize = 64 << 10;
-    let read = |file: &Arc<SourceFile>| file::read(file, sops);
+    let read = |file: &Arc<SourceFile>| file::read(file, None, sops);
     let layers = if files.iter().any(|file| file.text().len() > WORTH_A_THREAD) {
         parallel::map(files, read)
     } else {
@@ -171,123 +194,7 @@ pub fn files_of_environment(host: &Facts) -> Vec<&str> {
     files.into_iter().flat_map(|all| all.iter().filter_map(Value::as_str)).collect()
 }
 
-/// Merges the files of each environment. The hosts come from `host_of_environment`.
-pub(crate) fn fleet_of(reading: &Reading, hosts: &Arc<[Facts]>) -> LayeredFleet {
-    LayeredFleet::new(ABOUT, read(reading, hosts), reading, hosts)
-}
-
-fn read(reading: &Reading, hosts: &[Facts]) -> Table {
-    let mut ids: BTreeMap<&str, LayerId> = BTreeMap::new();
-    // Each file once, with the first level that has it.
-    let mut paths = Vec::new();
-    let mut chains: Vec<Vec<LayerId>> = Vec::new();
-    for host in hosts {
-        let mut chain = Vec::new();
-        let is_plain = Convention::of_host(host).is_none();
-        let files = if is_plain { files_of_environment(host) } else { Vec::new() };
-        for (level, path) in files.into_iter().enumerate() {
-            chain.push(*ids.entry(path).or_insert_with(|| {
-                paths.push((path, level));
-                paths.len() - 1
-            }));
-        }
-        chains.push(chain);
-    }
-    let (mut layers, mut warnings): (Vec<_>, Vec<_>) =
-        parallel::map_cheap(&paths, |(path, level)| layer(path, *level, reading))
-            .into_iter()
-            .unzip();
-
-    let mut builder = LayerBuilder::new(reading);
-    let mut loose_keys = LooseKeys::default();
-    let mut results = Vec::new();
-    for (host, chain) in hosts.iter().zip(&mut chains) {
-        let convention = Convention::of_host(host);
-        let values = match convention {
-            Some(convention) => {
-                let (own_chain, values) = builder.add(host, convention, &mut layers, &mut warnings);
-                *chain = own_chain;
-                values
-            }
-            None => result(chain, &layers),
-        };
-        loose_keys.add(convention, &values);
-        results.push(values);
-    }
-
-    let depth = chains.iter().map(Vec::len).max().unwrap_or(0);
-    let choices = |chain: &Vec<LayerId>| {
-        let mut choices: Vec<_> = chain.iter().copied().map(Choice::Read).collect();
-        choices.resize(depth, Choice::NotSearched);
-        choices
-    };
-    Table {
-        form: Box::new(SettingsForm { warnings, loose_keys }),
-        levels: (0..depth).map(level).collect(),
-        keys: keys(&layers, &results),
-        choices: chains.iter().map(choices).collect(),
-        results,
-        result_of: (0..hosts.len() as u32).collect(),
-        layers,
-    }
-}
-
-/// Also returns the warnings about the file.
-fn layer(path: &str, level: usize, reading: &Reading) -> (Layer, Diagnostics) {
-    let mut layer = Layer {
-        name: path.to_owned(),
-        file: path.to_owned(),
-        source: None,
-        start: Span::NONE,
-        level,
-        values: Map::default(),
-        errors: Diagnostics::new(),
-        is_secret: reading.files.is_secret(path),
-    };
-    let read = || -> Result<_, Diagnostics> {
-        let source = reading
-            .sources
-            .add(path, file::text(path, &*reading.files, Utf16::of_plain_file(path))?);
-        Ok((file::read(&source, reading.sops.as_deref())?, source))
-    };
-    match read() {
-        Ok(((values, warnings), source)) => {
-            layer.values = with_text_keys(values);
-            layer.start = source.span(0..0);
-            layer.source = Some(source);
-            (layer, warnings)
-        }
-        Err(errors) => (Layer { errors, ..layer }, Diagnostics::new()),
-    }
-}
-
-/// A lookup names a root key by its text, as in `404.page`.
-fn with_text_keys(map: Map) -> Map {
-    if map.iter().all(|entry| entry.key.is_text()) {
-        return map;
-    }
-    let as_text = |entry: &Entry| Entry { key: Key::new(&entry.key.to_string()), ..entry.clone() };
-    Map::new(map.iter().map(as_text).collect())
-}
-
-fn level(number: usize) -> Level {
-    Level::named(if number == 0 { "base" } else { "override" })
-}
-
-/// Under a convention, a result can have a root key that none of its layers has.
-fn keys(layers: &[Layer], results: &[Result<Map, Diagnostics>]) -> Vec<RootKey> {
-    let maps = layers.iter().map(|layer| &layer.values).chain(results.iter().flatten());
-    let names: hashbrown::HashSet<_> = maps.flatten().map(|entry| entry.key).collect();
-    let key = |name| RootKey { deep_merge: Some(Origin::NONE), ..RootKey::new(name) };
-    names.into_iter().map(key).collect()
-}
-
-fn result(chain: &[LayerId], layers: &[Layer]) -> Result<Map, Diagnostics> {
-    let mut merged = Map::default();
-    let mut errors = Diagnostics::new();
-    for layer in chain.iter().map(|id| &layers[*id]) {
-        merged = overlay(&merged, &layer.values);
-        errors.extend(layer.errors.clone());
-    }
-    if errors.is_empty() { Ok(merged) } else { Err(errors) }
+/// Merges the files of each environment. With `is_guess`, the names of files have given the environments.
+pub(crate) fn fleet_of(reading: &Reading, hosts: &Arc<[Facts]>, is_guess: bool) -> LayeredFleet {
+    LayeredFleet::new(ABOUT, table::read(reading, hosts, is_guess), reading, hosts)
 }

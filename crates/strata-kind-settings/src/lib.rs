@@ -10,11 +10,14 @@ mod explain;
 mod file;
 mod find;
 mod fleet;
-mod helm;
 mod lint;
+mod refusals;
 mod settings;
 mod site;
 mod spelling;
+mod stacking;
+mod table;
+mod uncertain;
 
 use conventions::{Convention, spring_environments};
 pub use environments::table_of_patterns;

@@ -6,7 +6,11 @@ use strata_repository::settings::{KindSettings, SettingsReader, Toml};
 use crate::environments::{EnvironmentTable, ValueLists, WrittenTable};
 
 #[derive(Debug, Default)]
-pub struct EnvironmentTables(pub(crate) Vec<EnvironmentTable>);
+pub struct EnvironmentTables {
+    pub(crate) tables: Vec<EnvironmentTable>,
+    /// Without tables, whether the guess puts a file such as `values-common.yaml` below the others.
+    pub(crate) is_stacked: bool,
+}
 
 impl KindSettings for EnvironmentTables {}
 
@@ -14,11 +18,17 @@ impl EnvironmentTables {
     pub(crate) fn read(reader: &mut SettingsReader<'_>) -> Self {
         let Some(value) = reader.table("settings") else { return Self::default() };
         let tables = reader.tables(value, "start each with `[[settings]]`");
-        Self(tables.iter().filter_map(|table| read_table(reader, table)).collect())
+        let tables = tables.iter().filter_map(|table| read_table(reader, table)).collect();
+        Self { tables, is_stacked: false }
+    }
+
+    /// Returns the settings for `strata init --stacked`.
+    pub const fn stacked() -> Self {
+        Self { tables: Vec::new(), is_stacked: true }
     }
 
     pub(crate) fn of(settings: &Settings) -> Vec<EnvironmentTable> {
-        settings.of_kind::<Self>().map_or_default(|tables| tables.0.clone())
+        settings.of_kind::<Self>().map_or_default(|own| own.tables.clone())
     }
 }
 
@@ -33,9 +43,19 @@ fn read_table(reader: &mut SettingsReader<'_>, table: &Toml<'_>) -> Option<Envir
             "always" => written.always = value_lists(reader, value),
             "convention" => written.convention = reader.string(value).map(str::to_owned),
             "directory" => written.directory = reader.string(value).map(str::to_owned),
+            "schema" => written.schema = reader.string(value).map(str::to_owned),
             _ => reader.unknown_setting(
                 key,
-                &["name", "files", "exclude", "only", "always", "convention", "directory"],
+                &[
+                    "name",
+                    "files",
+                    "exclude",
+                    "only",
+                    "always",
+                    "convention",
+                    "directory",
+                    "schema",
+                ],
             ),
         }
     }

@@ -59,7 +59,7 @@ impl SiteKind for PlainSite {
         reading: &Reading,
         hosts: &Arc<[Facts]>,
     ) -> Result<LayeredFleet, Diagnostics> {
-        Ok(crate::fleet_of(reading, hosts))
+        Ok(crate::fleet_of(reading, hosts, self.tables.is_empty()))
     }
 
     fn lint_layers(

@@ -10,7 +10,6 @@ use strata_site::model::source::{offset, span};
 use strata_value::{Path, Step, Value};
 
 use crate::file::is_yaml;
-use crate::helm;
 
 /// How the two versions of YAML differ on a scalar.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -23,12 +22,10 @@ pub(crate) enum Difference {
     Text,
 }
 
-pub(crate) fn is_for_helm(file: &SourceFile) -> bool {
-    is_named_for_helm(file.name())
-}
-
-pub(crate) fn is_named_for_helm(path: &str) -> bool {
-    path.rsplit('/').next().is_some_and(|name| name.starts_with("values"))
+/// Whether a scalar is hexadecimal and exceeds 64 bits, as a hash or the address of a wallet does.
+fn is_long_hex(text: &str) -> bool {
+    let digits = text.strip_prefix("0x").unwrap_or_default();
+    digits.trim_start_matches('0').len() > 16 && has_digits(digits, 16)
 }
 
 /// Warns of the numbers that are probably meant as text, such as `mode: 0644` and `tag: 1.10`.
@@ -38,7 +35,7 @@ pub(super) fn lost_digits(file: &SourceFile, whole: &Value) -> Vec<Diagnostic> {
         let text = written(file, value).filter(|_| value.as_str().is_none()).unwrap_or_default();
         let has_leading_zero = text.starts_with('0') && has_digits(text, 10);
         let is_octal = has_leading_zero && difference(text, false).is_some();
-        if is_octal || is_lossy_name(path, text) || helm::is_long_hex(text) {
+        if is_octal || is_lossy_name(path, text) || is_long_hex(text) {
             let message = "YAML reads this as a number, which does not keep its digits";
             let warning = Diagnostic::warning("yaml-unintended", message);
             warnings.push(warning.at(span(value.origin()), "").hint("put it in quotes"));
@@ -51,8 +48,6 @@ pub(super) fn lost_digits(file: &SourceFile, whole: &Value) -> Vec<Diagnostic> {
 }
 
 /// Lists the values that are equal in two versions of a file, but that another reader would find changed.
-///
-/// It leaves out the values that change for Helm, because a diff shows them as changes.
 pub(crate) fn respelled(OldAndNew { old, new }: OldAndNew<&Layer>) -> Vec<Value> {
     let (Some(old_file), Some(new_file)) = (&old.source, &new.source) else { return Vec::new() };
     if old_file.text() == new_file.text() || !is_yaml(new_file) {
@@ -63,12 +58,11 @@ pub(crate) fn respelled(OldAndNew { old, new }: OldAndNew<&Layer>) -> Vec<Value>
     Value::map(new.values.clone()).visit(&mut |path, value| {
         let Some(before) = path.get(&earlier) else { return };
         let [was, is] = [(old_file, before), (new_file, value)].map(|(file, value)| {
-            let matters = |text: &&str| {
-                difference(text, is_for_helm(file)).is_some() || is_lossy_name(path, text)
-            };
+            let matters =
+                |text: &&str| difference(text, false).is_some() || is_lossy_name(path, text);
             written(file, value).filter(matters)
         });
-        if was != is && before == value && helm::read(value, was) == helm::read(value, is) {
+        if was != is && before == value {
             found.push(value.clone());
         }
     });

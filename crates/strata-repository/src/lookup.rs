@@ -103,6 +103,11 @@ pub trait HostLookup {
         false
     }
 
+    /// Returns the part of a value that is not [unknown](Self::is_unknown).
+    fn known_part(&self, _key: &LookupKey, value: &Value) -> Option<Value> {
+        Some(value.clone())
+    }
+
     /// Returns an error if [`Self::keys`] misses the keys of an encrypted file.
     fn unlisted_keys(&self) -> Option<Diagnostic> {
         None
@@ -179,6 +184,10 @@ impl HostLookup for LayeredFleet {
 
     fn is_unknown(&self, key: &LookupKey, value: &Value) -> bool {
         !self.errors_of_doubts(0, key).is_empty() || self.has_placeholder(value)
+    }
+
+    fn known_part(&self, key: &LookupKey, value: &Value) -> Option<Value> {
+        if self.has_placeholder(value) { None } else { self.certain_part(0, key, value) }
     }
 
     fn unlisted_keys(&self) -> Option<Diagnostic> {

@@ -10,7 +10,7 @@ use strata_files::path::PathExt as _;
 use strata_hiera::Facts;
 use strata_kind_project::first_project;
 use strata_kind_puppet::repository::Survey;
-use strata_kind_settings::{files_of_environment, table_of_patterns};
+use strata_kind_settings::{EnvironmentTables, files_of_environment, table_of_patterns};
 use strata_repository::Settings;
 use strata_site::host_name;
 use strata_sources::publish::PublishError;
@@ -40,6 +40,9 @@ pub(crate) struct Args {
     /// Start a layered project, with two hosts, layers, a template and a test
     #[arg(long, conflicts_with = "patterns")]
     project: bool,
+    /// Put `values-common.yaml` below all environments, and `values-west.yaml` below `values-west-canary.yaml`
+    #[arg(long, conflicts_with_all = ["patterns", "project"])]
+    stacked: bool,
 }
 
 /// The most environments to show. `strata hosts` lists all.
@@ -66,7 +69,8 @@ pub(crate) fn run(args: &Args, global: Global, report: &Report) -> Result<Status
                 return Ok(status);
             }
         }
-        let draft = SiteFile::draft(here, &options, None)?;
+        let given = args.stacked.then(|| Arc::new(EnvironmentTables::stacked()) as _);
+        let draft = SiteFile::draft(here, &options, given)?;
         let advice = if draft.lists_hosts { "; correct them in the file" } else { "" };
         (format!("{}{advice}", draft.description), draft)
     } else {

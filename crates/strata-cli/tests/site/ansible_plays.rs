@@ -2,15 +2,11 @@
 
 use crate::Scratch;
 
-/// `put FILE LINE...` writes a file.
-const PUT: &str =
-    r#"put() { mkdir -p "$(dirname "$1")"; file=$1; shift; printf '%s\n' "$@" >"$file"; }"#;
-
 /// Commits a project with the hosts `web1` and `db1`, and with the files that `script` writes.
 pub(crate) fn project(script: &str) -> Option<Scratch> {
     let site = Scratch::with(&["git"])?;
     site.run(&format!(
-        "rm -rf ./* ./.[a-z]*; {PUT}
+        "rm -rf ./* ./.[a-z]*
         put ansible.cfg '[defaults]' 'inventory = hosts'
         put hosts '[db]' db1 '[web]' web1
         {script}

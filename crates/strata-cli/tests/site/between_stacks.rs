@@ -1,7 +1,7 @@
 //! The gate between stacks, moved stacks, and needless alarms. `tools/laws/between.py` has the real programs judge the errors.
 
 use crate::Scratch;
-use crate::stacks::{PUT, has};
+use crate::stacks::has;
 
 /// `backend DIRECTORY KEY` gives a root module its state, and `unit DIRECTORY TEXT…` writes a unit of `modules/web`.
 const HELPERS: &str = r#"
@@ -33,14 +33,14 @@ put .gitignore 'secret*'
 
 fn repository(setup: &str) -> Option<Scratch> {
     let site = Scratch::with(&["git"])?;
-    site.run(&format!("{PUT}\n{HELPERS}\nrm -rf ./* ./.[a-z]*\n{setup}\ncommit"));
+    site.run(&format!("{HELPERS}\nrm -rf ./* ./.[a-z]*\n{setup}\ncommit"));
     Some(site)
 }
 
 /// Runs the gate after a change, and undoes the change.
 #[track_caller]
 fn gate(site: &Scratch, status: i32, change: &str) -> String {
-    let script = format!("{PUT}\n{HELPERS}\n{change}\ngit add -A\nstrata diff --fail-on errors");
+    let script = format!("{HELPERS}\n{change}\ngit add -A\nstrata diff --fail-on errors");
     let text = site.expect(status, &script);
     site.run("git reset -q --hard");
     text.split_whitespace().collect::<Vec<_>>().join(" ")
@@ -184,9 +184,9 @@ fn a_guess_that_never_evaluates_fails_no_gate() {
     let Some(site) = repository(&format!("{ROOTS}\n{broken}")) else { return };
     // With its first output, the guess takes the directory for a new stack.
     has(&gate(&site, 0, change), "the stack is a guess");
-    site.run(&format!(r#"{PUT}; put odd/b.tf 'output "b" {{ value = 1 }}'; commit"#));
+    site.run(r#"put odd/b.tf 'output "b" { value = 1 }'; commit"#);
     has(&gate(&site, 0, change), "the stack is a guess");
-    site.run(&format!(r#"{PUT}; put strata.toml '[[stack]]' 'directory = "odd"'; commit"#));
+    site.run(r#"put strata.toml '[[stack]]' 'directory = "odd"'; commit"#);
     gate(&site, 4, change);
 }
 

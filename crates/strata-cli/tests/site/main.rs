@@ -15,6 +15,7 @@ mod explorer;
 mod fetch;
 mod fix;
 mod fmt;
+mod frameworks;
 mod fresh_clone;
 mod gate;
 mod gate_of_samples;
@@ -56,6 +57,10 @@ fn program() -> String {
     env::var("STRATA_PROGRAM").unwrap_or(env!("CARGO_BIN_EXE_strata").to_owned())
 }
 
+/// Each script has `put FILE LINE…`.
+const PUT: &str =
+    r#"put() { mkdir -p "$(dirname "$1")"; file=$1; shift; printf '%s\n' "$@" >"$file"; }"#;
+
 impl Scratch {
     fn new() -> Self {
         let scratch = Self(tempfile::tempdir().expect("a directory"));
@@ -73,7 +78,7 @@ impl Scratch {
     fn output(&self, script: &str) -> Output {
         let programs = Path::new(&program()).with_file_name("");
         strata_testing::command("/bin/sh")
-            .args(["-ec", &format!("exec 2>&1\n{script}")])
+            .args(["-ec", &format!("exec 2>&1; {PUT}\n{script}")])
             .current_dir(self.0.path().join("control"))
             .env("PATH", strata_testing::search_path(&[&programs]))
             .env("HOME", self.0.path())

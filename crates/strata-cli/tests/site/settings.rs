@@ -57,9 +57,9 @@ fn a_chart_is_not_compared() {
 fn a_change_that_only_other_programs_see_gets_no_all_clear() {
     let more = r#"printf 'on: "yes"\nmode: 644\ntag: 1.1\nratio: 0.5\n' >>config/default.yaml"#;
     let Some(site) = settings(&[], more) else { return };
-    site.says(4, r#"sed -i 's/"yes"/yes/' config/default.yaml; strata diff"#, r#""yes" → true"#);
-    site.says(4, "sed -i 's/644/0644/' config/default.yaml; strata diff", "644 → 420");
     for (change, wanted) in [
+        (r#"sed -i 's/"yes"/yes/' config/default.yaml"#, "config/default.yaml:7"),
+        ("sed -i 's/644/0644/' config/default.yaml", "config/default.yaml:8"),
         ("sed -i 's/1.1/1.10/' config/default.yaml", "config/default.yaml:9"),
         ("echo 'module.exports = {}' >config/qa.js", "config/qa.js"),
         ("mkdir envs; echo 'workers: 3' >envs/edge.yaml", "envs/edge.yaml"),

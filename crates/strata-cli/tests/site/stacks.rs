@@ -3,15 +3,11 @@
 use crate::Scratch;
 use crate::layered::SERVE;
 
-/// `put FILE TEXT…` writes a line for each text.
-pub(crate) const PUT: &str =
-    r#"put() { mkdir -p "$(dirname "$1")"; f=$1; shift; printf '%s\n' "$@" >"$f"; }"#;
-
 /// Commits `examples/stacks` after the script `setup`.
 fn stacks(setup: &str) -> Option<Scratch> {
     let site = Scratch::with(&["git", "curl"])?;
     site.run(&format!(
-        "{PUT}\nrm -rf ./* ./.[a-z]*; cp -R \"$PROJECT/examples/stacks/.\" .\n{setup}\ncommit"
+        "rm -rf ./* ./.[a-z]*; cp -R \"$PROJECT/examples/stacks/.\" .\n{setup}\ncommit"
     ));
     Some(site)
 }
@@ -20,14 +16,14 @@ impl Scratch {
     /// Runs a script and then `strata diff`, and undoes the change.
     #[track_caller]
     pub(crate) fn diff_after(&self, status: i32, change: &str) -> String {
-        let text = self.expect(status, &format!("{PUT}\n{change}\nstrata diff"));
+        let text = self.expect(status, &format!("{change}\nstrata diff"));
         self.run("git add -A; git reset -q --hard");
         text
     }
 
     #[track_caller]
     pub(crate) fn to_plan_after(&self, change: &str) -> Vec<String> {
-        let text = self.run(&format!("{PUT}\n{change}\nstrata diff --to-plan --quiet"));
+        let text = self.run(&format!("{change}\nstrata diff --to-plan --quiet"));
         self.run("git add -A; git reset -q --hard");
         text.lines().filter_map(|it| Some(it.rsplit_once("  # ")?.1.to_owned())).collect()
     }
@@ -568,7 +564,7 @@ fn a_dynamic_block_without_repetitions_cannot_fail() {
             r#"'dynamic "b" {{' 'for_each = [{members}]' 'content {{ c = local.gone }}' '}}'"#
         );
         let change = format!(r#"put one/main.tf 'resource "x_a" "a" {{' {block} '}}'"#);
-        site.expect(status, &format!("{PUT}\n{change}; strata diff --fail-on errors"));
+        site.expect(status, &format!("{change}; strata diff --fail-on errors"));
     }
 }
 

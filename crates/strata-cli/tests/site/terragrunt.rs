@@ -3,7 +3,7 @@
 use strata_testing::needs;
 
 use crate::Scratch;
-use crate::stacks::{PUT, has};
+use crate::stacks::has;
 
 const MODULE: &str = r#"put modules/app/main.tf 'variable "size" { type = number }' 'variable "peer" { default = "" }' \
     'variable "pin" {' 'default = ""' 'sensitive = true' '}' 'output "size" { value = var.size }' \
@@ -14,7 +14,7 @@ const UNIT: &str = r#"unit() { d=$1; shift; put "$d/terragrunt.hcl" 'include { p
 
 fn repository(setup: &str) -> Scratch {
     let site = Scratch::new();
-    site.run(&format!("{PUT}\n{UNIT}\nrm -rf ./* ./.[a-z]*\n{MODULE}\n{setup}\ncommit"));
+    site.run(&format!("{UNIT}\nrm -rf ./* ./.[a-z]*\n{MODULE}\n{setup}\ncommit"));
     site
 }
 
@@ -90,7 +90,7 @@ fn a_default_of_get_env_clears_no_other_branch() {
     has(&site.diff_after(4, "sed -i s/1/2/ live/web/*"), "the default of `get_env` for `TIER`");
     let listed =
         r#"put strata.toml '[[stack]]' 'directory = "live/web"' 'env = { TIER = "large" }'"#;
-    site.run(&format!("{PUT}\n{listed}; commit; sed -i s/9/7/ live/web/*"));
+    site.run(&format!("{listed}; commit; sed -i s/9/7/ live/web/*"));
     site.says(4, "strata diff", "9 → 7");
     site.says(0, "strata diff --to-plan", "env -- TIER=large terragrunt plan");
 }
@@ -549,8 +549,8 @@ fn an_unknown_part_of_generated_code_is_a_value() {
 #[test]
 fn a_new_unit_shows_its_inputs() {
     needs!("git");
-    let text = units("")
-        .diff_after(4, &format!("{PUT}\n{UNIT}\nunit live/web 'inputs = {{ size = 33 }}'"));
+    let text =
+        units("").diff_after(4, &format!("{UNIT}\nunit live/web 'inputs = {{ size = 33 }}'"));
     has(&text, "1 new");
     has(&text, "33");
     assert!(!text.contains("orchid"), "{text}");
@@ -622,7 +622,7 @@ fn a_new_unit_that_fails_is_new_too() {
     needs!("git");
     let new =
         r#"put live/web/terragrunt.hcl 'include { path = find_in_parent_folders("rot.hcl") }'"#;
-    let text = units("").diff_after(4, &format!("{PUT}\n{new}"));
+    let text = units("").diff_after(4, new);
     assert!(text.starts_with("1 stack fails; 1 of 3 stacks changes; 1 new\n"), "{text}");
     has(&text, "`rot.hcl`");
 }

@@ -3,11 +3,11 @@
 use strata_diagnostics::Diagnostic;
 use strata_value::{Entry, Key, Value};
 
-use self::maps::{NodeKind, merged_entries};
+use self::maps::{NodeKind, cannot_merge, merged_entries};
 use super::psych::SYMBOL;
 use super::scalar::Scalar;
 use super::tags::{self, Shape, Tag};
-use super::{Flavor, goccy, pyyaml};
+use super::{Flavor, goccy, helm, pyyaml};
 use crate::duplicates::MapBuilder;
 use crate::limits::Budget;
 use crate::source::{ReadError, Source};
@@ -135,17 +135,11 @@ impl<'f> Builder<'f> {
         };
         let can_merge = matches!(scalar, Scalar::Text("<<"))
             && (is_plain || self.flavor.is_psych() || self.flavor == Flavor::Cty);
-        if anchor == 0 && self.wants_key() && self.takes_key(&scalar) {
+        if anchor == 0 && self.wants_key() && scalar.can_be_key(self.flavor) {
             self.key(scalar.into_key(self.flavor), start, can_merge);
             return Ok(());
         }
         self.complete(scalar.into_value(), start, anchor, NodeKind::Scalar, can_merge)
-    }
-
-    /// Whether the scalar can become a key without further checks. Some flavors reject non-string
-    /// keys.
-    fn takes_key(&self, scalar: &Scalar<'_>) -> bool {
-        self.flavor != Flavor::Strict || matches!(scalar, Scalar::Text(_))
     }
 
     fn key(&mut self, name: Key, at: usize, can_merge: bool) {
@@ -249,7 +243,8 @@ impl<'f> Builder<'f> {
         match &mut open.content {
             Content::List(elements) => elements.push(value),
             Content::Map { key: None, .. }
-                if self.flavor == Flavor::Strict && value.as_str().is_none() =>
+                if self.flavor == Flavor::Strict && value.as_str().is_none()
+                    || self.flavor == Flavor::Helm && value.is_null() =>
             {
                 return Err(non_string_key(&value, at, self.source));
             }
@@ -276,6 +271,8 @@ impl<'f> Builder<'f> {
                     merged.push(entries.len()..entries.len() + more.len());
                     entries.extend(more);
                     return Ok(());
+                } else if can_merge && self.flavor == Flavor::Helm {
+                    return Err(cannot_merge(self.source.span(key_at..key_at)));
                 }
                 entries.push(Entry { key, key_origin: self.source.origin(key_at), value });
             }
@@ -284,7 +281,7 @@ impl<'f> Builder<'f> {
     }
 
     fn count_collection_key(&mut self, at: usize) -> Result<(), ReadError> {
-        if self.flavor == Flavor::PyYaml {
+        if matches!(self.flavor, Flavor::PyYaml | Flavor::Helm) {
             return Err(Diagnostic::error("yaml-key", "a key cannot be a list or a map")
                 .at(self.source.span(at..at), "")
                 .hint("put it in quotes if it is a string")
@@ -355,6 +352,7 @@ fn non_string_key(value: &Value, at: usize, source: Source<'_>) -> ReadError {
 fn key_of(value: &Value, flavor: Flavor) -> Key {
     match value.kind() {
         _ if flavor == Flavor::Goccy => goccy::key_of(value),
+        _ if flavor == Flavor::Helm => helm::key(value),
         strata_value::Kind::Capsule(capsule)
             if matches!(capsule.type_name, SYMBOL | pyyaml::UNSAFE) =>
         {

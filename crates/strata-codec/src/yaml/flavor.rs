@@ -27,6 +27,9 @@ pub enum Flavor {
     /// Dates, `!vault` and the strings at or below `!unsafe` are capsules with their text, of the
     /// types `timestamp`, `vault` and `unsafe`.
     PyYaml,
+    /// go-yaml 2 as used by Helm: libyaml's syntax, the booleans of YAML 1.1 and the integers of Go.
+    /// Keys are strings, and `<<` overwrites the keys above it. Infinity and NaN are errors.
+    Helm,
 }
 
 impl Flavor {
@@ -37,7 +40,7 @@ impl Flavor {
 
     /// Whether the reader rejects what only libyaml rejects.
     pub(super) const fn has_libyaml_errors(self) -> bool {
-        self.is_psych() || matches!(self, Self::PyYaml)
+        self.is_psych() || matches!(self, Self::PyYaml | Self::Helm)
     }
 
     pub(super) const fn allows_one_document(self) -> bool {

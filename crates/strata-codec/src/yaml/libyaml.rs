@@ -16,6 +16,7 @@ pub(super) const OLD_LINE_BREAKS: [char; 3] = ['\u{85}', '\u{2028}', '\u{2029}']
 /// Checks events against libyaml's rules. Does nothing in the core flavor.
 pub(super) struct Rules<'f> {
     source: Source<'f>,
+    flavor: Flavor,
     is_active: bool,
     /// The program that messages name.
     program: &'static str,
@@ -30,8 +31,12 @@ impl<'f> Rules<'f> {
     pub(super) fn new(source: Source<'f>, flavor: Flavor) -> Self {
         let is_active = flavor.has_libyaml_errors();
         let has_tabs = is_active && memchr::memchr(b'\t', source.text().as_bytes()).is_some();
-        let program = if flavor == Flavor::PyYaml { "Ansible" } else { "Puppet" };
-        Self { source, is_active, program, has_tabs, flow: 0, open: Vec::new() }
+        let program = match flavor {
+            Flavor::PyYaml => "Ansible",
+            Flavor::Helm => "Helm",
+            _ => "Puppet",
+        };
+        Self { source, flavor, is_active, program, has_tabs, flow: 0, open: Vec::new() }
     }
 
     pub(super) fn begin(&mut self, style: StructureStyle) {
@@ -227,6 +232,10 @@ impl<'f> Rules<'f> {
         let hint = || self.source.advise("put it in quotes", format_args!("\"{text}\""));
         if let Some(sign) = text.chars().next().filter(|c| matches!(c, ':' | '?')) {
             let message = format!("an unquoted string in brackets cannot start with `{sign}`");
+            return Err(self.reject(at.clone(), message, hint()));
+        }
+        if self.flavor == Flavor::Helm && text.contains('?') {
+            let message = "an unquoted string in brackets cannot have a `?`".to_owned();
             return Err(self.reject(at.clone(), message, hint()));
         }
         let bytes = self.source.text().as_bytes();

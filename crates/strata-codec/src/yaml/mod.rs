@@ -15,6 +15,7 @@ mod errors;
 mod events;
 mod flavor;
 mod goccy;
+mod helm;
 mod layout;
 mod libyaml;
 mod loose;
@@ -96,7 +97,9 @@ fn general(source: Source<'_>, flavor: Flavor, limits: &Limits) -> Result<Docume
         characters::check(source)?;
     }
     match events::read(source, flavor, limits, budget) {
-        Err(error) if flavor == Flavor::PyYaml => Err(pyyaml::explain_braces(error, source)),
+        Err(error) if matches!(flavor, Flavor::PyYaml | Flavor::Helm) => {
+            Err(pyyaml::explain_braces(error, source))
+        }
         result => result,
     }
 }

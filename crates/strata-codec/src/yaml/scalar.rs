@@ -3,7 +3,7 @@
 use strata_diagnostics::Diagnostic;
 use strata_value::{Capsule, CapsuleData, Key, Value};
 
-use super::{Flavor, core, cty, goccy, psych, pyyaml};
+use super::{Flavor, core, cty, goccy, helm, psych, pyyaml};
 use crate::number::NumberLimit;
 use crate::source::{ReadError, Source};
 
@@ -63,6 +63,7 @@ impl<'t> Scalar<'t> {
             Flavor::Goccy => Ok(goccy::scalar(text)),
             Flavor::Cty => cty::scalar(text),
             Flavor::PyYaml => pyyaml::scalar(text),
+            Flavor::Helm => helm::scalar(text),
         }
     }
 
@@ -84,12 +85,23 @@ impl<'t> Scalar<'t> {
         }
     }
 
+    /// Whether it can become a key without further checks. Some flavors reject some keys that are no strings.
+    #[inline]
+    pub(super) fn can_be_key(&self, flavor: Flavor) -> bool {
+        match flavor {
+            Flavor::Strict => matches!(self, Self::Text(_)),
+            Flavor::Helm => !matches!(self, Self::Null),
+            _ => true,
+        }
+    }
+
     /// A symbol becomes a string key, as in Puppet.
     #[inline]
     pub(super) fn into_key(self, flavor: Flavor) -> Key {
         match self {
             scalar if flavor == Flavor::Goccy => goccy::key(scalar),
             Self::Text(text) | Self::Symbol(text) => Key::new(text),
+            other if flavor == Flavor::Helm => helm::key(&other.into_value()),
             other => Key::of(&other.into_value()),
         }
     }

@@ -129,7 +129,7 @@ pub(super) fn scalar(
         }
         Flavor::Cty => Err(tag.unknown(source)),
         Flavor::Strict if !tag.is_core() => Err(tag.unknown(source)),
-        Flavor::Core | Flavor::Strict if tag.is_own() => {
+        Flavor::Core | Flavor::Strict | Flavor::Helm if tag.is_own() => {
             let value = || resolved(flavor).map(Scalar::into_value);
             let require = |fits: fn(Kind<'_>) -> bool| {
                 let value = value()?;
@@ -153,6 +153,7 @@ pub(super) fn scalar(
                 _ => Ok(Value::string(text)),
             }
         }
+        Flavor::Helm => Ok(Value::string(text)),
         Flavor::Core | Flavor::Strict if tag.name == "!" || !is_plain => Ok(Value::string(text)),
         Flavor::Core | Flavor::Strict => Ok(resolved(flavor)?.into_value()),
     }

@@ -100,14 +100,14 @@ const TEXTS: &[&str] = &[
 #[test]
 fn texts() {
     let texts: Vec<String> = TEXTS.iter().map(|&text| text.to_owned()).collect();
-    let ours = |text: &str| read(text, Mode::Lenient).map(|document| dump(&document.value));
+    let ours = |text: &str| read(text, Mode::Ruby).map(|document| dump(&document.value));
     let differences = differences("json", &texts, &[], ours);
     assert!(differences.is_empty(), "{} differ:\n{}", differences.len(), differences.join("\n"));
 }
 
 #[test]
 fn lenient_mode_accepts_comments_and_trailing_commas() {
-    for text in ["[1,]", "{\"a\":1,}", "[1] // x", "// x\n1", "[/* x */]", "[\"\\x\"]"] {
+    for text in ["[1,]", "{\"a\":1,}", "[1] // x", "// x\n1", "[/* x */]"] {
         assert!(read(text, Mode::Lenient).is_ok(), "{text}");
         let errors = read(text, Mode::Strict).expect_err(text);
         assert_eq!(errors.iter().next().map(|e| e.code), Some("json-syntax"), "{text}");

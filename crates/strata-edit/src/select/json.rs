@@ -5,19 +5,24 @@
 
 use std::sync::Arc;
 
+use strata_codec::json::Mode;
 use strata_diagnostics::{Diagnostics, SourceFile};
 use strata_syntax::json::{self, Property, ValueKind};
 use strata_value::Value;
 
 use super::apply::{Entry, Operation, Refusal};
 use super::change::{Kind, NewValue};
+use super::json_comments::without_extras;
 use super::outline::{Form, Language, Node, Outline};
 use crate::edit::TextEdit;
 
 impl Outline {
     /// Reads a JSON file.
     pub fn json(file: Arc<SourceFile>) -> Result<Self, Diagnostics> {
-        let document = json::parse(Arc::clone(file.text()));
+        let document = match Mode::for_name(file.name()) {
+            Mode::Lenient => json::parse(without_extras(file.text())),
+            _ => json::parse(Arc::clone(file.text())),
+        };
         if !document.errors().is_empty() {
             return Err(document.diagnostics(&file));
         }
@@ -79,6 +84,9 @@ impl Outline {
         operation: &Operation,
     ) -> Result<Vec<TextEdit>, Refusal> {
         let node = &self.nodes[id];
+        if let Some(edits) = self.edits_among_comments(id, operation)? {
+            return Ok(edits);
+        }
         let edit = match operation {
             Operation::Replace(value) => {
                 let text = indented(&written(value)?, self.indentation(node.range.start));
@@ -112,7 +120,7 @@ impl Outline {
     }
 
     /// Writes an entry as if it were not indented. The path `a.b` and the value `1` give `"a": {"b": 1}`.
-    fn json_entry(&self, entry: &Entry, has_lines: bool) -> Result<String, Refusal> {
+    pub(super) fn json_entry(&self, entry: &Entry, has_lines: bool) -> Result<String, Refusal> {
         let mut text = written(&entry.value)?;
         for (depth, name) in entry.names.iter().enumerate().rev() {
             text = format!("{}:{}{text}", quoted(name), self.space());
@@ -162,7 +170,7 @@ pub(super) fn written(value: &NewValue) -> Result<String, Refusal> {
 }
 
 /// Indents each line but the first. A string in JSON has no line break.
-fn indented(text: &str, indent: &str) -> String {
+pub(super) fn indented(text: &str, indent: &str) -> String {
     text.replace('\n', &format!("\n{indent}"))
 }
 

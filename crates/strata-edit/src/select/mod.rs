@@ -26,6 +26,7 @@ mod encrypted;
 mod found;
 mod hcl;
 mod json;
+mod json_comments;
 mod lines;
 mod moves;
 mod outline;

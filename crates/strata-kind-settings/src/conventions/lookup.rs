@@ -14,7 +14,7 @@ use crate::fleet::SettingsForm;
 /// The values in which a key may have another spelling than in a question.
 #[derive(Default)]
 pub(crate) struct LooseKeys {
-    /// The values of each environment that follows a convention.
+    /// The values of each environment that has properties.
     results: Vec<(Convention, Map)>,
     /// The values of the other environments. Their root keys are never respelled.
     exact: Vec<Map>,
@@ -35,7 +35,7 @@ impl LooseKeys {
         result: &Result<Map, Diagnostics>,
     ) {
         let Ok(values) = result else { return };
-        match convention {
+        match convention.filter(|convention| convention.has_properties()) {
             Some(convention) => self.results.push((convention, values.clone())),
             None => self.exact.push(values.clone()),
         }
@@ -142,12 +142,16 @@ fn quoted(name: &str) -> String {
 }
 
 pub(crate) fn convention_of(fleet: &LayeredFleet, host: HostId) -> Option<Convention> {
-    fleet.form::<SettingsForm>()?;
-    Convention::of_host(&fleet.hosts[host as usize])
+    fleet.form::<SettingsForm>()?.conventions[host as usize]
 }
 
 pub(crate) fn convention_of_layer(fleet: &LayeredFleet, layer: LayerId) -> Option<Convention> {
     convention_of(fleet, *fleet.readers[layer].first()?)
+}
+
+/// Whether the framework of a layer splits and respells its keys.
+pub(crate) fn has_properties(fleet: &LayeredFleet, layer: LayerId) -> bool {
+    convention_of_layer(fleet, layer).is_some_and(Convention::has_properties)
 }
 
 /// Returns a key as it is spelled in the result or a layer of a host. The root key stays.
@@ -159,6 +163,7 @@ pub(crate) fn key_in<'k>(
 ) -> Cow<'k, LookupKey> {
     if !key.is_path()
         && let Some(convention) = convention_of(fleet, host)
+        && convention.has_properties()
         && let Some(found) = spell(key, values, convention)
         && let Ok(spelled) = LookupKey::parse(&found.text, Dialect::Hiera)
         && spelled.root() == key.root()

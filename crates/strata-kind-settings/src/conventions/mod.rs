@@ -1,9 +1,12 @@
-//! The frameworks that merge their files by a rule of their own.
+//! The frameworks that read and merge their files by rules of their own.
 //!
 //! Spring and ASP.NET both flatten each file into *properties*, such as `db.hosts[0] = a`, and compare the names
 //! loosely. So does this module: a file is a list of [`Section`]s with properties, and `tree` merges those into the
-//! maps that the rest of Strata expects. Each section is a layer.
+//! maps that the rest of Strata expects. Each section is a layer. Helm and node-config merge maps, so each of their
+//! files is a layer.
 
+pub(crate) mod helm;
+pub(crate) mod json_dialects;
 mod lookup;
 mod spring;
 mod tree;
@@ -13,19 +16,22 @@ use std::rc::Rc;
 use std::sync::Arc;
 
 use strata_codec::Limits;
-use strata_diagnostics::{Diagnostic, Diagnostics, SourceFile, SourceMap, Span};
+use strata_diagnostics::{Code, Diagnostic, Diagnostics, SourceFile, SourceMap, Span, one_line};
 use strata_files::{DecryptSops, Files};
 use strata_lookup::Facts;
 use strata_site::layers::{Layer, LayerId, Reading};
 use strata_site::model::source::span;
 use strata_value::{Key, Map, Value};
 
-use crate::{Utf16, file, files_of_environment};
-pub(crate) use lookup::{LooseKeys, convention_of, convention_of_layer, key_in};
-pub(crate) use spring::spring_environments;
+use crate::{file, files_of_environment};
+pub(crate) use lookup::{LooseKeys, convention_of, convention_of_layer, has_properties, key_in};
+pub(crate) use spring::{Placeholder, spring_environments};
 use tree::{Property, Spellings};
 
 const FACT: &str = "convention";
+
+/// The code of an error for valid files with which a framework does not start.
+const REFUSED: Code = "settings-refused";
 
 /// A framework whose rules say which files an environment has, and how they merge.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -36,6 +42,8 @@ pub(crate) enum Convention {
     AspNet,
     /// The directory `config` of node-config.
     NodeConfig,
+    /// Helm's `values` files. No site file names it, because the files of an environment show it.
+    Helm,
 }
 
 impl Convention {
@@ -50,21 +58,39 @@ impl Convention {
             Self::Spring => "spring",
             Self::AspNet => "aspnet",
             Self::NodeConfig => "node-config",
+            Self::Helm => "helm",
         }
+    }
+
+    /// Returns its name in a message.
+    pub(crate) const fn title(self) -> &'static str {
+        match self {
+            Self::Spring => "Spring",
+            Self::AspNet => "ASP.NET",
+            Self::NodeConfig => "node-config",
+            Self::Helm => "Helm",
+        }
+    }
+
+    /// Whether it flattens its files into properties.
+    pub(crate) const fn has_properties(self) -> bool {
+        matches!(self, Self::Spring | Self::AspNet)
     }
 
     /// Returns the convention by which an environment merges its files.
     pub(crate) fn of_host(host: &Facts) -> Option<Self> {
-        Self::named(host.values.get(Key::new(FACT))?.as_str()?)
+        match host.values.get(Key::new(FACT)).and_then(Value::as_str).and_then(Self::named) {
+            None if files_of_environment(host).into_iter().any(helm::is_values_file) => {
+                Some(Self::Helm)
+            }
+            named => named,
+        }
     }
 
     /// Makes an environment merge its files by this convention.
     pub(crate) fn apply_to(self, host: &mut Facts) {
-        // node-config merges by the rule of plain settings.
-        if self != Self::NodeConfig {
-            let fact = Map::from_iter([(Key::new(FACT), Value::string(self.name()))]);
-            host.values = strata_settings::shared::overlay(&host.values, &fact);
-        }
+        let fact = Map::from_iter([(Key::new(FACT), Value::string(self.name()))]);
+        host.values = strata_settings::shared::overlay(&host.values, &fact);
     }
 
     /// Returns the form of a name in which all its spellings are equal.
@@ -72,7 +98,7 @@ impl Convention {
         match self {
             Self::Spring if name.starts_with('[') => name.to_owned(),
             Self::Spring => name.replace(['-', '_'], "").to_lowercase(),
-            Self::AspNet | Self::NodeConfig => name.to_lowercase(),
+            _ => name.to_lowercase(),
         }
     }
 }
@@ -109,11 +135,13 @@ struct SectionCache<'r> {
     reader: FileReader<'r>,
     convention: Convention,
     files: BTreeMap<String, Vec<PlacedSection>>,
+    /// For each import that a module lacks, whether something else may supply it.
+    supplied_imports: BTreeMap<String, bool>,
 }
 
 impl<'r> SectionCache<'r> {
     fn new(reader: FileReader<'r>, convention: Convention) -> Self {
-        Self { reader, convention, files: BTreeMap::new() }
+        Self { reader, convention, files: BTreeMap::new(), supplied_imports: BTreeMap::new() }
     }
 
     fn sections(&mut self, path: &str) -> Vec<PlacedSection> {
@@ -122,7 +150,7 @@ impl<'r> SectionCache<'r> {
         }
         let read = match self.convention {
             Convention::Spring => spring::read(path, self.reader),
-            Convention::AspNet | Convention::NodeConfig => read_appsettings(path, self.reader),
+            _ => read_appsettings(path, self.reader),
         };
         let read = read.and_then(check_depth);
         let sections = read.unwrap_or_else(|errors| vec![Section { errors, ..Section::default() }]);
@@ -136,10 +164,31 @@ impl<'r> SectionCache<'r> {
 }
 
 fn read_appsettings(path: &str, reader: FileReader<'_>) -> Result<Vec<Section>, Diagnostics> {
-    let source = reader.sources.add(path, file::text(path, reader.files, Utf16::Read)?);
-    let (values, warnings) = file::read(&source, reader.sops)?;
+    let convention = Some(Convention::AspNet);
+    let source = reader.sources.add(path, file::text(path, reader.files, convention)?);
+    let (values, warnings) = file::read(&source, convention, reader.sops)?;
     let properties = tree::flatten(&values, Convention::AspNet);
+    check_repeats(&properties)?;
     Ok(vec![Section { source: Some(source), properties, warnings, ..Section::default() }])
+}
+
+/// ASP.NET joins the sections that a file writes twice, but refuses a second value for a key.
+fn check_repeats(properties: &[Property]) -> Result<(), Diagnostics> {
+    let mut first_values = BTreeMap::new();
+    for property in properties {
+        let names: Vec<_> = property.path.iter().map(|part| part.name.as_str()).collect();
+        let name = names.join(":");
+        let at = span(property.value.origin());
+        let is_scalar = property.value.as_map().is_none() && property.value.as_seq().is_none();
+        if let Some(first) = first_values.insert(Convention::AspNet.uniform(&name), at)
+            && is_scalar
+        {
+            let message = format!("ASP.NET refuses the duplicate key `{}`", one_line(&name));
+            let error = Diagnostic::error(REFUSED, message).at(at, "defined again here");
+            return Err(error.label(first, "first defined here").hint("remove one of them").into());
+        }
+    }
+    Ok(())
 }
 
 /// The readers limit the nesting, but not the separators in a key.
@@ -154,7 +203,15 @@ fn check_depth(sections: Vec<Section>) -> Result<Vec<Section>, Diagnostics> {
     Ok(sections)
 }
 
-/// Adds the layers of the environments that follow a convention to those of the others.
+/// The layers and values of one environment.
+pub(super) struct Merged {
+    /// Lowest first.
+    pub chain: Vec<LayerId>,
+    pub values: Result<Map, Diagnostics>,
+    pub placeholders: Vec<Placeholder>,
+}
+
+/// Adds the layers of the environments with properties to those of the others.
 pub(super) struct LayerBuilder<'r> {
     spring: SectionCache<'r>,
     aspnet: SectionCache<'r>,
@@ -175,24 +232,23 @@ impl<'r> LayerBuilder<'r> {
         }
     }
 
-    /// Returns the layers of an environment, lowest first, and its values. `warnings` has an item for each layer.
+    /// Merges one environment. `warnings` has an item for each layer.
     pub(super) fn add(
         &mut self,
         host: &Facts,
         convention: Convention,
         layers: &mut Vec<Layer>,
         warnings: &mut Vec<Diagnostics>,
-    ) -> (Vec<LayerId>, Result<Map, Diagnostics>) {
+    ) -> Merged {
         let files = files_of_environment(host);
-        let sections = if convention == Convention::Spring {
+        let (sections, mut errors) = if convention == Convention::Spring {
             let name = host.environment.as_deref().unwrap_or_default();
             spring::sections_of(name, &files, &mut self.spring)
         } else {
-            files.iter().flat_map(|file| self.aspnet.sections(file)).collect()
+            (files.iter().flat_map(|file| self.aspnet.sections(file)).collect(), Diagnostics::new())
         };
 
         let mut chain = Vec::new();
-        let mut errors = Diagnostics::new();
         for (level, placed) in sections.iter().enumerate() {
             let identity = (placed.file.clone(), placed.position);
             let id = *self.ids.entry(identity).or_insert(layers.len());
@@ -204,14 +260,21 @@ impl<'r> LayerBuilder<'r> {
             errors.extend(placed.section.errors.clone());
         }
         if !errors.is_empty() {
-            return (chain, Err(errors));
+            return Merged { chain, values: Err(errors), placeholders: Vec::new() };
         }
         // Below the root, a key keeps the environment's own spelling. It matters if the program reads a map there.
         let mut all = Vec::new();
         for placed in &sections {
             all.push(self.spellings.unify(&placed.section.properties, convention, 1));
         }
-        (chain, Ok(tree::merge(&all, convention)))
+        let mut values = Ok(tree::merge(&all, convention));
+        let mut placeholders = Vec::new();
+        if let (Convention::Spring, Ok(written)) = (convention, &values) {
+            let mut resolver = spring::Resolver::new(&sections, self.spring.reader.files);
+            values = resolver.fill_all(written);
+            placeholders = resolver.placeholders;
+        }
+        Merged { chain, values, placeholders }
     }
 
     fn layer(&mut self, placed: &PlacedSection, convention: Convention, level: usize) -> Layer {

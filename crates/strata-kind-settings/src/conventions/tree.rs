@@ -10,7 +10,7 @@
 //! ```
 
 use hashbrown::HashMap;
-use strata_value::{Entry, Key, Map, Origin, Value};
+use strata_value::{Entry, Key, Kind, Map, Origin, Value};
 
 use super::Convention;
 
@@ -86,7 +86,12 @@ fn flatten_into(
     value: &Value,
     convention: Convention,
 ) {
-    if let Some(map) = value.as_map().filter(|map| !map.is_empty()) {
+    if let Kind::Tuple(repeated) = value.kind() {
+        // ASP.NET's JSON has written this key several times.
+        for one in repeated {
+            flatten_into(properties, path.clone(), one, convention);
+        }
+    } else if let Some(map) = value.as_map().filter(|map| !map.is_empty()) {
         for entry in map {
             let more = split_key(&entry.key.to_string(), entry.key_origin, convention);
             flatten_into(properties, [&path[..], &more].concat(), &entry.value, convention);

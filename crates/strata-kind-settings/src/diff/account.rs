@@ -15,12 +15,13 @@ use strata_site::diff::{Evidence, Gap, Ledger, is_document};
 
 use super::pairing::EnvironmentPair;
 use crate::environments::PlainSite;
+use crate::refusals::schema::schema_of;
 
 /// The changed files, with the facts needed to classify them. All paths are identities, as in [`Changes`].
 pub(super) struct ChangedFiles<'a> {
     files: &'a OldAndNew<Arc<dyn Files>>,
     changes: &'a Changes,
-    /// The files of all environments, selected or not. For a link, this has both its own path and its target.
+    /// The files and schemas of all environments, selected or not. For a link, this has both its own path and its target.
     layers: BTreeSet<String>,
 }
 
@@ -35,9 +36,10 @@ impl<'a> ChangedFiles<'a> {
             let revision = &files[side];
             let mut paths = BTreeSet::new();
             for pair in pairs {
-                paths.extend(pair.layers[side].iter().flatten());
+                paths.extend(pair.layers[side].iter().flatten().cloned());
+                paths.extend(schema_of(&pair.host, &**revision));
             }
-            for layer in paths {
+            for layer in &paths {
                 // Resolving only the directory gives the path of a link itself.
                 let name = layer.rsplit('/').next().unwrap_or(layer);
                 layers.insert(path::join(&revision.identity(path::parent(layer)), name));

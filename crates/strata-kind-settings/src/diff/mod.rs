@@ -2,7 +2,6 @@
 
 mod account;
 pub(crate) mod pairing;
-mod respelled;
 pub(crate) mod revisions;
 
 use hashbrown::HashMap;
@@ -14,7 +13,6 @@ use strata_site::{HostId, Location};
 
 use crate::conventions::convention_of_layer;
 use crate::spelling::respelled;
-pub(crate) use respelled::edits_of_spelling;
 
 /// Compares the values of each environment. The caller has accounted for all files.
 ///
@@ -30,7 +28,7 @@ fn diff(
     comparison.diff(ledger, is_wanted)
 }
 
-/// Adds a gap for each value that Strata reads as before, but that a program other than Helm would find changed.
+/// Adds a gap for each value that Strata reads as before, but that a reader of YAML 1.1 would find changed.
 fn add_respelled_values(fleets: OldAndNew<&LayeredFleet>, ledger: &mut Ledger<'_>) {
     let old_layers: HashMap<_, _> =
         fleets.old.table.layers.iter().map(|layer| (&layer.file, layer)).collect();

@@ -6,7 +6,7 @@
 use std::path::Path;
 use std::sync::Arc;
 
-use strata_diagnostics::Diagnostics;
+use strata_diagnostics::{Diagnostic, Diagnostics};
 use strata_files::{Changes, DiffSide, Files, OldAndNew};
 use strata_lookup::Facts;
 use strata_repository::{DiffRequest, Settings, Sides, SiteDiff};
@@ -16,9 +16,12 @@ use strata_site::{HostId, host_name};
 
 use super::account::ChangedFiles;
 use super::pairing::{EnvironmentIndex, EnvironmentPair, layers_of, pair_environments};
-use crate::environments::PlainSite;
+use crate::conventions::helm;
+use crate::environments::base_alone::contents;
+use crate::environments::{EnvironmentTable, PlainSite};
+use crate::refusals::schema::schema_of;
 use crate::settings::EnvironmentTables;
-use crate::{files_of_environment, host_of_environment};
+use crate::{files_of_environment, host_of_environment, stacking};
 
 /// Says which environments to compare.
 #[derive(Clone, Copy)]
@@ -56,13 +59,18 @@ impl PlainSite {
         let chosen = match choice {
             EnvironmentChoice::Exactly { chosen, .. } => chosen.to_vec(),
             EnvironmentChoice::By(select) => {
-                select(pairs.iter().map(|pair| pair.host.clone()).collect())?
+                let mut chosen = select(pairs.iter().map(|pair| pair.host.clone()).collect())?;
+                if self.tables.is_empty() {
+                    chosen.retain(|host| !is_idle_chart(host, &files));
+                }
+                chosen
             }
         };
 
         let compared = ComparedHosts::new(&chosen, &pairs, &*files.old);
-        let old = fleet(&files.old, &compared.hosts.old, &old_hosts);
-        let new = fleet(&files.new, &compared.hosts.new, &new_hosts);
+        let is_guess = |side| self.tables.is_empty() && tables_in(sides, side).is_empty();
+        let old = fleet(&files.old, &compared.hosts.old, &old_hosts, is_guess(DiffSide::Old));
+        let new = fleet(&files.new, &compared.hosts.new, &new_hosts, is_guess(DiffSide::New));
 
         let names: Vec<_> = chosen.iter().map(host_name).collect();
         let mut ledger = sides.ledger(&names, request);
@@ -86,14 +94,25 @@ impl PlainSite {
         }
         let fleets = OldAndNew { old: &*old, new: &*new };
         let diff = super::diff(fleets, &compared.one_sided, ledger, request.wanted_keys());
-        Ok(SiteDiff::of_fleets(diff, OldAndNew { old, new }))
+        let mut notes = Vec::new();
+        if diff
+            .groups
+            .iter()
+            .flat_map(|group| &group.changes)
+            .any(|change| change.edit.doubt.is_some())
+        {
+            let message =
+                format!("the guess cannot place some `values` files; {}", stacking::SETTLING);
+            notes.push(Diagnostic::info("diff-assumed", message));
+        }
+        Ok(SiteDiff { notes, ..SiteDiff::of_fleets(diff, OldAndNew { old, new }) })
     }
 
     /// Finds the environments of a revision. If its own site file lists any, it uses that list.
     fn hosts_in_revision(&self, sides: &Sides, side: DiffSide) -> Result<Vec<Facts>, Diagnostics> {
         let revisions = &sides.files();
         let files = &*revisions[side];
-        let tables = sides.settings[side].as_ref().map_or_default(EnvironmentTables::of);
+        let tables = tables_in(sides, side);
         if !tables.is_empty() {
             let (hosts, _) = Self { tables, ..self.clone() }.hosts(files)?;
             return Ok(hosts);
@@ -118,6 +137,23 @@ impl PlainSite {
         }
         Ok(hosts)
     }
+}
+
+fn tables_in(sides: &Sides, side: DiffSide) -> Vec<EnvironmentTable> {
+    sides.settings[side].as_ref().map_or_default(EnvironmentTables::of)
+}
+
+/// Whether a guessed environment is only a chart's defaults, and neither those nor their schema change.
+///
+/// Its real values are somewhere else, so it must not count among the environments that stay as they are.
+fn is_idle_chart(host: &Facts, files: &OldAndNew<Arc<dyn Files>>) -> bool {
+    let [base] = files_of_environment(host)[..] else { return false };
+    let is_same = |path: &str| contents(path, &*files.old) == contents(path, &*files.new);
+    let mut schemas =
+        [&files.old, &files.new].into_iter().filter_map(|side| schema_of(host, &**side));
+    helm::chart_of(base, &*files.new).is_some()
+        && is_same(base)
+        && schemas.all(|schema| is_same(&schema))
 }
 
 fn is_in_either(file: &str, revisions: &OldAndNew<Arc<dyn Files>>) -> bool {
@@ -178,8 +214,13 @@ impl ComparedHosts {
     }
 }
 
-fn fleet(files: &Arc<dyn Files>, hosts: &[Facts], all: &[Facts]) -> Arc<LayeredFleet> {
+fn fleet(
+    files: &Arc<dyn Files>,
+    hosts: &[Facts],
+    all: &[Facts],
+    is_guess: bool,
+) -> Arc<LayeredFleet> {
     let mut reading = Reading::new(Arc::clone(files), Arc::default());
     reading.site_hosts = all.into();
-    Arc::new(crate::fleet_of(&reading, &hosts.into()))
+    Arc::new(crate::fleet_of(&reading, &hosts.into(), is_guess))
 }

@@ -97,6 +97,6 @@ fn existing(paths: &BTreeSet<String>, files: &dyn Files) -> Vec<String> {
     paths.iter().filter(|path| files.exists(path)).cloned().collect()
 }
 
-fn contents(path: &str, files: &dyn Files) -> Option<Vec<u8>> {
+pub(crate) fn contents(path: &str, files: &dyn Files) -> Option<Vec<u8>> {
     Some(files.read(path, strata_codec::Limits::BYTES as u64).ok()??.into_vec())
 }

@@ -18,12 +18,13 @@ use super::pattern::TableError;
 const SPRING_FORMATS: [&str; 3] = ["yaml", "yml", "properties"];
 
 /// The extensions that node-config loads, lowest first.
-const NODE_FORMATS: [&str; 15] = [
+const NODE_FORMATS: [&str; 16] = [
     "js",
     "cjs",
     "mjs",
     "ts",
     "json",
+    "jsonc",
     "json5",
     "hjson",
     "toml",
@@ -35,11 +36,7 @@ const NODE_FORMATS: [&str; 15] = [
     "properties",
     "xml",
 ];
-const READABLE_NODE_FORMATS: [&str; 4] = ["json", "toml", "yaml", "yml"];
-
-/// A file with one of these names is an environment, whatever it sets. `config` often has unrelated files too.
-const USUAL_NODE_ENVIRONMENTS: [&str; 8] =
-    ["dev", "development", "prod", "production", "qa", "stage", "staging", "test"];
+const READABLE_NODE_FORMATS: [&str; 6] = ["json", "jsonc", "json5", "toml", "yaml", "yml"];
 
 /// ASP.NET runs in this environment unless it is given another.
 const PRODUCTION: &str = "Production";
@@ -74,8 +71,9 @@ pub(super) fn base_in(directory: &Directory<'_>, convention: Convention) -> Base
     };
     let environments = match convention {
         Convention::Spring => directory.spring_environments(&mut base.warnings),
-        Convention::AspNet => directory.aspnet_environments(),
+        Convention::AspNet => directory.aspnet_environments(&mut base.warnings),
         Convention::NodeConfig => directory.node_environments(&mut base.warnings),
+        Convention::Helm => unreachable!("only the files of an environment show this convention"),
     };
     // The base has the files with which all environments start, up to the first that is named after one.
     let first = environments.values().next().into_iter().flatten();
@@ -95,7 +93,7 @@ fn is_of_environment(file: &str, convention: Convention) -> bool {
     match convention {
         Convention::Spring => name.starts_with("application-"),
         Convention::AspNet => aspnet_environment(name) != Some(""),
-        Convention::NodeConfig => !name.starts_with("default."),
+        Convention::NodeConfig | Convention::Helm => !name.starts_with("default."),
     }
 }
 
@@ -193,11 +191,26 @@ impl Directory<'_> {
         environments
     }
 
-    fn aspnet_environments(&self) -> EnvironmentFiles {
+    /// On Linux, ASP.NET finds a file only in the exact letter case.
+    fn aspnet_environments(&self, warnings: &mut Vec<Diagnostic>) -> EnvironmentFiles {
         let mut shared = Vec::new();
         let mut environments = EnvironmentFiles::new();
         for name in self.names {
-            match aspnet_environment(name) {
+            let environment = aspnet_environment(name);
+            let has_other_case =
+                |own: &str| own != PRODUCTION && own.eq_ignore_ascii_case(PRODUCTION);
+            let is_misnamed = !name.starts_with("appsettings");
+            if environment.is_some_and(|own| is_misnamed || has_other_case(own)) {
+                let file = one_line(&path::join(self.top, &path::join(self.path, name)));
+                let reader = if is_misnamed { "ASP.NET" } else { "the environment `Production`" };
+                let warning = Diagnostic::warning(
+                    "settings-unknown",
+                    format!("on Linux, {reader} does not read `{file}`"),
+                );
+                warnings.push(warning.hint("use the letter case of `appsettings.Production.json`"));
+            }
+            match environment {
+                _ if is_misnamed => {}
                 Some("") => shared.push(path::join(self.path, name)),
                 Some(own) => environments
                     .entry(own.to_owned())
@@ -206,10 +219,8 @@ impl Directory<'_> {
                 None => {}
             }
         }
-        if !shared.is_empty()
-            && !environments.keys().any(|name| name.eq_ignore_ascii_case(PRODUCTION))
-        {
-            environments.insert(PRODUCTION.to_owned(), Vec::new());
+        if !shared.is_empty() {
+            environments.entry(PRODUCTION.to_owned()).or_default();
         }
         for files in environments.values_mut() {
             files.splice(..0, shared.iter().cloned());
@@ -221,11 +232,18 @@ impl Directory<'_> {
     fn node_environments(&self, warnings: &mut Vec<Diagnostic>) -> EnvironmentFiles {
         let mut environments = EnvironmentFiles::new();
         let mut scripts = BTreeSet::new();
+        // This file has no values, but each environment fails if it is broken.
+        let mut broken = self.node_files("custom-environment-variables");
+        broken.retain(|file| {
+            guess::stem(file, &READABLE_NODE_FORMATS).is_some()
+                && guess::is_broken(self.files, self.top, file, Some(Convention::NodeConfig))
+        });
         for name in self.node_environment_names() {
             let mut files = Vec::new();
             for stem in ["default", &name, "local", &format!("local-{name}")] {
                 files.extend(self.node_files(stem));
             }
+            files.extend_from_slice(&broken);
             match files.iter().find(|file| guess::stem(file, &READABLE_NODE_FORMATS).is_none()) {
                 Some(script) => scripts.extend([script.clone()]),
                 None if files.is_empty() => {}
@@ -238,14 +256,15 @@ impl Directory<'_> {
                 format!("the environments that load `{script}` are unknown, and left out");
             warnings.push(unknown_source(
                 message,
-                "Strata reads only JSON, YAML and TOML, and runs no script",
+                "Strata reads only JSON5, YAML and TOML, and runs no script",
             ));
         }
         environments
     }
 
     fn node_environment_names(&self) -> BTreeSet<String> {
-        let base = guess::root_keys(self.files, self.top, &self.node_files("default"));
+        let convention = Some(Convention::NodeConfig);
+        let base = guess::root_keys(self.files, self.top, &self.node_files("default"), convention);
         let mut names = BTreeSet::new();
         for file in self.names {
             let Some(stem) = guess::stem(file, &NODE_FORMATS) else { continue };
@@ -256,13 +275,15 @@ impl Directory<'_> {
                 continue;
             }
             let is_readable = guess::stem(file, &READABLE_NODE_FORMATS).is_some();
-            if USUAL_NODE_ENVIRONMENTS.contains(&name)
+            // `config` often has unrelated files too.
+            if guess::USUAL_ENVIRONMENTS.contains(&name)
                 || is_readable
                     && guess::may_override(
                         self.files,
                         self.top,
                         &path::join(self.path, file),
                         &base,
+                        convention,
                     )
             {
                 names.insert(name.to_owned());
@@ -348,8 +369,7 @@ impl ConventionTable {
             && written.only.is_empty()
             && written.always.keys().all(|variable| variable == "environment"));
         let (Some(directory), false) = (&written.directory, has_patterns) else {
-            let hint =
-                "give it a `directory`, and besides that only a `name` and `always.environment`";
+            let hint = "give it a `directory`, and besides that only a `name`, a `schema` and `always.environment`";
             return Err(TableError::new("a table with a `convention` finds its own files", hint));
         };
         // Spring takes the profiles from the end of the name.
@@ -381,7 +401,14 @@ impl ConventionTable {
             _ => Vec::new(),
         };
         for name in &self.always {
-            base.environments.entry(name.clone()).or_insert_with(|| on_top.clone());
+            // Spring's `druid+prod` has the files of both profiles.
+            let mut files = on_top.clone();
+            for file in name.split('+').filter_map(|part| base.environments.get(part)).flatten() {
+                if !files.contains(file) {
+                    files.push(file.clone());
+                }
+            }
+            base.environments.entry(name.clone()).or_insert(files);
         }
         let mut environments = guess::environments(std::slice::from_ref(&base));
         for environment in &mut environments {

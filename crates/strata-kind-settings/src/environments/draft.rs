@@ -19,6 +19,9 @@ const HEAD: &str = "
 const BASE_ADVICE: &str = "
 # If something runs on a base alone, name it in that table: `always = { environment = [\"live\"] }`.";
 
+const STACKING_ADVICE: &str = "
+# Each `values` file stands alone here. If some are layers below others, delete this file and run `strata init --stacked`.";
+
 impl PlainSite {
     /// Returns the tables for the current guess, or `None` if it finds no base.
     pub(crate) fn tables_of_guess(&self) -> Result<Option<Draft>, Diagnostics> {
@@ -27,6 +30,9 @@ impl PlainSite {
         let Some(description) = self.description(&bases) else { return Ok(None) };
 
         let mut text = HEAD.to_owned() + BASE_ADVICE;
+        if !self.is_stacked && bases.iter().any(|base| base.unplaced_file().is_some()) {
+            text += STACKING_ADVICE;
+        }
         for base in &bases {
             let prefix = base.prefix_among(&bases);
             if let Some(convention) = base.convention {
@@ -109,7 +115,7 @@ pub fn table_of_patterns(
             warnings.push(Diagnostic::warning("site-setting", message).hint(hint));
         }
     }
-    Ok((EnvironmentTables(vec![table]), hosts, warnings))
+    Ok((EnvironmentTables { tables: vec![table], is_stacked: false }, hosts, warnings))
 }
 
 fn have_same_files(listed: &[Environment], guessed: &[Environment]) -> bool {

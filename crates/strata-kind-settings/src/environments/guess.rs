@@ -4,7 +4,7 @@
 //!
 //! | base | environment `live` |
 //! | --- | --- |
-//! | `values.yaml` | `values-live.yaml` or `values.live.yaml`, beside it or beside its directory |
+//! | `values.yaml` | `values-live.yaml`, `values.live.yaml` or `live.values.yaml`, beside it or beside its directory |
 //! | `settings.yml` | `settings/live.yml` |
 //! | `config/default.yaml`, `base` or `common` | `config/live.yaml`, if that sets some key of the base |
 //!
@@ -17,7 +17,8 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::ops::ControlFlow;
 use std::sync::Arc;
 
-use crate::{Convention, merge_settings};
+use crate::conventions::helm;
+use crate::{Convention, file, stacking};
 use strata_diagnostics::{Diagnostic, Diagnostics, SourceFile};
 use strata_files::{Entries, Files, path, walk};
 
@@ -25,7 +26,7 @@ use super::conventions::{self, Directory};
 use super::encrypted::add_sops_files;
 use super::ignored::WithoutIgnored;
 use super::listed::PLACEHOLDER;
-use super::{Environment, incomplete};
+use super::{Environment, helmfile, incomplete};
 
 /// The most directories to search for settings. More are an error, which ends the search in a
 /// directory that is not a repository, such as a home directory.
@@ -33,6 +34,10 @@ const MAX_DIRECTORIES: usize = 100_000;
 
 const YAML: [&str; 2] = ["yaml", "yml"];
 pub(super) const ANY_FORMAT: [&str; 4] = ["json", "toml", "yaml", "yml"];
+
+/// A file with one of these names is meant as an environment.
+pub(crate) const USUAL_ENVIRONMENTS: [&str; 9] =
+    ["dev", "development", "live", "prod", "production", "qa", "stage", "staging", "test"];
 
 /// A base with its environments. All paths start at the top of the search.
 #[derive(Default)]
@@ -64,10 +69,10 @@ enum Rank {
 }
 
 /// The file of an environment.
-struct EnvironmentFile {
-    environment: String,
+pub(super) struct EnvironmentFile {
+    pub environment: String,
     /// The path, with a [`PLACEHOLDER`] for the name.
-    pattern: String,
+    pub pattern: String,
 }
 
 /// A walk that collects the bases at `top` and below.
@@ -93,7 +98,15 @@ pub(super) fn bases(files: &dyn Files, top: &str) -> Result<Vec<Base>, Diagnosti
     }
     // Scripts may leave node-config without any known environment.
     found.retain(|base| !base.environments.is_empty());
+    found.retain(|base| !base.is_left_to_helmfile(files, top));
     Ok(found)
+}
+
+/// Whether a Helmfile keeps the guess from some base at `top` or below.
+pub(crate) fn has_helmfile(files: &dyn Files, top: &str) -> bool {
+    helmfile::is_around(files, top)
+        || search_bases(files, top)
+            .is_ok_and(|all| all.iter().any(|base| base.is_left_to_helmfile(files, top)))
 }
 
 fn search_bases(files: &dyn Files, top: &str) -> Result<Vec<Base>, Diagnostics> {
@@ -132,6 +145,11 @@ impl Base {
         if rivals.count() > 1 { format!("{}:", self.directory) } else { String::new() }
     }
 
+    fn is_left_to_helmfile(&self, files: &dyn Files, top: &str) -> bool {
+        self.all_files().any(|file| helm::is_values_file(file))
+            && helmfile::is_around(files, &path::join(top, &self.directory))
+    }
+
     fn rank(&self) -> Rank {
         let is_toml = self.files.iter().all(|file| stem(file, &["toml"]).is_some());
         if !self.is_complete() {
@@ -165,7 +183,17 @@ impl EnvironmentFile {
         Some(Self { environment: environment.to_owned(), pattern: path::join(directory, &pattern) })
     }
 
-    fn path(&self) -> String {
+    /// Recognizes a file of Helm with the name of an environment.
+    pub(super) fn of_helm(directory: &str, file: &str) -> Option<Self> {
+        let environment = stacking::name_in(file)?;
+        let pattern = match file.strip_prefix("values") {
+            Some(rest) => format!("values{}", rest.replacen(environment, PLACEHOLDER, 1)),
+            None => file.replacen(environment, PLACEHOLDER, 1),
+        };
+        Some(Self { environment: environment.to_owned(), pattern: path::join(directory, &pattern) })
+    }
+
+    pub(super) fn path(&self) -> String {
         self.pattern.replace(PLACEHOLDER, &self.environment)
     }
 }
@@ -207,16 +235,8 @@ impl BaseSearch<'_> {
 
     /// Looks for Helm's layout: `values.yaml` with `values-live.yaml` or `values.live.yaml`.
     fn find_values(&mut self, directory: &str, names: &[String], children: &[String]) {
-        let mut overrides = Vec::new();
-        for name in names {
-            if let Some(file) = EnvironmentFile::of(directory, name, "values-", &YAML) {
-                overrides.push(file);
-            } else if let Some(file) = EnvironmentFile::of(directory, name, "values.", &YAML)
-                && file.environment != "schema"
-            {
-                overrides.push(file);
-            }
-        }
+        let overrides: Vec<_> =
+            names.iter().filter_map(|name| EnvironmentFile::of_helm(directory, name)).collect();
         if overrides.is_empty() {
             return;
         }
@@ -273,10 +293,17 @@ impl BaseSearch<'_> {
                 };
                 // In node-config, the values in this file are the names of environment variables.
                 let maps_variables = file.environment == "custom-environment-variables";
-                if file.environment != stem
-                    && !maps_variables
-                    && may_override(self.files, self.top, &file.path(), &keys)
-                {
+                let overrides_base =
+                    || may_override(self.files, self.top, &file.path(), &keys, None);
+                // An error may hide the keys, and the user must get to see it.
+                let is_meant = || {
+                    USUAL_ENVIRONMENTS.contains(&file.environment.as_str())
+                        && base
+                            .iter()
+                            .chain([&file.path()])
+                            .any(|path| is_broken(self.files, self.top, path, None))
+                };
+                if file.environment != stem && !maps_variables && (overrides_base() || is_meant()) {
                     overrides.push(file);
                 }
             }
@@ -315,7 +342,7 @@ impl BaseSearch<'_> {
     }
 
     fn keys(&self, paths: &[String]) -> BTreeSet<String> {
-        root_keys(self.files, self.top, paths)
+        root_keys(self.files, self.top, paths, None)
     }
 
     /// Records a base with the files of its environments, unless its directory already has another base.
@@ -356,20 +383,35 @@ pub(super) fn may_override(
     top: &str,
     file: &str,
     keys: &BTreeSet<String>,
+    convention: Option<Convention>,
 ) -> bool {
     let Some(source) = source(files, top, file) else { return false };
-    match merge_settings(std::slice::from_ref(&source), None) {
+    match file::read(&source, convention, None) {
         Ok((values, _)) if values.is_empty() => !keys.is_empty(),
-        _ => !keys_of(&source).is_disjoint(keys),
+        _ => !keys_of(&source, convention).is_disjoint(keys),
     }
 }
 
+pub(super) fn is_broken(
+    files: &dyn Files,
+    top: &str,
+    path: &str,
+    convention: Option<Convention>,
+) -> bool {
+    source(files, top, path).is_none_or(|source| file::read(&source, convention, None).is_err())
+}
+
 /// Lists the root keys of some files.
-pub(super) fn root_keys(files: &dyn Files, top: &str, paths: &[String]) -> BTreeSet<String> {
+pub(super) fn root_keys(
+    files: &dyn Files,
+    top: &str,
+    paths: &[String],
+    convention: Option<Convention>,
+) -> BTreeSet<String> {
     let mut keys = BTreeSet::new();
     for file in paths {
         if let Some(source) = source(files, top, file) {
-            keys.extend(keys_of(&source));
+            keys.extend(keys_of(&source, convention));
         }
     }
     keys
@@ -387,8 +429,8 @@ pub(super) fn source(files: &dyn Files, top: &str, file: &str) -> Option<Arc<Sou
 /// Lists the root keys of a file.
 ///
 /// For a broken file, it lists everything that looks like a key, so that the user gets to see the error.
-fn keys_of(source: &Arc<SourceFile>) -> BTreeSet<String> {
-    match merge_settings(std::slice::from_ref(source), None) {
+fn keys_of(source: &SourceFile, convention: Option<Convention>) -> BTreeSet<String> {
+    match file::read(source, convention, None) {
         Ok((values, _)) => values.iter().map(|entry| entry.key.to_string()).collect(),
         Err(_) => source.text().lines().filter_map(apparent_key).collect(),
     }
@@ -425,7 +467,7 @@ fn paths_with_stem(
 }
 
 /// Returns the name of a file without its extension, or `None` if the extension is not one of these.
-pub(super) fn stem<'n>(name: &'n str, extensions: &[&str]) -> Option<&'n str> {
+pub(crate) fn stem<'n>(name: &'n str, extensions: &[&str]) -> Option<&'n str> {
     let (stem, extension) = name.rsplit_once('.')?;
     extensions.contains(&extension).then_some(stem)
 }

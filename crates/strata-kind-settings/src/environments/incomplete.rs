@@ -9,11 +9,8 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use strata_files::{Files, path};
 
-use super::guess::{Base, stem};
-use super::listed::PLACEHOLDER;
-
-const CHART_FILE: &str = "Chart.yaml";
-const BASE_FILE: &str = "values.yaml";
+use super::guess::{Base, EnvironmentFile};
+use crate::conventions::helm::{BASE_FILE, CHART_FILE};
 
 /// Returns the layout that the files of a directory would have, if no complete layout has any of them.
 pub(super) fn candidate(
@@ -34,18 +31,9 @@ pub(super) fn candidate(
         return Some(base);
     }
 
-    for name in names {
-        let Some(stem) = stem(name, &["yaml", "yml"]) else { continue };
-        for prefix in ["values-", "values."] {
-            if let Some(environment) = stem.strip_prefix(prefix)
-                && !["", "schema"].contains(&environment)
-            {
-                let pattern = format!("{prefix}{PLACEHOLDER}{}", &name[stem.len()..]);
-                base.patterns.insert(path::join(directory, &pattern));
-                let own_files = base.environments.entry(environment.to_owned()).or_default();
-                own_files.push(path::join(directory, name));
-            }
-        }
+    for file in names.iter().filter_map(|name| EnvironmentFile::of_helm(directory, name)) {
+        base.environments.entry(file.environment.clone()).or_default().push(file.path());
+        base.patterns.insert(file.pattern);
     }
     let needed = if has(CHART_FILE) { 1 } else { 2 };
     // A `values.yaml` further up may be the base, so an empty one would give wrong values.

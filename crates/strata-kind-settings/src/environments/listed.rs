@@ -22,6 +22,7 @@ use strata_files::{Files, path};
 use super::conventions::ConventionTable;
 use super::pattern::{Binding, MatchedPath, PathSearch, Pattern, TableError, ValueLists};
 use super::{Environment, bindings, services};
+use crate::refusals::schema;
 
 /// The variable of the patterns that a guess writes.
 pub(super) const PLACEHOLDER: &str = "{environment}";
@@ -36,6 +37,7 @@ pub(crate) struct WrittenTable {
     pub always: ValueLists,
     pub convention: Option<String>,
     pub directory: Option<String>,
+    pub schema: Option<String>,
 }
 
 /// One `[[settings]]` table.
@@ -55,6 +57,8 @@ pub(crate) struct EnvironmentTable {
     always: ValueLists,
     /// It takes the place of the patterns.
     convention: Option<ConventionTable>,
+    /// The path of a JSON Schema for the merged values.
+    schema: Option<String>,
 }
 
 /// The files that one pattern matches, by the values of its variables.
@@ -66,9 +70,9 @@ impl EnvironmentTable {
         if written.convention.is_some() || written.directory.is_some() {
             let convention = Some(ConventionTable::new(&written)?);
             let name = written.name.unwrap_or_else(|| PLACEHOLDER.to_owned());
-            return Ok(Self { name, convention, ..Self::default() });
+            return Ok(Self { name, convention, schema: written.schema, ..Self::default() });
         }
-        let WrittenTable { name, files, exclude, only, always, .. } = written;
+        let WrittenTable { name, files, exclude, only, always, schema, .. } = written;
         if files.is_empty() {
             return Err(TableError::new(
                 "the table has no `files`",
@@ -84,7 +88,8 @@ impl EnvironmentTable {
         }
         let name = name.unwrap_or_else(|| default_name(&variables));
         let exclude = exclude.iter().map(|text| exclusion(text)).collect::<Result<_, _>>()?;
-        let table = Self { name, files, variables, exclude, only, always, convention: None };
+        let table =
+            Self { name, files, variables, exclude, only, always, convention: None, schema };
         table.check_variables()?;
         Ok(table)
     }
@@ -96,9 +101,11 @@ impl EnvironmentTable {
                 "set `name`, or put a variable such as `{environment}` in one of the `files`",
             ));
         }
-        if self.variables.iter().any(|variable| variable == "files") {
+        if let Some(taken) =
+            self.variables.iter().find(|name| ["files", schema::FACT].contains(&name.as_str()))
+        {
             return Err(TableError::new(
-                "`files` is already the fact that lists the files",
+                format!("`{taken}` is already the fact that lists the {taken}"),
                 "give the variable another name",
             ));
         }
@@ -181,6 +188,7 @@ impl EnvironmentTable {
                 files,
                 variables,
                 convention: None,
+                schema: self.schema.clone(),
             });
         }
         environments.sort_by(|first, second| first.variables.cmp(&second.variables));
@@ -252,7 +260,9 @@ pub(super) fn environments(
         if let Some(convention) = &table.convention {
             let (found, more_warnings) = convention.environments(&table.name, files, top);
             warnings.extend(require_a_file(&found, number, files, top));
-            environments.extend(found);
+            for environment in found {
+                environments.push(Environment { schema: table.schema.clone(), ..environment });
+            }
             warnings.extend(more_warnings);
             continue;
         }

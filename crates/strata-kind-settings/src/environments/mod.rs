@@ -6,22 +6,26 @@
 //! The site file [lists](listed) the environments, or else Strata [guesses](guess) them from the
 //! names of files.
 
-mod base_alone;
+pub(crate) mod base_alone;
 mod bindings;
 mod conventions;
 mod draft;
 mod encrypted;
 pub(crate) mod guess;
+pub(crate) mod helmfile;
 mod ignored;
 mod incomplete;
 mod listed;
 mod pattern;
+pub(crate) mod repository;
 mod services;
+mod stacked;
 
 use std::collections::BTreeSet;
 use std::path::{Path, PathBuf};
 
-use crate::{Convention, host_of_environment};
+use crate::refusals::schema;
+use crate::{Convention, host_of_environment, stacking};
 use strata_diagnostics::{Diagnostic, Diagnostics, count, one_line};
 use strata_files::Files;
 use strata_files::path::{self, PathExt as _};
@@ -49,6 +53,8 @@ pub(crate) struct PlainSite {
     pub(crate) foreign_bases: BTreeSet<String>,
     /// The directories that have a site file of their own.
     pub(crate) inner_sites: Vec<PathBuf>,
+    /// Whether the user says that the files which a guess [cannot place](stacking) are layers below others.
+    pub(crate) is_stacked: bool,
 }
 
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -59,18 +65,26 @@ struct Environment {
     /// The variables of its patterns with their values, in the order of their first use.
     variables: Vec<(String, String)>,
     convention: Option<Convention>,
+    /// The JSON Schema that its table names.
+    schema: Option<String>,
 }
 
 impl Environment {
     const fn new(name: String, files: Vec<String>) -> Self {
-        Self { name, files, variables: Vec::new(), convention: None }
+        Self { name, files, variables: Vec::new(), convention: None, schema: None }
     }
 }
 
 impl PlainSite {
     pub(crate) fn new(directory: &Path, tables: Vec<EnvironmentTable>) -> Self {
         let directory = path::join(".", &directory.slashed());
-        Self { directory, tables, foreign_bases: BTreeSet::new(), inner_sites: Vec::new() }
+        Self {
+            directory,
+            tables,
+            foreign_bases: BTreeSet::new(),
+            inner_sites: Vec::new(),
+            is_stacked: false,
+        }
     }
 
     /// Returns the directory of the site file, or else the directory where the guess starts.
@@ -124,7 +138,6 @@ impl PlainSite {
             let bases = self.bases(files)?;
             let mut notes = self.note(&bases).map_or_default(Diagnostics::from);
             notes.extend(bases.iter().flat_map(|base| base.warnings.clone()));
-            notes.extend(self.helmfile_warning(files));
             (guess::environments(&bases), notes)
         } else {
             listed::environments(&self.tables, files, self.directory())?
@@ -150,23 +163,23 @@ impl PlainSite {
             !self.foreign_bases.contains(&base.directory)
                 && !self.inner_sites.iter().any(|site| directory.starts_with(site))
         });
+        if self.is_stacked {
+            bases.iter_mut().for_each(Base::stack);
+        }
         Ok(bases)
     }
 
     fn note(&self, bases: &[Base]) -> Option<Diagnostic> {
-        let message = format!("guessed {}; `strata init` saves them", self.description(bases)?);
+        let guess = self.description(bases)?;
+        let message = match bases.iter().find_map(Base::unplaced_file) {
+            Some(file) => format!(
+                "guessed {guess}, but cannot place `{}`; {}",
+                one_line(&self.locate(file)),
+                stacking::SETTLING
+            ),
+            None => format!("guessed {guess}; `strata init` saves them"),
+        };
         Some(Diagnostic::info("site-found", message))
-    }
-
-    /// A Helmfile adds its own files to the charts, so a guess beside one is rarely complete.
-    fn helmfile_warning(&self, files: &dyn Files) -> Option<Diagnostic> {
-        let names = ["helmfile.yaml", "helmfile.yml", "helmfile.yaml.gotmpl"];
-        let helmfile =
-            names.map(|name| self.locate(name)).into_iter().find(|path| files.exists(path))?;
-        let message = format!("the guess lacks the values that `{}` adds", one_line(&helmfile));
-        let hint =
-            "list the files of each release in `strata.toml`; the manual has a script for that";
-        Some(Diagnostic::warning("settings-unknown", message).hint(hint))
     }
 
     /// Describes a guess, for example as "2 environments on top of `config/default.yaml`".
@@ -198,6 +211,12 @@ impl PlainSite {
             if variable == "environment" && environment.variables.len() > 1 {
                 host.environment = Some(value.clone());
             }
+        }
+        if let Some(file) = &environment.schema {
+            facts.push((
+                Key::new(schema::FACT),
+                Value::list(vec![Value::string(self.locate(file))]),
+            ));
         }
         facts.extend(host.values.iter().map(|entry| (entry.key, entry.value.clone())));
         host.values = facts.into_iter().collect();

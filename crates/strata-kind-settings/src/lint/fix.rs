@@ -9,7 +9,9 @@ use strata_site::layers::{Choice, LayerId};
 use strata_site::model::source::{offset, span};
 use strata_value::Value;
 
-use crate::spelling::{difference, is_for_helm};
+use crate::Convention;
+use crate::conventions::convention_of_layer;
+use crate::spelling::difference;
 
 /// Another program reads plain settings, and may see a difference where Strata sees none.
 pub(crate) fn of_other_readers(
@@ -19,7 +21,7 @@ pub(crate) fn of_other_readers(
 ) -> Option<&'static str> {
     let layers = &doubts.fleet.table.layers;
     let has_tags = |id: LayerId| warnings[id].iter().any(|warning| warning.code == "yaml-tag");
-    let is_helm = |id: LayerId| layers[id].source.as_deref().is_some_and(is_for_helm);
+    let is_helm = |id: LayerId| convention_of_layer(doubts.fleet, id) == Some(Convention::Helm);
     for lower in layers_below(doubts, entry.layer) {
         let Some(lower_value) = value_at(&layers[lower], &entry.path) else { continue };
         if has_tags(entry.layer) || has_tags(lower) {

@@ -17,30 +17,34 @@ use strata_site::model::parallel;
 use strata_site::model::source::{offset, span};
 use strata_value::{Entry, Key, Map, Step, Value};
 
-use crate::conventions::convention_of_layer;
+use crate::conventions::{convention_of_layer, has_properties};
 use crate::file::is_yaml;
 use crate::fleet::SettingsForm;
+use crate::{Convention, refusals};
 use misspelled::{MAX_KEYS, Mentions};
 
 /// Checks the files of all environments.
 pub(crate) fn lint(fleet: &LayeredFleet, settings: &Settings) -> Report {
     let mut lint = LayerLint::of_hosts(fleet, settings, None);
     lint.add_unread_layers();
-    if let Some(SettingsForm { warnings, .. }) = fleet.form() {
-        lint.report.findings.extend(check(fleet, warnings));
+    if let Some(form) = fleet.form() {
+        lint.report.findings.extend(check(fleet, form));
+        refusals::add_findings(fleet, &mut lint.report);
     }
     lint.finish()
 }
 
-/// `warnings` are those of the reader, for each layer.
-fn check(fleet: &LayeredFleet, warnings: &[Diagnostics]) -> Vec<Diagnostic> {
-    let files: Vec<_> = warnings.iter().enumerate().collect();
+fn check(fleet: &LayeredFleet, form: &SettingsForm) -> Vec<Diagnostic> {
+    let files: Vec<_> = form.warnings.iter().enumerate().collect();
     let of_files = parallel::map(&files, |(id, warnings)| in_file(fleet, *id, warnings));
     let mut findings: Vec<_> = of_files.into_iter().flatten().collect();
 
     // Environments can share a file above different ones. Its findings must hold for all of them.
     let mut counted: BTreeMap<(LayerId, u32, Code), (Diagnostic, usize)> = BTreeMap::new();
-    for of_host in parallel::map(&fleet.table.choices, |choices| in_overrides(fleet, choices)) {
+    let hosts: Vec<_> = fleet.table.choices.iter().zip(&form.doubts).collect();
+    for of_host in parallel::map(&hosts, |(choices, doubts)| {
+        in_overrides(fleet, choices, &doubts.possible_layers)
+    }) {
         for (layer, finding) in of_host {
             let identity = (layer, location(&finding).start, finding.code);
             counted.entry(identity).or_insert((finding, 0)).1 += 1;
@@ -57,11 +61,12 @@ fn check(fleet: &LayeredFleet, warnings: &[Diagnostics]) -> Vec<Diagnostic> {
 fn in_file(fleet: &LayeredFleet, id: LayerId, warnings: &Diagnostics) -> Vec<Diagnostic> {
     let layer = &fleet.table.layers[id];
     let Some(file) = &layer.source else { return Vec::new() };
-    // Under a convention, Strata reads a scalar as the framework does.
-    let is_plain_yaml = is_yaml(file) && convention_of_layer(fleet, id).is_none();
+    // The other frameworks show their own reading in each value. In a chart, a template may hide it.
+    let is_for_helm = convention_of_layer(fleet, id) == Some(Convention::Helm);
+    let is_plain_yaml = is_yaml(file) && (is_for_helm || convention_of_layer(fleet, id).is_none());
     let outline = if is_plain_yaml { Outline::new(file.text()) } else { Outline::default() };
     let has_secret = layer.is_secret || fleet.has_encrypted_key(layer);
-    let mut findings = scalars::check(file, &outline, has_secret);
+    let mut findings = scalars::check(file, &outline, has_secret, is_for_helm);
     let reported: BTreeSet<_> = findings.iter().map(|finding| location(finding).start).collect();
     for warning in warnings.iter().filter(|warning| !reported.contains(&location(warning).start)) {
         let mut finding = rule_of(warning).unwrap_or(Rule::YamlSurprise).adopt(warning.clone());
@@ -79,7 +84,11 @@ fn in_file(fleet: &LayeredFleet, id: LayerId, warnings: &Diagnostics) -> Vec<Dia
 }
 
 /// Checks each file of one environment against the merge of those below it.
-fn in_overrides(fleet: &LayeredFleet, choices: &[Choice]) -> Vec<(LayerId, Diagnostic)> {
+fn in_overrides(
+    fleet: &LayeredFleet,
+    choices: &[Choice],
+    possible_layers: &[Map],
+) -> Vec<(LayerId, Diagnostic)> {
     let mut findings = Vec::new();
     let mut merged = Map::default();
     let mut lower = Vec::new();
@@ -90,7 +99,8 @@ fn in_overrides(fleet: &LayeredFleet, choices: &[Choice]) -> Vec<(LayerId, Diagn
             let has_anchors = file.text().contains('&') && is_yaml(file);
             let mut overrides = Overrides {
                 layer,
-                can_replace_maps: convention_of_layer(fleet, id).is_none(),
+                possible_layers,
+                can_replace_maps: !has_properties(fleet, id),
                 outline: if has_anchors { Outline::new(file.text()) } else { Outline::default() },
                 mentions: Mentions::new(&lower, &*fleet.files),
                 path: Vec::new(),
@@ -111,7 +121,9 @@ fn in_overrides(fleet: &LayeredFleet, choices: &[Choice]) -> Vec<(LayerId, Diagn
 /// The walk through one file.
 struct Overrides<'o> {
     layer: &'o Layer,
-    /// Under a convention, the keys of a map stay beside a value that has its name.
+    /// The files that a guess cannot place, and that may be below this one.
+    possible_layers: &'o [Map],
+    /// Among properties, the keys of a map stay beside a value that has its name.
     can_replace_maps: bool,
     /// It is empty if the file has no anchors.
     outline: Outline,
@@ -153,7 +165,10 @@ impl Overrides<'_> {
     }
 
     fn check_override(&mut self, entry: &Entry, lower: &Entry) {
-        if repeats(&entry.value, &lower.value) && !self.is_shared(entry) {
+        if repeats(&entry.value, &lower.value)
+            && !self.is_shared(entry)
+            && !self.may_override_more()
+        {
             let finding = Rule::Redundant
                 .finding(format!("`{}` repeats the value that it overrides", self.name()))
                 .label(span(lower.key_origin), "the environment gets it from here anyway")
@@ -183,7 +198,8 @@ impl Overrides<'_> {
         let has_other_shape = is_scalar(&entry.value) != is_scalar(&meant.value)
             && !meant.value.is_null()
             && !entry.value.is_null();
-        if has_other_shape || self.mentions.has(&entry.key.to_string()) {
+        if has_other_shape || self.may_override_more() || self.mentions.has(&entry.key.to_string())
+        {
             return;
         }
         let finding = Rule::MisspelledKey
@@ -191,6 +207,21 @@ impl Overrides<'_> {
             .label(span(meant.key_origin), "this value stays")
             .hint(format!("did you mean `{}`?", meant.key));
         self.report(finding, entry);
+    }
+
+    /// Whether a file that may be below this one sets the current entry too.
+    fn may_override_more(&self) -> bool {
+        let sets = |mut map: &Map| {
+            for key in &self.path {
+                match map.get(*key).map(Value::as_map) {
+                    None => return false,
+                    Some(None) => return true,
+                    Some(Some(inner)) => map = inner,
+                }
+            }
+            true
+        };
+        self.possible_layers.iter().any(sets)
     }
 
     /// Whether an alias may need the entry in another place.

@@ -1,15 +1,19 @@
-//! Finds the unquoted scalars that Strata reads by YAML 1.2, and that a reader of YAML 1.1 takes differently.
+//! Finds the unquoted scalars on which YAML 1.2 and the readers of YAML 1.1, such as Helm, disagree.
 
 use strata_codec::yaml::Outline;
 use strata_diagnostics::{Diagnostic, SourceFile};
 use strata_site::lint::Rule;
 use strata_site::secrets::suggests_secret;
 
-use crate::spelling::{Difference, difference, is_for_helm};
+use crate::spelling::{Difference, difference};
 
-pub(super) fn check(file: &SourceFile, outline: &Outline, is_secret: bool) -> Vec<Diagnostic> {
-    let is_for_helm = is_for_helm(file);
-    let reader = if is_for_helm { "Helm" } else { "YAML 1.1" };
+pub(super) fn check(
+    file: &SourceFile,
+    outline: &Outline,
+    is_secret: bool,
+    is_for_helm: bool,
+) -> Vec<Diagnostic> {
+    let (reader, other) = if is_for_helm { ("Helm", "YAML 1.2") } else { ("YAML 1.1", "Strata") };
     let mut findings = Vec::new();
     for range in &outline.plain {
         let text = &file.text()[range.clone()];
@@ -27,7 +31,7 @@ pub(super) fn check(file: &SourceFile, outline: &Outline, is_secret: bool) -> Ve
             Difference::Text => ("a string", "a number", "only its decimal digits"),
         };
         let finding = Rule::YamlSurprise
-            .finding(format!("{reader} reads {subject} as {theirs}, and Strata as {ours}"))
+            .finding(format!("{reader} reads {subject} as {theirs}, and {other} as {ours}"))
             .at(file.span(range.clone()), "")
             .hint(format!("put it in quotes if it is a string, or write {instead}"));
         findings.push(finding);

@@ -13,7 +13,7 @@ use super::{span, toml};
 pub enum Format {
     /// YAML 1.2, with anchors and `<<`.
     Yaml,
-    /// JSON, with comments and trailing commas.
+    /// JSON. Only the files of ASP.NET may have comments and trailing commas.
     Json,
     /// TOML 1.1.
     Toml,
@@ -31,8 +31,10 @@ impl Format {
 
     fn parse(self, file: &SourceFile) -> Result<Document, Diagnostics> {
         match self {
-            Self::Yaml => parse_yaml(file),
-            Self::Json => json::read_like_yaml(file, &Limits::default()),
+            Self::Yaml => parse_yaml(file, Flavor::Core),
+            Self::Json => {
+                json::read_like_yaml(file, json::Mode::for_name(file.name()), &Limits::default())
+            }
             Self::Toml => toml::parse(file),
         }
     }
@@ -40,11 +42,15 @@ impl Format {
 
 /// Returns the settings of a file, and the warnings about it. A `sops` file stays as it is written.
 pub fn read(file: &SourceFile) -> Result<(Map, Diagnostics), Diagnostics> {
-    read_map(file).map_err(|errors| other_format(file).map_or(errors, Diagnostics::from))
+    let read = Format::of(file).parse(file).and_then(|document| settings_in(file, document));
+    read.map_err(|errors| other_format(file).map_or(errors, Diagnostics::from))
 }
 
-fn read_map(file: &SourceFile) -> Result<(Map, Diagnostics), Diagnostics> {
-    let document = Format::of(file).parse(file)?;
+/// Returns the map of a parsed file, and the warnings about it.
+pub fn settings_in(
+    file: &SourceFile,
+    document: Document,
+) -> Result<(Map, Diagnostics), Diagnostics> {
     match document.value.as_map() {
         Some(map) => Ok((map.clone(), document.warnings)),
         None if document.value.is_null() => Ok((Map::default(), document.warnings)),
@@ -66,8 +72,9 @@ fn other_format(file: &SourceFile) -> Option<Diagnostic> {
     Some(error.at(file.span(0..0), "").hint("convert it to YAML, JSON or TOML"))
 }
 
-fn parse_yaml(file: &SourceFile) -> Result<Document, Diagnostics> {
-    let document = yaml::read(file, Flavor::Core, &Limits::default())?;
+/// Parses a file that must have only one document.
+pub fn parse_yaml(file: &SourceFile, flavor: Flavor) -> Result<Document, Diagnostics> {
+    let document = yaml::read(file, flavor, &Limits::default())?;
     if let Some((start, _)) = document.later_data(file) {
         return Err(Diagnostic::error("yaml-documents", "a second document starts here")
             .at(start, "")

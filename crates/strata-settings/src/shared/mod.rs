@@ -13,12 +13,12 @@ use strata_codec::yaml::{self, Flavor};
 use strata_diagnostics::{SourceFile, Span};
 use strata_value::{Origin, Value};
 
-pub use file::{Format, read};
+pub use file::{Format, parse_yaml, read, settings_in};
 pub use merge::overlay;
 pub use written::AsWritten;
 
 /// Parses a text as one value, without origins.
-pub(crate) fn yaml_value(text: &str) -> Option<Value> {
+pub fn yaml_value(text: &str) -> Option<Value> {
     let file = SourceFile::without_place("", text.into());
     Some(yaml::read(&file, Flavor::Core, &Limits::default()).ok()?.value)
 }

@@ -66,10 +66,12 @@ fn hidden(value: &Value) -> Value {
     replaced.at(value.origin())
 }
 
-fn ciphertext(value: &Value) -> Option<&str> {
+/// Returns the fields of an encrypted value.
+pub fn ciphertext(value: &Value) -> Option<&str> {
     value.as_str()?.strip_prefix(CIPHERTEXT_START)
 }
 
-fn is_comment(value: &Value) -> bool {
+/// Whether an element of a list is an encrypted comment.
+pub fn is_comment(value: &Value) -> bool {
     ciphertext(value).is_some_and(|fields| fields.ends_with(",type:comment]"))
 }

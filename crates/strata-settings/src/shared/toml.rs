@@ -138,7 +138,7 @@ fn float(text: &str) -> Option<Value> {
 /// Reads a number as the other formats do, so that `0.1` is one value in all of them.
 fn exact_number(text: &str) -> Option<Value> {
     let number = SourceFile::without_place("", text.into());
-    Some(json::read_like_yaml(&number, &Limits::default()).ok()?.value)
+    Some(json::read_like_yaml(&number, json::Mode::Strict, &Limits::default()).ok()?.value)
 }
 
 fn origin(file: &SourceFile, offset: usize) -> Origin {

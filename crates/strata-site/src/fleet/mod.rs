@@ -173,6 +173,11 @@ pub trait AnyFleet: Any + Send + Sync {
         false
     }
 
+    /// Names what may give a host another value at a path. Returns `None` if a doubt always concerns a whole key.
+    fn doubts_at(&self, _host: HostId, _path: &str) -> Option<BTreeSet<String>> {
+        None
+    }
+
     /// Lists the addresses of the resources that a plan would have, each with the place of its block.
     fn planned_resources(
         &self,

@@ -28,7 +28,7 @@ impl Asked for Question<'_> {
     fn groups(&self) -> Vec<Vec<HostId>> {
         match self.fleet.table.form.evaluated() {
             Some(kind) => self.fleet.groups_by_result(kind, &self.key),
-            None => self.fleet.groups(self.key.root()),
+            None => self.fleet.groups_by_doubts(&self.key),
         }
     }
 
@@ -59,7 +59,14 @@ impl LayeredFleet {
     pub fn keys_to_print(&self, host: HostId) -> Vec<&LookupKey> {
         match self.result(host) {
             Ok(values) if self.about.is_plain() => {
-                values.iter().filter_map(|entry| Some(&self.key(entry.key)?.name)).collect()
+                let mut keys: Vec<_> = values.iter().map(|entry| entry.key).collect();
+                for entry in self.alternatives(host).iter().flat_map(|other| &other.values) {
+                    if values.get(entry.key).is_none() && !keys[values.len()..].contains(&entry.key)
+                    {
+                        keys.push(entry.key);
+                    }
+                }
+                keys.into_iter().filter_map(|key| Some(&self.key(key)?.name)).collect()
             }
             Err(_) if self.table.form.evaluated().is_some() => Vec::new(),
             _ => self.keys_of(host),
@@ -248,6 +255,11 @@ impl AnyFleet for LayeredFleet {
 
     fn is_unknown_in_code(&self, host: HostId, key: &LookupKey) -> bool {
         self.table.form.is_unknown_in_code(host, self.own_key(key).root())
+    }
+
+    fn doubts_at(&self, host: HostId, path: &str) -> Option<BTreeSet<String>> {
+        self.table.form.uncertain()?;
+        Some(self.causes_of_doubts(host, &(self as &dyn AnyFleet).typed_key(path).ok()?))
     }
 
     fn planned_resources(

@@ -90,6 +90,9 @@ impl LayeredFleet {
     }
 
     fn doubts(&self, host: HostId, key: &LookupKey) -> Vec<Doubt> {
+        if let Some(kind) = self.table.form.uncertain() {
+            return kind.doubts(self, host, &self.own_key(key));
+        }
         let found = self.table.form.evaluated().and_then(|kind| kind.find(host, key).ok());
         found.map_or_default(|found| found.doubts)
     }

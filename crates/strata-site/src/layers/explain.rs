@@ -53,6 +53,13 @@ impl LayeredFleet {
             Some(_) => levels.iter().any(|level| matches!(level.outcome, Outcome::Merged(_))),
             None => deep_merge.is_some() || self.about.is_plain(),
         };
+        let references = match (evaluated, self.table.form.uncertain()) {
+            (Some(kind), _) => kind.references(host, key),
+            (_, Some(kind)) if let Ok(Some(value)) = self.value(host, key) => {
+                kind.references(host, &value)
+            }
+            _ => Vec::new(),
+        };
         let mut explanation = Explanation {
             key: key.as_str().to_owned(),
             levels,
@@ -61,7 +68,7 @@ impl LayeredFleet {
             strategy_source,
             convert_to: None,
             decisions,
-            references: evaluated.map_or_default(|kind| kind.references(host, key)),
+            references,
             difference: None,
         };
         if is_of_root_key {

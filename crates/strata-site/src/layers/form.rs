@@ -12,9 +12,9 @@ use strata_value::{Key, Map, Value};
 use super::diff::{LayerComparison, WantedKeys};
 use super::lint::fix::LayerEntry;
 use super::lint::fix::doubt::Doubts;
-use super::{Evaluated, Evaluation, Layer, LayerId, LayeredFleet, Level, NamedValue};
+use super::{Evaluated, Evaluation, Layer, LayerId, LayeredFleet, Level, NamedValue, Uncertain};
 use crate::diff::tally::Tally;
-use crate::diff::{Diff, DiffPaths, Group, Ledger};
+use crate::diff::{Diff, DiffPaths, Edit, Group, Ledger};
 use crate::model::hosts::Column;
 use crate::model::{HostId, Location, SecretInputs, WrittenFile};
 use crate::secrets::{EncryptedKeys, PublishingFilter};
@@ -77,6 +77,11 @@ pub trait Form: Any + Send + Sync {
 
     /// Returns the kind's own answers, if it has any.
     fn evaluated(&self) -> Option<&dyn Evaluated> {
+        None
+    }
+
+    /// Returns the kind's doubts about the table, if it has any.
+    fn uncertain(&self) -> Option<&dyn Uncertain> {
         None
     }
 
@@ -212,6 +217,11 @@ pub trait Form: Any + Send + Sync {
         _paths: DiffPaths<'_>,
     ) -> Option<Diff> {
         None
+    }
+
+    /// Whether the program of a host sees no difference in an edit.
+    fn is_blind_to(&self, _fleet: &LayeredFleet, _host: HostId, _edit: &Edit) -> bool {
+        false
     }
 
     /// Returns the edits that the values do not show. Each group has the hosts that read the same layers.

@@ -22,6 +22,7 @@ mod file;
 mod form;
 pub mod lint;
 mod module_values;
+mod uncertain;
 pub mod values;
 
 use std::any::Any;
@@ -42,6 +43,7 @@ pub use evaluated::{Doubt, Evaluated, Found};
 pub use explain::level_report;
 pub use form::Form;
 pub use module_values::{Evaluation, NamedValue};
+pub use uncertain::{Alternative, Uncertain};
 pub use values::{Link, of_hcl};
 
 /// Says where to read a site, and how much of it.

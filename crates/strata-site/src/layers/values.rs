@@ -3,9 +3,9 @@
 use strata_diagnostics::Diagnostics;
 use strata_lookup::{DECRYPTED, Dialect, LookupKey, Segment};
 use strata_merge::{Log, Strategy};
-use strata_value::{Capsule, CapsuleData, Entry, Key, Kind, Marks, Origin, Value};
+use strata_value::{Capsule, CapsuleData, Entry, Key, Kind, Map, Marks, Origin, Value};
 
-use super::{LayerId, LayeredFleet, RootKey};
+use super::{LayerId, LayeredFleet, RootKey, Uncertain};
 use crate::fleet::AnyFleet as _;
 use crate::model::hosts::{by_columns, numbered};
 use crate::model::marks::{hidden_if, replace_leaves};
@@ -27,6 +27,16 @@ impl LayeredFleet {
         if let Some(kind) = self.table.form.evaluated() {
             return Ok(kind.find(host, key)?.value);
         }
+        self.value_in(host, values, key)
+    }
+
+    /// Looks up a key in some values of a host. The key is [as the layers have it](Self::own_key).
+    pub fn value_in(
+        &self,
+        host: HostId,
+        values: &Map,
+        key: &LookupKey,
+    ) -> Result<Option<Value>, Diagnostics> {
         let key = &self.table.form.key_in(self, host, values, key).unwrap_or_else(|| key.clone());
         let Some(root) = values.get(key.root()) else { return Ok(None) };
         let marks = root.marks();
@@ -233,6 +243,9 @@ impl PublishingFilter<'_> {
         for (key, value) in written.chain(defaults) {
             let value = fleet.with_secrets_marked(&key.name, value);
             self.filter.collect(&self.filter.root(key.name.as_str()), &value, &mut texts);
+        }
+        for (name, value) in fleet.table.form.uncertain().map_or_default(Uncertain::copied_values) {
+            self.filter.collect(&self.filter.root(name), value, &mut texts);
         }
         self.hidden_texts.extend(texts);
     }

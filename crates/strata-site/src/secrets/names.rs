@@ -46,7 +46,8 @@ impl Names {
         let is_secret = self.secret.iter().any(matches)
             || namespace.split("::").any(|part| SECRET_NAMESPACES.contains(&part))
             || names_secret(own_name)
-            || is_vague && names_secret(&format!("{class}_{own_name}"));
+            || is_vague && names_secret(&format!("{class}_{own_name}"))
+            || is_signing_key(path);
         if is_secret { Some(true) } else { None }
     }
 
@@ -126,4 +127,13 @@ fn starts_with_exempt(text: &str) -> bool {
     let text = text.trim_start_matches([' ', '\t', '=', '>', '"', '\'']);
     let value = text.split(['"', '\'', ',', ';', '\n']).next().unwrap_or_default();
     is_exempt(value.trim()) || value.split_whitespace().next().is_some_and(is_reference)
+}
+
+/// Most maps have a harmless `key`. But `Jwt.Key` is the usual name for the key that signs tokens.
+fn is_signing_key(path: &str) -> bool {
+    let mut names = path.rsplit(['.', ':']).map(str::to_ascii_lowercase);
+    names.next().is_some_and(|own| own == "key")
+        && names.next().is_some_and(|outer| {
+            ["jwt", "signing", "encryption"].iter().any(|word| outer.contains(word))
+        })
 }

@@ -91,6 +91,10 @@ impl KeyWalk<'_> {
         if let Some(first) = values[0]
             && values.iter().all(|value| *value == Some(first))
             && !self.has_unknown_part(first)
+            && self
+                .groups
+                .iter()
+                .all(|group| self.own_doubts(group, path).is_none_or(|doubts| doubts.is_empty()))
         {
             self.found.value_count += count_leaves(first);
             return;
@@ -132,8 +136,12 @@ impl KeyWalk<'_> {
             provenances.push(self.provenance(group.hosts[0], &state));
             states.push(state);
         }
+        let doubts_of = |group: &HostGroup| {
+            self.own_doubts(group, path).unwrap_or_else(|| group.depends_on.clone())
+        };
+        let doubts: Vec<_> = self.groups.iter().map(doubts_of).collect();
         let looks = |group: usize| {
-            let is_certain = self.groups[group].depends_on.is_empty();
+            let is_certain = doubts[group].is_empty();
             (&states[group], provenances[group].is_inherited, is_certain)
         };
         let cell_of_group = numbered((0..states.len()).map(looks));
@@ -161,13 +169,22 @@ impl KeyWalk<'_> {
                     cells[cell].locations.insert(location.clone());
                 }
             }
-            cells[cell].depends_on.extend(self.groups[group].depends_on.iter().cloned());
+            cells[cell].depends_on.extend(doubts[group].iter().cloned());
         }
         cells.sort_by_key(|cell| (Reverse(cell.hosts.len()), cell.hosts[0]));
 
         let differs = states.iter().any(|state| *state != states[0]);
         self.found.value_count += 1;
         self.found.rows.push(TableRow { path: path.to_owned(), differs, cells });
+    }
+
+    /// Returns the doubts about one path, if the fleet can tell them from those about its key.
+    fn own_doubts(&self, group: &HostGroup, path: &str) -> Option<BTreeSet<String>> {
+        if group.depends_on.is_empty() {
+            None
+        } else {
+            self.builder.fleet.doubts_at(group.hosts[0], path)
+        }
     }
 
     fn to_show(&self, value: &Value, is_beside_secret: bool) -> Value {

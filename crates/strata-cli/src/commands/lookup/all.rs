@@ -22,6 +22,7 @@ impl Command<'_> {
         };
         let mut found: Vec<(LookupKey, Value)> = Vec::with_capacity(keys.len());
         let mut errors = Diagnostics::new();
+        let mut in_doubt = Vec::new();
         let mut left_out = 0;
         let mut text = String::new();
         let mut values = Vec::new();
@@ -36,6 +37,9 @@ impl Command<'_> {
             };
             match answer {
                 Ok(Some(answer)) => found.push((key.clone(), answer.value)),
+                Ok(None) if !self.host.doubts(key).is_empty() => {
+                    in_doubt.push(key.as_str().to_owned());
+                }
                 Ok(None) => {}
                 Err(errors) if errors.iter().all(is_of_unknown) => left_out += 1,
                 // Otherwise one broken file would be reported for every key.
@@ -51,7 +55,6 @@ impl Command<'_> {
         }
         errors.sort();
         self.show(&self.host.safe_to_show(errors.clone()));
-        let mut in_doubt = Vec::new();
         for (key, _) in found.iter().filter(|(key, value)| self.host.is_unknown(key, value)) {
             in_doubt.push(key.as_str().to_owned());
         }
@@ -83,8 +86,13 @@ impl Command<'_> {
     fn print_all(&self, mut found: Vec<(LookupKey, Value)>) -> Result<(), Failure> {
         let format = self.args.format();
         if output::is_for_script(format) {
-            // The text of such a key only stands for its value.
-            found.retain(|(key, value)| !self.host.is_unknown(key, value));
+            // The text of an unknown value only stands for it.
+            found = found
+                .into_iter()
+                .filter_map(|(key, value)| {
+                    self.host.known_part(&key, &value).map(|known| (key, known))
+                })
+                .collect();
         }
         let entries = found.into_iter().map(|(key, value)| (key.root(), value));
         let all = Value::map(entries.collect::<Map>());

@@ -25,7 +25,7 @@ impl Builder<'_> {
             self.maps.make(entries, |_| false)
         } else if self.flavor == Flavor::PyYaml {
             return self.merged_first(entries);
-        } else if self.flavor.is_psych() || self.flavor == Flavor::Cty {
+        } else if self.flavor.is_psych() || matches!(self.flavor, Flavor::Cty | Flavor::Helm) {
             self.maps.make(entries, is_merged)
         } else {
             prefer_own(&mut entries, is_merged);
@@ -55,10 +55,7 @@ impl Builder<'_> {
             let node =
                 if value.as_seq().is_some() { NodeKind::Sequence } else { NodeKind::Mapping };
             let Some(merged) = merged_entries(&value, node, self.flavor) else {
-                return Err(Diagnostic::error("yaml-key", "`<<` needs a map or a list of maps")
-                    .at(key_origin.address().map_or(Span::NONE, Span::at), "")
-                    .hint("merge a map, or put the key in quotes")
-                    .into());
+                return Err(cannot_merge(key_origin.address().map_or(Span::NONE, Span::at)));
             };
             all = merged;
         }
@@ -89,6 +86,12 @@ impl Builder<'_> {
             .into()),
         }
     }
+}
+
+#[cold]
+pub(super) fn cannot_merge(at: Span) -> ReadError {
+    let error = Diagnostic::error("yaml-key", "`<<` needs a map or a list of maps");
+    error.at(at, "").hint("merge a map, or put the key in quotes").into()
 }
 
 /// The syntactic kind of a merge key's value.

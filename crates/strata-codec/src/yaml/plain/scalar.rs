@@ -5,7 +5,6 @@ use std::borrow::Cow;
 use strata_value::Key;
 
 use super::Reader;
-use crate::yaml::Flavor;
 use crate::yaml::scalar::Scalar;
 
 pub(super) enum Plain<'f> {
@@ -65,8 +64,7 @@ impl<'f> Reader<'f> {
 
     /// Returns `None` if the flavor might reject the key.
     pub(super) fn key_of(&self, scalar: Scalar<'_>) -> Option<Key> {
-        let is_allowed = self.flavor != Flavor::Strict || matches!(scalar, Scalar::Text(_));
-        is_allowed.then(|| scalar.into_key(self.flavor))
+        scalar.can_be_key(self.flavor).then(|| scalar.into_key(self.flavor))
     }
 
     /// Trims trailing spaces.

@@ -444,6 +444,7 @@ fn nothing_in(directory: &Path, search: &Search<'_>) -> Diagnostics {
             format!("run Strata in `{0}`, or pass `--config {0}/hiera.yaml`", above.slashed())
         }
         None if code::has_manifests(directory) => "name the main manifest with `--manifest`".to_owned(),
+        None if let Some(hint) = search.kinds.iter().find_map(|kind| kind.hint_for_init(directory)) => hint,
         None => "name any files as in `strata init base.yaml '{environment}.yaml'`, run `strata merge FILE…`, or pass a hiera.yaml with `--config`"
             .to_owned(),
     };

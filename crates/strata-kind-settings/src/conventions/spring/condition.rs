@@ -1,13 +1,25 @@
 //! Says when a section applies: `on-profile`, the older `spring.profiles`, and `on-cloud-platform`.
 
-use strata_diagnostics::{Diagnostic, Diagnostics, one_line};
+use strata_diagnostics::{Diagnostic, Diagnostics, Span, one_line};
 use strata_site::model::source::span;
 
-use super::names_at;
+use super::{names_at, sets_list};
 use crate::conventions::tree::Property;
 
 /// Starts the part of an environment's name that is a cloud platform, as in `prod+on-kubernetes`.
-pub(super) const PLATFORM: &str = "on-";
+const PLATFORM: &str = "on-";
+
+/// The platforms that Spring knows. Any other name, such as `on-prem`, is a profile.
+const PLATFORMS: [&str; 8] = [
+    "none",
+    "aws-ecs",
+    "azure-app-service",
+    "cloud-foundry",
+    "heroku",
+    "kubernetes",
+    "nomad",
+    "sap",
+];
 
 const ON_PROFILE: &[&str] = &["spring", "config", "activate", "onprofile"];
 const ON_PLATFORM: &[&str] = &["spring", "config", "activate", "oncloudplatform"];
@@ -26,6 +38,8 @@ pub(crate) struct Condition {
     /// One of these must hold, unless there are none.
     alternatives: Vec<ProfileExpression>,
     platform: Option<String>,
+    /// Where it is written as `spring.profiles`.
+    pub(super) legacy: Option<Span>,
 }
 
 enum ProfileExpression {
@@ -33,6 +47,11 @@ enum ProfileExpression {
     Not(Box<Self>),
     All(Vec<Self>),
     Any(Vec<Self>),
+}
+
+/// Returns the cloud platform that a part of an environment's name stands for.
+pub(super) fn platform_in(name: &str) -> Option<&str> {
+    name.strip_prefix(PLATFORM).filter(|platform| PLATFORMS.contains(platform))
 }
 
 impl Condition {
@@ -54,9 +73,20 @@ impl Condition {
             };
             alternatives.push(expression);
         }
-        properties.retain(|property| !is_condition(property));
+        let place_of = |path| {
+            let property = properties.iter().find(|property| sets_list(property, path))?;
+            Some(span(property.value.origin()))
+        };
+        let legacy = place_of(LEGACY);
         let platform = platforms.first().map(|name| name.to_lowercase().replace('_', "-"));
-        Ok(Self { text: texts.join(", "), alternatives, platform })
+        if platform.as_deref().is_some_and(|name| !PLATFORMS.contains(&name)) {
+            let error =
+                Diagnostic::error("settings-profile", "Spring knows no such cloud platform");
+            let hint = format!("write one of {}", PLATFORMS.join(", "));
+            return Err(error.at(place_of(ON_PLATFORM).unwrap_or_default(), "").hint(hint).into());
+        }
+        properties.retain(|property| !is_condition(property));
+        Ok(Self { text: texts.join(", "), alternatives, platform, legacy })
     }
 
     /// Names the layer of a section.
@@ -99,7 +129,7 @@ impl Condition {
         sets.sort_by_key(|set| set.count_ones());
         for set in sets {
             let mut names = given.to_vec();
-            names.retain(|name| !name.starts_with(PLATFORM));
+            names.retain(|name| platform_in(name).is_none());
             for (bit, name) in candidates.iter().enumerate() {
                 if set >> bit & 1 == 1 {
                     names.push(name.clone());
@@ -115,12 +145,7 @@ impl Condition {
 }
 
 fn is_condition(property: &Property) -> bool {
-    let sets = |path: &&[&str]| match property.below(path) {
-        Some([]) => true,
-        Some([part]) => part.is_index,
-        _ => false,
-    };
-    [ON_PROFILE, ON_PLATFORM, LEGACY].iter().any(sets)
+    [ON_PROFILE, ON_PLATFORM, LEGACY].iter().any(|path| sets_list(property, path))
 }
 
 impl ProfileExpression {

@@ -3,24 +3,30 @@
 //! The name of an environment lists its profiles, as in `prod` or `prod+eu`. `default` is a run that is given none.
 //! `tools/laws/spring.py` compares the results with Spring Boot.
 
+mod build;
 mod condition;
 mod order;
+mod placeholders;
 mod properties;
+mod refusals;
 mod yaml;
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
 use strata_codec::Limits;
-use strata_diagnostics::{Diagnostics, SourceMap};
+use strata_diagnostics::{Diagnostics, SourceMap, Span};
 use strata_files::{Entries, Files, path};
+use strata_site::model::source::span;
 use strata_value::Value;
 
 use super::tree::Property;
 use super::{Convention, FileReader, PlacedSection, Section, SectionCache};
-use crate::{Utf16, file};
+use crate::file;
 pub(super) use condition::Condition;
 use order::Run;
+pub(crate) use placeholders::Placeholder;
+pub(super) use placeholders::Resolver;
 
 const DEFAULT: &str = "default";
 
@@ -102,13 +108,13 @@ fn profile_of_file(name: &str) -> Option<&str> {
     (EXTENSIONS.contains(&extension) && !profile.is_empty()).then_some(profile)
 }
 
-/// Lists the active sections among the files of an environment, lowest first.
+/// Lists the active sections among the files of an environment, lowest first, and why Spring would not start.
 pub(super) fn sections_of(
     name: &str,
     files: &[&str],
     cache: &mut SectionCache<'_>,
-) -> Vec<PlacedSection> {
-    let Some(first) = files.first() else { return Vec::new() };
+) -> (Vec<PlacedSection>, Diagnostics) {
+    let Some(first) = files.first() else { return (Vec::new(), Diagnostics::new()) };
     // The lowest file is in the directory of the resources, or in `config` below that.
     let mut directory = path::parent(first);
     let inside = format!("{directory}/");
@@ -117,7 +123,9 @@ pub(super) fn sections_of(
     if is_inner && directory.rsplit('/').next() == Some("config") {
         directory = path::parent(directory);
     }
-    Run::new(directory, name, &|file| files.contains(&file), cache).active
+    let run = Run::new(directory, name, &|file| files.contains(&file), cache);
+    let errors = refusals::of_run(&run, directory, cache.reader.files);
+    (run.active, errors)
 }
 
 /// Reads the documents of a file. There is at least one.
@@ -129,11 +137,7 @@ pub(super) fn read(path: &str, reader: FileReader<'_>) -> Result<Vec<Section>, D
             is_latin_1 = true;
             bytes.iter().map(|byte| char::from(*byte)).collect::<String>().into()
         }
-        _ => file::text(
-            path,
-            reader.files,
-            if is_properties { Utf16::Refused } else { Utf16::Read },
-        )?,
+        _ => file::text(path, reader.files, Some(Convention::Spring))?,
     };
     let source = reader.sources.add(path, text);
     source.hide_values();
@@ -172,16 +176,28 @@ fn keep_spellings_apart(properties: &mut [Property]) {
 /// Reads a list of names, which may be one string with commas. Returns `None` if nothing sets it.
 fn names_at(properties: &[Property], path: &[&str]) -> Option<Vec<String>> {
     let mut names: Option<Vec<String>> = None;
-    for property in properties {
-        match property.below(path) {
-            Some([]) => names = Some(names_in(&property.value)),
-            Some([part]) if part.is_index => {
-                names.get_or_insert_default().extend(names_in(&property.value));
-            }
-            _ => {}
+    for property in properties.iter().filter(|property| sets_list(property, path)) {
+        if property.path.len() == path.len() {
+            names = None;
         }
+        names.get_or_insert_default().extend(names_in(&property.value));
     }
     names
+}
+
+/// Whether a property is the list with this name, or one of its elements.
+fn sets_list(property: &Property, path: &[&str]) -> bool {
+    match property.below(path) {
+        Some([]) => true,
+        Some([part]) => part.is_index,
+        _ => false,
+    }
+}
+
+/// Locates the list with this name in a section.
+fn place_of(placed: &PlacedSection, path: &[&str]) -> Option<Span> {
+    let property = placed.section.properties.iter().find(|property| sets_list(property, path))?;
+    Some(span(property.value.origin()))
 }
 
 /// A secret has no text here, so it never reaches the name of an environment or a message.

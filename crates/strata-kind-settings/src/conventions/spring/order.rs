@@ -5,15 +5,17 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use strata_diagnostics::one_line;
-use strata_files::path;
+use strata_diagnostics::{Span, one_line};
+use strata_files::{Files, path};
 
-use super::condition::PLATFORM;
-use super::{DEFAULT, EXTENSIONS, names_at};
+use super::condition::platform_in;
+use super::{DEFAULT, EXTENSIONS, Resolver, build, names_at, place_of, sets_list};
 use crate::conventions::{PlacedSection, SectionCache};
 
 /// Imports nest no deeper than this, which limits the recursion. A deeper one is unknown.
 const MAX_IMPORT_DEPTH: usize = 32;
+
+const IMPORT: &[&str] = &["spring", "config", "import"];
 
 /// What Spring reads for one environment.
 #[derive(Default)]
@@ -27,6 +29,10 @@ pub(super) struct Run {
     pub groups: BTreeMap<String, Vec<String>>,
     /// Phrases for the imports and profiles that Strata cannot follow.
     pub unknown: Vec<String>,
+    /// The paths that are named after one of its profiles.
+    pub profile_files: BTreeSet<String>,
+    /// The required imports that nothing supplies, each with the place that names it.
+    pub missing_imports: Vec<(String, Span)>,
 }
 
 /// One pass through the files.
@@ -60,9 +66,13 @@ impl Run {
         cache: &mut SectionCache<'_>,
     ) -> Self {
         let names = given_names(environment);
-        let platform = names.iter().find_map(|name| name.strip_prefix(PLATFORM));
+        let platform = names.iter().find_map(|name| platform_in(name));
         let mut given = names.clone();
-        given.retain(|name| !name.starts_with(PLATFORM));
+        // A file shows that such a name is a profile too.
+        given.retain(|name| {
+            let mut own_files = files_named(directory, &format!("application-{name}"));
+            platform_in(name).is_none() || own_files.any(|file| exists(&file))
+        });
         let mut pass = Pass {
             directory,
             exists,
@@ -92,9 +102,12 @@ impl Run {
 impl Pass<'_, '_> {
     /// Lists the profiles, lowest first: the included ones, and then the given ones. Members follow their group.
     fn active_profiles(&mut self, given: Vec<String>, first: &Run) -> Vec<String> {
+        let files = self.cache.reader.files;
         let setting = |name| {
             let highest_first = first.active.iter().rev();
-            highest_first.filter_map(move |placed| profile_setting(placed, name))
+            highest_first.filter_map(move |placed| {
+                filled_names(placed, &["spring", "profiles", name], &first.active, files)
+            })
         };
         let mut pending: Vec<_> = setting("include").flatten().collect();
         if given.is_empty() {
@@ -139,9 +152,7 @@ impl Pass<'_, '_> {
         let suffix = profile.map_or_default(|profile| format!("-{profile}"));
         let mut files = Vec::new();
         for location in locations(self.directory) {
-            for extension in EXTENSIONS {
-                files.push(path::join(&location, &format!("application{suffix}.{extension}")));
-            }
+            files.extend(files_named(&location, &format!("application{suffix}")));
         }
         files.retain(|file| (self.exists)(file));
         files
@@ -150,6 +161,9 @@ impl Pass<'_, '_> {
     fn read_application(&mut self, profile: Option<&str>) {
         for file in self.application_files(profile) {
             self.read_file(&file, profile.is_some(), 0);
+            if profile.is_some() {
+                self.run.profile_files.insert(file);
+            }
         }
     }
 
@@ -175,26 +189,40 @@ impl Pass<'_, '_> {
     }
 
     fn read_imports(&mut self, placed: &PlacedSection, is_for_profile: bool, depth: usize) {
-        let imports = names_at(&placed.section.properties, &["spring", "config", "import"]);
+        let imports = filled_names(placed, IMPORT, &self.run.active, self.cache.reader.files);
         for import in imports.unwrap_or_default() {
             let location = import.strip_prefix("optional:").unwrap_or(&import);
-            let file = self.imported_file(location, &placed.file);
-            let Some(file) = file.filter(|_| depth < MAX_IMPORT_DEPTH) else {
+            let target = self.imported_path(location, &placed.file);
+            let Some(target) = target.filter(|_| depth < MAX_IMPORT_DEPTH) else {
                 // The rest of an address may have a password.
                 let kind = location.split_once(':').map(|(scheme, _)| scheme);
                 let kind = kind.filter(|scheme| scheme.bytes().all(|b| b.is_ascii_lowercase()));
                 self.run.unknown.push(format!("an import from `{}:`", kind.unwrap_or("file")));
                 continue;
             };
-            if !(self.exists)(&file) && location == import {
-                self.run.unknown.push(format!("the import `{}`", one_line(location)));
+            let files = if location.ends_with('/') {
+                files_named(&target, "application").collect()
+            } else {
+                vec![target.clone()]
+            };
+            if location == import && !files.iter().any(|file| (self.exists)(file)) {
+                self.note_missing_import(location, &target, placed);
             }
-            self.read_file(&file, is_for_profile, depth + 1);
-            let Some((stem, extension)) = file.rsplit_once('.') else { continue };
-            for profile in self.profiles.clone().unwrap_or_default() {
+            for file in &files {
+                self.read_file(file, is_for_profile, depth + 1);
+            }
+            self.read_variants(&files, is_for_profile, depth + 1);
+        }
+    }
+
+    /// Reads files such as `db-prod.yml` for an import of `db.yml`.
+    fn read_variants(&mut self, imported: &[String], is_for_profile: bool, depth: usize) {
+        for profile in self.profiles.clone().unwrap_or_default() {
+            for (stem, extension) in imported.iter().filter_map(|file| file.rsplit_once('.')) {
                 let variant = format!("{stem}-{profile}.{extension}");
+                self.run.profile_files.insert(variant.clone());
                 if is_for_profile {
-                    self.read_file(&variant, true, depth + 1);
+                    self.read_file(&variant, true, depth);
                 } else {
                     self.deferred.push(variant);
                 }
@@ -202,18 +230,57 @@ impl Pass<'_, '_> {
         }
     }
 
-    /// Returns the path of an import, if that is a file among the resources.
-    fn imported_file(&self, location: &str, importer: &str) -> Option<String> {
+    fn note_missing_import(&mut self, location: &str, target: &str, importer: &PlacedSection) {
+        let files = self.cache.reader.files;
+        let known = self.cache.supplied_imports.entry(target.to_owned());
+        if *known.or_insert_with(|| build::may_supply(files, self.directory, target)) {
+            self.run.unknown.push(format!("the import `{}`", one_line(location)));
+        } else {
+            let place = place_of(importer, IMPORT).unwrap_or_default();
+            self.run.missing_imports.push((location.to_owned(), place));
+        }
+    }
+
+    /// Returns the path of an import, if that is a file or a directory among the resources.
+    fn imported_path(&self, location: &str, importer: &str) -> Option<String> {
         let (directory, name) = match location.strip_prefix("classpath:") {
             Some(name) => (self.directory, name.trim_start_matches('/')),
             None => (path::parent(importer), location),
         };
         let name = name.strip_prefix("./").unwrap_or(name);
-        let (_, extension) = name.rsplit_once('.')?;
+        let (name, is_readable) = match name.strip_suffix('/') {
+            Some(inner) => (inner, true),
+            None => (name, EXTENSIONS.contains(&name.rsplit_once('.')?.1)),
+        };
         let is_plain = !name.contains([':', '$', '@', '*', ';'])
             && name.split('/').all(|part| !part.is_empty() && part != "..");
-        (is_plain && EXTENSIONS.contains(&extension)).then(|| path::join(directory, name))
+        (is_plain && is_readable).then(|| path::join(directory, name))
     }
+}
+
+/// Lists the paths that a file with this stem may have, lowest first.
+fn files_named(directory: &str, stem: &str) -> impl Iterator<Item = String> + use<> {
+    EXTENSIONS.map(|extension| path::join(directory, &format!("{stem}.{extension}"))).into_iter()
+}
+
+/// Reads a list of names, and fills its placeholders from some sections.
+fn filled_names(
+    placed: &PlacedSection,
+    path: &[&str],
+    sections: &[PlacedSection],
+    files: &dyn Files,
+) -> Option<Vec<String>> {
+    let mut resolver = Resolver::new(sections, files);
+    let mut properties = Vec::new();
+    for property in placed.section.properties.iter().filter(|property| sets_list(property, path)) {
+        let mut filled = property.clone();
+        // Past a limit it stays as it is written, and filling all values gives the error.
+        if let Ok(Some(value)) = resolver.fill(&property.value) {
+            filled.value = value;
+        }
+        properties.push(filled);
+    }
+    names_at(&properties, path)
 }
 
 fn profile_setting(placed: &PlacedSection, name: &str) -> Option<Vec<String>> {

@@ -51,6 +51,15 @@ pub(super) fn parse(file: &SourceFile, is_latin_1: bool) -> Result<Vec<Section>,
     Ok(sections)
 }
 
+/// A number or a boolean gets the type that it has in YAML, so that a move between the formats changes nothing.
+pub(super) fn typed(text: &str) -> Value {
+    match (text.parse::<i64>(), text.parse::<bool>()) {
+        (Ok(number), _) if number.to_string() == text => Value::int(number),
+        (_, Ok(flag)) => Value::bool(flag),
+        _ => Value::string(text),
+    }
+}
+
 impl Scanner<'_> {
     /// Reads one line with its continuations.
     fn entry(&mut self) -> Result<Vec<Property>, Diagnostics> {
@@ -83,17 +92,10 @@ impl Scanner<'_> {
         }
     }
 
-    /// A number or a boolean gets the type that it has in YAML, so that a move between the formats changes nothing.
     fn value(&mut self, ends: &[char]) -> Result<Value, Diagnostics> {
         self.skip_blanks();
         let origin = self.origin();
-        let text = self.text_until(ends)?;
-        let value = match (text.parse::<i64>(), text.parse::<bool>()) {
-            (Ok(number), _) if number.to_string() == text => Value::int(number),
-            (_, Ok(flag)) => Value::bool(flag),
-            _ => Value::string(&text),
-        };
-        Ok(value.at(origin))
+        Ok(typed(&self.text_until(ends)?).at(origin))
     }
 
     /// Reads up to the end of the line, or to one of some characters without a backslash.

@@ -136,10 +136,17 @@ impl<'f> LayerComparison<'f> {
         for hosts in self.group_hosts(column) {
             let host = hosts[0];
             let Some(values) = self.values(host) else { continue };
+            let mut edits = Vec::new();
             if values.old.get(key.root()) != values.new.get(key.root()) {
                 let OldAndNew { old, new } = self.states_to_show(host, &key, is_secret);
-                tally.add(&hosts, Edit::between_at(name, paths, &old, &new), Some(sources));
+                edits = Edit::between_at(name, paths, &old, &new);
+                let fleet = self.fleets.new;
+                edits.retain(|edit| {
+                    !fleet.table.form.is_blind_to(fleet, self.hosts(host).new, edit)
+                });
             }
+            let edits = self.with_alternatives(host, &key, is_secret, paths, edits);
+            tally.add(&hosts, edits, Some(sources));
         }
         self.fold_similar_edits(tally)
     }
@@ -209,7 +216,12 @@ impl<'f> LayerComparison<'f> {
     /// Lists the root keys whose values differ for a host. A host that fails has none.
     fn changed_keys(&self, host: HostId) -> Vec<Key> {
         let Some(OldAndNew { old, new }) = self.values(host) else { return Vec::new() };
-        keys_of_both(old, new).filter(|key| old.get(*key) != new.get(*key)).collect()
+        let mut keys = Vec::new();
+        let alternatives = self.alternatives(host).into_iter().map(|(_, values)| values);
+        for OldAndNew { old, new } in [OldAndNew { old, new }].into_iter().chain(alternatives) {
+            keys.extend(keys_of_both(old, new).filter(|key| old.get(*key) != new.get(*key)));
+        }
+        keys
     }
 
     /// Whether a host has values on each side that has the host.
@@ -249,7 +261,7 @@ impl<'f> LayerComparison<'f> {
     }
 
     /// Asks each fleet about its side of a host of the diff.
-    fn ask_both<T>(
+    pub(super) fn ask_both<T>(
         &self,
         host: HostId,
         ask: impl Fn(&'f LayeredFleet, HostId) -> T,

@@ -2,6 +2,7 @@
 //!
 //! `comparison` compares the keys, and asks the [`Form`](crate::layers::Form) for the rest. `files` accounts for the changed data files.
 
+mod alternatives;
 mod comparison;
 pub mod files;
 

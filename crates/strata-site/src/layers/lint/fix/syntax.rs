@@ -73,7 +73,9 @@ impl Syntax {
     fn data(self, file: &SourceFile) -> Option<Value> {
         let document = match self {
             Self::Yaml(flavor) => yaml::read(file, flavor, &Limits::default()).ok()?,
-            Self::Json => json::read_like_yaml(file, &Limits::default()).ok()?,
+            Self::Json => {
+                json::read_like_yaml(file, json::Mode::Lenient, &Limits::default()).ok()?
+            }
             Self::Hcl => return None,
         };
         Some(document.value)

@@ -1,0 +1,199 @@
+//! Finds the edits by hand after which `sops` refuses to decrypt a file. That needs no key.
+//!
+//! `sops` binds each encrypted value to the names that lead to it. Its `mac` is a digest of all values in their
+//! order, and is bound to `lastmodified`. So a renamed key breaks its values, and any changed value needs a new `mac`.
+
+use hashbrown::HashMap;
+use regex::Regex;
+use strata_diagnostics::{Diagnostic, SourceFile};
+use strata_settings::shared::{self, sops};
+use strata_site::layers::Layer;
+use strata_site::model::source::span;
+use strata_site::model::state::is_among;
+use strata_value::{Key, Map, Origin, Step, Value};
+
+const METADATA: &str = "sops";
+
+/// A file of `sops`, as it is written.
+struct EncryptedFile {
+    metadata: Map,
+    /// In the order of the file.
+    scalars: Vec<Scalar>,
+}
+
+struct Scalar {
+    /// The keys that lead to it. Positions in lists do not count.
+    names: Vec<String>,
+    value: Value,
+}
+
+/// The setting of a file that says which of its values are encrypted.
+struct EncryptionRule {
+    names: Regex,
+    /// Whether the values below such a name are the encrypted ones, or the others.
+    encrypts: bool,
+}
+
+/// Lists the errors that one version of a file shows.
+pub(super) fn errors_in(layer: &Layer) -> Vec<Diagnostic> {
+    layer.source.as_deref().and_then(EncryptedFile::read).map_or_default(|file| file.errors())
+}
+
+/// Lists the errors that a change adds.
+pub(super) fn new_errors(old: Option<&Layer>, new: &Layer) -> Vec<Diagnostic> {
+    let old = old.and_then(|layer| layer.source.as_deref());
+    let Some(new) = new.source.as_deref() else { return Vec::new() };
+    if old.is_some_and(|old| old.text() == new.text()) {
+        return Vec::new();
+    }
+    let Some(new) = EncryptedFile::read(new) else { return Vec::new() };
+    let mut errors = new.errors();
+    if let Some(old) = old.and_then(EncryptedFile::read) {
+        let known = old.errors();
+        errors.retain(|error| !is_among(error, &known));
+        errors.extend(new.moved_value(&old).or_else(|| new.stale_mac(&old)));
+    }
+    errors
+}
+
+/// Locates the plain values that the rule of a `sops` file wants encrypted.
+pub(crate) fn exposed_values(values: &Map) -> Vec<Origin> {
+    let Some(file) = EncryptedFile::of(values.clone()) else { return Vec::new() };
+    let Some(rule) = file.rule() else { return Vec::new() };
+    let is_exposed =
+        |scalar: &&Scalar| rule.covers(scalar) && sops::ciphertext(&scalar.value).is_none();
+    file.scalars.iter().filter(is_exposed).map(|scalar| scalar.value.origin()).collect()
+}
+
+impl EncryptionRule {
+    fn covers(&self, scalar: &Scalar) -> bool {
+        scalar.names.iter().any(|name| self.names.is_match(name)) == self.encrypts
+    }
+}
+
+impl EncryptedFile {
+    fn read(file: &SourceFile) -> Option<Self> {
+        if !sops::may_be_encrypted(file.text()) {
+            return None;
+        }
+        Self::of(shared::read(file).ok()?.0)
+    }
+
+    fn of(values: Map) -> Option<Self> {
+        if !sops::has_metadata(&values) {
+            return None;
+        }
+        let metadata = values.get(Key::new(METADATA))?.as_map()?.clone();
+        let mut scalars = Vec::new();
+        for (path, value) in Value::map(values).leaves() {
+            let mut names = Vec::new();
+            for step in path.steps() {
+                if let Step::Key(key) = step {
+                    names.push(key.to_string());
+                }
+            }
+            // `sops` leaves these as they are, and they add nothing to the digest.
+            let is_empty = value.is_null()
+                || value.as_str() == Some("")
+                || value.as_map().is_some()
+                || value.as_seq().is_some();
+            if !is_empty
+                && !sops::is_comment(value)
+                && names.first().is_some_and(|root| root != METADATA)
+            {
+                scalars.push(Scalar { names, value: value.clone() });
+            }
+        }
+        Some(Self { metadata, scalars })
+    }
+
+    fn setting(&self, name: &str) -> Option<&Value> {
+        self.metadata.get(Key::new(name))
+    }
+
+    /// Returns `None` if comments decide, or if the file does not say.
+    fn rule(&self) -> Option<EncryptionRule> {
+        for (start, encrypts) in [("encrypted", true), ("unencrypted", false)] {
+            let text =
+                |form: &str| self.setting(&format!("{start}_{form}")).and_then(Value::as_str);
+            let of_suffix = || text("suffix").map(|suffix| format!("{}$", regex::escape(suffix)));
+            if let Some(pattern) = text("regex").map(str::to_owned).or_else(of_suffix) {
+                return Some(EncryptionRule { names: Regex::new(&pattern).ok()?, encrypts });
+            }
+        }
+        None
+    }
+
+    fn errors(&self) -> Vec<Diagnostic> {
+        let Some(rule) = self.rule() else { return Vec::new() };
+        let mut errors = Vec::new();
+        for scalar in &self.scalars {
+            let is_wanted = rule.covers(scalar);
+            let problem = match sops::ciphertext(&scalar.value) {
+                None if is_wanted => "is not encrypted",
+                Some(_) if !is_wanted => "is encrypted under a name for plain values",
+                Some(fields) if !is_complete(fields) => "is cut short",
+                _ => continue,
+            };
+            errors.push(scalar.error(problem));
+        }
+        errors
+    }
+
+    /// Finds a ciphertext that the old file has under other names.
+    fn moved_value(&self, old: &Self) -> Option<Diagnostic> {
+        let mut old_names: HashMap<_, Vec<_>> = HashMap::new();
+        for scalar in &old.scalars {
+            if let Some(text) = sops::ciphertext(&scalar.value) {
+                old_names.entry(text).or_default().push(&scalar.names);
+            }
+        }
+        let is_moved = |scalar: &&Scalar| {
+            let before = sops::ciphertext(&scalar.value).and_then(|text| old_names.get(text));
+            before.is_some_and(|all| !all.contains(&&scalar.names))
+        };
+        Some(self.scalars.iter().find(is_moved)?.error("was encrypted under another name"))
+    }
+
+    /// Finds a change that the `mac` should have followed.
+    fn stale_mac(&self, old: &Self) -> Option<Diagnostic> {
+        let mac = self.setting("mac")?;
+        if old.setting("mac") != Some(mac) {
+            return None;
+        }
+        if self.setting("lastmodified") != old.setting("lastmodified") {
+            return Some(error("its `lastmodified` has changed without its `mac`", mac.origin()));
+        }
+        let (old, new) = (old.digested(), self.digested());
+        let same = old.iter().zip(&new).take_while(|(old, new)| old == new).count();
+        let place = new.get(same).map_or(mac.origin(), |value| value.origin());
+        (old != new).then(|| error("its values have changed without its `mac`", place))
+    }
+
+    fn digested(&self) -> Vec<&Value> {
+        let only_encrypted =
+            self.setting("mac_only_encrypted").and_then(Value::as_bool) == Some(true);
+        let values = self.scalars.iter().map(|scalar| &scalar.value);
+        values.filter(|value| !only_encrypted || sops::ciphertext(value).is_some()).collect()
+    }
+}
+
+impl Scalar {
+    fn error(&self, problem: &str) -> Diagnostic {
+        let name = strata_diagnostics::one_line(&self.names.join("."));
+        error(&format!("`{name}` {problem}"), self.value.origin())
+    }
+}
+
+fn is_complete(fields: &str) -> bool {
+    fields.ends_with(']')
+        && ["data:", ",iv:", ",tag:", ",type:"].iter().all(|name| fields.contains(name))
+}
+
+fn error(reason: &str, at: Origin) -> Diagnostic {
+    let error =
+        Diagnostic::error("sops-edited", format!("`sops` cannot decrypt the file: {reason}"));
+    let hint = "undo the edit, and make it with `sops edit` or `sops set`";
+    // The line may have a secret that someone has typed in.
+    Diagnostic { hide_source: true, ..error.at(span(at), "").hint(hint) }
+}
