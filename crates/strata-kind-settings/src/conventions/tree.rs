@@ -205,7 +205,9 @@ impl Node {
     }
 
     fn drop_elements(&mut self) {
-        if self.positions.get("0").is_some_and(|first| self.children[*first].is_index) {
+        // Without either, the children may be those of a map such as `pages[404]`.
+        let mut starts = ["0", "1"].into_iter().filter_map(|index| self.positions.get(index));
+        if starts.any(|position| self.children[*position].is_index) {
             self.children.clear();
             self.positions.clear();
         }

@@ -24,6 +24,8 @@ pub(super) struct Run {
     pub active: Vec<PlacedSection>,
     /// The other sections of the same files.
     pub skipped: Vec<PlacedSection>,
+    /// Both kinds, lowest first.
+    all: Vec<PlacedSection>,
     pub files: Vec<String>,
     /// The members of each group of profiles.
     pub groups: BTreeMap<String, Vec<String>>,
@@ -103,8 +105,10 @@ impl Pass<'_, '_> {
     /// Lists the profiles, lowest first: the included ones, and then the given ones. Members follow their group.
     fn active_profiles(&mut self, given: Vec<String>, first: &Run) -> Vec<String> {
         let files = self.cache.reader.files;
+        // Spring takes `active` and `default` also from a section that does not apply.
         let setting = |name| {
-            let highest_first = first.active.iter().rev();
+            let sections = if name == "include" { &first.active } else { &first.all };
+            let highest_first = sections.iter().rev();
             highest_first.filter_map(move |placed| {
                 filled_names(placed, &["spring", "profiles", name], &first.active, files)
             })
@@ -179,6 +183,7 @@ impl Pass<'_, '_> {
                 Some(profiles) => condition.holds(profiles, self.platform),
                 None => !condition.needs_profiles() && condition.holds(&[], self.platform),
             };
+            self.run.all.push(placed.clone());
             if is_active {
                 self.run.active.push(placed.clone());
                 self.read_imports(&placed, is_for_profile, depth);

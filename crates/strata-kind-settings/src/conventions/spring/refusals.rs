@@ -65,7 +65,7 @@ fn misplaced_setting(run: &Run, placed: &PlacedSection) -> Option<Diagnostic> {
     let (part, names) = if run.profile_files.contains(&placed.file) {
         ("file", &["active", "default", "include"][..])
     } else if placed.section.condition.needs_profiles() {
-        // There, Spring ignores the other two.
+        // There, Spring accepts the other two.
         ("section", &["include"][..])
     } else {
         return None;
