@@ -7,8 +7,10 @@ use std::collections::BTreeSet;
 use std::sync::Arc;
 
 use hashbrown::HashMap;
+use strata_files::path;
 use strata_value::{Entry, Key, Map, Value};
 
+use crate::discover::is_inside;
 use crate::inventory::{HostId, terms_of};
 use crate::jinja::{Evaluator, is_template};
 use crate::layers::{Level, Rank, Segment};
@@ -39,7 +41,23 @@ impl Placement {
 }
 
 impl Project {
+    /// Returns the nearest directory around a file that has an `ansible.cfg` of its own.
+    ///
+    /// Such directories may share roles, but nobody runs the playbook of one on the inventory of another.
+    fn inner_project_of<'f>(&self, file: &'f str) -> Option<&'f str> {
+        let directories = file.rmatch_indices('/').map(|(end, _)| &file[..end]);
+        let mut inner = directories.take_while(|directory| !is_inside(&self.directory, directory));
+        inner.find(|directory| self.layers.store.exists(&path::join(directory, "ansible.cfg")))
+    }
+
     pub(crate) fn place(&self, play: &Play, fleet: &Fleet, is_dynamic: bool) -> Placement {
+        if let Some(own) = self.inner_project_of(&play.playbook)
+            && let Some(other) =
+                fleet.sources.first().and_then(|source| self.inner_project_of(source))
+            && own != other
+        {
+            return Placement { hosts: Some(Vec::new()), ..Placement::default() };
+        }
         let mut placement = Placement {
             hosts: self.hosts_of(play, fleet, None, is_dynamic),
             is_open: self

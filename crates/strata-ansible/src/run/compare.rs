@@ -47,7 +47,7 @@ pub struct RunInputs<'i> {
 pub struct RunChanges {
     /// The files of the tasks that the change may reach.
     pub files: OldAndNew<Vec<RenderedFile>>,
-    /// The other tasks that only one state has written that way, in the roles that both have.
+    /// The other tasks that are edited or read what differs, in the roles that both states have.
     pub tasks: OldAndNew<Vec<EvaluatedTask>>,
     /// The certain failures that only the new state has.
     pub failures: Vec<TaskFailure>,
@@ -103,13 +103,15 @@ impl RunChanges {
                 let summary = projects[side].summary(play, step);
                 let (own, other) = (&written[side], &written[side.other()]);
                 let role = play.scopes[step.scope].role.as_deref();
+                let is_edited = !other.texts.contains(&summary.text);
+                let has_new_input = summary.reads(inputs);
                 if step.action == Action::Other
                     && other.roles.contains(&role)
-                    && !other.texts.contains(&summary.text)
+                    && (is_edited || has_new_input)
                 {
                     Interest::Arguments
-                } else if own.uses.get(&summary.identity) != other.uses.get(&summary.identity)
-                    || summary.reads(inputs)
+                } else if has_new_input
+                    || own.uses.get(&summary.identity) != other.uses.get(&summary.identity)
                 {
                     Interest::Effects
                 } else {

@@ -18,6 +18,8 @@ pub struct EvaluatedTask {
     pub attributes: Map,
     /// For each attribute, the variables that it reads.
     pub inputs: Vec<(Key, Vec<String>)>,
+    /// The variables that decide whether it runs, and how often.
+    pub conditions: Vec<String>,
     /// The path of its file, as locations have it.
     pub file: String,
     /// The task.
@@ -79,6 +81,7 @@ impl Walk<'_> {
             name: member(&step.task, "name").and_then(Value::as_str).unwrap_or(module).to_owned(),
             attributes: Map::from_iter(attributes),
             inputs,
+            conditions: turn.inputs.clone(),
             file: self.project.layers.store.files.display(&step.file),
             span: span(step.task.origin()),
             doubt: turn.doubt.clone(),

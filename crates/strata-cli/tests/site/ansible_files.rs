@@ -169,3 +169,25 @@ fn the_gate_stops_broken_jinja_behind_a_computed_name() {
     let gate = "echo '{% if a %}' >>roles/proxy/templates/a.conf; strata diff --fail-on errors";
     site.says(4, gate, "invalid Jinja");
 }
+
+#[test]
+fn a_task_stands_under_the_variable_that_changes_it() {
+    let task = r#"- {name: Open the port, ufw: {port: "{{ proxy_port + 1 }}"}}"#;
+    let Some(site) = ansible(&[], &format!("echo '{task}' >>{TASKS}")) else { return };
+    let text = site.expect(4, "sed -i s/443/8443/ group_vars/live.yml; strata diff --node web1");
+    let parts = ["~ proxy_port", "Task[Open the port]", "444 → 8444", "~ proxy_url"];
+    assert!(parts.map(|part| text.find(part).expect(part)).is_sorted(), "{text}");
+}
+
+#[test]
+fn inner_projects_share_roles_but_no_playbooks() {
+    let script = r#"rm -r *.yml hosts.ini ansible.cfg
+        for name in eu us; do
+            put $name/ansible.cfg '[defaults]' 'inventory = hosts'
+            put $name/hosts '[web]' "$name-web"
+            put $name/site.yml '- hosts: web' '  tasks: [command: date]'
+        done"#;
+    let Some(site) = ansible(&[], script) else { return };
+    let plan = site.run("sed -i s/date/id/ eu/site.yml; strata diff --to-plan --quiet");
+    assert!(plan.contains("eu-web") && !plan.contains("us-web"), "{plan}");
+}

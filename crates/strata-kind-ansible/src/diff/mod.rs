@@ -2,7 +2,7 @@
 //!
 //! `revisions` reads both sides and pairs their hosts. A host changes if one of its values does, if it joins or leaves a group or a role, or if a changed file reaches it.
 //! `hosts` finds the first two, and `files` the third. Both evaluate all hosts, because one may read another's values.
-//! `rendered` then shows what those changes do to the files of each host, and `tasks` what its edited tasks get.
+//! `rendered` then shows what those changes do to the files of each host, and `tasks` what its other tasks get.
 
 mod files;
 mod hosts;

@@ -10,7 +10,7 @@ use strata_site::diff::change::{edit_without_values, host_fails};
 use strata_site::diff::excerpt::compare::TextLine;
 use strata_site::diff::{Change, Edit, Excerpt, Kind};
 use strata_site::model::{HostId, Location};
-use strata_site::secrets::{Audience, suggests_secret};
+use strata_site::secrets::{Audience, Names, suggests_secret};
 use strata_value::{Key, Value};
 
 use super::{HostChanges, Side};
@@ -118,8 +118,10 @@ impl FileComparison<'_, '_> {
         if excerpt.hunks.is_empty() {
             return changes;
         }
+        // A file without any variable may be anything, such as a list of keys.
+        let is_static = lines.iter().flatten().all(|line| line.names.is_empty());
         excerpt.has_untraced_lines =
-            lines.iter().flatten().any(|line| suggests_secret(&line.shown));
+            is_static && lines.iter().flatten().any(|line| suggests_secret(&line.shown));
         let mut differing = Vec::new();
         for side in [DiffSide::New, DiffSide::Old] {
             let others: BTreeSet<_> =
@@ -141,7 +143,7 @@ impl FileComparison<'_, '_> {
         let mut lines = lines.to_vec();
         for line in &mut lines {
             if self.all.audience == Audience::Published
-                && line.names.iter().any(|name| suggests_secret(name))
+                && line.names.iter().any(|name| Names::default().is_secret(name))
             {
                 line.hide();
             }

@@ -1,4 +1,4 @@
-//! Compares the edited tasks of one host by their arguments there. Tasks that write a file show that instead.
+//! Compares the tasks of one host by their arguments there. Tasks that write a file show that instead.
 
 use std::collections::BTreeMap;
 
@@ -10,7 +10,7 @@ use strata_site::diff::compare::keys_of_both;
 use strata_site::diff::{Change, Edit, Kind};
 use strata_site::model::Location;
 use strata_site::model::marks::hidden_if;
-use strata_site::secrets::{Audience, suggests_secret};
+use strata_site::secrets::{Audience, Names};
 use strata_value::Map;
 
 use super::rendered::{FORMS, RunComparison};
@@ -73,7 +73,8 @@ impl RunComparison<'_, '_> {
                 .filter(|(key, _)| *key == entry.key)
                 .flat_map(|(_, names)| names);
             hidden_if(
-                self.audience == Audience::Published && inputs.any(|name| suggests_secret(name)),
+                self.audience == Audience::Published
+                    && inputs.any(|name| Names::default().is_secret(name)),
                 &entry.value,
             )
         })
@@ -86,9 +87,10 @@ impl RunComparison<'_, '_> {
         task: &EvaluatedTask,
         causes: &[Change],
     ) -> Change {
-        if causes.iter().any(|cause| cause.edit.key == task.file) {
-            edit.cause = Some(task.file.clone());
-        }
+        let names = task.inputs.iter().flat_map(|(_, names)| names).chain(&task.conditions);
+        let mut inputs = [&task.file].into_iter().chain(names);
+        edit.cause =
+            inputs.find(|input| causes.iter().any(|cause| cause.edit.key == **input)).cloned();
         edit.is_of_resource = true;
         edit.doubt.clone_from(&task.doubt);
         let mut change = Change::new(edit);
