@@ -10,11 +10,11 @@ benches/run calls this. figures.toml says which figure goes into which row. In t
 import math
 import re
 import sys
+import tomllib
 from dataclasses import dataclass
 from html import escape
 from pathlib import Path
 
-import tomllib
 from facts import PROJECT
 
 PAGE = PROJECT / "BENCHMARKS.md"

@@ -50,7 +50,7 @@ TESTS: dict[str, Callable[[Lab], None]] = {
         test_publish,
         test_agent,
         test_leftovers,
-    test_lockout,
+        test_lockout,
         test_assets,
         test_deploy,
         test_nats,

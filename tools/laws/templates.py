@@ -155,7 +155,7 @@ def rendered_files(top: Path, *options: str) -> Any:
 
 def check_rendering(rng: random.Random, top: Path) -> list[str]:
     files = {"roles/app/templates/macros.j2": MACROS, "roles/app/templates/part.j2": "part {{ own }}\n{{ port }}\n"}
-    tasks = "- set_fact: {answer: 42}\n- copy: {content: \"{{ name }} {{ vault_pin }}\\n\", dest: OUT/secret}\n"
+    tasks = '- set_fact: {answer: 42}\n- copy: {content: "{{ name }} {{ vault_pin }}\\n", dest: OUT/secret}\n'
     for number in range(TEMPLATES):
         header = rng.choice(["", "", "#jinja2: lstrip_blocks: True\n", "#jinja2:trim_blocks:False\n"])
         files[f"roles/app/templates/{number}.j2"] = header + START + block(rng, 0) + rng.choice(["", "end", "\n\n"])

@@ -109,7 +109,7 @@ def agrees(ours: Any, theirs: Any) -> bool:
             theirs = {**theirs, "arguments": theirs["arguments"] or []}
         return list(ours) == list(theirs) and all(agrees(ours[key], theirs[key]) for key in ours)
     if isinstance(ours, list):
-        return len(ours) == len(theirs) and all(map(agrees, ours, theirs))
+        return len(ours) == len(theirs) and all(agrees(*pair) for pair in zip(ours, theirs, strict=True))
     return bool(ours == theirs)
 
 

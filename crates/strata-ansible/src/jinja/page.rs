@@ -196,6 +196,10 @@ impl Evaluator<'_> {
             });
             return page;
         }
+        // Jinja without any output gives `None`, which the module writes as an empty file.
+        if page.pieces.is_empty() && super::is_template(text) {
+            return page;
+        }
         let last_pieces = page.pieces.iter().rev().take(newlines(text) + 1).rev();
         let end: String = last_pieces.map(|piece| piece.text.as_str()).collect();
         let missing = "\n".repeat(newlines(text).saturating_sub(newlines(&end)));
