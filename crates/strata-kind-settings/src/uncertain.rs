@@ -16,6 +16,7 @@ use crate::stacking::SETTLING;
 /// What is not sure about one environment.
 #[derive(Default)]
 pub(crate) struct HostDoubts {
+    /// Sorted by the places of the values that need them.
     pub placeholders: Vec<Placeholder>,
     pub alternatives: Vec<Alternative>,
     /// The contents of the files that the alternatives add.
@@ -33,10 +34,15 @@ impl HostDoubts {
             return Vec::new();
         }
         let addresses: BTreeSet<_> =
-            value.leaves().filter_map(|(_, leaf)| leaf.origin().address()).collect();
-        let is_needed =
-            |it: &&Placeholder| it.asked_at.address().is_some_and(|at| addresses.contains(&at));
-        self.placeholders.iter().filter(is_needed).collect()
+            value.leaves().map(|(_, leaf)| leaf.origin().address()).collect();
+        let mut needed = Vec::new();
+        for address in addresses {
+            let start = self.placeholders.partition_point(|it| it.asked_at.address() < address);
+            needed.extend(
+                self.placeholders[start..].iter().take_while(|it| it.asked_at.address() == address),
+            );
+        }
+        needed
     }
 }
 

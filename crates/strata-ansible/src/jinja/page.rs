@@ -204,7 +204,18 @@ impl Evaluator<'_> {
         let end: String = last_pieces.map(|piece| piece.text.as_str()).collect();
         let missing = "\n".repeat(newlines(text).saturating_sub(newlines(&end)));
         let (file, line) = (Arc::clone(&file.path), lines_before + text.lines().count());
-        page.pieces.push(Piece { text: missing, file, line, ..Piece::default() });
+        let may_be_empty = page.pieces.iter().all(|piece| piece.doubt.is_some())
+            && page.pieces.iter().any(|piece| piece.is_optional);
+        if may_be_empty && !missing.is_empty() {
+            let reason = "line breaks, unless the file is empty".to_owned();
+            let text = format!("«{reason}»");
+            page.pieces.push(Piece {
+                text,
+                ..Piece::of_unknown_file(&file, line, missing.as_bytes(), reason)
+            });
+        } else {
+            page.pieces.push(Piece { text: missing, file, line, ..Piece::default() });
+        }
         page
     }
 }

@@ -6,7 +6,7 @@ use std::sync::Arc;
 use strata_diagnostics::{Diagnostic, Diagnostics, SourceMap};
 use strata_kind_project::compile::{
     CompileOptions, FoundProject, HostFinder, ProjectCompiler, ProjectHost, ProjectIdentity,
-    UnusedLayers, find_project, unused_layers, with_layers_of,
+    UnusedLayers, find_project, with_layers_of,
 };
 use strata_kind_project::{EnvironmentFact, find_facts};
 use strata_manifest::Failure;
@@ -75,7 +75,11 @@ impl ProjectArgs {
     pub(crate) fn require_all_layers(&mut self, site: &Settings, hosts: &HostArgs) {
         if self.data_hierarchy.is_none() {
             let facts = hosts.from.hosts.as_ref().or(hosts.from.facts.as_ref());
-            self.unused_layers = unused_layers(site, &self.found, facts.map(PathBuf::as_path));
+            self.unused_layers = strata_kind_project::compile::unused_layers(
+                site,
+                &self.found,
+                facts.map(PathBuf::as_path),
+            );
             self.found.left_out = None;
         }
     }

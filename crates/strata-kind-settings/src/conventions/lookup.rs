@@ -113,7 +113,13 @@ fn longest_match<'m, 'n>(
     convention: Convention,
 ) -> Option<(&'m Entry, &'n [String])> {
     let mut best: Option<(&Entry, &[String])> = None;
+    let exact = Key::known(names.first()?).and_then(|key| map.entry(key));
     for entry in map {
+        // Beside the exact spelling, only a key with several names can match more.
+        let is_one_name = entry.key.as_str().is_some_and(|key| !key.contains(['.', ':']));
+        if is_one_name && exact.is_some_and(|exact| exact.key != entry.key) {
+            continue;
+        }
         let own = split(&entry.key.to_string(), convention);
         let Some((start, rest)) = names.split_at_checked(own.len()) else { continue };
         let mut pairs = own.iter().zip(start);

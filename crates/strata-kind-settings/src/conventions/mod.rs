@@ -273,6 +273,7 @@ impl<'r> LayerBuilder<'r> {
             let mut resolver = spring::Resolver::new(&sections, self.spring.reader.files);
             values = resolver.fill_all(written);
             placeholders = resolver.placeholders;
+            placeholders.sort_by_key(|placeholder| placeholder.asked_at.address());
         }
         Merged { chain, values, placeholders }
     }

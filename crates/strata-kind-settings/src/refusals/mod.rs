@@ -119,12 +119,16 @@ fn lost_placeholders(fleets: OldAndNew<&LayeredFleet>, host: HostId) -> Vec<Diag
     }
     let mut errors = Vec::new();
     let used = &new.doubts[host as usize].placeholders;
+    let mut replaced = defined.clone();
+    for placeholder in used {
+        replaced.remove(placeholder.name.as_str());
+    }
     for Placeholder { name, asked_at, .. } in used.iter().filter(|it| it.filling.is_none()) {
-        let replaced =
-            defined.iter().copied().filter(|old| used.iter().all(|new| new.name != *old));
         let hint = if defined.contains(name.as_str()) {
             "use the key's new name here, or the name of an environment variable".to_owned()
-        } else if let Some(meant) = did_you_mean(name, replaced).filter(|_| name.contains('.')) {
+        } else if let Some(meant) =
+            did_you_mean(name, replaced.iter().copied()).filter(|_| name.contains('.'))
+        {
             format!("did you mean `{}`?", one_line(meant))
         } else {
             continue;

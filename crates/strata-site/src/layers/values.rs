@@ -30,7 +30,7 @@ impl LayeredFleet {
         self.value_in(host, values, key)
     }
 
-    /// Looks up a key in some values of a host. The key is [as the layers have it](Self::own_key).
+    /// Looks up a key in some values of a host. The key is as the layers have it.
     pub fn value_in(
         &self,
         host: HostId,
