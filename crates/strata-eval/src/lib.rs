@@ -42,6 +42,7 @@ mod scope;
 #[cfg(feature = "serde")]
 pub mod serde;
 pub mod static_analysis;
+mod trace;
 pub mod type_expression;
 pub mod user_functions;
 
@@ -55,3 +56,4 @@ pub use function::{
 pub use program::{Compiler, Program, Root};
 pub use scope::Scope;
 pub use strata_diagnostics::messages::HCL_EVALUATION as PAGES;
+pub use trace::{TemplatePiece, TemplateTrace};

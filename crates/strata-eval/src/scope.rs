@@ -4,7 +4,7 @@ use std::sync::atomic::AtomicBool;
 
 use strata_value::{Key, Map, Value};
 
-use crate::{Function, Functions};
+use crate::{Function, Functions, TemplateTrace};
 
 /// The variables and functions available to expressions.
 ///
@@ -19,6 +19,7 @@ pub struct Scope<'p> {
     isolated: bool,
     interrupt: Option<&'p AtomicBool>,
     keeps_marks: bool,
+    trace: Option<&'p TemplateTrace>,
 }
 
 impl<'p> Scope<'p> {
@@ -70,6 +71,17 @@ impl<'p> Scope<'p> {
     pub fn keeping_marks(mut self) -> Self {
         self.keeps_marks = true;
         self
+    }
+
+    /// Records how templates make their strings, if there is a `trace`.
+    #[must_use]
+    pub fn with_trace(mut self, trace: Option<&'p TemplateTrace>) -> Self {
+        self.trace = trace;
+        self
+    }
+
+    pub(crate) fn trace(&self) -> Option<&TemplateTrace> {
+        self.scopes().find_map(|scope| scope.trace)
     }
 
     pub(crate) fn keeps_marks(&self) -> bool {

@@ -88,8 +88,13 @@ impl<'c> Footprint<'c> {
     fn add_module(&mut self, at: usize, module: &Module) {
         let directory = &module.directory;
         let shared = &self.configuration.functions[at];
-        let per_host =
-            functions::per_host(&self.configuration.cache, directory, shared, &Assets::default());
+        let per_host = functions::per_host(
+            &self.configuration.cache,
+            directory,
+            shared,
+            &Assets::default(),
+            None,
+        );
         let reads_files = |call: &Call<'_>| {
             let name = key(&call.name());
             shared.get(name).is_some() || per_host.get(name).is_some()

@@ -73,6 +73,7 @@ pub use layers::{ExplainedPath, Explanation, Inputs, Resolved, check_facts, read
 pub use module::{GitSource, Lock, SharedModules};
 pub use secret_uses::SecretUse;
 pub use strata_diagnostics::messages::CONFIGURATIONS as PAGES;
+pub use strata_eval::{TemplatePiece, TemplateTrace};
 pub use strata_files::{Cause, Contents, DecryptSops, Entries, FileError, Files, Memory};
 pub use variable::{DefaultValue, Variable, Variables};
 

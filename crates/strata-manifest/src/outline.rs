@@ -28,7 +28,7 @@ pub fn repository_of(source: &str) -> Option<(GitSource, String)> {
 pub fn all_functions() -> Functions {
     let cache = Arc::new(FileCache::new(ModuleFiles::new(Arc::new(Memory::default()))));
     let of_module = Arc::new(shared(&cache, "."));
-    let of_host = per_host(&cache, ".", &of_module, &Assets::default());
+    let of_host = per_host(&cache, ".", &of_module, &Assets::default(), None);
     let mut all = functions::terraform().clone();
     for table in [&*of_module, &of_host] {
         for name in table.names() {

@@ -66,6 +66,9 @@ impl<'e> Evaluation<'e> {
         if !self.spend_on_arguments(effort, base, site.name_span) {
             return Value::dynamic();
         }
+        if self.trace.is_some() {
+            self.traced_arguments.extend_from_slice(&self.arguments[base..]);
+        }
         let arguments = &mut self.arguments[base..];
         let show_values = !arguments.iter().any(Value::contains_marks);
         let result = self.budget.lend(|| call(function, arguments));

@@ -21,6 +21,7 @@ mod special;
 mod splat;
 mod template;
 mod template_string;
+mod tracing;
 
 use std::sync::atomic::Ordering;
 
@@ -28,6 +29,7 @@ use smallvec::SmallVec;
 use strata_diagnostics::{Diagnostic, Span};
 use strata_value::{Key, Value};
 
+use crate::TemplateTrace;
 use crate::limits::{MAX_STEPS, MAX_VALUE_DEPTH};
 use crate::program::{Code, Instruction, InstructionId, Program};
 use crate::{Scope, message};
@@ -55,6 +57,9 @@ pub(crate) struct Evaluation<'e> {
     budget: Budget,
     /// The number of enclosing evaluations.
     depth: u32,
+    trace: Option<&'e TemplateTrace>,
+    /// With a trace, the arguments of the calls since the innermost part of a template began.
+    traced_arguments: Vec<Value>,
 }
 
 impl<'e> Evaluation<'e> {
@@ -68,6 +73,8 @@ impl<'e> Evaluation<'e> {
             errors: Errors::default(),
             budget,
             depth: 0,
+            trace: scope.trace(),
+            traced_arguments: Vec::new(),
         }
     }
 
@@ -110,7 +117,13 @@ impl<'e> Evaluation<'e> {
             return self.exhausted(self.code.span(id), message::interrupted);
         }
         match self.code.instruction(id) {
-            Instruction::Constant(at) => self.code.constant(at).clone(),
+            Instruction::Constant(at) => {
+                let value = self.code.constant(at).clone();
+                if let Some(trace) = self.trace {
+                    self.trace_constant(trace, id, &value);
+                }
+                value
+            }
             Instruction::Local(slot, _) => self.locals[slot as usize].clone(),
             Instruction::Variable(name) => self.variable(id, name, true),
             Instruction::Path { base, steps } => self.path(base, self.code.steps(steps)),

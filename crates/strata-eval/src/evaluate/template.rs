@@ -17,7 +17,9 @@ impl Evaluation<'_> {
         // Nested templates share the buffer and truncate it when they finish.
         let start = self.buffer.len();
         let (mut marks, mut known) = (Marks::NONE, true);
+        let mut pieces = Vec::new();
         for part in code.list(parts) {
+            let earlier_arguments = self.traced_arguments.len();
             let value = self.value(*part);
             let (value, part_marks) = value.unmark();
             if value.is_null() {
@@ -40,6 +42,7 @@ impl Evaluation<'_> {
             }
             // Parts after an error are not appended.
             let failed = self.errors.since(before);
+            let part_start = self.buffer.len();
             match value.kind() {
                 Kind::String(part) if !failed => self.buffer.push_str(part),
                 Kind::Int(number) if !failed => {
@@ -55,6 +58,9 @@ impl Evaluation<'_> {
                     Err(error) => self.not_text(&value, part_marks, &error, *part),
                 },
             }
+            if let Some(trace) = self.trace {
+                pieces.extend(self.trace_part(trace, *part, &value, part_start, earlier_arguments));
+            }
             if (self.buffer.len() - start) as u64 > self.budget.bytes {
                 break;
             }
@@ -69,6 +75,9 @@ impl Evaluation<'_> {
         } else {
             unknown_text(&self.buffer[start..])
         };
+        if let Some(trace) = self.trace.filter(|_| known) {
+            trace.record(&self.buffer[start..], pieces);
+        }
         self.buffer.truncate(start);
         value.marked(marks)
     }
@@ -84,6 +93,7 @@ impl Evaluation<'_> {
         };
         let start = self.buffer.len();
         let outer = marks;
+        let mut pieces = Vec::new();
         for element in elements {
             let (element, element_marks) = element.unmark();
             let Kind::String(part) = element.kind() else {
@@ -93,6 +103,9 @@ impl Evaluation<'_> {
             };
             self.buffer.push_str(part);
             marks |= element_marks;
+            if let Some(trace) = self.trace {
+                pieces.extend(trace.part(part, self.code.span(id), vec![Value::clone(&element)]));
+            }
             if (self.buffer.len() - start) as u64 > self.budget.bytes {
                 break;
             }
@@ -103,6 +116,9 @@ impl Evaluation<'_> {
         } else {
             Value::dynamic()
         };
+        if let Some(trace) = self.trace {
+            trace.record(&self.buffer[start..], pieces);
+        }
         self.buffer.truncate(start);
         value
     }

@@ -4,7 +4,7 @@ use std::sync::Arc;
 use std::sync::atomic::AtomicBool;
 
 use strata_diagnostics::Span;
-use strata_eval::Functions;
+use strata_eval::{Functions, TemplateTrace};
 use strata_files::Files as _;
 use strata_value::{Key, Map, Value};
 
@@ -116,6 +116,20 @@ impl Configuration {
     }
 }
 
+impl Inspection<'_> {
+    /// Evaluates the host again, and records how the templates make their strings.
+    pub fn trace_templates(&self) -> TemplateTrace {
+        let interrupt = AtomicBool::new(false);
+        let trace = TemplateTrace::default();
+        let mut run = Run::new(self.configuration, &self.facts, &interrupt, None);
+        run.trace = Some(trace.clone());
+        run.alter_functions(|_| {});
+        let values = run.with_unknown_ciphertext(&self.values);
+        run.possible_tasks(&values);
+        trace
+    }
+}
+
 impl Run<'_> {
     /// Overrides the functions of each module. `templatefile` is built again, so that templates call the replacements too.
     fn alter_functions(&mut self, alter: impl Fn(&mut Functions)) {
@@ -125,8 +139,13 @@ impl Run<'_> {
             alter(&mut shared);
             let shared = Arc::new(shared);
             let cache = &configuration.cache;
-            let mut per_host =
-                functions::per_host(cache, &module.directory, &shared, &self.collected);
+            let mut per_host = functions::per_host(
+                cache,
+                &module.directory,
+                &shared,
+                &self.collected,
+                self.trace.as_ref(),
+            );
             alter(&mut per_host);
             for table in [&*shared, &per_host] {
                 for name in table.names() {

@@ -5,7 +5,7 @@ use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
 
 use strata_diagnostics::{Diagnostic, Span};
-use strata_eval::Functions;
+use strata_eval::{Functions, TemplateTrace};
 use strata_value::{Key, Map, Value};
 
 use super::concealed::{Concealed, nonsensitive};
@@ -37,6 +37,7 @@ pub(super) struct Run<'r> {
     pub(super) concealed: Concealed,
     /// Only an inspection has it.
     pub(super) listed: Option<Listed>,
+    pub(super) trace: Option<TemplateTrace>,
     /// Each module's asset-collecting functions.
     pub(super) functions: Vec<Functions>,
     /// Module instances, starting with the root.
@@ -81,8 +82,13 @@ impl<'r> Run<'r> {
         let listings = listed.as_ref().map(Listed::listings);
         let hosts = configuration.inventory.as_ref().map(|it| hosts::function(it, listings));
         let per_host = |(module, shared): (&crate::declaration::Module, &Arc<Functions>)| {
-            let mut all =
-                functions::per_host(&configuration.cache, &module.directory, shared, &collected);
+            let mut all = functions::per_host(
+                &configuration.cache,
+                &module.directory,
+                shared,
+                &collected,
+                None,
+            );
             all.insert("sensitive", sensitive.clone());
             all.insert("nonsensitive", nonsensitive.clone());
             if let Some(function) = &hosts {
@@ -102,6 +108,7 @@ impl<'r> Run<'r> {
             functions: functions.map(per_host).collect(),
             concealed,
             listed,
+            trace: None,
             collected,
             instances: Vec::new(),
             by_path: vec![Vec::new(); configuration.tree.paths.len()],

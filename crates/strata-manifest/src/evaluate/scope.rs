@@ -41,7 +41,9 @@ impl Run<'_> {
         // alive.
         let per_host = std::mem::take(&mut self.functions[module]);
         let standard = Scope::new().with_functions(functions::terraform());
-        let standard = standard.with_interrupt(self.interrupt).keeping_marks();
+        let trace = self.trace.clone();
+        let standard =
+            standard.with_interrupt(self.interrupt).keeping_marks().with_trace(trace.as_ref());
         let of_module = standard.child().with_functions(shared);
         let outer = of_module.child().with_functions(&per_host).with_variables(base);
         let result = if names.is_empty() {

@@ -11,7 +11,7 @@ mod template_file;
 
 use std::sync::Arc;
 
-use strata_eval::{Accepts, Function, Functions, OwnedParameter};
+use strata_eval::{Accepts, Function, Functions, OwnedParameter, TemplateTrace};
 use strata_value::Type;
 
 pub(crate) use asset::{Assets, Collected};
@@ -37,12 +37,14 @@ pub(crate) fn per_host(
     directory: &str,
     shared: &Arc<Functions>,
     collected: &Assets,
+    trace: Option<&TemplateTrace>,
 ) -> Functions {
     let asset = Function::Custom(Arc::new(asset::file(cache, directory, collected)));
     let assets = Function::Custom(Arc::new(asset::tree(cache, directory, collected)));
     let mut in_templates = Functions::new();
     in_templates.insert("asset", asset.clone());
-    let template_file = template_file::function(cache, directory, shared, in_templates);
+    let template_file =
+        template_file::function(cache, directory, shared, in_templates, trace.cloned());
     let mut functions = Functions::new();
     functions.insert("asset", asset);
     functions.insert("assets", assets);

@@ -2,8 +2,8 @@
 
 use std::sync::Arc;
 
-use strata_diagnostics::{Diagnostic, SourceMap};
-use strata_eval::{Custom, FunctionError, Functions, Program, Scope, functions};
+use strata_diagnostics::{Diagnostic, SourceFile, SourceMap};
+use strata_eval::{Custom, FunctionError, Functions, Program, Scope, TemplateTrace, functions};
 use strata_syntax::parse_template;
 use strata_value::{Kind, Map, Type, Value, secret_content};
 
@@ -21,6 +21,7 @@ pub(super) fn function(
     directory: &str,
     shared: &Arc<Functions>,
     per_host: Functions,
+    trace: Option<TemplateTrace>,
 ) -> Custom {
     let (cache, directory) = (Arc::clone(cache), directory.to_owned());
     let shared = Arc::clone(shared);
@@ -35,7 +36,9 @@ pub(super) fn function(
             // A declared secret marks the whole result. One by its content marks it only if the template prints it.
             let (plain, marks) = arguments[1].unmark_deep();
             let is_traced = marks == BY_CONTENT && arguments[1].marks().is_empty();
-            let standard = Scope::new().with_functions(functions::terraform());
+            let trace = trace.as_ref().map(|trace| trace.in_file(&content.source()));
+            let standard =
+                Scope::new().with_functions(functions::terraform()).with_trace(trace.as_ref());
             let of_module = standard.child().with_functions(&shared);
             let scope = || of_module.child().with_functions(&per_host);
             let given = variables(if is_traced { &arguments[1] } else { &plain })?;
@@ -64,6 +67,12 @@ fn variables(argument: &Value) -> Result<Map, FunctionError> {
 }
 
 impl Content {
+    /// Returns the file that the spans of [`Self::template`] refer to.
+    fn source(&self) -> Arc<SourceFile> {
+        let text = self.text().ok().and_then(Value::as_str).unwrap_or_default();
+        SourceMap::default().add(self.name.as_str(), text.into())
+    }
+
     fn template(&self) -> Result<&Program, FunctionError> {
         let text = self.text()?.as_str().unwrap_or_default();
         let template = self.template.get_or_init(|| {
