@@ -49,6 +49,9 @@ impl FleetOptions {
 pub(crate) fn unknown(message: String, fleets: &[&dyn AnyFleet]) -> Diagnostic {
     let flags: BTreeSet<_> = fleets.iter().flat_map(|fleet| fleet.unknown_level_flags()).collect();
     let note = Diagnostic::info(UnknownLevel::CODE, message);
+    if fleets.iter().any(|fleet| fleet.about().has_plans) {
+        return note.hint("`--node NAME` says why");
+    }
     if flags.is_empty() {
         return note
             .note("a merge or `convert_to` needs a private key or a type alias")

@@ -16,7 +16,6 @@ use strata_repository::{
 use strata_site::About;
 use strata_site::layers::{LayeredFleet, Reading};
 
-use crate::diff::revisions::EnvironmentChoice;
 use crate::environments::{PlainSite, in_environment};
 use crate::{ABOUT, files_of_environment};
 
@@ -43,12 +42,8 @@ impl SiteKind for PlainSite {
             let hosts = in_environment(all, site.environment())?;
             Ok(site.selected(&hosts.into())?.to_vec())
         };
-        let (all, notes) = self.current_hosts(site.files())?;
-        let choice = match request.hosts {
-            Some(chosen) => EnvironmentChoice::Exactly { chosen, all: &all },
-            None => EnvironmentChoice::By(&select),
-        };
-        let result = self.compare(&site.settings, sides, choice, request)?;
+        let (_, notes) = self.current_hosts(site.files())?;
+        let result = self.compare(&site.settings, sides, &select, request)?;
         site.warn(notes);
         Ok(result)
     }

@@ -3,18 +3,20 @@
 //! The layers are the files with defaults and the variable files, and the highest one wins whole. Stacks differ
 //! in how many files of each kind they have, so there are as many levels of a kind as any stack needs.
 
+use std::collections::BTreeSet;
 use std::sync::Arc;
 
 use hashbrown::{HashMap, HashSet};
 use strata_codec::yaml::Flavor;
-use strata_diagnostics::{Diagnostic, Diagnostics};
+use strata_diagnostics::{Diagnostic, Diagnostics, Span, first_of};
 use strata_eval::{Functions, Scope};
-use strata_lookup::Facts;
+use strata_lookup::{Facts, LookupKey};
+use strata_site::AnyFleet;
 use strata_site::layers::{
-    Choice, Evaluation, Form, Layer, LayeredFleet, Level, NamedValue, Reading, RootKey, Table,
-    of_hcl,
+    Choice, Doubt, Evaluation, Form, Layer, LayeredFleet, Level, NamedValue, Reading, RootKey,
+    Table, of_hcl,
 };
-use strata_site::model::{About, HostId, Location, State, host_name, parallel};
+use strata_site::model::{About, HostId, State, host_name, parallel};
 use strata_site::secrets::{EncryptedKeys, InputMarker};
 use strata_site::test::catalog::TestedCatalog;
 use strata_terraform::stacks::{Checkout, OpenStack, Repository, StackDefinition};
@@ -347,6 +349,33 @@ impl Form for Stacks {
         self.unknown_in_code[host as usize].contains(&key)
     }
 
+    fn why_unknown(
+        &self,
+        fleet: &LayeredFleet,
+        host: HostId,
+        key: &LookupKey,
+    ) -> Option<Diagnostic> {
+        let root = key.root().to_string();
+        let address = (fleet as &dyn AnyFleet).path_of_key(&root);
+        let items = self.evaluate(&fleet.hosts[host as usize], Module::items).unwrap_or_default();
+        let item = items.iter().find(|item| item.address == address);
+        let mut causes = BTreeSet::new();
+        if let Some(item) = item {
+            for cause in item.unknown_paths().flat_map(|path| item.causes(path)) {
+                causes.insert(crate::test::without_passwords(&cause.address));
+            }
+        }
+        let message = if causes.is_empty() {
+            format!("`{address}` is unknown: it depends on a value that only a run can tell")
+        } else {
+            format!("`{address}` is unknown: it depends on {}", first_of(&causes))
+        };
+        let error = Diagnostic::error(Doubt::UNKNOWN, message)
+            .at(item.map_or(Span::NONE, |item| item.span), "")
+            .note("Strata runs no provider and reads no state");
+        Some(error.hide_source())
+    }
+
     fn tested_catalog<'f>(
         &self,
         fleet: &'f LayeredFleet,
@@ -354,22 +383,6 @@ impl Form for Stacks {
     ) -> Result<Box<dyn TestedCatalog + 'f>, Diagnostics> {
         let items = self.evaluate(&fleet.hosts[host as usize], Module::items)?;
         Ok(Box::new(crate::test::TestedStack::new(fleet, items)?))
-    }
-
-    fn planned_resources(
-        &self,
-        fleet: &LayeredFleet,
-        host: HostId,
-    ) -> Result<Vec<(String, Option<Location>)>, Diagnostics> {
-        // A module that Strata cannot enter counts as one resource.
-        let mut resources = Vec::new();
-        for item in self.evaluate(&fleet.hosts[host as usize], Module::items)? {
-            if item.has_objects {
-                let address = crate::test::without_passwords(&item.address);
-                resources.push((address, Location::at(item.span.start, &fleet.sources)));
-            }
-        }
-        Ok(resources)
     }
 }
 

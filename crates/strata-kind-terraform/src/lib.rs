@@ -12,6 +12,7 @@ mod find;
 pub mod fleet;
 mod lint;
 mod module;
+mod resources;
 mod settings;
 mod site;
 mod stack;

@@ -14,17 +14,17 @@ use strata_repository::{
     ChangeReach, DiffRequest, Draft, Follower, HostSource, OpenSite, Sides, SiteDiff, SiteKind,
     literals, real,
 };
+use strata_site::About;
 use strata_site::layers::{LayeredFleet, Reading};
-use strata_site::{About, host_name};
+use strata_site::model::PlannedResource;
 use strata_terraform::stacks::Checkout;
 
-use crate::diff::pairing::StackChoice;
 use crate::diff::paths::is_terraform_or_terragrunt_file;
 use crate::fetched::CachedPackages;
 use crate::module::refuse_data_only;
 use crate::settings::stack_tables;
 use crate::stacks::{FoundStacks, StackSite};
-use crate::{ABOUT, fleet, host_of_stack};
+use crate::{ABOUT, fleet, host_of_stack, stack_of_host};
 
 impl SiteKind for StackSite {
     fn about(&self) -> &'static About {
@@ -42,18 +42,7 @@ impl SiteKind for StackSite {
         request: &DiffRequest<'_>,
     ) -> Result<SiteDiff, Diagnostics> {
         refuse_data_only(request)?;
-        let mut result = if let Some(hosts) = request.hosts {
-            // A server compares again and again, so the files must not pile up in its sources.
-            let names: Vec<_> = hosts.iter().map(host_name).collect();
-            self.compare(sides, StackChoice::Exactly(&names), request, &Arc::default())?
-        } else {
-            self.compare(
-                sides,
-                StackChoice::Selected(&site.options.select),
-                request,
-                site.sources(),
-            )?
-        };
+        let mut result = self.compare(sides, &site.options.select, request, site.sources())?;
         result.notes.retain(|note| !site.has_told(note));
         Ok(result)
     }
@@ -75,6 +64,14 @@ impl SiteKind for StackSite {
         hosts: &Arc<[Facts]>,
     ) -> Result<LayeredFleet, Diagnostics> {
         Ok(self.fleet_of(site, reading, hosts))
+    }
+
+    fn planned_resources(
+        &self,
+        site: &OpenSite,
+        host: &Facts,
+    ) -> Result<Vec<PlannedResource>, Diagnostics> {
+        self.resources_of(site, &stack_of_host(host, &self.repository))
     }
 
     fn lint_layers(

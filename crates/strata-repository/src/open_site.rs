@@ -1,6 +1,7 @@
 //! [`OpenSite`]: one site with its options, its files and its hosts.
 
 use std::any::Any;
+use std::collections::BTreeSet;
 use std::path::{Path, PathBuf};
 use std::sync::{Arc, Mutex, OnceLock, PoisonError};
 
@@ -74,10 +75,24 @@ impl OpenSite {
             overlay: Arc::clone(&self.overlay),
             sources: Arc::clone(&self.sources),
             hosts: self.hosts.clone(),
+            facts_files: self.facts_files.without(&BTreeSet::new()),
+            is_guess_told: self.is_guess_told,
             ..Self::unread(Arc::clone(kind), settings.clone(), given.clone(), options.clone())
         };
         snapshot.renew_kind(&mut ChangeReach::default());
         snapshot
+    }
+
+    /// Like [`Self::snapshot`], with sources of its own. The files of one question then do not pile up in a server.
+    #[must_use]
+    pub fn apart(&self) -> Self {
+        let mut copy = self.snapshot();
+        // The store of a kind has each text only once.
+        if self.kind.sources().is_none() {
+            copy.sources = Arc::default();
+            copy.renew_kind(&mut ChangeReach { all_files: true, ..ChangeReach::default() });
+        }
+        copy
     }
 
     fn unread(

@@ -5,7 +5,8 @@ info:
   description: >-
     Every page of the explorer is JSON below `/api`. A secret is replaced with the string `(sensitive)`.
     Later versions may add fields. The routes below `/api/v1` are those of Hiera Data Manager (HDM).
-    A further site of the repository has the same routes below `/sites/NAME`.
+    Each site of the repository has the same routes below the `page` that `/api/site` lists for it.
+    Without that start, the revisions and the findings cover all sites, and any other route goes to the site that has its subject.
 security: [{}, {bearer: []}, {basic: []}]
 paths:
   /api/site:
@@ -24,8 +25,9 @@ paths:
         - &node {$ref: "#/components/parameters/node"}
         - &where {$ref: "#/components/parameters/where"}
         - {name: file, in: query, schema: {type: string}, description: Hosts that read this data file.}
-        - {name: key, in: query, schema: {type: string}, description: "Hosts that get the same value of this key as `like`."}
+        - {name: key, in: query, schema: {type: string}, description: "Hosts that get the same value of this key as `like`, or a list with `has`."}
         - {name: like, in: query, schema: {type: string}, description: "A host; see `key`."}
+        - {name: has, in: query, schema: {type: string}, description: "A member of a list; see `key`."}
         - &merge {$ref: "#/components/parameters/merge"}
         - &from {$ref: "#/components/parameters/from"}
         - &to {$ref: "#/components/parameters/to"}
@@ -65,7 +67,7 @@ paths:
         default: *error
   /api/hosts/{host}/catalog:
     get:
-      summary: Show a host's classes and resources
+      summary: Show a host's classes and resources, or its rendered files
       parameters:
         - *host
         - {name: facts, in: query, schema: {type: string}, description: "Facts to add to those of the host, such as `role=web`, separated by spaces."}
@@ -98,7 +100,7 @@ paths:
         default: *error
   /api/files/{path}:
     get:
-      summary: Show who reads a data file, and which of its values win
+      summary: Show a file of data or code, who reads it, and which of its values win
       parameters:
         - {name: path, in: path, required: true, schema: {type: string}, description: The path as a location has it.}
         - *page
@@ -286,6 +288,10 @@ components:
         files: *integer
         environments: *strings
         error: &optional_error {<<: *error_schema, nullable: true}
+        sites:
+          type: array
+          description: All sites of the repository.
+          items: {type: object, required: [site, page], properties: {site: *string, page: *string}}
     Hosts:
       type: object
       required: [total, page, pages, hosts]
@@ -295,14 +301,15 @@ components:
           type: array
           items:
             type: object
-            required: [name, environment, facts]
+            required: [name]
             properties: &host_fields
               name: *string
-              environment: *string
+              gone: {type: boolean, description: "Only a compared revision has the host. It then has no other field."}
+              environment: *optional_string
               facts: {type: object, description: The variables that the hierarchy uses.}
     Result:
       type: object
-      description: It has exactly one of `value`, `missing`, `unknown` and `error`.
+      description: It has one of `value`, `missing`, `unknown` and `error`. With `unknown`, a `value` is only what the files say.
       required: [key, locations]
       properties:
         key: *string
@@ -311,9 +318,14 @@ components:
           value: {description: Any JSON.}
           sensitive: {type: boolean, description: The value is or contains a secret.}
           missing: {type: boolean, description: No level has the key.}
-          unknown: {type: boolean, description: The value depends on a level that Strata cannot run.}
+          unknown: {type: boolean, description: "Strata cannot compute the value, or there are `variants`."}
+          reasons: {type: array, items: {$ref: "#/components/schemas/Error"}, description: Why the value is unknown.}
+          variants:
+            type: array
+            description: The values of an Ansible variable that differs by play or role.
+            items: {type: object, required: [scopes, locations], additionalProperties: true, properties: {scopes: *strings, value: {}, locations: *locations}}
           error: {$ref: "#/components/schemas/Error"}
-          depends_on: {type: array, items: *string, description: "For a sample, the unknown variables that may give a host another result."}
+          depends_on: {type: array, items: *string, description: The unknowns that may give a host another result.}
     Host:
       type: object
       required: [name, environment, facts, total, page, pages, error, levels, keys]
@@ -344,7 +356,11 @@ components:
         classes: *strings
         resources:
           type: array
-          items: {type: object, required: [type, title, parameters], additionalProperties: true, properties: {type: *string}}
+          items: {type: object, additionalProperties: true}
+        files:
+          type: array
+          description: The files that Ansible writes.
+          items: {type: object, required: [path, complete, lines], additionalProperties: true, properties: {path: *string}}
         gaps: {type: array, items: {type: object, required: [reason], additionalProperties: true, properties: {reason: *string}}}
     Answer:
       type: object
@@ -470,7 +486,8 @@ components:
             properties: {path: *string, layer: *layer, level: *string, keys: *integer, hosts: *integer}
     File:
       type: object
-      required: [path, layer, level, hosts, errors, total, page, pages, keys, lines]
+      description: A file of code has no `layer`, `level` and `hosts`.
+      required: [path, errors, total, page, pages, keys, lines]
       properties:
         path: *string
         layer: *layer
@@ -523,35 +540,50 @@ components:
           type: array
           description: Those lines with their context.
           items: {type: object, required: [before, old, new, after], properties: {before: *strings, old: *strings, new: *strings, after: *strings}}
+        scopes: {type: array, items: {type: string}, description: The plays and roles that have the change.}
+        absent: {type: boolean, description: The resource ensures that something does not exist.}
+        destroyed: {type: boolean}
+        purged_by: *string
+        moved_from: *string
+        moved_to: *string
+        imported: {type: boolean}
+        forgotten: {type: boolean}
+        site: &site {type: string, description: The site that it is in.}
         repeated: {type: boolean, description: The change of a file has the same lines.}
         assembled: {type: boolean, description: "The file is made of fragments, and is no resource of the catalog."}
     HostComparison:
       type: object
-      required: [total, page, pages, unknown, changes]
-      properties: {<<: *paging, unknown: *strings, changes: &changes {type: array, items: {$ref: "#/components/schemas/Change"}}}
+      required: [total, page, pages, verdict, headline, unknown, changes]
+      properties:
+        changes: &changes {type: array, items: {$ref: "#/components/schemas/Change"}}
+        <<: &comparison
+          <<: *paging
+          verdict: {type: string, enum: [clear, incomplete, differs], description: "The status of `strata diff`: 0, 1 or 4."}
+          headline: {type: string, description: The first line of the diff.}
+          sites: &records {type: array, items: {type: object, additionalProperties: true}}
+          unknown: *strings
+          not_compared: *records
+          remainders: *records
+          unread: *strings
+          not_read: *strings
+          samples: {type: boolean}
+          possible: *records
+          hosts: *integer
+          changed: {type: integer, description: "The hosts that change, whatever `q` is."}
+          may_change: {type: integer, description: The further hosts that may change.}
     RevisionComparison:
       type: object
-      required: [total, page, pages, unknown, hosts, changed, groups]
+      description: The fields are as in `strata diff --format json`.
+      required: [total, page, pages, verdict, headline, unknown, hosts, changed, groups]
       properties:
-        <<: *paging
-        unknown: *strings
-        not_compared:
+        <<: *comparison
+        groups: &groups
           type: array
-          description: As in `strata diff --format json`. It is there only if something was not compared.
-          items: {type: object, required: [reason, items], properties: {reason: *string, items: *strings}}
-        unread: *strings
-        not_read: *strings
-        remainders:
-          type: array
-          description: What no host shows of the change, as in `strata diff --format json`.
-          items: {type: object, required: [kind, title, subject, changes], properties: {kind: *string, title: *string, subject: *string, changes: *changes}}
-        hosts: *integer
-        changed: {type: integer, description: "The hosts that change, whatever `q` is."}
-        may_change: {type: integer, description: "The further hosts that may change. Only a comparison of catalogs or of samples has this, and only the first has `resources` and `no_effect`."}
-        groups: &groups {type: array, items: {type: object, required: [hosts, changes], properties: {hosts: *host_set, changes: *changes}}}
-        resources:
-          type: array
-          items: {type: object, required: [hosts, certain, changes], properties: {hosts: *host_set, certain: {type: boolean}, changes: *changes}}
+          items:
+            type: object
+            required: [hosts, changes]
+            properties: {hosts: *host_set, certain: {type: boolean}, assumes: *strings, changes: *changes, site: *site}
+        resources: *groups
         no_effect: *groups
     Finding:
       type: object
@@ -586,6 +618,10 @@ components:
               path: *string
               location: {$ref: "#/components/schemas/Location"}
               value: {}
+              readers: {type: integer, description: The hosts that read the file of a value.}
+              hosts: {type: integer, description: The hosts that get the value.}
+              undecided: {type: integer, description: The hosts for which that is unknown.}
+        readers: {type: array, items: {type: object, additionalProperties: true}, description: "The code that reads a key, as in `strata search --format json`."}
         in_other_sites: {type: array, items: *match, description: "Only in a repository with several sites."}
     HdmEnvironment: {type: object, required: [name, in_use], properties: {name: *string, in_use: {type: boolean}}}
     HdmLevel:

@@ -119,7 +119,7 @@ async function find(parameters) {
 function withAllValues(found) {
   const names = found.filter(({ kind }) => kind !== "value").slice(0, 9);
   const values = found.filter(({ kind }) => kind === "value");
-  const page = `/search?${new URLSearchParams({ q: field.value })}`;
+  const page = `${root}/search?${new URLSearchParams({ q: field.value })}`;
   const all = values.length > 0 ? [{ kind: "search", name: `All values with ${field.value.trim()}`, page }] : [];
   return [...names, ...all, ...values].slice(0, 12);
 }
@@ -127,7 +127,7 @@ function withAllValues(found) {
 function show(found) {
   matches.replaceChildren(
     ...withAllValues(found).map(({ kind, name, host, page, location }, at) => {
-      const option = create("a", { href: root + page, id: `match-${at}`, role: "option", tabIndex: -1 });
+      const option = create("a", { href: page, id: `match-${at}`, role: "option", tabIndex: -1 });
       const place = location ? `${location.file}:${location.line}` : kind.replace("-", " ");
       const about = create("span", { className: "soft", textContent: host ? `on ${host}` : place });
       option.append(create("span", { className: "mono", textContent: name }), " ", about);

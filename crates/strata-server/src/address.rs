@@ -23,7 +23,7 @@ pub enum Route {
     Host(String),
     /// A host, and one of its keys.
     Key(String, String),
-    /// The classes and resources of a host.
+    /// The classes and resources of a host, or the files that it gets.
     Catalog(String),
     /// The form that describes a host that does not exist yet, with that host.
     NewHost,
@@ -33,7 +33,7 @@ pub enum Route {
     Values(String),
     /// The list of data files.
     Files,
-    /// One data file.
+    /// One file of data or code.
     File(String),
     /// Two hosts, side by side.
     CompareHosts,
@@ -64,7 +64,7 @@ pub(crate) enum Client {
 }
 
 /// The parameters that only links set. They name something exactly, even with spaces around it.
-const EXACT_PARAMETERS: [&str; 4] = ["key", "like", "file", "host"];
+const EXACT_PARAMETERS: [&str; 5] = ["key", "has", "like", "file", "host"];
 
 impl Route {
     /// Starts an address; see [`Address::with`].
@@ -97,7 +97,7 @@ impl Route {
     pub const fn parameters(&self) -> &'static [&'static str] {
         match self {
             Self::Hosts => &[
-                "q", "node", "where", "file", "key", "merge", "like", "from", "to", "group",
+                "q", "node", "where", "file", "key", "merge", "like", "has", "from", "to", "group",
                 "page", "limit",
             ],
             Self::Catalog(_) => &["facts", "q", "page", "limit"],
@@ -240,7 +240,14 @@ impl fmt::Display for Address {
 }
 
 /// Writes a name as one segment of a path.
+///
+/// A browser would remove `.` and `..`, even if they are escaped. So the stack `.` is written as `./`.
 pub(crate) fn escaped(name: &str) -> PercentEncode<'_> {
+    let name = match name {
+        "." => "./",
+        ".." => "../",
+        other => other,
+    };
     utf8_percent_encode(name, ESCAPED)
 }
 
@@ -255,5 +262,14 @@ fn unknown_parameter(name: &str, known: &[&str]) -> Problem {
 /// Splits a path, and then decodes its segments, so that `%2F` stays inside a name.
 pub(crate) fn segments(path: &str) -> Vec<String> {
     let parts = path.split('/').filter(|part| !part.is_empty());
-    parts.map(|part| percent_decode_str(part).decode_utf8_lossy().into_owned()).collect()
+    parts.map(unescaped).collect()
+}
+
+/// Reverses [`escaped`].
+fn unescaped(segment: &str) -> String {
+    match &*percent_decode_str(segment).decode_utf8_lossy() {
+        "./" => ".".to_owned(),
+        "../" => "..".to_owned(),
+        name => name.to_owned(),
+    }
 }

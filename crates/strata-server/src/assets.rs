@@ -6,6 +6,8 @@ use std::sync::LazyLock;
 use http::StatusCode;
 use strata_codec::{Limits, yaml};
 use strata_diagnostics::SourceFile;
+use strata_site::records::{list, record};
+use strata_value::{Key, Map, Value};
 
 use crate::Response;
 
@@ -35,9 +37,20 @@ pub(crate) fn response(name: &str) -> Option<Response> {
     Some(response)
 }
 
-pub(crate) fn openapi() -> Response {
+/// `root` is the start of all addresses.
+pub(crate) fn openapi(root: &str) -> Response {
     let file =
         SourceFile::without_place("openapi.yaml", include_str!("../assets/openapi.yaml").into());
     let document = yaml::read(&file, yaml::Profile::Psych, &Limits::default());
-    Response::json(StatusCode::OK, &document.expect("a test reads it").value)
+    let document = document.expect("a test reads it").value;
+    let mut fields: Vec<_> = document
+        .as_map()
+        .into_iter()
+        .flatten()
+        .map(|entry| (entry.key, entry.value.clone()))
+        .collect();
+    if !root.is_empty() {
+        fields.push((Key::new("servers"), list([record([("url", Value::string(root))])])));
+    }
+    Response::json(StatusCode::OK, &Value::map(Map::from_iter(fields)))
 }

@@ -5,17 +5,15 @@ use std::sync::Arc;
 use std::time::SystemTime;
 
 use sha2::{Digest as _, Sha256};
-use strata_diagnostics::{Diagnostics, Report, SourceMap};
+use strata_diagnostics::{Diagnostics, Report};
 use strata_hiera::Facts;
 use strata_kind_puppet::Fleet;
 use strata_kind_puppet::repository::PuppetSite;
 use strata_repository::hosts::new_host::{NewHost, in_environment};
-use strata_repository::{DiffRequest, OpenSite, reading, real, revision_error, unlocated};
-use strata_site::diff::Diff;
+use strata_repository::lint::{LintOptions, Linted};
+use strata_repository::{OpenSite, reading, real, unlocated};
+use strata_site::AnyFleet;
 use strata_site::layers::LayeredFleet;
-use strata_site::secrets::Audience;
-use strata_site::{AnyFleet, lint};
-use strata_sources::RevisionError;
 use strata_value::Value;
 
 /// A site with its selected hosts, which later changes leave alone.
@@ -25,7 +23,7 @@ pub struct Checkout {
     pub id: String,
     /// The hosts or the samples, in the order to show them.
     pub hosts: Arc<[Facts]>,
-    /// All real hosts, if [`Self::hosts`] is a selection. Without them, `lint` would call their data unused.
+    /// All real hosts, of which [`Self::hosts`] may be a selection.
     pub all_hosts: Arc<[Facts]>,
     /// The environments that have a tree of their own. It is empty if all hosts share one tree.
     pub(crate) environments: Vec<String>,
@@ -91,6 +89,20 @@ impl Checkout {
         })
     }
 
+    /// For a site that cannot be read.
+    pub(crate) fn without_hosts(site: &OpenSite) -> Self {
+        Self {
+            id: String::new(),
+            hosts: Arc::default(),
+            all_hosts: Arc::default(),
+            environments: Vec::new(),
+            repository: None,
+            fetched: None,
+            site: Arc::new(site.snapshot()),
+            fleet: None,
+        }
+    }
+
     /// Returns the hosts with what they get.
     pub fn fleet(&self) -> Result<Arc<dyn AnyFleet>, Report> {
         if let Some(fleet) = &self.fleet {
@@ -103,23 +115,17 @@ impl Checkout {
         }
     }
 
-    /// Lints each tree or the project with all of its hosts. Each report comes with the files of its locations.
-    ///
-    /// `shown` is the result of [`Self::fleet`].
-    pub(crate) fn findings(
-        &self,
-        shown: &dyn AnyFleet,
-    ) -> Result<Vec<(lint::Report, Arc<SourceMap>)>, Report> {
-        if let Some(fleet) = &self.fleet {
-            let puppet = PuppetSite::of(&self.site).map_err(unlocated)?;
-            return puppet.findings(fleet, &self.all_hosts).map_err(unlocated);
-        }
-        let fleet = match shown.downcast::<LayeredFleet>() {
-            Some(fleet) if self.hosts.len() == self.all_hosts.len() => fleet,
-            _ => &self.layers(&self.all_hosts)?,
+    /// Runs `strata lint`. A site with several trees has a result for each environment with hosts.
+    pub(crate) fn lint(&self) -> Result<Vec<Linted>, Report> {
+        let site = self.site.apart();
+        let results = match (PuppetSite::of(&site), &self.fleet) {
+            (Ok(puppet), Some(fleet)) if !self.environments.is_empty() => {
+                let names = fleet.trees().filter_map(|tree| tree.environment());
+                names.map(|name| puppet.lint_environment(name)).collect()
+            }
+            _ => site.lint(&LintOptions::default()).map(|linted| vec![linted]),
         };
-        let report = self.site.kind().lint_layers(fleet, &self.site.settings.lint);
-        Ok(vec![(report, Arc::clone(fleet.source_map()))])
+        results.map_err(|errors| Report::new(errors, site.sources()))
     }
 
     /// Returns the same site with a further host, which comes last and has the name `shown`.
@@ -152,20 +158,6 @@ impl Checkout {
         PuppetSite::of(&self.site)
             .and_then(|puppet| puppet.fleet_in(environment, host))
             .map_err(unlocated)
-    }
-
-    /// Compares two revisions. Without `to`, the new side is the working tree.
-    pub(crate) fn compare(&self, from: &str, to: Option<&str>) -> Result<Diff, Report> {
-        if self.repository.is_none() {
-            return Err(unlocated(revision_error(&RevisionError::NoRepository(".".into()))));
-        }
-        let revisions: Vec<_> = [from].into_iter().chain(to).map(String::from).collect();
-        let request = DiffRequest {
-            revisions: &revisions,
-            hosts: Some(&self.hosts),
-            ..DiffRequest::new(Audience::Published)
-        };
-        Ok(self.site.diff(&request).map_err(unlocated)?.diff)
     }
 
     /// Its sources end with the fleet, however often the site is read again.

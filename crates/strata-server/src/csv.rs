@@ -1,8 +1,8 @@
 //! Tables as CSV (RFC 4180), for spreadsheets.
 
 use http::StatusCode;
+use strata_site::State;
 use strata_site::model::spreadsheet::{Cell, CsvWriter};
-use strata_site::records;
 use strata_value::Value;
 
 use crate::Response;
@@ -41,8 +41,6 @@ impl Table {
     }
 }
 
-/// A fact is plain text if it is a string.
-pub(crate) fn cell_of_fact(value: Option<&Value>) -> Cell {
-    let text = |value: &Value| value.as_str().map_or_else(|| records::json(value), str::to_owned);
-    Cell::from(value.map_or_default(text).as_str())
+pub(crate) fn cell_of_fact(value: Option<Value>) -> Cell {
+    Cell::from(&value.map_or(State::Missing, State::Value))
 }

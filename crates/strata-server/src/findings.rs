@@ -1,12 +1,14 @@
 //! The findings of `lint`, detached from the site that they were found in.
 
-use std::collections::HashSet;
+use std::collections::{BTreeMap, HashSet};
 
-use strata_diagnostics::{Diagnostic, Diagnostics, Format, Report, Severity, SourceMap};
+use strata_diagnostics::{Diagnostic, Diagnostics, Format, Report, Severity, SourceMap, count};
+use strata_repository::lint::Linted;
 use strata_site::Location;
 use strata_site::lint::Rule;
 
-use crate::snapshot::Snapshot;
+use crate::Checkout;
+use crate::problem::Problem;
 
 pub(crate) struct Finding {
     pub severity: Severity,
@@ -22,14 +24,14 @@ pub(crate) struct Finding {
     pub json: String,
 }
 
-/// Lints each tree with its own hosts. Errors come first.
-pub(crate) fn lint(snapshot: &Snapshot) -> Vec<Finding> {
-    let reports = match snapshot.checkout.findings(&*snapshot.fleet) {
-        Ok(reports) => reports,
+/// Lints a site. Errors come first.
+pub(crate) fn lint(checkout: &Checkout) -> Vec<Finding> {
+    let results = match checkout.lint() {
+        Ok(results) => results,
         Err(errors) => return Finding::of_report(&errors),
     };
     let mut all = Vec::new();
-    for (report, sources) in reports {
+    for Linted { report, sources, .. } in results {
         let found = report.findings.iter().chain(report.notices.iter());
         all.extend(found.map(|it| Finding::new(it, &sources)));
     }
@@ -38,6 +40,22 @@ pub(crate) fn lint(snapshot: &Snapshot) -> Vec<Finding> {
     all.retain(|finding| seen.insert(finding.json.clone()));
     all.sort_by_key(|finding| finding.severity);
     all
+}
+
+/// Turns a panic into a finding, because a failure must not look like a site without findings.
+pub(crate) fn despite_panic(lint: impl FnOnce() -> Vec<Finding>) -> Vec<Finding> {
+    Problem::catch(|| Ok(lint()))
+        .unwrap_or_else(|problem| vec![Finding::new(&problem.error, &SourceMap::default())])
+}
+
+/// Counts some findings, as "2 errors" and "1 note".
+pub(crate) fn counts<'f>(findings: impl Iterator<Item = &'f Finding>) -> Vec<(Severity, String)> {
+    let mut by_severity = BTreeMap::<Severity, usize>::new();
+    for finding in findings {
+        *by_severity.entry(finding.severity).or_default() += 1;
+    }
+    let counts = by_severity.into_iter();
+    counts.map(|(severity, number)| (severity, count(number, severity.name()))).collect()
 }
 
 impl Finding {
@@ -54,7 +72,7 @@ impl Finding {
         report.diagnostics().iter().map(|it| Self::new(it, report.sources())).collect()
     }
 
-    pub(crate) fn new(diagnostic: &Diagnostic, sources: &SourceMap) -> Self {
+    fn new(diagnostic: &Diagnostic, sources: &SourceMap) -> Self {
         let mut locations = Vec::new();
         for label in diagnostic.primary.iter().chain(&diagnostic.labels) {
             if let Some(location) = Location::at(label.span.start, sources) {
@@ -81,5 +99,15 @@ impl Finding {
 
     pub(crate) fn record(&self) -> strata_value::Value {
         strata_value::json::parse(&self.json).expect("the renderer writes JSON")
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    #[test]
+    fn a_panic_in_lint_is_a_finding() {
+        let findings = super::despite_panic(|| panic!("hunter2"));
+        assert_eq!(findings[0].rule, "internal");
+        assert!(!findings[0].json.contains("hunter2"));
     }
 }

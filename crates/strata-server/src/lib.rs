@@ -7,7 +7,9 @@
 //! 3. A module in `views` asks the current `Snapshot`, which is immutable and holds no plaintext of an encrypted value.
 //! 4. The view is written as HTML, below `/api` as JSON, or below `/csv` as a table.
 //!
-//! When a file changes, the program calls [`Explorer::reload_site`], which replaces the snapshot. Open
+//! The views only present answers. Diffs, findings and explanations come from the calls that the commands make.
+//!
+//! When a file changes, the program calls [`Explorer::update`], which replaces the snapshots. Open
 //! pages wait for that, and load themselves again.
 //!
 //! ```
@@ -28,6 +30,8 @@ mod address;
 mod assets;
 mod background;
 mod checkout;
+mod code;
+mod comparison;
 mod connection;
 mod csv;
 mod explorer;
@@ -42,6 +46,7 @@ mod pool;
 mod problem;
 mod request;
 mod response;
+mod sites;
 mod slow;
 mod snapshot;
 mod socket;

@@ -5,16 +5,17 @@
 //! as it would be in the environment `staging`.
 
 use std::borrow::Cow;
+use std::net::Ipv6Addr;
 use std::sync::Arc;
 
 use strata_hiera::Facts;
 use strata_merge::{Lists, NoLog, Strategy};
-use strata_repository::hosts::new_host::NewHost;
+use strata_repository::hosts::new_host::{NewHost, bare_name};
 use strata_site::{HostId, host_label};
 use strata_value::{Key, Value};
 
-use crate::live::Edition;
 use crate::problem::Problem;
+use crate::sites::Edition;
 use crate::snapshot::Snapshot;
 use crate::{Address, Checkout, Route, lock};
 
@@ -94,9 +95,7 @@ pub(crate) fn edition_for<'e>(
         *lock(&site.with_new_host) = Some(Arc::clone(&snapshot));
         snapshot
     };
-    let mut edition = edition.clone();
-    edition.site = snapshot;
-    Ok(Cow::Owned(edition))
+    Ok(Cow::Owned(edition.with_snapshot(snapshot)))
 }
 
 fn checkout_with(site: &Snapshot, name: &str) -> Result<Checkout, Problem> {
@@ -138,12 +137,14 @@ pub(crate) fn parse(description: &str) -> Result<NewHost, Problem> {
         ));
     }
     let mut new = NewHost::default();
-    // Samples have commas between their facts, and a model may be a sample.
-    let words = description.split_ascii_whitespace();
-    for word in words.flat_map(|word| word.split(move |c| c == ',' && !word.starts_with(LIKE))) {
+    for word in description.split_ascii_whitespace().flat_map(facts_in) {
         if let Some(model) = word.strip_prefix(LIKE) {
             new.like = Some(model.replace(FIXED_SPACE, " "));
         } else if let Some((name, value)) = word.split_once('=') {
+            let name = bare_name(name);
+            for member in value.split(',') {
+                plain(member)?;
+            }
             // A name stays in memory permanently, and one that no file has changes nothing.
             if name.split('.').any(|part| Key::known(part).is_none()) {
                 return Err(Problem::invalid(
@@ -151,7 +152,7 @@ pub(crate) fn parse(description: &str) -> Result<NewHost, Problem> {
                     "check its spelling",
                 ));
             }
-            let fact = Value::map(Facts::from([(name, plain(value)?)]).values);
+            let fact = Value::map(Facts::from([(name, value)]).values);
             let merged = strata_merge::merge(
                 &Strategy::Overlay(Lists::Replace),
                 &[Value::map(new.facts.clone()), fact],
@@ -171,15 +172,34 @@ pub(crate) fn parse(description: &str) -> Result<NewHost, Problem> {
     Ok(new)
 }
 
+/// Splits `role=db,services=a,b` before each further name, because the label of a sample has such commas.
+fn facts_in(word: &str) -> Vec<&str> {
+    let mut facts = Vec::new();
+    let mut start = 0;
+    for (at, _) in word.match_indices(',') {
+        let next = word[at + 1..].split(',').next().unwrap_or_default();
+        if next.contains('=') && !word.starts_with(LIKE) {
+            facts.push(&word[start..at]);
+            start = at + 1;
+        }
+    }
+    facts.push(word[start..].trim_end_matches(','));
+    facts
+}
+
 /// Facts become parts of paths, and a visitor must not choose a file outside the data.
 pub(crate) fn plain(text: &str) -> Result<&str, Problem> {
     let is_plain = |c: char| c.is_alphanumeric() || "._-+@/".contains(c);
-    if text.starts_with(char::is_alphanumeric) && text.chars().all(is_plain) && !text.contains("..")
-    {
+    let is_word = text.starts_with(char::is_alphanumeric)
+        && text.chars().all(is_plain)
+        && !text.contains("..");
+    // Any other colon could name a drive.
+    let (address, length) = text.split_once('/').unwrap_or((text, "0"));
+    if is_word || address.parse::<Ipv6Addr>().is_ok() && length.parse::<u8>().is_ok() {
         return Ok(text);
     }
     Err(Problem::invalid(
         format!("`{text}` is not a plain word"),
-        "use letters, digits, `.`, `_`, `-` and `/`",
+        "use letters, digits, `.`, `_`, `-` and `/`, or an IP address",
     ))
 }

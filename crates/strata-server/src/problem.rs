@@ -64,6 +64,16 @@ impl Problem {
         Self::new(StatusCode::ACCEPTED, "serve-busy", message, "try again in a moment")
     }
 
+    /// For a site that cannot be compared, although the change leaves it alone.
+    pub(crate) fn untouched() -> Self {
+        let message = "the site cannot be read, and none of its files has changed";
+        Self::new(StatusCode::CONFLICT, "serve-request", message, "see its findings")
+    }
+
+    pub(crate) fn is_untouched(&self) -> bool {
+        self.0.status == StatusCode::CONFLICT
+    }
+
     pub(crate) fn busy() -> Self {
         let message = "the server has too many requests";
         Self::new(StatusCode::SERVICE_UNAVAILABLE, "serve-busy", message, "try again in a moment")

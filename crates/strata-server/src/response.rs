@@ -41,14 +41,22 @@ impl fmt::Debug for Response {
     }
 }
 
-/// Puts `prefix` before every absolute path that some HTML links to or loads.
+/// Puts `prefix` before every absolute path that some HTML links to or loads, unless it `is_complete`.
 ///
 /// Views write their links without knowing it. `maud` escapes each quote in text and in values, so
 /// only an attribute can look like one.
-pub(crate) fn links_below(html: &str, prefix: &str) -> String {
-    ["href", "src", "action"].iter().fold(html.to_owned(), |html, attribute| {
-        html.replace(&format!(" {attribute}=\"/"), &format!(" {attribute}=\"{prefix}/"))
-    })
+pub(crate) fn links_below(html: &str, prefix: &str, is_complete: fn(&str) -> bool) -> String {
+    let mut result = String::with_capacity(html.len());
+    let mut copied = 0;
+    for (at, sign) in html.match_indices("=\"/") {
+        let path_start = at + sign.len() - 1;
+        let is_link = [" href", " src", " action"].iter().any(|name| html[..at].ends_with(name));
+        if is_link && !is_complete(&html[path_start..]) {
+            result.extend([&html[copied..path_start], prefix]);
+            copied = path_start;
+        }
+    }
+    result + &html[copied..]
 }
 
 impl Response {
@@ -78,7 +86,7 @@ impl Response {
 
     pub(crate) fn with_links_below(mut self, prefix: &str) -> Self {
         if self.content_type == HTML && !prefix.is_empty() {
-            self.body = links_below(&self.body, prefix);
+            self.body = links_below(&self.body, prefix, |_| false);
         }
         self
     }

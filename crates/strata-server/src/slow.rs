@@ -4,11 +4,13 @@
 use std::sync::Arc;
 use std::sync::atomic::AtomicBool;
 
+use strata_files::OldAndNew;
 use strata_hiera::LookupKey;
-use strata_site::diff::Diff;
+use strata_repository::SiteDiff;
+use strata_site::model::PlannedResource;
 use strata_site::search::ValueIndex;
 use strata_site::table::{TableOptions, ValueTable};
-use strata_site::{HostId, Location, Row};
+use strata_site::{HostId, Location, Row, State};
 use strata_sources::Blame;
 use strata_value::Value;
 
@@ -19,8 +21,8 @@ use crate::snapshot::Snapshot;
 /// The most lookups that a request does for one key. They take about 20 ms.
 const QUICK_LOOKUPS: usize = 1000;
 
-/// Only one comparison of revisions is computed at a time. The others wait.
 static IS_COMPARING: AtomicBool = AtomicBool::new(false);
+static IS_PLANNING: AtomicBool = AtomicBool::new(false);
 static IS_BLAMING: AtomicBool = AtomicBool::new(false);
 static IS_INDEXING: AtomicBool = AtomicBool::new(false);
 static IS_TABULATING: AtomicBool = AtomicBool::new(false);
@@ -28,18 +30,16 @@ static IS_LOOKING_UP: AtomicBool = AtomicBool::new(false);
 
 /// The results that a snapshot keeps.
 pub(crate) struct SlowResults {
-    comparisons: Background<Revisions, Arc<Diff>>,
+    comparisons: Background<OldAndNew<HostId>, Arc<SiteDiff>>,
+    plans: Background<HostId, Arc<Plan>>,
     rows: Background<RowsQuestion, Arc<[Row]>>,
     blames: Background<Vec<Location>, Arc<[Blame]>>,
     values: Background<(), Arc<ValueIndex>>,
     tables: Background<RowsQuestion, Arc<ValueTable>>,
 }
 
-#[derive(Clone, PartialEq)]
-struct Revisions {
-    from: String,
-    to: Option<String>,
-}
+/// The resources of a stack. The error is a [`State::Failed`].
+pub(crate) type Plan = Result<Vec<PlannedResource>, State>;
 
 #[derive(PartialEq)]
 struct RowsQuestion {
@@ -52,6 +52,7 @@ impl SlowResults {
     pub(crate) const fn new() -> Self {
         Self {
             comparisons: Background::new(&IS_COMPARING),
+            plans: Background::new(&IS_PLANNING),
             rows: Background::new(&IS_LOOKING_UP),
             blames: Background::new(&IS_BLAMING),
             values: Background::new(&IS_INDEXING),
@@ -61,23 +62,30 @@ impl SlowResults {
 }
 
 impl Snapshot {
-    /// Compares git revisions. Without `to`, the new side is the working tree.
-    pub(crate) fn compare(
+    /// Returns the differences between two hosts.
+    pub(crate) fn between(
         self: &Arc<Self>,
-        from: &str,
-        to: Option<&str>,
-    ) -> Result<Arc<Diff>, Problem> {
-        let question = Revisions { from: from.to_owned(), to: to.map(str::to_owned) };
-        let Revisions { from, to } = question.clone();
+        hosts: OldAndNew<HostId>,
+    ) -> Result<Arc<SiteDiff>, Problem> {
         let site = Arc::clone(self);
+        let result =
+            self.slow.comparisons.poll(hosts, move || site.compare_hosts(hosts).map(Arc::new));
+        result.unwrap_or_else(|| {
+            Err(Problem::pending(format!("Strata is comparing the {}s", self.noun()).as_str()))
+        })
+    }
+
+    /// Evaluates the resources of a stack.
+    pub(crate) fn plan(self: &Arc<Self>, host: HostId) -> Result<Arc<Plan>, Problem> {
+        let snapshot = Arc::clone(self);
         let work = move || {
-            let mut diff = site.checkout.compare(&from, to.as_deref())?;
-            // An earlier revision may have in plain text what is a secret today.
-            site.fleet.hide_secrets_in(&mut diff);
-            Ok(Arc::new(diff))
+            let site = snapshot.checkout.site.apart();
+            let found =
+                site.kind().planned_resources(&site, &snapshot.checkout.hosts[host as usize]);
+            Ok(Arc::new(found.map_err(|errors| State::failed(&errors, site.sources()))))
         };
-        let result = self.slow.comparisons.poll(question, work);
-        result.unwrap_or_else(|| Err(Problem::pending("Strata is comparing the revisions")))
+        let result = self.slow.plans.poll(host, work);
+        result.unwrap_or_else(|| Err(Problem::pending("Strata is evaluating the resources")))
     }
 
     /// Returns the index for a search of values. Only the first search makes it.

@@ -1,12 +1,16 @@
 //! One state of a site, indexed for the pages.
 
 use std::collections::{BTreeSet, HashMap};
-use std::sync::{Arc, Mutex};
+use std::path::PathBuf;
+use std::sync::{Arc, Mutex, OnceLock};
 
-use strata_diagnostics::{Report, count, did_you_mean, full_name, is_short_for};
-use strata_hiera::{Layer, LookupKey, Terms};
+use strata_diagnostics::{Diagnostics, Report, did_you_mean, full_name, is_short_for};
+use strata_hiera::{Facts, Layer, LookupKey, Terms};
 use strata_kind_puppet::Fleet;
+use strata_repository::{OpenSite, reading, real};
+use strata_site::layers::{LayeredFleet, Table};
 use strata_site::search::similar_key;
+use strata_site::secrets::CodeSecrets;
 use strata_site::{AnyFile, AnyFleet, Call, DEFAULT_ENVIRONMENT, HostId, host_label, host_name};
 use strata_sources::History;
 use strata_value::written_path::{WrittenPath, WrittenStep};
@@ -40,6 +44,9 @@ pub(crate) struct Snapshot {
     pub new_host: Option<HostId>,
     /// The same site with the new host that was asked for last.
     pub with_new_host: Mutex<Option<Arc<Self>>>,
+    pub code_secrets: OnceLock<CodeSecrets>,
+    read_files: OnceLock<BTreeSet<String>>,
+    directories: OnceLock<Vec<PathBuf>>,
 }
 
 impl Snapshot {
@@ -55,15 +62,27 @@ impl Snapshot {
         }
         // This reads the Puppet code, which the first page would otherwise wait for.
         fleet.is_secret(&LookupKey::root_only(""));
+        Ok(Self::of_fleet(checkout, fleet, history))
+    }
 
-        let host_names = host_names(&checkout);
+    /// Stands in for a site that has never been readable.
+    pub(crate) fn empty(site: &OpenSite) -> Self {
+        let checkout = Checkout::without_hosts(site);
+        let table = Table::broken(Diagnostics::new(), 0);
+        let reading = reading(&site.working_tree(), &Arc::default());
+        let fleet = LayeredFleet::new(site.about(), table, &reading, &checkout.hosts);
+        Self::of_fleet(checkout, Arc::new(fleet), None)
+    }
+
+    fn of_fleet(checkout: Checkout, fleet: Arc<dyn AnyFleet>, history: Option<History>) -> Self {
+        let host_names = host_names(&checkout.hosts);
         let hosts = 0..host_names.len() as HostId;
         let environments: BTreeSet<_> =
             hosts.map(|host| fleet.host_environment(host).unwrap_or(DEFAULT_ENVIRONMENT)).collect();
         // The page of revisions reports why git fails.
         let history =
             history.or_else(|| History::read(checkout.repository.as_ref()?, RECENT_COMMITS).ok());
-        Ok(Self {
+        Self {
             host_ids: host_names.iter().cloned().zip(0..).collect(),
             host_names,
             keys: fleet.keys().into_iter().map(str::to_owned).collect(),
@@ -73,8 +92,28 @@ impl Snapshot {
             slow: SlowResults::new(),
             new_host: None,
             with_new_host: Mutex::default(),
+            code_secrets: OnceLock::new(),
+            read_files: OnceLock::new(),
+            directories: OnceLock::new(),
             fleet,
             checkout,
+        }
+    }
+
+    /// The paths of all files that the fleet has read, whether data or code.
+    pub(crate) fn read_files(&self) -> &BTreeSet<String> {
+        let all = || self.fleet.source_maps().iter().flat_map(|sources| sources.names()).collect();
+        self.read_files.get_or_init(all)
+    }
+
+    /// The real paths of the site's directory, and of those with its modules.
+    pub(crate) fn directories(&self) -> &[PathBuf] {
+        self.directories.get_or_init(|| {
+            let site = &self.checkout.site;
+            let mut all = Vec::from_iter(site.home().ok());
+            all.extend(site.options.tree.environments());
+            all.extend(site.kind().installed(site).into_iter().map(PathBuf::from));
+            all.iter().map(real).collect()
         })
     }
 
@@ -97,11 +136,7 @@ impl Snapshot {
 
     /// Tells the site from the others of its repository.
     pub(crate) fn title(&self) -> String {
-        let hosts = count(self.host_names.len(), self.fleet.noun());
-        format!(
-            "{} ({hosts})",
-            self.checkout.site.label.as_deref().unwrap_or(self.fleet.about().name)
-        )
+        self.checkout.site.name()
     }
 
     /// What pages call a host.
@@ -259,11 +294,7 @@ impl Snapshot {
     pub(crate) fn file(&self, path: &str) -> Result<Box<dyn AnyFile + '_>, Problem> {
         self.fleet.file(path).ok_or_else(|| {
             let similar = did_you_mean(path, self.files.iter().map(String::as_str));
-            Problem::not_found(
-                "data file",
-                path,
-                similar.map(|it| (it, Route::File(it.to_owned()))),
-            )
+            Problem::not_found("file", path, similar.map(|it| (it, Route::File(it.to_owned()))))
         })
     }
 
@@ -273,13 +304,13 @@ impl Snapshot {
 }
 
 /// A host may have facts in several environments. Outside `production`, it is then `NAME@ENVIRONMENT`.
-fn host_names(checkout: &Checkout) -> Vec<String> {
+pub(crate) fn host_names(hosts: &[Facts]) -> Vec<String> {
     let mut counts: HashMap<_, usize> = HashMap::new();
-    for host in checkout.hosts.iter() {
+    for host in hosts {
         *counts.entry(host_name(host)).or_default() += 1;
     }
     let mut names = Vec::new();
-    for host in checkout.hosts.iter() {
+    for host in hosts {
         let name = host_name(host);
         let environment = host.environment.as_deref().unwrap_or(DEFAULT_ENVIRONMENT);
         if counts[name] > 1 && environment != DEFAULT_ENVIRONMENT {

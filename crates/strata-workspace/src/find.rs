@@ -315,7 +315,7 @@ fn no_site_of(name: &str) -> Diagnostic {
 }
 
 /// A site that does not open. It gives these errors for each question.
-struct Broken {
+pub(crate) struct Broken {
     about: &'static About,
     errors: Diagnostics,
 }

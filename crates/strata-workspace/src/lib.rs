@@ -21,6 +21,8 @@ mod account;
 pub mod diff;
 pub mod draft;
 mod find;
+mod follow;
+mod joined;
 mod select;
 mod test;
 mod workspace;
@@ -28,6 +30,7 @@ mod workspace;
 use strata_repository::Kinds;
 
 pub use find::Sites;
+pub use joined::{JoinedFields, with_site};
 pub use strata_repository::{Change, Options};
 pub use test::{TestOptions, Tested};
 pub use workspace::{Workspace, load_settings};

@@ -7,9 +7,9 @@ use std::io::{self, Write};
 use strata_site::diff::{Change, Diff, Group, Kind, Role};
 use strata_site::records::{self, Field, json, list, number, record};
 use strata_value::Value;
+use strata_workspace::JoinedFields;
 
 use super::{FormatOptions, PrintableDiff};
-use crate::output::sites::JoinedFields;
 
 /// Says which changes of a group to write. Files that are assembled from fragments have a field of their own.
 #[derive(Clone, Copy)]
@@ -39,9 +39,9 @@ pub(super) fn write(
 ) -> io::Result<()> {
     let mut fields = JoinedFields::default();
     for diff in diffs {
-        fields.add(diff.site, summary(diff));
+        fields.add(diff.site.map(|site| &site.0), summary(diff));
         if options.stat {
-            fields.add(diff.site, counts(&diff.diff));
+            fields.add(diff.site.map(|site| &site.0), counts(&diff.diff));
         }
     }
     let summary = json(&fields.into_record());
@@ -63,16 +63,7 @@ pub(super) fn write(
 
 /// Returns the numbers of hosts, and all that was not compared.
 fn summary(PrintableDiff { diff, names, site, .. }: &PrintableDiff<'_>) -> Vec<Field> {
-    let mut fields = vec![
-        ("hosts", number(diff.hosts)),
-        ("changed", number(diff.changed)),
-        ("unknown", list(diff.unknown.iter().map(Value::string))),
-    ];
-    fields.extend(records::omissions(diff));
-    fields.extend(records::of_samples(diff, names));
-    if diff.has_catalogs || diff.has_samples {
-        fields.push(("may_change", number(diff.may_change)));
-    }
+    let mut fields = records::summary(diff, names);
     if let Some(site) = site {
         fields.push(("sites", list([site.record()])));
     }
@@ -138,11 +129,7 @@ fn write_group(
     let hosts: Vec<_> =
         group.hosts.iter().map(|host| json_names[*host as usize].as_str()).collect();
     write!(out, r#""hosts":[{}],"#, hosts.join(","))?;
-    if group.changes.iter().any(|change| change.edit.is_of_resource()) {
-        write!(out, r#""certain":{},"#, group.is_certain())?;
-    }
-    // The first change says what the whole group assumes.
-    if let Some((name, value)) = records::assumes(&group.changes[0].assumes) {
+    for (name, value) in records::certainty(group) {
         write!(out, r#""{name}":{},"#, json(&value))?;
     }
     let selected = group.changes.iter().filter(|change| selection.includes(change));

@@ -13,7 +13,6 @@ use std::io::{self, Write};
 
 use clap::ValueEnum;
 use strata_diagnostics::{Diagnostic, Diagnostics};
-use strata_files::OldAndNew;
 use strata_repository::SiteDiff;
 use strata_site::diff::layout::{Extent, Layout, LayoutOptions};
 use strata_site::diff::outline::Note;
@@ -176,13 +175,7 @@ fn print_sites_for_people(
     let mut shown = vec![first];
     shown.extend(further.iter().filter(|site| !site.is_clear()));
     // The first line must have the worst news.
-    shown.sort_by_key(|site| match site.status() {
-        _ if site.diff.has_new_errors() => 0,
-        _ if site.diff.has_possible_failure() => 1,
-        Status::Found => 2,
-        Status::Success => 4,
-        _ => 3,
-    });
+    shown.sort_by_key(|site| site.diff.rank());
     let options = options.shared_by(shown.len());
     let mut status = Status::Success;
     for (position, site) in shown.iter().enumerate() {
@@ -204,14 +197,7 @@ impl<'a> PrintableDiff<'a> {
     ) -> Self {
         let SiteDiff { notes, warnings, .. } = result;
         let diff = options.hidden(&result.diff);
-        let mut layout = LayoutOptions::of_kind(site.about());
-        layout.pair = result.pair.as_ref().map(|pair| pair.as_ref().map(String::as_str));
-        layout.are_peers = is_between && result.pair.is_some();
-        if layout.are_peers {
-            // The two hosts that are compared are the first two of the fleet.
-            layout.facts =
-                result.fleets.as_ref().map(|fleets| (&*fleets.new, OldAndNew { old: 0, new: 1 }));
-        }
+        let layout = result.layout_options(site, is_between);
         Self { site: Some(site), diff, names, layout, notes, warnings }
     }
 

@@ -7,12 +7,12 @@ use strata_repository::Settings;
 use strata_site::model::hosts::short_name;
 use strata_site::records::{self, list, record};
 use strata_site::{AnyFleet, DEFAULT_ENVIRONMENT, HostId, host_label};
-use strata_value::{Key, Map, Value};
+use strata_value::Value;
+use strata_workspace::with_site;
 
 use crate::fleet::{self, FleetOptions};
 use crate::global::Global;
 use crate::output::brief::{Brief, aligned, painted};
-use crate::output::sites::with_site;
 use crate::report::{Failure, Report, Status, one_line};
 use crate::{output, terminal};
 
@@ -138,16 +138,12 @@ impl Table<'_> {
     fn records(&self) -> Vec<Value> {
         let mut records = Vec::new();
         for (host, name) in (0..).zip(&self.names) {
-            let fact = |variable: &&str| {
-                let value = self.fleet.variable(host, variable);
-                (Key::new(variable), value.as_ref().map_or(Value::NULL, records::writable))
-            };
-            let environment = self.fleet.host_environment(host);
-            records.push(record([
-                ("name", Value::string(host_label(name))),
-                ("environment", environment.map_or(Value::NULL, Value::string)),
-                ("facts", Value::map(self.variables.iter().map(fact).collect::<Map>())),
-            ]));
+            records.push(record(records::host(
+                self.fleet,
+                host,
+                host_label(name),
+                &self.variables,
+            )));
         }
         records
     }

@@ -6,24 +6,20 @@ use std::io;
 use clap::ValueEnum;
 use strata_diagnostics::{Diagnostic, Diagnostics, SourceMap};
 use strata_repository::Settings;
-use strata_site::records::{self, list, number, record};
-use strata_site::search::{FoundValue, ValueIndex, ValueReach, Words};
+use strata_site::records::{self, list, record};
+use strata_site::search::{FoundValue, ValueIndex, ValueReach, Words, find_keys, find_readers};
 use strata_site::{AnyFleet, Location, host_label};
 use strata_value::Value;
-use strata_value::written_path::WrittenPath;
+use strata_workspace::JoinedFields;
 
 use crate::fleet::{self, FleetOptions};
 use crate::global::Global;
 use crate::output::brief::{Brief, aligned, count, first_of, painted};
-use crate::output::sites::JoinedFields;
 use crate::report::{Failure, Report, Status, one_line};
 use crate::{output, terminal};
 
 /// The matches of each kind that a terminal shows, unless `--verbose` is given.
 const SHOWN: usize = 20;
-
-/// The most keys whose readers are listed.
-const MAX_READ_KEYS: usize = 100;
 
 /// Find keys, paths, values and hosts by a part of their text
 ///
@@ -78,8 +74,8 @@ pub(crate) fn run(
         if args.format == Format::Text {
             terminal::show_text(&matches.text(global), global)?;
         } else {
-            fields.add(Some(site), matches.fields());
-            fields.add(Some(site), [("sites", list([site.record()]))]);
+            fields.add(Some(&site.0), matches.fields());
+            fields.add(Some(&site.0), [("sites", list([site.record()]))]);
         }
         report.show(&not_searched(&index), &SourceMap::default());
         if !(matches.keys.is_empty()
@@ -130,22 +126,8 @@ fn not_searched(index: &ValueIndex) -> Diagnostics {
 impl<'f> Matches<'f> {
     fn new(fleet: &'f dyn AnyFleet, index: &ValueIndex, words: &'f Words) -> Self {
         let names = |ranked: Vec<(_, _)>| ranked.into_iter().map(|(_, name)| name).collect();
-        let mut keys: Vec<_> = names(words.best(fleet.keys()));
-        // The path of a root key may have quotes, or start with `var`.
-        if let Ok(path) = WrittenPath::to_one_value(words.text()) {
-            let is_meant = |key: &&str| {
-                let steps = path.below(key).or_else(|| path.below(&fleet.path_of_key(key)));
-                steps.is_some_and(<[_]>::is_empty)
-            };
-            let meant = fleet.keys().into_iter().find(is_meant);
-            if let Some(key) = meant.filter(|key| !keys.contains(key)) {
-                keys.insert(0, key);
-            }
-        }
-        // A variable may be read, and be defined nowhere.
-        let mut read = if keys.contains(&words.text()) { Vec::new() } else { vec![words.text()] };
-        read.extend(keys.iter().take(MAX_READ_KEYS));
-        let readers = fleet.readers_of(&read);
+        let keys: Vec<_> = names(find_keys(fleet, words));
+        let readers = find_readers(fleet, words, &keys);
         Self {
             fleet,
             words,
@@ -167,7 +149,7 @@ impl<'f> Matches<'f> {
                 one_line(&found.printed_path),
                 found.excerpt(self.words).map_or_default(|it| brief.value(&it)),
                 brief.locations([&found.location]),
-                reach_in_words(reach, self.fleet.noun()),
+                reach.in_words(self.fleet.noun()),
             ]
         };
         let keys = lines(self.keys.iter().take(shown).map(key).collect());
@@ -211,12 +193,7 @@ impl<'f> Matches<'f> {
             record([("key", Value::string(*key)), ("locations", locations)])
         };
         let value = |(found, reach): (&FoundValue, ValueReach)| {
-            let mut fields = found.fields();
-            fields.extend([("readers", number(reach.readers)), ("hosts", number(reach.hosts))]);
-            if reach.undecided > 0 {
-                fields.push(("undecided", number(reach.undecided)));
-            }
-            record(fields)
+            record(found.fields().into_iter().chain(reach.fields()))
         };
         let reader = |(key, location): &(&str, Location)| {
             record([("key", Value::string(*key)), ("location", records::location(location))])
@@ -228,18 +205,6 @@ impl<'f> Matches<'f> {
             ("hosts", list(self.hosts.iter().map(|name| Value::string(*name)))),
         ]
     }
-}
-
-/// Says for example "2 hosts, overridden for 1".
-fn reach_in_words(reach: ValueReach, noun: &str) -> String {
-    let mut words = count(reach.hosts, noun);
-    if reach.overridden > 0 {
-        let _ = write!(words, ", overridden for {}", reach.overridden);
-    }
-    if reach.undecided > 0 {
-        let _ = write!(words, ", unknown for {}", reach.undecided);
-    }
-    words
 }
 
 fn lines<const N: usize>(rows: Vec<[String; N]>) -> Vec<String> {

@@ -13,7 +13,6 @@ pub(crate) mod place;
 mod secrets;
 pub(crate) mod settings;
 pub(crate) mod shell;
-pub(crate) mod sites;
 mod text;
 
 use std::io::{self, IsTerminal as _, Write as _};

@@ -9,7 +9,7 @@ use strata_files::{DiffSide, OldAndNew};
 use strata_lookup::Facts;
 use strata_repository::diff::Plans;
 use strata_repository::{DiffRequest, OpenSite, Sides, SiteDiff, with_notes};
-use strata_site::diff::{Diff, Gap, Kind};
+use strata_site::diff::{Diff, Kind};
 use strata_site::layers::Reading;
 use strata_site::model::State;
 use strata_site::{host_name, parallel};
@@ -53,24 +53,9 @@ impl AnsibleSite {
         if !new.errors().has_errors() {
             self.check_selection(&new).or_else(|_| self.check_selection(&old))?;
         }
-        let hosts = match request.hosts {
-            Some(chosen) => Arc::clone(chosen),
-            None => site.selected(&in_inventory(all.clone(), site.environment())?.into())?,
-        };
+        let hosts = site.selected(&in_inventory(all, site.environment())?.into())?;
         let names: Vec<_> = hosts.iter().map(host_name).collect();
-        let mut ledger = sides.ledger(&names, request);
-        if request.hosts.is_some() {
-            // The caller has chosen from the working tree's inventories, so it could not choose these.
-            for host in &all {
-                match position_of(&new, host) {
-                    None => ledger.add_gap(Gap::NewHost, host_name(host)),
-                    Some(position) if new.hosts()[position].is_implicit => {
-                        ledger.add_gap(Gap::OtherHost, host_name(host));
-                    }
-                    Some(_) => {}
-                }
-            }
-        }
+        let ledger = sides.ledger(&names, request);
         site.warn(note_of_guess(site, &new));
 
         let fleets = OldAndNew {

@@ -6,8 +6,8 @@
 use strata_ansible::{Answer, Flaw, ScopeId, Values};
 use strata_diagnostics::{Diagnostic, Diagnostics, Span, shell};
 use strata_lookup::{Dialect, LevelReport, LookupKey, Reference};
-use strata_site::layers::{Doubt, Evaluated, Found};
-use strata_site::model::HostId;
+use strata_site::layers::{Doubt, Evaluated, Found, Variant};
+use strata_site::model::{HostId, State};
 use strata_value::{Key, Map, Origin, Value};
 
 use super::AnsibleForm;
@@ -46,6 +46,7 @@ impl Evaluated for AnsibleForm {
                 .iter()
                 .filter_map(|part| Some((Key::new(&self.label(part)), part.value.clone()?)));
             found.value = Some(Value::map(by_scope.collect::<Map>()));
+            found.variants = parts.iter().map(|part| self.variant(part)).collect();
         } else if let Some(only) = parts.pop() {
             found.value = only.value;
         } else if let Some(magic) = self.project.magic(values, &key.root().to_string()) {
@@ -73,7 +74,16 @@ impl AnsibleForm {
             error = error.note(format!("it has nothing at that path for {}", self.label(part)));
         }
         let hint = "choose one with `--role NAME` or `--play FILE[:LINE]`";
-        Doubt { cause: "play or role".to_owned(), error: error.hint(hint) }
+        Doubt { cause: Doubt::OF_SCOPE.to_owned(), error: error.hint(hint) }
+    }
+
+    fn variant(&self, part: &Part) -> Variant {
+        let mut scopes: Vec<_> =
+            part.scopes.iter().map(|scope| self.project.describe(*scope, true)).collect();
+        if scopes.is_empty() {
+            scopes.push(self.label(part));
+        }
+        Variant { scopes, state: part.value.clone().map_or(State::Missing, State::Value) }
     }
 
     /// Names the first scope of a part, and counts the others.

@@ -29,6 +29,7 @@ pub(crate) use files::distinct_files;
 pub(crate) const ABOUT: &About = &About {
     name: "ansible",
     title: "the Ansible inventory",
+    has_written_files: true,
     decrypts: false,
     flavor: Flavor::PyYaml,
     host_variables: &["facts.groups"],

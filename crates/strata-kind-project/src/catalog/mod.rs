@@ -2,13 +2,16 @@
 
 pub(crate) mod follow;
 mod inputs;
+mod lines;
 mod record;
 
 use std::sync::{Arc, OnceLock};
 
 use strata_diagnostics::{Diagnostic, Span};
 use strata_lookup::LevelReport;
-use strata_manifest::{Configuration, Failure, Inspection, Inventory, Resource, Step, check_facts};
+use strata_manifest::{
+    Configuration, Failure, Inspection, Inventory, Resource, Step, TemplateTrace, check_facts,
+};
 use strata_site::layers::{LayeredFleet, facts_along, of_hcl};
 use strata_site::model::hosts::{Column, numbered};
 use strata_site::model::marks::hidden_if;
@@ -30,6 +33,7 @@ pub struct Compiled<'f> {
     pub(super) host: HostId,
     pub(crate) inspection: Inspection<'f>,
     pub(super) secret_inputs: OnceLock<SecretInputs>,
+    trace: OnceLock<TemplateTrace>,
     /// In the order of their dependencies, and then the outputs.
     pub resources: Vec<CompiledResource>,
 }
@@ -106,7 +110,14 @@ pub(crate) fn compile_with<'f>(
             span,
         });
     }
-    Ok(Compiled { fleet, host, inspection, secret_inputs: OnceLock::new(), resources })
+    Ok(Compiled {
+        fleet,
+        host,
+        inspection,
+        secret_inputs: OnceLock::new(),
+        trace: OnceLock::new(),
+        resources,
+    })
 }
 
 /// The evaluator quotes any value without a mark. So this takes the errors of a run with all declared secrets marked.

@@ -26,7 +26,7 @@ impl ProjectSite {
         sides: &Sides,
         request: &DiffRequest<'_>,
     ) -> Result<SiteDiff, Diagnostics> {
-        let own = site.hosts_of_revisions(sides, request)?;
+        let own = site.hosts_of_revisions(sides)?;
         let working = Outside::of(site);
         let open = |side: DiffSide| {
             if let Some(own) = &own {
@@ -34,8 +34,7 @@ impl ProjectSite {
                 let outside = Arc::new(working.in_version(&own.files[side]));
                 return self.open(sides, side, &outside, &own.hosts[side]);
             }
-            let hosts = request.hosts.cloned().map_or_else(|| site.real_hosts(), Ok)?;
-            self.open(sides, side, &working, &hosts)
+            self.open(sides, side, &working, &site.real_hosts()?)
         };
         let fleets = OldAndNew { old: open(DiffSide::Old)?, new: open(DiffSide::New)? };
         let mut ledger = sides.ledger(&(&*fleets.new as &dyn AnyFleet).names(), request);

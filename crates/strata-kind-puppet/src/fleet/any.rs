@@ -5,15 +5,13 @@ use std::sync::Arc;
 
 use strata_codec::yaml::Flavor;
 use strata_diagnostics::{Diagnostic, Diagnostics, Report, SourceMap};
-use strata_files::OldAndNew;
 use strata_hiera::index::Level;
 use strata_hiera::{Explanation, Facts, LookupKey, Query, Terms};
 use strata_lookup::Dialect;
-use strata_site::diff::{Diff, DiffPaths};
+use strata_site::diff::Diff;
 use strata_site::fleet::asked::{Asked, Merging};
 use strata_site::fleet::listing::Contents;
 use strata_site::fleet::variable::Variable;
-use strata_site::layers::diff::WantedKeys;
 use strata_site::model::{About, Error, HostId, Location};
 use strata_site::secrets::PublishingFilter;
 use strata_site::test::catalog::TestedCatalog;
@@ -24,7 +22,6 @@ use strata_site::{
 use strata_value::{Origin, Value};
 
 use super::{File, Fleet, HostLevel};
-use crate::diff::sites::MergeSource;
 use crate::missing_modules_warning;
 use crate::question::{FleetQuestion, Merge};
 use crate::secrets::published::{add_contents, add_fleet};
@@ -147,10 +144,6 @@ impl AnyFleet for Fleet {
 
     fn definitions(&self, key: &str) -> Vec<Location> {
         self.definitions(key)
-    }
-
-    fn compare_hosts(&self, hosts: OldAndNew<HostId>, is_wanted: WantedKeys<'_>) -> Diff {
-        self.diff_hosts(hosts, is_wanted, DiffPaths::default(), MergeSource::OfCode)
     }
 
     fn has_catalogs(&self) -> bool {
@@ -281,7 +274,7 @@ impl AnyFile for File<'_> {
         self.fate(key)
     }
 
-    fn listing(&self) -> Vec<Line> {
+    fn listing(&self) -> Option<Vec<Line>> {
         self.listing()
     }
 

@@ -118,8 +118,8 @@ impl<'f> File<'f> {
     /// Returns the file's lines. A secret becomes `SENSITIVE`, and its other lines are left out.
     ///
     /// Comments are hidden if they are next to a secret, or look as if they had one.
-    pub fn listing(&self) -> Vec<Line> {
-        let Some(contents) = self.contents() else { return Vec::new() };
+    pub fn listing(&self) -> Option<Vec<Line>> {
+        let contents = self.contents()?;
         self.parsed().listing(&contents.values, |key| self.is_secret(key))
     }
 

@@ -17,7 +17,6 @@ use super::hosts::{ListPair, samples_of};
 use super::modules::{Modules, on_control_branch};
 use super::{PuppetSite, Version, layout, moved};
 use crate::Fleet;
-use crate::diff::sites::MergeSource;
 use crate::samples::unlisted;
 
 /// The hosts of two revisions, in the same order.
@@ -39,8 +38,7 @@ impl PuppetSite<'_> {
         let mut changes = sides.changes.clone();
         let versions =
             Modules::new(self.setup).beside_both(&sides.revisions, &mut changes).map(Version::of);
-        let PairedHosts { hosts, lists, saved } =
-            self.pair_hosts(sides, versions.as_ref(), request)?;
+        let PairedHosts { hosts, lists, saved } = self.pair_hosts(sides, versions.as_ref())?;
         let fleets_of = |hosts: &OldAndNew<Arc<[Facts]>>| -> Result<_, Diagnostics> {
             Ok(OldAndNew {
                 old: versions.old.fleet(&versions.old.adapted_setup(self.setup), &hosts.old)?,
@@ -93,6 +91,9 @@ impl PuppetSite<'_> {
         names: OldAndNew<&str>,
         request: &DiffRequest<'_>,
     ) -> Result<SiteDiff, Diagnostics> {
+        if let Some(pair) = request.pair {
+            return self.compare_pair(pair, names, request);
+        }
         let mut hosts: Arc<[_]> = self.read_hosts(self.own_environment())?.into();
         let samples = if hosts.is_empty() { self.samples()? } else { Vec::new() };
         let new_host = self.new_host(&hosts, &samples)?;
@@ -115,11 +116,18 @@ impl PuppetSite<'_> {
                 return Ok(SiteDiff::of_fleets(diff, fleets.map(Arc::new)));
             }
         }
-        let fleet =
-            self.version.fleet(self.setup, &self.pair(names, &hosts, new_host.is_some())?)?;
+        self.compare_pair(&self.pair(names, &hosts, new_host.is_some())?, names, request)
+    }
+
+    fn compare_pair(
+        &self,
+        pair: &Arc<[Facts]>,
+        names: OldAndNew<&str>,
+        request: &DiffRequest<'_>,
+    ) -> Result<SiteDiff, Diagnostics> {
+        let fleet = self.version.fleet(self.setup, pair)?;
         let ids = OldAndNew { old: 0, new: 1 };
-        let diff =
-            fleet.diff_hosts(ids, request.wanted_keys(), request.paths, MergeSource::OfOptions);
+        let diff = fleet.diff_hosts(ids, request.wanted_keys(), request.paths);
         self.check_sides(OldAndNew::same(&fleet))?;
         Ok(SiteDiff::of_pair(diff, Arc::new(fleet), names))
     }
@@ -128,15 +136,12 @@ impl PuppetSite<'_> {
         &self,
         sides: &Sides,
         versions: OldAndNew<&Version>,
-        request: &DiffRequest<'_>,
     ) -> Result<PairedHosts, Diagnostics> {
-        if let Some(saved) = self.hosts_of_revisions(sides, request)? {
+        if let Some(saved) = self.hosts_of_revisions(sides)? {
             return Ok(PairedHosts { hosts: saved.hosts.clone(), lists: None, saved: Some(saved) });
         }
         let site = self.hosts()?;
-        let hosts = if let Some(chosen) = request.hosts {
-            Arc::clone(chosen)
-        } else if !site.all.is_empty() || site.new.is_some() {
+        let hosts = if !site.all.is_empty() || site.new.is_some() {
             self.selected_hosts()?
         } else if let Some(lists) = self.list_pair(versions)? {
             return Ok(PairedHosts { hosts: lists.hosts.clone(), lists: Some(lists), saved: None });

@@ -3,10 +3,10 @@
 use std::borrow::Cow;
 use std::sync::Arc;
 
-use strata_diagnostics::{Diagnostics, SourceMap};
+use strata_diagnostics::Diagnostics;
 use strata_hiera::{Dialect, Facts, Tree};
-use strata_repository::hosts::environment_of;
-use strata_site::{host_name, lint};
+use strata_repository::lint::{LintOptions, Linted};
+use strata_site::host_name;
 
 use super::{Index, PuppetSite, Version, layout};
 use crate::{Fleet, Site};
@@ -78,25 +78,10 @@ impl<'s> PuppetSite<'s> {
         Ok(self.version.builder.fleet_of_one(tree, host))
     }
 
-    /// Lints each tree of a fleet with all of its hosts. Each report comes with the files of its locations.
-    pub fn findings(
-        &self,
-        fleet: &Fleet,
-        all_hosts: &[Facts],
-    ) -> Result<Vec<(lint::Report, Arc<SourceMap>)>, Diagnostics> {
-        let mut reports = Vec::new();
-        for tree in fleet.trees() {
-            // If all hosts share one tree, their own environments do not matter.
-            let environment = tree.environment().filter(|_| self.setup.has_several_trees());
-            let mut hosts = all_hosts.to_vec();
-            hosts.retain(|host| environment.is_none_or(|name| name == environment_of(host)));
-            let site =
-                self.version.builder.site(self.version.tree(self.setup, environment)?, &hosts);
-            let mut report = site.lint(&self.settings.lint);
-            crate::lint::join_variables(&mut report.findings);
-            reports.push((report, Arc::clone(site.sources())));
-        }
-        Ok(reports)
+    /// Lints one of several environments, as `--environment` would.
+    pub fn lint_environment(&self, name: &str) -> Result<Linted, Diagnostics> {
+        let setup = &self.setup.in_environment(Some(name));
+        super::lint::lint(PuppetSite { setup, ..*self }, &LintOptions::default())
     }
 
     fn quiet_tree(&self, host: &Facts) -> Result<Tree, Diagnostics> {

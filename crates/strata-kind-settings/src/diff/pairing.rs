@@ -5,7 +5,6 @@
 //! But `eu:shop` and `us:shop` share those too, and must not match.
 
 use std::collections::BTreeMap;
-use std::path::Path;
 use std::sync::Arc;
 
 use crate::files_of_environment;
@@ -90,11 +89,6 @@ impl EnvironmentPair {
         if layers.iter().all(|layer| files[missing].exists(layer)) {
             self.layers[missing] = Some(layers.clone());
         }
-    }
-
-    /// Whether the working tree lacks one of the environment's files.
-    pub(super) fn lacks_file_on_disk(&self) -> bool {
-        files_of_environment(&self.host).iter().any(|file| !Path::new(file).exists())
     }
 }
 

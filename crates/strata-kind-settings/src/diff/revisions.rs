@@ -10,7 +10,7 @@ use strata_diagnostics::{Diagnostic, Diagnostics};
 use strata_files::{Changes, DiffSide, Files, OldAndNew};
 use strata_lookup::Facts;
 use strata_repository::{DiffRequest, Settings, Sides, SiteDiff};
-use strata_site::diff::{Gap, Kind};
+use strata_site::diff::Kind;
 use strata_site::layers::{LayeredFleet, Reading};
 use strata_site::{HostId, host_name};
 
@@ -23,14 +23,8 @@ use crate::refusals::schema::schema_of;
 use crate::settings::EnvironmentTables;
 use crate::{files_of_environment, host_of_environment, stacking};
 
-/// Says which environments to compare.
-#[derive(Clone, Copy)]
-pub(crate) enum EnvironmentChoice<'c> {
-    /// The `chosen` among `all` environments of the working tree, in this order.
-    Exactly { chosen: &'c [Facts], all: &'c [Facts] },
-    /// The environments that this function selects from both revisions.
-    By(&'c dyn Fn(Vec<Facts>) -> Result<Vec<Facts>, Diagnostics>),
-}
+/// Selects the environments to compare among those of both revisions.
+type Selector<'s> = &'s dyn Fn(Vec<Facts>) -> Result<Vec<Facts>, Diagnostics>;
 
 /// The chosen environments, ready to be compared.
 #[derive(Default)]
@@ -47,25 +41,18 @@ impl PlainSite {
         &self,
         settings: &Settings,
         sides: &Sides,
-        choice: EnvironmentChoice<'_>,
+        select: Selector<'_>,
         request: &DiffRequest<'_>,
     ) -> Result<SiteDiff, Diagnostics> {
         let files = sides.files();
         let old_hosts = self.hosts_in_revision(sides, DiffSide::Old)?;
         let new_hosts = self.hosts_in_revision(sides, DiffSide::New)?;
         let mut pairs = pair_environments(&old_hosts, &new_hosts, &files);
-        let environment_count = pairs.len();
         pairs.extend(self.changed_bases(&pairs, &files)?);
-        let chosen = match choice {
-            EnvironmentChoice::Exactly { chosen, .. } => chosen.to_vec(),
-            EnvironmentChoice::By(select) => {
-                let mut chosen = select(pairs.iter().map(|pair| pair.host.clone()).collect())?;
-                if self.tables.is_empty() {
-                    chosen.retain(|host| !is_idle_chart(host, &files));
-                }
-                chosen
-            }
-        };
+        let mut chosen = select(pairs.iter().map(|pair| pair.host.clone()).collect())?;
+        if self.tables.is_empty() {
+            chosen.retain(|host| !is_idle_chart(host, &files));
+        }
 
         let compared = ComparedHosts::new(&chosen, &pairs, &*files.old);
         let is_guess = |side| self.tables.is_empty() && tables_in(sides, side).is_empty();
@@ -79,19 +66,6 @@ impl PlainSite {
             settings,
             &mut ledger,
         );
-        if let EnvironmentChoice::Exactly { all, .. } = choice {
-            // The caller has chosen from the working tree, so it could not choose these environments.
-            let (environments, bases) = pairs.split_at(environment_count);
-            let current = EnvironmentIndex::of(all.iter());
-            for pair in environments {
-                if current.find(&pair.host).is_none() && pair.lacks_file_on_disk() {
-                    ledger.add_gap(Gap::NewHost, host_name(&pair.host));
-                }
-            }
-            for pair in bases {
-                ledger.add_gap(Gap::OtherHost, host_name(&pair.host));
-            }
-        }
         let fleets = OldAndNew { old: &*old, new: &*new };
         let diff = super::diff(fleets, &compared.one_sided, ledger, request.wanted_keys());
         let mut notes = Vec::new();

@@ -231,7 +231,8 @@ impl StackComparer<'_> {
         versions: OldAndNew<Option<&Item>>,
         doubts: &[DoubtedValue],
     ) -> Vec<Change> {
-        let mut states = versions.map(|version| self.state_of(version));
+        let mut states = versions
+            .map(|version| version.map_or(State::Missing, |item| state_of(item, self.sources)));
         if let OldAndNew { old: Some(old), new: Some(new) } = versions {
             align_placeholders(&mut states, OldAndNew { old, new }, doubts);
         }
@@ -256,14 +257,6 @@ impl StackComparer<'_> {
             }
         }
         changes
-    }
-
-    fn state_of(&self, item: Option<&Item>) -> State {
-        match item.map(Item::with_placeholders) {
-            Some(Ok(value)) => State::Value(exact_numbers(&value)),
-            Some(Err(errors)) => State::failed(errors, self.sources),
-            None => State::Missing,
-        }
     }
 
     /// Adds a doubt about a part of an item's new `value`, unless that part already has a change.
@@ -456,5 +449,13 @@ fn doubt_renamed_references(
                 edit.doubt = Some("it refers to a resource that moves".to_owned());
             }
         }
+    }
+}
+
+/// Returns the value of an item with placeholders for its unknown parts, or else its error.
+pub(crate) fn state_of(item: &Item, sources: &SourceMap) -> State {
+    match item.with_placeholders() {
+        Ok(value) => State::Value(exact_numbers(&value)),
+        Err(errors) => State::failed(errors, sources),
     }
 }

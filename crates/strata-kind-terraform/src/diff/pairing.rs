@@ -28,15 +28,6 @@ pub(super) struct PairedStack<'p> {
 /// The paths that one stack can read, on each side that has the stack.
 pub(super) type ReachBySide = OldAndNew<Option<Reach>>;
 
-/// Says which stacks are the hosts of a diff.
-#[derive(Clone, Copy)]
-pub(crate) enum StackChoice<'c> {
-    /// The stacks that the options select, or all if there are no such options.
-    Selected(&'c Select),
-    /// The stacks with these names, in this order. Any other stack that may change is a gap.
-    Exactly(&'c [&'c str]),
-}
-
 impl StackSite {
     /// Finds the stacks of each revision.
     pub(super) fn stacks_of_both(
@@ -183,36 +174,18 @@ impl<'p> PairedStack<'p> {
     }
 }
 
-impl<'c> StackChoice<'c> {
-    /// Whether the user's options select only some stacks.
-    pub(super) fn is_partial(self) -> bool {
-        matches!(self, Self::Selected(select) if select.is_given())
+/// Returns the stacks that the options select, or all if there are no such options.
+pub(super) fn selected_among<'p>(
+    all: &[PairedStack<'p>],
+    select: &Select,
+    repository: &Repository,
+    sources: &SourceMap,
+) -> Result<Vec<PairedStack<'p>>, Diagnostics> {
+    if !select.is_given() {
+        return Ok(all.to_vec());
     }
-
-    /// Returns the chosen stacks among `all`.
-    pub(super) fn among(
-        self,
-        all: &[PairedStack<'c>],
-        repository: &Repository,
-        sources: &SourceMap,
-    ) -> Result<Vec<PairedStack<'c>>, Diagnostics> {
-        let mut chosen = Vec::new();
-        match self {
-            Self::Exactly(names) => {
-                for &name in names {
-                    let found = all.iter().find(|paired| paired.name == name);
-                    chosen.push(found.copied().unwrap_or(PairedStack::undefined(name)));
-                }
-            }
-            Self::Selected(select) if select.is_given() => {
-                let hosts: Vec<_> =
-                    all.iter().map(|paired| host_of_stack(&paired.newest(), repository)).collect();
-                for position in select.compile(sources)?.with_noun("stack").of(&hosts, None)? {
-                    chosen.push(all[position]);
-                }
-            }
-            Self::Selected(_) => chosen.extend_from_slice(all),
-        }
-        Ok(chosen)
-    }
+    let hosts: Vec<_> =
+        all.iter().map(|paired| host_of_stack(&paired.newest(), repository)).collect();
+    let positions = select.compile(sources)?.with_noun("stack").of(&hosts, None)?;
+    Ok(positions.into_iter().map(|position| all[position]).collect())
 }

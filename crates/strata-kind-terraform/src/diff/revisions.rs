@@ -15,8 +15,8 @@ use std::sync::Arc;
 use strata_diagnostics::{Diagnostic, Diagnostics, SourceMap, first_of};
 use strata_files::{DiffSide, Disk, OldAndNew, path};
 use strata_repository::diff::Plans;
-use strata_repository::{DiffRequest, Sides, SiteDiff};
-use strata_site::diff::{Gap, Ledger, Verdict};
+use strata_repository::{DiffRequest, Select, Sides, SiteDiff};
+use strata_site::diff::{Ledger, Verdict};
 use strata_site::parallel;
 use strata_terraform::stacks::{Listing, Survey};
 use strata_terraform::{Footprint, ParsedModules};
@@ -31,7 +31,7 @@ use super::hiding::{self, SecretInputs};
 use super::moved::follow_moves;
 use super::outcome::StackOutcome;
 use super::pair::{DiffContext, StackPair};
-use super::pairing::{PairedStack, StackChoice, pair_by_name};
+use super::pairing::{PairedStack, pair_by_name, selected_among};
 use super::tools::{Plan, PlanTool};
 use super::unseen::{ChangedVariableFile, doubt_readers_of_open_files, doubt_readers_of_outputs};
 use super::{ASSUMED, both_ok};
@@ -60,7 +60,7 @@ impl StackSite {
     pub(crate) fn compare(
         &self,
         revisions: &Sides,
-        choice: StackChoice<'_>,
+        select: &Select,
         request: &DiffRequest<'_>,
         sources: &Arc<SourceMap>,
     ) -> Result<SiteDiff, Diagnostics> {
@@ -85,14 +85,7 @@ impl StackSite {
         let mut notes = Diagnostics::new();
         notes.extend(found.new.note.clone());
         let likely_stacks = found.new.stacks.len();
-        if matches!(choice, StackChoice::Selected(_)) {
-            notes.extend(self.add_missing_stacks(
-                &mut found,
-                &surveys.new,
-                &listings.new,
-                &changed,
-            )?);
-        }
+        notes.extend(self.add_missing_stacks(&mut found, &surveys.new, &listings.new, &changed)?);
         let mut examples = BTreeSet::new();
         if found.new.is_guessed {
             examples
@@ -133,7 +126,7 @@ impl StackSite {
             all: &all,
             examples,
         };
-        surveyed.compare(choice, request, notes)
+        surveyed.compare(select, request, notes)
     }
 
     /// Returns a cache of parsed modules for each side. They share the modules without a changed file.
@@ -169,7 +162,7 @@ impl SurveyedRevisions<'_> {
     /// Takes steps 2 to 5. `notes` has the notes of step 1.
     fn compare(
         &self,
-        choice: StackChoice<'_>,
+        select: &Select,
         request: &DiffRequest<'_>,
         mut notes: Diagnostics,
     ) -> Result<SiteDiff, Diagnostics> {
@@ -181,7 +174,7 @@ impl SurveyedRevisions<'_> {
         let affected =
             changed.reached_stacks(all, &reaches, &combined_reach.module_directories, &surveys.new);
 
-        let selected = choice.among(all, &site.repository, sources)?;
+        let selected = selected_among(all, select, &site.repository, sources)?;
         let footprints: Vec<_> =
             all.iter().map(|paired| paired.new_footprint(&surveys.new)).collect();
         let reads_states: Vec<_> = reaches
@@ -207,15 +200,12 @@ impl SurveyedRevisions<'_> {
 
         let names: Vec<_> = selected.iter().map(|paired| paired.name).collect();
         let mut ledger = Ledger::of_changes(&revisions.changes, &names);
-        if let StackChoice::Exactly(chosen_names) = choice {
-            add_gaps_for_other_stacks(&mut ledger, &affected, chosen_names);
-        }
         let coverage = StackCoverage {
             context,
             changed,
             listings,
             reach: &combined_reach,
-            is_partial: choice.is_partial(),
+            is_partial: select.is_given(),
         };
         let unplanned = &coverage.enter(&mut ledger) - &explained;
         let mut compared_files = BTreeSet::new();
@@ -224,7 +214,7 @@ impl SurveyedRevisions<'_> {
             compared_files.extend(outcome.verdicts.changed_code());
             changes.push(outcome.enter(&mut ledger));
         }
-        let is_partial = choice.is_partial() || changes.iter().any(|stack| stack.is_partial);
+        let is_partial = select.is_given() || changes.iter().any(|stack| stack.is_partial);
         let diff = settle_stacks(ledger, changes);
         if diff.verdict() == Verdict::Clear && !is_partial && !compared_files.is_empty() {
             let hint = "if you plan with other variables, list them in `strata.toml`";
@@ -410,15 +400,6 @@ impl SurveyedRevisions<'_> {
     /// Whether a stack is a unit on the new side.
     fn is_unit(&self, paired: &PairedStack<'_>) -> bool {
         paired.stacks.new.is_some_and(|stack| self.context.checkouts.new.is_unit(stack))
-    }
-}
-
-/// Adds a gap for each stack that the change may affect, but that is not a host of the diff.
-fn add_gaps_for_other_stacks(ledger: &mut Ledger<'_>, affected: &BTreeSet<&str>, hosts: &[&str]) {
-    for name in affected {
-        if !hosts.contains(name) {
-            ledger.add_gap(Gap::OtherHost, *name);
-        }
     }
 }
 

@@ -17,16 +17,23 @@ impl OpenSite {
         names: OldAndNew<&str>,
         request: &DiffRequest<'_>,
     ) -> Result<SiteDiff, Diagnostics> {
+        let pair = match request.pair {
+            Some(pair) => Arc::clone(pair),
+            None => self.pair_among_all(names)?,
+        };
+        let fleet = self.checked_layers(&self.reading(), &pair)?;
+        let ids = OldAndNew { old: 0, new: 1 };
+        let diff = fleet.diff_hosts(ids, request.wanted_keys(), request.paths);
+        Ok(SiteDiff::of_pair(diff, Arc::new(fleet), names))
+    }
+
+    fn pair_among_all(&self, names: OldAndNew<&str>) -> Result<Arc<[Facts]>, Diagnostics> {
         let site = self.hosts()?;
         if site.all.is_empty() {
             return Err(self.no_hosts()?.into());
         }
         let hosts: Vec<_> = site.new.iter().chain(&*site.all).cloned().collect();
-        let pair = self.pair(names, &hosts, site.new.is_some())?;
-        let fleet = self.checked_layers(&self.reading(), &pair)?;
-        let ids = OldAndNew { old: 0, new: 1 };
-        let diff = fleet.diff_hosts(ids, request.wanted_keys(), request.paths);
-        Ok(SiteDiff::of_pair(diff, Arc::new(fleet), names))
+        self.pair(names, &hosts, site.new.is_some())
     }
 
     /// Picks the two hosts that the user has named.

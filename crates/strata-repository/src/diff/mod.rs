@@ -16,6 +16,7 @@ use strata_diagnostics::{Diagnostic, Diagnostics, Report};
 use strata_files::OldAndNew;
 use strata_site::AnyFleet;
 use strata_site::diff::Diff;
+use strata_site::diff::layout::LayoutOptions;
 use strata_site::secrets::Audience;
 use strata_value::Value;
 
@@ -108,6 +109,19 @@ impl SiteDiff {
             fleets: Some(OldAndNew::same(fleet)),
             ..Self::new(diff, vec![names.new.to_owned()])
         }
+    }
+
+    /// Returns the settings for its layout. `is_between` says that it compares two hosts.
+    pub fn layout_options(&self, site: &OpenSite, is_between: bool) -> LayoutOptions<'_> {
+        let mut options = LayoutOptions::of_kind(site.about());
+        options.pair = self.pair.as_ref().map(|pair| pair.as_ref().map(String::as_str));
+        options.are_peers = is_between && self.pair.is_some();
+        if options.are_peers {
+            // The two hosts that are compared are the first two of the fleet.
+            let ids = OldAndNew { old: 0, new: 1 };
+            options.facts = self.fleets.as_ref().map(|fleets| (&*fleets.new, ids));
+        }
+        options
     }
 
     /// Hides every copy of a secret that the fleets know. A kind without fleets has done that itself.

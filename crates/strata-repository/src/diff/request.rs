@@ -35,8 +35,8 @@ pub struct DiffRequest<'r> {
     pub progress: Option<&'r strata_site::diff::Progress>,
     /// Whether to fill in `SiteDiff::plans`.
     pub wants_plans: bool,
-    /// The hosts to compare, in this order, instead of those that the options select.
-    pub hosts: Option<&'r Arc<[Facts]>>,
+    /// The facts of the two hosts of `between`, if the caller has them. They need not be among the site's own.
+    pub pair: Option<&'r Arc<[Facts]>>,
 }
 
 impl DiffRequest<'_> {
@@ -54,7 +54,7 @@ impl DiffRequest<'_> {
             is_gate: false,
             progress: None,
             wants_plans: false,
-            hosts: None,
+            pair: None,
         }
     }
 

@@ -4,7 +4,10 @@ use strata_diagnostics::{Diagnostic, Diagnostics, full_name};
 use strata_lookup::Facts;
 use strata_site::model::sample::facts_of_name;
 use strata_site::{Sample, Selection, host_label, host_name};
-use strata_value::{Key, Map, Value};
+use strata_value::{Entry, Key, Map, Step, Value};
+
+/// The hosts that show what a fact usually is.
+const MAX_COMPARED: usize = 100;
 
 /// Describes a host that is not among those of a site.
 #[derive(Clone, Debug, Default)]
@@ -20,19 +23,20 @@ pub struct NewHost {
 impl NewHost {
     /// Makes the host. A site has either `hosts` or `samples`.
     pub fn among(&self, hosts: &[Facts], samples: &[Sample]) -> Result<Facts, Diagnostics> {
+        let facts = &shaped_like(&self.facts, hosts);
         let Some(like) = &self.like else {
             let sample = Sample::named(self.name.as_deref().unwrap_or("new"));
-            return Ok(sample.with_facts(&self.facts).host());
+            return Ok(sample.with_facts(facts).host());
         };
         if samples.is_empty() {
             let names: Vec<_> = hosts.iter().map(host_name).collect();
-            return self.copy_of(&hosts[position(like, &names)?]);
+            return self.copy_of(&hosts[position(like, &names)?], hosts, facts);
         }
         let labels: Vec<_> = samples.iter().map(Sample::label).collect();
         let model = &samples[position(like, &labels)?];
         let name = self.name_beside(model.certname().unwrap_or_default());
         let keeps_node = self.name.is_none();
-        Ok(model.clone().renamed(&name, keeps_node).with_facts(&self.facts).host())
+        Ok(model.clone().renamed(&name, keeps_node).with_facts(facts).host())
     }
 
     fn name_beside(&self, model: &str) -> String {
@@ -44,7 +48,7 @@ impl NewHost {
         }
     }
 
-    fn copy_of(&self, model: &Facts) -> Result<Facts, Diagnostics> {
+    fn copy_of(&self, model: &Facts, hosts: &[Facts], facts: &Map) -> Result<Facts, Diagnostics> {
         let certname = super::certname(model).unwrap_or_else(|| host_name(model).to_owned());
         let name = self.name_beside(&certname);
         let mut host = model.clone().with_name(&name).with_certname(&name);
@@ -58,7 +62,7 @@ impl NewHost {
             Map::new(trusted.iter().filter(|entry| !is_of_name(entry.key)).cloned().collect())
         });
 
-        let mut own = Map::default();
+        let mut own = renamed_facts(model, hosts, &name)?;
         for (fact, text) in facts_of_name(&name) {
             let root = Key::new(fact.split('.').next().unwrap_or(fact));
             let is_there = host.along(&[vec![root]]).is_ok_and(|facts| facts.get(root).is_some());
@@ -67,13 +71,78 @@ impl NewHost {
                 own = merged(&own, &Facts::from([(fact, text)]).values)?;
             }
         }
-        let own = merged(&own, &self.facts)?;
+        let own = merged(&own, facts)?;
+        if let Some(trusted) = facts.get(Key::new("trusted")).and_then(Value::as_map) {
+            host.trusted = Some(merged(&host.trusted.unwrap_or_default(), trusted)?);
+        }
         // A parameter of the classifier would hide the new fact.
         let parameters =
             host.parameters().map_values(|_, it| own.get(it.key).unwrap_or(&it.value).clone());
         let classes = host.classes().clone();
         overridden(host.with_classification(parameters, classes), &own)
     }
+}
+
+/// Returns the facts in which each host has its own name, such as `network.host`, as a host named `name` would have them.
+fn renamed_facts(model: &Facts, hosts: &[Facts], name: &str) -> Result<Map, Diagnostics> {
+    let short_name = |name: &str| name.split('.').next().unwrap_or(name).to_owned();
+    let has_own_name = |host: &Facts, path: &[Key]| {
+        let fact = fact_at(host, path);
+        fact.as_ref().and_then(Value::as_str).map(short_name) == Some(short_name(host_name(host)))
+    };
+    let mut renamed = Map::default();
+    // A model whose facts cannot be listed reports that when a level reads one.
+    let all = Value::map(model.all().unwrap_or_default());
+    for (path, leaf) in all.leaves() {
+        let keys = path
+            .steps()
+            .iter()
+            .map(|step| if let Step::Key(key) = step { Some(*key) } else { None });
+        let (Some(keys), Some(text)) = (keys.collect::<Option<Vec<_>>>(), leaf.as_str()) else {
+            continue;
+        };
+        let Some(domain) = text.strip_prefix(&short_name(host_name(model))) else { continue };
+        // A host `web` may also have the role `web`, which the others then do not follow.
+        let mut others =
+            hosts.iter().take(MAX_COMPARED).filter(|host| fact_at(host, &keys).is_some());
+        if has_own_name(model, &keys) && others.all(|host| has_own_name(host, &keys)) {
+            let value = Value::string(short_name(name) + domain);
+            let fact =
+                keys.iter().rfold(value, |value, key| Value::map(Map::from_iter([(*key, value)])));
+            renamed = merged(&renamed, fact.as_map().expect("a fact has a name"))?;
+        }
+    }
+    Ok(renamed)
+}
+
+/// Splits the value of a fact at its commas, if other hosts have a list there.
+fn shaped_like(facts: &Map, hosts: &[Facts]) -> Map {
+    fn shaped(value: &Value, path: &[Key], hosts: &[Facts]) -> Value {
+        if let Some(map) = value.as_map() {
+            let inner =
+                |_, entry: &Entry| shaped(&entry.value, &[path, &[entry.key]].concat(), hosts);
+            return Value::map(map.map_values(inner));
+        }
+        let usual = hosts.iter().take(MAX_COMPARED).find_map(|host| fact_at(host, path));
+        match value.as_str() {
+            Some(text) if usual.is_some_and(|usual| usual.as_seq().is_some()) => {
+                Value::list(text.split_terminator(',').map(Value::string).collect::<Vec<_>>())
+            }
+            _ => value.clone(),
+        }
+    }
+    facts.map_values(|_, entry| shaped(&entry.value, &[entry.key], hosts))
+}
+
+fn fact_at(host: &Facts, path: &[Key]) -> Option<Value> {
+    let facts = Value::map(host.along(&[path.to_vec()]).ok()?);
+    path.iter().try_fold(&facts, |value, key| value.as_map()?.get(*key)).cloned()
+}
+
+/// Returns the name of a fact without the `facts.` or the `::` that a hierarchy has before it.
+pub fn bare_name(written: &str) -> &str {
+    let name = written.trim_start_matches("::");
+    name.strip_prefix("facts.").unwrap_or(name)
 }
 
 /// Finds a name, or the only one whose first part it is.
@@ -98,6 +167,7 @@ pub(super) fn overridden(mut host: Facts, overrides: &Map) -> Result<Facts, Diag
     if overrides.is_empty() {
         return Ok(host);
     }
+    let overrides = &shaped_like(overrides, std::slice::from_ref(&host));
     // A map is merged into the fact of its name, so that fact must be complete.
     let mut own = host.values.clone();
     for entry in overrides.iter().filter(|entry| entry.value.as_map().is_some()) {

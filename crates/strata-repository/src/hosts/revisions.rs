@@ -13,13 +13,13 @@ use std::sync::Arc;
 use strata_diagnostics::Diagnostics;
 use strata_files::{DiffSide, Files, OldAndNew};
 use strata_lookup::Facts;
-use strata_site::diff::{Evidence, Gap, Ledger, is_document};
+use strata_site::diff::{Evidence, Ledger, is_document};
 use strata_site::{AnyFleet, HostId, host_name};
 use strata_value::{Key, Map, Value};
 
 use super::new_host::merged;
 use super::{FactsFiles, Place, natural_order};
-use crate::{DiffRequest, OpenSite, Sides, real};
+use crate::{OpenSite, Sides, real};
 
 /// The selected hosts of two revisions.
 pub struct RevisionHosts {
@@ -28,8 +28,6 @@ pub struct RevisionHosts {
     pub files: OldAndNew<Arc<dyn Files>>,
     /// The hosts whose facts differ, each with the side that has it if the other does not.
     differing: BTreeMap<HostId, Option<DiffSide>>,
-    /// The names of such hosts that the caller could not choose.
-    left_out: Vec<String>,
     /// The changed files of facts.
     changed: Vec<String>,
 }
@@ -42,11 +40,7 @@ type Identity = (Vec<u8>, Option<String>);
 
 impl OpenSite {
     /// Returns `None` if the hosts of the working tree stand for both sides.
-    pub fn hosts_of_revisions(
-        &self,
-        sides: &Sides,
-        request: &DiffRequest<'_>,
-    ) -> Result<Option<RevisionHosts>, Diagnostics> {
+    pub fn hosts_of_revisions(&self, sides: &Sides) -> Result<Option<RevisionHosts>, Diagnostics> {
         let working = self.hosts()?;
         let facts = real(self.facts_path()?);
         let mut changed = sides.changes.changed.clone();
@@ -78,30 +72,15 @@ impl OpenSite {
             }
         }
 
-        let mut left_out = Vec::new();
-        let pairs = if let Some(chosen) = request.hosts {
-            let mut of_chosen = Vec::new();
-            for host in &**chosen {
-                let on_neither_side = || OldAndNew::same(Some(host.clone()));
-                of_chosen.push(pairs.remove(&identity(host)).unwrap_or_else(on_neither_side));
-            }
-            let on_disk: BTreeSet<_> = working.all.iter().map(&identity).collect();
-            pairs.retain(|identity, pair| !on_disk.contains(identity) && differs(pair));
-            left_out.extend(
-                pairs.values().map(|pair| host_name(on_side(pair, DiffSide::New)).to_owned()),
-            );
-            of_chosen
-        } else {
-            let pairs: Vec<_> = pairs.into_values().collect();
-            let selected = self.selected_on_either_side(&hosts_of(&pairs))?;
-            selected.into_iter().map(|position| pairs[position].clone()).collect()
-        };
+        let pairs: Vec<_> = pairs.into_values().collect();
+        let selected = self.selected_on_either_side(&hosts_of(&pairs))?;
+        let pairs: Vec<_> = selected.into_iter().map(|position| pairs[position].clone()).collect();
         let mut differing = BTreeMap::new();
         for (host, pair) in (0..).zip(&pairs).filter(|(_, pair)| differs(pair)) {
             let only_side = DiffSide::BOTH.into_iter().find(|side| pair[side.other()].is_none());
             differing.insert(host, only_side);
         }
-        Ok(Some(RevisionHosts { hosts: hosts_of(&pairs), files, differing, left_out, changed }))
+        Ok(Some(RevisionHosts { hosts: hosts_of(&pairs), files, differing, changed }))
     }
 
     /// Gives some hosts the facts that they had in a revision, and leaves out those that it lacks.
@@ -165,9 +144,6 @@ impl RevisionHosts {
                     .then(|| facts_of_levels(fleets[side], host, fleets))
             });
             ledger.set_saved_facts(host, shown);
-        }
-        for name in &self.left_out {
-            ledger.add_gap(Gap::NewHost, name);
         }
     }
 }

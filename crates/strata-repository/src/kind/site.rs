@@ -8,6 +8,7 @@ use strata_diagnostics::{Diagnostic, Diagnostics};
 use strata_files::{DecryptSops, Files, OldAndNew};
 use strata_lookup::{Dialect, Facts};
 use strata_site::layers::{LayeredFleet, Reading};
+use strata_site::model::PlannedResource;
 use strata_site::{About, AnyFleet, lint};
 
 use crate::lint::{LintOptions, Linted};
@@ -96,6 +97,15 @@ pub trait SiteKind: HostSource + Editor + Follower + Any + Send + Sync {
     ) -> Result<(), Diagnostics> {
         ask(&site.layers_of_one(host.clone(), options.sops)?);
         Ok(())
+    }
+
+    /// Lists the resources that a plan of a host would have, if the kind [has plans](About::has_plans).
+    fn planned_resources(
+        &self,
+        _site: &OpenSite,
+        _host: &Facts,
+    ) -> Result<Vec<PlannedResource>, Diagnostics> {
+        Ok(Vec::new())
     }
 
     /// The rules for dotted keys.

@@ -2,9 +2,10 @@
 
 use maud::{DOCTYPE, Markup, html};
 
-use super::{Page, problem, prose};
-use crate::live::Edition;
+use super::{Page, count, in_site, problem, prose};
+use crate::findings;
 use crate::response::HTML;
+use crate::sites::Edition;
 use crate::{Address, Response, Route, assets};
 
 const NO_FACTS: &str = "This site has no facts, so pages show only what a host without facts gets. \
@@ -50,20 +51,17 @@ pub(crate) fn document(edition: &Edition, address: Option<&Address>, page: &Page
                 (header(edition, route))
                 div #frame .split[page.side.is_some()] {
                     main #main {
-                        @if !edition.all.is_empty() {
-                            nav.tabs aria-label="Sites" {
-                                @for (at, (start, other)) in edition.all.iter().enumerate() {
-                                    a href={ (start) "/" } aria-current=[(at == edition.position).then_some("true")] { (other.site.title()) }
-                                }
-                            }
-                        }
+                        (site_tabs(edition, address))
                         div role="alert" {
                             @if let Some(error) = &edition.error {
-                                p.stale { "Strata cannot read the files. This page shows their last good state." }
+                                p.stale {
+                                    "Strata cannot read the files."
+                                    @if !edition.site.host_names.is_empty() { " This page shows their last good state." }
+                                }
                                 (problem(error))
                             }
                         }
-                        @if !edition.site.has_facts() {
+                        @if !edition.site.has_facts() && edition.error.is_none() {
                             p.sub { (prose(without_facts(&*edition.site.fleet))) }
                         }
                         (page.main)
@@ -75,7 +73,39 @@ pub(crate) fn document(edition: &Edition, address: Option<&Address>, page: &Page
             }
         }
     };
-    Response::new(page.status, HTML, document.into_string())
+    Response::new(page.status, HTML, in_site(edition, &document).into_string())
+}
+
+/// Links to each site, with the numbers of its hosts and its findings.
+fn site_tabs(edition: &Edition, address: Option<&Address>) -> Markup {
+    // These pages ask the same of any site.
+    let target = match address {
+        Some(address) if address.route == Route::CompareRevisions => {
+            address.carry(Route::CompareRevisions, &["from", "to"]).to_string()
+        }
+        Some(address) if address.route == Route::Findings => Route::Findings.to_string(),
+        _ => "/".to_owned(),
+    };
+    html! {
+        @if edition.states.len() > 1 {
+            nav.tabs.sites aria-label="Sites" {
+                @for other in edition.of_each_site() {
+                    @let site = &other.site;
+                    a href={ (other.prefix()) (target) } aria-current=[(other.position == edition.position).then_some("true")] {
+                        (site.title()) " "
+                        @if other.error.is_some() {
+                            span.error { "cannot be read" }
+                        } @else {
+                            span.soft { (count(site.host_names.len(), site.fleet.noun())) }
+                            @for (severity, words) in findings::counts(other.findings.iter().flat_map(|all| all.iter())) {
+                                " " span class=(severity.name()) { (words) }
+                            }
+                        }
+                    }
+                }
+            }
+        }
+    }
 }
 
 fn header(edition: &Edition, route: Option<&Route>) -> Markup {

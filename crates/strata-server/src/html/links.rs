@@ -10,14 +10,14 @@ use crate::views::LINES_PER_PAGE;
 /// The most locations to list for one value.
 const SHOWN: usize = 3;
 
-/// Links to a line of a data file. Other files have no page, and neither do those of a revision.
+/// Links to a line, if its file has a page. The files of a revision have none, and so need no `site`.
 ///
 /// With `is_row`, the arrow keys stop at the link.
 pub(crate) fn location(site: Option<&Snapshot>, at: &Location, is_row: bool) -> Markup {
     let (directory, name) = at.file.split_at(at.file.rfind('/').map_or(0, |slash| slash + 1));
     let text = html! { span.directory { (directory) } span.name { span { (name) } ":" (at.line) } };
     html! {
-        @if site.is_some_and(|site| site.fleet.file(&at.file).is_some()) {
+        @if site.is_some_and(|site| site.has_page_of_file(&at.file)) {
             a.at data-row[is_row] href=(line_address(at)) { (text) }
         } @else {
             span.at { (text) }
@@ -28,7 +28,7 @@ pub(crate) fn location(site: Option<&Snapshot>, at: &Location, is_row: bool) -> 
 /// Like [`location`], below a line that names the same file.
 pub(super) fn line_number(site: &Snapshot, at: &Location) -> Markup {
     html! {
-        @if site.fleet.file(&at.file).is_some() {
+        @if site.has_page_of_file(&at.file) {
             a.at data-row href=(line_address(at)) title=(at) { span { ":" (at.line) } }
         } @else {
             span.at { span { ":" (at.line) } }

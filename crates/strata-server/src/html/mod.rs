@@ -1,6 +1,6 @@
 //! The parts that pages share.
 //!
-//! All markup comes from `maud`, which escapes every string. Nothing here turns that off.
+//! All markup comes from `maud`, which escapes every string. Only [`in_site`] changes it afterwards.
 
 mod finding;
 mod frame;
@@ -11,16 +11,20 @@ mod yaml;
 use std::collections::BTreeSet;
 
 use http::StatusCode;
-use maud::{Markup, Render, html};
+use maud::{Markup, PreEscaped, Render, html};
 
 use crate::problem::Problem;
+use crate::response::links_below;
+use crate::sites::Edition;
 use crate::{Address, Route};
 pub(crate) use finding::{error, finding};
 pub(crate) use frame::document;
 pub(crate) use links::{
     bar, count, file_link, line_address, location, locations, thousands, wrapping, wrapping_path,
 };
-pub(crate) use value::{Colors, blame, brief, edits, folded, state, yaml_lines};
+pub(crate) use value::{
+    Colors, blame, brief, brief_among, edits, folded, located_lines, state, yaml_lines,
+};
 pub(crate) use yaml::colored;
 
 pub(crate) struct Page {
@@ -64,6 +68,11 @@ impl Render for Address {
     fn render_to(&self, buffer: &mut String) {
         self.to_string().render_to(buffer);
     }
+}
+
+/// Makes the links in some markup lead into the site of an edition, unless they name a site already.
+pub(crate) fn in_site(edition: &Edition, markup: &Markup) -> Markup {
+    PreEscaped(links_below(&markup.0, &edition.prefix(), |path| path.starts_with("/sites/")))
 }
 
 /// Shows a message, with its `quoted` parts as code.

@@ -2,9 +2,11 @@
 
 use maud::{Markup, html};
 use strata_codec::yaml::write_value_lines;
+use strata_files::OldAndNew;
+use strata_site::diff::layout::shortened_pair;
 use strata_site::diff::{Edit, Kind};
 use strata_site::records::{self, SENSITIVE, redacted_as};
-use strata_site::{Location, State};
+use strata_site::{HostId, Location, State};
 use strata_value::{Marks, Origin, Value};
 
 use super::links::line_number;
@@ -41,6 +43,15 @@ pub(crate) fn yaml_lines(value: &Value) -> Vec<(String, Origin)> {
     // With its quotes, the placeholder would look like a value.
     let quoted = format!("\"{SENSITIVE}\"");
     lines.into_iter().map(|(line, origin)| (line.replace(&quoted, SENSITIVE), origin)).collect()
+}
+
+/// Finds where each of some [lines](yaml_lines) of a host's value is written.
+pub(crate) fn located_lines(
+    site: &Snapshot,
+    host: HostId,
+    lines: &[(String, Origin)],
+) -> Vec<(String, Option<Location>)> {
+    lines.iter().map(|(text, origin)| (text.clone(), site.fleet.locate(host, *origin))).collect()
 }
 
 /// Shows lines as `git blame` shows code. A run of lines from one file names it once.
@@ -112,6 +123,17 @@ pub(crate) fn brief(value: &Value) -> Markup {
     html! { code.soft[!value.marks().is_empty()] { (text) @if is_cut { "…" } } }
 }
 
+/// Like [`state`], but a long value keeps the place in view where it differs from the most similar of some `others`.
+pub(crate) fn brief_among<'s>(own: &State, others: impl Iterator<Item = &'s State>) -> Markup {
+    let Some(value) = own.value().filter(|value| one_line(value).1) else { return state(own) };
+    let text = records::json(value);
+    let shared_start =
+        |other: &String| text.bytes().zip(other.bytes()).take_while(|(a, b)| a == b).count();
+    let others = others.filter_map(State::value).map(records::json).filter(|other| *other != text);
+    let Some(nearest) = others.max_by_key(shared_start) else { return state(own) };
+    html! { code { (shortened_pair(OldAndNew { old: &nearest, new: &text }, WIDTH).new) } }
+}
+
 /// Like [`brief`]. A list of scalars wraps between them, and any other value that does not fit unfolds to YAML.
 pub(crate) fn folded(value: &Value) -> Markup {
     if let Some(list) = value.as_seq().filter(|it| (2..=FOLDED_LINES).contains(&it.len()))
@@ -135,12 +157,15 @@ pub(crate) fn folded(value: &Value) -> Markup {
     }
 }
 
-/// Shows how one map or list differs from another. Their first characters are often the same.
+/// Shows how one map, list or long string differs from another. Their first characters are often the same.
 pub(crate) fn edits(from: &State, to: &State) -> Option<Markup> {
     let old = from.value()?;
     let new = to.value()?;
     let are_maps = old.as_map().is_some() && new.as_map().is_some();
     let are_lists = old.as_seq().is_some() && new.as_seq().is_some();
+    if old != new && old.as_str().is_some() && new.as_str().is_some() && one_line(new).1 {
+        return Some(brief_among(to, [from].into_iter()));
+    }
     if !are_maps && !are_lists {
         return None;
     }

@@ -6,7 +6,7 @@ use strata_kind_puppet::catalog::forms::{self, Secrets};
 use strata_kind_puppet::catalog::{Content, HostCatalog, Resource, reason_of};
 use strata_site::model::reason::Reason;
 use strata_site::records::{self, list, record};
-use strata_site::{HostId, Location, State};
+use strata_site::{Error, HostId, Location, State};
 use strata_value::{Key, Value};
 
 use super::paging::Paging;
@@ -35,9 +35,7 @@ pub(super) struct CatalogView<'c> {
 }
 
 impl<'c> CatalogView<'c> {
-    pub(super) fn new(context: Context<'c>, fleet: &Fleet, name: &str) -> Result<Self, Problem> {
-        let site = context.site();
-        let host = site.host(name)?;
+    pub(super) fn new(context: Context<'c>, fleet: &Fleet, host: HostId) -> Result<Self, Problem> {
         let catalog = fleet.catalog_or_failure(host);
         let words = context.words();
         let resources = catalog.iter().flat_map(|it| &it.catalog.resources).enumerate();
@@ -97,7 +95,7 @@ impl<'c> CatalogView<'c> {
                 @for doubt in &file.doubts { tr { td.warning colspan="2" { "not known: " (html::prose(doubt)) } } }
             }
         };
-        folded_resource(&title, catalog.location(resource).as_ref(), &rows, is_open)
+        folded_resource(site, &title, catalog.location(resource).as_ref(), &rows, is_open)
     }
 
     /// `members` are the positions of the shown resources of one class.
@@ -135,6 +133,7 @@ fn class_of(catalog: &HostCatalog, position: usize) -> Option<usize> {
 
 /// Shows the title of a resource, which unfolds to the `rows` of its attributes.
 pub(super) fn folded_resource(
+    site: &Snapshot,
     title: &Markup,
     location: Option<&Location>,
     rows: &Markup,
@@ -142,7 +141,7 @@ pub(super) fn folded_resource(
 ) -> Markup {
     html! {
         details.resource open[is_open] {
-            summary data-row { (title) @if let Some(at) = location { (html::location(None, at, false)) } }
+            summary data-row { (title) @if let Some(at) = location { (html::location(Some(site), at, false)) } }
             @if rows.0.is_empty() { p.soft { "no attributes" } } @else { table.attributes { tbody { (rows) } } }
         }
     }
@@ -167,7 +166,7 @@ impl View for CatalogView<'_> {
             }
         };
         let main = html! {
-            (heading(self.context, name, self.paging.total, catalog.catalog.resources.len()))
+            (heading(self.context, name, "resource", self.paging.total, catalog.catalog.resources.len()))
             (empty_catalog::explanation(self.context, self.host, catalog))
             @for members in self.shown.chunk_by(|a, b| class_of(catalog, *a) == class_of(catalog, *b)) {
                 (self.class(catalog, members))
@@ -200,15 +199,21 @@ impl View for CatalogView<'_> {
     }
 }
 
-/// `found` of `all` resources match the filter.
-pub(super) fn heading(context: Context<'_>, host: &str, found: usize, all: usize) -> Markup {
+/// `found` of `all` resources or files match the filter.
+pub(super) fn heading(
+    context: Context<'_>,
+    host: &str,
+    noun: &str,
+    found: usize,
+    all: usize,
+) -> Markup {
     html! {
         h1 { (host) }
         p.sub {
             @if found < all { (thousands(found)) " of " }
-            (count(all, "resource")) " · " a href=(Route::Host(host.into())) { "keys" }
+            (count(all, noun)) " · " a href=(Route::Host(host.into())) { "keys" }
         }
-        @if all > 0 { (html::filter(context.address, &[("q", "Filter the resources")])) }
+        @if all > 0 { (html::filter(context.address, &[("q", &format!("Filter the {noun}s"))])) }
     }
 }
 
@@ -239,6 +244,16 @@ pub(super) fn attribute(
                 }
             }
         }
+    }
+}
+
+/// Shows why a host has no resources.
+pub(super) fn failure(site: &Snapshot, host: HostId, error: Option<&Error>) -> Markup {
+    let name = site.name(host);
+    html! {
+        h1 { (name) }
+        p.sub { "This " (site.noun()) " has no catalog · " a href=(Route::Host(name.into())) { "keys" } }
+        @if let Some(error) = error { (html::error(site, error)) }
     }
 }
 

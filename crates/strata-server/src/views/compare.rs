@@ -3,22 +3,27 @@
 use std::borrow::Cow;
 use std::sync::Arc;
 
-use maud::html;
+use maud::{Markup, html};
+use strata_files::OldAndNew;
+use strata_repository::SiteDiff;
 use strata_site::HostId;
-use strata_site::diff::{Change, Diff, Edit, Group, WHOLE_HOST};
-use strata_site::model::spreadsheet::Cell;
-use strata_site::records::{self, list, number, record};
+use strata_site::diff::layout::LayoutOptions;
+use strata_site::diff::{Change, Diff, Group, Verdict, WHOLE_HOST};
+use strata_site::records::{self, Field, list, record};
 use strata_site::search::Words;
 use strata_value::Value;
+use strata_workspace::JoinedFields;
 
 use super::compare_form::form;
 use super::compare_page::ComparisonPage;
 use super::paging::{ITEMS, Paging};
 use super::selection::HostSet;
-use super::{Context, View};
-use crate::csv::{Table, cell_of_fact};
-use crate::html::Page;
+use super::{Context, View, compare_csv};
+use crate::comparison::Review;
+use crate::csv::Table;
+use crate::html::{self, Page};
 use crate::problem::Problem;
+use crate::sites::Edition;
 use crate::{Address, Route};
 
 const HEAD: &str = "HEAD";
@@ -26,9 +31,11 @@ const HEAD: &str = "HEAD";
 pub(super) struct Comparison<'c> {
     context: Context<'c>,
     /// `None` for revisions.
-    hosts: Option<[HostId; 2]>,
-    /// `None` until both hosts are named.
-    diff: Option<Arc<Diff>>,
+    hosts: Option<OldAndNew<HostId>>,
+    /// A page has at most one, and none until both hosts are named. The API may have that of each site.
+    diffs: Vec<(Edition, Arc<SiteDiff>)>,
+    /// `None` for two hosts.
+    review: Option<Arc<Review>>,
     /// The changes of this page of the API. A page for people has the lines of a layout instead.
     shown: Vec<Position>,
     paging: Paging,
@@ -42,9 +49,10 @@ pub(super) enum Part {
     NoEffect,
 }
 
-/// Where a change is in a diff.
+/// Where a change is among the diffs.
 #[derive(Clone)]
 struct Position {
+    diff: usize,
     group: usize,
     change: usize,
 }
@@ -52,172 +60,163 @@ struct Position {
 impl<'c> Comparison<'c> {
     pub(super) fn of_hosts(context: Context<'c>) -> Result<Self, Problem> {
         let site = context.site();
-        let words = context.words();
         let hosts = match (context.get("a"), context.get("b")) {
-            (Some(a), Some(b)) => [site.host(a)?, site.host(b)?],
+            (Some(a), Some(b)) => OldAndNew { old: site.host(a)?, new: site.host(b)? },
             _ if context.is_api() => {
                 return Err(Problem::invalid("`a` or `b` is missing", "name two hosts"));
             }
-            _ => return Self::new(context, None, None),
+            _ => return Self::new(context, Vec::new()),
         };
-        let diff = if context.is_api() {
-            site.fleet.compare_hosts(hosts.into(), Some(&|key| words.matches(key)))
-        } else {
-            site.fleet.compare_hosts(hosts.into(), None)
-        };
-        Self::new(context, Some(hosts), Some(Arc::new(diff)))
+        let diffs = vec![(context.edition.clone(), site.between(hosts)?)];
+        Ok(Self { hosts: Some(hosts), ..Self::new(context, diffs)? })
     }
 
     pub(super) fn of_revisions(context: Context<'c>) -> Result<Self, Problem> {
-        Self::new(context, None, Some(revisions(context)?))
+        let review = review(context)?;
+        let mut diffs = Vec::new();
+        for edition in context.answering_sites() {
+            match review.of(&edition) {
+                Ok(result) => diffs.push((edition, result)),
+                Err(problem)
+                    if problem.is_untouched() && edition.position != context.edition.position => {}
+                Err(problem) => return Err(problem),
+            }
+        }
+        Ok(Self { review: Some(review), ..Self::new(context, diffs)? })
     }
 
-    fn new(
-        context: Context<'c>,
-        hosts: Option<[HostId; 2]>,
-        diff: Option<Arc<Diff>>,
-    ) -> Result<Self, Problem> {
+    fn new(context: Context<'c>, diffs: Vec<(Edition, Arc<SiteDiff>)>) -> Result<Self, Problem> {
         let words = context.words();
-        let groups = diff.as_deref().map_or_default(all_groups);
         let mut found = Vec::new();
-        for (group, (_, members)) in groups.iter().enumerate() {
-            for (at, change) in members.changes.iter().enumerate() {
-                if matches(change, &words) {
-                    found.push(Position { group, change: at });
+        for (diff, (_, result)) in diffs.iter().enumerate() {
+            for (group, (_, members)) in all_groups(&result.diff).iter().enumerate() {
+                for (at, change) in members.changes.iter().enumerate() {
+                    if matches(change, &words) {
+                        found.push(Position { diff, group, change: at });
+                    }
                 }
             }
         }
         let paging = Paging::new(context, found.len(), ITEMS)?;
-        Ok(Self { context, hosts, diff, shown: found[paging.range()].to_vec(), paging })
-    }
-
-    /// Lists the groups of this page, each with its changes.
-    fn groups(&self) -> Vec<(Part, HostSet<'_>, Vec<&Change>)> {
-        let Some(diff) = &self.diff else { return Vec::new() };
-        let all = all_groups(diff);
-        let mut groups = Vec::new();
-        for run in self.shown.chunk_by(|a, b| a.group == b.group) {
-            let (part, group) = all[run[0].group];
-            let list = list_of_set(self.context, run[0].group);
-            let changes = run.iter().map(|position| &group.changes[position.change]).collect();
-            groups.push((part, HostSet { hosts: &group.hosts, list }, changes));
-        }
-        groups
+        let shown = found[paging.range()].to_vec();
+        Ok(Self { context, hosts: None, diffs, review: None, shown, paging })
     }
 
     /// The headings of the two sides.
     fn names(&self) -> [&str; 2] {
         let context = self.context;
         match self.hosts {
-            Some(hosts) => hosts.map(|host| context.site().name(host)),
+            Some(hosts) => hosts.map(|host| context.site().name(host)).into_array(),
             None => {
                 [context.get("from").unwrap_or(HEAD), context.get("to").unwrap_or("working tree")]
             }
         }
     }
 
-    /// Whether the edit says that a resource is no longer managed. Two hosts only differ.
-    fn unmanages(&self, edit: &Edit) -> bool {
-        self.hosts.is_none() && edit.is_of_resource() && edit.drops_resource()
+    /// Returns the fields of one site, with the changes of this page.
+    fn fields_of(&self, position: usize) -> Vec<Field> {
+        let (edition, result) = &self.diffs[position];
+        let context = Context { edition, ..self.context };
+        let diff = &result.diff;
+        let all = all_groups(diff);
+        let own: Vec<_> = self.shown.iter().filter(|shown| shown.diff == position).collect();
+        let change_record =
+            |at: &&Position| record(records::change(&all[at.group].1.changes[at.change]));
+
+        let names: Vec<_> = result.names.iter().map(String::as_str).collect();
+        let mut fields = records::summary(diff, &names);
+        if self.hosts.is_some() {
+            fields.push(("changes", list(own.iter().map(change_record))));
+            return fields;
+        }
+        let groups_of = |wanted: Part| {
+            let mut groups = Vec::new();
+            for run in own.chunk_by(|a, b| a.group == b.group) {
+                let (part, group) = all[run[0].group];
+                if part != wanted {
+                    continue;
+                }
+                let address = list_of_set(context, run[0].group);
+                let set = HostSet { hosts: &group.hosts, names: &result.names, list: address };
+                let mut fields = vec![("hosts", set.record(context))];
+                fields.extend(records::certainty(group));
+                fields.push(("changes", list(run.iter().map(change_record))));
+                groups.push(record(fields));
+            }
+            list(groups)
+        };
+        fields.push(("groups", groups_of(Part::Keys)));
+        if diff.has_catalogs {
+            fields.push(("resources", groups_of(Part::Resources)));
+            fields.push(("no_effect", groups_of(Part::NoEffect)));
+        }
+        fields
+    }
+
+    /// Returns the first line of a site's diff.
+    fn headline(&self, edition: &Edition, result: &SiteDiff) -> String {
+        let options = result.layout_options(&edition.site.checkout.site, self.hosts.is_some());
+        result.diff.layout(&LayoutOptions { is_wanted: &|_| false, ..options }).headline
+    }
+
+    /// A change is one to the whole repository, so this names the other sites that are not clear.
+    fn other_sites(&self) -> Markup {
+        let Some(review) = &self.review else { return html! {} };
+        let page = self.context.address.carry(Route::CompareRevisions, &["from", "to"]);
+        html! {
+            @for other in self.context.edition.of_other_sites() {
+                @let link = html! { a href={ (other.prefix()) (page) } { (other.site.title()) } ": " };
+                @match review.of(&other) {
+                    Ok(result) if result.diff.verdict() == Verdict::Clear => {}
+                    Ok(result) => p.elsewhere.error[result.diff.has_new_errors()] { (link) (html::prose(&self.headline(&other, &result))) },
+                    Err(problem) if problem.is_untouched() => {}
+                    Err(problem) => p.elsewhere.error { (link) "not compared: " (html::prose(&problem.error.message)) },
+                }
+            }
+        }
     }
 }
 
 impl View for Comparison<'_> {
     fn page(&self) -> Page {
         let page = form(self.context);
-        let Some(diff) = &self.diff else { return page };
-        let changes =
-            ComparisonPage { context: self.context, diff, hosts: self.hosts, names: self.names() };
+        let Some((_, result)) = self.diffs.first() else { return page };
+        let changes = ComparisonPage { context: self.context, result, hosts: self.hosts };
         Page {
             title: self.names().join(" and "),
-            main: html! { (page.main) (changes.html()) },
+            main: html! { (page.main) (changes.html(&self.other_sites())) },
             ..page
         }
     }
 
     fn json(&self) -> Value {
-        let change_records =
-            |changes: Vec<&Change>| list(changes.into_iter().map(records::change).map(record));
-        let diff = self.diff.as_deref();
-        let unknown = diff.into_iter().flat_map(|diff| &diff.unknown).map(Value::string);
-        let mut fields = Vec::from(self.paging.fields());
-        fields.push(("unknown", list(unknown)));
-        if self.hosts.is_some() {
-            let changes = self.groups().into_iter().flat_map(|(.., changes)| changes);
-            fields.push(("changes", change_records(changes.collect())));
-        } else if let Some(diff) = diff {
-            let of_part = |wanted: Part| {
-                let groups = self.groups().into_iter().filter(|(part, ..)| *part == wanted);
-                list(groups.map(|(_, set, changes)| {
-                    let mut fields = vec![("hosts", set.record(self.context.site()))];
-                    if wanted == Part::Resources {
-                        fields.push((
-                            "certain",
-                            Value::bool(
-                                changes[0].edit.doubt.is_none() && changes[0].assumes.is_empty(),
-                            ),
-                        ));
-                    }
-                    fields.push(("changes", change_records(changes)));
-                    record(fields)
-                }))
+        let mut fields = JoinedFields::default();
+        fields.add(None, self.paging.fields());
+        let worst = self.diffs.iter().min_by_key(|(_, result)| result.diff.rank());
+        if let Some((edition, result)) = worst {
+            let verdict = match result.diff.verdict() {
+                Verdict::Clear => "clear",
+                Verdict::Incomplete => "incomplete",
+                Verdict::Differs => "differs",
             };
-            fields.extend([
-                ("hosts", number(diff.hosts)),
-                ("changed", number(diff.changed)),
-                ("groups", of_part(Part::Keys)),
-            ]);
-            if diff.has_catalogs || diff.has_samples {
-                fields.push(("may_change", number(diff.may_change)));
-            }
-            if diff.has_catalogs {
-                fields.extend([
-                    ("resources", of_part(Part::Resources)),
-                    ("no_effect", of_part(Part::NoEffect)),
-                ]);
-            }
-            fields.extend(records::omissions(diff));
+            let headline = self.headline(edition, result);
+            fields.add(
+                None,
+                [("verdict", Value::string(verdict)), ("headline", Value::string(headline))],
+            );
         }
-        record(fields)
+        for (position, (edition, _)) in self.diffs.iter().enumerate() {
+            let site = &*edition.site.checkout.site;
+            let named = if self.hosts.is_none() { Some(site) } else { None };
+            fields.add(named, self.fields_of(position));
+            fields.add(None, [("sites", list([site.record()]))]);
+        }
+        fields.into_record()
     }
 
     fn table(&self) -> Option<Table> {
-        let site = self.context.site();
-        let [old, new] = self.names();
-        let mut table = Table::new("differences", ["path", "change", old, new, "remark", "hosts"]);
-        for (part, set, changes) in self.groups() {
-            let hosts = self.hosts.as_ref().map_or(set.hosts, |pair| pair);
-            let hosts = hosts.iter().map(|host| site.name(*host)).collect::<Vec<_>>().join(", ");
-            for Change { edit, .. } in changes {
-                let remark = match (&edit.doubt, part) {
-                    (Some(doubt), _) => format!("may change: {doubt}"),
-                    (None, Part::NoEffect) => "no effect".to_owned(),
-                    (None, _) if self.unmanages(edit) => "no longer managed".to_owned(),
-                    (None, _) => String::new(),
-                };
-                let kind = cell_of_fact(Some(&records::kind(edit.kind)));
-                let [old, new] = [&edit.old, &edit.new].map(Cell::from);
-                table.push([
-                    edit.path.as_str().into(),
-                    kind,
-                    old,
-                    new,
-                    Cell::from(remark.as_str()),
-                    hosts.as_str().into(),
-                ]);
-            }
-        }
-        // A table without rows must not pass for "no changes".
-        for note in self.diff.iter().flat_map(|diff| diff.notes()) {
-            table.push(["", "", "", "", &note.message, ""].map(Cell::from));
-        }
-        for file in self.diff.iter().flat_map(|diff| &diff.not_read) {
-            table.push([file, "", "", "", "not read", ""].map(Cell::from));
-        }
-        for key in self.diff.iter().flat_map(|diff| &diff.unknown) {
-            table.push([key, "", "", "", "unknown, and not compared", ""].map(Cell::from));
-        }
-        Some(table)
+        let (_, result) = self.diffs.first()?;
+        Some(compare_csv::table(self.context, result, self.names()))
     }
 }
 
@@ -233,9 +232,16 @@ pub(super) fn list_of_set(context: Context<'_>, position: usize) -> Address {
     context.address.carry(Route::Hosts, &["from", "to"]).with("group", position + 1)
 }
 
-/// A change of the whole host concerns every key, so no filter hides it.
+/// Whether a change has the words in its path, in a path inside its values, or in the key that causes it.
 pub(super) fn matches(change: &Change, words: &Words) -> bool {
-    change.edit.key == WHOLE_HOST || words.matches(&change.edit.key)
+    let edit = &change.edit;
+    // A change of the whole host concerns every key, so no filter hides it.
+    if edit.key == WHOLE_HOST || words.matches(&edit.path) || words.matches(&edit.key) {
+        return true;
+    }
+    let mut leaves = edit.old.value().into_iter().chain(edit.new.value()).flat_map(Value::leaves);
+    edit.cause.as_ref().is_some_and(|key| words.matches(key))
+        || leaves.any(|(inside, _)| words.matches(&format!("{}.{inside}", edit.path)))
 }
 
 /// Lists the groups in the order of the API.
@@ -252,6 +258,6 @@ pub(super) fn all_groups(diff: &Diff) -> Vec<(Part, &Group)> {
 }
 
 /// By default, the last commit is compared with the working tree.
-pub(super) fn revisions(context: Context<'_>) -> Result<Arc<Diff>, Problem> {
-    context.site().compare(context.get("from").unwrap_or(HEAD), context.get("to"))
+pub(super) fn review(context: Context<'_>) -> Result<Arc<Review>, Problem> {
+    context.edition.review(context.get("from").unwrap_or(HEAD), context.get("to"))
 }

@@ -1,10 +1,12 @@
 //! Draws the layout of a comparison.
 
 use maud::{Markup, html};
-use strata_site::diff::layout::{Block, Extent, Layout, LayoutOptions, Line, Piece, Style};
+use strata_files::OldAndNew;
+use strata_repository::SiteDiff;
+use strata_site::HostId;
+use strata_site::diff::layout::{Block, Extent, Layout, Line, Piece, Style};
 use strata_site::diff::outline::{FittedNotes, Note};
-use strata_site::diff::{Change, Diff};
-use strata_site::{HostId, host_label};
+use strata_site::diff::{Change, Verdict};
 
 use super::Context;
 use super::compare::{host_sets, list_of_set, matches};
@@ -22,14 +24,14 @@ const LINES_PER_PAGE: usize = 300;
 
 pub(super) struct ComparisonPage<'c> {
     pub context: Context<'c>,
-    pub diff: &'c Diff,
+    pub result: &'c SiteDiff,
     /// `None` for revisions.
-    pub hosts: Option<[HostId; 2]>,
-    pub names: [&'c str; 2],
+    pub hosts: Option<OldAndNew<HostId>>,
 }
 
 impl ComparisonPage<'_> {
-    pub(super) fn html(&self) -> Markup {
+    /// `elsewhere` has the verdicts on the other sites.
+    pub(super) fn html(&self, elsewhere: &Markup) -> Markup {
         let layout = self.layout();
         let mut lines = Vec::new();
         for (at, block) in layout.blocks.iter().enumerate() {
@@ -39,9 +41,10 @@ impl ComparisonPage<'_> {
             Ok(paging) => paging,
             Err(problem) => return html::problem(&problem),
         };
-        let sets = host_sets(self.diff);
+        let sets = host_sets(&self.result.diff);
         html! {
             (self.verdict(&layout))
+            (elsewhere)
             @for run in lines[paging.range()].chunk_by(|a, b| a.0 == b.0) {
                 @let block = &layout.blocks[run[0].0];
                 @let position = sets.iter().position(|it| **it == block.hosts);
@@ -49,7 +52,7 @@ impl ComparisonPage<'_> {
                 div.changes.mono { @for (_, line) in run { (self.line(line, block)) } }
             }
             (paging.links(self.context.address))
-            (notes(layout.notes.clone()))
+            (notes(self.result.notes.iter().cloned().map(Note::from).chain(layout.notes.iter().cloned()).collect()))
         }
     }
 
@@ -59,40 +62,29 @@ impl ComparisonPage<'_> {
 
     fn layout(&self) -> Layout {
         let words = self.context.words();
-        let is_wanted = |it: &Change| {
-            matches(it, &words) || it.edit.cause.as_ref().is_some_and(|key| words.matches(key))
-        };
-        let mut options = LayoutOptions::of_kind(self.context.site().fleet.about());
-        options.columns = COLUMNS;
+        let is_wanted = |change: &Change| matches(change, &words);
+        let site = &self.context.site().checkout.site;
+        let mut options = self.result.layout_options(site, self.hosts.is_some());
+        options.columns = if self.hosts.is_some() { WIDE_COLUMNS } else { COLUMNS };
         options.max_lines = MAX_LINES;
         options.is_wanted = &is_wanted;
         if self.is_whole() {
             options.extent = Extent::Whole;
         }
-        if let Some(hosts) = self.hosts {
-            options.pair = Some(self.names.map(host_label).into());
-            options.are_peers = true;
-            options.columns = WIDE_COLUMNS;
-            options.facts = Some((&*self.context.site().fleet, hosts.into()));
-        }
-        self.diff.layout(&options)
+        self.result.diff.layout(&options)
     }
 
     fn verdict(&self, layout: &Layout) -> Markup {
-        let diff = self.diff;
-        let lacks_hosts =
-            self.hosts.is_none() && !self.context.site().has_facts() && !diff.has_samples;
+        let diff = &self.result.diff;
         let [show, label] = if self.is_whole() { ["", "show less"] } else { ["all", "show all"] };
         html! {
-            p.verdict {
-                @if lacks_hosts && diff.affected_hosts()[0] == 0 {
-                    "hosts may change: no difference for a host without facts"
-                } @else {
-                    (layout.headline)
-                }
-                span.soft {
-                    " · " a href=(self.context.address.clone().with("page", "").with("show", show)) { (label) }
-                    @if !diff.is_empty() { " · " (self.context.csv_link()) }
+            p.verdict.error[diff.has_new_errors()].warning[diff.verdict() == Verdict::Incomplete] {
+                (html::prose(&layout.headline))
+                @if !diff.is_empty() {
+                    span.soft {
+                        " · " a href=(self.context.address.clone().with("page", "").with("show", show)) { (label) }
+                        " · " (self.context.csv_link())
+                    }
                 }
             }
         }
@@ -101,7 +93,8 @@ impl ComparisonPage<'_> {
     /// `list` is the page with all its hosts.
     fn heading(&self, block: &Block, list: Option<Address>) -> Markup {
         let site = self.context.site();
-        let set = HostSet { hosts: &block.hosts, list: Route::Hosts.into() };
+        let set =
+            HostSet { hosts: &block.hosts, names: &self.result.names, list: Route::Hosts.into() };
         html! {
             @if !block.title.is_empty() {
                 h2.group {
@@ -122,9 +115,13 @@ impl ComparisonPage<'_> {
 
     fn line(&self, line: &Line, block: &Block) -> Markup {
         // A link leads to a host that has the value.
+        let site = self.context.site();
         let host = match self.hosts {
-            Some([left, right]) => Some(if line.sign == '-' { left } else { right }),
-            None => block.hosts.first().copied(),
+            Some(hosts) => Some(if line.sign == '-' { hosts.old } else { hosts.new }),
+            None => block
+                .hosts
+                .iter()
+                .find_map(|host| site.find_host(&self.result.names[*host as usize])),
         };
         html! {
             div.text[line.is_of_text] data-sign=(line.sign) {
@@ -141,7 +138,7 @@ impl ComparisonPage<'_> {
         let site = self.context.site();
         html! {
             @match (style, host) {
-                (Style::Name(key), Some(host)) if site.has_key(key) => {
+                (Style::Name(key), Some(host)) if site.has_page_for(key) => {
                     a.name data-row href=(Route::Key(site.name(host).into(), key.clone())) { (text) }
                 }
                 (Style::Name(_), _) => span.name { (text) },

@@ -4,28 +4,11 @@ use maud::{Markup, html};
 use strata_kind_puppet::catalog::Source;
 pub(super) use strata_site::model::hosts::short_name as fact_name;
 use strata_site::{HostId, records};
-use strata_value::{Key, Map, Value};
+use strata_value::Value;
 
 use crate::Route;
 use crate::html::brief;
 use crate::snapshot::Snapshot;
-
-/// Returns `name`, `environment` and `facts`.
-pub(super) fn host_fields(
-    site: &Snapshot,
-    host: HostId,
-    variables: &[&str],
-) -> [records::Field; 3] {
-    let fact = |name: &&str| {
-        let value = site.fleet.variable(host, name);
-        (Key::new(name), value.as_ref().map_or(Value::NULL, records::writable))
-    };
-    [
-        ("name", Value::string(site.name(host))),
-        ("environment", Value::string(site.environment(host))),
-        ("facts", Value::map(variables.iter().map(fact).collect::<Map>())),
-    ]
-}
 
 /// Shows a variable of a host. A fact that is a string links to the hosts that have the same.
 pub(super) fn fact(site: &Snapshot, host: HostId, variable: &str, value: Option<&Value>) -> Markup {
@@ -53,7 +36,8 @@ fn is_fact(site: &Snapshot, host: HostId, variable: &str) -> bool {
 fn is_only_of_new_host(site: &Snapshot, variable: &str, value: &Value) -> bool {
     let Some(new) = site.new_host else { return false };
     let mut others = site.hosts().filter(|host| *host != new);
-    others.all(|host| site.fleet.variable(host, variable).as_ref() != Some(value))
+    let has_value = |host| site.fleet.variable(host, variable).as_ref() == Some(value);
+    !others.any(|host| has_value(host) && is_fact(site, host, variable))
 }
 
 /// Writes a `where` condition such as `facts.os?.family == "Debian"`, unless the name needs quotes.

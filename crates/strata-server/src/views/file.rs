@@ -34,7 +34,7 @@ pub(super) struct FileView<'c> {
 impl<'c> FileView<'c> {
     pub(super) fn new(context: Context<'c>, path: &str) -> Result<Self, Problem> {
         let file = context.site().file(path)?;
-        let mut lines = file.listing();
+        let mut lines = file.lines(|| context.site().code_secrets());
         let last = lines.iter().map(|line| line.number).max().unwrap_or(0);
         let paging = Paging::new(context, last, LINES_PER_PAGE)?;
         let is_shown = |line: usize| paging.range().contains(&(line - 1));
@@ -58,7 +58,11 @@ impl<'c> FileView<'c> {
     }
 
     fn readers(&self) -> HostSet<'_> {
-        HostSet { hosts: &self.readers, list: Route::Hosts.with("file", self.data.path()) }
+        HostSet {
+            hosts: &self.readers,
+            names: &self.context.site().host_names,
+            list: Route::Hosts.with("file", self.data.path()),
+        }
     }
 
     /// Says "wins", or "wins for 3, shadowed for 1". A line with several keys needs `is_named`.
@@ -102,22 +106,34 @@ impl<'c> FileView<'c> {
         }
     }
 
-    fn listing(&self) -> Markup {
-        html! {
-            div.listing.mono {
-                // A value that is shown as YAML has several lines with one number.
-                @for lines in self.lines.chunk_by(|a, b| a.number == b.number) {
-                    @let number = lines[0].number;
-                    @let keys = self.keys.get(&number).map_or(&[][..], Vec::as_slice);
-                    div id={ "L" (number) } {
-                        a.line href={ "#L" (number) } tabindex="-1" { (number) }
-                        span { @for (at, line) in lines.iter().enumerate() { @if at > 0 { "\n" } (html::colored(&line.text)) } }
-                        span.fates { @for (key, fate) in keys { (self.fate(key, fate, keys.len() > 1)) } }
+    fn fates_on(&self, line: usize) -> Markup {
+        let keys = self.keys.get(&line).map_or(&[][..], Vec::as_slice);
+        html! { @for (key, fate) in keys { (self.fate(key, fate, keys.len() > 1)) } }
+    }
+}
+
+/// Shows the lines of a file, each with its number and with what is `beside` it.
+pub(super) fn listing(path: &str, lines: &[Line], beside: impl Fn(usize) -> Markup) -> Markup {
+    let is_yaml = [".yaml", ".yml", ".eyaml", ".json"].iter().any(|end| path.ends_with(end));
+    html! {
+        div.listing.mono {
+            @for (position, Line { number, text }) in lines.iter().enumerate() {
+                div id={ "L" (number) } {
+                    a.line href={ "#L" (number) } tabindex="-1" { (number) }
+                    span {
+                        @if is_yaml { (html::colored(text)) } @else { (text) }
+                        // A link may lead to one of the further lines of a secret, which are left out.
+                        @for hidden in number + 1..lines.get(position + 1).map_or(0, |next| next.number) { span id={ "L" (hidden) } {} }
                     }
+                    span.fates { (beside(*number)) }
                 }
             }
         }
     }
+}
+
+pub(super) fn line_record(line: &Line) -> Value {
+    record([("number", number(line.number)), ("text", Value::string(&line.text))])
 }
 
 impl View for FileView<'_> {
@@ -131,11 +147,11 @@ impl View for FileView<'_> {
         };
         let findings = self.context.findings().filter(is_shown);
         let main = html! {
-            h1.mono { (path) }
+            h1.mono { (html::wrapping(path)) }
             p.sub { (self.summary()) }
             @for error in &self.errors { (html::finding(site, error)) }
             @if !self.lines.is_empty() {
-                (self.listing())
+                (listing(path, &self.lines, |line| self.fates_on(line)))
             } @else if !level.is_known {
                 p.empty { "Strata cannot run " code { (level.function) } ", so it cannot tell which parts of this file are secret." }
             } @else if !self.errors.is_empty() {
@@ -148,8 +164,6 @@ impl View for FileView<'_> {
     }
 
     fn json(&self) -> Value {
-        let line =
-            |it: &Line| record([("number", number(it.number)), ("text", Value::string(&it.text))]);
         let mut keys = Vec::new();
         for (line, on_line) in &self.keys {
             keys.extend(on_line.iter().map(|(key, fate)| key_record(key, *line, fate)));
@@ -158,12 +172,12 @@ impl View for FileView<'_> {
             ("path", Value::string(self.data.path())),
             ("layer", Value::string(layer_name(self.data.level().layer))),
             ("level", Value::string(self.data.level().name)),
-            ("hosts", self.readers().record(self.context.site())),
+            ("hosts", self.readers().record(self.context)),
             ("errors", list(self.errors.iter().map(Finding::record))),
         ];
         fields.extend(self.paging.fields());
         fields.push(("keys", list(keys)));
-        fields.push(("lines", list(self.lines.iter().map(line))));
+        fields.push(("lines", list(self.lines.iter().map(line_record))));
         record(fields)
     }
 }

@@ -2,17 +2,19 @@
 
 use std::collections::BTreeMap;
 
+use http::StatusCode;
 use maud::{Markup, html};
 use strata_diagnostics::Severity;
 use strata_site::lint::Rule;
 use strata_site::model::spreadsheet::Cell;
 use strata_site::records::{list, record};
 use strata_value::Value;
+use strata_workspace::with_site;
 
 use super::paging::Paging;
 use super::{Context, View};
 use crate::csv::Table;
-use crate::findings::Finding;
+use crate::findings::{Finding, counts};
 use crate::html::{self, Page, count, thousands};
 use crate::problem::Problem;
 use crate::snapshot::Snapshot;
@@ -25,7 +27,8 @@ const SEVERITIES: [Severity; 3] = [Severity::Error, Severity::Warning, Severity:
 
 pub(super) struct FindingList<'c> {
     context: Context<'c>,
-    found: Vec<&'c Finding>,
+    /// Each with the position of its site. Only the API has those of other sites.
+    found: Vec<(usize, &'c Finding)>,
     paging: Paging,
 }
 
@@ -39,19 +42,30 @@ struct RuleCount {
 
 impl<'c> FindingList<'c> {
     pub(super) fn new(context: Context<'c>) -> Result<Self, Problem> {
-        if !context.edition.is_linted {
-            return Err(Problem::pending("Strata is checking the data"));
+        let mut all = Vec::new();
+        for position in context.answering_sites().iter().map(|edition| edition.position) {
+            let state = &context.edition.states[position];
+            if let Some(error) = state.error.as_ref().filter(|_| context.is_api()) {
+                return Err(error.clone().with_status(StatusCode::SERVICE_UNAVAILABLE));
+            }
+            if !state.is_linted {
+                return Err(Problem::pending("Strata is checking the data"));
+            }
+            all.extend(
+                state.findings.iter().flat_map(|own| own.iter()).map(|finding| (position, finding)),
+            );
         }
+        all.sort_by_key(|(_, finding)| finding.severity);
         let mut rules: Vec<_> = Rule::ALL.iter().map(|rule| rule.name()).collect();
         // A notice can be chosen by its code, as long as the site has one.
-        rules.extend(context.findings().map(|it| it.rule).filter(|it| Rule::named(it).is_none()));
+        rules.extend(all.iter().map(|(_, it)| it.rule).filter(|it| Rule::named(it).is_none()));
         rules.dedup();
         let rule = context.address.word("rule", &rules)?;
         let severity = context.address.word("severity", &SEVERITIES.map(Severity::name))?;
         let words = context.words();
 
         let mut found = Vec::new();
-        for finding in context.findings() {
+        for (position, finding) in all {
             let file = finding.location().map(|at| at.file.as_str());
             if passes(rule, Some(finding.rule))
                 && passes(severity, Some(finding.severity.name()))
@@ -59,7 +73,7 @@ impl<'c> FindingList<'c> {
                 && passes(context.get("key"), finding.key.as_deref())
                 && words.matches(&[file.unwrap_or_default(), &finding.message].join(" "))
             {
-                found.push(finding);
+                found.push((position, finding));
             }
         }
         Ok(Self { context, paging: Paging::new(context, found.len(), ROWS)?, found })
@@ -80,14 +94,29 @@ impl<'c> FindingList<'c> {
 
     /// Says "2 errors, 1 note".
     fn summary(&self) -> String {
-        let mut counts = Vec::new();
-        for severity in SEVERITIES {
-            let number = self.found.iter().filter(|it| it.severity == severity).count();
-            if number > 0 {
-                counts.push(count(number, severity.name()));
+        let edition = self.context.edition;
+        match in_words(self.found.iter().map(|(_, finding)| *finding)) {
+            Some(words) => words,
+            None if edition.error.is_some() => "not checked".to_owned(),
+            None if edition.states.len() > 1 => format!("none in {}", edition.site.title()),
+            None => "no findings".to_owned(),
+        }
+    }
+
+    /// Links to the findings of each other site that has some, or may.
+    fn other_sites(&self) -> Markup {
+        html! {
+            @for other in self.context.edition.of_other_sites() {
+                @let words = match in_words(other.findings.iter().flat_map(|all| all.iter())) {
+                    _ if other.error.is_some() => Some("cannot be read".to_owned()),
+                    None if !other.is_linted => Some("not checked yet".to_owned()),
+                    words => words,
+                };
+                @if let Some(words) = words {
+                    p.elsewhere { a href={ (other.prefix()) (Route::Findings) } { (other.site.title()) } ": " (words) }
+                }
             }
         }
-        if counts.is_empty() { "no findings".to_owned() } else { counts.join(", ") }
     }
 
     fn side(&self) -> Markup {
@@ -121,34 +150,51 @@ impl View for FindingList<'_> {
                 (self.summary())
                 @if let Some(path) = context.get("file") {
                     " in "
-                    // Code has findings too, but no page.
-                    @if site.fleet.file(path).is_some() { (html::file_link(path)) } @else { code { (path) } }
+                    @if site.has_page_of_file(path) { (html::file_link(path)) } @else { code { (path) } }
                 }
                 @if let Some(key) = context.get("key") { " about " code { (key) } }
                 @if let Some(rule) = context.get("rule").and_then(Rule::named) { " · " (html::prose(rule.summary())) }
                 " · " (context.csv_link())
             }
+            (self.other_sites())
             (html::filter(context.address, &[("q", "Filter by message or file")]))
-            @for finding in &self.found[self.paging.range()] { (html::finding(site, finding)) }
+            @for (_, finding) in &self.found[self.paging.range()] { (html::finding(site, finding)) }
             (self.paging.links(context.address))
         };
         Page::new("Findings", main).beside(self.side())
     }
 
     fn json(&self) -> Value {
-        let findings = list(self.found[self.paging.range()].iter().map(|it| it.record()));
+        let with_its_site = |(position, finding): &(usize, &Finding)| {
+            with_site(&finding.record(), &self.context.edition.states[*position].site.checkout.site)
+        };
+        let findings = list(self.found[self.paging.range()].iter().map(with_its_site));
         record(self.paging.fields().into_iter().chain([("findings", findings)]))
     }
 
     fn table(&self) -> Option<Table> {
-        let mut table = Table::new("findings", ["severity", "rule", "location", "message"]);
-        for finding in &self.found {
-            let location = Cell::joined(finding.location());
-            let message = finding.message.as_str().into();
-            table.push([finding.severity.name().into(), finding.rule.into(), location, message]);
+        let headings = ["severity", "rule", "location", "message", "notes", "help"];
+        let mut table = Table::new("findings", headings);
+        for (_, finding) in &self.found {
+            let labeled = finding.locations.iter().filter(|(_, label)| !label.is_empty());
+            let mut notes: Vec<_> = labeled.map(|(at, label)| format!("{at}: {label}")).collect();
+            notes.extend(finding.notes.iter().cloned());
+            table.push([
+                finding.severity.name().into(),
+                finding.rule.into(),
+                Cell::joined(finding.location()),
+                finding.message.as_str().into(),
+                notes.join("; ").as_str().into(),
+                Cell::joined(&finding.hint),
+            ]);
         }
         Some(table)
     }
+}
+
+fn in_words<'f>(findings: impl Iterator<Item = &'f Finding>) -> Option<String> {
+    let counts: Vec<_> = counts(findings).into_iter().map(|(_, words)| words).collect();
+    if counts.is_empty() { None } else { Some(counts.join(", ")) }
 }
 
 fn passes(filter: Option<&str>, value: Option<&str>) -> bool {

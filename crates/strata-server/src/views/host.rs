@@ -5,21 +5,25 @@ use std::sync::Arc;
 
 use maud::{Markup, html};
 use strata_hiera::Layer;
+use strata_site::model::PlannedResource;
 use strata_site::model::spreadsheet::Cell;
 use strata_site::records::{self, list, number, record};
 use strata_site::{Error, HostId, LevelOfHost, Location, Place, State, host_label};
 use strata_value::Value;
 
-use super::facts::{fact, fact_name, host_fields};
+use super::doubts::Doubts;
+use super::facts::{fact, fact_name};
 use super::levels::layer_name;
 use super::paging::{ITEMS, Paging};
 use super::tree::ValueTree;
-use super::{Context, View, environments};
+use super::{Context, Form, View, environments};
 use crate::Route;
 use crate::csv::Table;
 use crate::html::{self, Page, count, thousands};
 use crate::new_host::is_description;
 use crate::problem::Problem;
+use crate::slow::Plan;
+use crate::snapshot::Snapshot;
 
 /// The lines of the tree on one page.
 const TREE_LINES: usize = 300;
@@ -34,6 +38,8 @@ pub(super) struct HostView<'c> {
     keys: Vec<KeyRow<'c>>,
     /// For people, all values.
     tree: Option<ValueTree<'c>>,
+    /// For people, the resources of a stack.
+    plan: Option<Result<Arc<Plan>, Problem>>,
     paging: Paging,
     levels: Vec<LevelOfHost<'c>>,
     /// An error that makes all lookups fail.
@@ -44,7 +50,7 @@ struct KeyRow<'c> {
     key: &'c str,
     state: State,
     locations: Vec<Location>,
-    depends_on: BTreeSet<String>,
+    doubts: Doubts,
 }
 
 impl<'c> HostView<'c> {
@@ -53,7 +59,17 @@ impl<'c> HostView<'c> {
         let id = context.site().host(name)?;
         let failure = fleet.failure(id);
         let levels = fleet.levels(id);
-        if !context.is_api() {
+        let site = context.site();
+        let plan = if fleet.about().has_plans && context.form != Form::Json {
+            Some(site.plan(id))
+        } else {
+            None
+        };
+        if context.form != Form::Json {
+            // A page can fill in the resources later, but a download cannot.
+            if let Some(Err(problem)) = plan.as_ref().filter(|_| context.is_api()) {
+                return Err(problem.clone());
+            }
             let tree = ValueTree::new(context, id)?;
             let paging = Paging::new(context, tree.line_count(), TREE_LINES)?;
             return Ok(Self {
@@ -61,6 +77,7 @@ impl<'c> HostView<'c> {
                 id,
                 keys: Vec::new(),
                 tree: Some(tree),
+                plan,
                 paging,
                 levels,
                 failure,
@@ -75,33 +92,38 @@ impl<'c> HostView<'c> {
         for &key in &found[paging.range()] {
             let merge = context.merge(key)?;
             let (state, locations) = fleet.lookup(id, key, merge.as_ref())?;
-            let depends_on = context.site().depends_on(id, key, merge.as_ref());
-            keys.push(KeyRow { key: key.as_str(), state, locations, depends_on });
+            let doubts = Doubts::in_list(site, id, key, site.depends_on(id, key, merge.as_ref()));
+            keys.push(KeyRow { key: key.as_str(), state, locations, doubts });
         }
-        Ok(Self { context, id, keys, tree: None, paging, levels, failure })
+        Ok(Self { context, id, keys, tree: None, plan, paging, levels, failure })
     }
 
     /// Lists the resources of a stack that pass the filter.
+    fn found_resources(&self) -> Vec<&PlannedResource> {
+        let words = self.context.words();
+        let all = self.plan.iter().flatten().flat_map(|plan| plan.iter().flatten());
+        all.filter(|resource| words.matches(&resource.address)).collect()
+    }
+
     fn resources(&self) -> Markup {
         let site = self.context.site();
-        let words = self.context.words();
-        let all = match site.fleet.planned_resources(self.id) {
-            Ok(all) => all,
-            // The page shows the error already.
-            Err(_) if self.failure.is_some() => Vec::new(),
-            Err(errors) => {
-                let state = State::failed(&errors, site.fleet.sources(self.id));
-                return html! { h2 { "Resources" } (html::state(&state)) };
+        match self.plan.as_ref().map(|plan| plan.as_deref()) {
+            Some(Err(problem)) => return html::problem(problem),
+            // The page may show the error already.
+            Some(Ok(Err(state))) if self.failure.is_none() => {
+                return html! { h2 { "Resources" } (html::state(state)) };
             }
-        };
-        let found: Vec<_> = all.iter().filter(|(address, _)| words.matches(address)).collect();
+            _ => {}
+        }
+        let found = self.found_resources();
+        let catalog = || Route::Catalog(site.name(self.id).into());
         html! {
             @if !found.is_empty() {
                 h2 #resources { (count(found.len(), "resource")) }
                 table.stacked.list { tbody {
-                    @for (address, location) in found.iter().take(MAX_RESOURCES) {
+                    @for PlannedResource { address, location, .. } in found.iter().take(MAX_RESOURCES) {
                         tr {
-                            td { code { (html::wrapping_path(address)) } }
+                            td { a.mono data-row href=(catalog().with("q", address)) { (html::wrapping_path(address)) } }
                             td { @if let Some(location) = location { (html::location(Some(site), location, false)) } }
                         }
                     }
@@ -238,7 +260,7 @@ impl View for HostView<'_> {
             p.sub {
                 @if tree.found_count < tree.leaf_count { (thousands(tree.found_count)) " of " }
                 (count(tree.leaf_count, "value")) @if site.fleet.about().has_classes { " in " (site.environment(self.id)) } " · "
-                @if site.fleet.has_catalogs() { a href=(Route::Catalog(name.into())) { @if site.fleet.about().has_classes { "classes and " } "resources" } " · " }
+                @if let Some(words) = catalog_words(site) { a href=(Route::Catalog(name.into())) { (words) } " · " }
                 a href=(Route::CompareHosts.with("a", name)) { "compare with another " (site.noun()) }
                 @if site.fleet.about().has_facts && !is_description(name) && !host_label(name).contains(' ') { " · " a href=(Route::NewHost.with("model", host_label(name))) { "a new host like this" } }
                 " · " (self.context.csv_link())
@@ -271,17 +293,17 @@ impl View for HostView<'_> {
                 ("files", list(places.iter().map(file))),
             ])
         });
-        let keys = self.keys.iter().map(|KeyRow { key, state, locations, depends_on }| {
+        let keys = self.keys.iter().map(|KeyRow { key, state, locations, doubts }| {
             let fields =
                 [("key", Value::string(*key)), ("locations", records::locations(locations))];
-            record(
-                fields
-                    .into_iter()
-                    .chain(records::state(state))
-                    .chain(records::depends_on(depends_on)),
-            )
+            record(fields.into_iter().chain(doubts.fields(site, state)))
         });
-        let mut fields = Vec::from(host_fields(site, self.id, &site.fleet.variables()));
+        let mut fields = Vec::from(records::host(
+            &*site.fleet,
+            self.id,
+            site.name(self.id),
+            &site.fleet.variables(),
+        ));
         fields.extend(self.paging.fields());
         fields.push(("error", self.failure.as_deref().map_or(Value::NULL, records::error)));
         fields.push(("levels", list(levels)));
@@ -291,14 +313,29 @@ impl View for HostView<'_> {
 
     fn table(&self) -> Option<Table> {
         let mut table = Table::new("host", ["key", "value", "from", "may differ by"]);
-        for KeyRow { key, state, locations, depends_on } in &self.keys {
+        self.tree.as_ref()?.add_rows(self.context, self.id, &mut table);
+        for PlannedResource { address, location, arguments } in self.found_resources() {
             table.push([
-                (*key).into(),
-                state.into(),
-                Cell::joined(locations),
-                Cell::joined(depends_on),
+                address.as_str().into(),
+                arguments.into(),
+                Cell::joined(location),
+                Cell::default(),
             ]);
         }
         Some(table)
+    }
+}
+
+/// Names what the page of a catalog has, if the kind has such a page.
+fn catalog_words(site: &Snapshot) -> Option<&'static str> {
+    let about = site.fleet.about();
+    if about.has_written_files {
+        Some("rendered files")
+    } else if about.has_classes && site.fleet.has_catalogs() {
+        Some("classes and resources")
+    } else if about.has_plans || site.fleet.has_catalogs() {
+        Some("resources")
+    } else {
+        None
     }
 }

@@ -1,13 +1,18 @@
 //! The list of hosts. Every count of hosts on another page links here.
 
+use std::collections::BTreeSet;
+use std::ops::Range;
+
 use maud::{Markup, html};
 use strata_kind_puppet::repository::age_in_words;
 use strata_site::HostId;
-use strata_site::records::{list, record};
+use strata_site::model::spreadsheet::Cell;
+use strata_site::records::{self, list, record};
+use strata_site::secrets::scalar_text;
 use strata_value::Value;
 
 use super::compare::Part;
-use super::facts::{fact, fact_name, host_fields};
+use super::facts::{fact, fact_name};
 use super::paging::{ITEMS, Paging};
 use super::selection::{by_name_and_facts, filter};
 use super::{Context, View, environments};
@@ -22,6 +27,8 @@ const COLUMNS: usize = 5;
 pub(super) struct HostList<'c> {
     context: Context<'c>,
     shown: Vec<HostId>,
+    /// The hosts of a comparison that the working tree lacks. They come last.
+    gone: Vec<String>,
     paging: Paging,
 }
 
@@ -29,12 +36,25 @@ impl<'c> HostList<'c> {
     pub(super) fn new(context: Context<'c>) -> Result<Self, Problem> {
         let mut hosts = by_name_and_facts(context)?;
         // Each further filter gives a set in ascending order, and a host must be in all of them.
-        let sets = [readers(context)?, alike(context)?, changed(context)?];
-        for set in sets.into_iter().flatten() {
+        for set in [readers(context)?, by_value(context)?].into_iter().flatten() {
             hosts.retain(|host| set.binary_search(host).is_ok());
         }
-        let paging = Paging::new(context, hosts.len(), ITEMS)?;
-        Ok(Self { context, shown: hosts[paging.range()].to_vec(), paging })
+        let mut gone = Vec::new();
+        if let Some(names) = changed(context)? {
+            let site = context.site();
+            let words = context.words();
+            let present: BTreeSet<_> =
+                names.iter().filter_map(|name| site.find_host(name)).collect();
+            hosts.retain(|host| present.contains(host));
+            gone = names;
+            gone.retain(|name| site.find_host(name).is_none() && words.matches(name));
+        }
+        let paging = Paging::new(context, hosts.len() + gone.len(), ITEMS)?;
+        let Range { start, end } = paging.range();
+        let count = hosts.len();
+        let shown = hosts[start.min(count)..end.min(count)].to_vec();
+        let gone = gone[start.saturating_sub(count)..end.saturating_sub(count)].to_vec();
+        Ok(Self { context, shown, gone, paging })
     }
 
     /// Chooses the facts that most hosts have, that are short, and that say more than the name.
@@ -82,7 +102,7 @@ impl View for HostList<'_> {
         let has_environments = site.has_several_environments();
         let summary = html! {
             @if self.paging.total < site.host_names.len() { (thousands(self.paging.total)) " of " }
-            (count(site.host_names.len(), site.fleet.noun())) (criteria(context))
+            (count(site.host_names.len().max(self.paging.total), site.fleet.noun())) (criteria(context))
             @if let Some(age) = site.checkout.fetched.and_then(|it| it.elapsed().ok()) { ", fetched " (age_in_words(age)) " ago" }
             " · " a href=(Route::Keys) { (count(site.keys.len(), "key")) }
             " in " a href=(Route::Files) { (count(site.files.len(), "file")) }
@@ -117,6 +137,10 @@ impl View for HostList<'_> {
                     }
                 }
             }
+            @if !self.gone.is_empty() {
+                h2 { "Only in the revisions" }
+                ul.rows { @for name in &self.gone { li { (name) } } }
+            }
             (self.paging.links(context.address))
         };
         Page { main, ..page }
@@ -125,22 +149,43 @@ impl View for HostList<'_> {
     fn json(&self) -> Value {
         let site = self.context.site();
         let variables = site.fleet.variables();
-        let hosts = self.shown.iter().map(|host| record(host_fields(site, *host, &variables)));
-        record(self.paging.fields().into_iter().chain([("hosts", list(hosts))]))
+        let hosts = self
+            .shown
+            .iter()
+            .map(|host| record(records::host(&*site.fleet, *host, site.name(*host), &variables)));
+        let gone = self
+            .gone
+            .iter()
+            .map(|name| record([("name", Value::string(name)), ("gone", Value::bool(true))]));
+        record(self.paging.fields().into_iter().chain([("hosts", list(hosts.chain(gone)))]))
     }
 
     fn table(&self) -> Option<Table> {
         let site = self.context.site();
         let variables = site.fleet.variables();
-        let headings =
-            ["host", "environment"].into_iter().chain(variables.iter().map(|it| fact_name(it)));
-        let mut table = Table::new("hosts", headings);
+        let has_samples = site.fleet.has_samples();
+        let mut headings = vec!["host", "environment"];
+        headings.extend(variables.iter().map(|name| fact_name(name)));
+        if has_samples {
+            headings.extend(["most specific file", "keys"]);
+        }
+        let mut table = Table::new("hosts", headings.iter().copied());
         for &host in &self.shown {
-            let facts =
-                variables.iter().map(|it| cell_of_fact(site.fleet.variable(host, it).as_ref()));
-            table.push(
-                [site.name(host).into(), site.environment(host).into()].into_iter().chain(facts),
-            );
+            let mut row = vec![
+                site.name(host).into(),
+                site.fleet.host_environment(host).unwrap_or_default().into(),
+            ];
+            row.extend(variables.iter().map(|name| cell_of_fact(site.fleet.variable(host, name))));
+            if has_samples {
+                row.push(Cell::joined(site.first_file(host)));
+                row.push(Cell::count(site.fleet.keys_of(host).len()));
+            }
+            table.push(row);
+        }
+        for name in &self.gone {
+            let mut row = vec![Cell::from(name.as_str())];
+            row.resize(headings.len(), Cell::default());
+            table.push(row);
         }
         Some(table)
     }
@@ -157,38 +202,50 @@ fn readers(context: Context<'_>) -> Result<Option<Vec<HostId>>, Problem> {
     Ok(Some(context.site().file(path)?.readers()))
 }
 
-/// The hosts that get the same value of `key` as the host in `like`.
-fn alike(context: Context<'_>) -> Result<Option<Vec<HostId>>, Problem> {
+/// The hosts that get the same value of `key` as the host in `like`, or whose value `has` a member.
+fn by_value(context: Context<'_>) -> Result<Option<Vec<HostId>>, Problem> {
     let site = context.site();
-    let (name, host) = match (context.get("key"), context.get("like")) {
-        (Some(name), Some(host)) => (name, site.host(host)?),
+    let name = match (context.get("key"), context.get("like").or(context.get("has"))) {
+        (Some(name), Some(_)) => name,
         (None, None) => return Ok(None),
-        _ => return Err(Problem::invalid("`key` and `like` need each other", "give both")),
+        _ => return Err(Problem::invalid("`key` goes with `like` or `has`", "give two of them")),
     };
+    let model = context.get("like").map(|name| site.host(name)).transpose()?;
     let key = site.key(name).ok_or_else(|| site.no_key(name, Route::Values))?;
     let rows = site.rows(&key, context.merge(&key)?, site.hosts().collect())?;
-    let rows = super::values::listed_once(context, rows);
-    let row = rows.iter().find(|row| row.hosts.binary_search(&host).is_ok());
-    Ok(row.map(|row| row.hosts.clone()))
+    let mut hosts = Vec::new();
+    for row in &*super::values::listed_once(context, rows) {
+        let mut leaves = row.state.value().into_iter().flat_map(Value::leaves);
+        let has_member = |text| leaves.any(|(_, leaf)| scalar_text(leaf).as_deref() == Some(text));
+        if model.is_none_or(|host| row.hosts.binary_search(&host).is_ok())
+            && context.get("has").is_none_or(has_member)
+        {
+            hosts.extend(&row.hosts);
+        }
+    }
+    hosts.sort_unstable();
+    Ok(Some(hosts))
 }
 
-/// The hosts of a `group` in the comparison of `from` and `to`.
-fn changed(context: Context<'_>) -> Result<Option<Vec<HostId>>, Problem> {
+/// Names the hosts of a `group` in the comparison of `from` and `to`, or else all that change.
+fn changed(context: Context<'_>) -> Result<Option<Vec<String>>, Problem> {
     if ["from", "to", "group"].iter().all(|name| context.get(name).is_none()) {
         return Ok(None);
     }
-    let diff = super::compare::revisions(context)?;
+    let result = super::compare::review(context)?.of(context.edition)?;
+    let mut hosts = BTreeSet::<HostId>::new();
     if let Some(number) = context.address.number("group", usize::MAX)? {
         // The group may be gone after a change, which leaves the list empty.
-        return Ok(Some(
-            super::compare::host_sets(&diff).get(number - 1).map_or_default(|it| it.to_vec()),
-        ));
+        let sets = super::compare::host_sets(&result.diff);
+        hosts.extend(sets.get(number - 1).into_iter().flat_map(|set| set.iter()));
+    } else {
+        for (part, group) in super::compare::all_groups(&result.diff) {
+            if part != Part::NoEffect {
+                hosts.extend(&group.hosts);
+            }
+        }
     }
-    let mut groups = super::compare::all_groups(&diff);
-    groups.retain(|(part, _)| *part != Part::NoEffect);
-    let mut hosts: Vec<_> = groups.iter().flat_map(|(_, group)| &group.hosts).copied().collect();
-    hosts.sort_unstable();
-    Ok(Some(hosts))
+    Ok(Some(hosts.into_iter().map(|host| result.names[host as usize].clone()).collect()))
 }
 
 /// Names the filters that have no field.
@@ -198,6 +255,9 @@ fn criteria(context: Context<'_>) -> Markup {
         @if let Some(path) = context.get("file") { ", reading " (html::file_link(path)) }
         @if let Some((key, host)) = context.get("key").zip(context.get("like")) {
             ", with the same " a.mono href=(Route::Values(key.into())) { (key) } " as " (host)
+        }
+        @if let Some((key, member)) = context.get("key").zip(context.get("has")) {
+            ", with " code { (member) } " in " a.mono href=(Route::Values(key.into())) { (key) }
         }
         @if context.get("from").or(context.get("group")).is_some() {
             ", with " a href=(context.address.carry(Route::CompareRevisions, &["from", "to"])) { "these changes" }

@@ -1,15 +1,15 @@
 //! One key of one host: the answer, and then the reasons.
 
-use std::collections::BTreeSet;
 use std::sync::Arc;
 
 use maud::{Markup, html};
-use strata_hiera::{Explanation, LookupKey, Query, StrategySource};
+use strata_hiera::{Explanation, LookupKey, Outcome, Query, StrategySource};
 use strata_kind_puppet::Fleet;
 use strata_site::records::{self, list, record};
 use strata_site::{Call, HostId, Location, Parameter, Row, State};
 use strata_value::Value;
 
+use super::doubts::Doubts;
 use super::levels::{Reasons, location_or_null};
 use super::neighbors::neighbors;
 use super::paging::Paging;
@@ -33,7 +33,7 @@ pub(super) struct KeyView<'c> {
     root: String,
     state: State,
     locations: Vec<Location>,
-    depends_on: BTreeSet<String>,
+    doubts: Doubts,
     /// The value as YAML.
     lines: Vec<(String, Option<Location>)>,
     paging: Paging,
@@ -101,13 +101,9 @@ impl<'c> KeyView<'c> {
 
         let all_lines = state.value().map_or_default(html::yaml_lines);
         let paging = Paging::new(context, all_lines.len(), LINES)?;
-        let mut lines = Vec::new();
-        for (text, origin) in &all_lines[paging.range()] {
-            lines.push((text.clone(), fleet.locate(host, *origin)));
-        }
         Ok(Self {
-            lines,
-            depends_on: site.depends_on(host, &key, merge.as_ref()),
+            lines: html::located_lines(site, host, &all_lines[paging.range()]),
+            doubts: Doubts::of(site, host, &key, site.depends_on(host, &key, merge.as_ref())),
             lookups: token_lookups(site, host, &key, &explanation),
             reasons: Reasons::new(site, host, &key, &explanation),
             parameter,
@@ -143,25 +139,32 @@ impl<'c> KeyView<'c> {
     fn summary(&self) -> Markup {
         let site = self.context.site();
         let strategy = self.explanation.strategy;
-        let mut with_key = self.reasons.levels.iter().filter(|level| level.location.is_some());
-        let first = if self.state.value().is_some() { with_key.next() } else { None };
-        let others = with_key.count();
+        let levels_that = |is_wanted: fn(&Outcome) -> bool| {
+            self.explanation.levels.iter().filter(move |level| is_wanted(&level.outcome))
+        };
+        let mut used =
+            levels_that(|outcome| matches!(outcome, Outcome::Won(_) | Outcome::Merged(_)));
+        let first = if self.state.value().is_some() { used.next() } else { None };
+        let merged = used.count();
+        let shadowed = levels_that(|outcome| matches!(outcome, Outcome::Shadowed(_))).count();
         html! {
             "on " a href=(Route::Host(site.name(self.host).into())) { (site.name(self.host)) }
-            @if let Some(first) = first {
-                @if strategy == "first" || others == 0 {
-                    ", from the level " b { (first.name()) }
-                    @if others > 0 { ", which shadows " (count(others, "other value")) }
+            @if self.doubts.has_variants() {
+                ", different for each play or role"
+            } @else if let Some(first) = first {
+                @if strategy == "first" || merged == 0 {
+                    ", from the level " b { (first.name) }
                 } @else {
-                    ", merged " b { (strategy) } " from " (count(others + 1, site.place_noun()))
+                    ", merged " b { (strategy) } " from " (count(merged + 1, site.place_noun()))
                 }
+                @if shadowed > 0 { ", which shadows " (count(shadowed, "other value")) }
             }
         }
     }
 
     fn answer(&self, colors: &mut Colors) -> Markup {
         let site = self.context.site();
-        html! {
+        let value = html! {
             @match &self.state {
                 State::Value(_) => { (html::blame(site, &self.lines, colors)) (self.paging.links(self.context.address)) }
                 State::Failed(error) => (html::error(site, error)),
@@ -182,8 +185,8 @@ impl<'c> KeyView<'c> {
                     }
                 },
             }
-            (html::depends_on(&self.depends_on))
-        }
+        };
+        self.doubts.answer(site, &self.state, &value)
     }
 
     /// The parameter and the options, which matter less than the answer.
@@ -285,15 +288,18 @@ impl View for KeyView<'_> {
             p.sub { (self.summary()) (history::link(site, &self.root, Some(self.host))) }
             (environments::choice(self.context, self.host, |host| Route::Key(host, name.to_owned())))
             (self.answer(&mut colors))
-            (self.details())
-            (reasons)
+            // Code computes such a value, so no level can have it.
+            @if self.state != State::Unknown || !self.doubts.is_unknown() {
+                (self.details())
+                (reasons)
+            }
             (self.lookups())
             // A key that only a broken file had has no page for the other hosts.
-            @if site.host_names.len() > 1 && site.has_key(&self.root) {
+            @if site.host_names.len() > 1 && (site.has_key(&self.root) || self.state == State::Unknown) {
                 h2 { "On other " (site.noun()) "s" }
                 @match &self.rows {
                     Ok(rows) => {
-                        (values::table(self.context, name, self.others().into_iter(), &self.state, Some(self.host), site.host_names.len()))
+                        (values::table(self.context, &self.key, self.others().into_iter(), &self.state, Some(self.host), site.host_names.len()))
                         p.more { a href=(all) { "Who gets which value" } span.soft { " · " (values::summary(rows, site.noun())) } }
                     }
                     Err(problem) => (html::problem(problem)),
@@ -308,7 +314,8 @@ impl View for KeyView<'_> {
     fn json(&self) -> Value {
         let site = self.context.site();
         let name = self.key.as_str();
-        let leaves = self.state.value().into_iter().flat_map(Value::leaves).map(|(path, leaf)| {
+        let value = self.state.value().filter(|_| !self.doubts.has_variants());
+        let leaves = value.into_iter().flat_map(Value::leaves).map(|(path, leaf)| {
             let location = location_or_null(site.fleet.locate(self.host, leaf.origin()).as_ref());
             record([("path", Value::string(path.to_string())), ("location", location)])
         });
@@ -328,8 +335,7 @@ impl View for KeyView<'_> {
 
         let mut fields =
             vec![("host", Value::string(site.name(self.host))), ("key", Value::string(name))];
-        fields.extend(records::state(&self.state));
-        fields.extend(records::depends_on(&self.depends_on));
+        fields.extend(self.doubts.fields(site, &self.state));
         fields.extend([
             ("locations", records::locations(&self.locations)),
             ("leaves", list(leaves)),
@@ -339,7 +345,7 @@ impl View for KeyView<'_> {
         ]);
         fields.extend(self.reasons.fields());
         let others =
-            self.others().into_iter().map(|row| values::row_record(self.context, name, row));
+            self.others().into_iter().map(|row| values::row_record(self.context, &self.key, row));
         fields.extend([("lookups", list(lookups)), ("others", list(others))]);
         record(fields)
     }

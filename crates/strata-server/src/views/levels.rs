@@ -26,9 +26,7 @@ pub(super) struct LevelFile {
     outcome: &'static str,
     /// Where the key is, if the file has it.
     pub location: Option<Location>,
-    /// All that the file has for the root key.
-    written: Option<Value>,
-    /// The part of that which the path leads to.
+    /// What the file has at the path.
     part: Option<Value>,
 }
 
@@ -80,14 +78,17 @@ impl Dropped {
 }
 
 impl LevelFile {
-    fn new(site: &Snapshot, host: HostId, key: &LookupKey, report: &LevelReport) -> Self {
+    fn new(
+        site: &Snapshot,
+        host: HostId,
+        key: &LookupKey,
+        report: &LevelReport,
+        explanation: &Explanation,
+    ) -> Self {
         let (outcome, origin) = outcome(&report.outcome);
-        let (location, written) = match site.fleet.written(host, &site.root_of(key), origin) {
-            Some((location, written)) => (Some(location), written),
-            None => (None, None),
-        };
-        let part = written.as_ref().and_then(|whole| site.fleet.part_of(whole, key));
-        Self { report: report.clone(), outcome, location, written, part }
+        let location = site.fleet.written(host, &site.root_of(key), origin).map(|(place, _)| place);
+        let part = site.fleet.written_part(host, key, origin, explanation);
+        Self { report: report.clone(), outcome, location, part }
     }
 
     fn record(&self) -> Value {
@@ -98,14 +99,10 @@ impl LevelFile {
             ("outcome", Value::string(self.outcome)),
             ("location", location_or_null(self.location.as_ref())),
         ];
-        if let Some(value) = &self.written {
+        if let Some(value) = &self.part {
             fields.push(("written", records::writable(value)));
         }
         record(fields)
-    }
-
-    pub(super) fn name(&self) -> &str {
-        &self.report.name
     }
 }
 
@@ -116,11 +113,16 @@ impl<'c> Reasons<'c> {
         key: &LookupKey,
         explanation: &Explanation,
     ) -> Self {
-        let levels = explanation.levels.iter().map(|it| LevelFile::new(site, host, key, it));
+        let levels =
+            explanation.levels.iter().map(|it| LevelFile::new(site, host, key, it, explanation));
         let mut decisions = Vec::new();
         // Without a merge, the levels say it all.
         if explanation.strategy != "first" {
             for (path, decision) in &explanation.decisions {
+                // The levels already say which of them is shadowed as a whole.
+                if path.is_empty() && matches!(decision, Decision::Shadowed { .. }) {
+                    continue;
+                }
                 decisions.extend(Dropped::new(site, host, path, decision));
             }
         }

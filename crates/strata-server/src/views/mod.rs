@@ -1,9 +1,12 @@
 //! The views. Each gathers its data once, and writes it as a page or as JSON.
 
 mod catalog;
+mod code;
 mod compare;
+mod compare_csv;
 mod compare_form;
 mod compare_page;
+mod doubts;
 mod empty_catalog;
 mod environments;
 mod facts;
@@ -19,6 +22,7 @@ mod neighbors;
 mod new_host_form;
 mod paging;
 mod parameter;
+mod planned;
 mod rendered;
 mod resources;
 mod search;
@@ -26,19 +30,22 @@ mod selection;
 mod table;
 mod tree;
 mod values;
+mod written;
 
+use std::fmt::Display;
 use std::sync::Arc;
 
 use maud::{Markup, html};
 use strata_hiera::LookupKey;
+use strata_site::HostId;
 use strata_site::search::Words;
 use strata_value::Value;
 
 use crate::csv::Table;
 use crate::findings::Finding;
 use crate::html::Page;
-use crate::live::Edition;
 use crate::problem::Problem;
+use crate::sites::Edition;
 use crate::snapshot::Snapshot;
 use crate::{Address, Response, Route, new_host};
 pub(crate) use file::LINES_PER_PAGE;
@@ -85,6 +92,7 @@ pub(crate) fn failed(edition: &Edition, address: &Address, problem: &Problem) ->
             let form = crate::html::filter(address, &[("facts", "Add facts")]);
             Page::new(host, html! { h1 { (host) } (form) })
         }
+        Route::Catalog(host) if problem.is_pending() => Page::new(host, html! { h1 { (host) } }),
         Route::Table => table::form(context),
         Route::NewHost => new_host_form::form(context),
         Route::CompareHosts | Route::CompareRevisions => compare_form::form(context),
@@ -100,6 +108,7 @@ pub(crate) fn json(edition: &Edition, address: &Address) -> Result<Value, Proble
 }
 
 pub(crate) fn csv(edition: &Edition, address: &Address) -> Result<Response, Problem> {
+    let address = &new_host::with_added_facts(&edition.site, address);
     let edition = &new_host::edition_for(edition, address)?;
     let table = view(Context { edition, address, form: Form::Csv })?.table();
     let hint = "follow the link `CSV` on a page that has one";
@@ -111,21 +120,15 @@ fn view<'c>(context: Context<'c>) -> Result<Box<dyn View + 'c>, Problem> {
         Route::Hosts => Box::new(hosts::HostList::new(context)?),
         Route::Host(host) => Box::new(host::HostView::new(context, host)?),
         Route::Key(host, key) => Box::new(key::KeyView::new(context, host, key)?),
-        Route::Catalog(host) => {
-            let fleet = &context.site().fleet;
-            match (fleet.downcast(), fleet.downcast()) {
-                (Some(fleet), _) => boxed(catalog::CatalogView::new(context, fleet, host)?),
-                (_, fleet) => {
-                    let fleet = fleet.expect("each kind but Puppet has a table of layers");
-                    boxed(resources::ResourceList::new(context, fleet, host)?)
-                }
-            }
-        }
+        Route::Catalog(host) => catalog_view(context, context.site().host(host)?)?,
         Route::NewHost => Box::new(new_host_form::NewHostView::new(context)?),
         Route::Keys => Box::new(lists::KeyList::new(context)?),
         Route::Values(key) => Box::new(values::ValueList::new(context, key)?),
         Route::Files => Box::new(lists::FileList::new(context)?),
-        Route::File(path) => Box::new(file::FileView::new(context, path)?),
+        Route::File(path) => match code::CodeView::new(context, path)? {
+            Some(view) => Box::new(view),
+            None => Box::new(file::FileView::new(context, path)?),
+        },
         Route::CompareHosts => Box::new(compare::Comparison::of_hosts(context)?),
         Route::CompareRevisions => Box::new(compare::Comparison::of_revisions(context)?),
         Route::Table => Box::new(table::TableView::new(context)?),
@@ -135,8 +138,19 @@ fn view<'c>(context: Context<'c>) -> Result<Box<dyn View + 'c>, Problem> {
     })
 }
 
-fn boxed<'c>(view: impl View + 'c) -> Box<dyn View + 'c> {
-    Box::new(view)
+fn catalog_view<'c>(context: Context<'c>, host: HostId) -> Result<Box<dyn View + 'c>, Problem> {
+    let fleet = &context.site().fleet;
+    if let Some(puppet) = fleet.downcast() {
+        return Ok(Box::new(catalog::CatalogView::new(context, puppet, host)?));
+    }
+    if fleet.about().has_plans {
+        return Ok(Box::new(planned::PlanView::new(context, host)?));
+    }
+    if let Some(files) = fleet.written_files(host) {
+        return Ok(Box::new(written::WrittenFiles::new(context, host, files)?));
+    }
+    let layers = fleet.downcast().expect("each kind but Puppet has a table of layers");
+    Ok(Box::new(resources::ResourceList::new(context, layers, host)?))
 }
 
 impl<'c> Context<'c> {
@@ -152,6 +166,20 @@ impl<'c> Context<'c> {
     /// Links to the table of this page, with the rows of all its pages.
     fn csv_link(self) -> Markup {
         html! { a href={ "/csv" (self.address.clone().with("page", "")) } download { "CSV" } }
+    }
+
+    /// Returns the whole path of a page, for JSON. The links of a page get their start later.
+    fn path_of_page(self, page: impl Display) -> Value {
+        Value::string(format!("{}{}{page}", self.edition.root, self.edition.prefix()))
+    }
+
+    /// Lists the sites that the API answers for: all of them, unless the address names one.
+    fn answering_sites(self) -> Vec<Edition> {
+        if self.form == Form::Json && self.edition.is_for_all {
+            self.edition.of_each_site().collect()
+        } else {
+            vec![self.edition.clone()]
+        }
     }
 
     fn get(self, name: &str) -> Option<&'c str> {

@@ -1,5 +1,7 @@
 //! The lines of a file that a host gets, each with its origins.
 
+use std::collections::BTreeSet;
+
 use maud::{Markup, html};
 use strata_kind_puppet::catalog::{ExplainedLine, visible_line};
 use strata_site::HostId;
@@ -20,28 +22,41 @@ pub(super) fn row(
     lines: &[ExplainedLine],
     is_open: bool,
 ) -> Markup {
-    let mut file = None;
     html! {
         tr { td colspan="2" { details open[is_open] {
             summary { span.mono { (name) } " " span.soft { (count(lines.len(), "line")) } }
-            div.listing.rendered.mono {
-                @for (at, line) in lines.iter().enumerate().take(MAX_LINES) {
-                    @if let Some(location) = &line.location {
-                        @if file.replace(&location.file) != Some(&location.file) { p.soft { (location.file) } }
+            (listing(site, host, lines))
+        } } }
+    }
+}
+
+pub(super) fn listing(site: &Snapshot, host: HostId, lines: &[ExplainedLine]) -> Markup {
+    let files: BTreeSet<_> =
+        lines.iter().filter_map(|line| Some(&line.location.as_ref()?.file)).collect();
+    let with_page: BTreeSet<_> =
+        files.into_iter().filter(|file| site.has_page_of_file(file)).collect();
+    let mut file = None;
+    html! {
+        div.listing.rendered.mono {
+            @for (at, line) in lines.iter().enumerate().take(MAX_LINES) {
+                @if let Some(location) = &line.location {
+                    @if file.replace(&location.file) != Some(&location.file) { p.soft { (location.file) } }
+                }
+                div {
+                    @match &line.location {
+                        Some(at) if with_page.contains(&at.file) => a.line href=(html::line_address(at)) tabindex="-1" { (at.line) },
+                        at => span.line { @if let Some(at) = at { (at.line) } },
                     }
-                    div {
-                        span.line { @if let Some(location) = &line.location { (location.line) } }
-                        span { (visible_line(&line.text)) }
-                        span.fate {
-                            @for it in line.main_reasons(lines[..at].last()).into_iter().take(MAX_REASONS) {
-                                span { (reason(site, host, it)) }
-                            }
+                    span { (visible_line(&line.text)) }
+                    span.fate {
+                        @for it in line.main_reasons(lines[..at].last()).into_iter().take(MAX_REASONS) {
+                            span { (reason(site, host, it)) }
                         }
                     }
                 }
-                @if lines.len() > MAX_LINES { p.soft { "… and " (count(lines.len() - MAX_LINES, "more line")) } }
             }
-        } } }
+            @if lines.len() > MAX_LINES { p.soft { "… and " (count(lines.len() - MAX_LINES, "more line")) } }
+        }
     }
 }
 

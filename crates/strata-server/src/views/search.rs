@@ -3,20 +3,21 @@
 //! For `db port`, each word is also tried as a host, with the others as a key. That finds the key
 //! `port` of the host `db1`.
 
-use maud::{Markup, PreEscaped, html};
-use strata_site::HostId;
-use strata_site::records::{list, record};
-use strata_site::search::{FoundValue, Rank};
+use std::borrow::Cow;
+
+use maud::{Markup, html};
+use strata_site::records::{self, Field, list, record};
+use strata_site::search::{FoundValue, Rank, ValueReach, find_keys, find_readers};
+use strata_site::{HostId, Location, State};
 use strata_value::Value;
 
 use super::{Context, View, Words};
-use crate::Route;
 use crate::html::{self, Page, count};
 use crate::limits::PAGE_ITEMS;
 use crate::new_host::{self, is_description};
 use crate::problem::Problem;
-use crate::response::links_below;
 use crate::snapshot::Snapshot;
+use crate::{Address, Route};
 
 /// The matches of each kind, unless `limit` says otherwise.
 const MATCHES: usize = 20;
@@ -25,22 +26,38 @@ const HOSTS: usize = 3;
 /// Each word is tried as a host.
 const MAX_WORDS: usize = 6;
 
-const ABOUT: &str = "Type parts of a name or a value. A host and a key together, such as `web01 port`, \
+const ABOUT: &str = "Type parts of a name or a value. A host and a path together, such as `web01 port`, \
     lead to that host's value. Facts, such as `role=web`, lead to a new host.";
 
 pub(super) struct Search<'c> {
     context: Context<'c>,
+    /// For its own site, and then for each other one.
+    found: Vec<Found>,
+}
+
+/// The matches of one site, ready to be shown. It has only the fields for a page, or only those for the API.
+#[derive(Default)]
+struct Found {
+    title: String,
+    html: Option<Markup>,
+    records: Vec<Value>,
+    readers: Vec<Value>,
+}
+
+/// What one site has.
+struct SiteMatches<'c> {
+    context: Context<'c>,
     matches: Vec<Match<'c>>,
     /// A page does not keep the names waiting for these.
     values: Result<FoundValues, Problem>,
-    /// The same search in each other site, with the start of a link to that.
-    others: Vec<(&'c str, Self)>,
+    /// The lines that read the best keys.
+    readers: Vec<(String, Location)>,
 }
 
 #[derive(Default)]
 struct FoundValues {
     total: usize,
-    shown: Vec<FoundValue>,
+    shown: Vec<(FoundValue, ValueReach)>,
     unread_files: usize,
     unresolved_keys: usize,
 }
@@ -48,7 +65,7 @@ struct FoundValues {
 struct Match<'c> {
     rank: Rank,
     kind: Kind,
-    name: &'c str,
+    name: Cow<'c, str>,
     /// For a key, the host whose value the link leads to.
     host: Option<&'c str>,
 }
@@ -78,11 +95,20 @@ impl Kind {
 
 impl<'c> Search<'c> {
     pub(super) fn new(context: Context<'c>) -> Result<Self, Problem> {
-        Self::among(context, context.get("host").map(|name| context.site().host(name)).transpose()?)
+        let host = context.get("host").map(|name| context.site().host(name)).transpose()?;
+        let mut found = vec![SiteMatches::new(context, host)?.into_found()];
+        for edition in context.edition.of_other_sites().filter(|other| other.error.is_none()) {
+            found.push(
+                SiteMatches::new(Context { edition: &edition, ..context }, None)?.into_found(),
+            );
+        }
+        Ok(Self { context, found })
     }
+}
 
+impl<'c> SiteMatches<'c> {
     /// Looks among the keys of `host` first.
-    fn among(context: Context<'c>, host: Option<HostId>) -> Result<Self, Problem> {
+    fn new(context: Context<'c>, host: Option<HostId>) -> Result<Self, Problem> {
         let site = context.site();
         let words = context.words();
         let text = context.get("q").unwrap_or_default();
@@ -91,19 +117,33 @@ impl<'c> Search<'c> {
         let is_wanted = |kind: Kind| only.is_none_or(|only| only == kind.name());
 
         let mut matches = Vec::new();
+        let mut readers = Vec::new();
         if is_wanted(Kind::Key) {
             if let Some(host) = host {
                 matches.extend(keys_of(site, host, &words, limit));
             }
-            matches.extend(keys_of_named_hosts(site, &words, limit));
+            matches.extend(values_of_named_hosts(context, text, limit)?);
+            let keys = find_keys(&*site.fleet, &words);
+            if !words.all().is_empty() {
+                let names: Vec<_> = keys.iter().map(|(_, name)| *name).collect();
+                let found = find_readers(&*site.fleet, &words, &names).into_iter().take(limit);
+                readers.extend(found.map(|(key, location)| (key.to_owned(), location)));
+            }
             // A key that leads to a host's value need not be listed again.
-            let mut keys = best(Kind::Key, all(&site.keys), &words, limit);
-            keys.retain(|key| matches.iter().all(|known| known.name != key.name));
-            matches.extend(keys);
+            for (rank, name) in keys.into_iter().take(limit) {
+                if matches.iter().all(|known| known.name != name) {
+                    matches.push(Match { rank, kind: Kind::Key, name: name.into(), host: None });
+                }
+            }
             // A path has a page too, and so has a parameter that no data sets.
             let is_path = || site.key(text).is_some_and(|key| site.fleet.has_value(&key));
             if !site.has_key(text) && (site.fleet.parameter(0, text).is_some() || is_path()) {
-                matches.push(Match { rank: Rank::Whole, kind: Kind::Key, name: text, host: None });
+                matches.push(Match {
+                    rank: Rank::Whole,
+                    kind: Kind::Key,
+                    name: text.into(),
+                    host: None,
+                });
             }
         }
         if is_wanted(Kind::Host) {
@@ -120,30 +160,29 @@ impl<'c> Search<'c> {
             && new_host::parse(text).is_ok()
             && site.find_host(text).is_none()
         {
-            matches.push(Match { rank: Rank::Inside, kind: Kind::NewHost, name: text, host: None });
+            matches.push(Match {
+                rank: Rank::Inside,
+                kind: Kind::NewHost,
+                name: text.into(),
+                host: None,
+            });
         }
         let values = if is_wanted(Kind::Value) {
             FoundValues::new(context, &words, limit)
         } else {
             Ok(FoundValues::default())
         };
-        let mut others = Vec::new();
-        for (at, (start, edition)) in context.edition.all.iter().enumerate() {
-            if at != context.edition.position {
-                others.push((start.as_str(), Self::among(Context { edition, ..context }, None)?));
-            }
-        }
         // A program gets one answer.
         match values {
             Err(problem) if context.is_api() => Err(problem),
-            values => Ok(Self { context, matches, values, others }),
+            values => Ok(Self { context, matches, values, readers }),
         }
     }
 }
 
 impl Match<'_> {
     fn route(&self) -> Route {
-        let name = self.name.to_owned();
+        let name = self.name.to_string();
         match (self.kind, self.host) {
             (Kind::Host | Kind::NewHost, _) => Route::Host(name),
             (Kind::File, _) => Route::File(name),
@@ -153,9 +192,27 @@ impl Match<'_> {
     }
 }
 
-impl Search<'_> {
+impl SiteMatches<'_> {
+    fn into_found(self) -> Found {
+        if self.context.is_api() {
+            let reader = |(key, location): &(String, Location)| {
+                record([("key", Value::string(key)), ("location", records::location(location))])
+            };
+            let readers = self.readers.iter().map(reader).collect();
+            return Found { records: self.records(), readers, ..Found::default() };
+        }
+        let html = if self.is_empty() {
+            None
+        } else {
+            Some(html::in_site(self.context.edition, &self.html()))
+        };
+        Found { title: self.context.site().title(), html, ..Found::default() }
+    }
+
     fn is_empty(&self) -> bool {
-        self.matches.is_empty() && self.values.as_ref().is_ok_and(|values| values.total == 0)
+        self.matches.is_empty()
+            && self.readers.is_empty()
+            && self.values.as_ref().is_ok_and(|values| values.total == 0)
     }
 
     fn html(&self) -> Markup {
@@ -164,7 +221,7 @@ impl Search<'_> {
                 table.list { tbody {
                     @for it in &self.matches {
                         tr {
-                            td { a.mono data-row href=(it.route()) { (html::wrapping(it.name)) } }
+                            td { a.mono data-row href=(it.route()) { (html::wrapping(&it.name)) } }
                             td.soft { (it.kind.name().replace('-', " ")) @if let Some(host) = it.host { " on " (host) } }
                         }
                     }
@@ -174,55 +231,73 @@ impl Search<'_> {
                 Ok(values) => (values.html(self.context)),
                 Err(problem) => (html::problem(problem)),
             }
+            @if !self.readers.is_empty() {
+                h2 { "Read in" }
+                table.list { tbody { @for (key, location) in &self.readers {
+                    tr { td { code { (key) } } td { (html::location(Some(self.context.site()), location, true)) } }
+                } } }
+            }
         }
     }
 
-    fn records(&self, start: &str) -> Vec<Value> {
-        let fields = |kind: Kind, name: &str, host: Option<&str>, page: String| {
+    fn records(&self) -> Vec<Value> {
+        let fields = |kind: Kind, name: &str, host: Option<&str>, page: String| -> Vec<Field> {
             vec![
                 ("kind", Value::string(kind.name())),
                 ("name", Value::string(name)),
                 ("host", host.map_or(Value::NULL, Value::string)),
-                ("page", Value::string(format!("{start}{page}"))),
+                ("page", self.context.path_of_page(page)),
             ]
         };
-        let names =
-            self.matches.iter().map(|it| fields(it.kind, it.name, it.host, it.route().to_string()));
-        let values = self.values.iter().flat_map(|it| &it.shown).map(|it| {
-            [fields(Kind::Value, &it.path, None, html::line_address(&it.location)), it.fields()]
-                .concat()
-        });
-        names.chain(values).map(record).collect()
+        let mut all = Vec::new();
+        for found in &self.matches {
+            all.push(record(fields(
+                found.kind,
+                &found.name,
+                found.host,
+                found.route().to_string(),
+            )));
+        }
+        for (found, reach) in self.values.iter().flat_map(|values| &values.shown) {
+            let mut own =
+                fields(Kind::Value, &found.path, None, html::line_address(&found.location));
+            own.extend(found.fields().into_iter().chain(reach.fields()));
+            all.push(record(own));
+        }
+        all
     }
 }
 
 impl View for Search<'_> {
     fn page(&self) -> Page {
-        let others: Vec<_> = self.others.iter().filter(|(_, it)| !it.is_empty()).collect();
+        let is_empty = self.found.iter().all(|found| found.html.is_none());
         let main = html! {
             h1 { "Search" }
             p.sub { (html::prose(ABOUT)) }
             (html::filter(self.context.address, &[("q", "A key, value, host or file")]))
-            @if self.is_empty() && others.is_empty() && self.context.get("q").is_some() {
+            @if is_empty && self.context.get("q").is_some() {
                 p.empty { "No key, value, host or file matches. Secrets, facts and code are not searched." }
             }
-            (self.html())
-            @for (start, other) in others {
-                h2 { "In " (other.context.site().title()) }
-                (PreEscaped(links_below(&other.html().into_string(), start)))
+            @for (position, found) in self.found.iter().enumerate() {
+                @if let Some(matches) = &found.html {
+                    @if position > 0 { h2.group { "In " (found.title) } }
+                    (matches)
+                }
             }
         };
         Page::new("Search", main)
     }
 
     fn json(&self) -> Value {
-        let mut fields = vec![("matches", list(self.records("")))];
-        if !self.others.is_empty() {
+        let (own, others) = self.found.split_first().expect("it has searched its own site");
+        let mut fields = vec![("matches", list(own.records.clone()))];
+        if !others.is_empty() {
             fields.push((
                 "in_other_sites",
-                list(self.others.iter().flat_map(|(start, it)| it.records(start))),
+                list(others.iter().flat_map(|found| found.records.clone())),
             ));
         }
+        fields.push(("readers", list(self.found.iter().flat_map(|found| found.readers.clone()))));
         record(fields)
     }
 }
@@ -233,7 +308,9 @@ impl FoundValues {
             return Ok(Self::default());
         }
         let index = context.site().values()?;
-        let (total, shown) = index.find(words, limit);
+        let (total, found) = index.find(words, limit);
+        let reaches = ValueReach::of_all(&*context.site().fleet, &found);
+        let shown = found.into_iter().zip(reaches).collect();
         let unread_files = index.unread_files().len();
         Ok(Self { total, shown, unread_files, unresolved_keys: index.unresolved_keys().len() })
     }
@@ -247,14 +324,14 @@ impl FoundValues {
             @if self.total > 0 {
                 h2 { (count(self.total, "value")) }
                 table.stacked.keys { tbody {
-                    @for found @ FoundValue { key, printed_path: path, location, .. } in &self.shown {
+                    @for (found @ FoundValue { key, printed_path: path, location, .. }, reach) in &self.shown {
                         tr {
                             td {
                                 // No host may read the file.
-                                @if site.has_key(key) { a.mono data-row href=(Route::Values(path.clone())) { (html::wrapping(path)) } }
+                                @if site.has_key(key) { a.mono data-row href=(who_gets(found)) { (html::wrapping(path)) } }
                                 @else { code { (html::wrapping(path)) } }
                             }
-                            td { @if let Some(value) = found.excerpt(&words) { (html::brief(&value)) } }
+                            td { @if let Some(value) = found.excerpt(&words) { (html::brief(&value)) } p.soft { (reach.in_words(site.noun())) } }
                             td { (html::location(Some(site), location, false)) }
                         }
                     }
@@ -273,25 +350,85 @@ fn keys_of<'s>(site: &'s Snapshot, host: HostId, words: &Words, limit: usize) ->
     found.map(|it| Match { host: Some(site.name(host)), ..it }).collect()
 }
 
-fn keys_of_named_hosts<'s>(site: &'s Snapshot, words: &Words, limit: usize) -> Vec<Match<'s>> {
-    if !(2..=MAX_WORDS).contains(&words.all().len()) {
-        return Vec::new();
+/// A merge may move a member of a list, so its position in one file would lead to another one.
+fn who_gets(found: &FoundValue) -> Address {
+    match (&found.list_path, found.literal()) {
+        (Some(list), Some(text)) => Route::Hosts.with("key", list).with("has", text),
+        (Some(list), None) => Route::Values(list.clone()).into(),
+        (None, _) => Route::Values(found.printed_path.clone()).into(),
     }
+}
+
+/// Tries each word of a `text` as a host, and the others as one of its keys or paths.
+fn values_of_named_hosts<'c>(
+    context: Context<'c>,
+    text: &str,
+    limit: usize,
+) -> Result<Vec<Match<'c>>, Problem> {
+    let site = context.site();
+    let words: Vec<_> = text.split_whitespace().collect();
     let mut matches = Vec::new();
-    for at in 0..words.all().len() {
-        let mut others = words.all().to_vec();
-        let host_word = Words::new(&others.remove(at));
+    if !(2..=MAX_WORDS).contains(&words.len()) {
+        return Ok(matches);
+    }
+    for at in 0..words.len() {
+        let mut others = words.clone();
+        let hosts = best(Kind::Host, all(&site.host_names), &Words::new(others.remove(at)), HOSTS);
+        if hosts.is_empty() {
+            continue;
+        }
         let key_words = Words::new(&others.join(" "));
-        for host in best(Kind::Host, all(&site.host_names), &host_word, HOSTS) {
-            let Some(id) = site.find_host(host.name) else { continue };
-            for key in keys_of(site, id, &key_words, limit) {
-                matches.push(Match { rank: key.rank.max(host.rank), ..key });
+        let paths = match paths_with(site, &key_words, limit) {
+            // The page shows that the values are pending, and is loaded again.
+            Err(_) if !context.is_api() => Vec::new(),
+            paths => paths?,
+        };
+        for host in hosts {
+            let Some(id) = site.find_host(&host.name) else { continue };
+            let mut found = keys_of(site, id, &key_words, limit);
+            for (rank, path) in &paths {
+                let Some(key) = site.key(path) else { continue };
+                let (state, _) = site.fleet.lookup(id, &key, context.merge(&key)?.as_ref())?;
+                let is_listed =
+                    found.iter().any(|known| site.fleet.path_of_key(&known.name) == *path);
+                if state != State::Missing && !is_listed {
+                    let name = path.clone().into();
+                    found.push(Match {
+                        rank: *rank,
+                        kind: Kind::Key,
+                        name,
+                        host: Some(site.name(id)),
+                    });
+                }
             }
+            matches.extend(
+                found.into_iter().map(|key| Match { rank: key.rank.max(host.rank), ..key }),
+            );
         }
     }
     matches.sort_by_key(|it| it.rank);
     matches.truncate(limit);
-    matches
+    Ok(matches)
+}
+
+/// Lists the text itself as a path, and the paths in the data that have the words.
+fn paths_with(
+    site: &Snapshot,
+    words: &Words,
+    limit: usize,
+) -> Result<Vec<(Rank, String)>, Problem> {
+    let mut paths = vec![(Rank::Whole, words.text().to_owned())];
+    // Many files may have the same path.
+    for found in site.values()?.find(words, PAGE_ITEMS).1 {
+        let is_name = found.value.is_none() && found.list_path.is_none();
+        if is_name
+            && paths.len() < limit
+            && paths.iter().all(|(_, path)| *path != found.printed_path)
+        {
+            paths.push((found.rank, found.printed_path));
+        }
+    }
+    Ok(paths)
 }
 
 fn best<'s>(
@@ -301,7 +438,7 @@ fn best<'s>(
     limit: usize,
 ) -> Vec<Match<'s>> {
     let found = words.best(names).into_iter().take(limit);
-    found.map(|(rank, name)| Match { rank, kind, name, host: None }).collect()
+    found.map(|(rank, name)| Match { rank, kind, name: name.into(), host: None }).collect()
 }
 
 fn all(names: &[String]) -> impl Iterator<Item = &str> {

@@ -25,6 +25,8 @@ const NAMED: usize = 3;
 /// Some hosts, and the page that lists them.
 pub(super) struct HostSet<'h> {
     pub hosts: &'h [HostId],
+    /// The names of all hosts of the site, or of a diff. A diff may have some that the site lacks.
+    pub names: &'h [String],
     pub list: Address,
 }
 
@@ -33,7 +35,7 @@ impl HostSet<'_> {
     pub(super) fn link(&self, site: &Snapshot, route: impl Fn(String) -> Address) -> Markup {
         html! {
             @if let [host] = self.hosts {
-                a data-row href=(route(site.name(*host).to_owned())) { (site.name(*host)) }
+                (host_link(site, &self.names[*host as usize], route, true))
             } @else {
                 a data-row href=(self.list) { (count(self.hosts.len(), site.noun())) }
             }
@@ -45,19 +47,37 @@ impl HostSet<'_> {
         html! {
             @if self.hosts.len() > 1 {
                 span.examples {
-                    @for host in self.hosts.iter().take(NAMED) {
-                        a href=(route(site.name(*host).to_owned())) { (site.name(*host)) } " "
-                    }
+                    @for name in self.all_names().take(NAMED) { (host_link(site, name, &route, false)) " " }
                     @if self.hosts.len() > NAMED { "…" }
                 }
             }
         }
     }
 
-    pub(super) fn record(&self, site: &Snapshot) -> Value {
-        let first = self.hosts.iter().take(NAMED).map(|host| Value::string(site.name(*host)));
-        let all = Value::string(format!("/api{}", self.list));
+    pub(super) fn record(&self, context: Context<'_>) -> Value {
+        let first = self.all_names().take(NAMED).map(Value::string);
+        let all = context.path_of_page(format_args!("/api{}", self.list));
         record([("count", number(self.hosts.len())), ("first", list(first)), ("all", all)])
+    }
+
+    pub(super) fn all_names(&self) -> impl Iterator<Item = &str> {
+        self.hosts.iter().map(|host| self.names[*host as usize].as_str())
+    }
+}
+
+/// Only a host of the working tree has a page.
+fn host_link(
+    site: &Snapshot,
+    name: &str,
+    route: impl Fn(String) -> Address,
+    is_row: bool,
+) -> Markup {
+    html! {
+        @if site.find_host(name).is_some() {
+            a data-row[is_row] href=(route(name.to_owned())) { (name) }
+        } @else {
+            span.gone { (name) }
+        }
     }
 }
 

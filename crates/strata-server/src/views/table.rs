@@ -3,6 +3,8 @@
 use std::sync::Arc;
 
 use maud::{Markup, html};
+use strata_site::layers::Doubt;
+use strata_site::model::spreadsheet::Cell;
 use strata_site::records::{list, number, record};
 use strata_site::table::{HostFamilies, TableCell, TableRow, ValueTable};
 use strata_site::{HostId, State};
@@ -144,9 +146,14 @@ impl<'c> TableView<'c> {
         let title = cell.locations.first().map(ToString::to_string);
         html! {
             a.inherited[cell.is_inherited] href=(address) title=[title] {
-                (html::state(&cell.state))
-                @if cell.is_inherited { "*" }
-                @if !cell.depends_on.is_empty() { "?" }
+                @if cell.depends_on.contains(Doubt::OF_SCOPE) {
+                    span.warning { "differs by play or role" }
+                } @else {
+                    @if cell.is_in_doubt { span.warning { "unknown" } " " }
+                    (html::brief_among(&cell.state, row.cells.iter().take(MAX_COLUMNS).map(|other| &other.state)))
+                    @if cell.is_inherited { "*" }
+                    @if may_differ(cell) { "?" }
+                }
             }
         }
     }
@@ -159,26 +166,31 @@ impl<'c> TableView<'c> {
         self.context.address.carry(Route::Values(row.path.clone()), &["node", "where", "merge"])
     }
 
-    fn hosts_of<'r>(&self, row: &TableRow, cell: &'r TableCell) -> HostSet<'r> {
+    fn hosts_of<'r>(&'r self, row: &TableRow, cell: &'r TableCell) -> HostSet<'r> {
         let like = self.context.site().name(cell.hosts[0]);
         let list = self.context.address.carry(Route::Hosts, &["node", "where", "merge"]);
-        HostSet { hosts: &cell.hosts, list: list.with("key", &row.path).with("like", like) }
+        HostSet {
+            hosts: &cell.hosts,
+            names: &self.context.site().host_names,
+            list: list.with("key", &row.path).with("like", like),
+        }
     }
 
     /// Explains the signs, and names the hosts that no table has.
     fn footnotes(&self) -> Markup {
         let cells = || self.rows().flat_map(|row| &row.cells);
-        let left_out = [
-            ("Without a similar one: ", &self.families.alone),
-            ("Failing: ", &self.families.failing),
-        ];
         html! {
             @if cells().any(|cell| cell.is_inherited) { p.more.soft { "* inherited from a base, a default or a shared file" } }
-            @if cells().any(|cell| !cell.depends_on.is_empty()) { p.more.soft { "? may differ by unknown input, such as facts" } }
-            @for (reason, hosts) in left_out {
-                @if !hosts.is_empty() { div.more.soft { (reason) (self.host_names(hosts)) } }
-            }
+            @if cells().any(may_differ) { p.more.soft { "? may differ by unknown input, such as facts" } }
+            @for (reason, hosts) in self.left_out() { div.more.soft { (reason) ": " (self.host_names(hosts)) } }
         }
+    }
+
+    /// Lists the hosts that no table has, by the reason.
+    fn left_out(&self) -> impl Iterator<Item = (&str, &Vec<HostId>)> {
+        let all =
+            [("Without a similar one", &self.families.alone), ("Failing", &self.families.failing)];
+        all.into_iter().filter(|(_, hosts)| !hosts.is_empty())
     }
 }
 
@@ -212,7 +224,7 @@ impl View for TableView<'_> {
         let mut rows = Vec::new();
         for row in self.rows() {
             let value = |cell: &TableCell| {
-                let hosts = self.hosts_of(row, cell).record(site);
+                let hosts = self.hosts_of(row, cell).record(self.context);
                 record(cell.fields().into_iter().chain([("hosts", hosts)]))
             };
             rows.push(record([
@@ -242,8 +254,21 @@ impl View for TableView<'_> {
         let mut text = Vec::new();
         ValueTable::write_csv(&[(&self.table, &names)], |row| words.matches(&row.path), &mut text)
             .ok()?;
-        Some(Table::of_csv("table", &text))
+        let mut table = Table::of_csv("table", &text);
+        // The command says this on standard error.
+        for (reason, hosts) in self.left_out() {
+            let hosts: Vec<_> = hosts.iter().map(|host| names[*host as usize]).collect();
+            let mut row = vec![Cell::from(format!("{reason}: {}", hosts.join(", ")).as_str())];
+            row.resize(1 + self.table.columns.len(), Cell::default());
+            table.push(row);
+        }
+        Some(table)
     }
+}
+
+/// Whether a sample stands for hosts that may get another value.
+fn may_differ(cell: &TableCell) -> bool {
+    !cell.depends_on.is_empty() && !cell.is_in_doubt
 }
 
 pub(super) fn form(context: Context<'_>) -> Page {

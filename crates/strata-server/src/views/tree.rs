@@ -2,17 +2,22 @@
 //!
 //! A map with a single entry shares its line, so `db: {host: x}` is the one line `db.host`.
 
+use std::collections::BTreeSet;
 use std::ops::Range;
 
 use maud::{Markup, html};
 use strata_hiera::LookupKey;
+use strata_site::layers::Doubt;
+use strata_site::model::spreadsheet::Cell;
 use strata_site::paths::parts_of;
 use strata_site::search::Words;
 use strata_site::{HostId, State};
 use strata_value::Value;
 
 use super::Context;
+use super::doubts::Doubts;
 use crate::Route;
+use crate::csv::Table;
 use crate::html::{self, count};
 use crate::problem::Problem;
 
@@ -36,6 +41,8 @@ struct TreeLine<'c> {
     depth: usize,
     /// `None` if the line only names the lines below it.
     leaf: Option<State>,
+    /// Whether its root key has doubts.
+    is_doubted: bool,
 }
 
 impl<'c> ValueTree<'c> {
@@ -44,12 +51,22 @@ impl<'c> ValueTree<'c> {
         let words = context.words();
         let mut tree = Self { lines: Vec::new(), leaf_count: 0, found_count: 0 };
         for key in fleet.keys_of(host) {
-            let (state, _) = fleet.lookup(host, key, context.merge(key)?.as_ref())?;
+            let merge = context.merge(key)?;
+            let (state, _) = fleet.lookup(host, key, merge.as_ref())?;
             let path = fleet.path_of_key(key.as_str());
-            let line = TreeLine { key, path, parent_length: 0, depth: 0, leaf: None };
+            // For a sample, only the lines of a page are asked.
+            let causes = if fleet.has_samples() {
+                BTreeSet::new()
+            } else {
+                fleet.depends_on(host, key, None)
+            };
+            let is_doubted = !causes.is_empty();
+            let line = TreeLine { key, path, parent_length: 0, depth: 0, leaf: None, is_doubted };
             match state.value() {
-                Some(value) => tree.add_value(line, value, &words),
-                None => tree.add_leaf(line, state, &words),
+                Some(value) if !causes.contains(Doubt::OF_SCOPE) => {
+                    tree.add_value(line, value, &words);
+                }
+                _ => tree.add_leaf(line, state, &words),
             }
         }
         Ok(tree)
@@ -73,14 +90,20 @@ impl<'c> ValueTree<'c> {
             }
             _ => {}
         }
-        let TreeLine { key, depth, .. } = line;
+        let TreeLine { key, depth, is_doubted, .. } = line;
         let outer = line.path.clone();
         self.lines.push(line);
         let line_count = self.lines.len();
         for (name, part) in parts {
             let path = name.after(&outer);
-            let inner =
-                TreeLine { key, path, parent_length: outer.len(), depth: depth + 1, leaf: None };
+            let inner = TreeLine {
+                key,
+                path,
+                parent_length: outer.len(),
+                depth: depth + 1,
+                leaf: None,
+                is_doubted,
+            };
             self.add_value(inner, part, words);
         }
         if self.lines.len() == line_count {
@@ -93,6 +116,16 @@ impl<'c> ValueTree<'c> {
         if words.matches(&line.path) {
             self.found_count += 1;
             self.lines.push(TreeLine { leaf: Some(state), ..line });
+        }
+    }
+
+    /// Adds a row for each leaf.
+    pub(super) fn add_rows(&self, context: Context<'_>, host: HostId, table: &mut Table) {
+        for line in &self.lines {
+            let Some(state) = &line.leaf else { continue };
+            let [value, remark] = line.doubts(context, host).cells(state);
+            let locations = state.locations(context.site().fleet.sources(host));
+            table.push([line.path.as_str().into(), value, Cell::joined(locations), remark]);
         }
     }
 
@@ -130,12 +163,31 @@ impl<'c> ValueTree<'c> {
 
 impl TreeLine<'_> {
     fn value_html(&self, context: Context<'_>, host: HostId) -> Markup {
-        html! {
-            @if let Some(state) = &self.leaf { (html::state(state)) }
-            @if self.depth == 0 {
-                @let merge = context.merge(self.key).unwrap_or_default();
-                (html::depends_on(&context.site().depends_on(host, self.key, merge.as_ref())))
-            }
+        let site = context.site();
+        // A sample has the same doubts for all parts of a key.
+        let is_repeated = site.fleet.has_samples() && self.depth > 0;
+        let doubts = if is_repeated { Doubts::default() } else { self.doubts(context, host) };
+        match &self.leaf {
+            Some(state) => doubts.html(site, state, &html::state(state)),
+            None => doubts.html(site, &State::Missing, &html! {}),
+        }
+    }
+
+    fn doubts(&self, context: Context<'_>, host: HostId) -> Doubts {
+        let site = context.site();
+        if site.fleet.has_samples() {
+            let merge = context.merge(self.key).unwrap_or_default();
+            return Doubts::in_list(
+                site,
+                host,
+                self.key,
+                site.depends_on(host, self.key, merge.as_ref()),
+            );
+        }
+        let is_asked = self.is_doubted && self.leaf.is_some();
+        match if is_asked { site.key(&self.path) } else { None } {
+            Some(key) => Doubts::in_list(site, host, &key, site.depends_on(host, &key, None)),
+            None => Doubts::default(),
         }
     }
 

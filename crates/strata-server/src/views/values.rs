@@ -5,11 +5,13 @@ use std::collections::HashMap;
 use std::sync::Arc;
 
 use maud::{Markup, html};
+use strata_hiera::LookupKey;
 use strata_site::model::spreadsheet::Cell;
 use strata_site::records::{self, list, number, record};
 use strata_site::{Call, HostId, Parameter, Row, State};
 use strata_value::Value;
 
+use super::doubts::Doubts;
 use super::paging::Paging;
 use super::selection::{FILTERS, HostSet, by_name_and_facts, filter};
 use super::{Context, View, history, parameter};
@@ -22,7 +24,8 @@ const ROWS: usize = 50;
 
 pub(super) struct ValueList<'c> {
     context: Context<'c>,
-    key: &'c str,
+    name: &'c str,
+    key: LookupKey,
     root: String,
     hosts: usize,
     merging_call: Option<Call>,
@@ -44,16 +47,18 @@ impl<'c> ValueList<'c> {
         if !site.has_key(&root)
             && parameter.is_none()
             && rows.iter().any(|row| row.state == State::Missing)
+            && rows.iter().all(|row| row.state != State::Unknown)
         {
             return Err(site.no_key(name, Route::Values));
         }
         let paging = Paging::new(context, rows.len(), ROWS)?;
         Ok(Self {
             context,
-            key: name,
+            name,
             root,
             hosts: total,
             merging_call: site.merging_call(&key),
+            key,
             parameter,
             rows,
             paging,
@@ -75,13 +80,16 @@ impl View for ValueList<'_> {
             (history::link(context.site(), &self.root, None)) " · " (context.csv_link())
         };
         // The other rows show how they differ from the most common value.
-        let first = rows.iter().map(|row| &row.state).find(|state| state.value().is_some());
+        let has_samples = context.site().fleet.has_samples();
+        let is_known =
+            |row: &&Row| row.state.value().is_some() && (has_samples || row.depends_on.is_empty());
+        let first = rows.iter().find(is_known).map(|row| &row.state);
         let findings = context.findings().filter(|it| it.key.as_ref() == Some(&self.root));
-        let page = form(context, self.key, &summary);
+        let page = form(context, self.name, &summary);
         let main = html! {
             (page.main)
             @if self.parameter.is_some() { dl.about.above { (parameter::terms(context.site(), self.parameter.as_ref())) } }
-            (table(context, self.key, rows.iter(), first.unwrap_or(&State::Missing), None, self.hosts))
+            (table(context, &self.key, rows.iter(), first.unwrap_or(&State::Missing), None, self.hosts))
             (self.paging.links(context.address))
             (super::findings::excerpt(context.site(), findings, &Route::Findings.with("key", &self.root)))
         };
@@ -90,8 +98,8 @@ impl View for ValueList<'_> {
 
     fn json(&self) -> Value {
         let rows = self.rows[self.paging.range()].iter();
-        let values = list(rows.map(|row| row_record(self.context, self.key, row)));
-        let fields = [("key", Value::string(self.key)), ("hosts", number(self.hosts))].into_iter();
+        let values = list(rows.map(|row| row_record(self.context, &self.key, row)));
+        let fields = [("key", Value::string(self.name)), ("hosts", number(self.hosts))].into_iter();
         let rest =
             [("values", values), ("parameter", parameter::record_of(self.parameter.as_ref()))];
         record(fields.chain(self.paging.fields()).chain(rest))
@@ -100,13 +108,14 @@ impl View for ValueList<'_> {
     fn table(&self) -> Option<Table> {
         let mut table = Table::new("values", ["host", "value", "from", "may differ by"]);
         for row in self.rows.iter() {
+            let [value, remark] = doubts_of(self.context, &self.key, row).cells(&row.state);
             for host in &row.hosts {
                 let name = self.context.site().name(*host);
                 table.push([
                     name.into(),
-                    (&row.state).into(),
+                    value.clone(),
                     Cell::joined(&row.locations),
-                    Cell::joined(&row.depends_on),
+                    remark.clone(),
                 ]);
             }
         }
@@ -125,7 +134,8 @@ pub(super) fn form(context: Context<'_>, key: &str, summary: &Markup) -> Page {
 
 /// Samples have further rows for a value, by the variables that put it in doubt. A page joins those.
 pub(super) fn listed_once(context: Context<'_>, rows: Arc<[Row]>) -> Arc<[Row]> {
-    if context.is_api() || rows.iter().all(|row| row.depends_on.is_empty()) {
+    let has_samples = context.site().fleet.has_samples();
+    if context.is_api() || !has_samples || rows.iter().all(|row| row.depends_on.is_empty()) {
         return rows;
     }
     let mut positions = HashMap::new();
@@ -170,14 +180,15 @@ pub(super) fn summary(rows: &[Row], noun: &str) -> String {
 /// Shows maps and lists by their difference from `base`. The row of the host `own` stands out.
 pub(super) fn table<'r>(
     context: Context<'_>,
-    key: &str,
+    key: &LookupKey,
     rows: impl Iterator<Item = &'r Row>,
     base: &State,
     own: Option<HostId>,
     total: usize,
 ) -> Markup {
     let site = context.site();
-    let page_of = |host| context.address.carry(Route::Key(host, key.to_owned()), &["merge"]);
+    let page_of =
+        |host| context.address.carry(Route::Key(host, key.as_str().to_owned()), &["merge"]);
     html! {
         table.stacked.values { tbody {
             @for row in rows {
@@ -186,13 +197,16 @@ pub(super) fn table<'r>(
                 tr {
                     td { (html::bar(row.hosts.len(), total, is_own || own.is_none())) }
                     td {
-                        @match (html::edits(base, &row.state), row.state.value()) {
-                            (Some(edits), _) => (edits),
-                            (None, Some(it)) if is_own && it.depth() > 0 => span.soft { "the value above" },
-                            (None, Some(value)) => (html::folded(value)),
-                            (None, None) => (html::state(&row.state)),
-                        }
-                        (html::depends_on(&row.depends_on))
+                        @let doubts = doubts_of(context, key, row);
+                        @let edits = if doubts.is_unknown() { None } else { html::edits(base, &row.state) };
+                        (doubts.html(site, &row.state, &html! {
+                            @match (edits, row.state.value()) {
+                                (Some(edits), _) => (edits),
+                                (None, Some(it)) if is_own && it.depth() > 0 => span.soft { "the value above" },
+                                (None, Some(value)) => (html::folded(value)),
+                                (None, None) => (html::state(&row.state)),
+                            }
+                        }))
                         @let error = row.state.error().and_then(|error| error.location.as_ref());
                         @if !is_own { (html::locations(Some(site), row.locations.iter().chain(error))) }
                     }
@@ -211,22 +225,22 @@ pub(super) fn table<'r>(
     }
 }
 
-pub(super) fn row_record(context: Context<'_>, key: &str, row: &Row) -> Value {
-    let hosts = hosts_of(context, key, row).record(context.site());
-    let fields = [("locations", records::locations(&row.locations)), ("hosts", hosts)];
-    record(
-        records::state(&row.state)
-            .into_iter()
-            .chain(fields)
-            .chain(records::depends_on(&row.depends_on)),
-    )
+pub(super) fn row_record(context: Context<'_>, key: &LookupKey, row: &Row) -> Value {
+    let mut fields = doubts_of(context, key, row).fields(context.site(), &row.state);
+    fields.push(("locations", records::locations(&row.locations)));
+    fields.push(("hosts", hosts_of(context, key, row).record(context)));
+    record(fields)
+}
+
+/// The first host of a row stands for all of them.
+fn doubts_of(context: Context<'_>, key: &LookupKey, row: &Row) -> Doubts {
+    Doubts::of(context.site(), row.hosts[0], key, row.depends_on.clone())
 }
 
 /// A value does not fit into an address, so the list names it by one of its hosts.
-fn hosts_of<'r>(context: Context<'_>, key: &str, row: &'r Row) -> HostSet<'r> {
+fn hosts_of<'r>(context: Context<'r>, key: &LookupKey, row: &'r Row) -> HostSet<'r> {
+    let site = context.site();
     let list = context.address.carry(Route::Hosts, &[&FILTERS[..], &["merge"]].concat());
-    HostSet {
-        hosts: &row.hosts,
-        list: list.with("key", key).with("like", context.site().name(row.hosts[0])),
-    }
+    let list = list.with("key", key.as_str()).with("like", site.name(row.hosts[0]));
+    HostSet { hosts: &row.hosts, names: &site.host_names, list }
 }

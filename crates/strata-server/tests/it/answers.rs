@@ -3,9 +3,10 @@
 use std::collections::BTreeSet;
 
 use serde_json::{Value, json};
-use strata_server::Route;
+use strata_server::{Explorer, Route};
+use strata_workspace::Sites;
 
-use crate::laws::{SITE, checkout, get};
+use crate::laws::{SITE, get, open};
 use crate::{api, explorer};
 
 const FILES: &[(&str, &str)] = &[
@@ -132,14 +133,16 @@ fn a_wrong_name_gets_a_suggestion() {
     assert_eq!(get(&explorer, "/hosts?utm_source=chat").status(), 200);
 }
 
+fn reload(explorer: &Explorer, files: &[(&str, &str)]) {
+    let (site, checkout) = open(files);
+    let changed: BTreeSet<_> = files.iter().map(|(path, _)| path.into()).collect();
+    explorer.update(&Sites::from(site), &changed, |_| Ok(checkout.clone()));
+}
+
 #[test]
 fn a_broken_data_file_is_the_answer_of_its_hosts() {
     let explorer = explorer(FILES);
-    explorer.reload_site(
-        0,
-        &BTreeSet::new(),
-        Ok(checkout(&[FILES, &[("data/roles/web.yaml", "url: [")]].concat())),
-    );
+    reload(&explorer, &[FILES, &[("data/roles/web.yaml", "url: [")]].concat());
     assert_eq!(
         api(&explorer, 200, "/hosts/web1/keys/url")["error"]["location"]["file"],
         "data/roles/web.yaml"
@@ -150,15 +153,11 @@ fn a_broken_data_file_is_the_answer_of_its_hosts() {
 #[test]
 fn a_broken_hierarchy_keeps_the_pages_but_stops_the_api() {
     let explorer = explorer(FILES);
-    explorer.reload_site(
-        0,
-        &BTreeSet::new(),
-        Ok(checkout(&[FILES, &[("hiera.yaml", "version: [")]].concat())),
-    );
+    reload(&explorer, &[FILES, &[("hiera.yaml", "version: [")]].concat());
     let page = get(&explorer, "/hosts/web1/keys/port");
     assert!(page.body().contains("last good state") && page.body().contains("8443"));
     api(&explorer, 503, "/hosts/web1/keys/port");
-    explorer.reload_site(0, &BTreeSet::new(), Ok(checkout(FILES)));
+    reload(&explorer, FILES);
     api(&explorer, 200, "/hosts/web1/keys/port");
 }
 
@@ -271,7 +270,7 @@ fn a_table_is_a_file_for_spreadsheets() {
     let explorer = explorer(&files);
     let rows =
         |target| get(&explorer, target).body().lines().skip(1).collect::<Vec<_>>().join("\n");
-    assert!(rows("/csv/hosts").contains(",'=1+1"), "{}", rows("/csv/hosts"));
+    assert_eq!(rows("/csv/hosts"), r#"db1,production,db1,"""=1+1""""#);
     let expected = r#"mode,"""0755""",data/common.yaml:1,
 port,-1,data/common.yaml:2,"#;
     assert_eq!(rows("/csv/hosts/db1"), expected);

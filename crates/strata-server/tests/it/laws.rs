@@ -150,10 +150,14 @@ const WORDS: [&str; 40] = [
     "İ\0\r\n",
 ];
 
+pub(crate) fn checkout(files: &[(&str, &str)]) -> Checkout {
+    open(files).1
+}
+
 /// Opens a site that has [`HIERA`] unless `files` has its own. Its hosts are the files `facts/HOST`.
 ///
 /// The files are unsaved texts in an empty working directory, so that their paths are short.
-pub(crate) fn checkout(files: &[(&str, &str)]) -> Checkout {
+pub(crate) fn open(files: &[(&str, &str)]) -> (Workspace, Checkout) {
     static EMPTY: LazyLock<()> = LazyLock::new(|| {
         let empty = std::env::temp_dir().join("strata-empty");
         fs::create_dir_all(&empty).unwrap();
@@ -182,7 +186,8 @@ pub(crate) fn checkout(files: &[(&str, &str)]) -> Checkout {
     options.tree.dialect = Some(Dialect::Hiera);
     let mut site = Workspace::open("".as_ref(), options).unwrap();
     site.apply(texts).unwrap();
-    Checkout::of(&site).unwrap()
+    let checkout = Checkout::of(&site).unwrap();
+    (site, checkout)
 }
 
 pub(crate) fn get(explorer: &Explorer, target: &str) -> Response {

@@ -8,7 +8,7 @@ use strata_hiera::{FactSource, Facts, UnknownFact};
 use strata_server::{Access, Explorer};
 use strata_value::{Key, Map, Value};
 
-use crate::{api, checkout};
+use crate::checkout;
 
 /// Facts that panic when they are read.
 struct Buggy;
@@ -28,7 +28,7 @@ impl FactSource for Buggy {
     }
 }
 
-/// It does not show the host `buggy`. But `lint` reads its facts, and so does a new host like it.
+/// It does not show the host `buggy`. But a new host like it reads its facts.
 fn buggy() -> Arc<Explorer> {
     let mut checkout = checkout(&[("facts/web1", "{}"), ("data/common.yaml", "port: 443")]);
     let buggy = Facts::default().with_name("buggy").with_source(Arc::new(Buggy)).unwrap();
@@ -57,9 +57,4 @@ fn a_panic_gives_status_500() {
         );
     }
     assert!(get("/api/hosts/web1/keys/port").contains(r#""value":443"#));
-}
-
-#[test]
-fn a_panic_in_lint_is_a_finding() {
-    assert_eq!(api(&buggy(), 200, "/findings")["findings"][0]["code"], "internal");
 }

@@ -25,12 +25,8 @@ fn mixed(top: &std::path::Path) -> Arc<Explorer> {
 
 fn explorer_of(top: &std::path::Path) -> Arc<Explorer> {
     let settings = load_settings(top, &SourceMap::default()).unwrap();
-    let sites = Sites::find(&settings, &Options::default()).unwrap().selected;
-    Explorer::of_sites(
-        sites.iter().map(|it| Checkout::of(it).unwrap()).collect(),
-        Access::loopback(),
-    )
-    .unwrap()
+    let sites = Sites::find(&settings, &Options::default()).unwrap();
+    Explorer::of_sites(&sites, Access::loopback(), |site| Checkout::of(site)).unwrap()
 }
 
 #[test]
@@ -41,8 +37,30 @@ fn each_site_has_its_pages_and_links_to_the_others() {
 
     let page = get(&explorer, "/sites/settings/");
     assert!(page.body().contains(r#"href="/sites/settings/hosts/live""#), "{}", page.body());
-    assert!(page.body().contains(r#"href="/sites/settings/../../""#));
-    assert_eq!(get(&explorer, "/hosts/live").status(), 404);
+    assert!(page.body().contains(r#"href="/sites/hiera/""#));
+    assert_eq!(get(&explorer, "/sites/hiera/hosts/live").status(), 404);
+    assert_eq!(get(&explorer, "/sites/ansible/").status(), 404);
+}
+
+#[test]
+fn an_address_without_a_site_goes_to_the_one_with_its_host() {
+    let top = tempfile::tempdir().unwrap();
+    let explorer = mixed(top.path());
+    assert_eq!(api(&explorer, 200, "/hosts/live/keys/replicas")["value"], 3);
+    assert_eq!(api(&explorer, 200, "/hosts/web1/keys/motd")["value"], "hello");
+}
+
+#[test]
+fn a_further_site_changes_no_address() {
+    let top = tempfile::tempdir().unwrap();
+    let before = api(&mixed(top.path()), 200, "/sites/settings/hosts");
+    fs::create_dir(top.path().join("app")).unwrap();
+    let site_file = "[[settings]]\nname = 'other'\nfiles = ['app.yaml']";
+    fs::write(top.path().join("app/strata.toml"), site_file).unwrap();
+    fs::write(top.path().join("app/app.yaml"), "port: 80").unwrap();
+    let explorer = explorer_of(top.path());
+    assert_eq!(api(&explorer, 200, "/sites/settings/hosts"), before);
+    assert_eq!(api(&explorer, 200, "/sites/app:settings/hosts")["hosts"][0]["name"], "other");
 }
 
 #[test]
@@ -57,7 +75,7 @@ fn a_search_covers_all_sites() {
 }
 
 #[test]
-fn the_page_of_a_toml_layer_has_its_values_and_no_secret() {
+fn the_page_of_a_toml_layer_has_its_text_and_no_secret() {
     let top = tempfile::tempdir().unwrap();
     let site_file = "[[settings]]\nname = 'live'\nfiles = ['app.toml']";
     let layer = "# was: hunter1\nport = 80\n[db]\nurl = 'postgres://app:hunter2@db/app'\n";
@@ -66,9 +84,10 @@ fn the_page_of_a_toml_layer_has_its_values_and_no_secret() {
     let explorer = explorer_of(top.path());
 
     let expected = serde_json::json!([
-        {"number": 2, "text": "port: 80"},
-        {"number": 3, "text": "db:"},
-        {"number": 3, "text": "  url: \"(sensitive)\""},
+        {"number": 1, "text": "# …"},
+        {"number": 2, "text": "port = 80"},
+        {"number": 3, "text": "[db]"},
+        {"number": 4, "text": "url = (sensitive)"},
     ]);
     // The name is absolute, because the test runs in another directory.
     let path = top.path().join("app.toml").display().to_string();

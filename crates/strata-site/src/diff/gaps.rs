@@ -110,10 +110,6 @@ pub enum Gap {
     UncalledModule,
     /// Stacks with a value that fails on both sides.
     FailingStack,
-    /// Hosts whose facts only one side has, or that the working tree lacks.
-    ///
-    /// Their effect on other hosts is compared.
-    NewHost,
     /// Changed files of a Helm chart that are not the values of an environment.
     Chart,
     /// Values of plain settings that are the same in YAML 1.2, but are written in another way.
@@ -172,7 +168,6 @@ impl Gap {
             Self::Terragrunt => "terragrunt",
             Self::UncalledModule => "uncalled-module",
             Self::FailingStack => "failing-stack",
-            Self::NewHost => "new-host",
             Self::Chart => "chart",
             Self::Spelling => "spelling",
             Self::Hierarchy => "invalid-hierarchy",
@@ -289,10 +284,6 @@ impl Gap {
             Self::FailingStack => (
                 "the values that fail on both sides, in",
                 "`strata diff --module DIR` with their files shows why",
-            ),
-            Self::NewHost => (
-                "the hosts that are new or gone",
-                "`strata catalog --node HOST` shows what a new one gets",
             ),
             Self::Chart => (
                 "changed files of charts, which Strata does not render",

@@ -129,8 +129,8 @@ pub struct Diff {
     pub certainty: Vec<Option<bool>>,
 }
 
-/// The answer of a [`Diff`] to the question whether anything changes.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+/// The answer of a [`Diff`] to the question whether anything changes. For several diffs, the greatest one counts.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Verdict {
     /// Everything was compared, and nothing changes.
     Clear,
@@ -161,6 +161,17 @@ impl Diff {
             Verdict::Clear
         } else {
             Verdict::Incomplete
+        }
+    }
+
+    /// Orders the diffs of several sites, the worst news first.
+    pub fn rank(&self) -> u8 {
+        match self.verdict() {
+            _ if self.has_new_errors() => 0,
+            _ if self.has_possible_failure() => 1,
+            Verdict::Differs => 2,
+            Verdict::Incomplete => 3,
+            Verdict::Clear => 4,
         }
     }
 

@@ -4,6 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::ops::RangeInclusive;
 
 use super::listing::{Contents, line_in};
+use crate::secrets::CodeSecrets;
 use crate::{HostId, Line, Location};
 use strata_diagnostics::Report;
 use strata_lookup::Layer;
@@ -33,8 +34,8 @@ pub trait AnyFile: Sync {
     /// Counts the hosts for which one of [`Self::keys`] wins, is merged, or loses.
     fn fate(&self, key: &str, line: usize) -> Fate;
 
-    /// Returns the file's lines without its secrets.
-    fn listing(&self) -> Vec<Line>;
+    /// Returns the file's lines without its secrets, or `None` if its layout does not tell where those are.
+    fn listing(&self) -> Option<Vec<Line>>;
 
     /// Returns the last line of the value of one of [`Self::keys`], given the line of the key.
     fn last_line(&self, line: usize) -> usize;
@@ -44,6 +45,13 @@ pub trait AnyFile: Sync {
 }
 
 impl dyn AnyFile + '_ {
+    /// Like [`AnyFile::listing`], for a file with any layout. Only some need the `secrets`.
+    pub fn lines<'s>(&self, secrets: impl FnOnce() -> &'s CodeSecrets) -> Vec<Line> {
+        let as_code =
+            || self.contents().map_or_default(|contents| secrets().listing_of_data(&contents));
+        self.listing().unwrap_or_else(as_code)
+    }
+
     /// Returns the lines that decide one of the [keys](AnyFile::keys), given its line: its own, and those
     /// that it takes from anchors.
     pub fn lines_of(&self, line: usize) -> Vec<RangeInclusive<usize>> {

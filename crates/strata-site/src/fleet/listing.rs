@@ -1,7 +1,7 @@
 //! The text of a data file, without its secrets.
 //!
 //! Only text that is known to be harmless is shown. A file that was not parsed shows nothing, and
-//! one whose layout is unknown shows its values as YAML.
+//! one whose layout is unknown is [treated as code](crate::secrets::CodeSecrets).
 //!
 //! Otherwise the listing is the file's own text with *cuts*: ranges of bytes that a placeholder
 //! replaces. The cut of a value starts after its key. Lines keep their numbers:
@@ -17,11 +17,10 @@ use std::cmp::Reverse;
 use std::collections::BTreeSet;
 use std::ops::Range;
 
-use strata_codec::yaml::{self, Outline};
+use strata_codec::yaml::Outline;
 use strata_diagnostics::SourceFile;
-use strata_value::{Key, Map, Marks, Origin, Value};
+use strata_value::{Key, Origin, Value};
 
-use crate::model::records::{SENSITIVE, redacted_as};
 use crate::secrets::{comments, content};
 
 /// A line of a [listing](crate::AnyFile::listing).
@@ -40,7 +39,7 @@ struct Cut {
 }
 
 const HIDDEN_VALUE: &str = ": (sensitive)";
-const HIDDEN_COMMENT: &str = "# …";
+pub(crate) const HIDDEN_COMMENT: &str = "# …";
 
 /// A file that was parsed, with its layout.
 #[derive(Clone, Copy)]
@@ -68,11 +67,13 @@ impl Parsed<'_> {
         self.text.line_at(written.len() as u32).max(line)
     }
 
-    pub fn listing(self, values: &[RootValue], is_secret_key: impl Fn(&str) -> bool) -> Vec<Line> {
-        match cuts(self, values, is_secret_key) {
-            Some(cuts) => with_cuts(self, cuts),
-            None => values.iter().flat_map(RootValue::as_yaml).collect(),
-        }
+    /// Returns `None` if the place of some secret is unknown.
+    pub fn listing(
+        self,
+        values: &[RootValue],
+        is_secret_key: impl Fn(&str) -> bool,
+    ) -> Option<Vec<Line>> {
+        Some(with_cuts(self, cuts(self, values, is_secret_key)?))
     }
 }
 
@@ -89,17 +90,6 @@ pub struct RootValue {
     pub value: Value,
 }
 
-impl RootValue {
-    /// All lines get the number of the key, because the file's own lines are unknown.
-    pub(crate) fn as_yaml(&self) -> Vec<Line> {
-        let value = redacted_as(&self.value, Marks::NONE, SENSITIVE);
-        let entry = Map::from_iter([(Key::new(self.name), value)]);
-        let lines = yaml::write_lines(&entry).into_iter();
-        lines.map(|(text, _)| Line { number: self.line, text }).collect()
-    }
-}
-
-/// Returns `None` if the place of some secret is unknown.
 fn cuts(
     file: Parsed<'_>,
     values: &[RootValue],

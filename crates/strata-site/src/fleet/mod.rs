@@ -13,13 +13,14 @@ use std::collections::BTreeSet;
 use std::sync::Arc;
 
 use strata_diagnostics::{Diagnostic, Diagnostics, SourceMap};
-use strata_files::OldAndNew;
 use strata_lookup::{Dialect, Explanation, Facts, LookupKey, Query, Terms};
 use strata_value::{Origin, Value};
 
 use crate::diff::Diff;
-use crate::layers::diff::WantedKeys;
-use crate::model::{About, Error, HostId, Location, Row, SecretInputs, State, host_name};
+use crate::layers::Variant;
+use crate::model::{
+    About, Error, HostId, Location, Row, SecretInputs, State, WrittenFile, host_name,
+};
 use crate::secrets::{PublishingFilter, place_of};
 use crate::test::catalog::TestedCatalog;
 use crate::{AnyFile, LevelOfHost};
@@ -88,9 +89,6 @@ pub trait AnyFleet: Any + Send + Sync {
     fn readers_of<'k>(&self, _keys: &[&'k str]) -> Vec<(&'k str, Location)> {
         Vec::new()
     }
-
-    /// Compares the wanted root keys of two hosts, or else all of them and the catalogs. The result has one host, whose id is 0.
-    fn compare_hosts(&self, hosts: OldAndNew<HostId>, is_wanted: WantedKeys<'_>) -> Diff;
 
     /// Whether hosts have resources besides their keys.
     fn has_catalogs(&self) -> bool;
@@ -178,12 +176,19 @@ pub trait AnyFleet: Any + Send + Sync {
         None
     }
 
-    /// Lists the addresses of the resources that a plan would have, each with the place of its block.
-    fn planned_resources(
-        &self,
-        _host: HostId,
-    ) -> Result<Vec<(String, Option<Location>)>, Diagnostics> {
-        Ok(Vec::new())
+    /// Says why a host may get another value than its state has.
+    fn reasons_for_doubt(&self, _host: HostId, _key: &LookupKey) -> Diagnostics {
+        Diagnostics::new()
+    }
+
+    /// Lists the values of a key that differs between the plays and roles of a host. Any other key has none.
+    fn variants(&self, _host: HostId, _key: &LookupKey) -> Vec<Variant> {
+        Vec::new()
+    }
+
+    /// Renders the files of a host, if the kind has those instead of a catalog.
+    fn written_files(&self, _host: HostId) -> Option<Vec<WrittenFile>> {
+        None
     }
 
     /// Warns of the modules that may have data for some keys, but are not installed.
@@ -256,7 +261,9 @@ impl dyn AnyFleet {
     /// Whether some host has the root of a key.
     pub fn has_root_of(&self, key: &LookupKey) -> bool {
         let root = self.own_key(&self.meant_key(key)).root();
+        let mut hosts = 0..self.hosts().len() as HostId;
         self.keys().contains(&*root.to_string())
+            || hosts.any(|host| self.is_unknown_in_code(host, key))
     }
 
     /// Lists the [names](host_name) of the hosts.

@@ -1,12 +1,12 @@
 //! Reads and writes the paths of a site's values.
 
 use strata_diagnostics::Diagnostic;
-use strata_lookup::LookupKey;
+use strata_lookup::{Explanation, LookupKey};
 use strata_value::written_path::append_key;
-use strata_value::{Key, Value};
+use strata_value::{Key, Marks, Origin, Value};
 
 use super::asked::{Asked, Merging};
-use crate::AnyFleet;
+use crate::{AnyFleet, HostId};
 
 impl dyn AnyFleet {
     /// Reads a key or a path that a user has typed. If the text can mean several, it takes one that some host has.
@@ -51,6 +51,22 @@ impl dyn AnyFleet {
             return Some(whole.clone());
         }
         self.own_key(key).dig(whole, self.dialect()).ok()?
+    }
+
+    /// Returns what the level whose value starts at `origin` has for the key of an explanation.
+    pub fn written_part(
+        &self,
+        host: HostId,
+        key: &LookupKey,
+        origin: Origin,
+        explanation: &Explanation,
+    ) -> Option<Value> {
+        let root = self.own_key(key).root().to_string();
+        let (_, whole) = self.written(host, &root, origin)?;
+        let part = self.part_of(&whole?, key)?;
+        // A value that loses against a secret is often a real password too, although it is not encrypted.
+        let answer = explanation.result.as_ref().ok()?.as_ref()?;
+        Some(if answer.value.contains_marks() { part.marked(Marks::SENSITIVE) } else { part })
     }
 
     /// Whether some host gets a value for a key.

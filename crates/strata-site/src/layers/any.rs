@@ -5,16 +5,14 @@ use std::collections::BTreeSet;
 use std::sync::Arc;
 
 use strata_diagnostics::{Diagnostic, Diagnostics, SourceMap};
-use strata_files::OldAndNew;
 use strata_lookup::{Explanation, Facts, Layer, LookupKey, Query, Terms};
 use strata_value::{Key, Origin, Value};
 
-use super::diff::WantedKeys;
 use super::file::File;
-use super::{Choice, LayeredFleet};
-use crate::diff::{Diff, DiffPaths};
+use super::{Choice, LayeredFleet, Variant};
+use crate::diff::Diff;
 use crate::fleet::asked::{Asked, Merging};
-use crate::model::{About, Error, HostId, Location, State};
+use crate::model::{About, Error, HostId, Location, State, WrittenFile};
 use crate::secrets::PublishingFilter;
 use crate::test::catalog::TestedCatalog;
 use crate::{AnyFile, AnyFleet, LevelName, LevelOfHost, Place};
@@ -220,10 +218,6 @@ impl AnyFleet for LayeredFleet {
         self.table.form.readers_of(keys)
     }
 
-    fn compare_hosts(&self, hosts: OldAndNew<HostId>, is_wanted: WantedKeys<'_>) -> Diff {
-        self.diff_hosts(hosts, is_wanted, DiffPaths::default())
-    }
-
     fn has_catalogs(&self) -> bool {
         self.table.form.has_catalogs()
     }
@@ -258,15 +252,33 @@ impl AnyFleet for LayeredFleet {
     }
 
     fn doubts_at(&self, host: HostId, path: &str) -> Option<BTreeSet<String>> {
+        if self.table.form.evaluated().is_some() {
+            return Some(self.causes_of_doubts(host, &LookupKey::of_path(path).ok()?));
+        }
         self.table.form.uncertain()?;
         Some(self.causes_of_doubts(host, &(self as &dyn AnyFleet).typed_key(path).ok()?))
     }
 
-    fn planned_resources(
-        &self,
-        host: HostId,
-    ) -> Result<Vec<(String, Option<Location>)>, Diagnostics> {
-        self.table.form.planned_resources(self, host)
+    fn reasons_for_doubt(&self, host: HostId, key: &LookupKey) -> Diagnostics {
+        let mut reasons = self.errors_of_doubts(host, key);
+        if self.state(host, key).value().is_some_and(|value| self.has_placeholder(value)) {
+            reasons.extend(self.table.form.why_unknown(self, host, &self.own_key(key)));
+        }
+        reasons
+    }
+
+    fn variants(&self, host: HostId, key: &LookupKey) -> Vec<Variant> {
+        let kind = self.table.form.evaluated();
+        let found = kind.and_then(|kind| kind.find(host, key).ok());
+        let mut variants = found.map_or_default(|found| found.variants);
+        for variant in &mut variants {
+            variant.state = variant.state.map(|value| self.marked_for(host, key, value));
+        }
+        variants
+    }
+
+    fn written_files(&self, host: HostId) -> Option<Vec<WrittenFile>> {
+        self.table.form.written_files(self, host)
     }
 }
 

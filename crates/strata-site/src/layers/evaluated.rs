@@ -28,6 +28,15 @@ pub trait Evaluated {
 pub struct Found {
     pub value: Option<Value>,
     pub doubts: Vec<Doubt>,
+    /// Empty unless the plays and roles of the host disagree. The value is then a map from their names to their values.
+    pub variants: Vec<Variant>,
+}
+
+/// The result that some plays or roles of a host have for a key.
+pub struct Variant {
+    /// Their names, such as "role web, in site.yml:6".
+    pub scopes: Vec<String>,
+    pub state: State,
 }
 
 /// A reason why a host may get another value than the one that is shown.
@@ -40,6 +49,9 @@ pub struct Doubt {
 impl Doubt {
     pub const UNKNOWN: Code = "value-unknown";
     pub const AMBIGUOUS: Code = "value-ambiguous";
+
+    /// The cause of a value that has [variants](Variant).
+    pub const OF_SCOPE: &str = "play or role";
 }
 
 impl LayeredFleet {
@@ -48,6 +60,10 @@ impl LayeredFleet {
         let mut errors = Diagnostics::new();
         for doubt in self.doubts(host, key) {
             errors.push_once(doubt.error);
+        }
+        let key = &self.own_key(key);
+        if self.table.form.is_unknown_in_code(host, key.root()) {
+            errors.extend(self.table.form.why_unknown(self, host, key));
         }
         errors
     }
@@ -78,7 +94,7 @@ impl LayeredFleet {
         let reasons = hosts.iter().map(|&host| {
             let found =
                 self.result(host).as_ref().map_err(Clone::clone).and_then(|_| kind.find(host, key));
-            let Found { value, doubts } =
+            let Found { value, doubts, .. } =
                 found.map_err(|errors| State::failed(&errors, &self.sources))?;
             let origins: Vec<_> =
                 value.iter().flat_map(Value::leaves).map(|(_, leaf)| leaf.origin()).collect();

@@ -119,11 +119,11 @@ impl AnyFile for File<'_> {
         fate
     }
 
-    fn listing(&self) -> Vec<Line> {
+    fn listing(&self) -> Option<Vec<Line>> {
         let fleet = self.fleet;
-        let Some(Contents { text, mut values }) = self.contents() else { return Vec::new() };
+        let Contents { text, mut values } = self.contents()?;
         if !self.has_outline(text) {
-            return values.iter().flat_map(RootValue::as_yaml).collect();
+            return None;
         }
         let outline = outline_of(text);
         let other = fleet.table.form.hidden_section();

@@ -95,6 +95,16 @@ pub trait Form: Any + Send + Sync {
         false
     }
 
+    /// Names what only a run can tell about a key that is unknown, or that has a placeholder.
+    fn why_unknown(
+        &self,
+        _fleet: &LayeredFleet,
+        _host: HostId,
+        _key: &LookupKey,
+    ) -> Option<Diagnostic> {
+        None
+    }
+
     /// Whether a run may read a further layer that has a root key, by a fact that the host's saved ones lack.
     fn may_read_more(&self, _fleet: &LayeredFleet, _host: HostId, _key: Key) -> bool {
         false
@@ -137,7 +147,7 @@ pub trait Form: Any + Send + Sync {
         false
     }
 
-    /// Whether a listing may show all lines of a layer's file. The rest of a playbook may have secrets.
+    /// Whether a layer is all of its file. The rest of a playbook is code.
     fn is_whole_file(&self, _fleet: &LayeredFleet, _layer: LayerId) -> bool {
         true
     }
@@ -176,15 +186,6 @@ pub trait Form: Any + Send + Sync {
         _host: HostId,
     ) -> Result<Box<dyn TestedCatalog + 'f>, Diagnostics> {
         Ok(Box::new(BlankCatalog::Empty))
-    }
-
-    /// Lists the addresses of the resources that a plan would have, each with the place of its block.
-    fn planned_resources(
-        &self,
-        _fleet: &LayeredFleet,
-        _host: HostId,
-    ) -> Result<Vec<(String, Option<Location>)>, Diagnostics> {
-        Ok(Vec::new())
     }
 
     // Secrets.

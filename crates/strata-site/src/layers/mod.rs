@@ -39,7 +39,7 @@ use crate::model::hosts::Column;
 use crate::model::marks::has_leaf;
 use crate::model::{About, HostId};
 use crate::secrets::{EncryptedKeys, scalar_text};
-pub use evaluated::{Doubt, Evaluated, Found};
+pub use evaluated::{Doubt, Evaluated, Found, Variant};
 pub use explain::level_report;
 pub use form::Form;
 pub use module_values::{Evaluation, NamedValue};

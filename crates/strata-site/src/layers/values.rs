@@ -103,6 +103,7 @@ impl LayeredFleet {
     pub(crate) fn state(&self, host: HostId, key: &LookupKey) -> State {
         match self.value(host, key) {
             Ok(Some(value)) => State::Value(self.marked_for(host, key, &value)),
+            Ok(None) if self.is_unknown_in_code(host, key) => State::Unknown,
             Ok(None) => State::Missing,
             Err(errors) => State::failed(&errors, &self.sources),
         }
@@ -123,7 +124,10 @@ impl LayeredFleet {
         // The first host stands for all that share its result.
         let sharing = by_columns(&hosts, [self.table.result_of.clone()]);
         let reasons = sharing.iter().map(|hosts| match self.result(hosts[0]) {
-            Ok(values) => Ok((values.get(key), self.chain(hosts[0], key))),
+            Ok(values) => {
+                let is_unknown = self.table.form.is_unknown_in_code(hosts[0], key);
+                Ok((values.get(key), self.chain(hosts[0], key), is_unknown))
+            }
             Err(_) => Err(hosts[0]),
         });
         let mut column = vec![0; hosts.len()];

@@ -23,6 +23,8 @@ pub struct About {
     pub has_variables: bool,
     /// Whether a change takes effect through a plan, which destroys a resource that has left the code.
     pub has_plans: bool,
+    /// Whether a host has rendered files instead of a catalog.
+    pub has_written_files: bool,
     /// Whether Strata can decrypt its secrets, if it has the key.
     pub decrypts: bool,
     /// The rules by which its YAML and its tests are read.
@@ -50,6 +52,7 @@ impl About {
         has_classes: false,
         has_variables: false,
         has_plans: false,
+        has_written_files: false,
         decrypts: true,
         flavor: Flavor::Core,
         terms: Terms::Layers,

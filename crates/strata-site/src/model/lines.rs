@@ -5,7 +5,7 @@ use strata_value::Value;
 
 use super::Location;
 use super::reason::{Reason, optional, reason_record};
-use super::records::{list, record};
+use super::records::{Field, list, record};
 
 /// A file that a kind renders without a catalog.
 pub struct WrittenFile {
@@ -18,6 +18,20 @@ pub struct WrittenFile {
     pub lines: Vec<ExplainedLine>,
     /// Why the lines are not exactly the file.
     pub omissions: Vec<String>,
+}
+
+impl WrittenFile {
+    /// For JSON. The lines have their origins only if it `explains`.
+    pub fn fields(&self, explains: bool) -> Vec<Field> {
+        vec![
+            ("path", Value::string(&self.path)),
+            ("location", optional(self.location.as_ref())),
+            ("scope", Value::string(&self.scope)),
+            ("complete", Value::bool(self.omissions.is_empty())),
+            ("omissions", list(self.omissions.iter().map(Value::string))),
+            ("lines", list(self.lines.iter().map(|line| line.record(explains)))),
+        ]
+    }
 }
 
 /// One line of a content, with its origins.

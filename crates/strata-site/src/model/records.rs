@@ -5,6 +5,7 @@ use std::collections::BTreeSet;
 use strata_value::{Key, Kind, Map, Marks, Value, json};
 
 use super::{Error, HostId, Location, State};
+use crate::AnyFleet;
 use crate::diff::{self, Change, Diff, ResourceFate};
 
 /// The placeholder for a secret.
@@ -15,6 +16,19 @@ pub const MAY_BE_SECRET: &str = "(may be a secret)";
 
 /// A named member of a [`record`].
 pub type Field = (&'static str, Value);
+
+/// Returns the `name` and the `environment` of a host, and its `facts` among the `variables`.
+pub fn host(fleet: &dyn AnyFleet, host: HostId, name: &str, variables: &[&str]) -> [Field; 3] {
+    let fact = |variable: &&str| {
+        let value = fleet.variable(host, variable);
+        (Key::new(variable), value.as_ref().map_or(Value::NULL, writable))
+    };
+    [
+        ("name", Value::string(name)),
+        ("environment", fleet.host_environment(host).map_or(Value::NULL, Value::string)),
+        ("facts", Value::map(variables.iter().map(fact).collect::<Map>())),
+    ]
+}
 
 /// Creates a map that keeps the order of its fields.
 pub fn record(fields: impl IntoIterator<Item = Field>) -> Value {
@@ -146,7 +160,8 @@ fn reason_for_doubt(change: &Change) -> Option<&str> {
     Some("it holds for a typical host, and may not for all")
 }
 
-fn fate_field(fate: &ResourceFate) -> Field {
+/// Says what becomes of a resource.
+pub fn fate_field(fate: &ResourceFate) -> Field {
     match fate {
         ResourceFate::Destroyed => flag("destroyed"),
         ResourceFate::Purged(directory) => ("purged_by", Value::string(directory)),
@@ -261,8 +276,34 @@ fn description(value: &Value) -> String {
     format!("({})", value.kind_phrase())
 }
 
+/// Returns the numbers of hosts in a diff, and all that it has not compared.
+pub fn summary(diff: &Diff, names: &[&str]) -> Vec<Field> {
+    let mut fields = vec![
+        ("hosts", number(diff.hosts)),
+        ("changed", number(diff.changed)),
+        ("unknown", strings(&diff.unknown)),
+    ];
+    fields.extend(omissions(diff));
+    fields.extend(of_samples(diff, names));
+    if diff.has_catalogs || diff.has_samples {
+        fields.push(("may_change", number(diff.may_change)));
+    }
+    fields
+}
+
+/// Returns `certain` for a group of resources, and `assumes` for one of typical hosts.
+pub fn certainty(group: &diff::Group) -> Vec<Field> {
+    let mut fields = Vec::new();
+    if group.changes.iter().any(|change| change.edit.is_of_resource()) {
+        fields.push(("certain", Value::bool(group.is_certain())));
+    }
+    // The first change says what the whole group assumes.
+    fields.extend(assumes(&group.changes[0].assumes));
+    fields
+}
+
 /// Returns the fields that only a diff of samples has.
-pub fn of_samples(diff: &Diff, names: &[&str]) -> Vec<Field> {
+fn of_samples(diff: &Diff, names: &[&str]) -> Vec<Field> {
     if !diff.has_samples {
         return Vec::new();
     }
@@ -278,7 +319,7 @@ pub fn depends_on(variables: &BTreeSet<String>) -> Option<Field> {
 }
 
 /// Returns the fields that say what a diff leaves out. Each is there only if it has something to say.
-pub fn omissions(diff: &Diff) -> Vec<Field> {
+fn omissions(diff: &Diff) -> Vec<Field> {
     let mut fields = Vec::new();
     if !diff.gaps.is_empty() {
         let gaps = diff.gaps.iter().map(|(gap, items)| {

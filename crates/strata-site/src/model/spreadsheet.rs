@@ -5,6 +5,8 @@ use std::io::{self, Write};
 use super::State;
 use super::records::{SENSITIVE, json};
 
+const UNKNOWN: &str = "(unknown)";
+
 /// The text of one cell, which no spreadsheet runs or reads as another value.
 #[derive(Clone, Default)]
 pub struct Cell(String);
@@ -32,6 +34,15 @@ impl Cell {
         Self(count.to_string())
     }
 
+    /// Writes the result of a lookup. If it `is_in_doubt`, a mark comes before what Strata has instead.
+    pub fn of_result(state: &State, is_in_doubt: bool) -> Self {
+        match state {
+            State::Value(_) if is_in_doubt => Self(format!("{UNKNOWN} {}", Self::from(state).0)),
+            State::Missing if is_in_doubt => Self(UNKNOWN.to_owned()),
+            _ => Self::from(state),
+        }
+    }
+
     /// Lists some items with commas between them.
     pub fn joined(all: impl IntoIterator<Item: ToString>) -> Self {
         let texts: Vec<_> = all.into_iter().map(|item| item.to_string()).collect();
@@ -52,7 +63,7 @@ impl From<&State> for Cell {
             State::Value(value) if value.marks().is_empty() => value,
             State::Value(_) => return Self(SENSITIVE.to_owned()),
             State::Missing => return Self::default(),
-            State::Unknown => return Self("(unknown)".to_owned()),
+            State::Unknown => return Self(UNKNOWN.to_owned()),
             State::Failed(_) => return Self("(fails)".to_owned()),
         };
         match value.as_str() {

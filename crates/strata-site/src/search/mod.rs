@@ -1,11 +1,13 @@
 //! Finds keys, hosts and values by a part of their text.
 
+mod keys;
 mod reach;
 mod values;
 mod words;
 
 use strata_diagnostics::did_you_mean;
 
+pub use keys::{find_keys, find_readers};
 pub use reach::ValueReach;
 pub use values::{FoundValue, MAX_LOOKUPS, ValueIndex};
 pub use words::{Rank, Words};

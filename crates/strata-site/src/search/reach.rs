@@ -4,15 +4,17 @@
 //! level that repeats the value overrides it too.
 
 use std::collections::BTreeMap;
+use std::fmt::Write as _;
 use std::sync::Arc;
 
 use hashbrown::HashMap;
-use strata_diagnostics::{SourceFile, SourceMap};
+use strata_diagnostics::{SourceFile, SourceMap, count};
 use strata_lookup::LookupKey;
 use strata_value::Origin;
 
 use super::FoundValue;
 use crate::AnyFleet;
+use crate::model::records::{Field, number};
 use crate::model::{HostId, State, parallel};
 
 /// The hosts that a found value concerns.
@@ -29,6 +31,27 @@ pub struct ValueReach {
 }
 
 impl ValueReach {
+    /// Says for example "2 hosts, overridden for 1".
+    pub fn in_words(self, noun: &str) -> String {
+        let mut words = count(self.hosts, noun);
+        if self.overridden > 0 {
+            let _ = write!(words, ", overridden for {}", self.overridden);
+        }
+        if self.undecided > 0 {
+            let _ = write!(words, ", unknown for {}", self.undecided);
+        }
+        words
+    }
+
+    /// Returns `readers` and `hosts`, and `undecided` if there are any such hosts.
+    pub fn fields(self) -> Vec<Field> {
+        let mut fields = vec![("readers", number(self.readers)), ("hosts", number(self.hosts))];
+        if self.undecided > 0 {
+            fields.push(("undecided", number(self.undecided)));
+        }
+        fields
+    }
+
     /// Returns the reach of each value. Each key is merged as the code does that reads it.
     pub fn of_all(fleet: &dyn AnyFleet, values: &[FoundValue]) -> Vec<Self> {
         let mut readers = HashMap::new();

@@ -16,6 +16,7 @@ use crate::model::marks::redacted;
 use crate::model::paths::{PartName, members_of};
 use crate::model::records::{self, Field};
 use crate::model::{Location, parallel};
+use crate::secrets::scalar_text;
 
 /// The most lookups for keys with tokens. A key that has the host's name takes one for each host.
 /// The keys that do not fit are searched only as written, and a note says so.
@@ -46,6 +47,8 @@ struct ItemPath {
     steps: Box<str>,
     /// The whole path as it is printed, such as `app.users[alice].uid`.
     printed: Box<str>,
+    /// The length of `printed` before its first position.
+    list_length: Option<usize>,
 }
 
 /// A string or a number, or an entry of a map or a list.
@@ -81,6 +84,8 @@ pub struct FoundValue {
     pub path: String,
     /// The same path with the names of members, as all commands read it.
     pub printed_path: String,
+    /// The path of the list, if the value is in a member without a name. A merge may give that another position.
+    pub list_path: Option<String>,
     /// `None` if the path has the words.
     pub value: Option<Value>,
     /// Where it is written.
@@ -111,6 +116,12 @@ impl FoundValue {
         Some(Value::string(format!("…{}", text.chars().skip(skipped).collect::<String>())))
     }
 
+    /// Returns its text, unless it is a name, or has a token that gives hosts another one.
+    pub fn literal(&self) -> Option<String> {
+        let text = scalar_text(self.value.as_ref()?)?;
+        if TOKENS.iter().any(|start| text.contains(start)) { None } else { Some(text.into_owned()) }
+    }
+
     /// Returns `key`, `path`, `location` and, unless it is a name, `value`.
     pub fn fields(&self) -> Vec<Field> {
         let mut fields = vec![
@@ -132,8 +143,7 @@ impl ValueIndex {
             let contents = file.contents()?;
             let mut indexed = IndexedFile::new(path);
             for root in &contents.values {
-                let printed = fleet.path_of_key(root.name).into();
-                let path = ItemPath { key: root.name, steps: "".into(), printed };
+                let path = ItemPath::of_key(fleet, root.name);
                 let value = redacted(&root.value);
                 Walk { text: contents.text, root, items: &mut indexed.items }.value(&path, &value);
                 indexed.roots.push((path, value));
@@ -221,6 +231,7 @@ impl ValueIndex {
             key: item.path.key,
             path: format!("{}{}", item.path.key, item.path.steps),
             printed_path: item.path.printed.to_string(),
+            list_path: item.path.list_length.map(|length| item.path.printed[..length].to_owned()),
             value: if item.is_entry() { None } else { Some(item.value.clone()) },
             location: Location { file: file.path.clone(), line: item.line },
             written: item.value.clone(),
@@ -251,10 +262,18 @@ impl IndexedFile {
 }
 
 impl ItemPath {
+    fn of_key(fleet: &dyn AnyFleet, key: &'static str) -> Self {
+        Self { key, steps: "".into(), printed: fleet.path_of_key(key).into(), list_length: None }
+    }
+
     /// `name` is how to print the `step`.
     fn join(&self, step: Step, name: PartName<'_>) -> Self {
         let steps = format!("{}.{step}", self.steps).into();
-        Self { key: self.key, steps, printed: name.after(&self.printed).into() }
+        let mut list_length = self.list_length;
+        if matches!(name, PartName::Position(_)) {
+            list_length.get_or_insert(self.printed.len());
+        }
+        Self { key: self.key, steps, printed: name.after(&self.printed).into(), list_length }
     }
 }
 
@@ -298,8 +317,7 @@ fn resolved(
             let Some(Location { file, line }) = fleet.locate(row.hosts[0], leaf.origin()) else {
                 continue;
             };
-            let mut path =
-                ItemPath { key, steps: "".into(), printed: fleet.path_of_key(key).into() };
+            let mut path = ItemPath::of_key(fleet, key);
             for step in steps.steps() {
                 path = match *step {
                     Step::Key(key) => path.join(*step, PartName::Key(key)),

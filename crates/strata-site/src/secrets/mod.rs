@@ -12,8 +12,10 @@
 //! Where a secret may be near, some outputs hide more. The section "Near a secret" of the manual lists those cases.
 
 mod bundles;
+mod code;
 pub(crate) mod comments;
 pub mod content;
+mod declarations;
 mod documents;
 mod edits;
 pub mod filter;
@@ -30,12 +32,14 @@ mod parts;
 pub mod places;
 mod published;
 mod sops;
+mod statements;
 pub mod texts;
 mod types;
 mod values;
 mod words;
 
 pub(crate) use bundles::with_copies_marked;
+pub use code::CodeSecrets;
 pub use guess::is_suspect_path;
 pub use guess::shown_code;
 pub use hidden::HiddenDiff;

@@ -29,9 +29,9 @@ impl ValueTable {
             for row in table.rows.iter().filter(|row| is_wanted(row)) {
                 let mut cells = vec![Cell::from(row.path.as_str())];
                 cells.extend(repeat_n(Cell::default(), columns_before));
-                cells.extend(
-                    table.cells_by_column(row).into_iter().map(|cell| Cell::from(&cell.state)),
-                );
+                for cell in table.cells_by_column(row) {
+                    cells.push(Cell::of_result(&cell.state, cell.is_in_doubt));
+                }
                 cells.extend(repeat_n(Cell::default(), columns_after));
                 writer.write_row(cells)?;
             }

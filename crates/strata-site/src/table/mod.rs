@@ -82,6 +82,8 @@ pub struct TableCell {
     pub is_inherited: bool,
     /// Whether a part of the value is only known after Terraform has applied it.
     pub has_unknown_part: bool,
+    /// Whether the value is only what Strata has instead of the real one, such as a template.
+    pub is_in_doubt: bool,
     /// Where the value is written, for any of the hosts.
     pub locations: BTreeSet<Location>,
     /// The unknown variables that may give a host another result, such as the facts of a sample.
@@ -180,7 +182,7 @@ impl TableCell {
         if self.state.value().is_some() {
             fields.push(("inherited", Value::bool(self.is_inherited)));
         }
-        if self.has_unknown_part {
+        if self.has_unknown_part || self.is_in_doubt && self.state != State::Unknown {
             fields.push(("unknown", Value::bool(true)));
         }
         fields.push(("locations", records::locations(&self.locations)));
@@ -252,7 +254,7 @@ impl TableBuilder<'_> {
         let question = self.fleet.ask(key, merging)?;
         let mut groups_by_table: Vec<Vec<HostGroup>> = Vec::new();
         groups_by_table.resize_with(self.tables.len(), Vec::new);
-        for hosts in self.split_unknown(question.groups(), key) {
+        for hosts in question.groups() {
             for (position, hosts) in self.by_table(hosts) {
                 // Any host of a group stands for all of them.
                 let mut state = question.state(hosts[0]);
@@ -275,21 +277,6 @@ impl TableBuilder<'_> {
             }
         }
         Ok(all)
-    }
-
-    /// Separates the stacks that lack a key from those for which it is unknown. A lookup finds it in neither.
-    fn split_unknown(&self, mut groups: Vec<Vec<HostId>>, key: &LookupKey) -> Vec<Vec<HostId>> {
-        if self.fleet.about().has_plans {
-            let mut unknown = Vec::new();
-            for hosts in &mut groups {
-                unknown
-                    .extend(hosts.extract_if(.., |host| self.fleet.is_unknown_in_code(*host, key)));
-            }
-            unknown.sort_unstable();
-            groups.push(unknown);
-            groups.retain(|hosts| !hosts.is_empty());
-        }
-        groups
     }
 
     /// Divides hosts by their tables, and drops those without one.

@@ -16,6 +16,7 @@ use strata_value::written_path::{MemberNames, name_of};
 use strata_value::{Key, Marks, Origin, Value};
 
 use super::{TableBuilder, TableCell, TableRow};
+use crate::layers::Doubt;
 use crate::model::hosts::{gather, numbered};
 use crate::model::marks::{has_leaf, hidden_if, redacted};
 use crate::model::paths::{PartName, is_list_of_maps, parts_of};
@@ -99,6 +100,10 @@ impl KeyWalk<'_> {
             self.found.value_count += count_leaves(first);
             return;
         }
+        // The keys of such a value are the names of plays and roles, so no path leads into it.
+        if self.groups.iter().any(|group| group.depends_on.contains(Doubt::OF_SCOPE)) {
+            return self.add_row(path, values);
+        }
         let parts = aligned_parts(values);
         if parts.is_empty() || differs_beside_parts(values) {
             self.add_row(path, values);
@@ -160,6 +165,9 @@ impl KeyWalk<'_> {
                     has_unknown_part: state
                         .value()
                         .is_some_and(|value| self.has_unknown_part(value)),
+                    // Samples have doubts about nearly all values.
+                    is_in_doubt: !doubts[group].is_empty()
+                        && !self.builder.fleet.about().has_samples,
                     locations: BTreeSet::new(),
                     depends_on: BTreeSet::new(),
                 });

@@ -8,7 +8,7 @@ use strata_hiera::{LevelReport, Outcome};
 use strata_kind_project::catalog::{Compiled, CompiledResource, Derived, compile};
 use strata_site::layers::LayeredFleet;
 use strata_site::records::{Field, list, record};
-use strata_site::{HostId, State};
+use strata_site::{AnyFleet as _, HostId, State};
 use strata_value::{Key, Value};
 
 use super::{Command, Format, Shown, select};
@@ -22,7 +22,7 @@ impl Command<'_> {
         fleet: &LayeredFleet,
         host: HostId,
     ) -> Result<Shown, Diagnostics> {
-        if let Some(files) = fleet.table.form.written_files(fleet, host) {
+        if let Some(files) = fleet.written_files(host) {
             fleet.result(host).as_ref().map_err(Clone::clone)?;
             return Ok(self.of_written_files(host, &files));
         }

@@ -6,9 +6,7 @@ use std::io;
 use strata_diagnostics::{Diagnostic, Diagnostics, did_you_mean};
 use strata_site::HostId;
 use strata_site::model::WrittenFile;
-use strata_site::model::reason::optional;
-use strata_site::records::{Field, list, record};
-use strata_value::Value;
+use strata_site::records::{list, record};
 
 use super::file::printable;
 use super::listing::Listing;
@@ -24,7 +22,10 @@ impl Command<'_> {
         let text = match self.args.format {
             Format::Json => self.json(
                 host,
-                vec![("files", list(files.iter().map(|file| record(self.fields(file)))))],
+                vec![(
+                    "files",
+                    list(files.iter().map(|file| record(file.fields(self.args.explain)))),
+                )],
             ),
             Format::Text => self.list_files(host, &files),
         };
@@ -82,7 +83,7 @@ impl Command<'_> {
             ));
         };
         let bytes = match self.args.format {
-            Format::Json => self.json(0, self.fields(file)).into(),
+            Format::Json => self.json(0, file.fields(self.args.explain)).into(),
             Format::Text if self.args.explain => self.listing().explained(&file.lines, "").into(),
             Format::Text => {
                 printable(file.lines.iter().flat_map(|line| line.text.bytes()).collect())
@@ -93,17 +94,6 @@ impl Command<'_> {
 
     fn listing(&self) -> Listing {
         Listing { is_verbose: self.global.verbose, color: self.global.colors(&io::stdout()) }
-    }
-
-    fn fields(&self, file: &WrittenFile) -> Vec<Field> {
-        vec![
-            ("path", Value::string(&file.path)),
-            ("location", optional(file.location.as_ref())),
-            ("scope", Value::string(&file.scope)),
-            ("complete", Value::bool(file.omissions.is_empty())),
-            ("omissions", list(file.omissions.iter().map(Value::string))),
-            ("lines", list(file.lines.iter().map(|line| line.record(self.args.explain)))),
-        ]
     }
 }
 

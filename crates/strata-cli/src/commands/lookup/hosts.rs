@@ -9,13 +9,12 @@ use strata_hiera::{Explanation, LookupKey, Query};
 use strata_site::records::{self, Field, list, number, record};
 use strata_site::{AnyFleet, Row, State};
 use strata_value::{Marks, Value};
-use strata_workspace::Workspace;
+use strata_workspace::{JoinedFields, Workspace};
 
 use super::explain::Explainer;
 use super::{Args, not_found, variables, with_unread_levels};
 use crate::global::Global;
 use crate::output::brief::{Brief, aligned, count, first_of, painted};
-use crate::output::sites::JoinedFields;
 use crate::report::{Failure, Report, Status, one_line};
 use crate::{fleet, output, terminal};
 
@@ -74,8 +73,8 @@ fn ask(
     messages.extend(unread);
     messages.extend(found.fleet.notes_on_rows(&found.key, &found.rows, args.merge.is_some()));
     if args.wants_data() {
-        fields.add(Some(workspace), found.fields());
-        fields.add(Some(workspace), [("sites", list([workspace.record()]))]);
+        fields.add(Some(&workspace.0), found.fields());
+        fields.add(Some(&workspace.0), [("sites", list([workspace.record()]))]);
     } else {
         terminal::show_text(&found.text(global), global)?;
     }

@@ -17,8 +17,7 @@ use strata_server::{Access, Checkout, Explorer};
 use strata_workspace::{Change, Options, Sites, Workspace, load_settings};
 
 use crate::browser;
-use crate::fleet::{self, FleetOptions};
-use crate::output::brief::count;
+use crate::fleet::FleetOptions;
 use crate::report::{Failure, Report, Status};
 use access::AccessOptions;
 use registry::Record;
@@ -41,9 +40,13 @@ pub(crate) struct Args {
 /// The time between two checks whether the server is idle.
 const TICK: Duration = Duration::from_secs(10);
 
+/// The search for new sites waits for such a pause between changes, so that it delays none of them.
+const PAUSE: Duration = Duration::from_millis(200);
+
 struct Server<'r> {
     explorer: Arc<Explorer>,
-    sites: Vec<Workspace>,
+    sites: Sites,
+    options: Options,
     /// `None` if the system cannot watch files.
     watcher: Option<Watcher>,
     record: Record,
@@ -76,7 +79,7 @@ pub(crate) fn run(args: &Args, site: &Settings, report: &Report) -> Result<Statu
         let open = if token.is_empty() { browser::open } else { browser::open_privately };
         browser::warn_of_failure(open(&url), report);
     }
-    let hosts = count(server.explorer.hosts(), server.explorer.noun());
+    let hosts = server.explorer.summary();
     let ready = Diagnostic::info("serve-ready", format!("serving {hosts}; press Ctrl-C to stop"));
     report.show(&ready.into(), &SourceMap::default());
     Ok(server.follow(Duration::MAX))
@@ -114,35 +117,27 @@ impl<'r> Server<'r> {
         let sources = SourceMap::default();
         let found =
             load_settings(&site.directory, &sources).and_then(|it| Sites::find(&it, options));
-        let found = found.map_err(|errors| report.errors(&errors, &sources))?;
-        let mut sites = Vec::new();
-        let mut checkouts = Vec::new();
-        for site in found.selected {
-            let read =
-                || read(&site, watcher.as_mut(), report).and_then(|it| it.fleet().map(|_| it));
-            match report.while_asking(&site, "reading the site", read) {
-                Ok(checkout) => checkouts.push(checkout),
-                Err(errors) if sites.is_empty() => return Err(invalid(errors)),
-                Err(errors) => {
-                    report.show(errors.diagnostics(), errors.sources());
-                    let message = format!("the explorer leaves out {}", fleet::title(&site));
-                    show(&Diagnostic::warning("site-found", message).into());
-                    continue;
-                }
-            }
-            sites.push(site);
+        let sites = found.map_err(|errors| report.errors(&errors, &sources))?;
+        if let (Some(watcher), Some(directory)) = (&mut watcher, sites.searched_directory(options))
+        {
+            show(&watcher.add([directory.to_owned()]));
         }
-        let id = checkouts[0].id.clone();
-        let explorer = Explorer::of_sites(checkouts, access).map_err(invalid)?;
+        let explorer = Explorer::of_sites(&sites, access, |site| {
+            report.while_asking(site, "reading the site", || read(site, watcher.as_mut(), report))
+        });
+        let explorer = explorer.map_err(invalid)?;
+        let id = Checkout::id_of(&sites.selected[0])
+            .map_err(|errors| report.errors(&errors, &sources))?;
         strata_server::listen(listener, Arc::clone(&explorer)).map_err(refused)?;
         let record = Record { address, token: path_token };
         record.save(&id);
-        Ok(Self { explorer, sites, watcher, record, site_id: id, report })
+        Ok(Self { explorer, sites, options: options.clone(), watcher, record, site_id: id, report })
     }
 
-    /// Reads the site again after each change, until no request has come for `idle_time`.
+    /// Reads the sites again after each change, until no request has come for `idle_time`.
     fn follow(mut self, idle_time: Duration) -> Status {
         let mut has_changed = true;
+        let mut may_have_new_sites = false;
         while self.explorer.idle_time() < idle_time {
             let Some(watcher) = &mut self.watcher else {
                 std::thread::sleep(TICK);
@@ -152,28 +147,39 @@ impl<'r> Server<'r> {
             if has_changed {
                 self.report.show(&watcher.add(self.explorer.paths()), &SourceMap::default());
             }
-            let changed = watcher.wait(TICK);
+            let changed = watcher.wait(if may_have_new_sites { PAUSE } else { TICK });
             has_changed = !changed.is_empty();
             if has_changed {
                 self.reload(&changed);
+                may_have_new_sites = true;
+            } else if std::mem::take(&mut may_have_new_sites)
+                && self.sites.search_again(&self.options)
+            {
+                self.reload(&changed);
+                has_changed = true;
             }
         }
         Status::Success
     }
 
     fn reload(&mut self, changed: &BTreeSet<PathBuf>) {
-        for (at, site) in self.sites.iter_mut().enumerate() {
-            let applied = site.apply(changed.iter().cloned().map(Change::Saved));
-            let checkout = applied.and_then(|()| read(site, self.watcher.as_mut(), self.report));
+        let mut applied = Vec::new();
+        for site in &mut self.sites.selected {
+            applied.push(site.apply(changed.iter().cloned().map(Change::Saved)));
+        }
+        self.explorer.update(&self.sites, changed, |position| {
+            std::mem::replace(&mut applied[position], Ok(()))?;
+            let checkout =
+                read(&self.sites.selected[position], self.watcher.as_mut(), self.report)?;
             // The id depends on where links lead, so it changes with a new release.
-            if let (0, Ok(checkout)) = (at, &checkout)
-                && checkout.id != self.site_id
-            {
+            if position == 0 && checkout.id != self.site_id {
                 self.site_id.clone_from(&checkout.id);
                 self.record.save(&self.site_id);
             }
-            self.explorer.reload_site(at, changed, checkout);
-            // The pages show these. A log in the tree would itself be a change.
+            Ok(checkout)
+        });
+        // The pages show these. A log in the tree would itself be a change.
+        for site in &self.sites.selected {
             site.take_warnings();
         }
     }

@@ -94,16 +94,16 @@ impl Fleet {
     }
 
     /// Compares two hosts. Without `is_wanted`, it compares all root keys and the catalogs. The result has one host, whose id is 0.
-    pub(crate) fn diff_hosts(
+    pub fn diff_hosts(
         &self,
         hosts: OldAndNew<HostId>,
         is_wanted: WantedKeys<'_>,
         paths: DiffPaths<'_>,
-        merging: MergeSource,
     ) -> Diff {
         if is_wanted.is_none() && self.has_catalogs() {
             return self.diff_catalogs_of_hosts(hosts);
         }
-        self.diff_values_of_hosts(hosts, is_wanted.unwrap_or(&|_| true), paths, merging)
+        let is_wanted = is_wanted.unwrap_or(&|_| true);
+        self.diff_values_of_hosts(hosts, is_wanted, paths, MergeSource::OfOptions)
     }
 }

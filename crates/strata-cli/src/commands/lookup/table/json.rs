@@ -5,9 +5,9 @@ use std::collections::HashMap;
 use strata_site::records::{self, list, number, record};
 use strata_site::table::ValueTable;
 use strata_value::Value;
+use strata_workspace::with_site;
 
 use super::SiteTables;
-use crate::output::sites::with_site;
 
 pub(super) fn of_sites(all: &[SiteTables<'_>]) -> Value {
     let mut tables = Vec::new();

@@ -102,7 +102,11 @@ pub(crate) fn hosts_differ_as_fleets_do(choices: &[u8]) {
     let alone = |host: usize| Fleet::new(case.tree(), &[case.hosts[host].clone()].into());
     let whole = fleet(&case);
     let [together, apart] = [
-        whole.compare_hosts(OldAndNew { old: 0, new: 1 }, None),
+        whole.diff_hosts(
+            OldAndNew { old: 0, new: 1 },
+            None,
+            strata_site::diff::DiffPaths::default(),
+        ),
         alone(0).diff(&alone(1), Some(&|_| true)),
     ];
     // Two fleets skip a key whose inputs are equal. For two hosts, an unknown value may still differ.

@@ -1,20 +1,16 @@
 //! Joins the JSON of several sites, so that it has the shape of one site's.
 
+use strata_repository::OpenSite;
 use strata_site::records::{Field, list, record};
 use strata_value::{Entry, Key, Kind, Origin, Value};
-use strata_workspace::Workspace;
 
 /// The fields of all sites so far. Counts add up, and lists grow. Any other field keeps its first value.
 #[derive(Default)]
-pub(crate) struct JoinedFields(Vec<Field>);
+pub struct JoinedFields(Vec<Field>);
 
 impl JoinedFields {
     /// Adds the fields of one site. Each object in their lists gets its name.
-    pub(crate) fn add(
-        &mut self,
-        site: Option<&Workspace>,
-        fields: impl IntoIterator<Item = Field>,
-    ) {
+    pub fn add(&mut self, site: Option<&OpenSite>, fields: impl IntoIterator<Item = Field>) {
         for (name, mut value) in fields {
             if let (Some(site), Some(entries)) = (site, value.as_seq()) {
                 value = list(entries.iter().map(|entry| with_site(entry, site)));
@@ -26,17 +22,19 @@ impl JoinedFields {
         }
     }
 
-    pub(crate) fn is_empty(&self) -> bool {
+    /// Whether no site has added a field.
+    pub fn is_empty(&self) -> bool {
         self.0.is_empty()
     }
 
-    pub(crate) fn into_record(self) -> Value {
+    /// Returns one object with all fields.
+    pub fn into_record(self) -> Value {
         record(self.0)
     }
 }
 
 /// Gives an object the field `site`. Any other value stays as it is.
-pub(crate) fn with_site(entry: &Value, site: &Workspace) -> Value {
+pub fn with_site(entry: &Value, site: &OpenSite) -> Value {
     let Some(fields) = entry.as_map() else { return entry.clone() };
     let name = Entry {
         key: Key::new("site"),

@@ -1,0 +1,13 @@
+//! [`PlannedResource`]: for a kind that has plans instead of catalogs.
+
+use super::{Location, State};
+
+/// One instance of a resource of a stack.
+pub struct PlannedResource {
+    /// Such as `module.net.aws_subnet.all["a"]`.
+    pub address: String,
+    /// Where its block is.
+    pub location: Option<Location>,
+    /// An object without its secrets, and with a placeholder for each unknown value. It may fail instead.
+    pub arguments: State,
+}

@@ -1,0 +1,78 @@
+//! Keeps the list of sites up to date, for a program that runs for long.
+
+use std::path::Path;
+
+use strata_diagnostics::SourceMap;
+use strata_repository::hosts::is_stream;
+
+use crate::find::Broken;
+use crate::{Options, Sites, Workspace, load_settings};
+
+impl Sites {
+    /// Returns the directory in which further sites may appear, unless the options leave no room for any.
+    pub fn searched_directory(&self, options: &Options) -> Option<&Path> {
+        // A pipe cannot be read again.
+        let has_pipe = options.facts.as_deref().is_some_and(is_stream);
+        if has_pipe || options.names_one_site() { None } else { Some(&self.scope) }
+    }
+
+    /// Looks for sites that were added or removed. Returns whether there are any.
+    ///
+    /// The other sites keep what they have read. If the search fails, all sites stay, and report their own errors.
+    pub fn search_again(&mut self, options: &Options) -> bool {
+        if self.searched_directory(options).is_none() {
+            return false;
+        }
+        let settings = load_settings(&self.settings.directory, &SourceMap::default());
+        let Ok(found) = settings.and_then(|settings| Self::find(&settings, options)) else {
+            return false;
+        };
+        let mut known = std::mem::replace(self, found).selected;
+        let mut has_new_site = false;
+        for new in std::mem::take(&mut self.selected) {
+            let kept: Vec<_> = known.extract_if(.., |old| old.is_still(&new)).collect();
+            if kept.is_empty() {
+                has_new_site = true;
+                self.selected.push(new);
+                continue;
+            }
+            for mut old in kept {
+                old.shares_label = new.shares_label;
+                self.selected.push(old);
+            }
+        }
+        has_new_site || !known.is_empty()
+    }
+
+    /// Returns the current state of all sites, which later changes leave alone.
+    #[must_use]
+    pub fn snapshot(&self) -> Self {
+        self.copied(|site| Workspace(site.snapshot()))
+    }
+
+    /// Like [`Self::snapshot`], for one question. See [`OpenSite::apart`](strata_repository::OpenSite::apart).
+    #[must_use]
+    pub fn apart(&self) -> Self {
+        self.copied(|site| Workspace(site.apart()))
+    }
+
+    fn copied(&self, copy: impl Fn(&Workspace) -> Workspace) -> Self {
+        Self {
+            selected: self.selected.iter().map(&copy).collect(),
+            left_out: self.left_out.iter().map(&copy).collect(),
+            scope: self.scope.clone(),
+            settings: self.settings.clone(),
+            narrowing: self.narrowing.clone(),
+        }
+    }
+}
+
+impl Workspace {
+    /// Whether a new search has found this site again. A site file that no longer parses has no kind.
+    fn is_still(&self, found: &Self) -> bool {
+        let is_broken = |site: &Self| site.of_kind::<Broken>().is_some();
+        let has_same_kind = self.about().name == found.about().name;
+        let has_lost_kind = is_broken(found) && found.settings.file().is_none();
+        self.label == found.label && !is_broken(self) && (has_same_kind || has_lost_kind)
+    }
+}
