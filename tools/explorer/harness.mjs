@@ -23,25 +23,16 @@ const CODE = {
   "web.pp": "# @param port The port that `nginx` listens on.\nclass profile::web (\n  Integer $port = 8080,\n  Integer $workers,\n  String $listen = '',\n  Hash $vhosts = {},\n) {}\n",
 };
 
-/** The example site with more hosts and some Puppet code, in a git repository of its own. */
-export class Site {
+/** A copy of an example, in a git repository of its own. */
+export class Example {
   home = fs.realpathSync(fs.mkdtempSync(path.join(os.tmpdir(), "strata-")));
   root = `${this.home}/site`;
   env = { PATH: process.env.PATH, HOME: this.home, GIT_CONFIG_NOSYSTEM: "1", STRATA_TEST: process.env.STRATA_TEST };
 
-  /** `sizes` has the number of hosts for each role. Without any, only the three of the example are left. */
-  constructor(sizes = FEW) {
-    fs.cpSync(`${project}/examples/site`, this.root, { recursive: true });
-    for (const [name, text] of Object.entries(CODE)) this.write(`modules/profile/manifests/${name}`, text);
-    for (const [role, count] of Object.entries(sizes)) {
-      for (let number = { web: 3, db: 2, app: 1 }[role]; number <= count; number++) {
-        const [name, family, major] = number % 3 ? ["Debian", "Debian", "12"] : ["Rocky", "RedHat", "9"];
-        const services = number % 4 ? ["monitoring"] : ["monitoring", "backup"];
-        const networking = { ip: `192.0.2.${number}` };
-        const host = `${role}${String(number).padStart(2, "0")}.example.com`;
-        this.write(`facts/${host}.json`, JSON.stringify({ role, services, os: { name, family, release: { major } }, networking }));
-      }
-    }
+  /** `files` has further texts by their names. */
+  constructor(name, files = {}) {
+    fs.cpSync(`${project}/examples/${name}`, this.root, { recursive: true });
+    for (const [file, text] of Object.entries(files)) this.write(file, text);
     this.commit("Add the site");
   }
 
@@ -78,6 +69,25 @@ export class Site {
   async close() {
     if (this.server?.kill()) await once(this.server, "exit");
     fs.rmSync(this.home, { recursive: true });
+  }
+}
+
+/** The example site with more hosts and some Puppet code. */
+export class Site extends Example {
+  /** `sizes` has the number of hosts for each role. Without any, only the three of the example are left. */
+  constructor(sizes = FEW) {
+    const files = {};
+    for (const [name, text] of Object.entries(CODE)) files[`modules/profile/manifests/${name}`] = text;
+    for (const [role, count] of Object.entries(sizes)) {
+      for (let number = { web: 3, db: 2, app: 1 }[role]; number <= count; number++) {
+        const [name, family, major] = number % 3 ? ["Debian", "Debian", "12"] : ["Rocky", "RedHat", "9"];
+        const services = number % 4 ? ["monitoring"] : ["monitoring", "backup"];
+        const networking = { ip: `192.0.2.${number}` };
+        const host = `${role}${String(number).padStart(2, "0")}.example.com`;
+        files[`facts/${host}.json`] = JSON.stringify({ role, services, os: { name, family, release: { major } }, networking });
+      }
+    }
+    super("site", files);
   }
 }
 

@@ -8,9 +8,8 @@ import http from "node:http";
 import net from "node:net";
 import { describe, test } from "node:test";
 import { promisify } from "node:util";
-import SwaggerParser from "@apidevtools/swagger-parser";
-import Ajv from "ajv";
 import { FLEET, HANG_MS, Site, strata } from "./harness.mjs";
+import { OpenApi } from "./openapi.mjs";
 
 const WORKERS = "/hosts/web02.example.com/keys/profile::web::workers";
 
@@ -95,24 +94,18 @@ describe("strata serve", { concurrency: 3 }, () => {
     site.edit("data/roles/web.yaml", "workers: 4", "workers: many\nnew: [1]");
     site.write("data/nodes/db02.example.com.yaml", "broken: [");
     await site.serve();
-    const document = await SwaggerParser.validate(await api(site, "/openapi.json"));
-    // An undocumented field is an error too.
-    const closed = (schema) => JSON.parse(JSON.stringify(schema, (_, it) => (it?.properties && it.type ? { additionalProperties: false, ...it } : it)));
+    const document = await OpenApi.of(site.url);
     const samples = [
       { host: "web01.example.com", key: "profile::users", path: "data/common.yaml", environment: "production" },
       { host: "web01.example.com", key: "profile::web::listen", path: "data/secrets.eyaml", environment: "production" },
       { host: "db02.example.com", key: "vault::db_password", path: "data/nodes/db02.example.com.yaml", environment: "none" },
     ];
-    // Each new one would compile the schema of schemas again.
-    const ajv = new Ajv();
-    for (const [template, { get }] of Object.entries(document.paths)) {
+    for (const template of document.templates) {
       for (const sample of samples) {
         const query = { "/api/compare/hosts": `?a=db01.example.com&b=${sample.host}`, "/api/search": "?q=web", "/api/new-host": `?model=${sample.host}&facts=role=db` }[template] ?? "";
         const response = await fetch(site.url + template.replace(/{(\w+)}/g, (_, name) => sample[name]) + query);
         assert.ok(response.ok || sample === samples[2], response.url);
-        const { schema } = (get.responses[response.status] ?? get.responses.default).content["application/json"];
-        const validate = ajv.compile(closed(schema));
-        assert.ok(validate(await response.json()), `${response.url}: ${JSON.stringify(validate.errors)}`);
+        await document.check(template, response);
       }
     }
   });

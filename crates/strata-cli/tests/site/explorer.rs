@@ -18,6 +18,11 @@ fn over_sockets() {
 }
 
 #[test]
+fn the_links_of_each_example_work() {
+    node_test("crawl", true);
+}
+
+#[test]
 fn a_sample_in_chromium() {
     strata_testing::needs!("chromium");
     node_test("browser", false);

@@ -79,6 +79,11 @@ fn a_path_from_a_diff_works_in_all_commands() {
 }
 
 #[test]
+fn the_api_of_the_explorer_answers_as_the_commands_do() {
+    law(&["git"], "explorer.py", sample_or(3, 30));
+}
+
+#[test]
 fn each_cell_of_the_table_is_the_own_lookup_of_its_host() {
     law(&[], "table.py", sample_or(12, 300));
 }
