@@ -5,7 +5,7 @@ import { spawnSync } from "node:child_process";
 import fs from "node:fs";
 import { after, before, describe, test } from "node:test";
 import axe from "axe-core";
-import { FLEET, HANG_MS, Site, launch, strata } from "./harness.mjs";
+import { Example, FLEET, HANG_MS, Site, launch, strata } from "./harness.mjs";
 
 const USERS = "/hosts/web01.example.com/keys/profile::users";
 
@@ -17,11 +17,11 @@ let browser;
 before(async () => (browser = await launch()));
 after(() => browser.close());
 
-/** `options` are those of a browser context, plus `sizes` for the site, `serve` for the server and `errors` for expected messages. */
+/** `options` are those of a browser context, plus an `example` or the `sizes` of the usual site, `serve` for the server and `errors` for expected messages. */
 function inBrowser(name, options, steps) {
   const run = async () => {
-    const { isInSample, sizes, serve = () => [], errors = /^$/, ...settings } = options;
-    const site = new Site(sizes);
+    const { isInSample, example, sizes, serve = () => [], errors = /^$/, ...settings } = options;
+    const site = example ? new Example(example) : new Site(sizes);
     const context = await browser.newContext(settings);
     try {
       const url = await site.serve(...serve(site));
@@ -324,7 +324,7 @@ inBrowser("a table downloads as CSV", {}, async (page, site, open) => {
   await open("/hosts?q=odd");
   const [download] = await Promise.all([page.waitForEvent("download"), page.getByRole("link", { name: "CSV" }).click()]);
   assert.equal(download.suggestedFilename(), "hosts.csv");
-  assert.match(fs.readFileSync(await download.path(), "utf8"), /^\ufeffhost,.*\nodd,.*'=1\+1.*\n$/);
+  assert.match(fs.readFileSync(await download.path(), "utf8"), /^\ufeffhost,.*\nodd,.*,"""=1\+1""",.*\n$/);
 });
 
 function withEnvironments(site) {
@@ -364,6 +364,72 @@ inBrowser("pages and scripts work below a prefix", { serve: () => ["--base-path"
   await shows(page, "h1", "Findings");
 });
 
+inBrowser("a stack's resource leads to its code, and shows in a comparison", { isInSample: true, example: "stacks" }, async (page, site, open) => {
+  await open("/hosts/shop:live");
+  await page.getByRole("link", { name: "resources", exact: true }).click();
+  await page.locator(".declared .at").first().click();
+  await shows(page, ":target", "resource ");
+  await open("/compare/hosts?a=shop:live&b=shop:test");
+  await shows(page, ".verdict", "resource");
+  fs.rmSync(`${site.root}/shop/env/staging.tfvars`);
+  await open("/compare/revisions");
+  await shows(page, ".verdict", "1 retired");
+});
+
+inBrowser("a rendered file of Ansible leads to its variable", { isInSample: true, example: "ansible" }, async (page, site, open) => {
+  await open("/hosts/web1");
+  await page.getByRole("link", { name: "rendered files" }).click();
+  await page.locator(".rendered > div").filter({ hasText: "server_name example.com;" }).getByRole("link", { name: "domain" }).click();
+  await shows(page, "h1", "domain");
+  site.edit("group_vars/live.yml", "example.com", '"{{ ansible_domain }}"');
+  await shows(page, ".empty", "The value is unknown.");
+  await shows(page, ".why", "ansible_domain is a fact");
+});
+
+inBrowser("a rendered file of a project leads to its template", { isInSample: true, example: "webstack" }, async (page, site, open) => {
+  await open("/hosts/web1/catalog?q=file.gateway");
+  const line = page.locator(".rendered > div").filter({ hasText: "10.0.0.0/8" }).first();
+  await line.locator("a.line").click();
+  await shows(page, "h1", "files/Caddyfile.tmpl");
+  await shows(page, ":target", "not remote_ip ${network}");
+  await open("/search?q=198.51.100.0/24");
+  await page.getByRole("link", { name: "gateway.trusted" }).click();
+  await shows(page, ".sub", "3 of 4 hosts");
+});
+
+inBrowser("the tabs follow the sites of a repository", { isInSample: true, example: "settings" }, async (page, site, open) => {
+  await open("/");
+  await search(page, "staging db.host");
+  await press(page, "Enter");
+  await shows(page, ".sub", "on staging");
+  site.write("jobs/strata.toml", "[[settings");
+  await shows(page, ".sites", "jobs cannot be read");
+  site.write("jobs/nightly.yaml", "hour: 3");
+  site.write("jobs/strata.toml", '[[settings]]\nname = "nightly"\nfiles = ["nightly.yaml"]');
+  await shows(page, ".sites", "jobs 1 environment");
+  fs.rmSync(`${site.root}/jobs`, { recursive: true });
+  await page.locator(".sites").waitFor({ state: "detached" });
+  await shows(page, ".sub", "on staging");
+});
+
+const PHONE = { width: 360, height: 800 };
+
+inBrowser("a phone shows a value beside a long name, and where two long values differ", { example: "settings", viewport: PHONE }, async (page, site, open) => {
+  const long = "eu-central-production-cluster-of-the-payment-team";
+  const url = (end) => `url: https://example.com/${"a-long-segment/".repeat(12)}${end}\n`;
+  site.write(`config/${long}.yaml`, `port: 8443\n${url("first")}`);
+  site.write("config/staging.yaml", url("second"));
+  site.write("strata.toml", [long, "staging"].map((name) => `[[settings]]\nname = "${name}"\nfiles = ["config/${name}.yaml"]\n`).join(""));
+  await open("/");
+  await shows(page, ".hosts", long);
+  await open(`/hosts/${long}/keys/port`);
+  const [value, place] = await Promise.all([".value > div > span:first-child", ".value .at"].map((it) => page.locator(it).boundingBox()));
+  assert.ok(value.x + value.width <= place.x && place.x + place.width <= PHONE.width);
+  await open("/compare/all");
+  await shows(page, ".matrix", "first");
+  await shows(page, ".matrix", "second");
+});
+
 const PAGES = [
   "/hosts?q=web1",
   "/hosts?where=facts.role ==",
@@ -396,6 +462,24 @@ for (const [colorScheme, width] of [["light", 1280], ["dark", 360]]) {
       await page.locator("[data-pending]").waitFor({ state: "detached" });
       assert.deepEqual(await violations(page), [], path);
       assert.equal(await page.evaluate(() => document.documentElement.scrollWidth), width, path);
+    }
+  });
+}
+
+const PAGES_OF_KINDS = {
+  ansible: ["/hosts/web1", "/hosts/web1/catalog", "/files/roles/proxy/templates/site.conf.j2", "/compare/all"],
+  settings: ["/hosts/live", "/compare/hosts?a=live&b=staging", "/compare/all"],
+  stacks: ["/hosts/shop:live", "/hosts/shop:live/catalog", "/files/shop/main.tf", "/compare/hosts?a=shop:live&b=shop:test"],
+  webstack: ["/hosts/web1", "/hosts/web1/catalog?q=gateway", "/search?q=0.0/8"],
+};
+
+for (const [example, paths] of Object.entries(PAGES_OF_KINDS)) {
+  inBrowser(`pages are accessible and fit a phone: ${example}`, { example, colorScheme: "dark", viewport: PHONE }, async (page, site, open) => {
+    for (const path of paths) {
+      await open(path);
+      await page.locator("[data-pending]").waitFor({ state: "detached" });
+      assert.deepEqual(await violations(page), [], path);
+      assert.equal(await page.evaluate(() => document.documentElement.scrollWidth), PHONE.width, path);
     }
   });
 }

@@ -1,6 +1,6 @@
 // Writes the screenshots in docs/images.
 
-import { FLEET, Site, launch, project } from "./harness.mjs";
+import { Example, FLEET, Site, launch, project } from "./harness.mjs";
 
 const WIDE = { width: 1200, height: 640 };
 const USERS = "/hosts/web01.example.com/keys/profile::users";
@@ -17,7 +17,14 @@ const SHOTS = {
   phone: [USERS, { viewport: { width: 360, height: 740 }, colorScheme: "dark" }],
 };
 
-const [site, browser] = [new Site(FLEET), await launch()];
+async function shoot(name, url, options) {
+  const page = await browser.newPage({ viewport: WIDE, ...options });
+  await page.goto(url);
+  await page.screenshot({ path: `${project}/docs/images/${name}.png` });
+  await page.close();
+}
+
+const [site, ansible, browser] = [new Site(FLEET), new Example("ansible"), await launch()];
 try {
   site.edit("data/common.yaml", "port: 443", "port: 8443");
   site.commit("Move the web port");
@@ -25,14 +32,11 @@ try {
   site.edit("data/roles/web.yaml", "workers: 4", 'workers: "8"');
   const url = await site.serve();
   // These wait for the work in the background.
-  for (const path of ["/api/findings", "/api/compare/revisions"]) await fetch(url + path);
-  for (const [name, [path, options]] of Object.entries(SHOTS)) {
-    const page = await browser.newPage({ viewport: WIDE, ...options });
-    await page.goto(url + path);
-    await page.screenshot({ path: `${project}/docs/images/${name}.png` });
-    await page.close();
-  }
+  for (const path of ["/api/findings", "/api/compare/revisions", "/api/compare/hosts?a=web01&b=web03"]) await fetch(url + path);
+  for (const [name, [path, options]] of Object.entries(SHOTS)) await shoot(name, url + path, options);
+  await shoot("rendered", `${await ansible.serve()}/hosts/web1/catalog`, { viewport: { ...WIDE, height: 520 } });
 } finally {
   await browser.close();
   await site.close();
+  await ansible.close();
 }

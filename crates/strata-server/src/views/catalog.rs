@@ -140,8 +140,10 @@ pub(super) fn folded_resource(
     is_open: bool,
 ) -> Markup {
     html! {
+        // A summary is a button, so it cannot have a link inside.
+        @if let Some(at) = location { div.declared { (html::location(Some(site), at, false)) } }
         details.resource open[is_open] {
-            summary data-row { (title) @if let Some(at) = location { (html::location(Some(site), at, false)) } }
+            summary data-row { (title) }
             @if rows.0.is_empty() { p.soft { "no attributes" } } @else { table.attributes { tbody { (rows) } } }
         }
     }
@@ -157,7 +159,7 @@ impl View for CatalogView<'_> {
             Ok(catalog) => catalog,
             Err(state) => {
                 let main = html! {
-                    h1 { (name) }
+                    h1 { (html::wrapping(name)) }
                     p.sub { "Puppet cannot compile this host · " (keys) }
                     @if let Some(error) = state.error() { (html::error(site, error)) }
                     (empty_catalog::facts_form(self.context, self.host, &[]))
@@ -208,7 +210,7 @@ pub(super) fn heading(
     all: usize,
 ) -> Markup {
     html! {
-        h1 { (host) }
+        h1 { (html::wrapping(host)) }
         p.sub {
             @if found < all { (thousands(found)) " of " }
             (count(all, noun)) " · " a href=(Route::Host(host.into())) { "keys" }
@@ -251,7 +253,7 @@ pub(super) fn attribute(
 pub(super) fn failure(site: &Snapshot, host: HostId, error: Option<&Error>) -> Markup {
     let name = site.name(host);
     html! {
-        h1 { (name) }
+        h1 { (html::wrapping(name)) }
         p.sub { "This " (site.noun()) " has no catalog · " a href=(Route::Host(name.into())) { "keys" } }
         @if let Some(error) = error { (html::error(site, error)) }
     }

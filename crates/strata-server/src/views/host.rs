@@ -256,7 +256,7 @@ impl View for HostView<'_> {
         let name = site.name(self.id);
         let tree = self.tree.as_ref().expect("a page has the tree");
         let main = html! {
-            h1 { (name) }
+            h1 { (html::wrapping(name)) }
             p.sub {
                 @if tree.found_count < tree.leaf_count { (thousands(tree.found_count)) " of " }
                 (count(tree.leaf_count, "value")) @if site.fleet.about().has_classes { " in " (site.environment(self.id)) } " · "
