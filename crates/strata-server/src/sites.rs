@@ -55,7 +55,12 @@ impl Repository {
     /// Returns the positions of the sites that an address may mean. `name` is an id, or only a directory.
     pub(crate) fn named(&self, name: Option<&str>) -> Vec<usize> {
         let all = 0..self.served.len();
-        let Some(name) = name else { return all.collect() };
+        let Some(name) = name else {
+            // A site file that is added in a directory does not take over the addresses of the top.
+            let mut positions: Vec<_> = all.collect();
+            positions.sort_by_key(|at| self.sites.selected[*at].label.is_some());
+            return positions;
+        };
         if let Some(exact) = self.served.iter().position(|site| site.id == name) {
             return vec![exact];
         }

@@ -16,7 +16,7 @@ impl Sites {
         if has_pipe || options.names_one_site() { None } else { Some(&self.scope) }
     }
 
-    /// Looks for sites that were added or removed. Returns whether there are any.
+    /// Looks for sites that were added or removed. Returns whether the list has changed.
     ///
     /// The other sites keep what they have read. If the search fails, all sites stay, and report their own errors.
     pub fn search_again(&mut self, options: &Options) -> bool {
@@ -27,6 +27,9 @@ impl Sites {
         let Ok(found) = settings.and_then(|settings| Self::find(&settings, options)) else {
             return false;
         };
+        let labels =
+            |sites: &Self| Vec::from_iter(sites.selected.iter().map(|site| site.label.clone()));
+        let old_order = labels(self);
         let mut known = std::mem::replace(self, found).selected;
         let mut has_new_site = false;
         for new in std::mem::take(&mut self.selected) {
@@ -41,7 +44,7 @@ impl Sites {
                 self.selected.push(old);
             }
         }
-        has_new_site || !known.is_empty()
+        has_new_site || !known.is_empty() || labels(self) != old_order
     }
 
     /// Returns the current state of all sites, which later changes leave alone.

@@ -3,6 +3,7 @@
 use std::sync::Arc;
 
 use maud::{Markup, html};
+use strata_hiera::LookupKey;
 use strata_site::records::{self, list, record};
 use strata_site::{HostId, Location};
 use strata_sources::{Blame, Commit};
@@ -117,12 +118,13 @@ impl View for KeyHistory<'_> {
     }
 }
 
-/// Continues a line with the link to a root key's history, if it can have one.
-pub(super) fn link(site: &Snapshot, key: &str, host: Option<HostId>) -> Markup {
+/// Continues a line with the link to the history of a root `key`, if it can have one. The page is about `path`.
+pub(super) fn link(site: &Snapshot, key: &str, path: &LookupKey, host: Option<HostId>) -> Markup {
+    let subject = if site.fleet.own_key(path).segments().is_empty() { "it" } else { key };
     let name = host.map_or_default(|host| site.name(host));
     html! {
         @if site.checkout.repository.is_some() && site.has_key(key) {
-            " · " a href=(Route::History(key.into()).with("host", name)) { "who changed it" }
+            " · " a href=(Route::History(key.into()).with("host", name)) { "who changed " (subject) }
         }
     }
 }

@@ -285,7 +285,7 @@ impl View for KeyView<'_> {
         let all = self.context.address.carry(Route::Values(name.into()), &["merge"]);
         let main = html! {
             h1.mono { (html::wrapping(name)) }
-            p.sub { (self.summary()) (history::link(site, &self.root, Some(self.host))) }
+            p.sub { (self.summary()) (history::link(site, &self.root, &self.key, Some(self.host))) }
             (environments::choice(self.context, self.host, |host| Route::Key(host, name.to_owned())))
             (self.answer(&mut colors))
             // Code computes such a value, so no level can have it.

@@ -346,8 +346,18 @@ impl FoundValues {
 
 fn keys_of<'s>(site: &'s Snapshot, host: HostId, words: &Words, limit: usize) -> Vec<Match<'s>> {
     let keys = site.fleet.keys_of(host).into_iter().map(strata_hiera::LookupKey::as_str);
-    let found = best(Kind::Key, keys, words, limit).into_iter();
-    found.map(|it| Match { host: Some(site.name(host)), ..it }).collect()
+    let mut found = best(Kind::Key, keys.clone(), words, limit);
+    // The pages of a stack show its keys as paths, which start with `var`.
+    if found.is_empty() {
+        let by_path = keys.filter(|key| words.matches(&site.fleet.path_of_key(key))).take(limit);
+        found.extend(by_path.map(|key| Match {
+            rank: Rank::Inside,
+            kind: Kind::Key,
+            name: key.into(),
+            host: None,
+        }));
+    }
+    found.into_iter().map(|it| Match { host: Some(site.name(host)), ..it }).collect()
 }
 
 /// A merge may move a member of a list, so its position in one file would lead to another one.
@@ -373,7 +383,13 @@ fn values_of_named_hosts<'c>(
     }
     for at in 0..words.len() {
         let mut others = words.clone();
-        let hosts = best(Kind::Host, all(&site.host_names), &Words::new(others.remove(at)), HOSTS);
+        let mut hosts =
+            best(Kind::Host, all(&site.host_names), &Words::new(others.remove(at)), HOSTS);
+        // `prod` does not mean `preprod`, even if only that has the value.
+        let is_exact = hosts.first().is_some_and(|host| host.rank == Rank::Whole);
+        if is_exact {
+            hosts.truncate(1);
+        }
         if hosts.is_empty() {
             continue;
         }
@@ -389,9 +405,10 @@ fn values_of_named_hosts<'c>(
             for (rank, path) in &paths {
                 let Some(key) = site.key(path) else { continue };
                 let (state, _) = site.fleet.lookup(id, &key, context.merge(&key)?.as_ref())?;
-                let is_listed =
-                    found.iter().any(|known| site.fleet.path_of_key(&known.name) == *path);
-                if state != State::Missing && !is_listed {
+                let is_listed = found.iter().any(|known| {
+                    known.name == *path || site.fleet.path_of_key(&known.name) == *path
+                });
+                if (is_exact || state != State::Missing) && !is_listed {
                     let name = path.clone().into();
                     found.push(Match {
                         rank: *rank,

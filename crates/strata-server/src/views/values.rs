@@ -77,7 +77,7 @@ impl View for ValueList<'_> {
             @else if let Some(call) = &self.merging_call {
                 ", merged " b { (call.strategy().unwrap_or_default()) } " by " (html::location(Some(context.site()), &call.location, false))
             }
-            (history::link(context.site(), &self.root, None)) " · " (context.csv_link())
+            (history::link(context.site(), &self.root, &self.key, None)) " · " (context.csv_link())
         };
         // The other rows show how they differ from the most common value.
         let has_samples = context.site().fleet.has_samples();

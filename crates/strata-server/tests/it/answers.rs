@@ -232,6 +232,18 @@ fn the_facts_of_a_new_host_choose_no_file_outside_the_data() {
 }
 
 #[test]
+fn a_whole_name_of_a_host_finds_no_other() {
+    let files = [
+        ("facts/prod", "{}"),
+        ("facts/preprod", "{}"),
+        ("data/nodes/preprod.yaml", "db: {pool: 2}"),
+    ];
+    let found = api(&explorer(&files), 200, "/search?q=prod+pool&kind=key");
+    let pages: Vec<_> = found["matches"].as_array().unwrap().iter().map(|it| &it["page"]).collect();
+    assert_eq!(pages, ["/hosts/prod/keys/db.pool"]);
+}
+
+#[test]
 fn a_search_finds_where_a_value_is_written() {
     let found = &api(&explorer(FILES), 200, "/search?q=zsh")["matches"];
     assert_eq!(each(found, "path"), json!(["users.bob.shell"]));

@@ -51,6 +51,21 @@ fn an_address_without_a_site_goes_to_the_one_with_its_host() {
 }
 
 #[test]
+fn a_site_in_a_directory_does_not_take_over_the_top() {
+    let top = tempfile::tempdir().unwrap();
+    for (name, text) in [
+        ("ansible.cfg", "[defaults]\ninventory = hosts"),
+        ("hosts", "web1"),
+        ("app/strata.toml", "[[settings]]\nname = 'live'\nfiles = ['app.yaml']"),
+        ("app/app.yaml", "port: 80"),
+    ] {
+        fs::create_dir_all(top.path().join(name).parent().unwrap()).unwrap();
+        fs::write(top.path().join(name), text).unwrap();
+    }
+    assert_eq!(api(&explorer_of(top.path()), 200, "/hosts")["hosts"][0]["name"], "web1");
+}
+
+#[test]
 fn a_further_site_changes_no_address() {
     let top = tempfile::tempdir().unwrap();
     let before = api(&mixed(top.path()), 200, "/sites/settings/hosts");

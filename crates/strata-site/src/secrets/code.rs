@@ -18,10 +18,11 @@ use hashbrown::{HashMap, HashSet};
 
 use super::declarations::{
     assignments, block_name, has_literal, is_reference, last_name, only_variable,
-    sensitive_parameters, sensitive_variables, variables_in, wrapped_at, wrapped_expressions,
+    sensitive_parameters, sensitive_variables, unlogged_arguments, variables_in, wrapped_at,
+    wrapped_expressions,
 };
 use super::lines::{has_named_value, has_text, with_their_lines};
-use super::statements::{members, statement_length};
+use super::statements::{indentation, members, statement_length};
 use super::texts::TextSearch;
 use super::{Names, PublishingFilter, comments, content};
 use crate::fleet::listing::{Contents, HIDDEN_COMMENT, line_in};
@@ -48,6 +49,8 @@ struct FileSearch<'s> {
     names: HashSet<String>,
     /// The positions of the lines on which secrets are known to start, with their names. An unknown name is empty.
     starts: HashMap<usize, Vec<String>>,
+    /// See [`unlogged_arguments`].
+    unlogged: Vec<usize>,
 }
 
 impl CodeSecrets {
@@ -101,7 +104,7 @@ impl<'s> FileSearch<'s> {
         for offset in content::secrets_in(text) {
             starts.insert(text[..offset].matches('\n').count(), vec![String::new()]);
         }
-        Self { secrets, lines, names, starts }
+        Self { secrets, unlogged: unlogged_arguments(&lines), lines, names, starts }
     }
 
     fn listing(&self) -> Vec<Line> {
@@ -112,6 +115,7 @@ impl<'s> FileSearch<'s> {
         for (position, line) in self.lines.iter().enumerate() {
             variable = block_name(line).or(variable.filter(|_| !line.starts_with('}')));
             let has_secret = self.starts.contains_key(&position)
+                || self.unlogged.contains(&position)
                 || has_text(line, &search)
                 || self.sets_secret(&self.lines[position..], variable);
             if !has_secret || is_comment(line) && !self.starts.contains_key(&position) {
@@ -122,7 +126,7 @@ impl<'s> FileSearch<'s> {
             if !is_hidden[position] {
                 let is_one_line = end == position + 1;
                 shown[position] = match self.without_secret_members(position, variable, &search) {
-                    Some(rest) if is_one_line => rest,
+                    Some(rest) if is_one_line && !self.unlogged.contains(&position) => rest,
                     _ => without_value(line, &search),
                 };
             }
@@ -246,10 +250,6 @@ fn is_comment(line: &str) -> bool {
     code.starts_with(['#', ';']) || code.starts_with("//")
 }
 
-fn indentation(line: &str) -> &str {
-    &line[..line.len() - line.trim_start().len()]
-}
-
 #[cfg(test)]
 mod tests {
     use super::{CodeSecrets, HashSet, Names};
@@ -299,8 +299,16 @@ mod tests {
     }
 
     #[test]
+    fn a_task_with_no_log_loses_its_arguments() {
+        assert_listing(
+            "- hosts: all\n  tasks:\n    - name: Log in\n      shell: |\n        login orchid\n      no_log: true\n    - command: echo tulip",
+            "- hosts: all\n  tasks:\n    - name: Log in\n      shell: (sensitive)\n        …\n      no_log: true\n    - command: echo tulip",
+        );
+    }
+
+    #[test]
     fn a_reference_is_no_secret() {
-        let text = "password = var.password\npin => $pin,";
+        let text = "password = var.password\npin => $pin,\nsecret_id = aws_secret.db.id";
         assert_listing(text, text);
     }
 }

@@ -1,6 +1,6 @@
 //! Reads from the lines of code which names get a value, and which of them the code declares secret.
 
-use super::statements::statement_length;
+use super::statements::{indent, indentation, statement_length};
 use super::words::{is_computed, is_exempt};
 
 /// Lists each name before a `=`, a `=>` or a `:`, with the rest of the line.
@@ -21,7 +21,14 @@ pub(super) fn is_reference(code: &str) -> bool {
     let is_address = ["var.", "local.", "module.", "data.", "each.", "dependency."]
         .iter()
         .any(|start| code.starts_with(start) && !code.contains([' ', '"']));
-    is_address || code == "null" || is_computed(code) || is_exempt(code.trim_matches(['"', '\'']))
+    // Terraform's types have an underscore, as in `aws_kms_key.main.arn`.
+    let is_attribute = matches!(code.split('.').collect::<Vec<_>>()[..], [kind, _, _] if kind.contains('_'))
+        && code.chars().all(|c| c.is_ascii_lowercase() || c.is_ascii_digit() || "_.".contains(c));
+    is_address
+        || is_attribute
+        || code == "null"
+        || is_computed(code)
+        || is_exempt(code.trim_matches(['"', '\'']))
 }
 
 /// Names the variables of HCL that are `sensitive` or `ephemeral`, and such outputs.
@@ -58,6 +65,39 @@ pub(super) fn sensitive_parameters(lines: &[&str]) -> Vec<String> {
         }
     }
     names
+}
+
+/// Lists the positions of the lines that start the arguments of Ansible's tasks with `no_log`.
+pub(super) fn unlogged_arguments(lines: &[&str]) -> Vec<usize> {
+    const HARMLESS: [&str; 8] =
+        ["name", "no_log", "when", "register", "tags", "notify", "become", "changed_when"];
+    let mut positions = Vec::new();
+    for (start, line) in lines.iter().enumerate() {
+        if !line.trim_start().starts_with("- ") {
+            continue;
+        }
+        let is_inside = |line: &&&str| {
+            line.trim().is_empty() || indentation(line).len() >= indent(lines[start])
+        };
+        let end = start + 1 + lines[start + 1..].iter().take_while(is_inside).count();
+        let mut arguments = Vec::new();
+        let mut is_unlogged = false;
+        for position in (start..end).filter(|at| indent(lines[*at]) == indent(line)) {
+            match assignments(lines[position]).next() {
+                Some(("no_log", value)) => is_unlogged = !is_false(value),
+                Some((name, _)) if !HARMLESS.contains(&name) => arguments.push(position),
+                _ => {}
+            }
+        }
+        if is_unlogged {
+            positions.extend(arguments);
+        }
+    }
+    positions
+}
+
+fn is_false(value: &str) -> bool {
+    ["false", "no"].iter().any(|word| value.eq_ignore_ascii_case(word))
 }
 
 /// Returns `pin` for `variable "pin" {`.

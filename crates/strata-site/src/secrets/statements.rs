@@ -60,9 +60,13 @@ pub(super) fn members(line: &str) -> Option<Vec<(&str, &str)>> {
 }
 
 /// A member of a YAML list may have the indentation of its key, and the further keys of that member are no part of its first.
-fn indent(line: &str) -> usize {
+pub(super) fn indent(line: &str) -> usize {
     let code = line.trim_start();
     line.len() - code.len() + if code.starts_with("- ") { 2 } else { 0 }
+}
+
+pub(super) fn indentation(line: &str) -> &str {
+    &line[..line.len() - line.trim_start().len()]
 }
 
 /// Returns the text that closes a string which a line leaves open.
