@@ -280,7 +280,7 @@ mod tests {
             r#"{ name = "PIN", value = "orchid", pin = 4711 }"#,
             r#"{ pin = join(",", ["a", "orchid"]) }"#,
             r#"{ pin = "a\", b = \"orchid" }"#,
-            r#"{ pin = 4711 } # was orchid"#,
+            "{ pin = 4711 } # was orchid",
         ] {
             assert_listing(&format!("db = {value}"), "db = (sensitive)");
         }
