@@ -408,7 +408,8 @@ fn values_of_named_hosts<'c>(
                 let is_listed = found.iter().any(|known| {
                     known.name == *path || site.fleet.path_of_key(&known.name) == *path
                 });
-                if (is_exact || state != State::Missing) && !is_listed {
+                let has_page = state != State::Missing || is_exact && site.fleet.has_value(&key);
+                if has_page && !is_listed {
                     let name = path.clone().into();
                     found.push(Match {
                         rank: *rank,

@@ -75,7 +75,10 @@ fn a_further_site_changes_no_address() {
     fs::write(top.path().join("app/app.yaml"), "port: 80").unwrap();
     let explorer = explorer_of(top.path());
     assert_eq!(api(&explorer, 200, "/sites/settings/hosts"), before);
-    assert_eq!(api(&explorer, 200, "/sites/app:settings/hosts")["hosts"][0]["name"], "other");
+    let sites = api(&explorer, 200, "/site")["sites"].clone();
+    let start = sites[2]["page"].as_str().unwrap();
+    assert!(start.ends_with("app:settings/"), "{start}");
+    assert_eq!(api(&explorer, 200, &format!("{start}hosts"))["hosts"][0]["name"], "other");
 }
 
 #[test]
