@@ -9,7 +9,7 @@ use std::hash::{BuildHasher as _, BuildHasherDefault, DefaultHasher};
 use std::sync::Arc;
 
 use hashbrown::{HashMap, HashSet};
-use strata_diagnostics::Diagnostics;
+use strata_diagnostics::{Diagnostics, Work};
 use strata_files::path;
 use strata_value::{Key, Marks, Origin, Path, Value};
 
@@ -246,6 +246,7 @@ impl Project {
     /// Evaluates all variables of the host at a position. It fails if a file that the host always loads is broken.
     pub fn values(&self, position: usize, selection: &Selection) -> Result<Values, Diagnostics> {
         let host = &self.hosts()[position];
+        Work::Evaluation.add();
         let mut values = Values { host: position, ..Values::default() };
         let mut segments = Vec::new();
         // For each play directory, the frame of the inventory and its variables.

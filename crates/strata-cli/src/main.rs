@@ -123,7 +123,12 @@ fn main() -> ExitCode {
     ));
     let Some(cli) = arguments::parse() else { return ExitCode::SUCCESS };
     let report = Report::new(cli.options.global);
-    report.conclude(run(cli, &report)).into()
+    let is_verbose = cli.options.global.verbose;
+    let status = report.conclude(run(cli, &report));
+    if is_verbose {
+        report.count_work();
+    }
+    status.into()
 }
 
 fn run(cli: Cli, report: &Report) -> Result<Status, Failure> {

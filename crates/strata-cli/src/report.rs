@@ -5,7 +5,7 @@ use std::io::{self, Write as _};
 use std::process::ExitCode;
 
 pub(crate) use strata_diagnostics::one_line;
-use strata_diagnostics::{Code, Diagnostic, Diagnostics, Format, Look, Severity, SourceMap};
+use strata_diagnostics::{Code, Diagnostic, Diagnostics, Format, Look, Severity, SourceMap, Work};
 use strata_repository::input::ReadError;
 use strata_workspace::Workspace;
 
@@ -210,6 +210,18 @@ impl Report {
         let mut out = io::stderr().lock();
         for name in names {
             let _ = writeln!(out, "read {}", one_line(&name));
+        }
+    }
+
+    /// Says what the command has cost, if it has done more than to read files.
+    pub(crate) fn count_work(&self) {
+        let [files, evaluations, processes] =
+            [Work::File, Work::Evaluation, Work::Git].map(Work::total);
+        if evaluations + processes > 0 {
+            let message = format!(
+                "files parsed: {files}; hosts evaluated: {evaluations}; runs of git: {processes}"
+            );
+            self.show(&Diagnostic::info("work-done", message).into(), &SourceMap::default());
         }
     }
 

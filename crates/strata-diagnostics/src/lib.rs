@@ -22,6 +22,7 @@ mod source;
 #[cfg(feature = "terminal")]
 mod terminal;
 mod wording;
+mod work;
 
 pub use diagnostic::{Code, Diagnostic, Edit, Fix, Label, Severity};
 pub use diagnostics::{Diagnostics, Format};
@@ -34,3 +35,4 @@ pub use strata_messages::{self as messages, Page};
 #[cfg(feature = "terminal")]
 pub use terminal::Look;
 pub use wording::{count, escape_invisible, first_of, is_invisible, one_line, thousands};
+pub use work::Work;

@@ -103,6 +103,7 @@ impl SourceMap {
     }
 
     fn add_file(&self, name: String, text: Arc<str>, is_private: bool) -> Arc<SourceFile> {
+        crate::Work::File.add();
         let mut files = self.files.write().unwrap_or_else(PoisonError::into_inner);
         // Skip one address, so that the end of a file differs from the start of the next.
         let next = files.last().map_or(1, |f| f.end() + 1);

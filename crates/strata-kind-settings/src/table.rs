@@ -4,7 +4,7 @@
 
 use std::collections::BTreeMap;
 
-use strata_diagnostics::{Diagnostics, Span};
+use strata_diagnostics::{Diagnostics, Span, Work};
 use strata_lookup::Facts;
 use strata_site::layers::{Alternative, Choice, Layer, LayerId, Level, Reading, RootKey, Table};
 use strata_site::model::marks::{hidden_if, replace_leaves};
@@ -48,6 +48,7 @@ pub(crate) fn read(reading: &Reading, hosts: &[Facts], is_guess: bool) -> Table 
     let mut all_doubts = Vec::new();
     for (host, &convention) in hosts.iter().zip(&conventions) {
         let paths = files_of_environment(host);
+        Work::Evaluation.add();
         let Merged { chain, values, placeholders } = match convention {
             Some(convention) if convention.has_properties() => {
                 builder.add(host, convention, &mut files.layers, &mut files.warnings)

@@ -8,7 +8,7 @@ use std::sync::Arc;
 
 use hashbrown::{HashMap, HashSet};
 use strata_codec::yaml::Flavor;
-use strata_diagnostics::{Diagnostic, Diagnostics, Span, first_of};
+use strata_diagnostics::{Diagnostic, Diagnostics, Span, Work, first_of};
 use strata_eval::{Functions, Scope};
 use strata_lookup::{Facts, LookupKey};
 use strata_site::AnyFleet;
@@ -261,6 +261,7 @@ impl Stacks {
             return Err(error.hint("correct the `directory` of the stack in `strata.toml`").into());
         }
         let OpenStack { host, directory, inputs, .. } = checkout.open(&stack)?;
+        Work::Evaluation.add();
         let mut module = Module::load(&*host, &directory, &inputs, &checkout.sources)?;
         let functions = altered_functions(host, &directory, checkout.sources, alter);
         Ok(ask(&mut module, &Scope::new().with_functions(&functions).keeping_marks()))

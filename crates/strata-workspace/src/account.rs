@@ -126,6 +126,7 @@ impl Workspace {
         let for_files = DiffRequest {
             revisions: request.revisions,
             is_staged: request.is_staged,
+            opened: request.opened,
             keys: Some(&|_| false),
             ..DiffRequest::new(request.audience)
         };

@@ -35,7 +35,7 @@ impl PuppetSite<'_> {
         request: &DiffRequest<'_>,
     ) -> Result<SiteDiff, Diagnostics> {
         // Each side gets the modules of its own Puppetfile, and their files are among the changes.
-        let mut changes = sides.changes.clone();
+        let mut changes = (*sides.changes).clone();
         let versions =
             Modules::new(self.setup).beside_both(&sides.revisions, &mut changes).map(Version::of);
         let PairedHosts { hosts, lists, saved } = self.pair_hosts(sides, versions.as_ref())?;

@@ -7,7 +7,7 @@ use std::collections::BTreeSet;
 use std::path::PathBuf;
 use std::sync::{Arc, Mutex, OnceLock, PoisonError};
 
-use strata_diagnostics::{Diagnostics, SourceMap};
+use strata_diagnostics::{Diagnostics, SourceMap, Work};
 use strata_eval::{Functions, Scope};
 use strata_files::{Files, path};
 use strata_repository::real;
@@ -185,6 +185,7 @@ impl LoadRecipe {
         if !is_unit && !has_module(host.files(), directory) {
             return Err(no_module(directory));
         }
+        Work::Evaluation.add();
         let module = Module::load(&*host, directory, &self.inputs, &self.sources)?;
         let _ = host.module_directories.set(module.directories());
         let functions =

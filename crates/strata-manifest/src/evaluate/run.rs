@@ -4,7 +4,7 @@ use std::collections::{HashMap, HashSet};
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
 
-use strata_diagnostics::{Diagnostic, Span};
+use strata_diagnostics::{Diagnostic, Span, Work};
 use strata_eval::{Functions, TemplateTrace};
 use strata_value::{Key, Map, Value};
 
@@ -65,6 +65,7 @@ pub(crate) fn run(
     values: &Map,
     interrupt: &AtomicBool,
 ) -> Result<Draft, Vec<Diagnostic>> {
+    Work::Evaluation.add();
     Run::new(configuration, facts, interrupt, None).all_tasks(values).map(Run::draft)
 }
 

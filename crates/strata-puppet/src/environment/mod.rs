@@ -17,7 +17,7 @@ mod unset;
 use std::collections::BTreeSet;
 use std::sync::{Arc, Mutex, OnceLock, PoisonError};
 
-use strata_diagnostics::{Diagnostic, Diagnostics, SourceFile, SourceMap};
+use strata_diagnostics::{Diagnostic, Diagnostics, SourceFile, SourceMap, Work};
 use strata_files::{FileError, Files, path};
 use strata_puppet_types::code::Reader;
 use strata_value::Key;
@@ -232,6 +232,7 @@ impl Environment {
 
     /// Evaluates the code for one host. It fails where Puppet is certain to fail.
     pub fn compile(&self, host: &mut dyn Host) -> Result<Catalog, Diagnostics> {
+        Work::Evaluation.add();
         Evaluator::new(self, host, false).compile()
     }
 
@@ -243,11 +244,13 @@ impl Environment {
         &self,
         host: &mut dyn Host,
     ) -> Option<Result<Catalog, Diagnostics>> {
+        Work::Evaluation.add();
         Evaluator::new(self, host, false).compile_with_replays()
     }
 
     /// Like [`Self::compile`], and keeps what [`Catalog::causes`] needs.
     pub fn explain(&self, host: &mut dyn Host) -> Result<Catalog, Diagnostics> {
+        Work::Evaluation.add();
         Evaluator::new(self, host, true).compile()
     }
 

@@ -6,6 +6,7 @@
 
 mod between;
 mod host_files;
+mod opened;
 mod request;
 mod sides;
 
@@ -22,6 +23,7 @@ use strata_value::Value;
 
 use crate::{OpenSite, Settings};
 pub use between::label_among;
+pub use opened::OpenedRevisions;
 pub use request::DiffRequest;
 pub use sides::Sides;
 

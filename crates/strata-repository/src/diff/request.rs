@@ -37,6 +37,8 @@ pub struct DiffRequest<'r> {
     pub wants_plans: bool,
     /// The facts of the two hosts of `between`, if the caller has them. They need not be among the site's own.
     pub pair: Option<&'r Arc<[Facts]>>,
+    /// What git has answered for other sites, with the same `revisions` and `is_staged`.
+    pub opened: Option<&'r super::OpenedRevisions>,
 }
 
 impl DiffRequest<'_> {
@@ -55,6 +57,7 @@ impl DiffRequest<'_> {
             progress: None,
             wants_plans: false,
             pair: None,
+            opened: None,
         }
     }
 

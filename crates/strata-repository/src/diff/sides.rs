@@ -4,14 +4,13 @@ use std::collections::BTreeMap;
 use std::path::Path;
 use std::sync::{Arc, OnceLock};
 
-use strata_diagnostics::{Diagnostic, Diagnostics};
+use strata_diagnostics::Diagnostics;
 use strata_files::{Changes, Files, OldAndNew};
 use strata_site::diff::Ledger;
 use strata_sources::{Revision, RevisionError, Version as GitVersion, git};
 
+use super::opened::{HEAD, OpenedRevisions, RevisionPair};
 use crate::{DiffRequest, OpenSite, Settings, revision_error};
-
-const HEAD: &str = "HEAD";
 
 /// An old and a new version of a repository.
 pub struct Sides {
@@ -21,7 +20,7 @@ pub struct Sides {
     /// The site file, in each revision that has a valid one.
     pub settings: OldAndNew<Option<Settings>>,
     /// The files that differ.
-    pub changes: Changes,
+    pub changes: Arc<Changes>,
     versions: [GitVersion; 2],
     /// The first failure of a question to git.
     failure: OnceLock<RevisionError>,
@@ -31,10 +30,9 @@ impl Sides {
     /// Opens the two revisions of a request, in the repository of a site.
     pub fn open(site: &OpenSite, request: &DiffRequest<'_>) -> Result<Self, Diagnostics> {
         let root = site.repository()?.root;
-        let versions = versions(request.revisions, request.is_staged, &root)?;
-        let opened = Revision::compare(&root, &versions, &site.kind.installed(site));
-        let (revisions, changes) = opened.map_err(|error| revision_error(&error))?;
-        let revisions = OldAndNew::from(revisions).map(Arc::new);
+        let own = OpenedRevisions::default();
+        let RevisionPair { versions, revisions, changes } =
+            request.opened.unwrap_or(&own).of(&root, request, &site.kind.installed(site))?;
         Ok(Self {
             names: versions.each_ref().map(name_of).into(),
             settings: revisions.as_ref().map(|revision| site.settings.in_version(&**revision)),
@@ -126,38 +124,4 @@ fn name_of(version: &GitVersion) -> String {
         GitVersion::Staged => "the staged files".to_owned(),
         GitVersion::Working => "the working tree".to_owned(),
     }
-}
-
-fn versions(
-    arguments: &[String],
-    is_staged: bool,
-    root: &Path,
-) -> Result<[GitVersion; 2], Diagnostics> {
-    let mut commits = revision_names(arguments, root)?.into_iter().map(GitVersion::Commit);
-    let old = commits.next().unwrap_or_else(|| GitVersion::Commit(HEAD.to_owned()));
-    match commits.next() {
-        Some(_) if is_staged => {
-            let error = Diagnostic::error("usage", "`--staged` takes at most one revision");
-            Err(error.hint("the staged files are the new side").into())
-        }
-        Some(new) => Ok([old, new]),
-        None => Ok([old, if is_staged { GitVersion::Staged } else { GitVersion::Working }]),
-    }
-}
-
-/// Returns the old revision, and the new one unless that is the working tree. See git-diff(1).
-fn revision_names(arguments: &[String], root: &Path) -> Result<Vec<String>, Diagnostics> {
-    let or_head = |name: &str| if name.is_empty() { HEAD } else { name }.to_owned();
-    let [range] = arguments else { return Ok(arguments.to_vec()) };
-    // This searches the messages of commits, which may have dots.
-    if range.starts_with(":/") {
-        return Ok(vec![range.clone()]);
-    }
-    if let Some((a, b)) = range.split_once("...") {
-        let base = Revision::merge_base(root, &or_head(a), &or_head(b));
-        return Ok(vec![base.map_err(|error| revision_error(&error))?, or_head(b)]);
-    }
-    Ok(range
-        .split_once("..")
-        .map_or_else(|| vec![range.clone()], |(a, b)| vec![or_head(a), or_head(b)]))
 }

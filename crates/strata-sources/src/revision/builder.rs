@@ -135,6 +135,9 @@ impl Builder {
                 }
             }
         }
+        for revision in &mut self.revisions {
+            revision.new_files.extend(tree.new.iter().map(|name| tree.path(name)));
+        }
         for path in &tree.installed {
             self.add_to_all(path, || Node::OnDisk);
             self.changes.untracked.push(text(path));

@@ -7,23 +7,32 @@ use std::path::{Path, PathBuf};
 use std::process::{Command, Output, Stdio};
 use std::{env, thread};
 
+use strata_diagnostics::Work;
+
 use super::{Blame, Commit, RevisionError, canonical};
 
 /// Returns the id of a commit, or `None` for `HEAD` before the first commit.
 /// See `--verify` and `--quiet` in git-rev-parse(1).
 pub fn commit(root: &Path, name: &str) -> Result<Option<String>, RevisionError> {
-    let is_shallow = is_shallow(root)?;
-    let verify = |name: &str| command(root, &["rev-parse", "--verify", "--quiet", name]).output();
-    // The first would be an option, the second a range.
-    if !name.starts_with(['-', '^']) {
-        // It takes two steps, because in `:/TEXT` a suffix would be part of the text.
-        let object = verify(name)?;
-        let found = verify(&format!("{}^{{commit}}", line(&object.stdout)))?;
-        if object.status.success() && found.status.success() {
-            return Ok(Some(line(&found.stdout)));
-        }
+    let verify = |name: &str| -> Result<Option<String>, RevisionError> {
+        let found = command(root, &["rev-parse", "--verify", "--quiet", name]).output()?;
+        Ok(found.status.success().then(|| line(&found.stdout)))
+    };
+    let object = match name {
+        // The first would be an option, the second a range.
+        _ if name.starts_with(['-', '^']) => None,
+        // In `:/TEXT`, a suffix would be part of the text.
+        _ if name.contains(':') => verify(name)?,
+        _ => Some(name.to_owned()),
+    };
+    if let Some(object) = object
+        && let Some(id) = verify(&format!("{object}^{{commit}}"))?
+    {
+        return Ok(Some(id));
     }
-    if name == "HEAD" && !verify(name)?.status.success() {
+    // If git refuses the whole repository, this fails with its reason.
+    let is_shallow = is_shallow(root)?;
+    if name == "HEAD" && verify(name)?.is_none() {
         return Ok(None);
     }
     let error = if is_shallow { RevisionError::Shallow } else { RevisionError::Unknown };
@@ -180,6 +189,7 @@ pub(super) fn path(bytes: &[u8]) -> PathBuf {
 
 /// Prepares `git` for the repository that contains `root`, whichever one the environment names.
 pub fn command(root: &Path, arguments: &[&str]) -> Command {
+    Work::Git.add();
     let mut git = Command::new("git");
     // A hook inherits these, possibly from another repository (githooks(5), "Description").
     git.env_remove("GIT_DIR").env_remove("GIT_WORK_TREE").env_remove("GIT_INDEX_FILE");

@@ -40,6 +40,8 @@ pub struct Revision {
     secret: HashSet<PathBuf>,
     /// In a comparison, the files on the disk whose line endings git may convert.
     working: HashMap<PathBuf, WorkingFile>,
+    /// The untracked files of the work tree that count as part of a change.
+    new_files: Vec<PathBuf>,
     failure: OnceLock<RevisionError>,
     /// The directories that paths have led through, as written. `None` if one does not exist.
     directories: RwLock<HashMap<OsString, Option<Reached>>>,
@@ -145,6 +147,16 @@ impl Revision {
         git::merge_base(&work_tree(root)?, [a, b])
     }
 
+    /// Whether a further `module_path` would take some untracked file as installed. Otherwise it makes no difference.
+    pub fn has_new_files_in(&self, module_path: &[String]) -> bool {
+        module_path.iter().filter_map(|path| canonical(Path::new(path)).ok()).any(|modules| {
+            let is_link = |file: &Path| canonical(file).is_ok_and(|real| real == modules);
+            self.new_files
+                .iter()
+                .any(|file| file.starts_with(&modules) || file.is_symlink() && is_link(file))
+        })
+    }
+
     /// Returns the first failure of git during a read. After one, files may seem missing or broken.
     pub fn failure(&self) -> Option<&RevisionError> {
         self.failure.get()
@@ -163,6 +175,7 @@ impl Revision {
             nodes: HashMap::from([(root.to_owned(), Node::Directory(BTreeSet::new()))]),
             secret: HashSet::new(),
             working: HashMap::new(),
+            new_files: Vec::new(),
             failure: OnceLock::new(),
             directories: RwLock::default(),
             listings: RwLock::default(),

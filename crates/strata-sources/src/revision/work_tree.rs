@@ -43,7 +43,7 @@ pub(super) struct WorkTree {
     announced: HashSet<Name>,
     has_conflicts: bool,
     /// The untracked files that are part of a change.
-    new: Vec<Name>,
+    pub new: Vec<Name>,
     /// The other untracked files and directories.
     pub installed: Vec<PathBuf>,
     /// Those of them that git does not ignore, except clones and links.

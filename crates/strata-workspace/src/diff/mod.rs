@@ -5,6 +5,7 @@ mod plans;
 
 use globset::GlobMatcher;
 use strata_diagnostics::Diagnostics;
+use strata_repository::diff::OpenedRevisions;
 use strata_repository::{DiffRequest, Select, SiteDiff};
 use strata_site::diff::{Gap, Progress, Verdict};
 use strata_value::written_path::WrittenPath;
@@ -43,6 +44,8 @@ impl Sites {
         keys: Keys<'_>,
         observer: Observer<'_>,
     ) -> Review<'_> {
+        let opened = OpenedRevisions::default();
+        let request = DiffRequest { opened: Some(&opened), ..request };
         let mut review = Review::default();
         let all_keys = KeyFilter::new(keys);
         let mut lacking_keys = Vec::new();
