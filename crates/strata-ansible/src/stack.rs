@@ -8,7 +8,7 @@ use strata_value::{Key, Map, Value};
 
 use crate::hidden::Hides;
 use crate::inventory::short_name;
-use crate::jinja::{Binding, Evaluator, TemplateFile, Variables};
+use crate::jinja::{Binding, Evaluator, Peers, TemplateFile, Variables};
 use crate::layers::{Definition, Layer, Level, Rank, Segment};
 use crate::lookups::Lookup;
 use crate::placement::LOCAL_NAMES;
@@ -465,6 +465,14 @@ impl Variables for Stack<'_> {
 
     fn has_plugins(&self) -> bool {
         self.project.has_plugins
+    }
+
+    fn peers(&self) -> Option<Peers> {
+        Some(Peers {
+            first_host: self.fleet.first_host,
+            directory: self.directory,
+            is_in_play: self.is_in_play(),
+        })
     }
 }
 

@@ -105,8 +105,9 @@ impl Evaluator<'_> {
             }
             _ => return value.clone(),
         };
-        self.once(value, Extent::Top, &|| {
-            self.render(text, Escapes::OnlyInBlocks, host, value.origin())
+        self.once(value, Extent::Top, &|| match host {
+            Some(_) => self.render(text, Escapes::OnlyInBlocks, host, value.origin()),
+            None => self.render_or_share(text, value.origin()),
         })
     }
 

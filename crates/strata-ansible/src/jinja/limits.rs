@@ -37,6 +37,10 @@ impl Budget {
         self.steps.set(0);
     }
 
+    pub(super) fn steps(&self) -> u64 {
+        self.steps.get()
+    }
+
     pub(super) fn interruptions(&self) -> u64 {
         self.interruptions.get()
     }

@@ -23,6 +23,7 @@ mod predicates;
 mod python;
 mod regex;
 mod render;
+mod sharing;
 mod special;
 #[cfg(test)]
 mod tests;
@@ -75,9 +76,12 @@ impl Failure {
     }
 }
 
+pub(crate) use sharing::Peers;
+
 type Outcome<T = Value> = Result<T, Failure>;
 
 /// What a name stands for.
+#[derive(Clone, PartialEq)]
 pub(crate) enum Binding {
     /// Its strings are templates. It may have [tagged](crate::tagged) parts.
     Written(Value),
@@ -110,6 +114,11 @@ pub(crate) trait Variables {
 
     /// Whether the repository has plug-ins, which may be any filter or test that Ansible lacks.
     fn has_plugins(&self) -> bool;
+
+    /// Identifies its answers about other hosts. With `None`, it shares no results.
+    fn peers(&self) -> Option<Peers> {
+        None
+    }
 }
 
 pub(crate) struct TemplateFile {
@@ -192,6 +201,7 @@ pub(crate) struct Templates {
     regexes: Cache<String, Option<Arc<fancy_regex::Regex>>>,
     /// Large written collections by address, each with its lazy form. Keeping the collection reserves the address.
     collections: Cache<usize, (Value, Value)>,
+    shared: sharing::SharedResults,
 }
 
 /// Whether a string has Jinja. Any other string is its own value.
