@@ -46,7 +46,7 @@ pub(crate) struct SettingsForm {
     pub conventions: Vec<Option<Convention>>,
     /// For each layer, what its reader has noticed. Only `lint` shows that.
     pub warnings: Vec<Diagnostics>,
-    loose_keys: LooseKeys,
+    pub loose_keys: LooseKeys,
     /// For each environment.
     pub doubts: Vec<HostDoubts>,
     has_doubts: bool,

@@ -75,15 +75,11 @@ impl SiteKind for PlainSite {
     }
 
     fn reads(&self, site: &OpenSite, paths: &[PathBuf]) -> Vec<PathBuf> {
-        let mut read = Vec::new();
-        for path in paths {
-            if let Ok(Some(hosts)) = self.hosts_around(site, path)
-                && !hosts.is_empty()
-            {
-                read.push(path.clone());
-            }
-        }
-        read
+        let Ok(hosts) = site.hosts() else { return Vec::new() };
+        let names: BTreeSet<_> = hosts.all.iter().flat_map(files_of_environment).collect();
+        let own: BTreeSet<_> = names.into_iter().map(|name| site.files().identity(name)).collect();
+        let is_own = |path: &&PathBuf| own.contains(&site.files().identity(&path.slashed()));
+        paths.iter().filter(is_own).cloned().collect()
     }
 
     fn draft(&self, _: &OpenSite) -> Result<Option<Draft>, Diagnostics> {

@@ -6,9 +6,10 @@ use strata_diagnostics::Diagnostics;
 use strata_lookup::{Dialect, LookupKey, Segment};
 use strata_site::layers::{LayerId, LayeredFleet};
 use strata_site::model::HostId;
-use strata_value::{Entry, Key, Map, Value};
+use strata_value::{Key, Map, Value};
 
 use super::Convention;
+use super::spellings::{Spellings, split};
 use crate::fleet::SettingsForm;
 
 /// The values in which a key may have another spelling than in a question.
@@ -18,6 +19,7 @@ pub(crate) struct LooseKeys {
     results: Vec<(Convention, Map)>,
     /// The values of the other environments. Their root keys are never respelled.
     exact: Vec<Map>,
+    spellings: Spellings,
 }
 
 /// A key in the spelling of some values.
@@ -62,7 +64,7 @@ impl LooseKeys {
             if is_exact && !has_root(values) {
                 continue;
             }
-            match spell(&key, values, *convention) {
+            match spell(&key, values, *convention, &self.spellings) {
                 Some(found) if found.is_complete => return Some(found.text),
                 Some(found) => partial = partial.or(Some(found.text)),
                 None => {}
@@ -73,7 +75,12 @@ impl LooseKeys {
 }
 
 /// Returns `None` if the values lack even the root key.
-fn spell(key: &LookupKey, values: &Map, convention: Convention) -> Option<SpelledKey> {
+fn spell(
+    key: &LookupKey,
+    values: &Map,
+    convention: Convention,
+    spellings: &Spellings,
+) -> Option<SpelledKey> {
     let mut names = split(&key.root().to_string(), convention);
     for segment in key.segments() {
         match segment {
@@ -81,7 +88,7 @@ fn spell(key: &LookupKey, values: &Map, convention: Convention) -> Option<Spelle
             Segment::Number(number) => names.push(number.to_string()),
         }
     }
-    let (root, mut rest) = longest_match(values, &names, convention)?;
+    let (root, mut rest) = spellings.longest_match(values, &names, convention)?;
     let mut segments = vec![quoted(&root.key.to_string())];
     let mut value: &Value = &root.value;
     while let Some((name, after)) = rest.split_first() {
@@ -93,7 +100,7 @@ fn spell(key: &LookupKey, values: &Map, convention: Convention) -> Option<Spelle
             value = element;
             rest = after;
         } else if let Some(map) = value.as_map()
-            && let Some((entry, after)) = longest_match(map, rest, convention)
+            && let Some((entry, after)) = spellings.longest_match(map, rest, convention)
         {
             segments.push(quoted(&entry.key.to_string()));
             value = &entry.value;
@@ -104,37 +111,6 @@ fn spell(key: &LookupKey, values: &Map, convention: Convention) -> Option<Spelle
     }
     segments.extend(rest.iter().map(|name| quoted(name)));
     Some(SpelledKey { text: segments.join("."), is_complete: rest.is_empty() })
-}
-
-/// Finds the entry whose key is most of the first names, and returns the other names too.
-fn longest_match<'m, 'n>(
-    map: &'m Map,
-    names: &'n [String],
-    convention: Convention,
-) -> Option<(&'m Entry, &'n [String])> {
-    let mut best: Option<(&Entry, &[String])> = None;
-    let exact = Key::known(names.first()?).and_then(|key| map.entry(key));
-    for entry in map {
-        // Beside the exact spelling, only a key with several names can match more.
-        let is_one_name = entry.key.as_str().is_some_and(|key| !key.contains(['.', ':']));
-        if is_one_name && exact.is_some_and(|exact| exact.key != entry.key) {
-            continue;
-        }
-        let own = split(&entry.key.to_string(), convention);
-        let Some((start, rest)) = names.split_at_checked(own.len()) else { continue };
-        let mut pairs = own.iter().zip(start);
-        if pairs.all(|(own, name)| convention.uniform(own) == convention.uniform(name))
-            && best.is_none_or(|(_, other_rest)| rest.len() < other_rest.len())
-        {
-            best = Some((entry, rest));
-        }
-    }
-    best
-}
-
-fn split(name: &str, convention: Convention) -> Vec<String> {
-    let separators: &[char] = if convention == Convention::Spring { &['.'] } else { &['.', ':'] };
-    name.split(separators).map(str::to_owned).collect()
 }
 
 fn quoted(name: &str) -> String {
@@ -168,9 +144,10 @@ pub(crate) fn key_in<'k>(
     key: &'k LookupKey,
 ) -> Cow<'k, LookupKey> {
     if !key.is_path()
-        && let Some(convention) = convention_of(fleet, host)
+        && let Some(form) = fleet.form::<SettingsForm>()
+        && let Some(convention) = form.conventions[host as usize]
         && convention.has_properties()
-        && let Some(found) = spell(key, values, convention)
+        && let Some(found) = spell(key, values, convention, &form.loose_keys.spellings)
         && let Ok(spelled) = LookupKey::parse(&found.text, Dialect::Hiera)
         && spelled.root() == key.root()
     {

@@ -8,6 +8,7 @@
 pub(crate) mod helm;
 pub(crate) mod json_dialects;
 mod lookup;
+mod spellings;
 mod spring;
 mod tree;
 
@@ -34,7 +35,7 @@ const FACT: &str = "convention";
 const REFUSED: Code = "settings-refused";
 
 /// A framework whose rules say which files an environment has, and how they merge.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub(crate) enum Convention {
     /// Spring Boot's `application-PROFILE.yml` and `.properties`.
     Spring,

@@ -36,9 +36,10 @@ impl PlainSite {
         let mut hosts = Vec::new();
         if self.tables.is_empty() {
             let bases = self.bases(files)?;
-            for base in bases.iter().filter(|base| base.is_complete()) {
+            let prefixed = bases.iter().zip(super::guess::prefixes(&bases));
+            for (base, prefix) in prefixed.filter(|(base, _)| base.is_complete()) {
                 let layers: Vec<_> = base.files.iter().map(|file| self.locate(file)).collect();
-                let mut host = host_of_environment(&(base.prefix_among(&bases) + NAME), &layers);
+                let mut host = host_of_environment(&(prefix + NAME), &layers);
                 if let Some(convention) = base.convention {
                     convention.apply_to(&mut host);
                 }

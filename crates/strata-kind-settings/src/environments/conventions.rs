@@ -385,16 +385,17 @@ impl ConventionTable {
     }
 
     /// Lists the environments and the warnings. `name` has a [`PLACEHOLDER`] for the name of each.
+    ///
+    /// The `files` must not have those that git ignores.
     pub(super) fn environments(
         &self,
         name: &str,
         files: &dyn Files,
         top: &str,
     ) -> (Vec<Environment>, Vec<Diagnostic>) {
-        let visible = super::ignored::WithoutIgnored::new(files, top);
-        let names = visible.list(&path::join(top, &self.directory), Entries::Files);
+        let names = files.list(&path::join(top, &self.directory), Entries::Files);
         let names = names.ok().flatten().unwrap_or_default();
-        let directory = Directory { files: &visible, top, path: &self.directory, names: &names };
+        let directory = Directory { files, top, path: &self.directory, names: &names };
         let mut base = base_in(&directory, self.convention);
         let on_top = match self.convention {
             Convention::NodeConfig => directory.node_files("local"),

@@ -33,8 +33,7 @@ impl PlainSite {
         if !self.is_stacked && bases.iter().any(|base| base.unplaced_file().is_some()) {
             text += STACKING_ADVICE;
         }
-        for base in &bases {
-            let prefix = base.prefix_among(&bases);
+        for (base, prefix) in bases.iter().zip(guess::prefixes(&bases)) {
             if let Some(convention) = base.convention {
                 text += &convention_table(&(prefix + PLACEHOLDER), convention, &base.directory);
                 continue;

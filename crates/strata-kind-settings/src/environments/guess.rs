@@ -127,9 +127,9 @@ fn search_bases(files: &dyn Files, top: &str) -> Result<Vec<Base>, Diagnostics> 
 /// Names the environments. If there are several bases, each name starts with the directory of its base.
 pub(super) fn environments(bases: &[Base]) -> Vec<Environment> {
     let mut all = Vec::new();
-    for base in bases {
+    for (base, prefix) in bases.iter().zip(prefixes(bases)) {
         for (name, files) in &base.environments {
-            let name = base.prefix_among(bases) + name;
+            let name = prefix.clone() + name;
             let environment = Environment::new(name, [&base.files[..], files].concat());
             all.push(Environment { convention: base.convention, ..environment });
         }
@@ -137,14 +137,20 @@ pub(super) fn environments(bases: &[Base]) -> Vec<Environment> {
     all
 }
 
-impl Base {
-    /// Returns the start of the names of its environments, such as `config:`. It is empty if
-    /// every other base has a later rank.
-    pub(super) fn prefix_among(&self, bases: &[Self]) -> String {
-        let rivals = bases.iter().filter(|base| base.rank() <= self.rank());
-        if rivals.count() > 1 { format!("{}:", self.directory) } else { String::new() }
+/// Returns the start of the names for each base, such as `config:`. It is empty if every other base has a later rank.
+pub(super) fn prefixes(bases: &[Base]) -> Vec<String> {
+    let ranks: Vec<_> = bases.iter().map(Base::rank).collect();
+    let first_rank = ranks.iter().min();
+    let is_undisputed = ranks.iter().filter(|rank| Some(*rank) == first_rank).count() == 1;
+    let mut prefixes = Vec::new();
+    for (base, rank) in bases.iter().zip(&ranks) {
+        let is_first = is_undisputed && Some(rank) == first_rank;
+        prefixes.push(if is_first { String::new() } else { format!("{}:", base.directory) });
     }
+    prefixes
+}
 
+impl Base {
     fn is_left_to_helmfile(&self, files: &dyn Files, top: &str) -> bool {
         self.all_files().any(|file| helm::is_values_file(file))
             && helmfile::is_around(files, &path::join(top, &self.directory))

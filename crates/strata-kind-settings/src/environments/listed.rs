@@ -13,6 +13,7 @@
 //! gives just one. [`pattern`](super::pattern) finds the files, and [`bindings`] combines the values
 //! of their variables. An environment then gets each file whose values are its own.
 
+use std::cell::LazyCell;
 use std::collections::{BTreeMap, BTreeSet};
 
 use globset::{Glob, GlobBuilder};
@@ -20,6 +21,7 @@ use strata_diagnostics::{Diagnostic, Diagnostics, one_line};
 use strata_files::{Files, path};
 
 use super::conventions::ConventionTable;
+use super::ignored::WithoutIgnored;
 use super::pattern::{Binding, MatchedPath, PathSearch, Pattern, TableError, ValueLists};
 use super::{Environment, bindings, services};
 use crate::refusals::schema;
@@ -256,9 +258,11 @@ pub(super) fn environments(
     let mut environments = Vec::new();
     let mut partial = Vec::new();
     let mut warnings = Diagnostics::new();
+    // Only a convention needs git, and one answer serves all tables.
+    let visible = LazyCell::new(|| WithoutIgnored::new(files, top));
     for (number, table) in (1..).zip(tables) {
         if let Some(convention) = &table.convention {
-            let (found, more_warnings) = convention.environments(&table.name, files, top);
+            let (found, more_warnings) = convention.environments(&table.name, &*visible, top);
             warnings.extend(require_a_file(&found, number, files, top));
             for environment in found {
                 environments.push(Environment { schema: table.schema.clone(), ..environment });

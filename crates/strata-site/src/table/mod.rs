@@ -17,14 +17,15 @@ mod rows;
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::{Arc, Mutex, PoisonError};
 
-use hashbrown::HashSet;
+use hashbrown::{HashMap, HashSet};
 use strata_diagnostics::Diagnostics;
 use strata_lookup::LookupKey;
-use strata_value::Value;
 use strata_value::opaque::AFTER_APPLY;
+use strata_value::{Key, Value};
 
 use crate::AnyFleet;
 use crate::fleet::asked::Merging;
+use crate::layers::LayeredFleet;
 use crate::model::hosts::{gather, numbered, numbered_by_sets, short_name};
 use crate::model::records::{self, Field};
 use crate::model::{HostId, Location, State, parallel};
@@ -98,6 +99,8 @@ struct TableBuilder<'b> {
     tables: &'b [Vec<HostId>],
     /// For each host of the fleet, the position of its table.
     table_of: Vec<Option<usize>>,
+    /// See [`tables_by_key`].
+    tables_by_key: HashMap<Key, Vec<usize>>,
     /// For each table, the files that have the own values of one of its hosts.
     own_files: Vec<HashSet<&'b str>>,
     marker: Option<ValueMarker<'b>>,
@@ -128,6 +131,7 @@ impl ValueTable {
             fleet,
             options,
             tables: host_sets,
+            tables_by_key: tables_by_key(fleet, host_sets),
             own_files: own_files(fleet, &table_of, host_sets.len()),
             table_of,
             marker: filter.as_mut().map(PublishingFilter::value_marker),
@@ -189,6 +193,28 @@ impl TableCell {
         fields.extend(records::depends_on(&self.depends_on));
         fields
     }
+}
+
+/// For plain settings in several tables, lists the tables that have each root key. Charts share few of their keys.
+fn tables_by_key(fleet: &dyn AnyFleet, tables: &[Vec<HostId>]) -> HashMap<Key, Vec<usize>> {
+    let mut by_key: HashMap<Key, Vec<usize>> = HashMap::new();
+    let Some(fleet) = fleet.downcast::<LayeredFleet>() else { return by_key };
+    if tables.len() < 2 || !fleet.about().is_plain() || fleet.table.form.evaluated().is_some() {
+        return by_key;
+    }
+    for (position, hosts) in tables.iter().enumerate() {
+        for host in hosts {
+            // A host that fails has each key.
+            let Ok(values) = fleet.result(*host) else { return HashMap::new() };
+            for entry in values {
+                let positions = by_key.entry(entry.key).or_default();
+                if positions.last() != Some(&position) {
+                    positions.push(position);
+                }
+            }
+        }
+    }
+    by_key
 }
 
 impl TableBuilder<'_> {
@@ -254,7 +280,7 @@ impl TableBuilder<'_> {
         let question = self.fleet.ask(key, merging)?;
         let mut groups_by_table: Vec<Vec<HostGroup>> = Vec::new();
         groups_by_table.resize_with(self.tables.len(), Vec::new);
-        for hosts in question.groups() {
+        for hosts in self.few_hosts_with(key).unwrap_or_else(|| question.groups()) {
             for (position, hosts) in self.by_table(hosts) {
                 // Any host of a group stands for all of them.
                 let mut state = question.state(hosts[0]);
@@ -277,6 +303,18 @@ impl TableBuilder<'_> {
             }
         }
         Ok(all)
+    }
+
+    /// If the tables with a root key have few of all hosts, returns each of those as a group.
+    fn few_hosts_with(&self, key: &LookupKey) -> Option<Vec<Vec<HostId>>> {
+        const SHARE: usize = 4;
+        if !self.options.paths.is_empty() {
+            return None;
+        }
+        let tables = self.tables_by_key.get(&key.root())?;
+        let hosts = tables.iter().flat_map(|position| &self.tables[*position]);
+        let is_few = hosts.clone().count() * SHARE <= self.table_of.len();
+        is_few.then(|| hosts.map(|host| vec![*host]).collect())
     }
 
     /// Divides hosts by their tables, and drops those without one.

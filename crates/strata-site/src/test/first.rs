@@ -1,5 +1,6 @@
 //! The test file that `strata init` writes.
 
+use hashbrown::HashSet;
 use strata_lookup::LookupKey;
 use strata_value::{Key, Kind, Map, Value};
 
@@ -24,7 +25,11 @@ pub fn first(about: &About, fleet: Option<&dyn AnyFleet>) -> String {
 }
 
 fn first_shared_line(fleet: &dyn AnyFleet) -> Option<String> {
-    fleet.keys().into_iter().find_map(|key| shared_line(fleet, key))
+    fleet.hosts().first()?;
+    // Among many charts, one host has few of the keys.
+    let of_first: HashSet<_> = fleet.keys_of(0).into_iter().map(LookupKey::root).collect();
+    let mut candidates = fleet.keys().into_iter().filter(|key| of_first.contains(&Key::new(key)));
+    candidates.find_map(|key| shared_line(fleet, key))
 }
 
 /// Returns the line of YAML for a short scalar that all hosts get, unless it may be a secret.

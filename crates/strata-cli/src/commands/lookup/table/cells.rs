@@ -33,7 +33,7 @@ pub(super) struct Headings {
 impl Headings {
     pub(super) fn new(site: &SiteTables<'_>, table: &ValueTable) -> Self {
         let name = |host: &HostId| host_label(site.names[*host as usize]);
-        let start = shared(table.hosts.iter().map(|host| Some(name(host).rsplit_once(':')?.0)));
+        let start = table.shared_start(&site.names);
         let domain = shared(table.hosts.iter().map(|host| Some(name(host).split_once('.')?.1)));
         let short_name = |host: &HostId| match (start, domain) {
             (Some(start), _) => one_line(&name(host)[start.len() + 1..]),
