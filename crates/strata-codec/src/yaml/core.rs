@@ -1,6 +1,6 @@
 //! Plain scalars in the core schema of YAML 1.2 (specification 1.2.2, section 10.3.2).
 
-use strata_value::Kind;
+use strata_value::{Kind, Value};
 
 use super::scalar::{Scalar, ScalarError};
 use crate::number::{self, NumberLimit};
@@ -14,6 +14,21 @@ pub(super) fn scalar(text: &str) -> Result<Scalar<'_>, ScalarError> {
         b'f' | b'F' if matches!(text, "false" | "False" | "FALSE") => Scalar::Bool(false),
         _ => Scalar::Text(text),
     })
+}
+
+/// Whether a plain scalar means this value.
+pub fn is_core_form_of(text: &str, value: &Value) -> bool {
+    match (scalar(text), value.kind()) {
+        (Ok(Scalar::Text(own)), Kind::String(other)) => own == other.as_str(),
+        // A hash such as `12e34567` is too large for a number, and stays a string.
+        (Err(ScalarError::NumberLimit(_)), Kind::String(other)) => text == other.as_str(),
+        (Ok(Scalar::Null), Kind::Null) => true,
+        (Ok(Scalar::Bool(own)), Kind::Bool(other)) => own == other,
+        (Ok(Scalar::Int(own)), Kind::Int(other)) => own == other,
+        (Ok(Scalar::Float(own)), _) => Value::float(own) == *value,
+        (Ok(Scalar::Big(own)), _) => own == *value,
+        _ => false,
+    }
 }
 
 fn number(text: &str) -> Result<Scalar<'_>, ScalarError> {

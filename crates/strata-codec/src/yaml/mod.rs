@@ -33,6 +33,7 @@ use std::sync::Arc;
 
 use strata_diagnostics::{Diagnostic, Diagnostics, SourceFile, SourceMap};
 
+pub use core::is_core_form_of;
 pub(crate) use documents::{first_data, second_document};
 pub use emitter::{Emitter, ScalarStyle};
 pub(crate) use errors::key_value_hint;

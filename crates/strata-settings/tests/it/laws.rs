@@ -31,6 +31,12 @@ const SCALARS: &[&str] = &[
     "!!str no",
     "!!str 0755",
     "&anchor yes",
+    "&anchor !!str no",
+    "!!str &anchor no",
+    "!!str # a comment\n  # another\n  no",
+    "a#b",
+    "a:b",
+    "two\n  lines",
 ];
 
 /// Makes a map in flow style. Few keys make the layers overlap.
