@@ -203,6 +203,10 @@ impl<'s> TreeSide<'s> {
         None
     }
 
+    pub(super) fn has_file(&self, path: &str) -> bool {
+        self.site.tree.files().exists(path)
+    }
+
     /// Whether a file is in the `datadir` of a custom function, which may find it although no level names it.
     pub(super) fn is_in_custom_datadir(&self, path: &str) -> bool {
         for level in self.site.hierarchy.levels.iter() {

@@ -59,7 +59,7 @@ impl<'t> TreeChanges<'t> {
     /// From its own path, such a function can find any data file.
     fn may_be_found_by_function(&self, side: &TreeSide<'_>, path: &str) -> bool {
         // A typical host is only an example, so the usual readers are enough.
-        if side.site.is_typical && self.data.contains_key(path) {
+        if side.site.is_typical && (self.data.contains_key(path) || !side.has_file(path)) {
             return false;
         }
         is_data(path) && side.site.interpreted_levels().any(|level| level.paths().next().is_some())
@@ -79,7 +79,8 @@ impl<'t> TreeChanges<'t> {
     fn try_data(&mut self, side: &TreeSide<'_>, path: &'t str, ledger: &mut Ledger<'_>) -> bool {
         let Some(&id) = side.data_files.get(path) else {
             let is_custom_data = side.is_in_custom_datadir(path) && !is_document(Path::new(path));
-            if is_custom_data {
+            // The side that has a file knows whether a plain level names it, as it does a new host's own file.
+            if is_custom_data && side.has_file(path) {
                 self.data.insert(path, side.name(path, self.changes));
                 self.add_gap_of_level(side, path, Gap::Level, ledger);
             }
