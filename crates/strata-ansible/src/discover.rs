@@ -1,5 +1,6 @@
 //! Finds the playbooks and the inventories that nothing names.
 
+use strata_files::limits::MAX_FILE_BYTES;
 use strata_files::{Entries, Files, path};
 
 use crate::inventory::{looks_like_broken_inventory, looks_like_inventory};
@@ -114,7 +115,8 @@ impl<'s> Candidates<'s> {
         if !is_named && !is_well_placed {
             return false;
         }
-        let Some(text) = self.text(file) else { return false };
+        // Reading it as an inventory then says why that fails, for example because it is too large.
+        let Some(text) = self.text(file) else { return is_named && self.store.files.exists(file) };
         // A script that asks Ansible for the list is no source of it.
         let is_script = text.starts_with("#!")
             && text.contains("--list")
@@ -138,8 +140,7 @@ impl<'s> Candidates<'s> {
 
 /// Reads a file without registering it. A file that is too large for configuration has no text.
 pub(crate) fn text_of(store: &Store, file: &str) -> Option<String> {
-    const MAX_BYTES: u64 = 16 << 20;
-    let contents = store.files.read(file, MAX_BYTES).ok()??;
+    let contents = store.files.read(file, MAX_FILE_BYTES).ok()??;
     Some(String::from_utf8_lossy(&contents).trim_start_matches('\u{feff}').to_owned())
 }
 

@@ -10,6 +10,9 @@ use super::{ALL, Group, GroupId, Host, HostId, Inventory, Section, address, erro
 
 pub(super) const UNGROUPED: GroupId = 1;
 
+/// The longest chain of groups. Each lists all below it, so the work grows with the square of that.
+const MAX_DEPTH: usize = 200;
+
 /// The names and the direct relations, in the order in which the sources give them.
 #[derive(Default)]
 pub(super) struct Links {
@@ -187,6 +190,14 @@ impl Inventory {
             for &child in &self.links.children[parent] {
                 self.groups[child].depth =
                     self.groups[child].depth.max(self.groups[parent].depth + 1);
+                if self.groups[child].depth > MAX_DEPTH {
+                    let message = format!("groups are nested more than {MAX_DEPTH} levels deep");
+                    return Err(error(
+                        self.links.origins[&(parent, child)],
+                        message,
+                        "flatten the groups",
+                    ));
+                }
                 waiting[child] -= 1;
                 if waiting[child] == 0 {
                     ready.push(child);

@@ -33,7 +33,17 @@ impl PlayReader<'_, '_> {
     /// Reads a file of tasks. `name` is the string that may lead to it.
     pub(super) fn task_file(&mut self, file: &str, name: &Value, position: &Position) {
         // A file may include itself, until a condition ends that.
-        if position.files.iter().any(|open| open == file) || position.files.len() > MAX_DEPTH {
+        if position.files.iter().any(|open| open == file) {
+            return;
+        }
+        if position.files.len() > MAX_DEPTH {
+            let message = format!("includes are nested more than {MAX_DEPTH} levels deep");
+            self.loader.error(
+                position.file(),
+                name.origin(),
+                &message,
+                "include the files side by side",
+            );
             return;
         }
         if self.effects.uses.len() > MAX_USES {

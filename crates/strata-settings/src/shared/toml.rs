@@ -16,6 +16,7 @@ pub(super) fn parse(file: &SourceFile) -> Result<Document, Diagnostics> {
         let error = Diagnostic::error("limit-bytes", message).at(file.span(0..0), "");
         return Err(error.hint("split the file").into());
     }
+    check_size(file)?;
     check_depth(file)?;
     let root = DeTable::parse(file.text()).map_err(|error| {
         // Unlike its `Display`, the message does not quote the file.
@@ -28,6 +29,21 @@ pub(super) fn parse(file: &SourceFile) -> Result<Document, Diagnostics> {
         warnings: Diagnostics::new(),
         comments: Comments::default(),
     })
+}
+
+/// Refuses too many values before the library keeps them all. Each comes with a `=` or a comma.
+fn check_size(file: &SourceFile) -> Result<(), Diagnostics> {
+    let limit = Limits::NODES as usize;
+    if file.text().len() <= limit {
+        return Ok(());
+    }
+    let tokens = toml_parser::Source::new(file.text()).lex();
+    let mut signs =
+        tokens.filter(|token| matches!(token.kind(), TokenKind::Equals | TokenKind::Comma));
+    let Some(excess) = signs.nth(limit) else { return Ok(()) };
+    let error = Diagnostic::error("limit-nodes", format!("the file has more than {limit} values"));
+    let place = file.span(excess.span().start()..excess.span().end());
+    Err(error.at(place, "the limit is reached here").hint("split the file").into())
 }
 
 /// Refuses the nesting that would overflow the stack inside the library.

@@ -10,6 +10,7 @@
 use std::path::PathBuf;
 use std::sync::Arc;
 
+use strata_codec::Limits;
 use strata_codec::yaml::Flavor;
 use strata_diagnostics::{Code, Diagnostic, Diagnostics, Severity, SourceFile, Span, one_line};
 use strata_files::path::PathExt as _;
@@ -153,6 +154,12 @@ fn nested(prefix: &str, facts: &Map) -> Result<Map, Diagnostics> {
     for entry in facts {
         let key = entry.key.to_string();
         let name = format!("{prefix}{key}");
+        if name.split('.').count() > Limits::DEPTH as usize {
+            let message = format!("a fact is nested more than {} levels deep", Limits::DEPTH);
+            return Err(error_at(message, entry.key_origin)
+                .hint("use fewer dots in its name")
+                .into());
+        }
         if key.split('.').any(str::is_empty) {
             let message = format!("`{}` is not a valid name of a fact", one_line(&name));
             let hint = "write a name such as `role` or `os.family`";

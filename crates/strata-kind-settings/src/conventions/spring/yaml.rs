@@ -4,13 +4,16 @@ use std::collections::BTreeSet;
 
 use strata_codec::Limits;
 use strata_codec::yaml::{self, Flavor};
-use strata_diagnostics::{Diagnostics, SourceFile};
+use strata_diagnostics::{Diagnostic, Diagnostics, SourceFile};
 use strata_files::DecryptSops;
 use strata_value::Value;
 
 use crate::conventions::{Section, tree};
 use crate::spelling::{Difference, difference, written};
 use crate::{Convention, file};
+
+/// The most values of one file. Each becomes a property with its whole path, also if it comes from an alias.
+const MAX_VALUES: u32 = 100_000;
 
 pub(super) fn parse(
     source: &SourceFile,
@@ -24,8 +27,15 @@ pub(super) fn parse(
     }
 
     let mut sections = Vec::new();
+    let mut value_count: u32 = 0;
     for document in file::documents(source, &text) {
         let (values, warnings) = file::read(&document, Some(Convention::Spring), sops)?;
+        value_count = value_count.saturating_add(Value::map(values.clone()).content_len());
+        if value_count > MAX_VALUES {
+            let message = format!("the file expands to more than {MAX_VALUES} values");
+            let error = Diagnostic::error("limit-nodes", message).at(source.span(0..0), "");
+            return Err(error.hint("use fewer aliases, or split the file").into());
+        }
         let mut properties = tree::flatten(&values, Convention::Spring);
         for property in &mut properties {
             let mut value = by_yaml_1_1(&document, &property.value);
