@@ -40,6 +40,7 @@ mod start;
 mod terragrunt;
 mod typical;
 mod verdict;
+mod work;
 
 use std::env;
 use std::path::Path;

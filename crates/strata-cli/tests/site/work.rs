@@ -1,0 +1,195 @@
+//! A question costs what it reaches. These tests count work, and compare each shortcut with the full evaluation.
+
+use crate::Scratch;
+
+fn repository(script: &str) -> Option<Scratch> {
+    let scratch = Scratch::with(&["git"])?;
+    scratch.run(&format!("rm -rf ./* ./.[a-z]*\n{script}"));
+    Some(scratch)
+}
+
+/// Returns one of the counts of `--verbose`.
+#[track_caller]
+fn count(scratch: &Scratch, command: &str, name: &str) -> usize {
+    let output = scratch.run(&format!("strata {command} --verbose 2>&1 | grep work-done"));
+    let (_, rest) = output.split_once(&format!("{name}: ")).expect("the note has each count");
+    rest.split([';', '\n']).next().unwrap_or_default().parse().expect("a number")
+}
+
+fn teams(count: usize) -> Option<Scratch> {
+    repository(&format!(
+        r#"for team in $(seq {count}); do
+            put $team/stacks/strata.toml '[[stack]]' 'directory = "app"'
+            put $team/stacks/app/main.tf 'resource "terraform_data" "app" {{ input = 80 }}'
+            put $team/puppet/strata.toml '[site]' 'config = "hiera.yaml"' 'facts = "facts"'
+            put $team/puppet/hiera.yaml 'version: 5' 'hierarchy: [{{name: Common, path: common.yaml}}]'
+            put $team/puppet/data/common.yaml 'port: 80'
+            put $team/puppet/facts/web1.yaml 'role: web'
+        done
+        commit; sed -i s/80/81/ 1/stacks/app/main.tf"#
+    ))
+}
+
+#[test]
+fn further_sites_ask_git_nothing() {
+    let (Some(few), Some(many)) = (teams(2), teams(8)) else { return };
+    assert_eq!(count(&many, "diff", "runs of git"), count(&few, "diff", "runs of git"));
+}
+
+#[test]
+fn an_installed_module_of_one_site_is_no_change() {
+    let Some(scratch) = teams(1) else { return };
+    scratch.run("git checkout -q .; put 1/puppet/modules/ntp/manifests/init.pp 'class ntp {}'");
+    scratch.says(0, "strata diff", "no host changes");
+}
+
+#[test]
+fn the_modules_of_spring_share_one_question_to_git() {
+    let modules = |count| {
+        repository(&format!(
+            "for module in $(seq {count}); do
+                put $module/src/main/resources/application.yml 'port: 80'
+                put $module/src/main/resources/application-dev.yml 'port: 81'
+            done
+            strata init; commit"
+        ))
+    };
+    let (Some(few), Some(many)) = (modules(2), modules(8)) else { return };
+    assert_eq!(count(&many, "hosts", "runs of git"), count(&few, "hosts", "runs of git"));
+}
+
+#[test]
+fn a_template_over_the_inventory_gives_each_host_what_it_gets_alone() {
+    let Some(scratch) = repository(
+        r#"put ansible.cfg [defaults] 'inventory = hosts'
+        put hosts [web] 'web1 ip=1' 'web2 ip=2 port=81' 'web3 ip=3' [db] 'db1 ip=4'
+        put group_vars/db.yml 'port: "{{ ip + 5000 }}"'
+        put group_vars/all.yml 'port: 80' \
+            'all: "{{ groups.web | map(\"extract\", hostvars, \"ip\") | list }}"' \
+            'ports: "{% for h in groups.web %}{{ hostvars[h].ip }}:{{ port }} {% endfor %}"' \
+            'others: "{{ groups.web | difference([inventory_hostname]) | sort }}"' \
+            'lazy: "{{ [groups.db, inner] }}"' 'inner: {own: "{{ ip }}"}' \
+            'facts: "{{ hostvars[groups.db[0]].ansible_fqdn }}"' \
+            'cycle: "{{ groups.db + cycle }}"'"#,
+    ) else {
+        return;
+    };
+    scratch.says(0, "strata lookup ports --node web2", "1:81 2:81 3:81");
+    scratch.says(0, "strata lookup ports --node db1", "1:5004 2:5004 3:5004");
+    for key in ["all", "ports", "others", "lazy", "facts", "cycle"] {
+        let rows = |selection: &str| {
+            let output = scratch.output(&format!(
+                "strata lookup {key} --hosts {selection} --format json 2>/dev/null"
+            ));
+            let answer: serde_json::Value =
+                serde_json::from_slice(&output.stdout).expect("it is JSON");
+            answer["values"].as_array().expect("it has rows").clone()
+        };
+        for row in rows("") {
+            for host in row["hosts"].as_array().expect("it has hosts") {
+                let alone = &rows(&format!("--node {host}"))[0];
+                for field in ["value", "error", "depends_on"] {
+                    assert_eq!(row[field], alone[field], "{key} on {host}");
+                }
+            }
+        }
+    }
+}
+
+#[test]
+fn the_file_of_a_new_host_reaches_only_that_host_beside_a_level_in_ruby() {
+    let Some(scratch) = repository(
+        r#"put hiera.yaml 'version: 5' 'hierarchy:' '  - {name: Host, path: "hosts/%{trusted.certname}.yaml"}' \
+            '  - {name: Expanded, lookup_key: expand, path: common}'
+        put lib/puppet/functions/expand.rb 'Puppet::Functions.create_function(:expand) do' \
+            '  def expand(key, options, context)' \
+            '    file = options["path"] + ".yaml"' \
+            '    values = context.cached_file_data(file) { |text| YAML.safe_load(text) }' \
+            '    values.key?(key) ? values[key] : context.not_found' '  end' end
+        put manifests/site.pp "notify { 'port': message => lookup('port', Integer) }"
+        put data/common.yaml 'port: 80'; put data/common/web.yaml 'web::port: 80'
+        for n in $(seq 220); do put data/hosts/web$n.yaml 'rack: 1'; done
+        commit; put data/hosts/new.yaml 'port: 81'"#,
+    ) else {
+        return;
+    };
+    assert!(count(&scratch, "diff --fail-on errors", "hosts evaluated") < 20);
+    scratch.run("put data/hosts/new.yaml 'port: many'");
+    scratch.says(4, "strata diff --fail-on errors", "Integer");
+}
+
+#[test]
+fn charts_share_the_columns_of_a_csv() {
+    let Some(scratch) = repository(
+        "for chart in mail news shop wiki; do
+            put $chart/values.yaml \"$chart: 0\"
+            put $chart/values-live.yaml \"$chart: 1\"
+            put $chart/values-test.yaml 'debug: true'
+        done
+        put shop/values-qa.yaml 'shop: 1'",
+    ) else {
+        return;
+    };
+    let csv = scratch.run("strata lookup --all --hosts --format csv -q | grep -v '^[nw]'");
+    let expected = "table,path,live,test,qa\nmail,debug,,true,\nmail,mail,1,0,\nshop,debug,,true,\nshop,shop,1,0,1\n";
+    assert_eq!(csv, expected);
+}
+
+#[test]
+fn input_past_a_limit_is_named() {
+    let inventory = "put ansible.cfg [defaults] 'inventory = hosts'";
+    for (setup, command, status, message) in [
+        (
+            "put src/main/resources/application-dev.yml 'x: 1'
+            put src/main/resources/application.yml 'a0: &a0 [1, 1, 1, 1, 1, 1, 1, 1]'
+            for n in 1 2 3 4 5 6; do
+                a=*a$((n - 1)); echo \"a$n: &a$n [$a, $a, $a, $a, $a, $a, $a, $a]\"
+            done >>src/main/resources/application.yml",
+            "lookup x --hosts",
+            2,
+            "more than 100000 values",
+        ),
+        (
+            &*format!(
+                "{inventory}; put hosts [g0] web1
+                for n in $(seq 300); do printf '[g%s:children]\\ng%s\\n' $n $((n - 1)); done >>hosts"
+            ),
+            "hosts",
+            2,
+            "groups are nested more than 200 levels deep",
+        ),
+        (
+            "put hiera.yaml 'version: 5'; put data/common.yaml 'x: 1'
+            put strata-hosts.yaml web1: \"  ? $(printf 'a.%.0s' $(seq 100000))b\" '  : 1'",
+            "lookup x --hosts",
+            2,
+            "a fact is nested more than 200 levels deep",
+        ),
+        (
+            &*format!(
+                "{inventory}; put hosts web1; put site.yml '- hosts: all' '  tasks: [include_tasks: t1.yml]'
+                for n in $(seq 41); do put t$n.yml \"- include_tasks: t$((n + 1)).yml\"; done"
+            ),
+            "lint",
+            4,
+            "includes are nested more than 40 levels deep",
+        ),
+    ] {
+        let Some(scratch) = repository(setup) else { return };
+        scratch.says(status, &format!("strata {command}"), message);
+    }
+}
+
+#[test]
+#[ignore = "it is slow; see `.ci/run long`"]
+fn slow_large_files_are_read_or_refused() {
+    let Some(scratch) = repository(
+        "put group_vars/all.yml 'x: 1'; put site.yml '- hosts: web'; put production [web] 'web1 x=2'
+        yes '# a comment of an inventory with more than 16 MiB' | head -n 350000 >>production
+        { echo 'x = ['; yes 1, | head -n 11000000; echo ']'; } >../large.toml",
+    ) else {
+        return;
+    };
+    scratch.says(0, "strata lookup x --hosts", "production:2");
+    scratch.says(2, "strata merge ../large.toml", "more than 10000000 values");
+}
