@@ -14,7 +14,7 @@ def number_for(position: int) -> str:
 
 def sites(count: int) -> Files:
     """Sites of three kinds, each with its own site file."""
-    files = {}
+    files: Files = {}
     for at in range(count):
         port = number_for(at)
         own = [
