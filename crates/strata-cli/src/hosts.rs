@@ -5,7 +5,7 @@ use std::path::PathBuf;
 use strata_diagnostics::{Diagnostic, Diagnostics};
 use strata_facts::merged;
 use strata_repository::Select;
-use strata_repository::hosts::new_host::bare_name;
+use strata_site::model::hosts::short_name;
 use strata_value::{Key, Map, Value};
 use strata_workspace::Options;
 
@@ -65,7 +65,7 @@ pub(crate) struct NewHostOptions {
 
 impl NewHostOptions {
     pub(crate) fn add_to(&self, options: &mut Options) -> Result<(), Diagnostics> {
-        let words: Vec<_> = self.fact.iter().map(|word| bare_name(word).to_owned()).collect();
+        let words: Vec<_> = self.fact.iter().map(|word| short_name(word).to_owned()).collect();
         options.overrides = nested(&words, Map::default())?;
         options.like.clone_from(&self.like);
         Ok(())

@@ -10,7 +10,8 @@ use std::sync::Arc;
 
 use strata_hiera::Facts;
 use strata_merge::{Lists, NoLog, Strategy};
-use strata_repository::hosts::new_host::{NewHost, bare_name};
+use strata_repository::hosts::new_host::NewHost;
+use strata_site::model::hosts::short_name;
 use strata_site::{HostId, host_label};
 use strata_value::{Key, Value};
 
@@ -141,7 +142,7 @@ pub(crate) fn parse(description: &str) -> Result<NewHost, Problem> {
         if let Some(model) = word.strip_prefix(LIKE) {
             new.like = Some(model.replace(FIXED_SPACE, " "));
         } else if let Some((name, value)) = word.split_once('=') {
-            let name = bare_name(name);
+            let name = short_name(name);
             for member in value.split(',') {
                 plain(member)?;
             }

@@ -135,3 +135,15 @@ fn a_list_beside_an_encrypted_value_may_change() {
     );
     site.says(4, "sed -i 's/rack: 1/rack: 2/' facts/web1.yaml; strata diff", "? output.all");
 }
+
+#[test]
+fn a_copy_has_its_own_name_and_the_role_of_its_model() {
+    let site = crate::Scratch::new();
+    site.run(
+        r#"rm -rf ./*
+        put hiera.yaml 'version: 5' 'hierarchy: [{name: All, paths: ["hosts/%{facts.box}.yaml", "roles/%{facts.role}.yaml"]}]'
+        for name in web db; do put facts/$name.yaml "{box: $name, role: $name}"; done
+        put data/hosts/web.yaml 'port: 1'; put data/roles/web.yaml 'port: 2'"#,
+    );
+    assert_eq!(site.run("strata lookup port --like web --quiet"), "2\n");
+}

@@ -84,35 +84,57 @@ impl NewHost {
 }
 
 /// Returns the facts in which each host has its own name, such as `network.host`, as a host named `name` would have them.
+///
+/// Hosts such as `web` and `db` may be named after their roles. A copy keeps such a fact.
 fn renamed_facts(model: &Facts, hosts: &[Facts], name: &str) -> Result<Map, Diagnostics> {
-    let short_name = |name: &str| name.split('.').next().unwrap_or(name).to_owned();
-    let has_own_name = |host: &Facts, path: &[Key]| {
-        let fact = fact_at(host, path);
-        fact.as_ref().and_then(Value::as_str).map(short_name) == Some(short_name(host_name(host)))
-    };
+    const OF_GROUPS: [&str; 7] =
+        ["environment", "group", "role", "service", "site", "stage", "tier"];
+    let old_name = without_domain(host_name(model));
     let mut renamed = Map::default();
     // A model whose facts cannot be listed reports that when a level reads one.
     let all = Value::map(model.all().unwrap_or_default());
     for (path, leaf) in all.leaves() {
-        let keys = path
-            .steps()
-            .iter()
-            .map(|step| if let Step::Key(key) = step { Some(*key) } else { None });
-        let (Some(keys), Some(text)) = (keys.collect::<Option<Vec<_>>>(), leaf.as_str()) else {
+        let Some(domain) = leaf.as_str().and_then(|text| text.strip_prefix(old_name)) else {
             continue;
         };
-        let Some(domain) = text.strip_prefix(&short_name(host_name(model))) else { continue };
-        // A host `web` may also have the role `web`, which the others then do not follow.
+        let Some(keys) = keys_of(path.steps()) else { continue };
+        let is_of_group =
+            keys.last().and_then(|key| key.as_str()).is_some_and(|last| OF_GROUPS.contains(&last));
         let mut others =
             hosts.iter().take(MAX_COMPARED).filter(|host| fact_at(host, &keys).is_some());
-        if has_own_name(model, &keys) && others.all(|host| has_own_name(host, &keys)) {
-            let value = Value::string(short_name(name) + domain);
-            let fact =
-                keys.iter().rfold(value, |value, key| Value::map(Map::from_iter([(*key, value)])));
-            renamed = merged(&renamed, fact.as_map().expect("a fact has a name"))?;
+        if is_of_group
+            || !has_own_name(model, &keys)
+            || !others.all(|host| has_own_name(host, &keys))
+        {
+            continue;
         }
+        let mut fact = Value::string(format!("{}{domain}", without_domain(name)));
+        for key in keys.iter().rev() {
+            fact = Value::map(Map::from_iter([(*key, fact)]));
+        }
+        renamed = merged(&renamed, fact.as_map().expect("a fact has a name"))?;
     }
     Ok(renamed)
+}
+
+fn without_domain(name: &str) -> &str {
+    name.split('.').next().unwrap_or(name)
+}
+
+fn has_own_name(host: &Facts, path: &[Key]) -> bool {
+    let fact = fact_at(host, path);
+    fact.as_ref().and_then(Value::as_str).map(without_domain)
+        == Some(without_domain(host_name(host)))
+}
+
+/// Returns `None` for a path into a list.
+fn keys_of(steps: &[Step]) -> Option<Vec<Key>> {
+    let mut keys = Vec::new();
+    for step in steps {
+        let Step::Key(key) = step else { return None };
+        keys.push(*key);
+    }
+    Some(keys)
 }
 
 /// Splits the value of a fact at its commas, if other hosts have a list there.
@@ -137,12 +159,6 @@ fn shaped_like(facts: &Map, hosts: &[Facts]) -> Map {
 fn fact_at(host: &Facts, path: &[Key]) -> Option<Value> {
     let facts = Value::map(host.along(&[path.to_vec()]).ok()?);
     path.iter().try_fold(&facts, |value, key| value.as_map()?.get(*key)).cloned()
-}
-
-/// Returns the name of a fact without the `facts.` or the `::` that a hierarchy has before it.
-pub fn bare_name(written: &str) -> &str {
-    let name = written.trim_start_matches("::");
-    name.strip_prefix("facts.").unwrap_or(name)
 }
 
 /// Finds a name, or the only one whose first part it is.
