@@ -307,6 +307,26 @@ mod tests {
     }
 
     #[test]
+    fn a_comment_does_not_end_a_task() {
+        assert_listing(
+            "- shell: login orchid\n# why\n  no_log: true",
+            "- shell: (sensitive)\n# …\n  no_log: true",
+        );
+    }
+
+    #[test]
+    fn a_command_loses_a_literal_password() {
+        for command in
+            ["mysql -uroot -porchid", "curl -u admin:orchid x", "echo IDENTIFIED BY 'orchid'"]
+        {
+            assert_listing(&format!("- shell: {command}"), "- shell: (sensitive)");
+        }
+        let harmless =
+            "- shell: mysql -p{{ motto }}\n- shell: mkdir -pv a\n- shell: docker run -u 1:1 a";
+        assert_listing(harmless, harmless);
+    }
+
+    #[test]
     fn a_reference_is_no_secret() {
         let text = "password = var.password\npin => $pin,\nsecret_id = aws_secret.db.id";
         assert_listing(text, text);

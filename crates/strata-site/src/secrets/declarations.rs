@@ -6,7 +6,8 @@ use super::words::{is_computed, is_exempt};
 /// Lists each name before a `=`, a `=>` or a `:`, with the rest of the line.
 pub(super) fn assignments(line: &str) -> impl Iterator<Item = (&str, &str)> {
     line.match_indices(['=', ':']).filter_map(|(at, _)| {
-        let (before, rest) = (&line[..at], &line[at + 1..]);
+        let before = &line[..at];
+        let rest = &line[at + 1..];
         let is_part_of_operator =
             before.ends_with(['=', ':', '!']) || rest.starts_with(['=', ':', '~']);
         let name = last_name(before.trim_end().trim_end_matches(['"', '\'']));
@@ -77,7 +78,10 @@ pub(super) fn unlogged_arguments(lines: &[&str]) -> Vec<usize> {
             continue;
         }
         let is_inside = |line: &&&str| {
-            line.trim().is_empty() || indentation(line).len() >= indent(lines[start])
+            let code = line.trim_start();
+            code.is_empty()
+                || code.starts_with('#')
+                || indentation(line).len() >= indent(lines[start])
         };
         let end = start + 1 + lines[start + 1..].iter().take_while(is_inside).count();
         let mut arguments = Vec::new();

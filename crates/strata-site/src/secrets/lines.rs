@@ -50,7 +50,31 @@ pub(super) fn has_named_value(line: &str, above: &str, names: &Names) -> bool {
         Some(before_secret) => before_secret.trim_end_matches(is_sign),
         None => line,
     };
-    is_secret_setting(line, names) || names.is_guessed_in(line)
+    is_secret_setting(line, names) || names.is_guessed_in(line) || has_password_argument(line)
+}
+
+/// Whether a command has a literal password, as in `mysql -pX`, `curl -u name:X` and `IDENTIFIED BY 'X'`.
+fn has_password_argument(line: &str) -> bool {
+    let words: Vec<_> = line.split_whitespace().collect();
+    for (position, word) in words.iter().enumerate() {
+        let password = match &words[..position] {
+            [.., "-u" | "--user"] if line.contains("curl ") => {
+                word.split_once(':').map(|(_, rest)| rest)
+            }
+            [.., "IDENTIFIED", "BY"] => Some(*word),
+            before if before.iter().any(|earlier| earlier.contains("mysql")) => {
+                word.strip_prefix("-p")
+            }
+            _ => None,
+        };
+        // A variable or a template starts with a sign.
+        if password.is_some_and(|text| {
+            text.trim_start_matches(['"', '\'']).starts_with(char::is_alphanumeric)
+        }) {
+            return true;
+        }
+    }
+    false
 }
 
 /// Whether the first word of a line is a secret name, and a later one is its value.
