@@ -622,6 +622,7 @@ components:
               hosts: {type: integer, description: The hosts that get the value.}
               undecided: {type: integer, description: The hosts for which that is unknown.}
         readers: {type: array, items: {type: object, additionalProperties: true}, description: "The code that reads a key, as in `strata search --format json`."}
+        not_searched: {type: array, items: *string, description: The other sites that cannot be read.}
         in_other_sites: {type: array, items: *match, description: "Only in a repository with several sites."}
     HdmEnvironment: {type: object, required: [name, in_use], properties: {name: *string, in_use: {type: boolean}}}
     HdmLevel:

@@ -33,6 +33,8 @@ pub(super) struct Search<'c> {
     context: Context<'c>,
     /// For its own site, and then for each other one.
     found: Vec<Found>,
+    /// The other sites that cannot be read.
+    not_searched: Vec<String>,
 }
 
 /// The matches of one site, ready to be shown. It has only the fields for a page, or only those for the API.
@@ -97,12 +99,16 @@ impl<'c> Search<'c> {
     pub(super) fn new(context: Context<'c>) -> Result<Self, Problem> {
         let host = context.get("host").map(|name| context.site().host(name)).transpose()?;
         let mut found = vec![SiteMatches::new(context, host)?.into_found()];
-        for edition in context.edition.of_other_sites().filter(|other| other.error.is_none()) {
-            found.push(
-                SiteMatches::new(Context { edition: &edition, ..context }, None)?.into_found(),
-            );
+        let mut not_searched = Vec::new();
+        for edition in context.edition.of_other_sites() {
+            if edition.error.is_some() {
+                not_searched.push(edition.site.title());
+            } else {
+                let matches = SiteMatches::new(Context { edition: &edition, ..context }, None)?;
+                found.push(matches.into_found());
+            }
         }
-        Ok(Self { context, found })
+        Ok(Self { context, found, not_searched })
     }
 }
 
@@ -278,6 +284,7 @@ impl View for Search<'_> {
             @if is_empty && self.context.get("q").is_some() {
                 p.empty { "No key, value, host or file matches. Secrets, facts and code are not searched." }
             }
+            @for title in &self.not_searched { p.elsewhere.error { (title) " cannot be read, and was not searched" } }
             @for (position, found) in self.found.iter().enumerate() {
                 @if let Some(matches) = &found.html {
                     @if position > 0 { h2.group { "In " (found.title) } }
@@ -296,6 +303,9 @@ impl View for Search<'_> {
                 "in_other_sites",
                 list(others.iter().flat_map(|found| found.records.clone())),
             ));
+        }
+        if !self.not_searched.is_empty() {
+            fields.push(("not_searched", list(self.not_searched.iter().map(Value::string))));
         }
         fields.push(("readers", list(self.found.iter().flat_map(|found| found.readers.clone()))));
         record(fields)

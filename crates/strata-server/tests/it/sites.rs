@@ -82,6 +82,17 @@ fn a_further_site_changes_no_address() {
 }
 
 #[test]
+fn a_search_names_a_site_that_cannot_be_read() {
+    let top = tempfile::tempdir().unwrap();
+    fs::create_dir(top.path().join("app")).unwrap();
+    fs::write(top.path().join("app/strata.toml"), "[[settings").unwrap();
+    let explorer = mixed(top.path());
+    let found = api(&explorer, 200, "/search?q=absent");
+    assert!(found["not_searched"][0].as_str().unwrap().ends_with("app"), "{found}");
+    assert!(get(&explorer, "/search?q=absent").body().contains("was not searched"));
+}
+
+#[test]
 fn a_search_covers_all_sites() {
     let top = tempfile::tempdir().unwrap();
     let explorer = mixed(top.path());
