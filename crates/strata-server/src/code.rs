@@ -10,7 +10,7 @@ use strata_site::secrets::{CodeSecrets, is_suspect_path};
 
 use crate::snapshot::Snapshot;
 
-/// A larger file is no code that people read.
+/// The largest file that gets a page.
 const MAX_BYTES: u64 = 4 << 20;
 
 /// Strata reads such files only when a host needs them.

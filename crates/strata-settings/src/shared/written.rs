@@ -139,7 +139,7 @@ fn plain<'t>(text: &'t str, value: &Value) -> Option<&'t str> {
             None | Some(b'\n' | b'\r') => true,
             Some(b'#') => is_blank(end - 1),
             Some(b':') => is_blank(end + 1),
-            // These end it only between brackets, and the value tells whether they do.
+            // These end a scalar only inside brackets, so try the text up to here.
             Some(b',' | b']' | b'}') => false,
             Some(_) => continue,
         };

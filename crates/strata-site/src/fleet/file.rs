@@ -34,7 +34,7 @@ pub trait AnyFile: Sync {
     /// Counts the hosts for which one of [`Self::keys`] wins, is merged, or loses.
     fn fate(&self, key: &str, line: usize) -> Fate;
 
-    /// Returns the file's lines without its secrets, or `None` if its layout does not tell where those are.
+    /// Returns the file's lines without its secrets, or `None` if it cannot locate them.
     fn listing(&self) -> Option<Vec<Line>>;
 
     /// Returns the last line of the value of one of [`Self::keys`], given the line of the key.
