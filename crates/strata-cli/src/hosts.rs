@@ -2,6 +2,7 @@
 
 use std::path::PathBuf;
 
+use strata_codec::Limits;
 use strata_diagnostics::{Diagnostic, Diagnostics};
 use strata_facts::merged;
 use strata_repository::Select;
@@ -101,6 +102,12 @@ pub(crate) fn nested(words: &[String], facts: Map) -> Result<Map, Diagnostics> {
         let fact =
             word.split_once(['=', ':']).filter(|(name, _)| name.split('.').all(|n| !n.is_empty()));
         let (name, value) = fact.ok_or_else(|| not_a_fact(word))?;
+        if name.split('.').count() > Limits::DEPTH as usize {
+            let message = format!("a fact is nested more than {} levels deep", Limits::DEPTH);
+            return Err(Diagnostic::error("usage", message)
+                .hint("use fewer dots in the name")
+                .into());
+        }
         let fact = name.rsplit('.').fold(Value::string(value), |value, name| {
             Value::map([(Key::new(name), value)].into_iter().collect::<Map>())
         });

@@ -166,6 +166,12 @@ fn input_past_a_limit_is_named() {
             "a fact is nested more than 200 levels deep",
         ),
         (
+            "put hiera.yaml 'version: 5'; put data/common.yaml 'x: 1'",
+            "lookup x --fact $(printf 'a.%.0s' $(seq 50000))b=1",
+            2,
+            "a fact is nested more than 200 levels deep",
+        ),
+        (
             &*format!(
                 "{inventory}; put hosts web1; put site.yml '- hosts: all' '  tasks: [include_tasks: t1.yml]'
                 for n in $(seq 41); do put t$n.yml \"- include_tasks: t$((n + 1)).yml\"; done"
