@@ -126,7 +126,7 @@ fn errors_say_why_there_is_no_diff() {
         "git checkout -q --orphan other; commit; strata diff main...other",
         "no common ancestor",
     );
-    site.run("rm -f .git/objects/$(git rev-parse HEAD:data/common.yaml | sed 's,..,&/,')");
+    site.run("rm -f .git/objects/$(git rev-parse HEAD:data/common.yaml | sed 's,..,&/,'); echo >>data/common.yaml");
     site.says(1, "strata diff", "cannot read the object");
 }
 

@@ -59,7 +59,7 @@ fn errors_say_why_a_revision_cannot_be_read() {
     }
     site.says(2, "cd ../shallow; strata lint --since HEAD~", "fetch-depth");
     site.says(1, "PATH=${PATH%%:*} strata lint --since HEAD", "cannot run git");
-    site.run("rm -f .git/objects/$(git rev-parse HEAD:data/common.yaml | sed 's,..,&/,')");
+    site.run("rm -f .git/objects/$(git rev-parse HEAD:data/common.yaml | sed 's,..,&/,'); echo >>data/common.yaml");
     site.says(1, LINT, "cannot read the object");
 }
 

@@ -97,17 +97,17 @@ impl Builder {
             for ((revision, entry), state) in self.revisions.iter_mut().zip(entries).zip(states) {
                 let prefers_disk = conversion.is_some() || matches!(state, State::Working);
                 let path = tree.path(name);
+                let is_checked_out = entry.is_some_and(|entry| tree.is_on_disk(name, entry));
                 let blob = |id: &String| Blob {
                     objects: Arc::clone(&objects),
                     id: id.clone(),
                     is_converted: conversion.is_some(),
+                    is_checked_out,
                 };
                 let node = match entry {
                     None | Some(Entry::Submodule(_)) => continue,
                     Some(Entry::Edited) => Node::OnDisk,
-                    Some(file @ Entry::File(..)) if prefers_disk && tree.is_on_disk(name, file) => {
-                        Node::Unchanged
-                    }
+                    Some(Entry::File(..)) if prefers_disk && is_checked_out => Node::Unchanged,
                     Some(Entry::File(id, _)) => Node::File(blob(id)),
                     Some(Entry::Link(id)) => Node::Link(blob(id)),
                 };

@@ -22,7 +22,7 @@ use strata_files::{Cause, Changes, Contents, Disk, Entries, FileError, Files, So
 pub use error::RevisionError;
 pub use history::{Blame, Commit, History};
 use line_endings::WorkingFile;
-use objects::Objects;
+use objects::{Objects, is_empty_blob};
 
 /// The symbolic links that one path may go through, as on Linux. More are an error.
 const MAX_LINKS: usize = 40;
@@ -91,6 +91,8 @@ struct Blob {
     id: String,
     /// Whether git would convert it in a checkout.
     is_converted: bool,
+    /// Whether the disk had it when the revision was opened.
+    is_checked_out: bool,
 }
 
 impl Revision {
@@ -302,8 +304,12 @@ impl Files for Revision {
                 let limit = limit.min(MAX_FILE_BYTES);
                 let bytes = if blob.is_converted {
                     blob.objects.read_converted(&blob.id, Path::new(&real))
+                } else if limit == 0 && !is_empty_blob(&blob.id) {
+                    // This only asks whether the file exists, and git would send all of it.
+                    return Err(FileError::larger_than(limit));
                 } else {
-                    blob.objects.read(&blob.id, limit + 1)
+                    let copy = blob.is_checked_out.then_some(Path::new(&real));
+                    blob.objects.read_or_copy(&blob.id, limit + 1, copy)
                 };
                 Contents::from(self.recorded(bytes)?).within(limit).map(Some)
             }

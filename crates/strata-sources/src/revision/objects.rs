@@ -6,11 +6,21 @@ use std::path::{Path, PathBuf};
 use std::process::{Child, ChildStdin, ChildStdout, Stdio};
 use std::sync::{Mutex, MutexGuard, PoisonError};
 
+use sha1::{Digest as _, Sha1};
+use strata_files::path::PathExt as _;
+use strata_files::{Disk, Files};
+
 use super::RevisionError;
 use super::git;
 
 /// The most bytes of blobs to keep.
 const MAX_KEPT_BYTES: usize = 16 << 20;
+
+/// The ids of the empty blob, with SHA-1 and with SHA-256.
+const EMPTY_BLOBS: [&str; 2] = [
+    "e69de29bb2d1d6434b8b29ae775ad8c2e48c5391",
+    "473a0f4c3be8a93681a267e3b1e9a7dcda1185436fe141f7749120a303721813",
+];
 
 pub(super) struct Objects {
     root: PathBuf,
@@ -40,11 +50,24 @@ impl Objects {
 
     /// Returns up to `limit` bytes of a blob.
     pub(super) fn read(&self, id: &str, limit: u64) -> Result<Vec<u8>, RevisionError> {
+        self.read_or_copy(id, limit, None)
+    }
+
+    /// Like [`Self::read`], for a blob that may be checked out at the path `copy`.
+    pub(super) fn read_or_copy(
+        &self,
+        id: &str,
+        limit: u64,
+        copy: Option<&Path>,
+    ) -> Result<Vec<u8>, RevisionError> {
         let is_whole = |bytes: &[u8]| (bytes.len() as u64) < limit;
         if let Some(bytes) = self.kept().by_id.get(id).filter(|it| is_whole(it)) {
             return Ok(bytes.clone());
         }
-        let bytes = self.ask(id, limit)?;
+        let bytes = match copy.and_then(|path| read_copy(id, path, limit)) {
+            Some(bytes) => bytes,
+            None => self.ask(id, limit)?,
+        };
         let mut kept = self.kept();
         if is_whole(&bytes) && kept.bytes + bytes.len() <= MAX_KEPT_BYTES {
             kept.bytes += bytes.len();
@@ -99,6 +122,19 @@ impl Objects {
     }
 }
 
+pub(super) fn is_empty_blob(id: &str) -> bool {
+    EMPTY_BLOBS.contains(&id)
+}
+
+/// Reads a file if it is that blob, which takes a fraction of the time that git needs.
+///
+/// Only the id proves it, because the user may have edited the file by now. See "Object Storage" in Pro Git.
+fn read_copy(id: &str, path: &Path, limit: u64) -> Option<Vec<u8>> {
+    let bytes = Files::read(&Disk::unconfined(), &path.slashed(), limit).ok()??.into_vec();
+    let digest = Sha1::new_with_prefix(format!("blob {}\0", bytes.len())).chain_update(&bytes);
+    (hex::encode(digest.finalize()) == id).then_some(bytes)
+}
+
 impl Batch {
     fn start(root: &Path) -> io::Result<Self> {
         let mut process = git::command(root, &["cat-file", "--batch"])
@@ -130,5 +166,21 @@ impl Drop for Batch {
     fn drop(&mut self) {
         // This fails only if the process is already gone.
         let _ = self.process.kill().and_then(|()| self.process.wait());
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_copy_counts_only_while_it_is_the_blob() {
+        // From `echo hello | git hash-object --stdin`.
+        let id = "ce013625030ba8dba906f756967f9e9ca394464a";
+        let file = tempfile::NamedTempFile::new().unwrap();
+        std::fs::write(&file, "hello\n").unwrap();
+        assert_eq!(read_copy(id, file.path(), 100).unwrap(), b"hello\n");
+        std::fs::write(&file, "hallo\n").unwrap();
+        assert_eq!(read_copy(id, file.path(), 100), None);
     }
 }
