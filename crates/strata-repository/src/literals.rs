@@ -1,6 +1,6 @@
 //! Finds the files that the strings in HCL may name, as `file("${path.module}/values-${var.stage}.yaml")` does.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeSet, HashSet};
 use std::path::PathBuf;
 
 use globset::{GlobBuilder, GlobSetBuilder};
@@ -11,6 +11,7 @@ use crate::{OpenSite, real};
 
 /// Returns those of some [real] paths that a string in a module names from its directory.
 pub fn named_in_modules(site: &OpenSite, paths: &[PathBuf]) -> Vec<PathBuf> {
+    let endings = endings_of(paths);
     let mut globs = GlobSetBuilder::new();
     let mut modules = site.first_modules();
     let mut seen = BTreeSet::new();
@@ -33,7 +34,8 @@ pub fn named_in_modules(site: &OpenSite, paths: &[PathBuf]) -> Vec<PathBuf> {
                 if string.starts_with("./") || string.starts_with("../") {
                     modules.push(join(&module, string));
                 }
-                if let Some(pattern) = pattern(string)
+                if endings.contains(literal_end(string))
+                    && let Some(pattern) = pattern(string)
                     && let Ok(glob) = GlobBuilder::new(&join(&directory, &pattern))
                         .literal_separator(true)
                         .build()
@@ -45,6 +47,23 @@ pub fn named_in_modules(site: &OpenSite, paths: &[PathBuf]) -> Vec<PathBuf> {
     }
     let globs = globs.build().unwrap_or_default();
     paths.iter().filter(|path| globs.is_match(path)).cloned().collect()
+}
+
+/// Lists all ends of the names of some files. Few strings have one, and the others need no glob.
+fn endings_of(paths: &[PathBuf]) -> HashSet<&str> {
+    let mut endings = HashSet::from([""]);
+    for name in paths.iter().filter_map(|path| path.file_name()?.to_str()) {
+        for (start, _) in name.char_indices() {
+            endings.insert(&name[start..]);
+        }
+    }
+    endings
+}
+
+/// Returns the end of a string that has no directory, wildcard or interpolation.
+fn literal_end(string: &str) -> &str {
+    let end = string.rsplit(['/', '\\', '}', ']', '*', '?']).next().unwrap_or(string);
+    end.rsplit_once("%s").map_or(end, |(_, after)| after)
 }
 
 /// Turns a string into a glob, unless it is not the path of data. Each interpolation stands for any name.
