@@ -87,10 +87,28 @@ impl Mention {
     }
 }
 
+/// What the name of an argument says about the paths in its strings.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(super) enum ArgumentKind {
+    Command,
+    WorkingDirectory,
+    Other,
+}
+
+impl ArgumentKind {
+    pub(super) fn of(name: &str) -> Self {
+        match name {
+            "command" => Self::Command,
+            "working_dir" => Self::WorkingDirectory,
+            _ => Self::Other,
+        }
+    }
+}
+
 /// Lists the parts of an argument's string that may be paths: all of it, and each word with a slash.
 ///
 /// Only a provider knows which arguments are paths. In a `command`, any word may be one.
-pub(super) fn paths_in(name: &str, text: &str) -> Vec<String> {
+pub(super) fn paths_in(kind: ArgumentKind, text: &str) -> Vec<String> {
     let is_separator = |c: char| {
         c.is_whitespace()
             || matches!(
@@ -98,7 +116,7 @@ pub(super) fn paths_in(name: &str, text: &str) -> Vec<String> {
                 '"' | '\'' | '`' | ';' | '|' | '&' | '<' | '>' | '(' | ')' | '=' | ',' | '@'
             )
     };
-    let is_command = name == "command";
+    let is_command = kind == ArgumentKind::Command;
     // Most strings have no such word, and need not be split.
     let with_words = if is_command || text.contains('/') { text } else { "" };
     let words = with_words.split(is_separator).filter(|it| is_command || it.contains('/'));
@@ -110,7 +128,11 @@ pub(super) fn paths_in(name: &str, text: &str) -> Vec<String> {
             Some((start, _)) => start.contains('/'),
             None => !part.is_empty() && !part.contains('\n'),
         };
-        if is_path {
+        // A program that only learns of a directory may read any file there, but hardly takes them all.
+        let is_vague = kind == ArgumentKind::WorkingDirectory || !is_command && part != text;
+        if is_path && is_vague && !part.contains(ANY) {
+            paths.push(format!("{part}/{ANY}"));
+        } else if is_path {
             paths.push(part);
         }
     }

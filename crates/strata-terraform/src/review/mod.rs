@@ -30,6 +30,7 @@
 
 mod form;
 mod mentions;
+mod spelling_set;
 mod spellings;
 mod walk;
 mod wording;

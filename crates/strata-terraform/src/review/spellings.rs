@@ -12,6 +12,7 @@ use strata_diagnostics::SourceFile;
 use strata_syntax::Parsed;
 use strata_value::{Key, Step, Value};
 
+use super::spelling_set::Spellings;
 use super::{Calls, Wording};
 use crate::Expression;
 use crate::links::{Link, part_of};
@@ -23,14 +24,6 @@ pub(crate) const ANY: char = '\0';
 
 /// The depth of expressions and references, beyond which a part is unknown.
 const MAX_DEPTH: usize = 48;
-
-/// The number of combinations in a template, beyond which a part is unknown.
-const MAX_COMBINATIONS: usize = 256;
-
-/// The length of a spelling, beyond which a part is unknown.
-const MAX_BYTES: usize = 16 << 10;
-
-pub(super) type Spellings = BTreeSet<String>;
 
 /// What one review has worked out so far.
 #[derive(Default)]
@@ -63,9 +56,9 @@ impl<'r, 'c, 's> Speller<'r, 'c, 's> {
     }
 
     /// Spells the paths that the functions in an expression may read, also in the templates that it renders.
-    pub(super) fn files(&mut self, place: &Place<'c>, expression: &Expression) -> Spellings {
-        let mut paths = Spellings::new();
-        self.add_files(place, expression.calls(), &mut paths, &mut Spellings::new());
+    pub(super) fn files(&mut self, place: &Place<'c>, expression: &Expression) -> BTreeSet<String> {
+        let mut paths = BTreeSet::new();
+        self.add_files(place, expression.calls(), &mut paths, &mut BTreeSet::new());
         paths
     }
 
@@ -74,21 +67,24 @@ impl<'r, 'c, 's> Speller<'r, 'c, 's> {
         &mut self,
         place: &Place<'c>,
         calls: &Calls,
-        paths: &mut Spellings,
-        templates: &mut Spellings,
+        paths: &mut BTreeSet<String>,
+        templates: &mut BTreeSet<String>,
     ) {
         for read in &calls.reads {
             let mut own = self.spell(place, &read.path);
             if let Some(glob) = &read.glob {
-                let globs = self.spell(place, glob);
-                own = joined(&own, &globs.iter().map(|it| format!("/{}", of_glob(it))).collect());
+                let mut ends = BTreeSet::new();
+                for glob in self.spell(place, glob).iter() {
+                    ends.insert(format!("/{}", of_glob(glob)));
+                }
+                own = own.joined(&ends.into());
             }
-            for path in own {
+            for path in own.iter().collect::<BTreeSet<_>>() {
                 if read.is_template && !path.contains(ANY) && templates.insert(path.clone()) {
-                    let inner = self.template(&path);
+                    let inner = self.template(path);
                     self.add_files(place, &inner, paths, templates);
                 }
-                paths.insert(path);
+                paths.insert(path.clone());
             }
         }
     }
@@ -108,14 +104,23 @@ impl<'r, 'c, 's> Speller<'r, 'c, 's> {
 
     fn spell(&mut self, place: &Place<'c>, wording: &Wording) -> Spellings {
         match wording {
-            Wording::Text(text) => exactly(text),
-            Wording::Any => anything(),
-            Wording::Choice(all) => all.iter().flat_map(|it| self.spell(place, it)).collect(),
-            Wording::Sequence(first, others) => {
-                let first = self.spell(place, first);
-                others.iter().fold(first, |all, next| joined(&all, &self.spell(place, next)))
+            Wording::Text(text) => Spellings::exactly(text),
+            Wording::Any => Spellings::anything(),
+            Wording::Choice(choices) => {
+                let mut all = Spellings::default();
+                for choice in choices {
+                    all.add(self.spell(place, choice));
+                }
+                all
             }
-            Wording::Code(..) if self.depth >= MAX_DEPTH => anything(),
+            Wording::Sequence(first, others) => {
+                let mut all = self.spell(place, first);
+                for next in others {
+                    all = all.joined(&self.spell(place, next));
+                }
+                all
+            }
+            Wording::Code(..) if self.depth >= MAX_DEPTH => Spellings::anything(),
             Wording::Code(expression, inner) => {
                 // The variable of a `for` around it is not declared.
                 if self.run.view().resolves(place, expression)
@@ -137,7 +142,7 @@ impl<'r, 'c, 's> Speller<'r, 'c, 's> {
 
     /// Follows the first reference. For `local.paths[var.stage]`, that gives all strings in `local.paths`.
     fn reference(&mut self, place: &Place<'c>, expression: &Expression) -> Spellings {
-        let mut all = Spellings::new();
+        let mut all = Spellings::default();
         let mut nodes = Vec::new();
         let mut switch = None;
         for (link, reference) in self.run.view().links(place, expression, &[]) {
@@ -146,9 +151,9 @@ impl<'r, 'c, 's> Speller<'r, 'c, 's> {
             }
             match link {
                 Link::Value(node, path) => nodes.push((node, path)),
-                Link::Block(..) => all.extend(anything()),
+                Link::Block(..) => all.add(Spellings::anything()),
                 Link::Own(value) => {
-                    all.extend(of_value(&value));
+                    all.add(of_value(&value));
                     if value.contains_unknown() {
                         switch = place.switch_of(reference.root);
                     }
@@ -156,12 +161,12 @@ impl<'r, 'c, 's> Speller<'r, 'c, 's> {
             }
         }
         if let Some((outside, switch)) = switch {
-            all.extend(self.result(&outside, switch, &[]));
+            all.add(self.result(&outside, switch, &[]));
         }
         for (node, path) in nodes {
-            all.extend(self.node(node, &path));
+            all.add(self.node(node, &path));
         }
-        if all.is_empty() { anything() } else { all }
+        if all.is_empty() { Spellings::anything() } else { all }
     }
 
     fn node(&mut self, node: Node, path: &[Step]) -> Spellings {
@@ -170,7 +175,7 @@ impl<'r, 'c, 's> Speller<'r, 'c, 's> {
             return known.clone();
         }
         // A cycle finds this.
-        self.memo.nodes.insert(key.clone(), anything());
+        self.memo.nodes.insert(key.clone(), Spellings::anything());
         let (value, _) = part_of(&self.run.view().value(node), path);
         let spellings = match self.run.state.definition(self.run.configuration, node) {
             Some((place, expression)) if value.contains_unknown() => {
@@ -178,6 +183,7 @@ impl<'r, 'c, 's> Speller<'r, 'c, 's> {
             }
             _ => of_value(&value),
         };
+        let spellings = spellings.into_shared();
         self.memo.nodes.insert(key, spellings.clone());
         spellings
     }
@@ -185,7 +191,7 @@ impl<'r, 'c, 's> Speller<'r, 'c, 's> {
 
 /// Spells the leaves of a value.
 pub(super) fn of_value(value: &Value) -> Spellings {
-    let mut all = Spellings::new();
+    let mut all = BTreeSet::new();
     for (_, leaf) in value.unmark_deep().0.leaves() {
         if !leaf.is_known() {
             all.insert(ANY.to_string());
@@ -194,7 +200,7 @@ pub(super) fn of_value(value: &Value) -> Spellings {
         all.extend(leaf.number_text());
         all.extend(leaf.as_bool().map(|it| it.to_string()));
     }
-    all
+    all.into()
 }
 
 /// Keeps the text before the first wildcard and after the last. `**/` also matches no directory.
@@ -204,26 +210,4 @@ fn of_glob(glob: &str) -> String {
         (Some(start), Some(end)) => format!("{start}{ANY}{}", end.trim_start_matches('/')),
         _ => glob.to_owned(),
     }
-}
-
-fn anything() -> Spellings {
-    Spellings::from([ANY.to_string()])
-}
-
-fn exactly(text: &str) -> Spellings {
-    Spellings::from([text.to_owned()])
-}
-
-fn joined(starts: &Spellings, ends: &Spellings) -> Spellings {
-    let is_usable = (1..=MAX_COMBINATIONS).contains(&(starts.len() * ends.len()));
-    let ends = if is_usable { ends } else { &anything() };
-    let mut all = Spellings::new();
-    for start in starts {
-        for end in ends {
-            // Locals that each repeat the one before would double the length at each step.
-            let is_long = start.len() + end.len() > MAX_BYTES;
-            all.insert(if is_long { format!("{start}{ANY}") } else { format!("{start}{end}") });
-        }
-    }
-    all
 }

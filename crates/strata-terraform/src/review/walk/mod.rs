@@ -8,7 +8,8 @@ use hashbrown::{HashMap, HashSet};
 use strata_diagnostics::Span;
 use strata_value::{Key, Value};
 
-use super::spellings::{Memo, Spellings};
+use super::spelling_set::Spellings;
+use super::spellings::Memo;
 use super::{Address, Review, form};
 use crate::blocks::{Block, Body, Nested};
 use crate::declarations::Output;
@@ -260,7 +261,7 @@ impl<'c> Walk<'c, '_> {
         for (name, expression) in &block.body.arguments {
             let value = self.expression(&at.part(name.as_str().unwrap_or_default()), expression);
             let value = value.unwrap_or_else(Value::dynamic);
-            let mut spellings = Spellings::new();
+            let mut spellings = Spellings::default();
             if !value.unmark().0.is_known() {
                 spellings = self.spell_unknown(at, expression, &value);
             }

@@ -1,5 +1,6 @@
 //! Records one expression: its code, inputs and errors, the paths that it names, and its secrets.
 
+use std::collections::BTreeSet;
 use std::hash::Hash;
 
 use hashbrown::HashSet;
@@ -11,8 +12,9 @@ use crate::blocks::{Block, Text};
 use crate::causes::Origins;
 use crate::links::{Link, part_of};
 use crate::resolve::Target;
-use crate::review::mentions::{names_path, paths_in};
-use crate::review::spellings::{self, ANY, Speller, Spellings};
+use crate::review::mentions::{ArgumentKind, names_path, paths_in};
+use crate::review::spelling_set::Spellings;
+use crate::review::spellings::{self, ANY, Speller};
 use crate::state::{Kind, Place};
 use crate::{Expression, Mention, MentionKind, Source, digest, early};
 
@@ -77,7 +79,7 @@ impl<'c> Walk<'c, '_> {
             || expression.references.iter().any(|it| at.place.switch_of(it.root).is_some());
         if value.unmark().0.is_known() {
             self.review.arguments.push((name, value));
-        } else if spellings.iter().any(|it| !it.contains(ANY)) && !is_of_element() {
+        } else if !is_of_element() && spellings.iter().any(|it| !it.contains(ANY)) {
             self.review.arguments.push((name, choices(spellings)));
         }
     }
@@ -90,7 +92,7 @@ impl<'c> Walk<'c, '_> {
         value: &Value,
     ) -> Spellings {
         if at.presence == Presence::Absent || !value.contains_unknown() {
-            return Spellings::new();
+            return Spellings::default();
         }
         self.spell(&at.place, expression)
     }
@@ -116,13 +118,11 @@ impl<'c> Walk<'c, '_> {
             }
         }
         let known = spellings::of_value(value);
-        for mut path in spellings.union(&known).flat_map(|text| paths_in(name, text)) {
-            // A program that only learns of a directory may read any file there, but hardly takes them all.
-            let is_whole = spellings.contains(&path) || known.contains(&path);
-            if (name != "command" && !is_whole || name == "working_dir") && !path.contains(ANY) {
-                path = format!("{path}/{ANY}");
+        let kind = ArgumentKind::of(name);
+        for text in spellings.new_to(kind).into_iter().chain(known.iter()) {
+            for path in paths_in(kind, text) {
+                self.mention(MentionKind::Argument, &path);
             }
-            self.mention(MentionKind::Argument, &path);
         }
     }
 
@@ -293,6 +293,6 @@ impl<'c> Walk<'c, '_> {
 
 /// Lists the whole strings that an unknown value can be, as those of `var.unset ? var.a : var.b`.
 fn choices(spellings: &Spellings) -> Value {
-    let whole = spellings.iter().filter(|it| !it.contains(ANY));
-    Value::tuple(whole.map(|it| Value::text(it)).collect::<Vec<_>>())
+    let whole = spellings.iter().filter(|it| !it.contains(ANY)).collect::<BTreeSet<_>>();
+    Value::tuple(whole.into_iter().map(|it| Value::text(it)).collect::<Vec<_>>())
 }
