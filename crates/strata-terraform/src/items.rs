@@ -108,7 +108,7 @@ impl Module {
         self.altered_items(scope, None)
     }
 
-    /// Like [`Self::items`], with `alter` as in [`Self::values_in`].
+    /// Like [`Self::items`], with `alter` as in [`Self::values_in`]. Altered items have no [causes](Item::causes).
     pub fn altered_items(
         &mut self,
         scope: &Scope<'_>,
@@ -265,7 +265,7 @@ impl<'c> Run<'c, '_> {
             None => located(&value, &|path| span_in(&written, path, span)),
         });
         let mut item = Item::new(self.state.address(node), ItemKind::Value, span, value);
-        for path in item.value.as_ref().map_or_default(unknown_paths) {
+        for path in self.paths_to_trace(&item) {
             let origins = match definition.clone() {
                 Some((place, expression)) => Origins::of(view, [(place, expression, path.clone())]),
                 None => Origins::of_variable(view, node, &path, span),
@@ -383,11 +383,19 @@ impl<'c> Run<'c, '_> {
 
         let mut item = Item::new(self.state.address(node), ItemKind::Block, block.span, value);
         item.address = format!("{}{}", item.block, instance.key);
-        for path in item.value.as_ref().map_or_default(unknown_paths) {
+        for path in self.paths_to_trace(&item) {
             let origins = Origins::of(self.view(), arguments.starts(&path));
             item.unknowns.push((path, origins));
         }
         (item, arguments.written)
+    }
+
+    /// Lists the unknown values of an item that need their origins.
+    fn paths_to_trace(&self, item: &Item) -> Vec<Vec<Step>> {
+        match &item.value {
+            Ok(value) if self.alter.is_none() => unknown_paths(value),
+            _ => Vec::new(),
+        }
     }
 
     fn is_in_uncertain_frame(&self, frame: usize) -> bool {

@@ -62,6 +62,7 @@ mod links;
 mod located;
 mod module;
 mod moves;
+mod newer;
 mod number;
 mod overlay;
 mod parsed;

@@ -7,6 +7,8 @@ use strata_diagnostics::{Diagnostics, SourceMap};
 use strata_files::Files;
 
 use crate::declarations::Declarations;
+use crate::newer::NewerVersion;
+use crate::stacks::{Checkout, TfvarsScan};
 use crate::terragrunt::{OnceMap, ParsedUnits};
 
 type Parsed = (Arc<Declarations>, Diagnostics);
@@ -39,9 +41,29 @@ pub struct ParsedModules {
     /// By [`ModuleKey::written`].
     modules: Mutex<HashMap<String, Arc<Slot>>>,
     pub(crate) terragrunt: ParsedUnits,
+    /// By the path from the top of the repository.
+    pub(crate) tfvars: OnceMap<String, Arc<TfvarsScan>>,
+    pub(crate) newer: Option<NewerVersion>,
 }
 
 impl ParsedModules {
+    /// Returns an empty cache for an older version, which takes the unchanged units and their files from a `newer` one.
+    ///
+    /// The `changed` paths start at the top of the repository, and include those that lead through links.
+    pub fn before<'p>(newer: Checkout, changed: impl Iterator<Item = &'p str>) -> Self {
+        Self { newer: Some(NewerVersion::new(newer, changed)), ..Self::default() }
+    }
+
+    /// Returns the cache for one file, which is that of the newer version if the file is the same there.
+    ///
+    /// The path is absolute, or starts at the top of the repository.
+    pub(crate) fn for_file(&self, path: &str) -> &Self {
+        match &self.newer {
+            Some(newer) if newer.has_same(path) => &newer.checkout.parsed,
+            _ => self,
+        }
+    }
+
     /// Reads a directory now, so that the caller can spread the work over threads.
     pub fn preload(&self, files: &dyn Files, directory: &str, sources: &SourceMap) {
         self.get(files, directory, sources);
@@ -63,7 +85,7 @@ impl ParsedModules {
         all.retain(|directory, slot| {
             slot.plain.get().is_some() && !directory.contains('\0') && !has_changed(directory)
         });
-        Self { modules: Mutex::new(all), terragrunt: ParsedUnits::default() }
+        Self { modules: Mutex::new(all), ..Self::default() }
     }
 
     /// Also forgets the modules that have a changed file, as they may through a link.

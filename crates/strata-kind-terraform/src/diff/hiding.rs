@@ -129,17 +129,18 @@ pub(super) fn hide_of_others(changes: &mut StackChanges, secrets: &Value, settin
     }
 }
 
-/// Hides the secrets of both sides in their diff.
+/// Hides the secrets of both sides in their diff, and returns them. An empty diff needs no search for them.
 pub(crate) fn hide(
     diff: &mut Diff,
     sides: &OldAndNew<EvaluatedSide>,
     settings: &Settings,
     secret_inputs: &SecretInputs<'_>,
-) {
+) -> Option<Vec<Value>> {
     if diff.is_empty() {
-        return;
+        return None;
     }
     let (filter, of_sops) = filter_for(sides, settings, secret_inputs);
+    let secrets = filter.secrets();
     let numbers_before: Vec<_> = edits(diff).map(|edit| numbers_in(edit)).collect();
     filter.hide(diff);
 
@@ -156,6 +157,7 @@ pub(crate) fn hide(
         hide_numbers(&mut edit.old, &secret_numbers);
         hide_numbers(&mut edit.new, &secret_numbers);
     }
+    Some(secrets)
 }
 
 /// Shows the filter the values of both sides, and then the parts of them that are known to be secrets.

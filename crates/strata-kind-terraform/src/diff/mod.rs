@@ -33,6 +33,7 @@ mod moved;
 mod outcome;
 mod pair;
 pub(crate) mod pairing;
+mod parsed;
 pub(crate) mod paths;
 pub(crate) mod plan;
 mod readers;

@@ -213,7 +213,7 @@ impl StackPair<'_> {
         let (changes, verdicts) = self.changes_and_verdicts(sides);
 
         let mut diff = Diff::of_changes(changes);
-        hiding::hide(&mut diff, sides, &context.site.settings, context.secret_inputs);
+        let secrets = hiding::hide(&mut diff, sides, &context.site.settings, context.secret_inputs);
         let mut changes = separate_inputs(diff);
         tidy(&mut changes);
         for change in changes.planned.iter_mut().chain(&mut changes.inputs) {
@@ -238,6 +238,7 @@ impl StackPair<'_> {
             has_unread_code,
             has_failed_before: has_error(&sides.old),
             files_of_twins: BTreeSet::new(),
+            secrets,
             known_outputs: if has_unread_code {
                 output_addresses(&sides.new)
             } else {

@@ -15,13 +15,14 @@ use std::sync::Arc;
 use strata_diagnostics::{Diagnostic, Diagnostics, SourceMap, first_of};
 use strata_files::{DiffSide, Disk, OldAndNew, path};
 use strata_repository::diff::Plans;
-use strata_repository::{DiffRequest, Select, Sides, SiteDiff};
+use strata_repository::{DiffRequest, Select, Sides, SiteDiff, with_notes};
 use strata_site::diff::{Ledger, Verdict};
 use strata_site::parallel;
+use strata_terraform::Footprint;
 use strata_terraform::stacks::{Listing, Survey};
-use strata_terraform::{Footprint, ParsedModules};
 use strata_value::Value;
 
+use super::ASSUMED;
 use super::account::StackPaths;
 use super::between::BetweenStacks;
 use super::boundaries::Boundaries;
@@ -32,9 +33,9 @@ use super::moved::follow_moves;
 use super::outcome::StackOutcome;
 use super::pair::{DiffContext, StackPair};
 use super::pairing::{PairedStack, pair_by_name, selected_among};
+use super::parsed::ParsedRevisions;
 use super::tools::{Plan, PlanTool};
 use super::unseen::{ChangedVariableFile, doubt_readers_of_open_files, doubt_readers_of_outputs};
-use super::{ASSUMED, both_ok};
 use crate::fetched::ModuleNotes;
 use crate::module::no_effect_note;
 use crate::settle_stacks;
@@ -73,19 +74,38 @@ impl StackSite {
             }
         }
         let changed = ChangedPaths::of(revisions);
-        let listings =
-            both_ok(files.as_ref().map(|files| Listing::read(&**files, &self.repository)))?;
-        let parsed = self.parse_caches(&listings.new, &changed);
+        let shared = revisions
+            .shared
+            .get_or_make(|| ParsedRevisions::new(self, revisions, &changed, sources))?;
+        let result = self.compare_parsed(revisions, &shared, &changed, select, request);
+        if Arc::ptr_eq(sources, &shared.sources) {
+            return result;
+        }
+        // The caller lacks the files that the errors point into.
+        result.map_err(|errors| with_notes(errors, &shared.sources))
+    }
+
+    /// Takes step 1, and then the others.
+    fn compare_parsed(
+        &self,
+        revisions: &Sides,
+        shared: &ParsedRevisions,
+        changed: &ChangedPaths<'_>,
+        select: &Select,
+        request: &DiffRequest<'_>,
+    ) -> Result<SiteDiff, Diagnostics> {
+        let ParsedRevisions { listings, parsed, sources } = shared;
+        let files = revisions.files();
         let surveys = OldAndNew {
             old: self.survey(&files.old, &listings.old, &parsed.old, sources),
             new: self.survey(&files.new, &listings.new, &parsed.new, sources),
         };
 
-        let mut found = self.stacks_of_both(revisions, &surveys, &changed)?;
+        let mut found = self.stacks_of_both(revisions, &surveys, changed)?;
         let mut notes = Diagnostics::new();
         notes.extend(found.new.note.clone());
         let likely_stacks = found.new.stacks.len();
-        notes.extend(self.add_missing_stacks(&mut found, &surveys.new, &listings.new, &changed)?);
+        notes.extend(self.add_missing_stacks(&mut found, &surveys.new, &listings.new, changed)?);
         let mut examples = BTreeSet::new();
         if found.new.is_guessed {
             examples
@@ -97,7 +117,7 @@ impl StackSite {
             new: self.checkout(&files.new, &parsed.new, sources),
         };
         let boundaries = Boundaries::new(&checkouts, &revisions.changes.root);
-        let moved_stacks = follow_moves(&mut found, &surveys, &changed, &boundaries, revisions);
+        let moved_stacks = follow_moves(&mut found, &surveys, changed, &boundaries, revisions);
         let all = pair_by_name(&found);
 
         let secret_inputs = SecretInputs::of(&[
@@ -119,29 +139,14 @@ impl StackSite {
         };
         let surveyed = SurveyedRevisions {
             context: &context,
-            changed: &changed,
-            listings: &listings,
+            changed,
+            listings,
             surveys: &surveys,
             found: &found,
             all: &all,
             examples,
         };
         surveyed.compare(select, request, notes)
-    }
-
-    /// Returns a cache of parsed modules for each side. They share the modules without a changed file.
-    fn parse_caches(
-        &self,
-        new_listing: &Listing,
-        changed: &ChangedPaths<'_>,
-    ) -> OldAndNew<Arc<ParsedModules>> {
-        let parsed: OldAndNew<Arc<ParsedModules>> = OldAndNew::default();
-        for directory in &new_listing.modules {
-            if !changed.has_file_in(directory) {
-                parsed.old.share(&self.repository.locate(directory), &parsed.new);
-            }
-        }
-        parsed
     }
 
     /// Collects the absolute paths of the stacks of both sides. `top` is the top of the repository.
@@ -271,18 +276,22 @@ impl SurveyedRevisions<'_> {
     /// A changed value reaches all stacks that have it. A new stack also shows values that have not changed.
     fn hide_secrets_of_others(&self, affected: &BTreeSet<&str>, outcomes: &mut [StackOutcome]) {
         let mut showing = Vec::new();
+        let mut known_secrets = Vec::new();
         for (paired, outcome) in self.all.iter().zip(outcomes) {
+            known_secrets.push((paired, outcome.secrets.take()));
             if hiding::may_show_secret(&outcome.changes) {
                 showing.push((paired, outcome));
             }
         }
         let has_new_stack = showing.iter().any(|(paired, _)| paired.stacks.old.is_none());
-        let secrets = parallel::map_deep(self.all, |paired| {
+        let secrets = parallel::map_deep(&known_secrets, |(paired, known)| {
             let has_reader = showing.iter().any(|(other, _)| other.name != paired.name);
-            if has_reader && (has_new_stack || affected.contains(paired.name)) {
-                StackPair { context: self.context, stacks: paired.stacks }.secrets()
-            } else {
-                Vec::new()
+            if !has_reader || !(has_new_stack || affected.contains(paired.name)) {
+                return Vec::new();
+            }
+            match known {
+                Some(secrets) => secrets.clone(),
+                None => StackPair { context: self.context, stacks: paired.stacks }.secrets(),
             }
         });
         let secrets: HashSet<_> = secrets.into_iter().flatten().collect();

@@ -23,7 +23,7 @@ use strata_value::Value;
 
 use crate::{OpenSite, Settings};
 pub use between::label_among;
-pub use opened::OpenedRevisions;
+pub use opened::{OpenedRevisions, SharedBySites};
 pub use request::DiffRequest;
 pub use sides::Sides;
 

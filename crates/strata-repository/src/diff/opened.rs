@@ -1,5 +1,6 @@
 //! [`OpenedRevisions`]: asks git once for all sites of a repository.
 
+use std::any::Any;
 use std::path::{Path, PathBuf};
 use std::sync::{Arc, Mutex, PoisonError};
 
@@ -20,6 +21,29 @@ pub(super) struct RevisionPair {
     pub versions: [Version; 2],
     pub revisions: OldAndNew<Arc<Revision>>,
     pub changes: Arc<Changes>,
+    pub shared: Arc<SharedBySites>,
+}
+
+/// What a site has learnt about two revisions, for the further sites of its kind. There is one item of each type.
+#[derive(Default)]
+pub struct SharedBySites(Mutex<Vec<Arc<dyn Any + Send + Sync>>>);
+
+impl SharedBySites {
+    /// Returns the item that an earlier site has made, or else makes it.
+    pub fn get_or_make<T: Any + Send + Sync>(
+        &self,
+        make: impl FnOnce() -> Result<T, Diagnostics>,
+    ) -> Result<Arc<T>, Diagnostics> {
+        let mut all = self.0.lock().unwrap_or_else(PoisonError::into_inner);
+        for item in all.iter() {
+            if let Ok(found) = Arc::clone(item).downcast() {
+                return Ok(found);
+            }
+        }
+        let item = Arc::new(make()?);
+        all.push(item.clone());
+        Ok(item)
+    }
 }
 
 impl OpenedRevisions {
@@ -56,6 +80,7 @@ impl RevisionPair {
             versions,
             revisions: OldAndNew::from(revisions).map(Arc::new),
             changes: Arc::new(changes),
+            shared: Arc::default(),
         })
     }
 }

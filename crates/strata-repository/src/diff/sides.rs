@@ -9,7 +9,7 @@ use strata_files::{Changes, Files, OldAndNew};
 use strata_site::diff::Ledger;
 use strata_sources::{Revision, RevisionError, Version as GitVersion, git};
 
-use super::opened::{HEAD, OpenedRevisions, RevisionPair};
+use super::opened::{HEAD, OpenedRevisions, RevisionPair, SharedBySites};
 use crate::{DiffRequest, OpenSite, Settings, revision_error};
 
 /// An old and a new version of a repository.
@@ -21,6 +21,7 @@ pub struct Sides {
     pub settings: OldAndNew<Option<Settings>>,
     /// The files that differ.
     pub changes: Arc<Changes>,
+    pub shared: Arc<SharedBySites>,
     versions: [GitVersion; 2],
     /// The first failure of a question to git.
     failure: OnceLock<RevisionError>,
@@ -31,13 +32,14 @@ impl Sides {
     pub fn open(site: &OpenSite, request: &DiffRequest<'_>) -> Result<Self, Diagnostics> {
         let root = site.repository()?.root;
         let own = OpenedRevisions::default();
-        let RevisionPair { versions, revisions, changes } =
+        let RevisionPair { versions, revisions, changes, shared } =
             request.opened.unwrap_or(&own).of(&root, request, &site.kind.installed(site))?;
         Ok(Self {
             names: versions.each_ref().map(name_of).into(),
             settings: revisions.as_ref().map(|revision| site.settings.in_version(&**revision)),
             revisions,
             changes,
+            shared,
             versions,
             failure: OnceLock::new(),
         })

@@ -91,7 +91,7 @@ fn automatic_files_form_a_stack(
 ) -> bool {
     let mut set_automatically = BTreeSet::new();
     for file in survey.automatic_files(root) {
-        set_automatically.extend(file.variables.iter().map(String::as_str));
+        set_automatically.extend(file.scan.variables.iter().map(String::as_str));
     }
     let mut with_label = files.iter().filter(|file| !file.label.is_empty());
     let (Some(only), None) = (with_label.next(), with_label.next()) else { return false };
@@ -100,7 +100,7 @@ fn automatic_files_form_a_stack(
             return false;
         }
     }
-    only.file.variables.iter().any(|name| set_automatically.contains(name.as_str()))
+    only.file.scan.variables.iter().any(|name| set_automatically.contains(name.as_str()))
 }
 
 impl<'f> LabeledFile<'f> {
@@ -142,7 +142,7 @@ fn is_environment_despite_name(file: &TfvarsFile<'_>, files: &[&TfvarsFile<'_>])
     let mut has_sibling = false;
     for other in files {
         if other.path != file.path && other.directory() == file.directory() {
-            if !file.variables.is_subset(&other.variables) {
+            if !file.scan.variables.is_subset(&other.scan.variables) {
                 return false;
             }
             has_sibling = true;
@@ -162,7 +162,7 @@ fn is_one_environment(directory: &str, files: &[&TfvarsFile<'_>]) -> bool {
     }
     let mut seen = BTreeSet::new();
     for file in siblings {
-        for name in &file.variables {
+        for name in &file.scan.variables {
             if !seen.insert(name) {
                 return false;
             }

@@ -59,6 +59,7 @@ pub use reach::Reach;
 pub use repository::{Repository, RepositoryHost};
 pub use sops::SopsInputs;
 pub use survey::Survey;
+pub(crate) use tfvars::TfvarsScan;
 
 /// The file that lists the projects of Atlantis, at the top of a repository.
 pub const ATLANTIS_FILE: &str = "atlantis.yaml";

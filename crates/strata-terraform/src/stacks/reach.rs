@@ -68,7 +68,7 @@ impl Survey<'_> {
         // The value of a variable may be a path too.
         for file in &self.tfvars_files {
             if file.directory() == stack.directory || stack.has_var_file(file.path) {
-                reach.exits.extend(&file.exits);
+                reach.exits.extend(&file.scan.exits);
             }
         }
         reach.may_leave = !reach.exits.is_empty();

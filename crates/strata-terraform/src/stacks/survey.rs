@@ -59,9 +59,10 @@ impl<'s> Survey<'s> {
             pending.extend(listing.distant_modules.iter().filter(|module| calls.contains(module)));
             modules.insert(directory.as_str(), SurveyedModule { declared, calls, errors });
         }
+        let checkout = Checkout::new(files, repository, parsed, sources);
         let mut tfvars_files = Vec::new();
         for path in &listing.variable_files {
-            tfvars_files.push(TfvarsFile::read(&**files, repository, path));
+            tfvars_files.push(TfvarsFile::read(&checkout, path));
         }
         Self {
             files,
@@ -72,7 +73,7 @@ impl<'s> Survey<'s> {
             modules,
             tfvars_files,
             exits_of_files: vec![OnceLock::new(); listing.other_files.len()],
-            checkout: Checkout::new(files, repository, parsed, sources),
+            checkout,
         }
     }
 
@@ -136,7 +137,7 @@ impl<'s> Survey<'s> {
         let mut assignments = Vec::new();
         for file in &self.tfvars_files {
             if file.is_automatic_for(&stack.directory) || stack.has_var_file(file.path) {
-                assignments.push((file.path, &file.variables));
+                assignments.push((file.path, &file.scan.variables));
             }
         }
         assignments.into_iter()

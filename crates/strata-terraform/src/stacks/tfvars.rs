@@ -3,11 +3,12 @@
 //! A file is *automatic* if Terraform loads it without `-var-file`, provided that it is in the root module.
 
 use std::collections::BTreeSet;
+use std::sync::Arc;
 
-use strata_files::{Files, path};
+use strata_files::path;
 
 use super::outlook::Exits;
-use super::{Repository, Survey};
+use super::{Checkout, Survey};
 use crate::assigned_names;
 
 /// Words in a path that say nothing about an environment.
@@ -52,21 +53,34 @@ const BACKEND_SETTINGS: [&str; 5] = ["bucket", "container_name", "key", "path", 
 pub(super) struct TfvarsFile<'s> {
     /// The path from the top of the repository.
     pub path: &'s str,
-    /// The names of the variables that the file sets.
-    pub variables: BTreeSet<String>,
-    pub exits: Exits,
+    pub scan: Arc<TfvarsScan>,
 }
 
-impl<'s> TfvarsFile<'s> {
-    pub(super) fn read(files: &dyn Files, repository: &Repository, path: &'s str) -> Self {
+/// What the text of a variable file shows.
+#[derive(Debug)]
+pub(crate) struct TfvarsScan {
+    /// The names of the variables that the file sets.
+    pub(super) variables: BTreeSet<String>,
+    pub(super) exits: Exits,
+}
+
+impl TfvarsScan {
+    fn read(checkout: &Checkout, path: &str) -> Arc<Self> {
         // Treat a file that cannot be read as empty. The stacks that use it report the error.
-        let decoded = match files.read(&repository.locate(path), u64::MAX) {
+        let decoded = match checkout.files.read(&checkout.repository.locate(path), u64::MAX) {
             Ok(Some(bytes)) => strata_codec::decode(path, bytes.into_vec()).ok(),
             _ => None,
         };
         let text = decoded.as_deref().unwrap_or_default();
         let names = assigned_names(path, text).unwrap_or_else(|| apparent_names(text));
-        Self { path, variables: names.into_iter().collect(), exits: Exits::of(text) }
+        Arc::new(Self { variables: names.into_iter().collect(), exits: Exits::of(text) })
+    }
+}
+
+impl<'s> TfvarsFile<'s> {
+    pub(super) fn read(checkout: &Checkout, path: &'s str) -> Self {
+        let scans = &checkout.parsed.for_file(path).tfvars;
+        Self { path, scan: scans.get_or_init(path.to_owned(), || TfvarsScan::read(checkout, path)) }
     }
 
     pub(super) fn directory(&self) -> &'s str {
@@ -99,7 +113,7 @@ impl<'s> TfvarsFile<'s> {
     }
 
     pub(super) fn sets_backend_setting(&self) -> bool {
-        self.variables.iter().any(|name| BACKEND_SETTINGS.contains(&name.as_str()))
+        self.scan.variables.iter().any(|name| BACKEND_SETTINGS.contains(&name.as_str()))
     }
 
     /// Whether the path has the name of a root module.

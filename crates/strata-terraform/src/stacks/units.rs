@@ -120,8 +120,10 @@ impl Survey<'_> {
     ///
     /// A file above other units only holds their settings, unless it has an include or a module of its own.
     fn is_real_unit(&self, directory: &str) -> bool {
-        let path = self.repository.locate(&path::join(directory, UNIT_FILE));
-        if let Ok(file) = self.parsed.terragrunt.file(&path, &**self.files, &path, self.sources) {
+        let from_top = path::join(directory, UNIT_FILE);
+        let path = self.repository.locate(&from_top);
+        let cache = self.parsed.for_file(&from_top);
+        if let Ok(file) = cache.terragrunt.file(&path, &**self.files, &path, self.sources) {
             if file.needs_values() {
                 return self.files.exists(&path::join(path::parent(&path), VALUES_FILE));
             }

@@ -56,12 +56,12 @@ fn add_files_for_required_variables<'f>(
             continue;
         }
         let mut loaded = files.iter().copied().chain(survey.automatic_files(root));
-        if loaded.any(|file| file.variables.contains(name)) {
+        if loaded.any(|file| file.scan.variables.contains(name)) {
             continue;
         }
         let mut candidates = Vec::new();
         for file in &survey.tfvars_files {
-            if file.variables.contains(name)
+            if file.scan.variables.contains(name)
                 && file.may_be_passed(survey)
                 && !is_in_other_root(file, root, roots)
             {
@@ -111,11 +111,11 @@ fn roots_of_file<'r>(
 
 /// Whether a root module declares a variable that a file sets. An empty file fits the root that it names.
 fn fits(survey: &Survey<'_>, file: &TfvarsFile<'_>, root: &str) -> bool {
-    if file.variables.is_empty() {
+    if file.scan.variables.is_empty() {
         return file.names_root(root);
     }
     let Some(module) = survey.modules.get(root) else { return false };
-    file.variables.iter().any(|name| module.declared.variables.contains_key(name))
+    file.scan.variables.iter().any(|name| module.declared.variables.contains_key(name))
 }
 
 /// Finds the innermost module around a file, among the roots and the modules that declare anything.
@@ -145,7 +145,7 @@ fn nearest_roots<'r>(
     mut candidates: Vec<&'r str>,
 ) -> Vec<&'r str> {
     let mut chosen = Vec::new();
-    let mut unclaimed: BTreeSet<_> = file.variables.iter().map(String::as_str).collect();
+    let mut unclaimed: BTreeSet<_> = file.scan.variables.iter().map(String::as_str).collect();
     while !candidates.is_empty() {
         let mut best = candidates.clone();
         keep_best(&mut best, |root| nearness(root, file));

@@ -159,13 +159,19 @@ impl Unit {
 
     fn of_key(checkout: &Checkout, key: &UnitKey) -> Arc<Self> {
         checkout.parsed.terragrunt.unit(key, || {
-            match Expansion::around(checkout, &key.directory, &key.environment, key.env_fallback) {
-                Some(expansion) => {
-                    let component = &expansion.components[&key.directory];
-                    Self::of_component(checkout, key, &expansion, component)
-                }
-                None => Self::evaluate(&Session::new(checkout, key, None, SessionNotes::default())),
+            if let Some(expansion) =
+                Expansion::around(checkout, &key.directory, &key.environment, key.env_fallback)
+            {
+                let component = &expansion.components[&key.directory];
+                return Arc::new(Self::of_component(checkout, key, &expansion, component));
             }
+            if let Some(newer) = &checkout.parsed.newer {
+                let unit = Self::of_key(&newer.checkout, key);
+                if newer.has_same_inputs(&unit.footprint) {
+                    return unit;
+                }
+            }
+            Arc::new(Self::evaluate(&Session::new(checkout, key, None, SessionNotes::default())))
         })
     }
 

@@ -123,8 +123,8 @@ impl ParsedUnits {
         })
     }
 
-    pub(super) fn unit(&self, key: &UnitKey, evaluate: impl FnOnce() -> Unit) -> Arc<Unit> {
-        self.units.get_or_init(key.clone(), || Arc::new(evaluate()))
+    pub(super) fn unit(&self, key: &UnitKey, evaluate: impl FnOnce() -> Arc<Unit>) -> Arc<Unit> {
+        self.units.get_or_init(key.clone(), evaluate)
     }
 
     pub(super) fn expansion(

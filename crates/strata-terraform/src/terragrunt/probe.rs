@@ -13,8 +13,8 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use strata_diagnostics::SourceFile;
-use strata_files::Entries;
 use strata_files::path::{self, below};
+use strata_files::{Entries, Files as _};
 use strata_syntax::ast::{self, BinaryOperator};
 use strata_syntax::{Parsed, schema};
 use strata_value::{Map, Value};
@@ -239,7 +239,6 @@ fn extension(path: &str) -> Option<&str> {
 /// Lists the files of the repository that fit an absolute path with markers. A marker stands for no `/`.
 fn fitting_files(session: &Session, pattern: &str) -> Vec<FittingFile> {
     let top = &session.machine.top;
-    let files = &session.checkout.files;
     let Some(from_top) = below(top, pattern) else { return Vec::new() };
     let mut fitting = vec![FittingFile { path: top.clone(), values: BTreeMap::new() }];
     for segment in from_top.split('/') {
@@ -249,7 +248,7 @@ fn fitting_files(session: &Session, pattern: &str) -> Vec<FittingFile> {
                 longer.push(FittingFile { path: resolved(&path, segment), values });
                 continue;
             }
-            let Ok(Some(names)) = files.list(&session.user_path(&path), Entries::All) else {
+            let Ok(Some(names)) = session.list(&path, Entries::All) else {
                 continue;
             };
             for name in names {
@@ -260,7 +259,7 @@ fn fitting_files(session: &Session, pattern: &str) -> Vec<FittingFile> {
         }
         fitting = longer;
     }
-    fitting.retain(|file| files.exists(&session.user_path(&file.path)));
+    fitting.retain(|file| session.exists(&file.path));
     fitting
 }
 

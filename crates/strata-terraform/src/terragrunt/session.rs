@@ -121,8 +121,11 @@ impl Session {
         let paths = self.with_original(path.to_owned());
         self.notes().footprint.loaded.extend(paths);
         let Checkout { files, parsed, sources, .. } = &self.checkout;
+        // A copy changes with its original, which has another path.
+        let cache =
+            if self.copies.is_some() { parsed } else { parsed.for_file(&path::clean(path)) };
         let path = self.user_path(path);
-        parsed.terragrunt.file(&self.cache_key(&path), &**files, &path, sources)
+        cache.terragrunt.file(&self.cache_key(&path), &**files, &path, sources)
     }
 
     /// Loads a file of variables, and notes the read. Returns `None` if it is encrypted.

@@ -1,0 +1,44 @@
+//! [`ParsedRevisions`]: reads the code of a repository once, for both revisions and for all sites.
+
+use std::sync::Arc;
+
+use strata_diagnostics::{Diagnostics, SourceMap};
+use strata_files::OldAndNew;
+use strata_repository::Sides;
+use strata_terraform::ParsedModules;
+use strata_terraform::stacks::Listing;
+
+use super::both_ok;
+use super::changed::ChangedPaths;
+use crate::stacks::StackSite;
+
+/// The files of two revisions. Each site surveys all of them, because a module elsewhere may call its own.
+pub(super) struct ParsedRevisions {
+    pub listings: OldAndNew<Listing>,
+    /// The old cache takes from the new one all that the change leaves alone.
+    pub parsed: OldAndNew<Arc<ParsedModules>>,
+    /// The map of the first site that has asked.
+    pub sources: Arc<SourceMap>,
+}
+
+impl ParsedRevisions {
+    pub(super) fn new(
+        site: &StackSite,
+        revisions: &Sides,
+        changed: &ChangedPaths<'_>,
+        sources: &Arc<SourceMap>,
+    ) -> Result<Self, Diagnostics> {
+        let files = revisions.files();
+        let listings =
+            both_ok(files.as_ref().map(|files| Listing::read(&**files, &site.repository)))?;
+        let new = Arc::default();
+        let old = ParsedModules::before(site.checkout(&files.new, &new, sources), changed.all());
+        for directory in &listings.new.modules {
+            if !changed.has_file_in(directory) {
+                old.share(&site.repository.locate(directory), &new);
+            }
+        }
+        let parsed = OldAndNew { old: Arc::new(old), new };
+        Ok(Self { listings, parsed, sources: Arc::clone(sources) })
+    }
+}
