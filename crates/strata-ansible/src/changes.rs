@@ -3,7 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use hashbrown::HashMap;
-use strata_value::{Key, Kind, Value};
+use strata_value::{Key, Value};
 
 use crate::jinja::Mentions;
 use crate::plays::ScopeId;
@@ -30,6 +30,10 @@ impl Project {
     /// Lists the variables that differ between a host of this project and one of the `new` state.
     pub fn changed_keys(&self, old: &Values, new: (&Self, &Values)) -> Vec<KeyChange> {
         let (new_project, new) = new;
+        let are_alike = |one: Option<&Answer>, other: Option<&Answer>| match (one, other) {
+            (Some(one), Some(other)) => self.sameness.of_answers(one, other),
+            _ => one.is_none() && other.is_none(),
+        };
         let only_old = old
             .keys
             .iter()
@@ -131,31 +135,6 @@ impl Project {
             answers.insert((label, *count), (scope, answer));
         }
         answers
-    }
-}
-
-pub(crate) fn are_alike(old: Option<&Answer>, new: Option<&Answer>) -> bool {
-    match (old, new) {
-        (Some(old), Some(new)) => old.is_like(new) && has_same_order(&old.value, &new.value),
-        _ => old.is_none() && new.is_none(),
-    }
-}
-
-/// Whether two equal values have the keys of their maps in the same order. Loops and templates keep that order.
-fn has_same_order(old: &Value, new: &Value) -> bool {
-    match (old.kind(), new.kind()) {
-        (Kind::Map(old), Kind::Map(new)) => {
-            for (old, new) in old.iter().zip(new) {
-                if old.key != new.key || !has_same_order(&old.value, &new.value) {
-                    return false;
-                }
-            }
-            true
-        }
-        (Kind::List(old), Kind::List(new)) => {
-            old.iter().zip(new.iter()).all(|(old, new)| has_same_order(old, new))
-        }
-        _ => true,
     }
 }
 

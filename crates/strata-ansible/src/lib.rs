@@ -45,6 +45,7 @@ mod changes;
 mod lint;
 mod names;
 mod reach;
+mod sameness;
 mod shared;
 mod syntax;
 

@@ -19,6 +19,7 @@ use crate::lookups::{Lookups, places_of};
 use crate::names::{fits, is_any_name, may_name};
 use crate::placement::{LOCAL_NAMES, Placement};
 use crate::plays::{self, Play, Plays, ScopeId, Target};
+use crate::sameness::Sameness;
 use crate::store::Store;
 
 const PLUGIN_FOLDERS: [&str; 4] =
@@ -58,6 +59,7 @@ pub struct Project {
     pub(crate) extra_variables: Arc<Segment>,
     /// What each task reads, or each condition, for which the flag is set.
     pub(crate) mentions_of_tasks: Mutex<HashMap<(Value, bool), Arc<Mentions>>>,
+    pub(crate) sameness: Arc<Sameness>,
 }
 
 /// One inventory, with the plays that its hosts have.
@@ -153,6 +155,7 @@ impl Project {
         let mut project = Self {
             extra_variables,
             mentions_of_tasks: Mutex::default(),
+            sameness: Arc::default(),
             directory: directory.clone(),
             config,
             layers,
@@ -292,14 +295,13 @@ impl Project {
             "cannot find the playbooks",
             "their plays are missing",
         );
-        if !self.plays.errors.is_empty() {
+        if let Some(first) = self.plays.errors.values().flatten().next() {
             let message = format!(
                 "values may be missing, because of errors in {}",
                 first_of(self.plays.errors.keys())
             );
-            notes.push(
-                Diagnostic::warning("ansible-unread", message).hint("`strata lint` shows them"),
-            );
+            let warning = Diagnostic::warning("ansible-unread", message);
+            notes.push(warning.note(first.message.clone()).hint("`strata lint` shows them"));
         }
         notes
     }

@@ -13,12 +13,12 @@ use strata_diagnostics::{Diagnostics, Work};
 use strata_files::path;
 use strata_value::{Key, Marks, Origin, Path, Value};
 
-use crate::changes::are_alike;
 use crate::hidden::Hides;
 use crate::jinja::{Binding, Evaluator, Failure, Variables as _, is_template};
 use crate::layers::{Layer, Level};
 use crate::plays::ScopeId;
 use crate::project::{Host, Project};
+use crate::sameness::Sameness;
 use crate::stack::{MAGIC, Stack, UNCLEAR_MERGE};
 use crate::tagged;
 
@@ -46,6 +46,7 @@ pub struct Values {
     pub(crate) frames: Vec<Frame>,
     /// For each name, the frames that have evaluated it, in ascending order.
     records: HashMap<Key, Vec<(usize, Answer)>>,
+    sameness: Arc<Sameness>,
 }
 
 pub(crate) struct Frame {
@@ -136,12 +137,14 @@ impl Answer {
 
     /// Whether both have the same value, with the same unknown parts.
     pub fn is_like(&self, other: &Self) -> bool {
+        self.value == other.value && self.has_flaws_of(other)
+    }
+
+    pub(crate) fn has_flaws_of(&self, other: &Self) -> bool {
         let is_alike = |(a, b): (&Flaw, &Flaw)| {
             a.path == b.path && a.is_error == b.is_error && a.cipher == b.cipher
         };
-        self.value == other.value
-            && self.flaws.len() == other.flaws.len()
-            && self.flaws.iter().zip(&other.flaws).all(is_alike)
+        self.flaws.len() == other.flaws.len() && self.flaws.iter().zip(&other.flaws).all(is_alike)
     }
 
     fn add_doubt(&mut self, setter: Setter) {
@@ -159,10 +162,11 @@ impl Values {
     pub fn variants(&self, key: Key) -> Vec<Variant> {
         let Some(records) = self.records.get(&key) else { return Vec::new() };
         let first = &records[0].1;
-        if records[1..]
-            .iter()
-            .all(|(_, answer)| answer.definition == first.definition && answer.is_like(first))
-        {
+        let is_like_first = |answer: &Answer| {
+            answer.definition == first.definition
+                && (self.sameness.of_answers(answer, first) || answer.is_like(first))
+        };
+        if records[1..].iter().all(|(_, answer)| is_like_first(answer)) {
             return vec![Variant { answer: first.clone(), scopes: Vec::new() }];
         }
         let mut variants: Vec<Variant> = Vec::new();
@@ -225,8 +229,9 @@ impl Values {
         let (Some(own), Some(others)) = (self.records.get(&key), other.records.get(&key)) else {
             return false;
         };
+        let mut later = own.iter().chain(others).skip(1);
         own.iter().map(|(frame, _)| frame).eq(others.iter().map(|(frame, _)| frame))
-            && own.iter().chain(others).all(|(_, answer)| are_alike(Some(answer), Some(&own[0].1)))
+            && later.all(|(_, answer)| self.sameness.of_answers(answer, &own[0].1))
     }
 
     fn add_frame(&mut self, frame: Frame, stack: &Stack<'_>, names: &[Key]) -> usize {
@@ -247,7 +252,8 @@ impl Project {
     pub fn values(&self, position: usize, selection: &Selection) -> Result<Values, Diagnostics> {
         let host = &self.hosts()[position];
         Work::Evaluation.add();
-        let mut values = Values { host: position, ..Values::default() };
+        let sameness = Arc::clone(&self.sameness);
+        let mut values = Values { host: position, sameness, ..Values::default() };
         let mut segments = Vec::new();
         // For each play directory, the frame of the inventory and its variables.
         let mut roots: Vec<(Option<usize>, usize, Stack<'_>)> = Vec::new();

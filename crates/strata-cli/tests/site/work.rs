@@ -37,6 +37,85 @@ fn further_sites_ask_git_nothing() {
 }
 
 #[test]
+fn further_sites_parse_only_their_own_files() {
+    let (Some(few), Some(many)) = (teams(2), teams(8)) else { return };
+    assert!(count(&many, "diff", "files parsed") <= 4 * count(&few, "diff", "files parsed"));
+}
+
+/// Each unit has a port from a file of another kind.
+const UNITS: &str = r#"put .gitignore local.yaml
+    put app/main.tf 'variable "port" {}' 'resource "terraform_data" "app" { input = var.port }'
+    put root.hcl 'terraform { source = "${get_repo_root()}/app" }' 'inputs = { port = 1000 }'
+    put ports.yaml 'port: 2000'; put ports/a.txt a; put region.hcl 'locals { port = 3000 }'
+    unit() {
+        put units/$1/terragrunt.hcl 'include { path = find_in_parent_folders("root.hcl") }' "$2"
+    }
+    unit included ''
+    unit own 'inputs = { port = 4000 }'
+    unit data 'inputs = yamldecode(file("../../ports.yaml"))'
+    unit nearest 'inputs = read_terragrunt_config(find_in_parent_folders("region.hcl")).locals'
+    unit listed 'inputs = { port = 5000 + length(fileset("../../ports", "*")) }'
+    unit optional 'inputs = { port = fileexists("../../flag") ? 6001 : 6000 }'
+    commit"#;
+
+#[test]
+fn a_unit_is_shared_only_if_both_revisions_give_it_the_same() {
+    for edit in [
+        "sed -i s/1000/1001/ root.hcl",
+        "sed -i s/4000/4001/ units/own/terragrunt.hcl",
+        "sed -i s/2000/2001/ ports.yaml",
+        "put units/region.hcl 'locals { port = 3001 }'",
+        "put ports/b.txt b",
+        "touch flag",
+    ] {
+        let Some(scratch) = repository(UNITS) else { return };
+        let ports = || {
+            let script = "for unit in units/*/; do strata lookup port --node ${unit%/} -q; done";
+            scratch.run(script).lines().map(str::to_owned).collect::<Vec<_>>()
+        };
+        let before = ports();
+        scratch.run(&format!("{edit}; commit"));
+        let changes: Vec<_> = before.into_iter().zip(ports()).filter(|(a, b)| a != b).collect();
+        let [(old, new)] = &changes[..] else { panic!("`{edit}` changes {changes:?}") };
+        for (revisions, change) in
+            [("HEAD~ HEAD", format!("{old} → {new}")), ("HEAD HEAD~", format!("{new} → {old}"))]
+        {
+            let command = format!("strata diff {revisions}");
+            scratch.says(4, &command, "1 of 6 stacks");
+            scratch.says(4, &command, &change);
+        }
+    }
+}
+
+#[test]
+fn a_unit_that_a_change_leaves_alone_is_parsed_once() {
+    let parsed_with = |units: usize| {
+        let scratch = repository(&format!(
+            "{UNITS}
+            for n in $(seq {units}); do unit $n ''; done
+            commit; sed -i s/4000/4001/ units/own/terragrunt.hcl"
+        ))?;
+        Some(count(&scratch, "diff", "files parsed"))
+    };
+    let (Some(few), Some(many)) = (parsed_with(1), parsed_with(11)) else { return };
+    assert_eq!(many - few, 10);
+}
+
+#[test]
+fn a_long_list_that_hosts_share_changes_for_each() {
+    let Some(scratch) = repository(
+        r#"put ansible.cfg [defaults] 'inventory = hosts'
+        put hosts [web]; for n in $(seq 100); do echo "web$n ip=$n" >>hosts; done
+        put group_vars/web.yml 'all: "{{ groups.web | map(\"extract\", hostvars, \"ip\") | list }}"'
+        commit"#,
+    ) else {
+        return;
+    };
+    scratch.says(4, "put host_vars/web7.yml 'port: 80'; strata diff", "1 of 100 hosts");
+    scratch.says(4, "put host_vars/web7.yml 'ip: 777'; strata diff", "100 hosts change");
+}
+
+#[test]
 fn an_installed_module_of_one_site_is_no_change() {
     let Some(scratch) = teams(1) else { return };
     scratch.run("git checkout -q .; put 1/puppet/modules/ntp/manifests/init.pp 'class ntp {}'");
@@ -173,11 +252,11 @@ fn input_past_a_limit_is_named() {
         ),
         (
             &*format!(
-                "{inventory}; put hosts web1; put site.yml '- hosts: all' '  tasks: [include_tasks: t1.yml]'
+                "{inventory}; put hosts 'web1 x=1'; put site.yml '- hosts: all' '  tasks: [include_tasks: t1.yml]'
                 for n in $(seq 41); do put t$n.yml \"- include_tasks: t$((n + 1)).yml\"; done"
             ),
-            "lint",
-            4,
+            "lookup --all --hosts",
+            0,
             "includes are nested more than 40 levels deep",
         ),
     ] {

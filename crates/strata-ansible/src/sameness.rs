@@ -1,0 +1,75 @@
+//! [`Sameness`]: compares two large values once, however many hosts have them.
+//!
+//! If each host lists the addresses of all, a comparison for each would cost the square of the number of hosts. But the
+//! hosts share that list in memory, so the two addresses in memory stand for the answer.
+
+use std::sync::{PoisonError, RwLock};
+
+use hashbrown::HashMap;
+use strata_value::{Kind, Value};
+
+use crate::values::Answer;
+
+/// A smaller list or map is compared faster than it is looked up.
+const MIN_MEMBERS: usize = 64;
+
+/// The same for a string.
+const MIN_BYTES: usize = 2048;
+
+/// The comparisons so far, by the addresses of both values.
+#[derive(Default)]
+pub(crate) struct Sameness(RwLock<HashMap<[usize; 2], Comparison>>);
+
+struct Comparison {
+    is_same: bool,
+    /// While they exist, no other value gets their addresses.
+    _values: [Value; 2],
+}
+
+impl Sameness {
+    /// Whether two answers are [alike](Answer::is_like), and have the keys of their maps in the same order.
+    ///
+    /// Loops and templates keep that order.
+    pub(crate) fn of_answers(&self, one: &Answer, other: &Answer) -> bool {
+        one.has_flaws_of(other) && self.of_values(&one.value, &other.value)
+    }
+
+    fn of_values(&self, one: &Value, other: &Value) -> bool {
+        let (Some(first), Some(second)) = (address_if_large(one), address_if_large(other)) else {
+            return self.compare(one, other);
+        };
+        let key = [first, second];
+        if let Some(known) = self.0.read().unwrap_or_else(PoisonError::into_inner).get(&key) {
+            return known.is_same;
+        }
+        let is_same = first == second || self.compare(one, other);
+        let comparison = Comparison { is_same, _values: [one.clone(), other.clone()] };
+        self.0.write().unwrap_or_else(PoisonError::into_inner).insert(key, comparison);
+        is_same
+    }
+
+    /// The limit on the depth of values bounds the recursion.
+    fn compare(&self, one: &Value, other: &Value) -> bool {
+        match (one.kind(), other.kind()) {
+            (Kind::Map(one), Kind::Map(other)) => {
+                let mut pairs = one.iter().zip(other);
+                one.len() == other.len()
+                    && pairs.all(|(a, b)| a.key == b.key && self.of_values(&a.value, &b.value))
+            }
+            (Kind::List(one), Kind::List(other)) => {
+                let mut pairs = one.iter().zip(other);
+                one.len() == other.len() && pairs.all(|(a, b)| self.of_values(a, b))
+            }
+            _ => one == other,
+        }
+    }
+}
+
+fn address_if_large(value: &Value) -> Option<usize> {
+    match value.kind() {
+        Kind::String(text) if text.len() >= MIN_BYTES => Some(text.as_bytes().as_ptr().addr()),
+        Kind::List(list) if list.len() >= MIN_MEMBERS => Some(list.as_ptr().addr()),
+        Kind::Map(map) if map.len() >= MIN_MEMBERS => Some(map.entries().as_ptr().addr()),
+        _ => None,
+    }
+}
