@@ -18,6 +18,7 @@ use super::account::ChangedFiles;
 use super::pairing::{EnvironmentIndex, EnvironmentPair, layers_of, pair_environments};
 use crate::conventions::helm;
 use crate::environments::base_alone::contents;
+use crate::environments::guess::Base;
 use crate::environments::{EnvironmentTable, PlainSite};
 use crate::refusals::schema::schema_of;
 use crate::settings::EnvironmentTables;
@@ -45,10 +46,11 @@ impl PlainSite {
         request: &DiffRequest<'_>,
     ) -> Result<SiteDiff, Diagnostics> {
         let files = sides.files();
-        let old_hosts = self.hosts_in_revision(sides, DiffSide::Old)?;
-        let new_hosts = self.hosts_in_revision(sides, DiffSide::New)?;
+        let bases = OldAndNew { old: self.bases(&*files.old)?, new: self.bases(&*files.new)? };
+        let old_hosts = self.hosts_in_revision(sides, DiffSide::Old, &bases.old)?;
+        let new_hosts = self.hosts_in_revision(sides, DiffSide::New, &bases.new)?;
         let mut pairs = pair_environments(&old_hosts, &new_hosts, &files);
-        pairs.extend(self.changed_bases(&pairs, &files)?);
+        pairs.extend(self.changed_bases(&bases, &pairs, &files));
         let mut chosen = select(pairs.iter().map(|pair| pair.host.clone()).collect())?;
         if self.tables.is_empty() {
             chosen.retain(|host| !is_idle_chart(host, &files));
@@ -83,7 +85,12 @@ impl PlainSite {
     }
 
     /// Finds the environments of a revision. If its own site file lists any, it uses that list.
-    fn hosts_in_revision(&self, sides: &Sides, side: DiffSide) -> Result<Vec<Facts>, Diagnostics> {
+    fn hosts_in_revision(
+        &self,
+        sides: &Sides,
+        side: DiffSide,
+        bases: &[Base],
+    ) -> Result<Vec<Facts>, Diagnostics> {
         let revisions = &sides.files();
         let files = &*revisions[side];
         let tables = tables_in(sides, side);
@@ -91,7 +98,8 @@ impl PlainSite {
             let (hosts, _) = Self { tables, ..self.clone() }.hosts(files)?;
             return Ok(hosts);
         }
-        let (mut hosts, _) = self.hosts(files)?;
+        let mut hosts =
+            if self.tables.is_empty() { self.hosts_on(bases) } else { self.hosts(files)?.0 };
         // The last layer is the environment's own file. In a table, it may be shared and ignored by git.
         hosts.retain(|host| match files_of_environment(host).last() {
             Some(own_file) if self.tables.is_empty() => {

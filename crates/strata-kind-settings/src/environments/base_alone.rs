@@ -12,6 +12,7 @@ use strata_files::{DiffSide, Files, OldAndNew};
 use strata_lookup::Facts;
 
 use super::PlainSite;
+use super::guess::{Base, prefixes};
 use crate::diff::pairing::EnvironmentPair;
 use crate::{files_of_environment, host_of_environment};
 
@@ -25,40 +26,38 @@ impl PlainSite {
         files: &dyn Files,
     ) -> Result<Vec<Facts>, Diagnostics> {
         if name.is_some_and(|name| name.ends_with(NAME)) {
-            self.bases_alone(files)
+            Ok(self.bases_alone(&self.bases(files)?))
         } else {
             Ok(Vec::new())
         }
     }
 
-    /// Returns each guessed base as an environment. A site file lists all environments, and so gives none.
-    fn bases_alone(&self, files: &dyn Files) -> Result<Vec<Facts>, Diagnostics> {
+    /// Returns each guessed base as an environment.
+    fn bases_alone(&self, bases: &[Base]) -> Vec<Facts> {
         let mut hosts = Vec::new();
-        if self.tables.is_empty() {
-            let bases = self.bases(files)?;
-            let prefixed = bases.iter().zip(super::guess::prefixes(&bases));
-            for (base, prefix) in prefixed.filter(|(base, _)| base.is_complete()) {
-                let layers: Vec<_> = base.files.iter().map(|file| self.locate(file)).collect();
-                let mut host = host_of_environment(&(prefix + NAME), &layers);
-                if let Some(convention) = base.convention {
-                    convention.apply_to(&mut host);
-                }
-                hosts.push(host);
+        let prefixed = bases.iter().zip(prefixes(bases));
+        for (base, prefix) in prefixed.filter(|(base, _)| base.is_complete()) {
+            let layers: Vec<_> = base.files.iter().map(|file| self.locate(file)).collect();
+            let mut host = host_of_environment(&(prefix + NAME), &layers);
+            if let Some(convention) = base.convention {
+                convention.apply_to(&mut host);
             }
+            hosts.push(host);
         }
-        Ok(hosts)
+        hosts
     }
 
     /// Lists the guessed bases that differ between two revisions, each as an environment.
     pub(crate) fn changed_bases(
         &self,
+        bases: &OldAndNew<Vec<Base>>,
         pairs: &[EnvironmentPair],
         files: &OldAndNew<Arc<dyn Files>>,
-    ) -> Result<Vec<EnvironmentPair>, Diagnostics> {
+    ) -> Vec<EnvironmentPair> {
         // The name of a base may differ between the revisions, and the new one wins.
         let mut by_directory: BTreeMap<String, (Facts, BTreeSet<String>)> = BTreeMap::new();
         for side in [DiffSide::New, DiffSide::Old] {
-            for host in self.bases_alone(&*files[side])? {
+            for host in self.bases_alone(&bases[side]) {
                 let paths: Vec<_> =
                     files_of_environment(&host).into_iter().map(String::from).collect();
                 let directory = strata_files::path::parent(&paths[0]).to_owned();
@@ -84,7 +83,7 @@ impl PlainSite {
                 changed.push(EnvironmentPair { host, layers });
             }
         }
-        Ok(changed)
+        changed
     }
 }
 

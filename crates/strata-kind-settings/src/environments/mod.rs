@@ -134,16 +134,24 @@ impl PlainSite {
         &self,
         files: &dyn Files,
     ) -> Result<(Vec<Facts>, Diagnostics), Diagnostics> {
-        let (environments, notes) = if self.tables.is_empty() {
-            let bases = self.bases(files)?;
-            let mut notes = self.note(&bases).map_or_default(Diagnostics::from);
-            notes.extend(bases.iter().flat_map(|base| base.warnings.clone()));
-            (guess::environments(&bases), notes)
-        } else {
-            listed::environments(&self.tables, files, self.directory())?
-        };
-        let hosts = environments.iter().map(|environment| self.host(environment));
-        Ok((hosts.collect(), notes))
+        if !self.tables.is_empty() {
+            let (environments, notes) =
+                listed::environments(&self.tables, files, self.directory())?;
+            return Ok((self.hosts_for(&environments), notes));
+        }
+        let bases = self.bases(files)?;
+        let mut notes = self.note(&bases).map_or_default(Diagnostics::from);
+        notes.extend(bases.iter().flat_map(|base| base.warnings.clone()));
+        Ok((self.hosts_on(&bases), notes))
+    }
+
+    /// Returns the environments of guessed bases as hosts.
+    pub(crate) fn hosts_on(&self, bases: &[Base]) -> Vec<Facts> {
+        self.hosts_for(&guess::environments(bases))
+    }
+
+    fn hosts_for(&self, environments: &[Environment]) -> Vec<Facts> {
+        environments.iter().map(|environment| self.host(environment)).collect()
     }
 
     /// Like [`Self::hosts`], but fails if a table of the site file matches nothing.
@@ -155,8 +163,11 @@ impl PlainSite {
         if messages.has_errors() { Err(messages) } else { Ok((hosts, messages)) }
     }
 
-    /// Guesses the bases of this site.
-    fn bases(&self, files: &dyn Files) -> Result<Vec<Base>, Diagnostics> {
+    /// Guesses the bases of this site. A site file lists all environments, and so gives none.
+    pub(crate) fn bases(&self, files: &dyn Files) -> Result<Vec<Base>, Diagnostics> {
+        if !self.tables.is_empty() {
+            return Ok(Vec::new());
+        }
         let mut bases = guess::bases(files, self.directory())?;
         bases.retain(|base| {
             let directory = PathBuf::from(path::clean(&self.locate(&base.directory)));

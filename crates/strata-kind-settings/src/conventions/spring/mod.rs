@@ -11,6 +11,7 @@ mod properties;
 mod refusals;
 mod yaml;
 
+use std::cell::RefCell;
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
@@ -63,11 +64,16 @@ pub(crate) fn spring_environments(files: &dyn Files, directory: &str) -> Vec<Spr
     let mut used = BTreeSet::new();
     let mut skipped = Vec::new();
     let mut seen = BTreeSet::new();
+    // Each run looks for the same few files, and most of them are missing.
+    let probed = RefCell::new(BTreeMap::new());
+    let exists = |file: &str| {
+        *probed.borrow_mut().entry(file.to_owned()).or_insert_with(|| files.exists(file))
+    };
     while let Some(name) = names.pop_first().or_else(|| next_combination(&mut skipped, &used)) {
         if !seen.insert(name.clone()) {
             continue;
         }
-        let run = Run::new(directory, &name, &|file| files.exists(file), &mut cache);
+        let run = Run::new(directory, &name, &exists, &mut cache);
         names.extend(run.groups.keys().cloned());
         for placed in run.active.iter().chain(&run.skipped) {
             names.extend(placed.section.condition.profiles());
