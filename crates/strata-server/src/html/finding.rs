@@ -1,6 +1,6 @@
 //! The findings of `lint`, and the errors of lookups.
 
-use maud::{Markup, html};
+use maud::{Html, html};
 use strata_site::Error;
 
 use super::{location, prose};
@@ -8,7 +8,7 @@ use crate::Route;
 use crate::findings::Finding;
 use crate::snapshot::Snapshot;
 
-pub(crate) fn finding(site: &Snapshot, finding: &Finding) -> Markup {
+pub(crate) fn finding(site: &Snapshot, finding: &Finding) -> Html {
     let severity = finding.severity.name();
     let key = finding.key.as_ref().filter(|key| site.has_key(key));
     html! {
@@ -27,7 +27,7 @@ pub(crate) fn finding(site: &Snapshot, finding: &Finding) -> Markup {
     }
 }
 
-pub(crate) fn error(site: &Snapshot, error: &Error) -> Markup {
+pub(crate) fn error(site: &Snapshot, error: &Error) -> Html {
     html! {
         div.problem {
             p { span.error { "error" } " " (prose(&error.message)) }

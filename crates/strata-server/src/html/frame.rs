@@ -1,6 +1,6 @@
 //! The frame around every page.
 
-use maud::{DOCTYPE, Markup, html};
+use maud::{DOCTYPE, Html, html};
 
 use super::{Page, count, in_site, problem, prose};
 use crate::findings;
@@ -73,11 +73,11 @@ pub(crate) fn document(edition: &Edition, address: Option<&Address>, page: &Page
             }
         }
     };
-    Response::new(page.status, HTML, in_site(edition, &document).into_string())
+    Response::new(page.status, HTML, in_site(edition, document).into_string())
 }
 
 /// Links to each site, with the numbers of its hosts and its findings.
-fn site_tabs(edition: &Edition, address: Option<&Address>) -> Markup {
+fn site_tabs(edition: &Edition, address: Option<&Address>) -> Html {
     // These pages ask the same of any site.
     let target = match address {
         Some(address) if address.route == Route::CompareRevisions => {
@@ -108,7 +108,7 @@ fn site_tabs(edition: &Edition, address: Option<&Address>) -> Markup {
     }
 }
 
-fn header(edition: &Edition, route: Option<&Route>) -> Markup {
+fn header(edition: &Edition, route: Option<&Route>) -> Html {
     let section = route.and_then(section_of);
     // Each has its name, and the key that follows `g` in its shortcut.
     let hosts = edition.site.capital_noun() + "s";
@@ -165,7 +165,7 @@ fn section_of(route: &Route) -> Option<Route> {
     }
 }
 
-fn shortcuts() -> Markup {
+fn shortcuts() -> Html {
     html! {
         dialog aria-labelledby="shortcuts" {
             h2 #shortcuts { "Keyboard shortcuts" }

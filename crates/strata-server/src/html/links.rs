@@ -1,6 +1,6 @@
 //! Names, locations and counts.
 
-use maud::{Markup, html};
+use maud::{Html, html};
 use strata_site::Location;
 
 use crate::Route;
@@ -13,7 +13,7 @@ const SHOWN: usize = 3;
 /// Links to a line, if its file has a page. The files of a revision have none, and so need no `site`.
 ///
 /// With `is_row`, the arrow keys stop at the link.
-pub(crate) fn location(site: Option<&Snapshot>, at: &Location, is_row: bool) -> Markup {
+pub(crate) fn location(site: Option<&Snapshot>, at: &Location, is_row: bool) -> Html {
     let (directory, name) = at.file.split_at(at.file.rfind('/').map_or(0, |slash| slash + 1));
     let text = html! { span.directory { (directory) } span.name { span { (name) } ":" (at.line) } };
     html! {
@@ -26,7 +26,7 @@ pub(crate) fn location(site: Option<&Snapshot>, at: &Location, is_row: bool) -> 
 }
 
 /// Like [`location`], below a line that names the same file.
-pub(super) fn line_number(site: &Snapshot, at: &Location) -> Markup {
+pub(super) fn line_number(site: &Snapshot, at: &Location) -> Html {
     html! {
         @if site.has_page_of_file(&at.file) {
             a.at data-row href=(line_address(at)) title=(at) { span { ":" (at.line) } }
@@ -39,7 +39,7 @@ pub(super) fn line_number(site: &Snapshot, at: &Location) -> Markup {
 pub(crate) fn locations<'l>(
     site: Option<&Snapshot>,
     all: impl IntoIterator<Item = &'l Location>,
-) -> Markup {
+) -> Html {
     let mut all = all.into_iter();
     html! {
         div.places {
@@ -60,25 +60,25 @@ pub(crate) fn line_address(Location { file, line, .. }: &Location) -> String {
     }
 }
 
-pub(crate) fn file_link(path: &str) -> Markup {
+pub(crate) fn file_link(path: &str) -> Html {
     html! { a.mono href=(Route::File(path.to_owned())) { (wrapping(path)) } }
 }
 
 /// Lets a long key wrap after `::`, and a path after `/`.
-pub(crate) fn wrapping(name: &str) -> Markup {
+pub(crate) fn wrapping(name: &str) -> Html {
     let parts = name.split_inclusive("::").flat_map(|part| part.split_inclusive('/'));
     html! { @for (at, part) in parts.enumerate() { @if at > 0 { wbr; } (part) } }
 }
 
 /// Like [`wrapping`], and also after each dot.
-pub(crate) fn wrapping_path(path: &str) -> Markup {
+pub(crate) fn wrapping_path(path: &str) -> Html {
     html! { @for (at, step) in path.split_inclusive('.').enumerate() { @if at > 0 { wbr; } (wrapping(step)) } }
 }
 
 pub(crate) use strata_diagnostics::{count, thousands};
 
 /// Draws a share. The security policy forbids `style`, so the width is an attribute.
-pub(crate) fn bar(part: usize, whole: usize, is_own: bool) -> Markup {
+pub(crate) fn bar(part: usize, whole: usize, is_own: bool) -> Html {
     // Even one host of thousands gets a bar that can be seen.
     let percent = (100 * part / whole.max(1)).max(2);
     html! { svg.bar.own[is_own] aria-hidden="true" { rect width={ (percent) "%" } height="100%" rx="2" {} } }

@@ -11,7 +11,7 @@ mod yaml;
 use std::collections::BTreeSet;
 
 use http::StatusCode;
-use maud::{Markup, PreEscaped, Render, html};
+use maud::{Html, Output, ToHtml, html};
 
 use crate::problem::Problem;
 use crate::response::links_below;
@@ -30,17 +30,17 @@ pub(crate) use yaml::colored;
 pub(crate) struct Page {
     pub status: StatusCode,
     pub title: String,
-    pub main: Markup,
+    pub main: Html,
     /// The column beside the main content.
-    pub side: Option<Markup>,
+    pub side: Option<Html>,
 }
 
 impl Page {
-    pub(crate) fn new(title: impl Into<String>, main: Markup) -> Self {
+    pub(crate) fn new(title: impl Into<String>, main: Html) -> Self {
         Self { status: StatusCode::OK, title: title.into(), main, side: None }
     }
 
-    pub(crate) fn beside(self, side: Markup) -> Self {
+    pub(crate) fn beside(self, side: Html) -> Self {
         Self { side: Some(side), ..self }
     }
 
@@ -58,25 +58,28 @@ impl Page {
     }
 }
 
-impl Render for Route {
-    fn render_to(&self, buffer: &mut String) {
-        self.to_string().render_to(buffer);
+impl ToHtml for Route {
+    fn append_html_to(&self, output: &mut Output) {
+        output.push(maud::display(self));
     }
 }
 
-impl Render for Address {
-    fn render_to(&self, buffer: &mut String) {
-        self.to_string().render_to(buffer);
+impl ToHtml for Address {
+    fn append_html_to(&self, output: &mut Output) {
+        output.push(maud::display(self));
     }
 }
 
 /// Makes the links in some markup lead into the site of an edition, unless they name a site already.
-pub(crate) fn in_site(edition: &Edition, markup: &Markup) -> Markup {
-    PreEscaped(links_below(&markup.0, &edition.prefix(), |path| path.starts_with("/sites/")))
+pub(crate) fn in_site(edition: &Edition, markup: Html) -> Html {
+    let text = markup.into_string();
+    Html::from_already_escaped(links_below(&text, &edition.prefix(), |path| {
+        path.starts_with("/sites/")
+    }))
 }
 
 /// Shows a message, with its `quoted` parts as code.
-pub(crate) fn prose(text: &str) -> Markup {
+pub(crate) fn prose(text: &str) -> Html {
     html! {
         @for (at, part) in text.split('`').enumerate() {
             @if at % 2 == 1 { code.quoted { (part) } } @else { (part) }
@@ -85,7 +88,7 @@ pub(crate) fn prose(text: &str) -> Markup {
 }
 
 /// Names the unknown variables that may give the hosts of a sample another value.
-pub(crate) fn depends_on(variables: &BTreeSet<String>) -> Markup {
+pub(crate) fn depends_on(variables: &BTreeSet<String>) -> Html {
     html! {
         @if !variables.is_empty() {
             p.soft { "may differ by " @for (at, name) in variables.iter().enumerate() { @if at > 0 { ", " } code { (name) } } }
@@ -94,7 +97,7 @@ pub(crate) fn depends_on(variables: &BTreeSet<String>) -> Markup {
 }
 
 /// The script loads a page again while a part of it is pending.
-pub(crate) fn problem(problem: &Problem) -> Markup {
+pub(crate) fn problem(problem: &Problem) -> Html {
     if problem.is_pending() {
         return html! { p.sub data-pending { (problem.error.message) "… " noscript { a href="" { "Reload" } } } };
     }
@@ -115,7 +118,7 @@ pub(crate) fn problem(problem: &Problem) -> Markup {
 }
 
 /// A form that changes some of the page's parameters, and keeps the others. Each field has a name and a label.
-pub(crate) fn filter(address: &Address, fields: &[(&str, &str)]) -> Markup {
+pub(crate) fn filter(address: &Address, fields: &[(&str, &str)]) -> Html {
     // The script completes these fields from the list of hosts.
     let names_host = |name: &str| matches!(name, "a" | "b" | "model");
     // Another filter gives another list, which starts at its first page.

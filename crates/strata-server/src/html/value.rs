@@ -1,6 +1,6 @@
 //! Values: on one line, as YAML, and with the location of each line. None of these can show a secret.
 
-use maud::{Markup, html};
+use maud::{Html, html};
 use strata_codec::yaml::write_value_lines;
 use strata_files::OldAndNew;
 use strata_site::diff::layout::shortened_pair;
@@ -59,7 +59,7 @@ pub(crate) fn blame(
     site: &Snapshot,
     lines: &[(String, Option<Location>)],
     colors: &mut Colors,
-) -> Markup {
+) -> Html {
     let mut file = None;
     html! {
         div.value.mono role="group" aria-label="The value, with the location of each line" {
@@ -109,7 +109,7 @@ fn file_of(lines: &[(String, Option<Location>)], nth: usize) -> Option<&str> {
     if files.all(|other| other == first) { Some(first) } else { None }
 }
 
-pub(crate) fn state(state: &State) -> Markup {
+pub(crate) fn state(state: &State) -> Html {
     match state {
         State::Value(value) => brief(value),
         State::Missing => html! { span.soft { "not set" } },
@@ -118,13 +118,13 @@ pub(crate) fn state(state: &State) -> Markup {
     }
 }
 
-pub(crate) fn brief(value: &Value) -> Markup {
+pub(crate) fn brief(value: &Value) -> Html {
     let (text, is_cut) = one_line(value);
     html! { code.soft[!value.marks().is_empty()] { (text) @if is_cut { "…" } } }
 }
 
 /// Like [`state`], but a long value keeps the place in view where it differs from the most similar of some `others`.
-pub(crate) fn brief_among<'s>(own: &State, others: impl Iterator<Item = &'s State>) -> Markup {
+pub(crate) fn brief_among<'s>(own: &State, others: impl Iterator<Item = &'s State>) -> Html {
     let Some(value) = own.value().filter(|value| one_line(value).1) else { return state(own) };
     let text = records::json(value);
     let shared_start =
@@ -135,7 +135,7 @@ pub(crate) fn brief_among<'s>(own: &State, others: impl Iterator<Item = &'s Stat
 }
 
 /// Like [`brief`]. A list of scalars wraps between them, and any other value that does not fit unfolds to YAML.
-pub(crate) fn folded(value: &Value) -> Markup {
+pub(crate) fn folded(value: &Value) -> Html {
     if let Some(list) = value.as_seq().filter(|it| (2..=FOLDED_LINES).contains(&it.len()))
         && value.depth() == 1
     {
@@ -158,7 +158,7 @@ pub(crate) fn folded(value: &Value) -> Markup {
 }
 
 /// Shows how one map, list or long string differs from another. Their first characters are often the same.
-pub(crate) fn edits(from: &State, to: &State) -> Option<Markup> {
+pub(crate) fn edits(from: &State, to: &State) -> Option<Html> {
     let old = from.value()?;
     let new = to.value()?;
     let are_maps = old.as_map().is_some() && new.as_map().is_some();
@@ -204,7 +204,7 @@ fn tally(edits: &[Edit]) -> String {
 }
 
 /// Writes a phrase such as "with bob.uid: 2", "without bob" or "with 443 in ports".
-fn one_edit(edit: &Edit) -> Markup {
+fn one_edit(edit: &Edit) -> Html {
     let words = match edit.kind {
         Kind::Removed | Kind::MemberRemoved => "without ",
         Kind::Reordered => "in another order ",

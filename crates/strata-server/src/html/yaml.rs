@@ -2,9 +2,9 @@
 //!
 //! It knows nothing of the lines around, so a line inside a block of text may get the colors of an entry.
 
-use maud::{Markup, html};
+use maud::{Html, html};
 
-pub(crate) fn colored(line: &str) -> Markup {
+pub(crate) fn colored(line: &str) -> Html {
     let (data, comment) = line.split_at(
         unquoted(line, |before, rest| {
             rest.starts_with('#') && before.chars().next_back().is_none_or(char::is_whitespace)

@@ -1,6 +1,6 @@
 //! The classes and resources of one host.
 
-use maud::{Markup, html};
+use maud::{Html, html};
 use strata_kind_puppet::Fleet;
 use strata_kind_puppet::catalog::forms::{self, Secrets};
 use strata_kind_puppet::catalog::{Content, HostCatalog, Resource, reason_of};
@@ -58,11 +58,11 @@ impl<'c> CatalogView<'c> {
         self.shown.iter().map(|at| &catalog.catalog.resources[*at]).collect()
     }
 
-    fn place(&self, location: Option<Location>) -> Markup {
+    fn place(&self, location: Option<Location>) -> Html {
         html! { @if let Some(at) = location { (html::location(Some(self.context.site()), &at, false)) } }
     }
 
-    fn resource(&self, catalog: &HostCatalog, resource: &Resource) -> Markup {
+    fn resource(&self, catalog: &HostCatalog, resource: &Resource) -> Html {
         let site = self.context.site();
         let is_open = self.shown.len() <= MAX_UNFOLDED;
         let lines = |name: &str, content: &Content| {
@@ -99,7 +99,7 @@ impl<'c> CatalogView<'c> {
     }
 
     /// `members` are the positions of the shown resources of one class.
-    fn class(&self, catalog: &HostCatalog, members: &[usize]) -> Markup {
+    fn class(&self, catalog: &HostCatalog, members: &[usize]) -> Html {
         const NAMED: usize = 6;
         let all = &catalog.catalog.resources;
         let class = class_of(catalog, members[0]).map(|at| &all[at]);
@@ -134,17 +134,18 @@ fn class_of(catalog: &HostCatalog, position: usize) -> Option<usize> {
 /// Shows the title of a resource, which unfolds to the `rows` of its attributes.
 pub(super) fn folded_resource(
     site: &Snapshot,
-    title: &Markup,
+    title: &Html,
     location: Option<&Location>,
-    rows: &Markup,
+    rows: &Html,
     is_open: bool,
-) -> Markup {
+) -> Html {
+    let has_no_rows = rows.clone().into_string().is_empty();
     html! {
         // A summary is a button, so it cannot have a link inside.
         @if let Some(at) = location { div.declared { (html::location(Some(site), at, false)) } }
         details.resource open[is_open] {
             summary data-row { (title) }
-            @if rows.0.is_empty() { p.soft { "no attributes" } } @else { table.attributes { tbody { (rows) } } }
+            @if has_no_rows { p.soft { "no attributes" } } @else { table.attributes { tbody { (rows) } } }
         }
     }
 }
@@ -208,7 +209,7 @@ pub(super) fn heading(
     noun: &str,
     found: usize,
     all: usize,
-) -> Markup {
+) -> Html {
     html! {
         h1 { (html::wrapping(host)) }
         p.sub {
@@ -226,7 +227,7 @@ pub(super) fn attribute(
     name: Key,
     line: &str,
     mut reasons: Vec<Reason>,
-) -> Markup {
+) -> Html {
     let start: String = line.chars().take(WIDTH).collect();
     // A merged key has a reason for each of its files.
     reasons.dedup_by(|a, b| matches!((a, b), (Reason::Data(a, _), Reason::Data(b, _)) if a == b));
@@ -250,7 +251,7 @@ pub(super) fn attribute(
 }
 
 /// Shows why a host has no resources.
-pub(super) fn failure(site: &Snapshot, host: HostId, error: Option<&Error>) -> Markup {
+pub(super) fn failure(site: &Snapshot, host: HostId, error: Option<&Error>) -> Html {
     let name = site.name(host);
     html! {
         h1 { (html::wrapping(name)) }

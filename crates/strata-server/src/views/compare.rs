@@ -3,7 +3,7 @@
 use std::borrow::Cow;
 use std::sync::Arc;
 
-use maud::{Markup, html};
+use maud::{Html, html};
 use strata_files::OldAndNew;
 use strata_repository::SiteDiff;
 use strata_site::HostId;
@@ -160,7 +160,7 @@ impl<'c> Comparison<'c> {
     }
 
     /// A change is one to the whole repository, so this names the other sites that are not clear.
-    fn other_sites(&self) -> Markup {
+    fn other_sites(&self) -> Html {
         let Some(review) = &self.review else { return html! {} };
         let page = self.context.address.carry(Route::CompareRevisions, &["from", "to"]);
         html! {

@@ -1,6 +1,6 @@
 //! The form that chooses what to compare.
 
-use maud::{Markup, html};
+use maud::{Html, html};
 use strata_sources::History;
 
 use super::Context;
@@ -30,7 +30,7 @@ pub(super) fn form(context: Context<'_>) -> Page {
 }
 
 /// Returns the title, with a tab for each kind of comparison.
-pub(super) fn heading(context: Context<'_>) -> Markup {
+pub(super) fn heading(context: Context<'_>) -> Html {
     let site = context.site();
     let noun = site.noun();
     let mut tabs =
@@ -50,7 +50,7 @@ pub(super) fn heading(context: Context<'_>) -> Markup {
 }
 
 /// Links to the comparison of each recent commit with its parent.
-fn recent_changes(context: Context<'_>, history: &History) -> Markup {
+fn recent_changes(context: Context<'_>, history: &History) -> Html {
     let to = context.get("to");
     let is_uncommitted = context.get("from").is_none() && to.is_none();
     let commits = history.commits.iter().filter(|commit| commit.has_parent);

@@ -1,6 +1,6 @@
 //! Draws the layout of a comparison.
 
-use maud::{Markup, html};
+use maud::{Html, html};
 use strata_files::OldAndNew;
 use strata_repository::SiteDiff;
 use strata_site::HostId;
@@ -31,7 +31,7 @@ pub(super) struct ComparisonPage<'c> {
 
 impl ComparisonPage<'_> {
     /// `elsewhere` has the verdicts on the other sites.
-    pub(super) fn html(&self, elsewhere: &Markup) -> Markup {
+    pub(super) fn html(&self, elsewhere: &Html) -> Html {
         let layout = self.layout();
         let mut lines = Vec::new();
         for (at, block) in layout.blocks.iter().enumerate() {
@@ -74,7 +74,7 @@ impl ComparisonPage<'_> {
         self.result.diff.layout(&options)
     }
 
-    fn verdict(&self, layout: &Layout) -> Markup {
+    fn verdict(&self, layout: &Layout) -> Html {
         let diff = &self.result.diff;
         let [show, label] = if self.is_whole() { ["", "show less"] } else { ["all", "show all"] };
         html! {
@@ -91,7 +91,7 @@ impl ComparisonPage<'_> {
     }
 
     /// `list` is the page with all its hosts.
-    fn heading(&self, block: &Block, list: Option<Address>) -> Markup {
+    fn heading(&self, block: &Block, list: Option<Address>) -> Html {
         let site = self.context.site();
         let set =
             HostSet { hosts: &block.hosts, names: &self.result.names, list: Route::Hosts.into() };
@@ -113,7 +113,7 @@ impl ComparisonPage<'_> {
         }
     }
 
-    fn line(&self, line: &Line, block: &Block) -> Markup {
+    fn line(&self, line: &Line, block: &Block) -> Html {
         // A link leads to a host that has the value.
         let site = self.context.site();
         let host = match self.hosts {
@@ -134,7 +134,7 @@ impl ComparisonPage<'_> {
         }
     }
 
-    fn piece(&self, Piece { style, text, .. }: &Piece, host: Option<HostId>) -> Markup {
+    fn piece(&self, Piece { style, text, .. }: &Piece, host: Option<HostId>) -> Html {
         let site = self.context.site();
         html! {
             @match (style, host) {
@@ -154,7 +154,7 @@ impl ComparisonPage<'_> {
     }
 }
 
-fn notes(notes: Vec<Note>) -> Markup {
+fn notes(notes: Vec<Note>) -> Html {
     let FittedNotes { shown, rest, .. } = FittedNotes::new(notes, |_| 1);
     html! {
         @for note in &shown { p.soft.more { (html::prose(&note.text)) } }

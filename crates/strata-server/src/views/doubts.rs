@@ -3,7 +3,7 @@
 use std::collections::BTreeSet;
 use std::sync::Arc;
 
-use maud::{Markup, html};
+use maud::{Html, html};
 use strata_hiera::LookupKey;
 use strata_site::layers::{Doubt, Variant};
 use strata_site::model::spreadsheet::Cell;
@@ -68,7 +68,7 @@ impl Doubts {
     }
 
     /// Shows the result in a few lines. `value` shows its state.
-    pub(super) fn html(&self, site: &Snapshot, state: &State, value: &Markup) -> Markup {
+    pub(super) fn html(&self, site: &Snapshot, state: &State, value: &Html) -> Html {
         html! {
             @if self.has_variants() {
                 @for variant in &self.variants {
@@ -84,7 +84,7 @@ impl Doubts {
     }
 
     /// Like [`Self::html`], for the subject of a page. `value` is its whole text.
-    pub(super) fn answer(&self, site: &Snapshot, state: &State, value: &Markup) -> Markup {
+    pub(super) fn answer(&self, site: &Snapshot, state: &State, value: &Html) -> Html {
         if !self.is_unknown() {
             return html! { (value) (html::depends_on(&self.depends_on)) };
         }
@@ -105,7 +105,7 @@ impl Doubts {
         }
     }
 
-    fn reasons_html(&self, site: &Snapshot) -> Markup {
+    fn reasons_html(&self, site: &Snapshot) -> Html {
         html! {
             @for reason in &self.reasons {
                 p.soft.why {

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeSet;
 
-use maud::{Markup, html};
+use maud::{Html, html};
 use strata_kind_puppet::catalog::{HostCatalog, reason_of};
 use strata_site::HostId;
 use strata_site::model::hosts::short_name;
@@ -14,7 +14,7 @@ use crate::html;
 const MAX_NAMED: usize = 8;
 
 /// Returns nothing if the catalog has more than classes.
-pub(super) fn explanation(context: Context<'_>, host: HostId, catalog: &HostCatalog) -> Markup {
+pub(super) fn explanation(context: Context<'_>, host: HostId, catalog: &HostCatalog) -> Html {
     if catalog.catalog.resources.iter().any(|it| it.ty != "Class") {
         return html! {};
     }
@@ -42,7 +42,7 @@ pub(super) fn explanation(context: Context<'_>, host: HostId, catalog: &HostCata
 }
 
 /// Names the variables that the host lacks, among those of the hierarchy and those that code has `read`.
-pub(super) fn facts_form(context: Context<'_>, host: HostId, read: &[String]) -> Markup {
+pub(super) fn facts_form(context: Context<'_>, host: HostId, read: &[String]) -> Html {
     let site = context.site();
     let mut lacked = BTreeSet::new();
     for name in read.iter().map(String::as_str).chain(site.fleet.variables()) {
@@ -66,7 +66,7 @@ pub(super) fn facts_form(context: Context<'_>, host: HostId, read: &[String]) ->
     }
 }
 
-fn names(all: &BTreeSet<&str>) -> Markup {
+fn names(all: &BTreeSet<&str>) -> Html {
     html! {
         @for (at, name) in all.iter().take(MAX_NAMED).enumerate() { @if at > 0 { ", " } code { (name) } }
         @if all.len() > MAX_NAMED { " and " (all.len() - MAX_NAMED) " more" }

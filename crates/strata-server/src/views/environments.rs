@@ -1,6 +1,6 @@
 //! The choice of an environment.
 
-use maud::{Markup, html};
+use maud::{Html, html};
 use strata_site::{HostId, records};
 use strata_value::Value;
 
@@ -9,7 +9,7 @@ use crate::Route;
 use crate::new_host::name_in;
 
 /// Narrows the list of hosts to those of one environment.
-pub(super) fn tabs(context: Context<'_>) -> Markup {
+pub(super) fn tabs(context: Context<'_>) -> Html {
     let environments = &context.site().environments;
     let tab = |name: &str, condition: &str| {
         let is_current = context.get("where").unwrap_or_default() == condition;
@@ -29,11 +29,7 @@ pub(super) fn tabs(context: Context<'_>) -> Markup {
 }
 
 /// Shows a page of a host as it would be in another environment. `route` takes the host's name there.
-pub(super) fn choice(
-    context: Context<'_>,
-    host: HostId,
-    route: impl Fn(String) -> Route,
-) -> Markup {
+pub(super) fn choice(context: Context<'_>, host: HostId, route: impl Fn(String) -> Route) -> Html {
     let site = context.site();
     let own = site.environment(host);
     html! {

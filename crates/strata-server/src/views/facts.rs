@@ -1,6 +1,6 @@
 //! The facts that choose a host's files.
 
-use maud::{Markup, html};
+use maud::{Html, html};
 use strata_kind_puppet::catalog::Source;
 pub(super) use strata_site::model::hosts::short_name as fact_name;
 use strata_site::{HostId, records};
@@ -11,7 +11,7 @@ use crate::html::brief;
 use crate::snapshot::Snapshot;
 
 /// Shows a variable of a host. A fact that is a string links to the hosts that have the same.
-pub(super) fn fact(site: &Snapshot, host: HostId, variable: &str, value: Option<&Value>) -> Markup {
+pub(super) fn fact(site: &Snapshot, host: HostId, variable: &str, value: Option<&Value>) -> Html {
     let Some(value) = value else { return html! { span.soft { "–" } } };
     if let Some(text) = value.as_str()
         && !text.is_empty()

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use maud::{Markup, html};
+use maud::{Html, html};
 use strata_site::records::{self, list, number, record};
 use strata_site::{AnyFile, Fate, HostId, Line, parallel};
 use strata_value::Value;
@@ -66,7 +66,7 @@ impl<'c> FileView<'c> {
     }
 
     /// Says "wins", or "wins for 3, shadowed for 1". A line with several keys needs `is_named`.
-    fn fate(&self, key: &str, fate: &Fate, is_named: bool) -> Markup {
+    fn fate(&self, key: &str, fate: &Fate, is_named: bool) -> Html {
         let site = self.context.site();
         let shadowed: usize = fate.shadowed.values().sum();
         let counts = [
@@ -95,7 +95,7 @@ impl<'c> FileView<'c> {
         }
     }
 
-    fn summary(&self) -> Markup {
+    fn summary(&self) -> Html {
         let site = self.context.site();
         let fates = self.keys.values().flatten();
         let failed = fates.map(|(_, fate)| fate.failed).max().unwrap_or(0);
@@ -106,14 +106,14 @@ impl<'c> FileView<'c> {
         }
     }
 
-    fn fates_on(&self, line: usize) -> Markup {
+    fn fates_on(&self, line: usize) -> Html {
         let keys = self.keys.get(&line).map_or(&[][..], Vec::as_slice);
         html! { @for (key, fate) in keys { (self.fate(key, fate, keys.len() > 1)) } }
     }
 }
 
 /// Shows the lines of a file, each with its number and with what is `beside` it.
-pub(super) fn listing(path: &str, lines: &[Line], beside: impl Fn(usize) -> Markup) -> Markup {
+pub(super) fn listing(path: &str, lines: &[Line], beside: impl Fn(usize) -> Html) -> Html {
     let is_yaml = [".yaml", ".yml", ".eyaml", ".json"].iter().any(|end| path.ends_with(end));
     html! {
         div.listing.mono {

@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 
 use http::StatusCode;
-use maud::{Markup, html};
+use maud::{Html, html};
 use strata_diagnostics::Severity;
 use strata_site::lint::Rule;
 use strata_site::model::spreadsheet::Cell;
@@ -104,7 +104,7 @@ impl<'c> FindingList<'c> {
     }
 
     /// Links to the findings of each other site that has some, or may.
-    fn other_sites(&self) -> Markup {
+    fn other_sites(&self) -> Html {
         html! {
             @for other in self.context.edition.of_other_sites() {
                 @let words = match in_words(other.findings.iter().flat_map(|all| all.iter())) {
@@ -119,7 +119,7 @@ impl<'c> FindingList<'c> {
         }
     }
 
-    fn side(&self) -> Markup {
+    fn side(&self) -> Html {
         let rules = self.rule_counts();
         let current = |rule| (self.context.get("rule") == rule).then_some("page");
         html! {
@@ -206,7 +206,7 @@ pub(super) fn excerpt<'f>(
     site: &Snapshot,
     findings: impl Iterator<Item = &'f Finding> + Clone,
     all: &Address,
-) -> Markup {
+) -> Html {
     let total = findings.clone().count();
     html! {
         @if total > 0 { h2 { "Findings" } }

@@ -2,7 +2,7 @@
 
 use std::sync::Arc;
 
-use maud::{Markup, html};
+use maud::{Html, html};
 use strata_hiera::LookupKey;
 use strata_site::records::{self, list, record};
 use strata_site::{HostId, Location};
@@ -52,7 +52,7 @@ impl<'c> KeyHistory<'c> {
         Ok(Self { context, key, host, blames: site.blames(places.clone())?, places, paging })
     }
 
-    fn changes(&self, blame: &Blame) -> Markup {
+    fn changes(&self, blame: &Blame) -> Html {
         let uncommitted = Address::from(Route::CompareRevisions).with("q", self.key);
         html! {
             ul.rows {
@@ -119,7 +119,7 @@ impl View for KeyHistory<'_> {
 }
 
 /// Continues a line with the link to the history of a root `key`, if it can have one. The page is about `path`.
-pub(super) fn link(site: &Snapshot, key: &str, path: &LookupKey, host: Option<HostId>) -> Markup {
+pub(super) fn link(site: &Snapshot, key: &str, path: &LookupKey, host: Option<HostId>) -> Html {
     let subject = if site.fleet.own_key(path).segments().is_empty() { "it" } else { key };
     let name = host.map_or_default(|host| site.name(host));
     html! {
@@ -130,7 +130,7 @@ pub(super) fn link(site: &Snapshot, key: &str, path: &LookupKey, host: Option<Ho
 }
 
 /// Says when and by whom a commit was made.
-pub(super) fn by_line(commit: &Commit) -> Markup {
+pub(super) fn by_line(commit: &Commit) -> Html {
     html! { span.soft.by { time { (commit.date) } " " (commit.author) " " span.mono { (commit.id) } } }
 }
 

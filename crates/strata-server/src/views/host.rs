@@ -3,7 +3,7 @@
 use std::collections::BTreeSet;
 use std::sync::Arc;
 
-use maud::{Markup, html};
+use maud::{Html, html};
 use strata_hiera::Layer;
 use strata_site::model::PlannedResource;
 use strata_site::model::spreadsheet::Cell;
@@ -105,7 +105,7 @@ impl<'c> HostView<'c> {
         all.filter(|resource| words.matches(&resource.address)).collect()
     }
 
-    fn resources(&self) -> Markup {
+    fn resources(&self) -> Html {
         let site = self.context.site();
         match self.plan.as_ref().map(|plan| plan.as_deref()) {
             Some(Err(problem)) => return html::problem(problem),
@@ -136,7 +136,7 @@ impl<'c> HostView<'c> {
     }
 
     /// A stack has neither facts nor a hierarchy. It has a directory, and files that set its variables.
-    fn side_of_stack(&self) -> Markup {
+    fn side_of_stack(&self) -> Html {
         let site = self.context.site();
         let mut files: Vec<&Place> = Vec::new();
         for place in self.levels.iter().flat_map(|level| &level.places) {
@@ -159,7 +159,7 @@ impl<'c> HostView<'c> {
         }
     }
 
-    fn side(&self) -> Markup {
+    fn side(&self) -> Html {
         let fleet = &self.context.site().fleet;
         let (modules, own): (Vec<_>, Vec<_>) =
             self.levels.iter().partition(|it| it.level.layer.is_module());
@@ -216,7 +216,7 @@ impl<'c> HostView<'c> {
         }
     }
 
-    fn level(&self, LevelOfHost { level, places, is_open, .. }: &LevelOfHost<'_>) -> Markup {
+    fn level(&self, LevelOfHost { level, places, is_open, .. }: &LevelOfHost<'_>) -> Html {
         let noun = self.context.site().place_noun();
         let (found, missing): (Vec<_>, Vec<_>) = places.iter().partition(|it| it.file.is_some());
         html! {
@@ -236,7 +236,7 @@ impl<'c> HostView<'c> {
         }
     }
 
-    fn place(&self, Place { name, file, keys, .. }: &Place) -> Markup {
+    fn place(&self, Place { name, file, keys, .. }: &Place) -> Html {
         // Plain settings nest below a few root keys, so their number says little.
         let counts_keys = !self.context.site().fleet.about().is_plain();
         html! {

@@ -3,7 +3,7 @@
 use std::collections::BTreeSet;
 use std::ops::Range;
 
-use maud::{Markup, html};
+use maud::{Html, html};
 use strata_kind_puppet::repository::age_in_words;
 use strata_site::HostId;
 use strata_site::model::spreadsheet::Cell;
@@ -191,7 +191,7 @@ impl View for HostList<'_> {
     }
 }
 
-pub(super) fn form(context: Context<'_>, summary: &Markup) -> Page {
+pub(super) fn form(context: Context<'_>, summary: &Html) -> Page {
     let title = context.site().capital_noun() + "s";
     Page::new(&title, html! { h1 { (title) } p.sub { (summary) } (filter(context)) })
 }
@@ -249,7 +249,7 @@ fn changed(context: Context<'_>) -> Result<Option<Vec<String>>, Problem> {
 }
 
 /// Names the filters that have no field.
-fn criteria(context: Context<'_>) -> Markup {
+fn criteria(context: Context<'_>) -> Html {
     html! {
         @if let Some(nodes) = context.get("node") { ", named " code { (nodes) } }
         @if let Some(path) = context.get("file") { ", reading " (html::file_link(path)) }

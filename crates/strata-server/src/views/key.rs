@@ -2,7 +2,7 @@
 
 use std::sync::Arc;
 
-use maud::{Markup, html};
+use maud::{Html, html};
 use strata_hiera::{Explanation, LookupKey, Outcome, Query, StrategySource};
 use strata_kind_puppet::Fleet;
 use strata_site::records::{self, list, record};
@@ -136,7 +136,7 @@ impl<'c> KeyView<'c> {
     }
 
     /// Says in one line where the value comes from.
-    fn summary(&self) -> Markup {
+    fn summary(&self) -> Html {
         let site = self.context.site();
         let strategy = self.explanation.strategy;
         let levels_that = |is_wanted: fn(&Outcome) -> bool| {
@@ -162,7 +162,7 @@ impl<'c> KeyView<'c> {
         }
     }
 
-    fn answer(&self, colors: &mut Colors) -> Markup {
+    fn answer(&self, colors: &mut Colors) -> Html {
         let site = self.context.site();
         let value = html! {
             @match &self.state {
@@ -190,7 +190,7 @@ impl<'c> KeyView<'c> {
     }
 
     /// The parameter and the options, which matter less than the answer.
-    fn details(&self) -> Markup {
+    fn details(&self) -> Html {
         let site = Some(&**self.context.site());
         let with_merge = |name| Address::from(self.route(self.key.as_str())).with("merge", name);
         let is_mergeable = self.context.site().fleet.about().has_classes
@@ -235,7 +235,7 @@ impl<'c> KeyView<'c> {
         }
     }
 
-    fn lookups(&self) -> Markup {
+    fn lookups(&self) -> Html {
         let site = self.context.site();
         html! {
             @if !self.lookups.is_empty() {

@@ -1,6 +1,6 @@
 //! The reasons for a value: each level's part in it, and what the merge dropped.
 
-use maud::{Markup, html};
+use maud::{Html, html};
 use strata_hiera::{Explanation, Layer, LevelReport, LookupKey, Outcome};
 use strata_merge::Decision;
 use strata_site::records::{self, list, record};
@@ -130,7 +130,7 @@ impl<'c> Reasons<'c> {
     }
 
     /// `answer` is at the top of the page, so the level that has it does not repeat it.
-    pub(super) fn html(&self, answer: Option<&Value>, colors: &mut Colors) -> Markup {
+    pub(super) fn html(&self, answer: Option<&Value>, colors: &mut Colors) -> Html {
         let lacks_key = |level: &LevelFile| level.location.is_none() && level.outcome != "unknown";
         let site = Some(self.site);
         html! {
@@ -178,7 +178,7 @@ impl<'c> Reasons<'c> {
         LevelFile { report, outcome, location, part, .. }: &LevelFile,
         answer: Option<&Value>,
         colors: &mut Colors,
-    ) -> Markup {
+    ) -> Html {
         let contributes = matches!(report.outcome, Outcome::Won(_) | Outcome::Merged(_));
         let color = match location {
             Some(at) if contributes => colors.of(&at.file),

@@ -1,6 +1,6 @@
 //! The lists of keys and of data files.
 
-use maud::{Markup, html};
+use maud::{Html, html};
 use strata_site::AnyFile;
 use strata_site::model::spreadsheet::Cell;
 use strata_site::records::{list, number, record};
@@ -34,7 +34,7 @@ impl<'c> Names<'c> {
         Ok(Self { context, all: all.len(), shown: found[paging.range()].to_vec(), paging })
     }
 
-    fn page(&self, title: &str, noun: &str, table: &Markup) -> Page {
+    fn page(&self, title: &str, noun: &str, table: &Html) -> Page {
         let main = html! {
             h1 { (title) }
             p.sub {

@@ -35,7 +35,7 @@ mod written;
 use std::fmt::Display;
 use std::sync::Arc;
 
-use maud::{Markup, html};
+use maud::{Html, html};
 use strata_hiera::LookupKey;
 use strata_site::HostId;
 use strata_site::search::Words;
@@ -164,7 +164,7 @@ impl<'c> Context<'c> {
     }
 
     /// Links to the table of this page, with the rows of all its pages.
-    fn csv_link(self) -> Markup {
+    fn csv_link(self) -> Html {
         html! { a href={ "/csv" (self.address.clone().with("page", "")) } download { "CSV" } }
     }
 

@@ -1,6 +1,6 @@
 //! The column beside a key: the keys around it, grouped by class.
 
-use maud::{Markup, html};
+use maud::{Html, html};
 use strata_site::HostId;
 
 use crate::Route;
@@ -28,7 +28,7 @@ impl<'k> ClassKey<'k> {
     }
 }
 
-pub(super) fn neighbors(site: &Snapshot, host: HostId, root: &str) -> Markup {
+pub(super) fn neighbors(site: &Snapshot, host: HostId, root: &str) -> Html {
     let mut keys: Vec<_> =
         site.fleet.keys_of(host).into_iter().map(|key| ClassKey::new(key.as_str())).collect();
     keys.sort_unstable();

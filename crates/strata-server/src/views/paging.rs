@@ -2,7 +2,7 @@
 
 use std::ops::Range;
 
-use maud::{Markup, html};
+use maud::{Html, html};
 use strata_site::records::{Field, number};
 
 use super::{Context, Form};
@@ -51,7 +51,7 @@ impl Paging {
         ]
     }
 
-    pub(super) fn links(&self, address: &Address) -> Markup {
+    pub(super) fn links(&self, address: &Address) -> Html {
         let to = |page| address.clone().with("page", page);
         let range = self.range();
         html! {

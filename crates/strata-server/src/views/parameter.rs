@@ -1,6 +1,6 @@
 //! What the Puppet code says about the parameter that a key is for.
 
-use maud::{Markup, html};
+use maud::{Html, html};
 use strata_site::Parameter;
 use strata_site::records::{self, record};
 use strata_value::Value;
@@ -9,7 +9,7 @@ use crate::html;
 use crate::snapshot::Snapshot;
 
 /// Returns the terms and descriptions for a `dl`.
-pub(super) fn terms(site: &Snapshot, parameter: Option<&Parameter>) -> Markup {
+pub(super) fn terms(site: &Snapshot, parameter: Option<&Parameter>) -> Html {
     let Some(Parameter { ty, default, description, location, .. }) = parameter else {
         return html! {};
     };

@@ -2,7 +2,7 @@
 
 use std::sync::Arc;
 
-use maud::{Markup, html};
+use maud::{Html, html};
 use strata_site::diff::subject::type_of;
 use strata_site::model::PlannedResource;
 use strata_site::model::reason::optional;
@@ -44,10 +44,7 @@ impl<'c> PlanView<'c> {
         self.plan.iter().flat_map(|all| self.shown.iter().map(|position| &all[*position]))
     }
 
-    fn resource(
-        &self,
-        PlannedResource { address, location, arguments }: &PlannedResource,
-    ) -> Markup {
+    fn resource(&self, PlannedResource { address, location, arguments }: &PlannedResource) -> Html {
         let site = self.context.site();
         let title = html! {
             span { b.mono { (html::wrapping_path(address)) } @if arguments.error().is_some() { span.error { " fails" } } }
@@ -90,7 +87,7 @@ impl View for PlanView<'_> {
 }
 
 /// Shows a block, a map or a text with several lines as YAML.
-fn argument(value: &Value) -> Markup {
+fn argument(value: &Value) -> Html {
     let lines = html::yaml_lines(value);
     html! {
         @if lines.len() > 1 {

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeSet;
 
-use maud::{Markup, html};
+use maud::{Html, html};
 use strata_kind_puppet::catalog::{ExplainedLine, visible_line};
 use strata_site::HostId;
 use strata_site::model::reason::Reason;
@@ -21,7 +21,7 @@ pub(super) fn row(
     name: &str,
     lines: &[ExplainedLine],
     is_open: bool,
-) -> Markup {
+) -> Html {
     html! {
         tr { td colspan="2" { details open[is_open] {
             summary { span.mono { (name) } " " span.soft { (count(lines.len(), "line")) } }
@@ -30,7 +30,7 @@ pub(super) fn row(
     }
 }
 
-pub(super) fn listing(site: &Snapshot, host: HostId, lines: &[ExplainedLine]) -> Markup {
+pub(super) fn listing(site: &Snapshot, host: HostId, lines: &[ExplainedLine]) -> Html {
     let files: BTreeSet<_> =
         lines.iter().filter_map(|line| Some(&line.location.as_ref()?.file)).collect();
     let with_page: BTreeSet<_> =
@@ -60,7 +60,7 @@ pub(super) fn listing(site: &Snapshot, host: HostId, lines: &[ExplainedLine]) ->
     }
 }
 
-fn reason(site: &Snapshot, host: HostId, reason: &Reason) -> Markup {
+fn reason(site: &Snapshot, host: HostId, reason: &Reason) -> Html {
     html! {
         @match reason {
             Reason::Data(key, location) => {

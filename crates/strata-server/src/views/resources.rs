@@ -1,6 +1,6 @@
 //! The resources of one host of a layered manifest.
 
-use maud::{Markup, html};
+use maud::{Html, html};
 use strata_kind_project::catalog::{Compiled, CompiledResource, compile};
 use strata_site::layers::LayeredFleet;
 use strata_site::model::reason::Reason;
@@ -42,7 +42,7 @@ impl<'c> ResourceList<'c> {
         Ok(Self { context, host, compiled, shown: found[paging.range()].to_vec(), paging })
     }
 
-    fn resource(&self, compiled: &Compiled<'_>, resource: &CompiledResource) -> Markup {
+    fn resource(&self, compiled: &Compiled<'_>, resource: &CompiledResource) -> Html {
         let site = self.context.site();
         let title = html! { b.mono { (html::wrapping(&resource.id)) } };
         let is_open = self.shown.len() <= MAX_UNFOLDED;

@@ -5,7 +5,7 @@
 
 use std::borrow::Cow;
 
-use maud::{Markup, html};
+use maud::{Html, html};
 use strata_site::records::{self, Field, list, record};
 use strata_site::search::{FoundValue, Rank, ValueReach, find_keys, find_readers};
 use strata_site::{HostId, Location, State};
@@ -41,7 +41,7 @@ pub(super) struct Search<'c> {
 #[derive(Default)]
 struct Found {
     title: String,
-    html: Option<Markup>,
+    html: Option<Html>,
     records: Vec<Value>,
     readers: Vec<Value>,
 }
@@ -210,7 +210,7 @@ impl SiteMatches<'_> {
         let html = if self.is_empty() {
             None
         } else {
-            Some(html::in_site(self.context.edition, &self.html()))
+            Some(html::in_site(self.context.edition, self.html()))
         };
         Found { title: self.context.site().title(), html, ..Found::default() }
     }
@@ -221,7 +221,7 @@ impl SiteMatches<'_> {
             && self.values.as_ref().is_ok_and(|values| values.total == 0)
     }
 
-    fn html(&self) -> Markup {
+    fn html(&self) -> Html {
         html! {
             @if !self.matches.is_empty() {
                 table.list { tbody {
@@ -325,7 +325,7 @@ impl FoundValues {
         Ok(Self { total, shown, unread_files, unresolved_keys: index.unresolved_keys().len() })
     }
 
-    fn html(&self, context: Context<'_>) -> Markup {
+    fn html(&self, context: Context<'_>) -> Html {
         let site = context.site();
         let words = context.words();
         let more =

@@ -3,7 +3,7 @@
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::Instant;
 
-use maud::{Markup, html};
+use maud::{Html, html};
 use strata_diagnostics::{Report, SourceMap};
 use strata_site::records::{list, number, record};
 use strata_site::{HostId, Selection};
@@ -32,7 +32,7 @@ pub(super) struct HostSet<'h> {
 
 impl HostSet<'_> {
     /// `route` gives the page of a single host.
-    pub(super) fn link(&self, site: &Snapshot, route: impl Fn(String) -> Address) -> Markup {
+    pub(super) fn link(&self, site: &Snapshot, route: impl Fn(String) -> Address) -> Html {
         html! {
             @if let [host] = self.hosts {
                 (host_link(site, &self.names[*host as usize], route, true))
@@ -43,7 +43,7 @@ impl HostSet<'_> {
     }
 
     /// Links to the first few, unless [`Self::link`] names the only one.
-    pub(super) fn examples(&self, site: &Snapshot, route: impl Fn(String) -> Address) -> Markup {
+    pub(super) fn examples(&self, site: &Snapshot, route: impl Fn(String) -> Address) -> Html {
         html! {
             @if self.hosts.len() > 1 {
                 span.examples {
@@ -66,12 +66,7 @@ impl HostSet<'_> {
 }
 
 /// Only a host of the working tree has a page.
-fn host_link(
-    site: &Snapshot,
-    name: &str,
-    route: impl Fn(String) -> Address,
-    is_row: bool,
-) -> Markup {
+fn host_link(site: &Snapshot, name: &str, route: impl Fn(String) -> Address, is_row: bool) -> Html {
     html! {
         @if site.find_host(name).is_some() {
             a data-row[is_row] href=(route(name.to_owned())) { (name) }
@@ -86,7 +81,7 @@ pub(super) fn host_page(name: String) -> Address {
 }
 
 /// Returns the fields for [`by_name_and_facts`].
-pub(super) fn filter(context: Context<'_>) -> Markup {
+pub(super) fn filter(context: Context<'_>) -> Html {
     let site = context.site();
     let by_name = format!("Filter the {}s by name", site.noun());
     let condition = if site.fleet.about().has_facts {

@@ -2,7 +2,7 @@
 
 use std::sync::Arc;
 
-use maud::{Markup, html};
+use maud::{Html, html};
 use strata_site::layers::Doubt;
 use strata_site::model::spreadsheet::Cell;
 use strata_site::records::{list, number, record};
@@ -66,7 +66,7 @@ impl<'c> TableView<'c> {
     }
 
     /// Links to the other tables of the site.
-    fn family_tabs(&self) -> Markup {
+    fn family_tabs(&self) -> Html {
         let site = self.context.site();
         html! {
             @if self.families.families.len() > 1 {
@@ -86,7 +86,7 @@ impl<'c> TableView<'c> {
         }
     }
 
-    fn in_columns(&self) -> Markup {
+    fn in_columns(&self) -> Html {
         html! {
             div.scrolling tabindex="0" role="region" aria-label="The values that differ" { table.matrix {
                 thead { tr {
@@ -103,7 +103,7 @@ impl<'c> TableView<'c> {
         }
     }
 
-    fn as_lists(&self) -> Markup {
+    fn as_lists(&self) -> Html {
         let site = self.context.site();
         html! {
             table.matrix.listed { tbody { @for row in self.rows() { tr {
@@ -123,7 +123,7 @@ impl<'c> TableView<'c> {
         }
     }
 
-    fn host_names(&self, hosts: &[HostId]) -> Markup {
+    fn host_names(&self, hosts: &[HostId]) -> Html {
         let site = self.context.site();
         let others: Vec<_> = hosts.iter().skip(MAX_NAMED).map(|host| site.name(*host)).collect();
         html! {
@@ -136,12 +136,12 @@ impl<'c> TableView<'c> {
         }
     }
 
-    fn path_link(&self, row: &TableRow) -> Markup {
+    fn path_link(&self, row: &TableRow) -> Html {
         html! { a.mono data-row href=(self.all_values(row)) { (html::wrapping_path(&row.path)) } }
     }
 
     /// Links to the explanation for one of the cell's hosts.
-    fn cell_link(&self, row: &TableRow, cell: &TableCell, host: HostId) -> Markup {
+    fn cell_link(&self, row: &TableRow, cell: &TableCell, host: HostId) -> Html {
         let address = self.explanation(self.context.site().name(host).to_owned(), row);
         let title = cell.locations.first().map(ToString::to_string);
         html! {
@@ -177,7 +177,7 @@ impl<'c> TableView<'c> {
     }
 
     /// Explains the signs, and names the hosts that no table has.
-    fn footnotes(&self) -> Markup {
+    fn footnotes(&self) -> Html {
         let cells = || self.rows().flat_map(|row| &row.cells);
         html! {
             @if cells().any(|cell| cell.is_inherited) { p.more.soft { "* inherited from a base, a default or a shared file" } }

@@ -5,7 +5,7 @@
 use std::collections::BTreeSet;
 use std::ops::Range;
 
-use maud::{Markup, html};
+use maud::{Html, html};
 use strata_hiera::LookupKey;
 use strata_site::layers::Doubt;
 use strata_site::model::spreadsheet::Cell;
@@ -130,7 +130,7 @@ impl<'c> ValueTree<'c> {
     }
 
     /// Shows some of its lines. A host that fails as a whole has only its keys to show.
-    pub(super) fn html(&self, context: Context<'_>, host: HostId, range: Range<usize>) -> Markup {
+    pub(super) fn html(&self, context: Context<'_>, host: HostId, range: Range<usize>) -> Html {
         let site = context.site();
         let has_values = site.fleet.failure(host).is_none();
         let lines = &self.lines[range];
@@ -162,7 +162,7 @@ impl<'c> ValueTree<'c> {
 }
 
 impl TreeLine<'_> {
-    fn value_html(&self, context: Context<'_>, host: HostId) -> Markup {
+    fn value_html(&self, context: Context<'_>, host: HostId) -> Html {
         let site = context.site();
         // A sample has the same doubts for all parts of a key.
         let is_repeated = site.fleet.has_samples() && self.depth > 0;
@@ -191,7 +191,7 @@ impl TreeLine<'_> {
         }
     }
 
-    fn origin_html(&self, context: Context<'_>, host: HostId) -> Markup {
+    fn origin_html(&self, context: Context<'_>, host: HostId) -> Html {
         let site = context.site();
         let locations = self.leaf.as_ref().map(|state| state.locations(site.fleet.sources(host)));
         html! {

@@ -4,7 +4,7 @@ use std::cmp::Reverse;
 use std::collections::HashMap;
 use std::sync::Arc;
 
-use maud::{Markup, html};
+use maud::{Html, html};
 use strata_hiera::LookupKey;
 use strata_site::model::spreadsheet::Cell;
 use strata_site::records::{self, list, number, record};
@@ -123,7 +123,7 @@ impl View for ValueList<'_> {
     }
 }
 
-pub(super) fn form(context: Context<'_>, key: &str, summary: &Markup) -> Page {
+pub(super) fn form(context: Context<'_>, key: &str, summary: &Html) -> Page {
     let main = html! {
         h1.mono { (html::wrapping(key)) }
         p.sub { (summary) }
@@ -185,7 +185,7 @@ pub(super) fn table<'r>(
     base: &State,
     own: Option<HostId>,
     total: usize,
-) -> Markup {
+) -> Html {
     let site = context.site();
     let page_of =
         |host| context.address.carry(Route::Key(host, key.as_str().to_owned()), &["merge"]);

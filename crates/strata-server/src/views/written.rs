@@ -1,6 +1,6 @@
 //! The files that the tasks of Ansible write on one host.
 
-use maud::{Markup, html};
+use maud::{Html, html};
 use strata_site::model::WrittenFile;
 use strata_site::records::{list, record};
 use strata_site::{HostId, State};
@@ -34,7 +34,7 @@ impl<'c> WrittenFiles<'c> {
         Ok(Self { context, host, file_count, shown: files.drain(paging.range()).collect(), paging })
     }
 
-    fn file(&self, file: &WrittenFile) -> Markup {
+    fn file(&self, file: &WrittenFile) -> Html {
         let site = self.context.site();
         let title = html! {
             span {
