@@ -741,3 +741,30 @@ END
     let doubt = "the effect depends on the parameters of `monitor`";
     site.says(4, "git checkout -q .; sed -i /alerts/s/1/2/ data/common.yaml; strata diff", doubt);
 }
+
+#[test]
+fn a_fact_set_has_the_certname_and_the_extensions_that_onceover_gives_it() {
+    needs!("git");
+    let levels = "{version: 5, hierarchy: [{name: A, paths: ['nodes/%{trusted.certname}.yaml', \
+        'roles/%{trusted.extensions.pp_role}.yaml', common.yaml]}]}";
+    let trusted = r#""trusted": {"certname": "web.example.com", "extensions": {"pp_role": "web"}}"#;
+    let flat = r#""trusted": {"certname": "web.example.com", "pp_role": "web"}"#;
+    for (name, set, of_role) in [
+        ("web.example.com", r#"{"name": "a", "values": {"kernel": "Linux"}}"#.to_owned(), "common"),
+        ("web.example.com", format!(r#"{{"name": "a", "values": {{}}, {trusted}}}"#), "role"),
+        ("Rocky-9", format!(r#"{{"name": "a", "values": {{{trusted}}}}}"#), "role"),
+        ("Rocky-9", format!(r#"{{"name": "a", "values": {{}}, {flat}}}"#), "role"),
+    ] {
+        let site = site(&[
+            ("hiera.yaml", levels),
+            ("data/common.yaml", "{a: common, b: common}"),
+            ("data/nodes/web.example.com.yaml", "a: old"),
+            ("data/roles/web.yaml", "b: role"),
+            ("manifests/site.pp", "node /^web/ { notify { lookup(a): } }\nnode default { }"),
+            (&format!("spec/factsets/{name}.json"), &set),
+        ]);
+        site.says(0, &format!("strata lookup a --node {name} --quiet"), "old");
+        site.says(0, &format!("strata lookup b --node {name} --quiet"), of_role);
+        site.says(4, &format!("{EDIT} --node {name}"), "Notify[new]");
+    }
+}

@@ -49,7 +49,7 @@ pub const HOST_LIST: &str = "strata-hosts.yaml";
 
 /// Makes the samples of some versions of one tree, sorted by their labels.
 pub fn of_trees(trees: &[Tree]) -> Vec<Sample> {
-    let mut all = BTreeMap::new();
+    let mut all: BTreeMap<String, Sample> = BTreeMap::new();
     for tree in trees {
         let tree = tree.twin().in_checkout();
         let lazy_code = crate::code::LazyCode::of(&tree);
@@ -58,7 +58,11 @@ pub fn of_trees(trees: &[Tree]) -> Vec<Sample> {
         let files = paths::matches(&tree);
         samples.extend(files.values().map(|variables| of_variables(variables, code)));
         samples.extend(of_roles(&tree, code, files.values().flatten()));
-        samples.extend(of_fact_sets(&tree, &code.layout().directory));
+        for (label, set) in onceover::fact_sets(&tree, &code.layout().directory) {
+            let namesake = samples.iter().rfind(|sample| sample.label == label).or(all.get(&label));
+            let sample = namesake.cloned().unwrap_or(Sample { label, ..Sample::default() });
+            samples.push(with_fact_set(sample, &set));
+        }
         let systems = systems::supported(&tree, &code.layout().directory);
         samples.extend(systems.iter().map(|variables| of_variables(variables, code)));
         let classes = main_class(&tree, code);
@@ -190,18 +194,22 @@ fn of_roles<'a>(
         .collect()
 }
 
-/// Onceover's fact sets lack the site's own facts, and a real name.
-fn of_fact_sets(tree: &Tree, directory: &str) -> Vec<Sample> {
-    let mut samples = Vec::new();
-    for (label, set) in onceover::fact_sets(tree, directory) {
-        let mut sample = Sample { label, needs_suffix: true, ..Sample::default() };
-        sample.add_facts("", &set.trusted);
-        for entry in &set.facts {
-            sample.facts.set_at(&[entry.key], entry.value.clone());
+/// Adds one of Onceover's fact sets to the sample of its name. The set may lack the site's own facts.
+fn with_fact_set(mut sample: Sample, set: &onceover::FactSet) -> Sample {
+    sample.needs_suffix = true;
+    if sample.certname.is_none()
+        && let Some(certname) = &set.certname
+    {
+        sample.set_name(certname);
+        if *certname != sample.label {
+            sample.node = Some(certname.clone());
         }
-        samples.push(sample);
     }
-    samples
+    sample.add_facts("", &set.trusted);
+    for entry in &set.facts {
+        sample.facts.set_at(&[entry.key], entry.value.clone());
+    }
+    sample
 }
 
 /// In a module's own repository, each sample declares the class that has the module's name.

@@ -15,9 +15,16 @@ const MAX_BYTES: u64 = 4 << 20;
 /// Groups may contain each other.
 const MAX_DEPTH: usize = 4;
 
-/// A file in `spec/factsets`, without its certname.
+/// The members of Puppet's variable `trusted`.
+const TRUSTED_MEMBERS: [&str; 6] =
+    ["authenticated", "certname", "domain", "extensions", "external", "hostname"];
+
+/// A file in `spec/factsets`.
 pub(super) struct FactSet {
+    /// They lack the certname, because other hosts may borrow them.
     pub facts: Map,
+    /// Onceover names the node after the `certname` in `trusted`.
+    pub certname: Option<String>,
     /// It has `trusted.extensions` and `trusted.external`, if the file does.
     pub trusted: Map,
 }
@@ -36,27 +43,37 @@ pub(super) fn fact_sets(tree: &Tree, directory: &str) -> BTreeMap<String, FactSe
             .values
             .iter()
             .filter(|entry| !matches!(entry.key.as_str(), Some("clientcert" | "trusted")));
-        let trusted = trusted_in(&text, &facts.values);
-        all.insert(
-            name.to_owned(),
-            FactSet { facts: Map::new(entries.cloned().collect()), trusted },
-        );
+        let document = json::parse(&text).unwrap_or(Value::NULL);
+        let beside = document.as_map().filter(|entries| value_at(entries, "values").is_some());
+        let beside = beside.cloned().unwrap_or_default();
+        let written = value_at(&beside, "trusted").or(value_at(&facts.values, "trusted"));
+        let written = written.and_then(Value::as_map).cloned().unwrap_or_default();
+        let external =
+            value_at(&beside, "trusted_external").or(value_at(&facts.values, "trusted.external"));
+        let set = FactSet {
+            facts: Map::new(entries.cloned().collect()),
+            certname: value_at(&written, "certname").and_then(Value::as_str).map(str::to_owned),
+            trusted: trusted_facts(&written, external),
+        };
+        all.insert(name.to_owned(), set);
     }
     all
 }
 
-/// Beside `values`, the key `trusted` has only the extensions. Among them, it is the whole variable.
-fn trusted_in(text: &str, facts: &Map) -> Map {
-    let document = json::parse(text).unwrap_or(Value::NULL);
-    let beside = document.as_map().filter(|entries| value_at(entries, "values").is_some());
+/// `written` is the set's `trusted`. Onceover takes extensions from its top and from its `extensions`.
+fn trusted_facts(written: &Map, external: Option<&Value>) -> Map {
+    let mut extensions =
+        value_at(written, "extensions").and_then(Value::as_map).cloned().unwrap_or_default();
+    for entry in written {
+        if !TRUSTED_MEMBERS.contains(&entry.key.as_str().unwrap_or_default()) {
+            extensions = with_value(&extensions, &[entry.key], entry.value.clone());
+        }
+    }
+    let external = external.and_then(Value::as_map).cloned().unwrap_or_default();
     let mut trusted = Map::default();
-    for (key, name) in [("trusted", "trusted.extensions"), ("trusted_external", "trusted.external")]
-    {
-        if let Some(value) =
-            beside.and_then(|entries| value_at(entries, key)).or(value_at(facts, name))
-            && value.as_map().is_some_and(|entries| !entries.is_empty())
-        {
-            trusted = with_value(&trusted, &steps(name), value.clone());
+    for (name, entries) in [("trusted.extensions", extensions), ("trusted.external", external)] {
+        if !entries.is_empty() {
+            trusted = with_value(&trusted, &steps(name), Value::map(entries));
         }
     }
     trusted
