@@ -172,9 +172,17 @@ impl Project {
         project.survey_directories();
         let inventories = project.read_inventories(inventories, layout.inventories.is_empty());
         let has_several = inventories.len() > 1;
+        // Inventories without any host only hold the place of one that a run supplies.
+        let are_all_empty = inventories
+            .iter()
+            .all(|(.., inventory)| inventory.as_ref().is_ok_and(|read| read.hosts.is_empty()));
         for (name, sources, inventory) in inventories {
             match inventory {
-                Ok(inventory) => project.add_fleet(name, sources, inventory, has_several),
+                Ok(inventory) => {
+                    let is_dynamic =
+                        are_all_empty || !inventory.unread.is_empty() || sources.is_empty();
+                    project.add_fleet(name, sources, inventory, has_several, is_dynamic);
+                }
                 Err(errors) => project.errors.extend(errors),
             }
         }
@@ -438,15 +446,16 @@ impl Project {
             || directories.iter().any(|directory| has_any(directory, &PLUGIN_FOLDERS));
     }
 
+    /// With `is_dynamic`, only a run knows all hosts, so groups stand in for them.
     fn add_fleet(
         &mut self,
         name: String,
         sources: Vec<String>,
         mut inventory: Inventory,
         has_several: bool,
+        is_dynamic: bool,
     ) {
         let real_hosts = inventory.hosts.len();
-        let is_dynamic = !inventory.unread.is_empty() || sources.is_empty();
         if is_dynamic {
             inventory.add_stand_ins(&self.groups_without_hosts(&inventory));
         }

@@ -301,3 +301,16 @@ fn a_secret_does_not_hide_that_a_task_may_set_its_map() {
     let Some(site) = project(files) else { return };
     site.says(4, "strata diff --between web1 web2", "? login");
 }
+
+#[test]
+fn groups_stand_in_for_the_hosts_of_an_empty_inventory() {
+    for inventory in ["", "[web]"] {
+        let files = format!(
+            "put hosts '{inventory}'; put group_vars/web.yml 'port: 80'
+            put site.yml '- hosts: web' '  tasks: [command: old]'"
+        );
+        let Some(site) = project(&files) else { return };
+        site.says(4, "sed -i s/old/new/ site.yml; strata diff", "group=web");
+        site.says(4, "sed -i s/80/81/ group_vars/web.yml; strata diff", "80 → 81");
+    }
+}
