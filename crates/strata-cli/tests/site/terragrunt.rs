@@ -639,3 +639,26 @@ fn one_unknown_member_leaves_the_rest_of_a_tried_file_known() {
     assert!(text.starts_with("1 of 3 stacks changes\n"), "{text}");
     has(&text, "3 → 4");
 }
+
+/// Terragrunt 1.0 refuses and accepts the same.
+#[test]
+fn try_hides_no_reference_that_locals_cannot_have() {
+    needs!("git");
+    let site = units("");
+    let gate_with = |expression: &str| {
+        format!(
+            r#"{UNIT}; unit live/db 'locals {{' 'a = "a"' 'b = {expression}' '}}'
+            strata diff --fail-on errors"#
+        )
+    };
+    for (expression, message) in [
+        ("try(dependency.a.outputs.n, 1)", "a local cannot use `dependency`"),
+        ("true ? 1 : var.size", "a local cannot use `var`"),
+        ("can(local.c)", "`local.c` is not defined"),
+        ("local[local.a]", "by its name"),
+        (r#"local["a"]"#, "by its name"),
+    ] {
+        site.says(4, &gate_with(expression), message);
+    }
+    site.run(&gate_with("try(include.a, values.a, feature.a.value, [for x in [local.a] : x])"));
+}

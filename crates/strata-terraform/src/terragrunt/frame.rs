@@ -21,6 +21,7 @@ use super::session::Session;
 use super::tracer::Tracer;
 use super::{EnvFallback, cloned_entries, entries_of};
 use crate::MentionKind;
+use crate::expression::Reference;
 use crate::located::origin;
 use crate::review::ANY;
 
@@ -86,7 +87,10 @@ impl Frame {
         loop {
             let locals: Map = done.iter().cloned().collect();
             self.define("local", Value::object(locals.clone()));
-            let Some((first, code)) = pending.first() else { return Ok(locals) };
+            let Some((first, code)) = pending.first() else {
+                self.check_references_of_locals(&locals)?;
+                return Ok(locals);
+            };
             let (ready, waiting): (Vec<_>, Vec<_>) =
                 pending.iter().copied().partition(|local| is_ready(local, &pending));
             if ready.is_empty() {
@@ -100,6 +104,46 @@ impl Frame {
             }
             pending = waiting;
         }
+    }
+
+    /// Refuses a reference that locals cannot have, even inside `try` or in a branch that is not taken.
+    ///
+    /// Terragrunt checks the references before it evaluates a local (`canEvaluateLocals`).
+    fn check_references_of_locals(&self, locals: &Map) -> Result<(), Diagnostics> {
+        if matches!(self.session.env_fallback, EnvFallback::Probe | EnvFallback::Tolerant) {
+            return Ok(());
+        }
+        for (_, code) in &self.file.locals {
+            for reference in &code.expression.references {
+                let (message, hint) = match reference.root.as_str().unwrap_or_default() {
+                    "include" | "feature" | "values" => continue,
+                    "local" => match self.name_after_dot(reference) {
+                        Some(name) if locals.get(name).is_some() => continue,
+                        Some(name) => {
+                            (format!("`local.{name}` is not defined"), "add it to `locals`")
+                        }
+                        None => (
+                            "a local can only use another by its name".to_owned(),
+                            "write `local.NAME`",
+                        ),
+                    },
+                    root => (
+                        format!("a local cannot use `{root}`"),
+                        "move the expression out of `locals`, for example into `inputs`",
+                    ),
+                };
+                return Err(error(message).at(reference.span, "").hint(hint).into());
+            }
+        }
+        Ok(())
+    }
+
+    /// Returns `a` for `local.a`. Terragrunt finds no name in `local["a"]`.
+    fn name_after_dot(&self, reference: &Reference) -> Option<Key> {
+        let source = &self.file.source;
+        let start = reference.span.start.saturating_sub(source.base()) as usize;
+        let is_indexed = source.text().get(start..).is_some_and(|rest| rest.starts_with("local["));
+        if is_indexed { None } else { reference.name(0) }
     }
 
     /// Returns the objects that `inputs` is merged from, lowest first.
