@@ -6,7 +6,7 @@ use std::sync::{Arc, PoisonError};
 
 use hashbrown::{HashMap, HashSet};
 use strata_files::{DiffSide, OldAndNew};
-use strata_value::{Key, Value};
+use strata_value::{Key, Origin, Value};
 
 use super::{EvaluatedTask, Interest, RenderedFile, Run, TaskFailure};
 use crate::changes::changed_input;
@@ -58,7 +58,8 @@ pub struct RunChanges {
 struct WrittenTasks<'p> {
     /// How often it has the tasks with each identity. It may use one role several times.
     uses: HashMap<u64, usize>,
-    texts: HashSet<u64>,
+    /// Where each text is written. An edit may give a task the text of another.
+    texts: HashMap<u64, HashSet<Origin>>,
     /// `None` stands for the plays' own tasks.
     roles: HashSet<Option<&'p str>>,
 }
@@ -70,10 +71,15 @@ impl<'p> WrittenTasks<'p> {
             let play = &project.plays.all[scope.play];
             let summary = project.summary(play, step);
             *tasks.uses.entry(summary.identity).or_default() += 1;
-            tasks.texts.insert(summary.text);
+            tasks.texts.entry(summary.text).or_default().insert(step.task.origin());
             tasks.roles.insert(play.scopes[step.scope].role.as_deref());
         }
         tasks
+    }
+
+    /// Counts the places that have a task with this text.
+    fn copies_of(&self, text: u64) -> usize {
+        self.texts.get(&text).map_or(0, HashSet::len)
     }
 }
 
@@ -103,7 +109,7 @@ impl RunChanges {
                 let summary = projects[side].summary(play, step);
                 let (own, other) = (&written[side], &written[side.other()]);
                 let role = play.scopes[step.scope].role.as_deref();
-                let is_edited = !other.texts.contains(&summary.text);
+                let is_edited = own.copies_of(summary.text) != other.copies_of(summary.text);
                 let has_new_input = summary.reads(inputs);
                 if step.action == Action::Other
                     && other.roles.contains(&role)

@@ -314,3 +314,21 @@ fn groups_stand_in_for_the_hosts_of_an_empty_inventory() {
         site.says(4, "sed -i s/80/81/ group_vars/web.yml; strata diff", "80 → 81");
     }
 }
+
+#[test]
+fn a_task_that_takes_the_arguments_of_another_is_changed() {
+    let files = "put site.yml '- hosts: web' '  tasks:' '  - {name: T, git: {version: a}}' \
+        '  - {name: T, git: {version: b}}'";
+    let Some(site) = project(files) else { return };
+    let text = site.expect(4, "sed -i '3s/: a/: b/' site.yml; strata diff");
+    assert!(text.contains(r#""a" → "b""#) && text.contains("site.yml:3"), "{text}");
+    site.says(4, "commit; sed -i '4s/: b/: c/' site.yml; strata diff", r#""b" → "c""#);
+
+    site.run(
+        r#"put site.yml '- hosts: web' '  tasks:' '  - {name: A, git: {version: "v{{ n }}"}}' \
+            '  - {name: B, git: {version: "v{{ n + 1 }}"}}'
+        put group_vars/all.yml 'n: 1'; commit"#,
+    );
+    let text = site.expect(4, "put group_vars/all.yml 'n: 2'; strata diff");
+    assert!(text.contains(r#""v1" → "v2""#) && text.contains(r#""v2" → "v3""#), "{text}");
+}

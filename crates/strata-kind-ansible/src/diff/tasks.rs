@@ -1,6 +1,6 @@
 //! Compares the tasks of one host by their arguments there. Tasks that write a file show that instead.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 use strata_ansible::EvaluatedTask;
 use strata_files::{DiffSide, OldAndNew};
@@ -22,14 +22,7 @@ impl RunComparison<'_, '_> {
         mut tasks: OldAndNew<Vec<EvaluatedTask>>,
         causes: &[Change],
     ) -> Vec<Change> {
-        // A task that is only renamed or rephrased does the same.
-        tasks.new.retain(|new| {
-            let same = tasks
-                .old
-                .iter()
-                .position(|old| old.attributes == new.attributes && old.doubt == new.doubt);
-            same.map(|position| tasks.old.remove(position)).is_none()
-        });
+        drop_unchanged(&mut tasks);
         let mut old_by_name: BTreeMap<_, Vec<_>> = BTreeMap::new();
         for old in tasks.old.iter().rev() {
             old_by_name.entry(&old.name).or_default().push(old);
@@ -102,6 +95,39 @@ impl RunComparison<'_, '_> {
         }
         change
     }
+}
+
+/// Removes the pairs of an old and a new task that do the same, starting with the likeliest pairs.
+fn drop_unchanged(tasks: &mut OldAndNew<Vec<EvaluatedTask>>) {
+    for position in (0..tasks.old.len().min(tasks.new.len())).rev() {
+        let (old, new) = (&tasks.old[position], &tasks.new[position]);
+        if old.name == new.name && does_the_same(old, new) {
+            tasks.old.remove(position);
+            tasks.new.remove(position);
+        }
+    }
+    drop_pairs(tasks, |old, new| old.name == new.name);
+
+    // A task that is only renamed does the same. But if both names stay, one task has taken the arguments of another.
+    let old_names: BTreeSet<_> = tasks.old.iter().map(|task| task.name.clone()).collect();
+    let new_names: BTreeSet<_> = tasks.new.iter().map(|task| task.name.clone()).collect();
+    drop_pairs(tasks, |old, new| !new_names.contains(&old.name) || !old_names.contains(&new.name));
+}
+
+fn drop_pairs(
+    tasks: &mut OldAndNew<Vec<EvaluatedTask>>,
+    may_pair: impl Fn(&EvaluatedTask, &EvaluatedTask) -> bool,
+) {
+    for new in std::mem::take(&mut tasks.new) {
+        match tasks.old.iter().position(|old| may_pair(old, &new) && does_the_same(old, &new)) {
+            Some(position) => drop(tasks.old.remove(position)),
+            None => tasks.new.push(new),
+        }
+    }
+}
+
+fn does_the_same(old: &EvaluatedTask, new: &EvaluatedTask) -> bool {
+    old.attributes == new.attributes && old.doubt == new.doubt
 }
 
 fn key_of(task: &EvaluatedTask) -> String {
