@@ -10,8 +10,8 @@ use std::sync::Arc;
 
 use hashbrown::{HashMap, HashSet};
 use strata_diagnostics::{Diagnostics, Work};
-use strata_files::path;
-use strata_value::{Key, Marks, Origin, Path, Value};
+use strata_files::{OldAndNew, path};
+use strata_value::{Key, Marks, Origin, Path, Step, Value};
 
 use crate::hidden::Hides;
 use crate::jinja::{Binding, Evaluator, Failure, Variables as _, is_template};
@@ -124,15 +124,34 @@ impl Selection {
 }
 
 impl Answer {
-    /// Lists its values of Vault whose text is not that of an `older` answer.
-    pub fn secrets_changed_since(&self, older: &Self) -> Vec<&Flaw> {
-        let differs = |flaw: &&Flaw| {
-            older
-                .flaws
-                .iter()
-                .any(|old| old.path == flaw.path && old.cipher != 0 && old.cipher != flaw.cipher)
+    /// Lists its values of Vault whose text is not that of an `older` answer, each with the older one.
+    pub fn secrets_changed_since<'a>(&'a self, older: &'a Self) -> Vec<OldAndNew<&'a Flaw>> {
+        // Only a change that shows in the plain values can move the members of a list.
+        let may_have_moved = self.value != older.value;
+        let mut changed = Vec::new();
+        for new in self.secrets() {
+            let path = older_path(&new.path, OldAndNew { old: &older.value, new: &self.value });
+            let Some(old) = older.secrets().find(|old| old.path == path) else { continue };
+            let has_moved = may_have_moved && (older.has_secret(new) || self.has_secret(old));
+            if old.cipher != new.cipher && !has_moved {
+                changed.push(OldAndNew { old, new });
+            }
+        }
+        changed
+    }
+
+    fn secrets(&self) -> impl Iterator<Item = &Flaw> {
+        self.flaws.iter().filter(|flaw| flaw.cipher != 0)
+    }
+
+    /// Whether it has a value of Vault at the same path, or at that path in other members of its lists.
+    fn has_secret(&self, wanted: &Flaw) -> bool {
+        let keys_of = |flaw: &Flaw| {
+            let mut steps = flaw.path.steps().to_vec();
+            steps.retain(|step| matches!(step, Step::Key(_)));
+            steps
         };
-        self.flaws.iter().filter(|flaw| flaw.cipher != 0).filter(differs).collect()
+        self.secrets().any(|own| own.cipher == wanted.cipher && keys_of(own) == keys_of(wanted))
     }
 
     /// Whether both have the same value, with the same unknown parts.
@@ -522,6 +541,24 @@ fn names_that_differ(stack: &Stack<'_>, parent: &Stack<'_>) -> Vec<Key> {
             return names;
         }
     }
+}
+
+/// Translates a path in a new value to the old one. A member of a list follows the only old member that equals it.
+fn older_path(path: &Path, values: OldAndNew<&Value>) -> Path {
+    let mut older = Path::default();
+    let mut new = Some(values.new);
+    for &step in path.steps() {
+        new = new.and_then(|outer| outer.step(step));
+        let mut equal_members = Vec::new();
+        let old_members = older.get(values.old).and_then(Value::as_seq);
+        for (position, member) in old_members.into_iter().flatten().enumerate() {
+            if Some(member) == new {
+                equal_members.push(position);
+            }
+        }
+        older.push(if let [only] = equal_members[..] { Step::Index(only) } else { step });
+    }
+    older
 }
 
 /// Evaluates each string of a variable by itself, so that one unknown part hides no other.

@@ -191,3 +191,28 @@ fn inner_projects_share_roles_but_no_playbooks() {
     let plan = site.run("sed -i s/date/id/ eu/site.yml; strata diff --to-plan --quiet");
     assert!(plan.contains("eu-web") && !plan.contains("us-web"), "{plan}");
 }
+
+#[test]
+fn a_value_of_vault_moves_with_its_member_of_a_list() {
+    let users = |members: &str| {
+        format!(
+            r"mkdir -p host_vars; echo users: >host_vars/web1.yml
+            for member in {members}; do
+                printf -- '- name: %s\n  pin: !vault |\n    $ANSIBLE_VAULT;1.1;AES256\n    %s\n' \
+                    ${{member%=*}} ${{member#*=}} >>host_vars/web1.yml
+            done"
+        )
+    };
+    let Some(site) = ansible(&[], &users("a=31 b=32 c=33")) else { return };
+    for (members, changed) in [
+        ("b=32 c=33", &[][..]),
+        ("d=34 a=31 b=32 c=33", &[]),
+        ("b=32 c=35", &["users.1.pin"]),
+        ("d=34 a=31 b=32 c=35", &["users.3.pin"]),
+        ("a=32 b=31 c=33", &["users.0.pin", "users.1.pin"]),
+    ] {
+        let text = site.expect(4, &format!("{}; strata diff", users(members)));
+        assert_eq!(text.matches("(sensitive) changed").count(), changed.len(), "{text}");
+        assert!(changed.iter().all(|path| text.contains(path)), "{text}");
+    }
+}

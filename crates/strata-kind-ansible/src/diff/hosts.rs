@@ -211,14 +211,13 @@ fn comes_with_role(change: &KeyChange, values: OldAndNew<&Values>) -> bool {
 /// Returns an edit for each value of Vault that has another text now. Both sides look alike without it.
 fn edits_of_secrets(name: &str, old: &Answer, new: &Answer) -> Vec<Edit> {
     let mut edits = Vec::new();
-    for flaw in new.secrets_changed_since(old) {
+    for OldAndNew { old: before, new: flaw } in new.secrets_changed_since(old) {
         let secret = |origin| State::Value(Value::NULL.marked(Marks::SENSITIVE).at(origin));
-        let before = flaw.path.get(&old.value).map_or(old.definition, Value::origin);
         let path =
             if flaw.path.is_empty() { name.to_owned() } else { format!("{name}.{}", flaw.path) };
         edits.push(Edit {
             path,
-            ..Edit::whole(name, Kind::Changed, secret(before), secret(flaw.origin))
+            ..Edit::whole(name, Kind::Changed, secret(before.origin), secret(flaw.origin))
         });
     }
     edits
