@@ -2,7 +2,6 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use hashbrown::HashMap;
 use strata_value::{Key, Value};
 
 use crate::jinja::Mentions;
@@ -23,8 +22,16 @@ pub struct KeyChange {
     pub scopes: Vec<ScopeId>,
 }
 
-/// The description of a scope, and how many of a host's scopes have had it so far.
-type Label = (String, usize);
+/// A variable in one scope of a host.
+struct ScopedAnswer<'v> {
+    /// `None` for the inventory.
+    scope: Option<ScopeId>,
+    play_name: Option<&'v str>,
+    answer: Option<&'v Answer>,
+}
+
+/// A host's scopes by their description, which is the same in any state.
+type ByLabel<'v> = BTreeMap<String, Vec<ScopedAnswer<'v>>>;
 
 impl Project {
     /// Lists the variables that differ between a host of this project and one of the `new` state.
@@ -55,14 +62,16 @@ impl Project {
             // Even with one value on both sides, some scope may gain or lose it.
             // A scope that only one side has is a change of its own.
             let before = self.by_label(old, key);
+            let after = new_project.by_label(new, key);
             let start = changes.len();
-            for (label, (scope, new)) in new_project.by_label(new, key) {
-                let Some((_, old)) = before.get(&label).filter(|(_, old)| !are_alike(*old, new))
-                else {
+            for (old, new) in paired_scopes(&before, &after, are_alike) {
+                let scope = new.scope;
+                let (old, new) = (old.answer, new.answer);
+                if are_alike(old, new) {
                     continue;
-                };
+                }
                 let is_same = |change: &&mut KeyChange| {
-                    are_alike(change.old.as_ref(), *old) && are_alike(change.new.as_ref(), new)
+                    are_alike(change.old.as_ref(), old) && are_alike(change.new.as_ref(), new)
                 };
                 match changes[start..].iter_mut().find(is_same) {
                     Some(change) => change.scopes.extend(scope),
@@ -120,22 +129,48 @@ impl Project {
         }
     }
 
-    /// Returns a variable in each scope, under a name that the scope has in any state.
-    fn by_label<'v>(
-        &self,
-        values: &'v Values,
-        key: Key,
-    ) -> BTreeMap<Label, (Option<ScopeId>, Option<&'v Answer>)> {
-        let mut counts: HashMap<String, usize> = HashMap::new();
-        let mut answers = BTreeMap::new();
+    /// Returns a variable in each scope.
+    fn by_label<'v>(&'v self, values: &'v Values, key: Key) -> ByLabel<'v> {
+        let mut answers = ByLabel::new();
         for (scope, answer) in values.answers(key) {
             let label = scope.map_or_default(|scope| self.describe(scope, false));
-            let count = counts.entry_ref(&label).or_default();
-            *count += 1;
-            answers.insert((label, *count), (scope, answer));
+            let play_name = scope.and_then(|scope| self.plays.all[scope.play].name.as_deref());
+            answers.entry(label).or_default().push(ScopedAnswer { scope, play_name, answer });
         }
         answers
     }
+}
+
+/// Pairs each new scope with the old one that it continues, if there is one.
+///
+/// A playbook may use a role several times. Those uses pair by the name of their play, and then in their order.
+/// If one is added or removed, the order says little, so uses with the same answer pair first.
+fn paired_scopes<'a, 'v>(
+    before: &'a ByLabel<'v>,
+    after: &'a ByLabel<'v>,
+    are_alike: impl Fn(Option<&Answer>, Option<&Answer>) -> bool,
+) -> Vec<(&'a ScopedAnswer<'v>, &'a ScopedAnswer<'v>)> {
+    type Rule<'r> = &'r dyn Fn(&ScopedAnswer<'_>, &ScopedAnswer<'_>) -> bool;
+    let all_rules: [Rule<'_>; 3] = [
+        &|old, new| old.play_name == new.play_name && are_alike(old.answer, new.answer),
+        &|old, new| old.play_name == new.play_name,
+        &|_, _| true,
+    ];
+    let mut pairs = Vec::new();
+    for (label, new_scopes) in after {
+        let mut old_left: Vec<_> = before.get(label).into_iter().flatten().collect();
+        let mut new_left: Vec<_> = new_scopes.iter().collect();
+        let rules = if old_left.len() == new_left.len() { &all_rules[1..] } else { &all_rules[..] };
+        for fits in rules {
+            for new in std::mem::take(&mut new_left) {
+                match old_left.iter().position(|old| fits(old, new)) {
+                    Some(position) => pairs.push((old_left.remove(position), new)),
+                    None => new_left.push(new),
+                }
+            }
+        }
+    }
+    pairs
 }
 
 /// Returns the name of something that differs, and that a template may read.

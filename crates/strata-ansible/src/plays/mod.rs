@@ -40,6 +40,8 @@ pub(crate) struct Play {
     pub playbook: String,
     pub file: String,
     pub line: usize,
+    /// Its `name`, as written.
+    pub name: Option<String>,
     /// Its `hosts`, as written. It is null if the play stands for one of the [`Plays::unread_imports`].
     pub pattern: Value,
     /// Its keywords, other than those whose effect shows in the hosts and the values.

@@ -247,6 +247,7 @@ impl Loader<'_> {
             playbook: import.playbook.clone().unwrap_or_else(|| file.to_owned()),
             file: file.to_owned(),
             line,
+            name: member(play, "name").and_then(Value::as_str).map(str::to_owned),
             pattern: pattern.clone(),
             body: Value::list(body),
             variables: layers.segment(variables),

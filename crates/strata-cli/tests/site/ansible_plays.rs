@@ -332,3 +332,18 @@ fn a_task_that_takes_the_arguments_of_another_is_changed() {
     let text = site.expect(4, "put group_vars/all.yml 'n: 2'; strata diff");
     assert!(text.contains(r#""v1" → "v2""#) && text.contains(r#""v2" → "v3""#), "{text}");
 }
+
+#[test]
+fn a_further_play_with_the_same_role_takes_no_variable_away() {
+    let files = "put roles/a/tasks/main.yml '- debug: {var: x}'
+        put site.yml '- name: own' '  hosts: web' '  vars: {votes: 2}' '  roles: [a]'";
+    let Some(site) = project(files) else { return };
+    let with_play = |name| {
+        format!("git checkout -q .; sed -i '1i- {{name: {name}, hosts: web, roles: [a]}}' site.yml")
+    };
+    for name in ["own", "other"] {
+        let text = site.expect(4, &format!("{}; strata diff", with_play(name)));
+        assert!(text.contains("~ role a") && !text.contains("votes"), "{text}");
+    }
+    site.says(4, "sed -i s/2/3/ site.yml; strata diff", "2 → 3");
+}
