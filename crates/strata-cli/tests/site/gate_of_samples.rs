@@ -167,3 +167,22 @@ fn the_first_line_tells_of_old_failures_and_their_repair() {
     );
     site.says(0, &after("echo 'a: b' >data/common.yaml"), "1 host stops failing;");
 }
+
+#[test]
+fn an_encrypted_file_that_git_ignores_may_have_a_required_key() {
+    needs!("git");
+    for path in ["common.eyaml", "nodes/%{trusted.certname}.eyaml"] {
+        let levels = format!(
+            "{{version: 5, hierarchy: [{{name: A, lookup_key: eyaml_lookup_key, path: '{path}'}}, \
+            {{name: B, path: common.yaml}}]}}"
+        );
+        let files = [("hiera.yaml", &*levels), ("manifests/site.pp", "node default { }"), WEB];
+        for more in [&[][..], &[("facts/web1.yaml", "kernel: Linux")]] {
+            let site = site(&[&files, more].concat());
+            let include = after("echo 'include web' >>manifests/site.pp");
+            site.says(4, &include, "needs a value");
+            site.run("git checkout -q .; echo '*.eyaml' >.gitignore; commit");
+            site.run(&include);
+        }
+    }
+}

@@ -5,13 +5,15 @@
 //!
 //! * a `datadir`;
 //! * a directory whose name suggests secrets, or whose path is absolute;
-//! * a file, or the directory of a glob, whose path has no variables, other than the boilerplate `common`.
+//! * a file, or the directory of a glob, whose path has no variables, other than the boilerplate `common`;
+//! * the files of an eyaml level, if the environment's `.gitignore` has them.
 
 use strata_diagnostics::Span;
 use strata_files::Entries;
-use strata_files::path::{clean, is_absolute};
+use strata_files::gitignore::is_ignored_and_absent;
+use strata_files::path::{clean, is_absolute, join};
 use strata_hiera::Tree;
-use strata_hiera::index::{AnyHost, Level, Place, Section};
+use strata_hiera::index::{AnyHost, Level, Place, Reader, Section};
 
 use super::{LevelId, SourceId};
 use crate::{Site, is_own_module};
@@ -24,11 +26,16 @@ pub(crate) struct Absent {
     pub span: Span,
     /// Its position among the level's locations, or `None` for the whole `datadir`.
     pub position: Option<usize>,
+    /// Whether it is encrypted data that git ignores.
+    is_ignored: bool,
 }
 
 impl Absent {
-    /// Whether the server surely has it although the checkout does not: it is outside the environment, or named as private.
+    /// Whether the server surely has it although the checkout does not: it is ignored, outside the environment, or named as private.
     pub(crate) fn is_kept_apart(&self, tree: &Tree) -> bool {
+        if self.is_ignored {
+            return true;
+        }
         let home = clean(&tree.layout().environment_directory(tree.files()));
         let path = clean(&self.path);
         let inside =
@@ -80,7 +87,7 @@ pub(crate) fn absent(tree: &Tree, level: &Level) -> Vec<Absent> {
         if is_own_module(tree) {
             return Vec::new();
         }
-        return vec![Absent { path: fixed.to_owned(), span, position: None }];
+        return vec![Absent { path: fixed.to_owned(), span, position: None, is_ignored: false }];
     }
 
     // An error here is reported when the level is located.
@@ -92,29 +99,48 @@ pub(crate) fn absent(tree: &Tree, level: &Level) -> Vec<Absent> {
     let mut all = Vec::new();
     for (at, (template, span)) in level.paths().enumerate() {
         let position = Some(if places.is_empty() { 0 } else { at });
+        let absent_at = |path| Absent { path, span, position, is_ignored: false };
         if is_absolute(template)
             && is_empty(tree, fixed_directory(template))
             && template.contains(['%', '*', '{'])
         {
-            all.push(Absent { path: fixed_directory(template).to_owned(), span, position });
+            all.push(absent_at(fixed_directory(template).to_owned()));
             continue;
         }
         let directory = private_directory(template).or_else(|| directory_of_glob(level, template));
         if !has_tokens && let Some(name) = directory {
             let directory = format!("{datadir}/{name}");
             if is_empty(tree, &directory) {
-                all.push(Absent { path: directory, span, position });
+                all.push(absent_at(directory));
                 continue;
             }
         }
-        if let Some(Place::Path(path)) = places.get(at)
+        if level.reader() == Some(Reader::Eyaml)
+            && let Some(path) = places.get(at).and_then(|place| ignored_path(tree, place))
+        {
+            all.push(Absent { is_ignored: true, ..absent_at(path) });
+        } else if let Some(Place::Path(path)) = places.get(at)
             && !is_boilerplate(template)
             && !tree.files().exists(path)
         {
-            all.push(Absent { path: path.clone(), span, position });
+            all.push(absent_at(path.clone()));
         }
     }
     all
+}
+
+/// Returns the path of a place, with `*` for each variable, if git ignores its files and the checkout has none.
+fn ignored_path(tree: &Tree, place: &Place) -> Option<String> {
+    let path = match place {
+        Place::Path(path) => path.clone(),
+        Place::Pattern(parts) => parts.join("*"),
+        Place::Elsewhere => return None,
+    };
+    let files = tree.files();
+    let start = files.identity(".");
+    let home = clean(&join(&start, &tree.layout().environment_directory(files)));
+    let is_ignored = is_ignored_and_absent(files, &home, &join(&start, &path));
+    (is_ignored && files.glob(&path).is_ok_and(|found| found.is_empty())).then_some(path)
 }
 
 /// Whether a directory is missing, or has only hidden files. Git leaves an empty directory for a
