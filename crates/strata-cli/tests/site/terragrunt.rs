@@ -662,3 +662,19 @@ fn try_hides_no_reference_that_locals_cannot_have() {
     }
     site.run(&gate_with("try(include.a, values.a, feature.a.value, [for x in [local.a] : x])"));
 }
+
+#[test]
+fn a_config_that_git_ignores_puts_no_other_file_in_doubt() {
+    needs!("git");
+    let site = units(
+        r#"put .gitignore account.hcl; put notes.yaml 'a: 1'
+        unit live/web 'inputs = read_terragrunt_config(find_in_parent_folders("account.hcl")).locals'"#,
+    );
+    let text = site.expect(1, "put notes.yaml 'a: 2'; strata diff");
+    assert!(!text.contains("may read"), "{text}");
+    site.says(
+        4,
+        "put account.hcl 'locals { size = 2 }'; git add -f account.hcl; strata diff",
+        "live/web",
+    );
+}

@@ -7,7 +7,7 @@ use std::sync::Arc;
 
 use strata_diagnostics::Diagnostics;
 use strata_eval::{Functions, Scope};
-use strata_files::path;
+use strata_files::{Files as _, path};
 use strata_value::{Key, Kind, Map, Value};
 
 use super::code::{AttributeCode, FileRead, PathBranch, READ_CONFIG};
@@ -19,7 +19,7 @@ use super::merge::{Merger, PartialObject, Strategy};
 use super::probe::{Selection, has_marker};
 use super::session::Session;
 use super::tracer::Tracer;
-use super::{EnvFallback, cloned_entries, entries_of};
+use super::{EnvFallback, cloned_entries, entries_of, resolved};
 use crate::MentionKind;
 use crate::expression::Reference;
 use crate::located::origin;
@@ -360,13 +360,33 @@ impl Frame {
         }
     }
 
+    /// Whether a branch searches upwards for a known name, which no directory of the checkout has.
+    fn is_missing_above(&self, branch: &PathBranch) -> bool {
+        if !branch.is_searched_upwards {
+            return false;
+        }
+        let name = self.evaluate(&branch.expression).unwrap_or_else(|_| Value::dynamic());
+        let Some(name) = name.as_str().filter(|name| !has_marker(name)) else { return false };
+        let mut directory = self.terragrunt_directory.as_str();
+        while let Some(from_top) = path::below(&self.session.machine.top, directory)
+            && !from_top.is_empty()
+        {
+            directory = path::parent(directory);
+            if self.session.exists(&resolved(directory, name)) {
+                return false;
+            }
+        }
+        true
+    }
+
     /// Notes the files that a call may read, although it has not run.
     fn note_unseen_read(&self, FileRead { function, branches, .. }: &FileRead) {
         let is_terragrunt_function = function.ends_with("_file");
         let start =
             if is_terragrunt_function { &self.terragrunt_directory } else { &self.file_directory };
         for branch in branches {
-            if function == READ_CONFIG {
+            // A file that the checkout lacks is an input of the run, as it is with a known path.
+            if function == READ_CONFIG && !self.is_missing_above(branch) {
                 self.may_evaluate(branch);
             } else if let Some(mut pattern) = self.pattern(branch) {
                 if function == "fileset" {
