@@ -179,7 +179,7 @@ impl HostLookup for LayeredFleet {
     }
 
     fn doubts(&self, key: &LookupKey) -> Diagnostics {
-        self.errors_of_doubts(0, key)
+        self.reasons_for_doubt(0, key)
     }
 
     fn is_unknown(&self, key: &LookupKey, value: &Value) -> bool {

@@ -678,3 +678,19 @@ fn a_config_that_git_ignores_puts_no_other_file_in_doubt() {
         "live/web",
     );
 }
+
+#[test]
+fn a_lookup_fails_for_a_value_with_an_unknown_part() {
+    needs!("git");
+    let site = repository(
+        r#"put shop/main.tf 'terraform {' 'backend "s3" {}' '}' 'resource "aws_vpc" "main" {}' \
+            'locals { net = { name = "shop", id = aws_vpc.main.id } }'
+        put live/terragrunt.hcl 'terraform { source = "../modules/app" }' \
+            'inputs = { size = 1, peer = run_cmd("id") }'"#,
+    );
+    site.says(1, "strata lookup var.peer --node live", "`var.peer` is unknown");
+    site.says(1, "strata lookup var.peer --node live --explain", "`var.peer` is unknown");
+    site.says(1, "strata lookup var.peer --hosts", "not known for all hosts");
+    site.says(1, "strata lookup local.net --node shop", "it depends on `aws_vpc.main.id`");
+    site.says(0, "strata lookup local.net.name --node shop --quiet", "shop");
+}

@@ -181,6 +181,11 @@ pub trait AnyFleet: Any + Send + Sync {
         Diagnostics::new()
     }
 
+    /// Whether a part of a value only stands for what a run will give.
+    fn has_placeholder(&self, _value: &Value) -> bool {
+        false
+    }
+
     /// Lists the values of a key that differs between the plays and roles of a host. Any other key has none.
     fn variants(&self, _host: HostId, _key: &LookupKey) -> Vec<Variant> {
         Vec::new()

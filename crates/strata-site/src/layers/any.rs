@@ -267,6 +267,10 @@ impl AnyFleet for LayeredFleet {
         reasons
     }
 
+    fn has_placeholder(&self, value: &Value) -> bool {
+        self.table.form.has_placeholder(value)
+    }
+
     fn variants(&self, host: HostId, key: &LookupKey) -> Vec<Variant> {
         let kind = self.table.form.evaluated();
         let found = kind.and_then(|kind| kind.find(host, key).ok());

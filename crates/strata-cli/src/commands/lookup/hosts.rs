@@ -116,9 +116,7 @@ impl<'a> KeyRows<'a> {
             (Status::Invalid, unknown.map_or_default(Diagnostics::from))
         } else if let Some(note) = unknown {
             (Status::Operational, note.into())
-        } else if self.fleet.about().is_plain()
-            && self.rows.iter().any(|row| !row.depends_on.is_empty())
-        {
+        } else if self.rows.iter().any(|row| self.is_partly_unknown(row)) {
             let note = Diagnostic::info("value-unknown", "the value is not known for all hosts");
             (Status::Operational, note.hint("`--node NAME` says why").into())
         } else if hosts(State::Missing) == Some(self.fleet.hosts().len()) {
@@ -126,6 +124,11 @@ impl<'a> KeyRows<'a> {
         } else {
             (Status::Success, Diagnostics::new())
         }
+    }
+
+    fn is_partly_unknown(&self, row: &Row) -> bool {
+        let is_in_doubt = self.fleet.about().is_plain() && !row.depends_on.is_empty();
+        is_in_doubt || row.state.value().is_some_and(|value| self.fleet.has_placeholder(value))
     }
 
     fn unread_levels(&self) -> Diagnostics {
