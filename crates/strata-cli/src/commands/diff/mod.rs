@@ -26,8 +26,8 @@ use crate::report::{Failure, Report, Status};
 /// Show what a change does, and to which hosts
 ///
 /// Compares the keys of every host, and the resources that the code makes of them. By default, the
-/// last commit is compared with the working tree. The facts are those of the working tree, unless a
-/// layered project calls `hosts`. It needs no private key, and hides secrets.
+/// last commit is compared with the working tree. Each revision has its own hosts, if their facts
+/// are in git. It needs no private key, and hides secrets.
 ///
 /// In a Terraform repository, it compares the variables, outputs and the arguments of all resources of each
 /// stack. That needs no credentials and no state.
