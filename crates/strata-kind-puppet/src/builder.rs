@@ -30,6 +30,12 @@ impl Builder {
         Self { decrypt: Some(decrypt), ..Self::default() }
     }
 
+    /// Its sites take their code from `parsed`, if their trees have its source map.
+    #[cfg(feature = "repository")]
+    pub(crate) fn with_parsed_files(parsed: ParsedFiles) -> Self {
+        Self { parsed: Mutex::new(vec![Arc::new(parsed)]), ..Self::default() }
+    }
+
     /// See [`Site::new`].
     pub fn site(&self, tree: Tree, facts: &[Facts]) -> Site {
         let code = self.code_of(&tree);

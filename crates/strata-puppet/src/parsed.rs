@@ -7,7 +7,7 @@ use std::sync::{Arc, Mutex, MutexGuard, OnceLock, PoisonError};
 
 use hashbrown::HashMap;
 use strata_diagnostics::{Diagnostic, Diagnostics, SourceFile, SourceMap};
-use strata_files::{FileError, Files, path};
+use strata_files::{FileError, Files, OldAndNew, path};
 use strata_ruby::syntax::ParseError;
 use strata_value::{Key, Origin};
 
@@ -22,7 +22,11 @@ use crate::{Language, Signatures, collect, lower, ruby};
 pub struct ParsedFiles {
     sources: Arc<SourceMap>,
     slots: Mutex<HashMap<String, Slot>>,
+    of_pair: Option<Arc<FirstVersions>>,
 }
+
+/// The first version of each path that either store of a [pair](ParsedFiles::pair) has read.
+type FirstVersions = Mutex<HashMap<String, Arc<ParsedFile>>>;
 
 /// Threads that want the same file wait for the first.
 type Slot = Arc<Mutex<Option<Arc<ParsedFile>>>>;
@@ -57,7 +61,16 @@ struct Form<Role, T>(OnceLock<(Role, T)>);
 impl ParsedFiles {
     /// Creates an empty store that registers its files in `sources`.
     pub fn new(sources: Arc<SourceMap>) -> Self {
-        Self { sources, slots: Mutex::default() }
+        Self { sources, slots: Mutex::default(), of_pair: None }
+    }
+
+    /// Creates the stores for two revisions. A file with the same content in both is parsed once.
+    pub fn pair(sources: &Arc<SourceMap>) -> OldAndNew<Self> {
+        let shared = Arc::default();
+        OldAndNew::from_fn(|_| Self {
+            of_pair: Some(Arc::clone(&shared)),
+            ..Self::new(Arc::clone(sources))
+        })
     }
 
     /// All versions of the files that were parsed.
@@ -79,9 +92,21 @@ impl ParsedFiles {
         if known.as_ref().is_none_or(|file| file.bytes().len() as u64 > limit) {
             let Some(contents) = files.read(path, limit)? else { return Ok(None) };
             let file = ParsedFile::new(files.display(&clean), clean, &contents, &self.sources);
-            *known = Some(Arc::new(file));
+            *known = Some(self.shared_with_pair(Arc::new(file)));
         }
         Ok(known.clone())
+    }
+
+    /// Returns the equal file of the other revision, if that was read first.
+    fn shared_with_pair(&self, file: Arc<ParsedFile>) -> Arc<ParsedFile> {
+        let Some(of_pair) = &self.of_pair else { return file };
+        let mut of_pair = lock(of_pair);
+        let first = of_pair.entry_ref(file.path.as_str()).or_insert_with(|| Arc::clone(&file));
+        if first.name == file.name && first.bytes() == file.bytes() {
+            Arc::clone(first)
+        } else {
+            file
+        }
     }
 
     /// Returns a store with the same sources and files, except those whose path has changed.
@@ -98,7 +123,7 @@ impl ParsedFiles {
         slots.retain(|path, slot| {
             lock(slot).as_ref().is_some_and(|it| is_current(path, it.bytes()))
         });
-        Self { sources: Arc::clone(&self.sources), slots: Mutex::new(slots) }
+        Self { sources: Arc::clone(&self.sources), slots: Mutex::new(slots), of_pair: None }
     }
 }
 

@@ -37,7 +37,7 @@ impl PuppetSite<'_> {
         // Each side gets the modules of its own Puppetfile, and their files are among the changes.
         let mut changes = (*sides.changes).clone();
         let versions =
-            Modules::new(self.setup).beside_both(&sides.revisions, &mut changes).map(Version::of);
+            Version::pair(Modules::new(self.setup).beside_both(&sides.revisions, &mut changes));
         let PairedHosts { hosts, lists, saved } = self.pair_hosts(sides, versions.as_ref())?;
         let fleets_of = |hosts: &OldAndNew<Arc<[Facts]>>| -> Result<_, Diagnostics> {
             Ok(OldAndNew {

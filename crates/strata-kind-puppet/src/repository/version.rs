@@ -3,8 +3,9 @@
 use std::sync::Arc;
 
 use strata_diagnostics::Diagnostics;
-use strata_files::Files;
+use strata_files::{Files, OldAndNew};
 use strata_hiera::{Facts, Store, Tree};
+use strata_puppet::ParsedFiles;
 
 use super::{TreeSetup, layout};
 use crate::{Builder, Fleet};
@@ -20,6 +21,18 @@ pub(crate) struct Version {
 impl Version {
     pub(crate) fn of(files: Arc<dyn Files>) -> Self {
         Self { files, store: Arc::default(), builder: Arc::default() }
+    }
+
+    /// Makes the two sides of a diff. They share a source map, and the code that is the same in both.
+    pub(crate) fn pair(files: OldAndNew<Arc<dyn Files>>) -> OldAndNew<Self> {
+        let sources = Arc::default();
+        let parsed = ParsedFiles::pair(&sources);
+        let version = |files, parsed| Self {
+            files,
+            store: Arc::new(Store::new(Arc::clone(&sources))),
+            builder: Arc::new(Builder::with_parsed_files(parsed)),
+        };
+        OldAndNew { old: version(files.old, parsed.old), new: version(files.new, parsed.new) }
     }
 
     /// `of_host` is the environment that a host's facts name.
