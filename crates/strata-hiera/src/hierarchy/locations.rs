@@ -107,11 +107,7 @@ pub(crate) fn resolve(
     entry: &Entry,
     run: &mut Invocation<'_>,
 ) -> Outcome<Resolved> {
-    let datadir = if entry.datadir_has_tokens {
-        host.template(&entry.datadir, run)?
-    } else {
-        entry.datadir.text.to_string()
-    };
+    let datadir = resolve_datadir(host, entry, run)?;
     let undefined_in_datadir = std::mem::take(&mut run.undefined);
     let mut undefined_source = None;
     let mut locations = match &entry.locations {
@@ -122,13 +118,7 @@ pub(crate) fn resolve(
         Locations::Paths(paths) => paths
             .iter()
             .map(|path| {
-                let mut text = host.template(path, run)?;
-                if let Some(extension) = &entry.extension
-                    && !text.ends_with(extension.as_str())
-                {
-                    text.push_str(extension);
-                }
-                let target = Target::Path(join(&datadir, &text));
+                let target = Target::Path(resolve_path(host, entry, &datadir, path, run)?);
                 Ok(Location::new(
                     path.text.clone(),
                     path.origin,
@@ -196,6 +186,35 @@ pub(crate) fn resolve(
         location.undefined.extend_from_slice(&undefined_in_datadir);
     }
     Ok(Resolved { datadir, undefined_in_datadir, locations, undefined_source })
+}
+
+pub(crate) fn resolve_datadir(
+    host: &Host<'_>,
+    entry: &Entry,
+    run: &mut Invocation<'_>,
+) -> Outcome<String> {
+    if entry.datadir_has_tokens {
+        host.template(&entry.datadir, run)
+    } else {
+        Ok(entry.datadir.text.to_string())
+    }
+}
+
+/// Resolves one of a level's `paths`, below its resolved `datadir`.
+pub(crate) fn resolve_path(
+    host: &Host<'_>,
+    entry: &Entry,
+    datadir: &str,
+    path: &Template,
+    run: &mut Invocation<'_>,
+) -> Outcome<String> {
+    let mut text = host.template(path, run)?;
+    if let Some(extension) = &entry.extension
+        && !text.ends_with(extension.as_str())
+    {
+        text.push_str(extension);
+    }
+    Ok(join(datadir, &text))
 }
 
 pub(crate) fn too_many_files(entry: &Entry) -> Diagnostics {

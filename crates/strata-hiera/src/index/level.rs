@@ -10,9 +10,11 @@ use strata_value::Value;
 use super::{AnyHost, Tokens, Use};
 use crate::backends::functions::{Backend, Format};
 use crate::backends::{data_file, invalid_entry};
-use crate::config::{Config, Entry, Locations};
+use crate::config::{Config, Entry, Locations, Template};
 use crate::error::span;
-use crate::hierarchy::locations::{GAP, MAX_FILES, Target, resolve, too_many_files};
+use crate::hierarchy::locations::{
+    GAP, MAX_FILES, Target, resolve, resolve_datadir, resolve_path, too_many_files,
+};
 use crate::lookup::invocation::Invocation;
 use crate::{Host, Scope, Tree};
 
@@ -63,6 +65,42 @@ pub enum Place {
     Elsewhere,
 }
 
+/// One of the `paths` of a level.
+pub struct PlainPath<'t> {
+    tree: &'t Tree,
+    entry: &'t Entry,
+    template: &'t Template,
+    tokens: Tokens,
+}
+
+impl Place {
+    /// `to_glob` converts the text between the unknown variables of a path.
+    fn of(path: String, to_glob: fn(&str) -> String) -> Self {
+        if path.contains(GAP) {
+            Self::Pattern(path.split(GAP).map(to_glob).collect())
+        } else {
+            Self::Path(path)
+        }
+    }
+}
+
+impl PlainPath<'_> {
+    /// The tokens of the path, and of its `datadir`.
+    pub const fn tokens(&self) -> &Tokens {
+        &self.tokens
+    }
+
+    /// Returns the result of [`Tree::places`] for this path.
+    pub fn place(&self, scope: &dyn Scope) -> Result<Place, Diagnostics> {
+        let host = Host::new(self.tree, scope, self.tree.dialect);
+        let path = Invocation::with_gaps().in_locations(|run| {
+            let datadir = resolve_datadir(&host, self.entry, run)?;
+            resolve_path(&host, self.entry, &datadir, self.template, run)
+        })?;
+        Ok(Place::of(path, strata_files::escape_glob))
+    }
+}
+
 impl Tree {
     /// Lists the global layer, the environment, and the modules that have a `hiera.yaml`.
     pub fn layers(&self) -> Result<Vec<Layer>, Diagnostics> {
@@ -108,13 +146,28 @@ impl Tree {
             strata_files::escape_glob
         };
         let places = resolved.locations.into_iter().map(|location| match location.target {
-            Target::Path(path) if path.contains(GAP) => {
-                Place::Pattern(path.split(GAP).map(to_glob).collect())
-            }
-            Target::Path(path) => Place::Path(path),
+            Target::Path(path) => Place::of(path, to_glob),
             Target::Nowhere | Target::Uri(_) => Place::Elsewhere,
         });
         Ok(places.collect())
+    }
+
+    /// Lists the [plain paths](Level::has_plain_paths) of a level, to resolve each alone.
+    ///
+    /// Returns `None` if the level has other locations, or too many.
+    pub fn plain_paths<'t>(&'t self, level: &'t Level) -> Option<Vec<PlainPath<'t>>> {
+        let entry = level.entry();
+        let Locations::Paths(templates) = &entry.locations else { return None };
+        if templates.len() > MAX_FILES {
+            return None;
+        }
+        let host = Host::new(self, &AnyHost, self.dialect);
+        let mut paths = Vec::new();
+        for template in templates {
+            let tokens = tokens_of_templates(&host, entry, std::slice::from_ref(template));
+            paths.push(PlainPath { tree: self, entry, template, tokens });
+        }
+        Some(paths)
     }
 
     /// Returns a level's [data directory](Level::datadir) with its tokens filled in.
@@ -286,16 +339,22 @@ impl Reader {
 }
 
 fn tokens(host: &Host<'_>, entry: &Entry) -> Tokens {
-    let mut tokens = Tokens::default();
-    let datadir = entry.datadir_has_tokens.then_some(&entry.datadir);
-    for template in entry.locations.templates().iter().chain(datadir) {
-        let text = Value::string(template.text.clone()).at(template.origin);
-        Invocation::default().in_locations(|run| host.scan(&text, run, &mut tokens));
-    }
+    let mut tokens = tokens_of_templates(host, entry, entry.locations.templates());
     if let Locations::Mapped { source, variable, .. } = &entry.locations {
         tokens.variables.retain(|used| used.name.split('.').next() != Some(variable));
         let origin = source.origin;
         tokens.variables.push(Use { name: source.text.to_string(), span: span(origin), origin });
+    }
+    tokens
+}
+
+/// Scans some locations of a level, and its `datadir`.
+fn tokens_of_templates(host: &Host<'_>, entry: &Entry, templates: &[Template]) -> Tokens {
+    let mut tokens = Tokens::default();
+    let datadir = entry.datadir_has_tokens.then_some(&entry.datadir);
+    for template in templates.iter().chain(datadir) {
+        let text = Value::string(template.text.clone()).at(template.origin);
+        Invocation::default().in_locations(|run| host.scan(&text, run, &mut tokens));
     }
     tokens
 }

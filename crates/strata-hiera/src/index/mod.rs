@@ -21,7 +21,7 @@ pub use crate::interpolation::scan::{Tokens, Use};
 pub use crate::limits::{MAX_CHAIN, MAX_TOKENS};
 use crate::lookup::invocation::Invocation;
 use crate::{Host, Scope, Tree, UnknownLevel};
-pub use level::{Level, Place, Reader, Section};
+pub use level::{Level, Place, PlainPath, Reader, Section};
 pub use options::{LOOKUP_OPTIONS, OptionsEntry, merge_strategy};
 
 /// The data that one host reads, by root key.

@@ -12,7 +12,6 @@ pub(crate) mod to_string;
 mod token;
 mod variables;
 
-use memchr::memmem;
 use strata_value::{Entry, Key, Kind as ValueKind, Map, Marks, Origin, Value};
 
 use crate::error::Outcome;
@@ -137,7 +136,7 @@ impl Host<'_> {
         value: &Value,
         run: &mut Invocation<'_>,
     ) -> Outcome<Value> {
-        let Some(first) = memmem::find(subject.as_bytes(), b"%{") else {
+        let Some(first) = find_token(subject) else {
             return Ok(value.clone());
         };
         let origin = value.origin();
@@ -168,7 +167,7 @@ impl Host<'_> {
                 }
             }
             done = end;
-            next = memmem::find(&subject.as_bytes()[end..], b"%{").map(|at| end + at);
+            next = find_token(&subject[end..]).map(|at| end + at);
         }
         out.push_str(&subject[done..]);
         Ok(Value::string(out).at(origin).marked(marks))
@@ -230,4 +229,10 @@ fn is_same(a: &Value, b: &Value) -> bool {
         // Of the other kinds, interpolation changes only the marked values of a function.
         _ => a.origin() == b.origin() && (!a.contains_marks() || a == b),
     }
+}
+
+/// Finds the first `%{`. Most strings are too short to repay the setup of a search for both bytes.
+fn find_token(text: &str) -> Option<usize> {
+    let bytes = text.as_bytes();
+    memchr::memchr_iter(b'%', bytes).find(|at| bytes.get(at + 1) == Some(&b'{'))
 }

@@ -13,7 +13,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use hashbrown::{HashMap, HashSet};
 use strata_diagnostics::Diagnostics;
 use strata_files::Entries;
-use strata_hiera::index::{AnyHost, Level, Place, Section};
+use strata_hiera::index::{AnyHost, Level, Place, Section, Tokens};
 use strata_hiera::{Scope, Segment, Tree, Value};
 use strata_site::model::source::io_error;
 use strata_site::model::{HostId, parallel};
@@ -60,6 +60,22 @@ struct Classified<'a> {
 /// The files of each pattern.
 type Matches = HashMap<Vec<String>, Vec<String>>;
 
+impl Slot {
+    /// `count` is the number of locations that the level has for the hosts.
+    const fn of(place: &Place, position: usize, count: usize) -> Self {
+        Self { position, is_only: count == 1, is_certain: !matches!(place, Place::Pattern(_)) }
+    }
+}
+
+impl Located {
+    fn add(&mut self, slot: Slot, path: Option<String>, hosts: &[HostId]) {
+        self.paths.extend(path.clone());
+        if !hosts.is_empty() {
+            self.readers.entry((slot, path)).or_default().extend(hosts);
+        }
+    }
+}
+
 impl<'a> Locator<'a> {
     pub(super) fn new(tree: &'a Tree, hosts: &'a Hosts, levels: &[Level], reach: Reach) -> Self {
         let mut fixed = HashSet::new();
@@ -84,59 +100,107 @@ impl<'a> Locator<'a> {
     }
 
     pub(super) fn locate(&self, level: &Level) -> Located {
-        let mut located = Located::default();
-        let mut matches = Matches::new();
-        let variables: BTreeSet<_> =
-            level.tokens().variables.iter().map(|used| used.name.as_str()).collect();
-        let is_read = level.section() != Section::Plan && !level.is_assumed_missing();
-        let mut groups =
-            if is_read { self.hosts.by_variables(&self.hosts.all, &variables) } else { Vec::new() };
         let mut unset = Vec::new();
         if self.hosts.assume == Assume::OnlyProven {
-            // Data that the checkout lacks is a source without a file, which any host may read.
-            for Absent { position, .. } in absent(self.tree, level) {
-                let slot = Slot { position: position.unwrap_or_default(), ..Slot::default() };
-                located.readers.insert((slot, None), self.hosts.all.to_vec());
-            }
-            for &name in &variables {
+            for name in variables_in(level.tokens()) {
                 let root = name.split('.').next().unwrap_or(name);
                 if self.hosts.all_lack(root) {
                     unset.push(name);
                 }
             }
         }
-        if self.reach == Reach::AllFiles {
-            // A group without hosts finds the files that are for none of them.
-            groups.push(Vec::new());
+        let mut located = match self.locate_each_path(level, &unset) {
+            Some(located) => located,
+            None => self.locate_whole_level(level, &unset),
+        };
+        if self.hosts.assume == Assume::OnlyProven {
+            // Data that the checkout lacks is a source without a file, which any host may read.
+            for Absent { position, .. } in absent(self.tree, level) {
+                let slot = Slot { position: position.unwrap_or_default(), ..Slot::default() };
+                located.readers.insert((slot, None), self.hosts.all.to_vec());
+            }
         }
-        for hosts in &groups {
-            let host =
-                hosts.first().map(|first| Classified { host: &self.hosts[*first], unset: &unset });
-            let scope: &dyn Scope = host.as_ref().map_or(&AnyHost, |host| host);
-            let found = match self.files(level, scope, &mut matches) {
-                Ok(found) => found,
+        located
+    }
+
+    /// Resolves each path once for the hosts that agree on the variables of that path.
+    ///
+    /// So a path with the name of the host does not make each host resolve all the others.
+    /// Returns `None` if there is nothing to gain, or if a path fails, which affects the whole level.
+    fn locate_each_path(&self, level: &Level, unset: &[&str]) -> Option<Located> {
+        if self.hosts.all.len() == 1 {
+            return None;
+        }
+        let paths = self.tree.plain_paths(level).filter(|paths| paths.len() > 1)?;
+        let mut located = Located::default();
+        let mut matches = Matches::new();
+        for (position, path) in paths.iter().enumerate() {
+            for hosts in self.groups(level, path.tokens()) {
+                let place = self.in_scope_of(&hosts, unset, |scope| path.place(scope)).ok()?;
+                let slot = Slot::of(&place, position, paths.len());
+                for file in self.files_at(place, &mut matches).ok()? {
+                    located.add(slot, file, &hosts);
+                }
+            }
+        }
+        Some(located)
+    }
+
+    /// Resolves a level once for the hosts that agree on all of its variables.
+    fn locate_whole_level(&self, level: &Level, unset: &[&str]) -> Located {
+        let mut located = Located::default();
+        let mut matches = Matches::new();
+        for hosts in self.groups(level, level.tokens()) {
+            let found =
+                self.in_scope_of(&hosts, unset, |scope| self.files(level, scope, &mut matches));
+            match found {
+                Ok(found) => {
+                    for (slot, path) in found {
+                        located.add(slot, path, &hosts);
+                    }
+                }
                 Err(errors) => {
+                    // The level's data is unknown for these hosts.
+                    located.add(Slot::default(), None, &hosts);
                     located.failures.push(Failure {
                         layer: level.layer().clone(),
                         section: level.section(),
-                        hosts: hosts[..].into(),
+                        hosts: hosts.into(),
                         errors,
                     });
-                    // The level's data is unknown for these hosts.
-                    vec![(Slot::default(), None)]
-                }
-            };
-            for (slot, path) in found {
-                located.paths.extend(path.clone());
-                if !hosts.is_empty() {
-                    located.readers.entry((slot, path)).or_default().extend(hosts);
                 }
             }
         }
         located
     }
 
-    /// Lists the existing files that a level names in a scope. Data that is not in a file has no path.
+    /// Splits the readers of a level into groups that agree on the variables of some of its tokens.
+    fn groups(&self, level: &Level, tokens: &Tokens) -> Vec<Vec<HostId>> {
+        let mut groups = Vec::new();
+        if level.section() != Section::Plan && !level.is_assumed_missing() {
+            groups = self.hosts.by_variables(&self.hosts.all, &variables_in(tokens));
+        }
+        if self.reach == Reach::AllFiles {
+            // A group without hosts finds the files that are for none of them.
+            groups.push(Vec::new());
+        }
+        groups
+    }
+
+    /// Calls `resolve` with the variables of a group.
+    fn in_scope_of<T>(
+        &self,
+        group: &[HostId],
+        unset: &[&str],
+        resolve: impl FnOnce(&dyn Scope) -> T,
+    ) -> T {
+        match group.first() {
+            Some(first) => resolve(&Classified { host: &self.hosts[*first], unset }),
+            None => resolve(&AnyHost),
+        }
+    }
+
+    /// Lists the existing files that a level names in a scope.
     fn files(
         &self,
         level: &Level,
@@ -144,25 +208,34 @@ impl<'a> Locator<'a> {
         matches: &mut Matches,
     ) -> Result<Vec<(Slot, Option<String>)>, Diagnostics> {
         let places = self.tree.places(level, scope)?;
-        let is_only = places.len() == 1;
+        let count = places.len();
         let mut found = Vec::new();
         for (position, place) in places.into_iter().enumerate() {
-            let slot = Slot { position, is_only, is_certain: !matches!(place, Place::Pattern(_)) };
-            match place {
-                Place::Elsewhere => found.push((slot, None)),
-                Place::Path(path) if self.tree.files().exists(&path) => {
-                    found.push((slot, Some(path)));
-                }
-                Place::Path(_) => {}
-                Place::Pattern(parts) => {
-                    if !matches.contains_key(&parts) {
-                        matches.insert(parts.clone(), self.expand(&parts)?);
-                    }
-                    found.extend(matches[&parts].iter().map(|path| (slot, Some(path.clone()))));
-                }
+            let slot = Slot::of(&place, position, count);
+            for path in self.files_at(place, matches)? {
+                found.push((slot, path));
             }
         }
         Ok(found)
+    }
+
+    /// Lists the existing files at one location. Data that is not in a file has no path.
+    fn files_at(
+        &self,
+        place: Place,
+        matches: &mut Matches,
+    ) -> Result<Vec<Option<String>>, Diagnostics> {
+        Ok(match place {
+            Place::Elsewhere => vec![None],
+            Place::Path(path) if self.tree.files().exists(&path) => vec![Some(path)],
+            Place::Path(_) => Vec::new(),
+            Place::Pattern(parts) => {
+                if !matches.contains_key(&parts) {
+                    matches.insert(parts.clone(), self.expand(&parts)?);
+                }
+                matches[&parts].iter().cloned().map(Some).collect()
+            }
+        })
     }
 
     /// Lists the files that a path with unknown variables can name. `parts` are the text around those.
@@ -204,6 +277,10 @@ impl Scope for Classified<'_> {
     fn knows(&self, reference: &str) -> bool {
         !self.unset.contains(&reference) && self.host.knows(reference)
     }
+}
+
+fn variables_in(tokens: &Tokens) -> BTreeSet<&str> {
+    tokens.variables.iter().map(|used| used.name.as_str()).collect()
 }
 
 /// Makes a glob in which each variable is a part of one name.
