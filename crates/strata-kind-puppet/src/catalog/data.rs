@@ -497,7 +497,8 @@ fn search(
     }
 }
 
-fn shares_memory(one: &Value, other: &Value) -> bool {
+/// Whether two collections are clones of each other.
+pub(crate) fn shares_memory(one: &Value, other: &Value) -> bool {
     match (one.kind(), other.kind()) {
         (Kind::Map(one), Kind::Map(other)) => one.ptr_eq(other),
         (Kind::List(one), Kind::List(other)) => one.ptr_eq(other),

@@ -9,8 +9,9 @@ use strata_site::model::records::SENSITIVE;
 use strata_site::model::{HostId, Location, parallel};
 use strata_site::secrets::texts::{may_be_password, text_of};
 use strata_site::secrets::{PublishingFilter, is_switch};
+use strata_value::Value;
 
-use crate::catalog::HostCatalog;
+use crate::catalog::{HostCatalog, shares_memory};
 use crate::data_file::DataFile;
 use crate::keys::IndexedKey;
 use crate::question::Question;
@@ -83,21 +84,29 @@ fn add_catalogs(filter: &mut PublishingFilter<'_>, fleet: &Fleet, hosts: &[HostI
     filter.hidden_texts.extend(texts.into_iter().flatten());
 }
 
+/// A line of a content that shows values.
+struct ComputedLine {
+    text: String,
+    reasons: Vec<Reason>,
+}
+
 fn in_catalog(filter: &PublishingFilter<'_>, host: &HostCatalog) -> Vec<String> {
-    let mut hidden_places = HashSet::new();
-    for (key, value) in host.found_values() {
-        let mut hidden = Vec::new();
-        filter.filter.collect(&filter.filter.root(&key.to_string()), value, &mut hidden);
-        for (_, leaf) in value.leaves() {
-            if text_of(leaf).is_some_and(|text| hidden.contains(&text)) {
-                hidden_places.extend(
-                    leaf.origin()
-                        .address()
-                        .and_then(|address| Location::at(address, &host.sources)),
-                );
-            }
+    let parameters = host.catalog.resources.iter().flat_map(|resource| &resource.parameters);
+    let mut texts = Vec::new();
+    let mut lines = Vec::new();
+    // Code passes one large map on to many resources.
+    let mut searched = HashSet::new();
+    for entry in parameters.chain(&host.catalog.variables) {
+        let name = entry.key.as_str().unwrap_or_default();
+        if !entry.value.contains_marks() && searched.insert((name, &entry.value)) {
+            filter.filter.collect(&filter.filter.root(name), &entry.value, &mut texts);
+        }
+        if name == "content" {
+            lines.extend(computed_lines(host, &entry.value));
         }
     }
+
+    let hidden_places = hidden_inputs(filter, host, &lines);
     let has_secret_name = |reason: &Reason| match reason {
         Reason::Data(_, Some(place)) => hidden_places.contains(place),
         Reason::Default(path, _) | Reason::Host(path) => {
@@ -105,27 +114,71 @@ fn in_catalog(filter: &PublishingFilter<'_>, host: &HostCatalog) -> Vec<String> 
         }
         _ => false,
     };
-    let parameters = host.catalog.resources.iter().flat_map(|resource| &resource.parameters);
-    let mut texts = Vec::new();
-    for entry in parameters.chain(&host.catalog.variables) {
-        let name = entry.key.as_str().unwrap_or_default();
-        if !entry.value.contains_marks() {
-            filter.filter.collect(&filter.filter.root(name), &entry.value, &mut texts);
-        }
-        if name == "content"
-            && let Some(content) = host.catalog.content(&entry.value)
-        {
-            for (line, explained) in content.lines.iter().zip(host.explain_lines(&content)) {
-                let shows_values = line.secret().is_none() && !explained.is_verbatim;
-                let sets_switch = line.shown.split_whitespace().last().is_some_and(is_switch);
-                if shows_values && !sets_switch && explained.reasons.iter().any(has_secret_name) {
-                    texts.push(line.shown.trim().to_owned());
-                }
-            }
+    for line in lines {
+        if line.reasons.iter().any(has_secret_name) {
+            texts.push(line.text);
         }
     }
     texts.retain(|text| may_be_password(text));
     texts
+}
+
+/// Lists the lines of a content that may show a secret without a mark.
+fn computed_lines(host: &HostCatalog, content: &Value) -> Vec<ComputedLine> {
+    let mut lines = Vec::new();
+    let Some(content) = host.catalog.content(content) else { return lines };
+    for (line, explained) in content.lines.iter().zip(host.explain_lines(&content)) {
+        let shows_values = line.secret().is_none() && !explained.is_verbatim;
+        let sets_switch = line.shown.split_whitespace().last().is_some_and(is_switch);
+        if shows_values && !sets_switch {
+            let text = line.shown.trim().to_owned();
+            lines.push(ComputedLine { text, reasons: explained.reasons });
+        }
+    }
+    lines
+}
+
+/// Finds the locations of the hidden values among the data that some lines come from.
+fn hidden_inputs(
+    filter: &PublishingFilter<'_>,
+    host: &HostCatalog,
+    lines: &[ComputedLine],
+) -> HashSet<Location> {
+    let mut input_places = HashSet::new();
+    for reason in lines.iter().flat_map(|line| &line.reasons) {
+        if let Reason::Data(_, Some(place)) = reason {
+            input_places.insert(place);
+        }
+    }
+    let mut hidden_places = HashSet::new();
+    // The list repeats a result for each of its tokens, with the key of that token.
+    for repeats in host.found_values().chunk_by(|(_, one), (_, next)| shares_memory(one, next)) {
+        let (_, value) = &repeats[0];
+        let mut inputs = Vec::new();
+        for (_, leaf) in value.leaves() {
+            if let Some(address) = leaf.origin().address()
+                && let Some(place) = Location::at(address, &host.sources)
+                && input_places.contains(&place)
+                && let Some(text) = text_of(leaf)
+            {
+                inputs.push((place, text));
+            }
+        }
+        if inputs.is_empty() {
+            continue;
+        }
+        let mut hidden = Vec::new();
+        let keys: HashSet<_> = repeats.iter().map(|(key, _)| key).collect();
+        for key in keys {
+            filter.filter.collect(&filter.filter.root(&key.to_string()), value, &mut hidden);
+        }
+        for (place, text) in inputs {
+            if hidden.contains(&text) {
+                hidden_places.insert(place);
+            }
+        }
+    }
+    hidden_places
 }
 
 /// Lists the hidden texts in a file, as they are written.
@@ -155,8 +208,12 @@ fn in_lookups(filter: &PublishingFilter<'_>, site: &Site, key: &IndexedKey) -> V
     let mut texts = Vec::new();
     if written.iter().any(|text| text.contains("%{")) {
         let question = Question::new(site, &key.name, None);
+        // Hosts that read different files often get the same value.
+        let mut searched = HashSet::new();
         for hosts in question.groups() {
-            if let Outcome::Value(value) = question.outcome(hosts[0]) {
+            if let Outcome::Value(value) = question.outcome(hosts[0])
+                && searched.insert(value.clone())
+            {
                 filter.filter.collect(&root, &value, &mut texts);
             }
         }
