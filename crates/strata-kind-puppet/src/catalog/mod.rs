@@ -9,6 +9,7 @@ mod explain;
 pub(crate) mod exports;
 mod facts;
 mod finished;
+mod kept;
 mod lines;
 mod preview;
 pub(crate) mod record;
@@ -42,6 +43,7 @@ pub use explain::Step;
 use facts::HostFacts;
 pub(crate) use facts::dotted;
 pub use finished::FinishedFile;
+pub(crate) use kept::KeptCatalogs;
 use lines::WrittenKeys;
 pub(crate) use lines::has_lines;
 pub(crate) use preview::Withheld;
@@ -111,7 +113,10 @@ impl Fleet {
 
     /// Like [`Self::catalog`], and keeps all that [`HostCatalog::reasons`] needs.
     pub fn explained_catalog(&self, host: HostId) -> Result<HostCatalog, Diagnostics> {
-        self.evaluate(host, &|environment, target| Some(environment.explain(target)))
+        match self.explained.take(host) {
+            Some(kept) => Ok(kept),
+            None => self.evaluate(host, &|environment, target| Some(environment.explain(target))),
+        }
     }
 
     /// Like [`Self::typical_catalog`], explained, and with the first error as a [`State::Failed`].

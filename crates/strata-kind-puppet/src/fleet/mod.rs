@@ -19,6 +19,7 @@ use strata_hiera::{Facts, LookupKey, Store, Tree};
 use strata_site::host_name;
 use strata_site::model::HostId;
 
+use super::catalog::KeptCatalogs;
 use super::question::Question;
 use super::samples::{System, TypicalHost};
 use super::{Builder, Site};
@@ -61,6 +62,7 @@ pub struct Fleet {
     pub(crate) trials: OnceLock<Box<Self>>,
     /// It is empty unless this is such a twin.
     pub(crate) typical_hosts: Arc<[TypicalHost]>,
+    pub(crate) explained: KeptCatalogs,
 }
 
 /// The hosts that read one tree, usually those of one environment. Its site numbers them from 0.
@@ -217,6 +219,7 @@ impl Fleet {
             twin: OnceLock::new(),
             trials: OnceLock::new(),
             typical_hosts: Arc::default(),
+            explained: KeptCatalogs::default(),
         }
     }
 }

@@ -39,6 +39,7 @@ pub(super) fn add_templates(fleet: &Fleet, hosts: &[HostToCompare], groups: &mut
                 found.push((position, templates_of_hunks(&catalog, &content, edit)));
             }
         }
+        fleet.explained.keep(id, catalog);
         found
     });
     for (position, templates) in found.into_iter().flatten() {
