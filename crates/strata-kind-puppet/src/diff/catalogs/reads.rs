@@ -94,9 +94,10 @@ pub(super) fn has_all_variables(fleet: &Fleet) -> bool {
         let of_levels = site.hierarchy.levels.iter().flat_map(|level| &level.tokens().variables);
         let tokens = site.hierarchy.files_in_use().flat_map(|file| file.tokens.iter());
         let of_data = tokens.flat_map(|token| &token.variables);
-        for variable in of_levels.chain(of_data) {
-            let name = &variable.name;
-            if site.hosts.may_get_later(name) && !site.code.sets_variable(name) {
+        let names: BTreeSet<_> = of_levels.chain(of_data).map(|variable| &variable.name).collect();
+        for name in names {
+            // The second test may run the main manifest for each host.
+            if !site.code.sets_variable(name) && site.hosts.may_get_later(name) {
                 return false;
             }
         }
