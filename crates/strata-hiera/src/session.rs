@@ -3,6 +3,7 @@
 mod shortcut;
 
 use std::cell::OnceCell;
+use std::collections::BTreeSet;
 use std::mem;
 
 use strata_diagnostics::Diagnostics;
@@ -122,6 +123,11 @@ impl Session {
         readings.map(|(name, value)| (name.as_str(), value.as_ref()))
     }
 
+    /// Ends the session, and lists the paths of the data files that a built-in backend has read for it.
+    pub fn into_read_paths(self) -> BTreeSet<String> {
+        self.providers.read_paths.into_inner()
+    }
+
     fn with_host<T>(
         &mut self,
         tree: &Tree,
@@ -132,7 +138,9 @@ impl Session {
         let variables = self.providers.variables.get_mut();
         let is_same = |(name, value): &(String, _)| crate::scope::read(scope, name, &[]) == *value;
         if !variables.as_ref().is_some_and(|variables| variables.iter().all(is_same)) {
+            let read_paths = mem::take(&mut self.providers.read_paths);
             self.providers = Providers::default();
+            self.providers.read_paths = read_paths;
             *self.providers.variables.get_mut() = Some(Vec::new());
         }
         let mut host = Host::new(tree, scope, tree.dialect());

@@ -76,6 +76,9 @@ impl Host<'_> {
 
     fn load(&self, path: &str, format: Format) -> Outcome<Option<Arc<DataFile>>> {
         let Some(file) = self.tree.stored(path, Some(format)) else { return Ok(None) };
+        if self.is_in_session {
+            self.providers.read_paths.borrow_mut().insert(path.to_owned());
+        }
         file.document().map_err(Clone::clone)?;
         for warning in &file.warnings {
             self.warn(warning.code, || warning.clone());

@@ -4,7 +4,7 @@ mod datadir;
 pub(crate) mod locations;
 
 use std::cell::{Cell, OnceCell, RefCell};
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::rc::Rc;
 use std::sync::Arc;
 
@@ -67,6 +67,8 @@ pub(crate) struct Providers {
     pub variables: RefCell<Option<Vec<Reading>>>,
     /// The references in their paths that gave unknown values.
     pub unknown: RefCell<Vec<(String, Value)>>,
+    /// The paths of the data files that a [`Session`](crate::Session) has read, also through earlier layers.
+    pub read_paths: RefCell<BTreeSet<String>>,
 }
 
 /// The name of a variable, and its value.

@@ -11,6 +11,7 @@
 //! | a module that is not installed | each key of its namespace, unless the site sets a single value |
 
 use std::collections::BTreeSet;
+use std::mem;
 use std::sync::{Arc, Mutex, OnceLock, PoisonError};
 
 use hashbrown::HashMap;
@@ -184,6 +185,13 @@ impl<'d> HostData<'d> {
             has_skipped_level: false,
             is_typical: indexed.is_some_and(|indexed| indexed.site.is_typical),
         }
+    }
+
+    /// Lists the data files that the lookups have read. No lookup may follow.
+    pub(super) fn take_read_paths(&mut self) -> BTreeSet<String> {
+        let mut paths = mem::take(&mut self.session).into_read_paths();
+        paths.extend(mem::take(&mut self.other_session).into_read_paths());
+        paths
     }
 
     pub(super) const fn has_version_3(&self) -> bool {
@@ -389,7 +397,7 @@ impl<'d> HostData<'d> {
         if repeated.is_none() {
             self.found_values.extend(keys.map(|key| (Key::new(key), marked.clone())));
         }
-        let unmarked = std::mem::replace(value, marked);
+        let unmarked = mem::replace(value, marked);
         if is_large {
             self.large_results.insert(root, (unmarked, value.clone()));
         }

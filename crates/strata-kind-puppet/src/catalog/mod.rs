@@ -70,6 +70,8 @@ pub struct HostCatalog {
     /// The root keys that lookups have found, also those in Ruby.
     found_keys: Vec<Key>,
     written_keys: WrittenKeys,
+    /// The paths of the data files that its lookups have read, apart from levels in Ruby.
+    pub(crate) data_paths: BTreeSet<String>,
     pub(crate) secret_inputs: SecretInputs,
     /// Whether a function of a level has given no answer, or may have had other files.
     pub(crate) has_unknown_level: bool,
@@ -214,6 +216,7 @@ impl Fleet {
             unknown_facts: target.facts.unknown(),
             facts: target.facts.into_names(),
             sources: Arc::clone(site.sources()),
+            data_paths: target.data.take_read_paths(),
             found_keys: target.data.found_keys,
             has_unknown_level: target.data.has_unknown_level,
             has_failed_lookup: target.data.has_failed_lookup,

@@ -55,6 +55,7 @@ impl Fleet {
             assumptions: BTreeSet::new(),
             sources: Arc::clone(self.tree(host).sources()),
             found_keys: Vec::new(),
+            data_paths: BTreeSet::new(),
             written_keys: WrittenKeys::new(Vec::new()),
             secret_inputs: SecretInputs::default(),
             has_unknown_level: false,

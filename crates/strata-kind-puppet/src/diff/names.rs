@@ -7,6 +7,9 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::Path;
 
+use aho_corasick::AhoCorasick;
+use strata_site::diff::uncommented::uncommented_lines;
+
 /// The names that lead to some changed files.
 #[derive(Default)]
 pub(super) struct ChangedFileNames {
@@ -26,6 +29,24 @@ impl ChangedFileNames {
             self.files_below.entry(directory).or_default().insert(file.clone());
         }
         self.files.insert(file);
+    }
+
+    pub(super) fn is_empty(&self) -> bool {
+        self.files.is_empty()
+    }
+
+    /// Lists the names of the files that a path in some code or data may lead to. Comments do not count.
+    pub(super) fn named_in(&self, texts: &[&str]) -> BTreeSet<&String> {
+        // Few lines have any of the names, and only those are split into paths.
+        let search = AhoCorasick::new(self.files.iter().chain(self.files_below.keys())).ok();
+        let may_have_name = |text: &str| search.as_ref().is_none_or(|names| names.is_match(text));
+        let mut found = BTreeSet::new();
+        for text in texts.iter().filter(|text| may_have_name(text)) {
+            for line in uncommented_lines(text).filter(|line| may_have_name(line)) {
+                self.find_in(line, &mut found);
+            }
+        }
+        found
     }
 
     /// Adds to `found` the names of the files that `text` may lead to. It is a path, or code with paths.

@@ -52,7 +52,7 @@ pub(crate) struct Hierarchy {
     /// For each file, a level that can name it: one that decrypts, or else the first.
     pub named_by: Arc<[LevelId]>,
     /// For each file, its [identity](strata_files::Files::identity).
-    identities: Arc<[String]>,
+    pub identities: Arc<[String]>,
     pub sources: Arc<[Source]>,
     /// For each host, its sources in ascending order.
     pub sources_of: Arc<[Vec<SourceId>]>,

@@ -9,6 +9,7 @@
 use std::collections::BTreeMap;
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 
+use hashbrown::HashSet;
 use strata_files::OldAndNew;
 use strata_site::diff::hiding::SharedInputs;
 use strata_site::diff::ledger::{HostEvidence, ListedHosts};
@@ -18,6 +19,7 @@ use strata_site::model::{HostId, parallel};
 
 use super::causes::{CauseSearch, UnexplainedEdits};
 use super::changed_keys::ChangedKeys;
+use super::footprint::Footprint;
 use super::host::presence::OwnSamples;
 use super::host::{HostDiff, HostOutcome, HostPair};
 use super::missing::MissingModules;
@@ -27,6 +29,7 @@ use super::served::ServedFiles;
 use super::typical::TypicalComparison;
 use super::{coverage, templates};
 use crate::Fleet;
+use crate::catalog::HostCatalog;
 use crate::diff::names::ChangedFileNames;
 use crate::diff::tree_changes::TreeChanges;
 
@@ -51,6 +54,7 @@ pub(super) struct CatalogComparison<'f> {
     pub secret_inputs: SharedInputs,
     /// The further state for typical hosts. It is set only if revisions are compared.
     pub typical: Option<&'f TypicalComparison<'f>>,
+    pub footprint_of_plain_samples: Option<Footprint>,
     /// The fleets that typical hosts stand for.
     pub samples: Option<OldAndNew<&'f Fleet>>,
     pub own_samples: OldAndNew<OwnSamples>,
@@ -103,6 +107,7 @@ impl<'f> CatalogComparison<'f> {
             reads: Mutex::default(),
             secret_inputs: SharedInputs::default(),
             typical,
+            footprint_of_plain_samples: None,
             samples: None,
             own_samples: OldAndNew::default(),
             listed: ListedHosts::default(),
@@ -130,6 +135,27 @@ impl<'f> CatalogComparison<'f> {
     /// Whether the two catalogs of a host can differ only through its keys.
     pub(super) fn only_keys_changed(&self, hosts: OldAndNew<HostId>) -> bool {
         !self.code_may_differ && hosts.old == hosts.new && !self.listed.differs(hosts.new)
+    }
+
+    /// Whether the new catalog of a host has read nothing that has changed, so that the old one is the same.
+    pub(super) fn reads_no_change(
+        &self,
+        hosts: OldAndNew<HostId>,
+        new: &HostCatalog,
+        changed_keys: &HashSet<&str>,
+    ) -> bool {
+        let misses_change = match (self.typical, &self.footprint_of_plain_samples) {
+            (Some(typical), _) => typical.reads_no_change(self.fleets, hosts.new, new),
+            (None, Some(footprint)) => !footprint.may_be_read_by(self.fleets, hosts.new, new),
+            (None, None) => false,
+        };
+        // A typical host gets its role class only on a side that has the class.
+        let classes =
+            OldAndNew::from_fn(|side| self.fleets[side].facts[hosts[side] as usize].classes());
+        misses_change
+            && classes.old == classes.new
+            && !self.listed.differs(hosts.new)
+            && !new.root_keys().any(|key| changed_keys.contains(key))
     }
 
     pub(super) fn reads(&self) -> MutexGuard<'_, CatalogReads> {

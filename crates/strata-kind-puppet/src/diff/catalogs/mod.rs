@@ -28,6 +28,7 @@ mod comparison;
 mod contents;
 mod coverage;
 mod exports;
+mod footprint;
 mod host;
 mod missing;
 mod order;
@@ -52,6 +53,7 @@ use super::tree_changes::TreeChanges;
 use super::{broken_files, remainder};
 use crate::Fleet;
 use comparison::{CatalogComparison, HostToCompare};
+use footprint::Footprint;
 use reach::ReachedHosts;
 use typical::TypicalComparison;
 
@@ -75,7 +77,7 @@ impl Fleet {
             }
             _ => None,
         };
-        let comparison = CatalogComparison {
+        let mut comparison = CatalogComparison {
             samples,
             listed: ledger.listed.clone(),
             progress: ledger.progress,
@@ -90,6 +92,9 @@ impl Fleet {
             } else {
                 ledger.close_host_with(id, HostEvidence::Unreached);
             }
+        }
+        if comparison.has_plain_samples() && !hosts.is_empty() {
+            comparison.footprint_of_plain_samples = files.and_then(Footprint::of_plain_samples);
         }
         let extent = comparison.add_catalogs(&hosts, &new.certnames(), &mut found, ledger);
         if let Some(files) = files {

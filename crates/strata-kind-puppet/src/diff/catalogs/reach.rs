@@ -93,17 +93,24 @@ impl ReachedHosts {
 fn reads_change(fleets: OldAndNew<&Fleet>, host: HostId, names: &ChangedFileNames) -> ReadsChange {
     match fleets.new.catalog(host) {
         Ok(catalog) if is_empty(&catalog) => ReadsChange::Unknown,
-        Ok(catalog) => {
-            let mut read = read_unseen(&catalog, names);
-            for path in &catalog.catalog.files {
-                names.find_in(path, &mut read);
-            }
-            if read.is_empty() { ReadsChange::No } else { ReadsChange::Possibly }
-        }
+        Ok(catalog) if reads_any_of(&catalog, names) => ReadsChange::Possibly,
+        Ok(_) => ReadsChange::No,
         // The host may start failing because of a changed file.
         Err(_) if fleets.old.catalog(host).is_ok() => ReadsChange::Possibly,
         Err(_) => ReadsChange::Unknown,
     }
+}
+
+/// Whether code, Ruby or the server may read a file with one of these names for a catalog.
+pub(super) fn reads_any_of(catalog: &HostCatalog, names: &ChangedFileNames) -> bool {
+    if names.is_empty() {
+        return false;
+    }
+    let mut read = read_unseen(catalog, names);
+    for path in &catalog.catalog.files {
+        names.find_in(path, &mut read);
+    }
+    !read.is_empty()
 }
 
 /// Whether no code declares anything for a host. A node classifier that Strata does not know may do so.

@@ -157,8 +157,14 @@ impl<'t> TreeChanges<'t> {
     }
 
     /// Handles the Puppetfile and the metadata of modules.
-    fn try_settings(&mut self, side: &TreeSide<'_>, path: &str, ledger: &mut Ledger<'_>) -> bool {
+    fn try_settings(
+        &mut self,
+        side: &TreeSide<'_>,
+        path: &'t str,
+        ledger: &mut Ledger<'_>,
+    ) -> bool {
         if side.is_environment_file(path, PUPPETFILE) {
+            self.puppetfiles.insert(path);
             // Each statement that differs is a gap of its own, or the files of its module are in the ledger.
             ledger.close_harmless(path);
             return true;

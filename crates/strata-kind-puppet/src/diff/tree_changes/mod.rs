@@ -23,7 +23,6 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::path::Path;
 
 use strata_files::{Changes, DiffSide, OldAndNew};
-use strata_site::diff::uncommented::uncommented_lines;
 use strata_site::diff::{Evidence, Gap, Ledger};
 use strata_site::model::HostId;
 
@@ -56,6 +55,7 @@ pub(super) struct TreeChanges<'t> {
     pub foreign: BTreeMap<&'t str, &'t Path>,
     /// The data that no host reads, and the files whose names say that they are for people or tools.
     unread: BTreeSet<&'t str>,
+    puppetfiles: BTreeSet<&'t str>,
     /// The names of all changed files that may be inputs.
     pub names: ChangedFileNames,
     /// Whether anything has changed that code can read, besides the data.
@@ -91,6 +91,7 @@ impl<'t> TreeChanges<'t> {
             loaded: BTreeSet::new(),
             foreign: BTreeMap::new(),
             unread: BTreeSet::new(),
+            puppetfiles: BTreeSet::new(),
             names: ChangedFileNames::default(),
             code_may_differ: false,
             non_manifests_may_differ: false,
@@ -141,6 +142,15 @@ impl<'t> TreeChanges<'t> {
         !self.named_in_text(&self.foreign).is_empty()
     }
 
+    /// Returns the end of the path by which code could name a file that is no input of Puppet or Hiera.
+    pub(super) fn name_of_other_file(&self, path: &'t str) -> Option<&'t Path> {
+        if let Some(inside) = self.foreign.get(path) {
+            return Some(inside);
+        }
+        let is_other = self.unread.contains(path) || self.puppetfiles.contains(path);
+        is_other.then(|| file_name(path))
+    }
+
     /// Whether a symbolic link leads to a file, or to a directory above it.
     pub(super) fn is_linked(&self, path: &str) -> bool {
         self.changes.links.iter().any(|(_, target)| Path::new(path).starts_with(target))
@@ -165,15 +175,12 @@ impl<'t> TreeChanges<'t> {
         for inside in files.values() {
             names.add(inside);
         }
-        let mut found_names = BTreeSet::new();
-        for fleet in self.fleets {
-            for part in &fleet.parts {
-                let data = part.site.hierarchy.files_in_use().map(|file| &**file.text.text());
-                for line in part.site.code.texts().chain(data).flat_map(uncommented_lines) {
-                    names.find_in(line, &mut found_names);
-                }
-            }
+        let mut texts = Vec::new();
+        for part in self.fleets.into_iter().flat_map(|fleet| &fleet.parts) {
+            texts.extend(part.site.code.texts());
+            texts.extend(part.site.hierarchy.files_in_use().map(|file| &**file.text.text()));
         }
+        let found_names = names.named_in(&texts);
         let mut named_files = BTreeSet::new();
         for &path in files.keys() {
             if found_names.iter().any(|name| Path::new(path).ends_with(name)) {

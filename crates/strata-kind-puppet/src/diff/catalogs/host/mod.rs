@@ -75,21 +75,39 @@ impl<'p> HostPair<'p> {
             compile(comparison.fleets[side], hosts[side])
         };
         let new = catalog_on(DiffSide::New);
-        let old = if let Ok(catalog) = &new
-            && let Some(typical) = comparison.typical
-            && !comparison.listed.differs(hosts.new)
-            && typical.reads_no_change(catalog, changed_keys)
-        {
-            // The old catalog would be the same.
-            &new
-        } else {
-            &catalog_on(DiffSide::Old)
-        };
-        for catalog in [old, &new].into_iter().flatten() {
+        let is_old_the_same = new
+            .as_ref()
+            .is_ok_and(|catalog| comparison.reads_no_change(hosts, catalog, changed_keys));
+        let old = if is_old_the_same { None } else { Some(catalog_on(DiffSide::Old)) };
+        let results = OldAndNew { old: old.as_ref().unwrap_or(&new), new: &new };
+        let diff = Self::compare_results(comparison, hosts, results, changed_keys, detail);
+
+        // A side that lacks the host has only a stand-in.
+        let are_explained = explains && comparison.listed.only_side(hosts.new).is_none();
+        if are_explained && !diff.changes.is_empty() {
+            if let Some(Ok(catalog)) = old {
+                comparison.fleets.old.explained.keep(hosts.old, catalog);
+            }
+            if let Ok(catalog) = new {
+                comparison.fleets.new.explained.keep(hosts.new, catalog);
+            }
+        }
+        diff
+    }
+
+    /// Compares the catalogs or the errors of a host.
+    fn compare_results(
+        comparison: &CatalogComparison<'_>,
+        hosts: OldAndNew<HostId>,
+        OldAndNew { old, new }: OldAndNew<&Result<HostCatalog, Diagnostics>>,
+        changed_keys: &HashSet<&str>,
+        detail: CatalogDetail,
+    ) -> HostDiff {
+        for catalog in [old, new].into_iter().flatten() {
             comparison.secret_inputs.add(&catalog.secret_inputs);
             comparison.reads().add_levels(catalog, comparison.has_typical_hosts());
         }
-        let catalogs = match (old, &new) {
+        let catalogs = match (old, new) {
             (Ok(old), Ok(new)) => OldAndNew { old, new },
             (Err(_), Err(errors)) => {
                 comparison.reads().is_partial = true;

@@ -34,16 +34,15 @@ use strata_site::diff::ledger::HostEvidence;
 use strata_site::diff::tally::Tally;
 use strata_site::diff::{Change, Differences, Gap, Ledger};
 use strata_site::model::{HostId, host_name};
-use strata_value::Key;
 
 use super::changed_keys::ChangedKeys;
 use super::changes::{SideLocation, add_last, host_may_change};
 use super::comparison::{CatalogComparison, HostToCompare};
+use super::footprint::{CodePath, Footprint};
 use super::host::HostOutcome;
 use super::host::errors::{ErrorTrend, is_of_unlisted_code};
 use crate::catalog::HostCatalog;
 use crate::code::Uses;
-use crate::diff::remainder;
 use crate::diff::tree_changes::TreeChanges;
 use crate::{Fleet, Site};
 pub(super) use choice::FEW_SAMPLES;
@@ -64,8 +63,8 @@ pub(super) struct TypicalComparison<'t> {
     uses: Vec<OnceLock<Uses>>,
     /// For each class, type and node definition, the first host that has it and can be tried on other systems.
     first_hosts: Mutex<BTreeMap<String, HostId>>,
-    /// The root keys that differ in any data file, if nothing but those and `changed_code` has changed.
-    edited_keys: Option<HashSet<Key>>,
+    /// All that has changed besides `changed_code`. Found on first use.
+    footprint: OnceLock<Option<Footprint>>,
     /// The errors of the old side, each as the doubt that it would be if it were new, and whether a named host has it.
     old_errors: Mutex<BTreeMap<String, bool>>,
     /// The classes of the named hosts that compile on the new side.
@@ -85,7 +84,7 @@ impl<'t> TypicalComparison<'t> {
         Self {
             files,
             fleets,
-            edited_keys: edited_keys(files, fleets.new, &changed_code),
+            footprint: OnceLock::new(),
             name_branches: NameBranches::find(fleets.new, &changed_code, found),
             changed_code,
             old_errors: Mutex::default(),
@@ -151,14 +150,21 @@ impl<'t> TypicalComparison<'t> {
         outcomes
     }
 
-    /// Whether a new catalog has read nothing that has changed, so that the old one is the same.
-    pub(super) fn reads_no_change(&self, new: &HostCatalog, changed_keys: &HashSet<&str>) -> bool {
-        let Some(edited_keys) = &self.edited_keys else { return false };
-        let is_changed =
-            |key: &str| changed_keys.contains(key) || edited_keys.contains(&Key::new(key));
-        !new.has_failed_lookup
-            && !self.changed_code.iter().any(|code| code.is_read_by(&new.catalog))
-            && !new.root_keys().any(is_changed)
+    /// Whether a new catalog has read none of the changed keys and files.
+    ///
+    /// `fleets` have the host. The hosts of trials have their own.
+    pub(super) fn reads_no_change(
+        &self,
+        fleets: OldAndNew<&Fleet>,
+        host: HostId,
+        new: &HostCatalog,
+    ) -> bool {
+        let find = || footprint_of(self.files, &self.changed_code);
+        let Some(footprint) = self.footprint.get_or_init(find) else { return false };
+        // A catalog with a failed lookup does not list all that it has read.
+        let may_read_code = new.has_failed_lookup && !self.changed_code.is_empty()
+            || self.changed_code.iter().any(|code| code.is_read_by(&new.catalog));
+        !may_read_code && !footprint.may_be_read_by(fleets, host, new)
     }
 
     /// Keeps an error from counting as a break if other samples already had it.
@@ -294,6 +300,14 @@ impl<'t> TypicalComparison<'t> {
     }
 }
 
+fn footprint_of(files: &TreeChanges<'_>, changed_code: &[ChangedCode<'_>]) -> Option<Footprint> {
+    let mut paths = Vec::new();
+    for code in changed_code {
+        paths.push(CodePath { identity: code.identity, path: &code.path });
+    }
+    Footprint::of(files, &paths)
+}
+
 fn lock<T>(mutex: &Mutex<T>) -> MutexGuard<'_, T> {
     mutex.lock().unwrap_or_else(PoisonError::into_inner)
 }
@@ -301,39 +315,4 @@ fn lock<T>(mutex: &Mutex<T>) -> MutexGuard<'_, T> {
 /// Names the owner of some code in a message.
 fn quoted(owner: &str) -> String {
     if owner == MAIN_MANIFEST { "the main manifest".to_owned() } else { format!("`{owner}`") }
-}
-
-/// Lists the root keys that differ in any data file.
-///
-/// Returns `None` if a change can act in ways that a new catalog does not list. A file that is gone
-/// can, and so can a level in Ruby.
-fn edited_keys(
-    files: &TreeChanges<'_>,
-    new: &Fleet,
-    changed_code: &[ChangedCode<'_>],
-) -> Option<HashSet<Key>> {
-    let mut keys = HashSet::new();
-    for path in files.changes.changed.iter().map(String::as_str) {
-        if files.is_linked(path) {
-            return None;
-        }
-        if let Some(name) = files.data.get(path)
-            && !files.pending.contains_key(path)
-        {
-            let keys_of_file = remainder::changed_keys(files, path, name);
-            if keys_of_file.is_empty() {
-                return None;
-            }
-            keys.extend(keys_of_file);
-            continue;
-        }
-        let is_code = changed_code.iter().any(|code| code.identity == path);
-        if !is_code || !new.trees().all(|tree| tree.files().exists(path)) {
-            return None;
-        }
-    }
-    let is_complete = files.readers.is_some()
-        && files.loaded.is_empty()
-        && !keys.contains(&Key::new("lookup_options"));
-    is_complete.then_some(keys)
 }
