@@ -29,6 +29,7 @@ mod layered;
 mod other_hosts;
 mod output;
 mod puppet8;
+mod puppet_work;
 mod refusals;
 mod review;
 mod secrets;
