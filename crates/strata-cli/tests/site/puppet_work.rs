@@ -129,6 +129,17 @@ fn a_test_beside_a_change_costs_no_evaluation() {
 }
 
 #[test]
+fn a_comment_beside_a_change_costs_a_second_evaluation_only_for_its_readers() {
+    needs!("git");
+    let change = "sed -i s/notify/package/ modules/db/manifests/init.pp
+        sed -i '1i # comment' modules/web/manifests/init.pp";
+    assert_eq!(evaluations_saved(&web_and_db(&[]), change), 0);
+    let change = "sed -i s/notify/package/ modules/web/manifests/tls.pp
+        sed -i '1i # comment' modules/web/manifests/init.pp";
+    assert_eq!(evaluations_saved(&web_and_db(&[]), change), 3);
+}
+
+#[test]
 fn a_key_of_one_host_costs_no_second_evaluation_for_the_others_that_read_the_key() {
     needs!("git");
     let db = "class db { notify { 'db': message => lookup('a') } }";

@@ -20,7 +20,7 @@ use crate::diff::remainder;
 use crate::diff::tree_changes::TreeChanges;
 use crate::{Fleet, Site, module_directories};
 
-/// The changed keys and files, apart from the code.
+/// The changed keys and files, apart from the code with changed lines.
 #[derive(Default)]
 pub(super) struct Footprint {
     /// The root keys that differ in any data file.
@@ -29,6 +29,8 @@ pub(super) struct Footprint {
     data_files: Option<BTreeSet<String>>,
     /// The files that are neither data nor code, such as a test or the Puppetfile.
     other_files: ChangedFileNames,
+    /// The identities of the manifests whose code has only moved to other lines. Messages can show that.
+    reformatted: BTreeSet<String>,
 }
 
 /// A changed file of code, for which the caller checks that a catalog does not list it.
@@ -59,6 +61,8 @@ impl Footprint {
                 may_change_modules |= is_gone;
             } else if files.pending.contains_key(path) {
                 return None;
+            } else if files.reformatted.contains(path) {
+                footprint.reformatted.insert(path.to_owned());
             } else if let Some(name) = files.data.get(path) {
                 let keys = remainder::changed_keys(files, path, name);
                 if keys.is_empty() || keys.contains(&Key::new("lookup_options")) {
@@ -88,7 +92,8 @@ impl Footprint {
     ///
     /// Their opaque values stand for data and code that they only may read, so neither may have changed.
     pub(super) fn of_plain_samples(files: &TreeChanges<'_>) -> Option<Self> {
-        if files.data.is_empty() { Self::of(files, &[]) } else { None }
+        let is_only_of_other_files = files.data.is_empty() && files.reformatted.is_empty();
+        if is_only_of_other_files { Self::of(files, &[]) } else { None }
     }
 
     /// Whether a host that reads none of the changed data files gets the same for each key.
@@ -119,6 +124,14 @@ impl Footprint {
     ) -> bool {
         if reads_any_of(new, &self.other_files) {
             return true;
+        }
+        if !self.reformatted.is_empty() {
+            let files = fleets.new.tree(host).files();
+            let mut manifests =
+                new.catalog.files.iter().filter(|path| has_manifest_extension(path));
+            if manifests.any(|path| self.reformatted.contains(&files.identity(path))) {
+                return true;
+            }
         }
         if self.keys.is_empty() {
             return false;

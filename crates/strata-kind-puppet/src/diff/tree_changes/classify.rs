@@ -145,6 +145,11 @@ impl<'t> TreeChanges<'t> {
     fn try_code(&mut self, side: &TreeSide<'_>, path: &'t str, ledger: &mut Ledger<'_>) -> bool {
         let Some(gap) = side.gap_of_linked_code(path, self.changes) else { return false };
         if gap == Gap::Code && self.differs_only_in_comments(path) {
+            if side.inside_home(path, self.changes).starts_with("manifests")
+                && side.is_in_module(path)
+            {
+                self.reformatted.insert(path);
+            }
             ledger.close_harmless(path);
             return true;
         }

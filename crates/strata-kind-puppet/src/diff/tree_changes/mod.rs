@@ -56,6 +56,8 @@ pub(super) struct TreeChanges<'t> {
     /// The data that no host reads, and the files whose names say that they are for people or tools.
     unread: BTreeSet<&'t str>,
     puppetfiles: BTreeSet<&'t str>,
+    /// The manifests of modules that differ only in their comments and blanks, by identity.
+    pub reformatted: BTreeSet<&'t str>,
     /// The names of all changed files that may be inputs.
     pub names: ChangedFileNames,
     /// Whether anything has changed that code can read, besides the data.
@@ -92,6 +94,7 @@ impl<'t> TreeChanges<'t> {
             foreign: BTreeMap::new(),
             unread: BTreeSet::new(),
             puppetfiles: BTreeSet::new(),
+            reformatted: BTreeSet::new(),
             names: ChangedFileNames::default(),
             code_may_differ: false,
             non_manifests_may_differ: false,
