@@ -268,7 +268,7 @@ impl AnyFleet for LayeredFleet {
     }
 
     fn has_placeholder(&self, value: &Value) -> bool {
-        self.table.form.has_placeholder(value)
+        Self::has_placeholder(self, value)
     }
 
     fn variants(&self, host: HostId, key: &LookupKey) -> Vec<Variant> {

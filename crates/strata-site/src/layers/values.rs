@@ -244,12 +244,9 @@ impl PublishingFilter<'_> {
         let written = fleet.table.layers.iter().flat_map(|layer| &layer.values);
         let written = written.filter_map(|entry| Some((fleet.key(entry.key)?, &entry.value)));
         let defaults = fleet.keys.values().filter_map(|key| Some((key, key.default.as_ref()?)));
-        // Many layers have the same key, and judging its name takes longer than the rest.
-        let mut places = hashbrown::HashMap::new();
         for (key, value) in written.chain(defaults) {
-            let name = key.name.as_str();
-            let place = places.entry(name).or_insert_with(|| self.filter.root(name));
-            self.filter.collect(place, &fleet.with_secrets_marked(&key.name, value), &mut texts);
+            let value = fleet.with_secrets_marked(&key.name, value);
+            self.collect_once(key.name.as_str(), &value, &mut texts);
         }
         for (name, value) in fleet.table.form.uncertain().map_or_default(Uncertain::copied_values) {
             self.filter.collect(&self.filter.root(name), value, &mut texts);

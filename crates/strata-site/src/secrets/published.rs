@@ -14,6 +14,7 @@
 //! it hides the command, which contains the first, and Ann's token. Her shell stays visible.
 
 use std::cell::LazyCell;
+use std::sync::{Mutex, PoisonError};
 
 use hashbrown::HashSet;
 use strata_files::OldAndNew;
@@ -35,18 +36,41 @@ use crate::model::records::SENSITIVE;
 pub struct PublishingFilter<'n> {
     pub filter: Filter<'n>,
     pub hidden_texts: HashSet<String>,
+    searched: Mutex<HashSet<SearchedEntry>>,
+}
+
+/// All that decides the result of [`PublishingFilter::collect_once`].
+#[derive(PartialEq, Eq, Hash)]
+struct SearchedEntry {
+    key: String,
+    value: Value,
+    has_resources: bool,
 }
 
 impl<'n> PublishingFilter<'n> {
     /// Starts a filter that knows no hidden value yet.
     pub fn new(names: &'n Names) -> Self {
         let filter = Filter { names: Some(names), ..Filter::default() };
-        Self { filter, hidden_texts: HashSet::new() }
+        Self { filter, ..Self::without_guesses() }
     }
 
     /// Starts a filter that hides only the copies of declared and used secrets.
     pub fn without_guesses() -> Self {
-        Self { filter: Filter::default(), hidden_texts: HashSet::new() }
+        Self { filter: Filter::default(), hidden_texts: HashSet::new(), searched: Mutex::default() }
+    }
+
+    /// Adds the hidden texts in the value of a root key to `texts`, which the caller must add to the filter's own.
+    ///
+    /// It skips an entry that it has had before. Both sides of a diff have nearly all of them.
+    pub fn collect_once(&self, key: &str, value: &Value, texts: &mut Vec<String>) {
+        let entry = SearchedEntry {
+            key: key.to_owned(),
+            value: value.clone(),
+            has_resources: self.filter.has_resources,
+        };
+        if self.searched.lock().unwrap_or_else(PoisonError::into_inner).insert(entry) {
+            self.filter.collect(&self.filter.root(key), value, texts);
+        }
     }
 
     /// Collects the hidden values of one bundle: its resources by id, and its values as `output.NAME`, `var.NAME` or `local.NAME`.
