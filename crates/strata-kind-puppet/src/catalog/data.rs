@@ -23,10 +23,10 @@ use strata_hiera::{
     Session, Tree,
 };
 use strata_puppet::{Found, Question, SECRET, Variables, opaque};
-use strata_site::model::marks::{has_leaf, replace_leaves};
+use strata_site::model::marks::{has_leaf, replace_leaves, shares_memory};
 use strata_site::model::{Ciphertext, SecretInputs};
 use strata_site::secrets::content;
-use strata_value::{Key, Kind, Map, Value};
+use strata_value::{Key, Map, Value};
 
 use super::backends::CatalogInterpreter;
 use super::facts::HostFacts;
@@ -502,15 +502,6 @@ fn search(
         session.legacy_lookup(tree, scope, asked.key, asked.merge)
     } else {
         session.lookup(tree, scope, asked.key, asked.merge)
-    }
-}
-
-/// Whether two collections are clones of each other.
-pub(crate) fn shares_memory(one: &Value, other: &Value) -> bool {
-    match (one.kind(), other.kind()) {
-        (Kind::Map(one), Kind::Map(other)) => one.ptr_eq(other),
-        (Kind::List(one), Kind::List(other)) => one.ptr_eq(other),
-        _ => false,
     }
 }
 

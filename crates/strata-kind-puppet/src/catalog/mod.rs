@@ -37,8 +37,8 @@ use strata_value::{Key, Map, Value};
 
 use super::{Fleet, code};
 pub use backends::interpreter;
+pub(crate) use data::Data;
 use data::HostData;
-pub(crate) use data::{Data, shares_memory};
 pub use explain::Step;
 use facts::HostFacts;
 pub(crate) use facts::dotted;

@@ -3,7 +3,7 @@
 use hashbrown::HashSet;
 use strata_hiera::index::Outcome;
 use strata_site::diff::{Change, Diff, Hunk};
-use strata_site::model::marks::hidden_if;
+use strata_site::model::marks::{hidden_if, shares_memory};
 use strata_site::model::reason::Reason;
 use strata_site::model::records::SENSITIVE;
 use strata_site::model::{HostId, Location, parallel};
@@ -11,7 +11,7 @@ use strata_site::secrets::texts::{may_be_password, text_of};
 use strata_site::secrets::{PublishingFilter, is_switch};
 use strata_value::Value;
 
-use crate::catalog::{HostCatalog, shares_memory};
+use crate::catalog::HostCatalog;
 use crate::data_file::DataFile;
 use crate::keys::IndexedKey;
 use crate::question::Question;
@@ -181,7 +181,7 @@ fn hidden_inputs(
     hidden_places
 }
 
-/// Lists the hidden texts in a file, as they are written.
+/// Lists the hidden texts in a file as they are written, except for entries that the filter has had before.
 fn in_file(filter: &PublishingFilter<'_>, site: &Site, file: &DataFile) -> Vec<String> {
     let secrets = site.secrets();
     let mut texts = Vec::new();
@@ -189,7 +189,7 @@ fn in_file(filter: &PublishingFilter<'_>, site: &Site, file: &DataFile) -> Vec<S
         // The index has the options of the files that are read.
         let is_secret = !file.is_read && secrets.of_key_in(file, entry.key);
         let value = hidden_if(is_secret, &secrets.mark(entry.key, &entry.value));
-        filter.filter.collect(&filter.filter.root(name), &value, &mut texts);
+        filter.collect_once(name, &value, &mut texts);
     }
     texts
 }

@@ -2,12 +2,14 @@
 
 use std::collections::BTreeSet;
 
+use hashbrown::HashMap;
 use strata_diagnostics::{Code, Diagnostic, Diagnostics, first_of};
 use strata_lookup::{LevelReport, LookupKey, Reference};
-use strata_value::Value;
+use strata_value::{Origin, Value};
 
 use super::LayeredFleet;
 use crate::model::hosts::{by_columns, numbered};
+use crate::model::marks::shares_memory;
 use crate::model::{HostId, State};
 
 /// Answers for a host that does not [fail](LayeredFleet::result).
@@ -91,16 +93,15 @@ impl LayeredFleet {
         key: &LookupKey,
     ) -> Vec<Vec<HostId>> {
         let hosts = self.all_hosts();
+        let mut numbers = ValueNumbers::default();
         let reasons = hosts.iter().map(|&host| {
             let found =
                 self.result(host).as_ref().map_err(Clone::clone).and_then(|_| kind.find(host, key));
             let Found { value, doubts, .. } =
                 found.map_err(|errors| State::failed(&errors, &self.sources))?;
-            let origins: Vec<_> =
-                value.iter().flat_map(Value::leaves).map(|(_, leaf)| leaf.origin()).collect();
             let start = value.as_ref().map(Value::origin);
             let causes: Vec<_> = doubts.into_iter().map(|doubt| doubt.cause).collect();
-            Ok::<_, State>((value, start, origins, causes))
+            Ok::<_, State>((value.map(|value| numbers.of(value)), start, causes))
         });
         by_columns(&hosts, [numbered(reasons).into()])
     }
@@ -111,5 +112,28 @@ impl LayeredFleet {
         }
         let found = self.table.form.evaluated().and_then(|kind| kind.find(host, key).ok());
         found.map_or_default(|found| found.doubts)
+    }
+}
+
+/// Gives one number to the values that are equal, and whose leaves have the same origins.
+#[derive(Default)]
+struct ValueNumbers {
+    known: HashMap<(Value, Vec<Origin>), usize>,
+    /// Most hosts have the very value of the host before, and it may be a list of all hosts.
+    latest: Option<(Value, usize)>,
+}
+
+impl ValueNumbers {
+    fn of(&mut self, value: Value) -> usize {
+        if let Some((latest, number)) = &self.latest
+            && shares_memory(latest, &value)
+        {
+            return *number;
+        }
+        let origins = value.leaves().map(|(_, leaf)| leaf.origin()).collect();
+        let unused = self.known.len();
+        let number = *self.known.entry((value.clone(), origins)).or_insert(unused);
+        self.latest = Some((value, number));
+        number
     }
 }

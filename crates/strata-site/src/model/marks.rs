@@ -5,7 +5,7 @@
 use std::convert::Infallible;
 
 use strata_files::{Decrypt, DecryptError};
-use strata_value::{Map, Marks, Value};
+use strata_value::{Kind, Map, Marks, Value};
 
 /// Stands in for a private key: an encrypted string stays as it is, and is marked as a secret.
 #[derive(Clone, Copy, Debug)]
@@ -60,4 +60,13 @@ pub fn has_leaf(value: &Value, is_wanted: &impl Fn(&Value) -> bool) -> bool {
         return map.iter().any(|entry| has_leaf(&entry.value, is_wanted));
     }
     is_wanted(value)
+}
+
+/// Whether two collections are clones of each other. They then have the same leaves, with the same origins.
+pub fn shares_memory(one: &Value, other: &Value) -> bool {
+    match (one.kind(), other.kind()) {
+        (Kind::Map(one), Kind::Map(other)) => one.ptr_eq(other),
+        (Kind::List(one), Kind::List(other)) => one.ptr_eq(other),
+        _ => false,
+    }
 }

@@ -311,10 +311,21 @@ impl TableBuilder<'_> {
         if !self.options.paths.is_empty() {
             return None;
         }
-        let tables = self.tables_by_key.get(&key.root())?;
+        let Some(tables) = self.tables_by_key.get(&key.root()) else {
+            return self.hosts_of_small_table();
+        };
         let hosts = tables.iter().flat_map(|position| &self.tables[*position]);
         let is_few = hosts.clone().count() * SHARE <= self.table_of.len();
         is_few.then(|| hosts.map(|host| vec![*host]).collect())
+    }
+
+    /// If the only table has a few hosts of plain settings, returns each as a group. The explorer shows one chart so.
+    fn hosts_of_small_table(&self) -> Option<Vec<Vec<HostId>>> {
+        const MAX_HOSTS: usize = 32;
+        let [hosts] = self.tables else { return None };
+        let is_small = hosts.len() <= MAX_HOSTS && hosts.len() < self.table_of.len();
+        (is_small && self.fleet.about().is_plain())
+            .then(|| hosts.iter().map(|host| vec![*host]).collect())
     }
 
     /// Divides hosts by their tables, and drops those without one.
