@@ -83,6 +83,7 @@ def original(kind: Kind, has_failing_host: bool) -> tuple[Path, judges.Results]:
 
 
 def judge(kind: Kind, site: Path, copy: Path) -> judges.Results:
+    """The copy needs the name of the site, because a bundle has that as the name of its project."""
     shutil.copytree(site, copy, symlinks=True, ignore=shutil.ignore_patterns(".git"))
     return kind.judge(copy)
 
@@ -137,8 +138,8 @@ def check_kind(rng: random.Random, kind: Kind, scratch: Path) -> str:
         if path == site / "README.md" or path.suffix in (".pp", ".hcl", ".tf") and rng.random() < 0.5:
             add_comment(rng, path)
     if kind == BUNDLES:
-        judge(kind, site, scratch / "commented")
-        result = diff_bundles(judged, scratch / "commented")
+        judge(kind, site, scratch / "commented/site")
+        result = diff_bundles(judged, scratch / "commented/site")
     else:
         result = diff_revisions(rng, kind, site)
     require(result.returncode == 0, f"{kind.name}: comments are not clear:\n{result.stdout}{result.stderr}")
@@ -148,8 +149,9 @@ def check_kind(rng: random.Random, kind: Kind, scratch: Path) -> str:
     chosen = rng.sample(files, rng.choice([1, 1, 1, 2]))
     others = [path for path in files if path not in chosen]
     change = ", ".join(f"{path.relative_to(site)}: {mutate(rng, path, others)}" for path in chosen)
-    after = judge(kind, site, scratch / "changed")
-    result = diff_bundles(judged, scratch / "changed") if kind == BUNDLES else diff_revisions(rng, kind, site)
+    copy = scratch / "changed/site"
+    after = judge(kind, site, copy)
+    result = diff_bundles(judged, copy) if kind == BUNDLES else diff_revisions(rng, kind, site)
     changed = {host for host in before.keys() | after.keys() if before.get(host) != after.get(host)}
     story = f"{kind.name}: {change}; that changes {changed}, but the diff says\n{result.stdout}{result.stderr}"
     require(result.returncode in range(5), story)
