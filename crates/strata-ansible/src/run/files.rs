@@ -26,6 +26,8 @@ pub struct RenderedFile {
     pub lines: Vec<Line>,
     /// Its `mode`, `owner` and `group`, as far as they are known.
     pub attributes: Map,
+    /// The names of those that the task sets to an unknown value.
+    pub unknown_attributes: Vec<Key>,
     /// The path of its template or its source, as the project's files have it.
     pub source: Option<String>,
     /// The task.
@@ -38,6 +40,11 @@ pub struct RenderedFile {
     pub doubt: Option<String>,
     /// The variables that decide whether it does, and where.
     pub inputs: Vec<String>,
+}
+
+impl RenderedFile {
+    /// The names that its [attributes](Self::attributes) may have.
+    pub const ATTRIBUTES: [&str; 3] = ["mode", "owner", "group"];
 }
 
 impl Walk<'_> {
@@ -261,8 +268,13 @@ impl Walk<'_> {
             self.add_indirect_inputs(&mut line.conditions, turn);
         }
         let mut attributes = Vec::new();
-        for name in ["mode", "owner", "group"] {
-            let Some(value) = self.argument(name, turn) else { continue };
+        let mut unknown_attributes = Vec::new();
+        for name in RenderedFile::ATTRIBUTES {
+            let Some(written) = member(&step.arguments, name) else { continue };
+            let Some(value) = self.known(written, turn) else {
+                unknown_attributes.push(Key::new(name));
+                continue;
+            };
             // YAML has read `0644` as a number.
             let mode = value.as_int().filter(|_| name == "mode").map(|mode| format!("{mode:04o}"));
             attributes.push((Key::new(name), mode.map_or(value, Value::string)));
@@ -279,6 +291,7 @@ impl Walk<'_> {
             destination,
             lines,
             attributes: Map::from_iter(attributes),
+            unknown_attributes,
             source,
             span: span(step.task.origin()),
             scope: self.scope,

@@ -347,3 +347,14 @@ fn a_further_play_with_the_same_role_takes_no_variable_away() {
     }
     site.says(4, "sed -i s/2/3/ site.yml; strata diff", "2 → 3");
 }
+
+#[test]
+fn a_file_shows_the_attributes_that_it_gains_and_loses() {
+    let files = "put site.yml '- hosts: web' '  tasks:' \
+        '  - copy: {content: x, dest: /etc/x, owner: root, mode: \"0600\"}'";
+    let Some(site) = project(files) else { return };
+    let edit = "sed -i 's/owner: root/group: app/; s/0600/{{ ansible_facts.mode }}/' site.yml";
+    let text = site.expect(4, &format!("{edit}; strata diff"));
+    assert!(text.contains("group") && text.contains(r#""app""#), "{text}");
+    assert!(text.contains("owner") && !text.contains("0600"), "{text}");
+}

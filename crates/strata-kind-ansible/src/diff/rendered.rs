@@ -104,10 +104,11 @@ impl FileComparison<'_, '_> {
 
     fn compare_file(&self, key: &str, files: OldAndNew<&RenderedFile>) -> Vec<Change> {
         let mut changes = Vec::new();
-        for entry in &files.new.attributes {
-            let values = files.map(|file| file.attributes.get(entry.key));
-            if values.old.is_some_and(|old| *old != entry.value) {
-                for edit in attributes::edits(key, entry.key, values, FORMS) {
+        for name in RenderedFile::ATTRIBUTES.map(Key::new) {
+            let values = files.map(|file| file.attributes.get(name));
+            let is_unknown = files.iter().any(|file| file.unknown_attributes.contains(&name));
+            if values.old != values.new && !is_unknown {
+                for edit in attributes::edits(key, name, values, FORMS) {
                     changes.push(self.change(edit, DiffSide::New, files.new, &[]));
                 }
             }
