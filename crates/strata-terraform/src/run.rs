@@ -173,6 +173,9 @@ impl<'c, 's> Run<'c, 's> {
 
     /// All that the expression needs must be computed.
     fn value(&self, place: &Place<'_>, expression: &Expression) -> Result<Value, Diagnostics> {
+        if self.view().reads_unread_code(place, expression) {
+            return Ok(Value::dynamic());
+        }
         expression.evaluate(&self.scope.isolated(self.view().names(place, expression, &|_| None)))
     }
 

@@ -199,6 +199,17 @@ impl<'c> View<'c> {
         self.configuration.target(self.state.frames[place.frame].module, reference)
     }
 
+    /// Whether an expression uses a name that only unread code can declare, such as that of a `generate` block.
+    pub(crate) fn reads_unread_code(self, place: &Place<'_>, expression: &Expression) -> bool {
+        self.has_unread_code(place)
+            && expression.references.iter().any(|reference| self.target(place, reference).is_err())
+    }
+
+    fn has_unread_code(self, place: &Place<'_>) -> bool {
+        let unit = self.configuration.unit.as_ref();
+        place.frame == 0 && unit.is_some_and(|unit| unit.has_unread_code)
+    }
+
     /// Returns the module that an object calls, if that is a local one.
     pub(crate) fn child(self, frame: usize, object: &Object<'_>) -> Option<&'c Declared> {
         if object.source != Source::Module {
@@ -258,6 +269,7 @@ impl<'c> View<'c> {
                     }
                 }
                 Ok(Target::Other) => {}
+                Err(_) if self.has_unread_code(place) => {}
                 Err(name) => {
                     let module = self.state.frames[place.frame].module;
                     errors.extend(self.configuration.error_of(module, reference, name));

@@ -694,3 +694,33 @@ fn a_lookup_fails_for_a_value_with_an_unknown_part() {
     site.says(1, "strata lookup local.net --node shop", "it depends on `aws_vpc.main.id`");
     site.says(0, "strata lookup local.net.name --node shop --quiet", "shop");
 }
+
+#[test]
+fn a_name_that_unknown_generated_code_may_declare_is_no_error() {
+    needs!("git");
+    let site = units("true");
+    site.run(
+        r#"put new/main.tf 'output "organization" { value = var.organization }'
+        put new/terragrunt.hcl 'generate "variables" {' 'path = "variables.tf"' 'if_exists = "overwrite"' \
+            'contents = <<-END' 'variable "organization" { default = "acme" }' \
+            'variable "account" { default = "${get_aws_account_id()}" }' END '}'"#,
+    );
+    site.says(0, "strata diff --fail-on errors", "1 new");
+    let known = "sed -i 's/.{get_aws_account_id()}/1/; s/organization/org/' new/terragrunt.hcl";
+    site.says(4, &format!("{known}; strata diff --fail-on errors"), "has no `var.organization`");
+}
+
+#[test]
+fn shared_settings_do_not_become_a_unit_with_the_end_of_their_last_one() {
+    needs!("git");
+    let site = units(
+        r#"put cloud/terragrunt.hcl 'locals { a = read_terragrunt_config(find_in_parent_folders("account.hcl")) }'
+        put cloud/one/account.hcl 'locals { id = 1 }'
+        put cloud/one/app/terragrunt.hcl 'include { path = find_in_parent_folders() }'
+        put cloud/one/app/main.tf 'output "a" { value = 1 }'"#,
+    );
+    site.run("rm -r cloud/one; commit");
+    for revisions in ["HEAD~ HEAD", "HEAD HEAD~"] {
+        site.says(0, &format!("strata diff --fail-on errors {revisions}"), "1 of 3 stacks");
+    }
+}

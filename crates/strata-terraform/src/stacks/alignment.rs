@@ -18,6 +18,8 @@ impl Survey<'_> {
         other: &Self,
         other_stacks: &mut Vec<StackDefinition>,
     ) {
+        self.drop_shared_files(stacks, other);
+        other.drop_shared_files(other_stacks, self);
         self.adopt_stack_files(stacks, other, other_stacks);
         other.adopt_stack_files(other_stacks, self, stacks);
         let own_groups = by_directory(stacks);
@@ -34,6 +36,15 @@ impl Survey<'_> {
                 other_stacks.extend(other.joined_variants(others, own));
             }
         }
+    }
+
+    /// Shared settings do not become a unit when the last unit below them goes, or before the first one comes.
+    fn drop_shared_files(&self, stacks: &mut Vec<StackDefinition>, other: &Self) {
+        stacks.retain(|StackDefinition { directory, .. }| {
+            !self.has_unit_file(directory)
+                || self.is_unit_by_own_files(directory).is_some()
+                || !other.has_shared_file(directory)
+        });
     }
 
     /// Follows the other revision where it has a stand-in for a whole stack, or takes a unit for a template.

@@ -120,23 +120,37 @@ impl Survey<'_> {
     ///
     /// A file above other units only holds their settings, unless it has an include or a module of its own.
     fn is_real_unit(&self, directory: &str) -> bool {
+        self.is_unit_by_own_files(directory).unwrap_or_else(|| !self.has_units_below(directory))
+    }
+
+    /// Whether a `terragrunt.hcl` holds only the settings of the units below it.
+    pub(super) fn has_shared_file(&self, directory: &String) -> bool {
+        self.has_unit_file(directory)
+            && self.is_unit_by_own_files(directory).is_none()
+            && self.has_units_below(directory)
+    }
+
+    /// Returns `None` if the files of the directory do not tell.
+    pub(super) fn is_unit_by_own_files(&self, directory: &str) -> Option<bool> {
         let from_top = path::join(directory, UNIT_FILE);
         let path = self.repository.locate(&from_top);
         let cache = self.parsed.for_file(&from_top);
         if let Ok(file) = cache.terragrunt.file(&path, &**self.files, &path, self.sources) {
             if file.needs_values() {
-                return self.files.exists(&path::join(path::parent(&path), VALUES_FILE));
+                return Some(self.files.exists(&path::join(path::parent(&path), VALUES_FILE)));
             }
             if file.has_includes() {
-                return true;
+                return Some(true);
             }
         }
-        let has_own_module =
-            self.modules.get(directory).is_some_and(SurveyedModule::declares_anything);
+        self.modules.get(directory).is_some_and(SurveyedModule::declares_anything).then_some(true)
+    }
+
+    fn has_units_below(&self, directory: &str) -> bool {
         let is_below = |other: &String| other != directory && below(directory, other).is_some();
         let mut others =
             self.listing.terragrunt_units.iter().chain(&self.listing.terragrunt_stacks);
-        has_own_module || !others.any(is_below)
+        others.any(is_below)
     }
 
     /// Returns the directory of a unit's local module, from the top of the repository.
