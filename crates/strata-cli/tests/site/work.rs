@@ -255,8 +255,8 @@ fn input_past_a_limit_is_named() {
                 "{inventory}; put hosts 'web1 x=1'; put site.yml '- hosts: all' '  tasks: [include_tasks: t1.yml]'
                 for n in $(seq 41); do put t$n.yml \"- include_tasks: t$((n + 1)).yml\"; done"
             ),
-            "lookup --all --hosts",
-            0,
+            "lookup --all --hosts 2>&1 | grep -q 'more than 40 levels' || exit 9; strata lint",
+            4,
             "includes are nested more than 40 levels deep",
         ),
     ] {
