@@ -446,7 +446,7 @@ impl Project {
             || directories.iter().any(|directory| has_any(directory, &PLUGIN_FOLDERS));
     }
 
-    /// With `is_dynamic`, only a run knows all hosts, so groups stand in for them.
+    /// Adds an inventory. A dynamic one gets its hosts during a run, so its groups stand in for them.
     fn add_fleet(
         &mut self,
         name: String,

@@ -8,7 +8,7 @@ use strata_lookup::{LevelReport, LookupKey, Reference};
 use strata_value::{Origin, Value};
 
 use super::LayeredFleet;
-use crate::model::hosts::{by_columns, numbered};
+use crate::model::hosts::{by_columns, numbered, numbered_in};
 use crate::model::marks::shares_memory;
 use crate::model::{HostId, State};
 
@@ -118,21 +118,20 @@ impl LayeredFleet {
 /// Gives one number to the values that are equal, and whose leaves have the same origins.
 #[derive(Default)]
 struct ValueNumbers {
-    known: HashMap<(Value, Vec<Origin>), usize>,
+    known: HashMap<(Value, Vec<Origin>), u32>,
     /// Most hosts have the very value of the host before, and it may be a list of all hosts.
-    latest: Option<(Value, usize)>,
+    latest: Option<(Value, u32)>,
 }
 
 impl ValueNumbers {
-    fn of(&mut self, value: Value) -> usize {
+    fn of(&mut self, value: Value) -> u32 {
         if let Some((latest, number)) = &self.latest
             && shares_memory(latest, &value)
         {
             return *number;
         }
         let origins = value.leaves().map(|(_, leaf)| leaf.origin()).collect();
-        let unused = self.known.len();
-        let number = *self.known.entry((value.clone(), origins)).or_insert(unused);
+        let number = numbered_in(&mut self.known, [(value.clone(), origins)])[0];
         self.latest = Some((value, number));
         number
     }

@@ -324,8 +324,10 @@ impl TableBuilder<'_> {
         const MAX_HOSTS: usize = 32;
         let [hosts] = self.tables else { return None };
         let is_small = hosts.len() <= MAX_HOSTS && hosts.len() < self.table_of.len();
-        (is_small && self.fleet.about().is_plain())
-            .then(|| hosts.iter().map(|host| vec![*host]).collect())
+        if !is_small || !self.fleet.about().is_plain() {
+            return None;
+        }
+        Some(hosts.iter().map(|host| vec![*host]).collect())
     }
 
     /// Divides hosts by their tables, and drops those without one.

@@ -130,7 +130,7 @@ impl Survey<'_> {
             && self.has_units_below(directory)
     }
 
-    /// Returns `None` if the files of the directory do not tell.
+    /// Whether the files in a directory make it a unit. Returns `None` if that depends on the units below it.
     pub(super) fn is_unit_by_own_files(&self, directory: &str) -> Option<bool> {
         let from_top = path::join(directory, UNIT_FILE);
         let path = self.repository.locate(&from_top);
@@ -143,7 +143,9 @@ impl Survey<'_> {
                 return Some(true);
             }
         }
-        self.modules.get(directory).is_some_and(SurveyedModule::declares_anything).then_some(true)
+        let has_own_module =
+            self.modules.get(directory).is_some_and(SurveyedModule::declares_anything);
+        if has_own_module { Some(true) } else { None }
     }
 
     fn has_units_below(&self, directory: &str) -> bool {

@@ -145,7 +145,7 @@ impl<'t> TreeChanges<'t> {
         !self.named_in_text(&self.foreign).is_empty()
     }
 
-    /// Returns the end of the path by which code could name a file that is no input of Puppet or Hiera.
+    /// Returns the name that code could use for a file. Returns `None` if Puppet or Hiera reads the file itself.
     pub(super) fn name_of_other_file(&self, path: &'t str) -> Option<&'t Path> {
         if let Some(inside) = self.foreign.get(path) {
             return Some(inside);
