@@ -73,3 +73,71 @@ fn address_if_large(value: &Value) -> Option<usize> {
         _ => None,
     }
 }
+
+#[cfg(test)]
+mod tests {
+    use proptest::prelude::*;
+    use strata_value::Key;
+
+    use super::*;
+
+    /// A recipe for a large value. There are few, so that equal values at different addresses are common.
+    #[derive(Clone, Debug, PartialEq, Eq)]
+    enum Recipe {
+        Text { last: char },
+        List { last: i64 },
+        Map { last: i64, is_reversed: bool },
+        Pair(Box<Self>, Box<Self>),
+    }
+
+    impl Recipe {
+        fn build(&self) -> Value {
+            let numbers = |last: i64| (2..).take(MIN_MEMBERS).chain([last]);
+            match self {
+                Self::Text { last } => Value::string(format!("{}{last}", "a".repeat(MIN_BYTES))),
+                Self::List { last } => {
+                    Value::list(numbers(*last).map(Value::int).collect::<Vec<_>>())
+                }
+                Self::Map { last, is_reversed } => {
+                    let entry = |number: i64| (Key::new(&number.to_string()), Value::NULL);
+                    let mut entries: Vec<_> = numbers(*last).map(entry).collect();
+                    if *is_reversed {
+                        entries.reverse();
+                    }
+                    Value::map(entries.into_iter().collect::<strata_value::Map>())
+                }
+                Self::Pair(first, second) => Value::list(vec![first.build(), second.build()]),
+            }
+        }
+    }
+
+    fn recipes() -> impl Strategy<Value = Recipe> {
+        let large = prop_oneof![
+            prop::char::range('a', 'b').prop_map(|last| Recipe::Text { last }),
+            (0..2_i64).prop_map(|last| Recipe::List { last }),
+            (0..2_i64, any::<bool>())
+                .prop_map(|(last, is_reversed)| Recipe::Map { last, is_reversed }),
+        ];
+        let pair = (large.clone(), large.clone())
+            .prop_map(|(first, second)| Recipe::Pair(first.into(), second.into()));
+        prop_oneof![3 => large, 1 => pair]
+    }
+
+    proptest! {
+        /// Each round drops its values, so the allocator offers their addresses to the next one.
+        #[test]
+        fn a_remembered_answer_is_the_true_one(
+            rounds in prop::collection::vec((recipes(), recipes()), 1..20),
+        ) {
+            let sameness = Sameness::default();
+            for (one, other) in rounds {
+                let first = one.build();
+                let second = other.build();
+                for _ in 0..2 {
+                    prop_assert_eq!(sameness.of_values(&first, &second), one == other);
+                }
+                prop_assert!(sameness.of_values(&first, &first));
+            }
+        }
+    }
+}
