@@ -60,18 +60,23 @@ struct WrittenTasks<'p> {
     uses: HashMap<u64, usize>,
     /// Where each text is written. An edit may give a task the text of another.
     texts: HashMap<u64, HashSet<Origin>>,
+    /// The texts of the tasks that read something which differs.
+    reached_texts: HashSet<u64>,
     /// `None` stands for the plays' own tasks.
     roles: HashSet<Option<&'p str>>,
 }
 
 impl<'p> WrittenTasks<'p> {
-    fn of(project: &'p Project, values: &Values) -> Self {
+    fn of(project: &'p Project, values: &Values, inputs: RunInputs<'_>) -> Self {
         let mut tasks = Self::default();
         for (scope, step) in project.steps_of(values) {
             let play = &project.plays.all[scope.play];
             let summary = project.summary(play, step);
             *tasks.uses.entry(summary.identity).or_default() += 1;
             tasks.texts.entry(summary.text).or_default().insert(step.task.origin());
+            if summary.reads(inputs) {
+                tasks.reached_texts.insert(summary.text);
+            }
             tasks.roles.insert(play.scopes[step.scope].role.as_deref());
         }
         tasks
@@ -101,7 +106,8 @@ impl RunChanges {
             return Self { failures, ..Self::default() };
         };
         let values = OldAndNew { old, new };
-        let written = OldAndNew::from_fn(|side| WrittenTasks::of(projects[side], values[side]));
+        let written =
+            OldAndNew::from_fn(|side| WrittenTasks::of(projects[side], values[side], inputs));
         let is_gone = |key: &Key| new.keys.binary_search_by(|other| other.cmp_text(*key)).is_err();
         let removed: Vec<_> = old.keys.iter().copied().filter(is_gone).collect();
         let run_on = |side: DiffSide, removed: &[Key]| -> Run {
@@ -110,13 +116,15 @@ impl RunChanges {
                 let (own, other) = (&written[side], &written[side.other()]);
                 let role = play.scopes[step.scope].role.as_deref();
                 let is_edited = own.copies_of(summary.text) != other.copies_of(summary.text);
-                let has_new_input = summary.reads(inputs);
+                // A new variable around a task reaches it on one side. Alone, that side's task would look new.
+                let is_reached = own.reached_texts.contains(&summary.text)
+                    || other.reached_texts.contains(&summary.text);
                 if step.action == Action::Other
                     && other.roles.contains(&role)
-                    && (is_edited || has_new_input)
+                    && (is_edited || is_reached)
                 {
                     Interest::Arguments
-                } else if has_new_input
+                } else if is_reached && summary.reads(inputs)
                     || own.uses.get(&summary.identity) != other.uses.get(&summary.identity)
                 {
                     Interest::Effects

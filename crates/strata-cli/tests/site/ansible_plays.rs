@@ -358,3 +358,18 @@ fn a_file_shows_the_attributes_that_it_gains_and_loses() {
     assert!(text.contains("group") && text.contains(r#""app""#), "{text}");
     assert!(text.contains("owner") && !text.contains("0600"), "{text}");
 }
+
+#[test]
+fn a_variable_that_comes_or_goes_around_a_task_leaves_it_as_it_is() {
+    let files = "put roles/app/tasks/main.yml '- {name: Install, apt: {name: nginx}}'
+        put site.yml '- hosts: web' '  tasks:' '  - include_role: {name: app}'";
+    let Some(site) = project(files) else { return };
+    site.run(
+        r#"echo '    vars: {restart: "{{ update }}"}' >>site.yml
+        put group_vars/all.yml 'update: true'; commit"#,
+    );
+    for revisions in ["HEAD~ HEAD", "HEAD HEAD~"] {
+        let text = site.expect(4, &format!("strata diff {revisions}"));
+        assert!(text.contains("update") && !text.contains("Task[Install]"), "{text}");
+    }
+}
