@@ -100,7 +100,7 @@ struct TableBuilder<'b> {
     /// For each host of the fleet, the position of its table.
     table_of: Vec<Option<usize>>,
     /// See [`tables_by_key`].
-    tables_by_key: HashMap<Key, Vec<usize>>,
+    tables_by_key: Option<HashMap<Key, Vec<usize>>>,
     /// For each table, the files that have the own values of one of its hosts.
     own_files: Vec<HashSet<&'b str>>,
     marker: Option<ValueMarker<'b>>,
@@ -195,18 +195,22 @@ impl TableCell {
     }
 }
 
-/// For plain settings in several tables, lists the tables that have each root key. Charts share few of their keys.
-fn tables_by_key(fleet: &dyn AnyFleet, tables: &[Vec<HostId>]) -> HashMap<Key, Vec<usize>> {
-    let mut by_key: HashMap<Key, Vec<usize>> = HashMap::new();
-    let Some(fleet) = fleet.downcast::<LayeredFleet>() else { return by_key };
-    if tables.len() < 2 || !fleet.about().is_plain() || fleet.table.form.evaluated().is_some() {
-        return by_key;
+/// For plain settings, lists the tables that have each root key. Charts share few of their keys.
+///
+/// Returns `None` if that is not known, or if no table is small enough to gain from it.
+fn tables_by_key(fleet: &dyn AnyFleet, tables: &[Vec<HostId>]) -> Option<HashMap<Key, Vec<usize>>> {
+    let fleet = fleet.downcast::<LayeredFleet>()?;
+    let has_small_table = tables.iter().any(|hosts| are_few(hosts.len(), fleet.hosts.len()));
+    if !has_small_table || !fleet.about().is_plain() || fleet.table.form.evaluated().is_some() {
+        return None;
     }
+    let mut by_key: HashMap<Key, Vec<usize>> = HashMap::new();
     for (position, hosts) in tables.iter().enumerate() {
-        for host in hosts {
+        for &host in hosts {
             // A host that fails has each key.
-            let Ok(values) = fleet.result(*host) else { return HashMap::new() };
-            for entry in values {
+            let values = fleet.result(host).as_ref().ok()?;
+            let possible = fleet.alternatives(host).iter().flat_map(|other| &other.values);
+            for entry in values.iter().chain(possible) {
                 let positions = by_key.entry(entry.key).or_default();
                 if positions.last() != Some(&position) {
                     positions.push(position);
@@ -214,7 +218,12 @@ fn tables_by_key(fleet: &dyn AnyFleet, tables: &[Vec<HostId>]) -> HashMap<Key, V
             }
         }
     }
-    by_key
+    Some(by_key)
+}
+
+/// Whether asking some hosts one by one is quicker than grouping all of them.
+const fn are_few(hosts: usize, all: usize) -> bool {
+    hosts * 4 <= all
 }
 
 impl TableBuilder<'_> {
@@ -307,27 +316,14 @@ impl TableBuilder<'_> {
 
     /// If the tables with a root key have few of all hosts, returns each of those as a group.
     fn few_hosts_with(&self, key: &LookupKey) -> Option<Vec<Vec<HostId>>> {
-        const SHARE: usize = 4;
         if !self.options.paths.is_empty() {
             return None;
         }
-        let Some(tables) = self.tables_by_key.get(&key.root()) else {
-            return self.hosts_of_small_table();
-        };
-        let hosts = tables.iter().flat_map(|position| &self.tables[*position]);
-        let is_few = hosts.clone().count() * SHARE <= self.table_of.len();
-        is_few.then(|| hosts.map(|host| vec![*host]).collect())
-    }
-
-    /// If the only table has a few hosts of plain settings, returns each as a group. The explorer shows one chart so.
-    fn hosts_of_small_table(&self) -> Option<Vec<Vec<HostId>>> {
-        const MAX_HOSTS: usize = 32;
-        let [hosts] = self.tables else { return None };
-        let is_small = hosts.len() <= MAX_HOSTS && hosts.len() < self.table_of.len();
-        if !is_small || !self.fleet.about().is_plain() {
-            return None;
+        let mut groups = Vec::new();
+        for &position in self.tables_by_key.as_ref()?.get(&key.root()).into_iter().flatten() {
+            groups.extend(self.tables[position].iter().map(|&host| vec![host]));
         }
-        Some(hosts.iter().map(|host| vec![*host]).collect())
+        are_few(groups.len(), self.table_of.len()).then_some(groups)
     }
 
     /// Divides hosts by their tables, and drops those without one.
