@@ -122,6 +122,19 @@ fn a_class_is_tried_on_its_own() {
 }
 
 #[test]
+fn a_manifest_with_an_error_may_name_a_class() {
+    needs!("git");
+    let gpu = ("modules/queue/manifests/gpu.pp", "class queue::gpu { package { 'old': } }");
+    let site = queue("", &[gpu]);
+    site.says(4, EDIT, "and no manifest names it");
+    site.run(
+        "git checkout -q .
+        put modules/queue/manifests/all.pp 'class queue::all { include queue::gpu'; commit",
+    );
+    site.says(4, EDIT, "only a manifest with an error may name it");
+}
+
+#[test]
 fn an_unreached_line_is_shown_with_the_way_to_it() {
     needs!("git");
     let site = queue("if $slots > 8 {\n  package { 'old': }\n}", &[]);

@@ -16,6 +16,8 @@ pub(crate) struct Uses {
     passages: Vec<Passage>,
     /// For each name, the positions of the passages that have it.
     users: HashMap<String, Vec<usize>>,
+    /// Whether a manifest has an error, so that its names are unknown.
+    pub has_broken_manifest: bool,
     /// Whether `include "web::${kind}"` leads to each class whose name starts with `web::`.
     pub follows_computed_names: bool,
 }
@@ -29,7 +31,8 @@ impl Uses {
         let of_files = parallel::map_deep(&manifests, |place| {
             environment.passages(&place.path, place.module())
         });
-        let mut passages: Vec<_> = of_files.into_iter().flatten().collect();
+        let has_broken_manifest = of_files.iter().any(Option::is_none);
+        let mut passages: Vec<_> = of_files.into_iter().flatten().flatten().collect();
         let mut users: HashMap<_, Vec<_>> = HashMap::new();
         for (at, passage) in passages.iter_mut().enumerate() {
             for name in
@@ -38,7 +41,7 @@ impl Uses {
                 users.entry(name).or_default().push(at);
             }
         }
-        Self { passages, users, follows_computed_names: false }
+        Self { passages, users, has_broken_manifest, follows_computed_names: false }
     }
 
     /// Lists the passages that have a name. If none has that of a file, those count that have the longest start of it.

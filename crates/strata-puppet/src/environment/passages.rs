@@ -36,10 +36,10 @@ enum Guard {
 }
 
 impl Environment {
-    /// Lists the passages of a manifest, each before those inside it. A file with an error has none.
-    pub fn passages(&self, path: &str, module: Option<&str>) -> Vec<Passage> {
-        let manifest = self.manifest(path, module.map(Key::new), &mut Reads::new());
-        manifest.ok().flatten().map_or_default(|it| passages_of(&it))
+    /// Lists the passages of a manifest, each before those inside it. Returns `None` if it has an error.
+    pub fn passages(&self, path: &str, module: Option<&str>) -> Option<Vec<Passage>> {
+        let manifest = self.manifest(path, module.map(Key::new), &mut Reads::new()).ok()?;
+        Some(manifest.map_or_default(|it| passages_of(&it)))
     }
 
     /// Like [`Self::passages`], for all files of the main manifest.

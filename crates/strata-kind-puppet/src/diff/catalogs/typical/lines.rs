@@ -162,7 +162,9 @@ impl ChangedCode<'_> {
         if is_manifest {
             let module = loading::module_of(&self.name);
             let module = if module.is_empty() { None } else { Some(module) };
-            passages = sites.map(|site| site.code.environment().passages(&self.path, module));
+            passages = sites.map(|site| {
+                site.code.environment().passages(&self.path, module).unwrap_or_default()
+            });
         }
         let mut changed = changed_bytes(texts);
         if changed.is_empty() && self.is_content() {

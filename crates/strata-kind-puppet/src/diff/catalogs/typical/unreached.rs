@@ -92,7 +92,12 @@ impl TypicalComparison<'_> {
 
     /// Names a user and its condition, for the end of a message.
     pub(super) fn describe_user(&self, part: usize, user: Option<&Passage>, verb: &str) -> String {
-        let Some(user) = user else { return ", and no manifest names it".to_owned() };
+        let Some(user) = user else {
+            if self.uses(part).has_broken_manifest {
+                return ", and only a manifest with an error may name it".to_owned();
+            }
+            return ", and no manifest names it".to_owned();
+        };
         let condition = self.site(part).code.environment().condition_of(user).unwrap_or_default();
         let text = format!(", {verb} by {} {condition}", quoted(&user.owner));
         text.trim_end().to_owned()
