@@ -514,6 +514,35 @@ fn code_in_a_hidden_directory_is_not_compared() {
 }
 
 #[test]
+fn a_generated_backend_makes_no_unit_of_shared_settings() {
+    needs!("git");
+    let site = repository(
+        r#"put live/terragrunt.hcl 'terraform { source = "../../modules/app" }' 'inputs = { size = 8 }'
+        put live/db/terragrunt.hcl 'include { path = find_in_parent_folders() }'"#,
+    );
+    let change = r#"put live/backend.tf 'terraform {' 'backend "s3" {}' '}'
+        sed -i s/8/9/ live/terragrunt.hcl"#;
+    let text = site.diff_after(4, change);
+    assert!(text.contains("8 → 9") && !text.contains("2 stacks"), "{text}");
+}
+
+#[test]
+fn a_unit_in_a_hidden_directory_is_a_stack() {
+    needs!("git");
+    let site = units(
+        r#"unit live/.shared/net 'inputs = { peer = file("peer.txt") }'; put live/.shared/net/peer.txt ann
+        unit live/db/.terragrunt-cache/copy"#,
+    );
+    let hosts = "strata hosts --format names --quiet";
+    assert_eq!(site.run(hosts), "live/.shared/net\nlive/db\ntest/db\n");
+    has(&site.diff_after(4, "sed -i s/8/9/ live/stage.yaml"), "2 of 3 stacks change");
+    has(&site.diff_after(4, "sed -i s/ann/bob/ live/.shared/net/peer.txt"), "bob");
+    has(&site.diff_after(4, "rm -r live/.shared"), "live/.shared/net");
+    site.run("git checkout -q .; git worktree add -q .worktrees/other");
+    assert_eq!(site.run(hosts).lines().count(), 3);
+}
+
+#[test]
 fn a_diff_names_unread_code_and_no_path_of_the_checkout() {
     needs!("git");
     let site = units("");

@@ -116,7 +116,7 @@ impl StackCoverage<'_> {
         }
     }
 
-    /// Adds a gap for a file of a module or a unit in a hidden directory, where the guess does not look.
+    /// Adds a gap for a file of a module or a unit in a hidden directory, which the guess has left out.
     fn enter_hidden_file(
         &self,
         absolute: &str,

@@ -1,6 +1,6 @@
 //! Recognizes the files of Terraform and Terragrunt in hidden directories, such as `.infra/main.tf`.
 //!
-//! The guess finds no stack there, and most hidden files belong to other tools. But a diff must not pass over code.
+//! The guess finds few stacks there, and most hidden files belong to other tools. But a diff must not pass over code.
 
 use std::path::Path;
 
@@ -11,16 +11,12 @@ use strata_terraform::stacks::{Listing, Repository};
 use super::pair::DiffContext;
 use super::paths::{has_extension, is_in_any, is_incidental, is_terraform_file};
 
-/// These have only copies of code, which is compared at its source.
-const COPIES: [&str; 4] =
-    [".external_modules", ".terraform", ".terragrunt-cache", ".terragrunt-stack"];
-
 /// Returns the innermost hidden directory around a file, unless the file is a copy.
 pub(super) fn around(path: &str) -> Option<&str> {
     let mut innermost = None;
     for (end, _) in path.match_indices('/') {
         let name = path[..end].rsplit('/').next()?;
-        if COPIES.contains(&name) {
+        if Listing::has_only_copies(name) {
             return None;
         }
         if name.starts_with('.') {

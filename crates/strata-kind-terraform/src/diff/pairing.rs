@@ -79,7 +79,8 @@ impl StackSite {
             let is_changed_root = changed.has_file_in(directory)
                 && survey.has_backend(directory)
                 && self.is_in_scope(directory);
-            if !is_changed_root {
+            // A run of Terragrunt beside shared settings leaves a generated backend there.
+            if !is_changed_root || survey.has_shared_file(directory) {
                 continue;
             }
             let mut stacks = known.iter().chain(&missing);

@@ -8,7 +8,7 @@ use super::Repository;
 use super::tfvars::is_automatic;
 use crate::declarations::{names, stem, unreadable};
 use crate::limits::MAX_DIRECTORIES;
-use crate::terragrunt::{STACK_FILE, UNIT_FILE};
+use crate::terragrunt::{STACK_DIRECTORY, STACK_FILE, UNIT_FILE};
 
 /// The files of a repository that may belong to stacks. All paths start at its top, and are sorted.
 #[derive(Clone, Debug, Default)]
@@ -28,30 +28,64 @@ pub struct Listing {
 }
 
 impl Listing {
-    /// Walks the whole repository. It follows no links, and leaves out hidden directories.
+    /// Walks the whole repository. It follows no links.
+    ///
+    /// Hidden directories mostly belong to other tools, but Terragrunt runs the units in them too. So in a repository
+    /// with units, a hidden directory counts if it has further ones.
     pub fn read(files: &dyn Files, repository: &Repository) -> Result<Self, Diagnostics> {
         let mut listing = Self::default();
-        let mut pending = vec![".".to_owned()];
+        let mut hidden = listing.add_tree(files, repository, ".")?;
+        while listing.has_units()
+            && let Some(directory) = hidden.pop()
+        {
+            let mut inner = Self::default();
+            // The directory of another tool may be unreadable.
+            if let Ok(deeper) = inner.add_tree(files, repository, &directory) {
+                hidden.extend(deeper);
+                if inner.has_units() {
+                    listing.other_files.retain(|other| *other != directory);
+                    listing.append(inner);
+                }
+            }
+        }
+        listing.modules.sort();
+        listing.terragrunt_units.sort();
+        listing.terragrunt_stacks.sort();
+        listing.variable_files.sort();
+        Ok(listing)
+    }
+
+    /// Adds the files at and below a directory. Returns the hidden directories there that may have code of their own.
+    fn add_tree(
+        &mut self,
+        files: &dyn Files,
+        repository: &Repository,
+        top: &str,
+    ) -> Result<Vec<String>, Diagnostics> {
+        let mut hidden = Vec::new();
+        let mut pending = vec![top.to_owned()];
         for _ in 0..MAX_DIRECTORIES {
-            let Some(directory) = pending.pop() else {
-                listing.modules.sort();
-                listing.terragrunt_units.sort();
-                listing.terragrunt_stacks.sort();
-                listing.variable_files.sort();
-                return Ok(listing);
-            };
+            let Some(directory) = pending.pop() else { return Ok(hidden) };
             let full = repository.locate(&directory);
             let names = names(files, &full)?;
-            if names.iter().any(|name| name == walk::CACHE_TAG) {
+            // People keep further work trees in hidden directories.
+            let is_hidden_clone = top != "." && files.exists(&path::join(&full, ".git"));
+            if is_hidden_clone || names.iter().any(|name| name == walk::CACHE_TAG) {
                 continue;
             }
-            listing.add(&directory, &names);
+            self.add(&directory, &names);
             let children = files.list(&full, Entries::Directories).map_err(unreadable)?;
             for name in children.iter().flatten() {
+                let child = path::join(&directory, name);
                 if walk::enters(name) {
-                    pending.push(path::join(&directory, name));
-                } else if name != ".terraform" {
-                    listing.other_files.push(path::join(&directory, name));
+                    pending.push(child);
+                    continue;
+                }
+                if name.starts_with('.') && !Self::has_only_copies(name) {
+                    hidden.push(child.clone());
+                }
+                if name != ".terraform" {
+                    self.other_files.push(child);
                 }
             }
         }
@@ -59,6 +93,24 @@ impl Listing {
         Err(Diagnostic::error("module-limit", message)
             .hint("name one module with `--module`")
             .into())
+    }
+
+    fn append(&mut self, other: Self) {
+        self.modules.extend(other.modules);
+        self.terragrunt_units.extend(other.terragrunt_units);
+        self.terragrunt_stacks.extend(other.terragrunt_stacks);
+        self.variable_files.extend(other.variable_files);
+        self.other_files.extend(other.other_files);
+    }
+
+    const fn has_units(&self) -> bool {
+        !self.terragrunt_units.is_empty() || !self.terragrunt_stacks.is_empty()
+    }
+
+    /// Whether the code in a directory with this name is a copy, which a tool has made from a source elsewhere.
+    pub fn has_only_copies(name: &str) -> bool {
+        [".external_modules", ".git", ".terraform", ".terragrunt-cache", STACK_DIRECTORY]
+            .contains(&name)
     }
 
     /// Lists the files that are neither code nor variables.

@@ -124,7 +124,7 @@ impl Survey<'_> {
     }
 
     /// Whether a `terragrunt.hcl` holds only the settings of the units below it.
-    pub(super) fn has_shared_file(&self, directory: &String) -> bool {
+    pub fn has_shared_file(&self, directory: &String) -> bool {
         self.has_unit_file(directory)
             && self.is_unit_by_own_files(directory).is_none()
             && self.has_units_below(directory)
