@@ -13,7 +13,7 @@ use strata_site::model::marks::replace_leaves;
 use strata_value::{Entry, Key, Kind, Map, Marks, Value};
 
 use crate::Convention;
-use crate::conventions::{helm, json_dialects};
+use crate::conventions::{helm, json_dialects, rails};
 use crate::refusals::sops::exposed_values;
 
 /// Whether the program that takes a file honors a byte order mark for UTF-16.
@@ -143,8 +143,10 @@ fn parse(
 ) -> Result<Option<Document>, Diagnostics> {
     Ok(Some(match convention {
         None => return Ok(None),
+        Some(Convention::Rails) if !is_yaml(file) => return Ok(None),
         Some(_) if Format::of(file) == Format::Toml => return Ok(None),
         Some(Convention::Helm) => shared::parse_yaml(file, Flavor::Helm)?,
+        Some(Convention::Rails) => rails::parse(file)?,
         Some(Convention::AspNet) => json_dialects::of_aspnet(file)?,
         Some(Convention::NodeConfig) if json_dialects::is_json5(file.name()) => {
             json_dialects::of_json5(file)?

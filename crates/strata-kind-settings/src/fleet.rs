@@ -20,6 +20,7 @@ use crate::conventions::json_dialects::are_equal_for_aspnet;
 use crate::conventions::{LooseKeys, convention_of, convention_of_layer, has_properties, key_in};
 use crate::explain::reports_on_plain_files;
 use crate::lint::fix::of_other_readers;
+use crate::parsed::ParsedFiles;
 use crate::uncertain::HostDoubts;
 use crate::{Convention, file, refusals, table};
 
@@ -195,6 +196,11 @@ pub fn files_of_environment(host: &Facts) -> Vec<&str> {
 }
 
 /// Merges the files of each environment. With `is_guess`, the names of files have given the environments.
-pub(crate) fn fleet_of(reading: &Reading, hosts: &Arc<[Facts]>, is_guess: bool) -> LayeredFleet {
-    LayeredFleet::new(ABOUT, table::read(reading, hosts, is_guess), reading, hosts)
+pub(crate) fn fleet_of(
+    reading: &Reading,
+    hosts: &Arc<[Facts]>,
+    is_guess: bool,
+    parsed: &mut ParsedFiles,
+) -> LayeredFleet {
+    LayeredFleet::new(ABOUT, table::read(reading, hosts, is_guess, parsed), reading, hosts)
 }

@@ -11,6 +11,7 @@ mod file;
 mod find;
 mod fleet;
 mod lint;
+mod parsed;
 mod refusals;
 mod settings;
 mod site;

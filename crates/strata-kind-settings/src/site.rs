@@ -7,8 +7,8 @@ use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
 use strata_diagnostics::Diagnostics;
-use strata_files::Files;
 use strata_files::path::{self, PathExt as _};
+use strata_files::{Files, OldAndNew};
 use strata_lookup::Facts;
 use strata_repository::{
     DiffRequest, Draft, Editor, Follower, HostSource, OpenSite, Sides, SiteDiff, SiteKind,
@@ -17,6 +17,7 @@ use strata_site::About;
 use strata_site::layers::{LayeredFleet, Reading};
 
 use crate::environments::{PlainSite, in_environment};
+use crate::parsed::ParsedFiles;
 use crate::{ABOUT, files_of_environment};
 
 impl SiteKind for PlainSite {
@@ -42,8 +43,14 @@ impl SiteKind for PlainSite {
             let hosts = in_environment(all, site.environment())?;
             Ok(site.selected(&hosts.into())?.to_vec())
         };
-        let (_, notes) = self.current_hosts(site.files())?;
-        let result = self.compare(&site.settings, sides, &select, request)?;
+        let files = sides.files();
+        let bases = OldAndNew { old: self.bases(&*files.old)?, new: self.bases(&*files.new)? };
+        let notes = if self.tables.is_empty() {
+            self.notes_on(&bases.new)
+        } else {
+            self.current_hosts(site.files())?.1
+        };
+        let result = self.compare(&site.settings, sides, &bases, &select, request)?;
         site.warn(notes);
         Ok(result)
     }
@@ -54,7 +61,7 @@ impl SiteKind for PlainSite {
         reading: &Reading,
         hosts: &Arc<[Facts]>,
     ) -> Result<LayeredFleet, Diagnostics> {
-        Ok(crate::fleet_of(reading, hosts, self.tables.is_empty()))
+        Ok(crate::fleet_of(reading, hosts, self.tables.is_empty(), &mut ParsedFiles::default()))
     }
 
     fn lint_layers(

@@ -13,6 +13,7 @@ use strata_value::{Entry, Key, Map, Origin, Value};
 
 use crate::conventions::{LayerBuilder, LooseKeys, Merged, helm};
 use crate::fleet::SettingsForm;
+use crate::parsed::ParsedFiles;
 use crate::stacking::{Neighbors, own_file};
 use crate::uncertain::HostDoubts;
 use crate::{Convention, file, files_of_environment};
@@ -32,10 +33,17 @@ struct FileLayers<'h> {
 }
 
 /// With `is_guess`, the names of files have given the environments.
-pub(crate) fn read(reading: &Reading, hosts: &[Facts], is_guess: bool) -> Table {
+///
+/// It reads only the files that `parsed` lacks, and adds them there.
+pub(crate) fn read(
+    reading: &Reading,
+    hosts: &[Facts],
+    is_guess: bool,
+    parsed: &mut ParsedFiles,
+) -> Table {
     let conventions: Vec<_> = hosts.iter().map(Convention::of_host).collect();
-    let mut files = FileLayers::read(reading, hosts, &conventions);
-    let mut builder = LayerBuilder::new(reading);
+    let mut files = FileLayers::read(reading, hosts, &conventions, parsed);
+    let mut builder = LayerBuilder::new(reading, parsed);
     let neighbors = if is_guess {
         Neighbors::among(reading.site_hosts.iter().chain(hosts))
     } else {
@@ -86,7 +94,12 @@ pub(crate) fn read(reading: &Reading, hosts: &[Facts], is_guess: bool) -> Table 
 }
 
 impl<'h> FileLayers<'h> {
-    fn read(reading: &'h Reading, hosts: &'h [Facts], conventions: &[Option<Convention>]) -> Self {
+    fn read(
+        reading: &'h Reading,
+        hosts: &'h [Facts],
+        conventions: &[Option<Convention>],
+        parsed: &mut ParsedFiles,
+    ) -> Self {
         let mut ids = BTreeMap::new();
         // Each file once, with the first level that has it.
         let mut wanted = Vec::new();
@@ -101,7 +114,16 @@ impl<'h> FileLayers<'h> {
                 });
             }
         }
-        let read = parallel::map_cheap(&wanted, |(file, level)| layer(*file, *level, reading));
+        let known = &parsed.layers;
+        let read = parallel::map_cheap(&wanted, |&((path, convention), level)| {
+            match known.get(&(path.to_owned(), convention)) {
+                Some((known, warnings)) => (Layer { level, ..known.clone() }, warnings.clone()),
+                None => layer((path, convention), level, reading),
+            }
+        });
+        for (((path, convention), _), file) in wanted.into_iter().zip(&read) {
+            parsed.layers.entry((path.to_owned(), convention)).or_insert_with(|| file.clone());
+        }
         let (layers, warnings) = read.into_iter().unzip();
         Self { reading, ids, layers, warnings, possible: BTreeMap::new() }
     }

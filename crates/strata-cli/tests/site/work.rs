@@ -102,6 +102,59 @@ fn a_unit_that_a_change_leaves_alone_is_parsed_once() {
 }
 
 #[test]
+fn a_chart_that_a_change_leaves_alone_is_parsed_once() {
+    let parsed_with = |charts: usize| {
+        let scratch = repository(&format!(
+            "for n in $(seq {charts}); do
+                put $n/values.yaml 'port: 80'; put $n/values-live.yaml 'size: 1'
+            done
+            commit; sed -i s/80/81/ 1/values.yaml"
+        ))?;
+        Some(count(&scratch, "diff", "files parsed"))
+    };
+    let (Some(few), Some(many)) = (parsed_with(2), parsed_with(7)) else { return };
+    assert_eq!(many - few, 5 * 2);
+}
+
+/// `app DIRECTORY` writes a chart and a module of Spring.
+const SETTINGS: &str = "app() {
+        put $1/chart/values.yaml 'port: 1000'; put $1/chart/values-live.yaml 'size: 1'
+        put $1/src/main/resources/application.yml 'port: 2000'
+        put $1/src/main/resources/application-live.yml 'size: 1'
+    }";
+
+#[test]
+fn settings_are_shared_only_if_both_revisions_have_the_same() {
+    for edit in [
+        "sed -i s/1000/1001/ a/chart/values.yaml",
+        "sed -i s/2000/2001/ a/src/main/resources/application.yml",
+        "sed -i s/3000/3001/ first.txt",
+        "ln -sf ../../second.txt b/chart/values.yaml",
+        "rm b/chart/values.yaml; cp second.txt b/chart/values.yaml",
+    ] {
+        let Some(scratch) = repository(&format!(
+            "{SETTINGS}
+            app a; app b; put first.txt 'port: 3000'; put second.txt 'port: 4000'
+            ln -sf ../../first.txt b/chart/values.yaml; commit"
+        )) else {
+            return;
+        };
+        let ports = || {
+            let script = "for base in */chart */src/main/resources; do
+                strata lookup port --environment $base:live -q
+            done";
+            scratch.run(script).lines().map(str::to_owned).collect::<Vec<_>>()
+        };
+        let before = ports();
+        scratch.run(&format!("{edit}; commit"));
+        let changes: Vec<_> = before.into_iter().zip(ports()).filter(|(a, b)| a != b).collect();
+        let [(old, new)] = &changes[..] else { panic!("`{edit}` changes {changes:?}") };
+        scratch.says(4, "strata diff HEAD~ HEAD", &format!("{old} → {new}"));
+        scratch.says(4, "strata diff HEAD HEAD~", &format!("{new} → {old}"));
+    }
+}
+
+#[test]
 fn a_long_list_that_hosts_share_changes_for_each() {
     let Some(scratch) = repository(
         r#"put ansible.cfg [defaults] 'inventory = hosts'

@@ -2,12 +2,13 @@
 //!
 //! Spring and ASP.NET both flatten each file into *properties*, such as `db.hosts[0] = a`, and compare the names
 //! loosely. So does this module: a file is a list of [`Section`]s with properties, and `tree` merges those into the
-//! maps that the rest of Strata expects. Each section is a layer. Helm and node-config merge maps, so each of their
+//! maps that the rest of Strata expects. Each section is a layer. The other frameworks merge maps, so each of their
 //! files is a layer.
 
 pub(crate) mod helm;
 pub(crate) mod json_dialects;
 mod lookup;
+pub(crate) mod rails;
 mod spellings;
 mod spring;
 mod tree;
@@ -24,6 +25,7 @@ use strata_site::layers::{Layer, LayerId, Reading};
 use strata_site::model::source::span;
 use strata_value::{Key, Map, Value};
 
+use crate::parsed::ParsedFiles;
 use crate::{file, files_of_environment};
 pub(crate) use lookup::{LooseKeys, convention_of, convention_of_layer, has_properties, key_in};
 pub(crate) use spring::{Placeholder, spring_environments};
@@ -45,6 +47,8 @@ pub(crate) enum Convention {
     NodeConfig,
     /// Helm's `values` files. No site file names it, because the files of an environment show it.
     Helm,
+    /// The `settings.yml` of Rails. No site file names it either.
+    Rails,
 }
 
 impl Convention {
@@ -60,6 +64,7 @@ impl Convention {
             Self::AspNet => "aspnet",
             Self::NodeConfig => "node-config",
             Self::Helm => "helm",
+            Self::Rails => "rails",
         }
     }
 
@@ -70,6 +75,7 @@ impl Convention {
             Self::AspNet => "ASP.NET",
             Self::NodeConfig => "node-config",
             Self::Helm => "Helm",
+            Self::Rails => "Rails",
         }
     }
 
@@ -80,11 +86,17 @@ impl Convention {
 
     /// Returns the convention by which an environment merges its files.
     pub(crate) fn of_host(host: &Facts) -> Option<Self> {
-        match host.values.get(Key::new(FACT)).and_then(Value::as_str).and_then(Self::named) {
-            None if files_of_environment(host).into_iter().any(helm::is_values_file) => {
-                Some(Self::Helm)
-            }
-            named => named,
+        let named = host.values.get(Key::new(FACT)).and_then(Value::as_str).and_then(Self::named);
+        if named.is_some() {
+            return named;
+        }
+        let files = files_of_environment(host);
+        if files.iter().any(|file| helm::is_values_file(file)) {
+            Some(Self::Helm)
+        } else if files.first().is_some_and(|file| rails::is_base_file(file)) {
+            Some(Self::Rails)
+        } else {
+            None
         }
     }
 
@@ -117,11 +129,13 @@ struct Section {
 
 /// A section, with its file and its position in that file.
 #[derive(Clone)]
-struct PlacedSection {
+pub(crate) struct PlacedSection {
     file: String,
     position: usize,
     section: Rc<Section>,
 }
+
+pub(crate) type SectionsByFile = BTreeMap<String, Vec<PlacedSection>>;
 
 /// The parts of a [`Reading`] that a file needs.
 #[derive(Clone, Copy)]
@@ -135,14 +149,14 @@ struct FileReader<'r> {
 struct SectionCache<'r> {
     reader: FileReader<'r>,
     convention: Convention,
-    files: BTreeMap<String, Vec<PlacedSection>>,
+    files: &'r mut SectionsByFile,
     /// For each import that a module lacks, whether something else may supply it.
     supplied_imports: BTreeMap<String, bool>,
 }
 
 impl<'r> SectionCache<'r> {
-    fn new(reader: FileReader<'r>, convention: Convention) -> Self {
-        Self { reader, convention, files: BTreeMap::new(), supplied_imports: BTreeMap::new() }
+    fn new(reader: FileReader<'r>, convention: Convention, files: &'r mut SectionsByFile) -> Self {
+        Self { reader, convention, files, supplied_imports: BTreeMap::new() }
     }
 
     fn sections(&mut self, path: &str) -> Vec<PlacedSection> {
@@ -222,12 +236,12 @@ pub(super) struct LayerBuilder<'r> {
 }
 
 impl<'r> LayerBuilder<'r> {
-    pub(super) fn new(reading: &'r Reading) -> Self {
+    pub(super) fn new(reading: &'r Reading, parsed: &'r mut ParsedFiles) -> Self {
         let sops = reading.sops.as_deref();
         let reader = FileReader { files: &*reading.files, sources: &reading.sources, sops };
         Self {
-            spring: SectionCache::new(reader, Convention::Spring),
-            aspnet: SectionCache::new(reader, Convention::AspNet),
+            spring: SectionCache::new(reader, Convention::Spring, &mut parsed.spring),
+            aspnet: SectionCache::new(reader, Convention::AspNet, &mut parsed.aspnet),
             spellings: Spellings::default(),
             ids: BTreeMap::new(),
         }

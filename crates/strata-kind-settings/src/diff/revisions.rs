@@ -3,6 +3,7 @@
 //! A new environment is compared with its files that existed before, which is usually just its base. So the
 //! diff shows what it overrides. For a removed environment, the diff shows only the name.
 
+use std::collections::BTreeSet;
 use std::path::Path;
 use std::sync::Arc;
 
@@ -20,6 +21,7 @@ use crate::conventions::helm;
 use crate::environments::base_alone::contents;
 use crate::environments::guess::Base;
 use crate::environments::{EnvironmentTable, PlainSite};
+use crate::parsed::ParsedFiles;
 use crate::refusals::schema::schema_of;
 use crate::settings::EnvironmentTables;
 use crate::{files_of_environment, host_of_environment, stacking};
@@ -42,24 +44,23 @@ impl PlainSite {
         &self,
         settings: &Settings,
         sides: &Sides,
+        bases: &OldAndNew<Vec<Base>>,
         select: Selector<'_>,
         request: &DiffRequest<'_>,
     ) -> Result<SiteDiff, Diagnostics> {
         let files = sides.files();
-        let bases = OldAndNew { old: self.bases(&*files.old)?, new: self.bases(&*files.new)? };
         let old_hosts = self.hosts_in_revision(sides, DiffSide::Old, &bases.old)?;
         let new_hosts = self.hosts_in_revision(sides, DiffSide::New, &bases.new)?;
         let mut pairs = pair_environments(&old_hosts, &new_hosts, &files);
-        pairs.extend(self.changed_bases(&bases, &pairs, &files));
+        pairs.extend(self.changed_bases(bases, &pairs, &files));
         let mut chosen = select(pairs.iter().map(|pair| pair.host.clone()).collect())?;
         if self.tables.is_empty() {
             chosen.retain(|host| !is_idle_chart(host, &files));
         }
 
         let compared = ComparedHosts::new(&chosen, &pairs, &*files.old);
-        let is_guess = |side| self.tables.is_empty() && tables_in(sides, side).is_empty();
-        let old = fleet(&files.old, &compared.hosts.old, &old_hosts, is_guess(DiffSide::Old));
-        let new = fleet(&files.new, &compared.hosts.new, &new_hosts, is_guess(DiffSide::New));
+        let all_hosts = OldAndNew { old: old_hosts, new: new_hosts };
+        let OldAndNew { old, new } = self.read_fleets(sides, &compared.hosts, &all_hosts);
 
         let names: Vec<_> = chosen.iter().map(host_name).collect();
         let mut ledger = sides.ledger(&names, request);
@@ -82,6 +83,32 @@ impl PlainSite {
             notes.push(Diagnostic::info("diff-assumed", message));
         }
         Ok(SiteDiff { notes, ..SiteDiff::of_fleets(diff, OldAndNew { old, new }) })
+    }
+
+    /// Reads the compared environments in each revision. The old one takes the unchanged files from the new one.
+    fn read_fleets(
+        &self,
+        sides: &Sides,
+        compared: &OldAndNew<Vec<Facts>>,
+        all: &OldAndNew<Vec<Facts>>,
+    ) -> OldAndNew<Arc<LayeredFleet>> {
+        let files = sides.files();
+        let sources = Arc::default();
+        let read = |side: DiffSide, parsed: &mut ParsedFiles| {
+            let mut reading = Reading::new(Arc::clone(&files[side]), Arc::clone(&sources));
+            reading.site_hosts = all[side][..].into();
+            let is_guess = self.tables.is_empty() && tables_in(sides, side).is_empty();
+            Arc::new(crate::fleet_of(&reading, &compared[side][..].into(), is_guess, parsed))
+        };
+        let mut parsed = ParsedFiles::default();
+        let new = read(DiffSide::New, &mut parsed);
+        let changed: BTreeSet<_> = sides.changes.changed.iter().collect();
+        parsed.retain(|path| {
+            // A link may lead to another file in each revision.
+            let identity = files.new.identity(path);
+            identity == files.old.identity(path) && !changed.contains(&identity)
+        });
+        OldAndNew { old: read(DiffSide::Old, &mut parsed), new }
     }
 
     /// Finds the environments of a revision. If its own site file lists any, it uses that list.
@@ -194,15 +221,4 @@ impl ComparedHosts {
         self.hosts.old.push(with_layers(host, old_layers));
         self.hosts.new.push(with_layers(host, new_layers));
     }
-}
-
-fn fleet(
-    files: &Arc<dyn Files>,
-    hosts: &[Facts],
-    all: &[Facts],
-    is_guess: bool,
-) -> Arc<LayeredFleet> {
-    let mut reading = Reading::new(Arc::clone(files), Arc::default());
-    reading.site_hosts = all.into();
-    Arc::new(crate::fleet_of(&reading, &hosts.into(), is_guess))
 }

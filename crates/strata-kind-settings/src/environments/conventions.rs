@@ -73,7 +73,9 @@ pub(super) fn base_in(directory: &Directory<'_>, convention: Convention) -> Base
         Convention::Spring => directory.spring_environments(&mut base.warnings),
         Convention::AspNet => directory.aspnet_environments(&mut base.warnings),
         Convention::NodeConfig => directory.node_environments(&mut base.warnings),
-        Convention::Helm => unreachable!("only the files of an environment show this convention"),
+        Convention::Helm | Convention::Rails => {
+            unreachable!("only the files of an environment show this convention")
+        }
     };
     // The base has the files with which all environments start, up to the first that is named after one.
     let first = environments.values().next().into_iter().flatten();
@@ -93,7 +95,9 @@ fn is_of_environment(file: &str, convention: Convention) -> bool {
     match convention {
         Convention::Spring => name.starts_with("application-"),
         Convention::AspNet => aspnet_environment(name) != Some(""),
-        Convention::NodeConfig | Convention::Helm => !name.starts_with("default."),
+        Convention::NodeConfig | Convention::Helm | Convention::Rails => {
+            !name.starts_with("default.")
+        }
     }
 }
 

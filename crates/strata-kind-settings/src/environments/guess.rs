@@ -24,9 +24,10 @@ use strata_files::{Entries, Files, path, walk};
 
 use super::conventions::{self, Directory};
 use super::encrypted::add_sops_files;
+use super::helmfile::HelmfileSearch;
 use super::ignored::WithoutIgnored;
 use super::listed::PLACEHOLDER;
-use super::{Environment, helmfile, incomplete};
+use super::{Environment, incomplete};
 
 /// The most directories to search for settings. More are an error, which ends the search in a
 /// directory that is not a repository, such as a home directory.
@@ -98,15 +99,17 @@ pub(super) fn bases(files: &dyn Files, top: &str) -> Result<Vec<Base>, Diagnosti
     }
     // Scripts may leave node-config without any known environment.
     found.retain(|base| !base.environments.is_empty());
-    found.retain(|base| !base.is_left_to_helmfile(files, top));
+    let mut helmfiles = HelmfileSearch::new(files);
+    found.retain(|base| !base.is_left_to_helmfile(&mut helmfiles, top));
     Ok(found)
 }
 
 /// Whether a Helmfile keeps the guess from some base at `top` or below.
 pub(crate) fn has_helmfile(files: &dyn Files, top: &str) -> bool {
-    helmfile::is_around(files, top)
+    let mut helmfiles = HelmfileSearch::new(files);
+    helmfiles.finds_around(top)
         || search_bases(files, top)
-            .is_ok_and(|all| all.iter().any(|base| base.is_left_to_helmfile(files, top)))
+            .is_ok_and(|all| all.iter().any(|base| base.is_left_to_helmfile(&mut helmfiles, top)))
 }
 
 fn search_bases(files: &dyn Files, top: &str) -> Result<Vec<Base>, Diagnostics> {
@@ -151,9 +154,9 @@ pub(super) fn prefixes(bases: &[Base]) -> Vec<String> {
 }
 
 impl Base {
-    fn is_left_to_helmfile(&self, files: &dyn Files, top: &str) -> bool {
+    fn is_left_to_helmfile(&self, helmfiles: &mut HelmfileSearch<'_>, top: &str) -> bool {
         self.all_files().any(|file| helm::is_values_file(file))
-            && helmfile::is_around(files, &path::join(top, &self.directory))
+            && helmfiles.finds_around(&path::join(top, &self.directory))
     }
 
     fn rank(&self) -> Rank {

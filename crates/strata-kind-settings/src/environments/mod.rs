@@ -100,7 +100,7 @@ impl PlainSite {
         self.inner_sites =
             inner_sites.iter().map(|site| path::clean(&site.slashed()).into()).collect();
         let bases = self.bases(search.listing)?;
-        if bases.is_empty() {
+        if bases.is_empty() || search.earlier.is_empty() {
             return Ok(bases);
         }
         let mut all_files = Vec::new();
@@ -140,9 +140,14 @@ impl PlainSite {
             return Ok((self.hosts_for(&environments), notes));
         }
         let bases = self.bases(files)?;
-        let mut notes = self.note(&bases).map_or_default(Diagnostics::from);
+        Ok((self.hosts_on(&bases), self.notes_on(&bases)))
+    }
+
+    /// Returns the messages about a guess.
+    pub(crate) fn notes_on(&self, bases: &[Base]) -> Diagnostics {
+        let mut notes = self.note(bases).map_or_default(Diagnostics::from);
         notes.extend(bases.iter().flat_map(|base| base.warnings.clone()));
-        Ok((self.hosts_on(&bases), notes))
+        notes
     }
 
     /// Returns the environments of guessed bases as hosts.

@@ -132,6 +132,7 @@ pub struct Level {
 }
 
 /// A file of a manifest, or a section of a document.
+#[derive(Clone)]
 pub struct Layer {
     /// The path, or the name of the section.
     pub name: String,

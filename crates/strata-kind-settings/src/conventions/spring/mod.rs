@@ -59,7 +59,8 @@ pub(crate) fn spring_environments(files: &dyn Files, directory: &str) -> Vec<Spr
 
     let sources = SourceMap::default();
     let reader = FileReader { files, sources: &sources, sops: None };
-    let mut cache = SectionCache::new(reader, Convention::Spring);
+    let mut sections = BTreeMap::new();
+    let mut cache = SectionCache::new(reader, Convention::Spring, &mut sections);
     let mut found = BTreeMap::new();
     let mut used = BTreeSet::new();
     let mut skipped = Vec::new();

@@ -265,7 +265,8 @@ impl Pass<'_, '_> {
 
 /// Lists the paths that a file with this stem may have, lowest first.
 fn files_named(directory: &str, stem: &str) -> impl Iterator<Item = String> + use<> {
-    EXTENSIONS.map(|extension| path::join(directory, &format!("{stem}.{extension}"))).into_iter()
+    let start = path::join(directory, &format!("{stem}."));
+    EXTENSIONS.map(|extension| [&start, extension].concat()).into_iter()
 }
 
 /// Reads a list of names, and fills its placeholders from some sections.
