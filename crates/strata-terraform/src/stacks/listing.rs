@@ -30,14 +30,12 @@ pub struct Listing {
 impl Listing {
     /// Walks the whole repository. It follows no links.
     ///
-    /// Hidden directories mostly belong to other tools, but Terragrunt runs the units in them too. So in a repository
-    /// with units, a hidden directory counts if it has further ones.
+    /// Hidden directories mostly belong to other tools, but Terragrunt runs the units in them too. So a hidden
+    /// directory counts only if it has units.
     pub fn read(files: &dyn Files, repository: &Repository) -> Result<Self, Diagnostics> {
         let mut listing = Self::default();
         let mut hidden = listing.add_tree(files, repository, ".")?;
-        while listing.has_units()
-            && let Some(directory) = hidden.pop()
-        {
+        while let Some(directory) = hidden.pop() {
             let mut inner = Self::default();
             // The directory of another tool may be unreadable.
             if let Ok(deeper) = inner.add_tree(files, repository, &directory) {
