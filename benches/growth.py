@@ -23,6 +23,7 @@ import gen_growth
 from gen_shapes import write
 
 TABLE = "lookup --all --hosts"
+GATE = "diff --fail-on errors"
 
 
 @dataclass
@@ -40,6 +41,11 @@ SHAPES = {
     "modules": Shape(gen_growth.modules, 30, ["init", "diff"]),
     "spring": Shape(gen_growth.spring_keys, 400, [TABLE, "search feature", "diff --between dev prod"]),
     "aspnet": Shape(gen_growth.aspnet_keys, 400, [TABLE, "search feature", "diff --between dev prod"]),
+    "units": Shape(gen_growth.units, 30, ["diff", GATE, "lint", TABLE]),
+    "roles": Shape(gen_growth.roles, 30, ["diff", GATE, "lint", TABLE]),
+    "schemas": Shape(gen_growth.schemas, 30, [GATE, "lint"]),
+    "secrets": Shape(gen_growth.secrets, 300, ["diff", "lint", TABLE, "search dump"]),
+    "project": Shape(gen_growth.project, 100, ["diff", GATE, "validate", "lint", TABLE]),
 }
 
 
@@ -56,7 +62,8 @@ def measure(strata: Path, top: Path, command: str) -> float:
     start = cpu_seconds()
     result = subprocess.run([str(strata), *command.split()], cwd=top, capture_output=True, text=True, check=False)
     seconds = cpu_seconds() - start
-    if result.returncode != (4 if command.startswith("diff") else 0):
+    shows_change = command.startswith("diff") and command != GATE
+    if result.returncode != (4 if shows_change else 0):
         sys.exit(f"`{command}` has the status {result.returncode}\n{result.stdout}{result.stderr}")
     if command == "init":
         subprocess.run(["git", "clean", "-fdq"], cwd=top, check=True)

@@ -107,3 +107,78 @@ def stacks(count: int) -> Files:
         call = f'module "app" {{\n  source = "../../modules/app"\n  port   = {number_for(at)}\n}}\n'
         files[f"stacks/app{at}/main.tf"] = 'terraform {\n  backend "s3" {}\n}\n' + call
     return files
+
+
+def units(count: int) -> Files:
+    """Units of Terragrunt, each of which depends on the one with half its number."""
+    files = {
+        "root.hcl": 'terraform {\n  source = "${get_repo_root()}/modules//app"\n}\n',
+        "modules/app/main.tf": 'variable "port" {}\nvariable "peer" {}\noutput "port" {\n  value = var.port\n}\n',
+    }
+    for at in range(count):
+        text = 'include {\n  path = find_in_parent_folders("root.hcl")\n}\n'
+        peer = "0"
+        if at > 0:
+            text += f'dependency "peer" {{\n  config_path = "../app{at // 2}"\n}}\n'
+            peer = "dependency.peer.outputs.port"
+        port = number_for(count - 1 - at)
+        files[f"live/app{at}/terragrunt.hcl"] = text + f"inputs = {{\n  port = {port}\n  peer = {peer}\n}}\n"
+    return files
+
+
+def roles(count: int) -> Files:
+    """Roles of Ansible, each with a template and a handler, for ten hosts."""
+    files = {
+        "ansible.cfg": "[defaults]\ninventory = hosts\n",
+        "hosts": "[web]\nweb[0:9]\n",
+        "site.yml": "- hosts: web\n  roles:\n" + "".join(f"  - app{at}\n" for at in range(count)),
+    }
+    for at in range(count):
+        own = {
+            "defaults/main.yml": f"app{at}_port: {number_for(at)}\n",
+            "tasks/main.yml": f"- template: {{src: app.j2, dest: /etc/app{at}}}\n  notify: restart app{at}\n",
+            "handlers/main.yml": f"- name: restart app{at}\n  service: {{name: app{at}, state: restarted}}\n",
+            "templates/app.j2": f"listen {{{{ inventory_hostname }}}}:{{{{ app{at}_port }}}}\n",
+        }
+        files |= {f"roles/app{at}/{name}": text for name, text in own.items()}
+    return files
+
+
+def schemas(count: int) -> Files:
+    """Charts with a schema and a password each."""
+    files = charts(count)
+    for at in range(count):
+        properties = {f"app{at}_{key}": {"type": "integer"} for key in range(20)}
+        files[f"charts/app{at}/values.schema.json"] = json.dumps({"properties": properties})
+        files[f"charts/app{at}/values-prod.yaml"] += f"password: orchid-{at}-tulip\n"
+    return files
+
+
+def secrets(count: int) -> Files:
+    """A Hiera tree with passwords, and with a copy of each in another value."""
+    common = f"port: {CHANGED}\n"
+    for at in range(count):
+        common += f"app{at}::password: orchid-{at}-tulip\napp{at}::backup: dump orchid-{at}-tulip\n"
+    return {
+        "strata.toml": '[site]\nconfig = "hiera.yaml"\nfacts = "facts"\n',
+        "hiera.yaml": "version: 5\nhierarchy: [{name: Common, path: common.yaml}]\n",
+        "data/common.yaml": common,
+        "facts/web1.yaml": "role: web\n",
+        "facts/db1.yaml": "role: db\n",
+    }
+
+
+def project(count: int) -> Files:
+    """A layered project, in which each host has a layer and twenty files."""
+    main = 'variable "port" {\n  type = number\n}\n'
+    for at in range(20):
+        main += f'resource "file" "app{at}" {{\n  path    = "/etc/app{at}"\n  content = "${{var.port}}"\n}}\n'
+    files = {
+        "strata.toml": '[site]\ndata-hierarchy = "layers/hierarchy.yaml"\nfacts = "facts"\n',
+        "main.hcl": main,
+        "layers/hierarchy.yaml": "layers:\n  - path: hosts/${facts.name}.yaml\n",
+    }
+    for at in range(count):
+        files[f"facts/web{at}.yaml"] = f"name: web{at}\n"
+        files[f"layers/hosts/web{at}.yaml"] = f"port: {number_for(at)}\n"
+    return files
