@@ -164,7 +164,7 @@ fn project(choices: &mut Choices<'_>) -> BTreeMap<String, Vec<String>> {
         );
         let _ = write!(
             code,
-            "resource \"file\" \"{name}\" {{\ncontrol {{ if = {condition} }}\ncontent = \"=${{local.{name}}}\"\n}}\n"
+            "resource \"file\" \"{name}\" {{\ncontrol {{ if = {condition} }}\npath = \"/etc/{name}\"\ncontent = \"=${{local.{name}}}\"\n}}\n"
         );
     }
     let mut files = BTreeMap::from([
