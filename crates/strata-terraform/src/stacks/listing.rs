@@ -34,63 +34,25 @@ impl Listing {
     /// directory counts only if it has units.
     pub fn read(files: &dyn Files, repository: &Repository) -> Result<Self, Diagnostics> {
         let mut listing = Self::default();
-        let mut hidden = listing.add_tree(files, repository, ".")?;
-        while let Some(directory) = hidden.pop() {
-            let mut inner = Self::default();
+        let mut pending = vec![".".to_owned()];
+        while let Some(directory) = pending.pop() {
+            let tree = Tree::walk(files, repository, &directory);
+            pending.extend(tree.hidden);
             // The directory of another tool may be unreadable.
-            if let Ok(deeper) = inner.add_tree(files, repository, &directory) {
-                hidden.extend(deeper);
-                if inner.has_units() {
-                    listing.other_files.retain(|other| *other != directory);
-                    listing.append(inner);
-                }
+            if directory != "." && !tree.listing.has_units() {
+                continue;
             }
+            if let Some(failure) = tree.failure {
+                return Err(failure);
+            }
+            listing.other_files.retain(|other| *other != directory);
+            listing.append(tree.listing);
         }
         listing.modules.sort();
         listing.terragrunt_units.sort();
         listing.terragrunt_stacks.sort();
         listing.variable_files.sort();
         Ok(listing)
-    }
-
-    /// Adds the files at and below a directory. Returns the hidden directories there that may have code of their own.
-    fn add_tree(
-        &mut self,
-        files: &dyn Files,
-        repository: &Repository,
-        top: &str,
-    ) -> Result<Vec<String>, Diagnostics> {
-        let mut hidden = Vec::new();
-        let mut pending = vec![top.to_owned()];
-        for _ in 0..MAX_DIRECTORIES {
-            let Some(directory) = pending.pop() else { return Ok(hidden) };
-            let full = repository.locate(&directory);
-            let names = names(files, &full)?;
-            // People keep further work trees in hidden directories.
-            let is_hidden_clone = top != "." && files.exists(&path::join(&full, ".git"));
-            if is_hidden_clone || names.iter().any(|name| name == walk::CACHE_TAG) {
-                continue;
-            }
-            self.add(&directory, &names);
-            let children = files.list(&full, Entries::Directories).map_err(unreadable)?;
-            for name in children.iter().flatten() {
-                let child = path::join(&directory, name);
-                if walk::enters(name) {
-                    pending.push(child);
-                    continue;
-                }
-                if name.starts_with('.') && !Self::has_only_copies(name) {
-                    hidden.push(child.clone());
-                }
-                if name != ".terraform" {
-                    self.other_files.push(child);
-                }
-            }
-        }
-        let message = format!("the repository has more than {MAX_DIRECTORIES} directories");
-        Err(Diagnostic::error("module-limit", message)
-            .hint("name one module with `--module`")
-            .into())
     }
 
     fn append(&mut self, other: Self) {
@@ -167,5 +129,68 @@ impl Listing {
                 self.other_files.push(path::join(directory, name));
             }
         }
+    }
+}
+
+/// What is at and below a directory, down to the hidden directories there.
+#[derive(Default)]
+struct Tree {
+    listing: Listing,
+    /// The hidden directories that may have code of their own.
+    hidden: Vec<String>,
+    /// The first reason why the listing is incomplete.
+    failure: Option<Diagnostics>,
+}
+
+impl Tree {
+    fn walk(files: &dyn Files, repository: &Repository, top: &str) -> Self {
+        let mut tree = Self::default();
+        let mut pending = vec![top.to_owned()];
+        for _ in 0..MAX_DIRECTORIES {
+            let Some(directory) = pending.pop() else { return tree };
+            let full = repository.locate(&directory);
+            // People keep further work trees in hidden directories.
+            if top != "." && files.exists(&path::join(&full, ".git")) {
+                continue;
+            }
+            match tree.add(files, &directory, &full) {
+                Ok(children) => pending.extend(children),
+                Err(failure) => tree.failure = tree.failure.or(Some(failure)),
+            }
+        }
+        let message = format!("the repository has more than {MAX_DIRECTORIES} directories");
+        let error =
+            Diagnostic::error("module-limit", message).hint("name one module with `--module`");
+        tree.failure = tree.failure.or_else(|| Some(error.into()));
+        tree
+    }
+
+    /// Adds the files of one directory, which `files` has at `full`. Returns the directories to enter next.
+    fn add(
+        &mut self,
+        files: &dyn Files,
+        directory: &str,
+        full: &str,
+    ) -> Result<Vec<String>, Diagnostics> {
+        let mut children = Vec::new();
+        let names = names(files, full)?;
+        if names.iter().any(|name| name == walk::CACHE_TAG) {
+            return Ok(children);
+        }
+        self.listing.add(directory, &names);
+        for name in files.list(full, Entries::Directories).map_err(unreadable)?.iter().flatten() {
+            let child = path::join(directory, name);
+            if walk::enters(name) {
+                children.push(child);
+                continue;
+            }
+            if name.starts_with('.') && !Listing::has_only_copies(name) {
+                self.hidden.push(child.clone());
+            }
+            if name != ".terraform" {
+                self.listing.other_files.push(child);
+            }
+        }
+        Ok(children)
     }
 }

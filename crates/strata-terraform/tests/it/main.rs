@@ -1,6 +1,7 @@
 //! Modules in memory.
 
 mod evaluation;
+mod listing;
 mod mentions;
 mod review;
 mod unreached;
