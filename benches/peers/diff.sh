@@ -40,7 +40,8 @@ git init -q
 git add -A
 git -c user.name=Bench -c user.email=bench@example.com -c commit.gpgsign=false -c gc.auto=0 commit -qm Before
 
-everyone='^([0-9]+) of \1 hosts change'
+# A unique merge makes a list of a map that another key digs into, so the hosts fail too, and the line starts with that.
+everyone='(^|; )([0-9]+) of \2 hosts change'
 sed -i 's/keep_days: 14/keep_days: 15/' data/common.yaml
 measure 'diff of one line' 4 "$everyone" diff --data-only
 for merge in deep unique; do
