@@ -6,6 +6,7 @@
 #![expect(clippy::cast_precision_loss, reason = "the counts are far below 2^52")]
 
 use std::error::Error;
+use std::time::Duration;
 use std::{env, fs};
 
 use strata_bench::Stopwatch;
@@ -13,7 +14,8 @@ use strata_codec::{Limits, yaml};
 use strata_diagnostics::SourceMap;
 use strata_value::json;
 
-const ROUNDS: usize = 15;
+/// The stopwatch advances in ticks of the scheduler, and one load may take less than a tick.
+const LEAST_TIME: Duration = Duration::from_secs(1);
 
 fn main() -> Result<(), Box<dyn Error>> {
     let arguments: Vec<String> = env::args().skip(1).collect();
@@ -32,17 +34,18 @@ fn measure(file: &str, values: Option<&str>) -> Result<(), Box<dyn Error>> {
         yaml::read(&source, yaml::Profile::Psych, &Limits::default()).map_err(|f| format!("{f:?}"))
     };
     let first = read()?.value;
-    let mut seconds = Vec::with_capacity(ROUNDS);
-    for _ in 0..ROUNDS {
+    let mut spent = Duration::ZERO;
+    let mut bytes = 0;
+    while spent < LEAST_TIME {
         let start = Stopwatch::start();
         let again = read()?;
-        seconds.push(start.elapsed().as_secs_f64());
+        spent += start.elapsed();
+        bytes += text.len();
         if again.value != first {
             return Err("the results differ between runs".into());
         }
     }
-    seconds.sort_by(f64::total_cmp);
-    println!("load_mb_per_s {:.1}", text.len() as f64 / 1e6 / seconds[ROUNDS / 2]);
+    println!("load_mb_per_s {:.1}", bytes as f64 / 1e6 / spent.as_secs_f64());
     if let Some(path) = values {
         fs::write(
             path,
