@@ -7,6 +7,7 @@ workspace of the stack.
 import json
 import os
 import subprocess
+import tarfile
 from pathlib import Path
 
 from cases import attempt, write
@@ -56,6 +57,18 @@ def compiled(site: Path) -> Results:
     for facts in complete_facts(site):
         attempt(site, "strata", "compile", ".", "--facts", str(facts), "--out", f"out/{facts.stem}.bundle")
     return {bundle.stem: bundle.read_bytes().hex() for bundle in site.glob("out/*.bundle")}
+
+
+def compiled_without_names(site: Path) -> Results:
+    """`bundle diff` also compares two hosts, so the name in a bundle is no difference. The checksum covers it."""
+    results = {}
+    for host in compiled(site):
+        with tarfile.open(site / f"out/{host}.bundle") as bundle:
+            member = bundle.extractfile("catalog.json")
+            assert member is not None
+            catalog = json.load(member)
+        results[host] = json.dumps({key: value for key, value in catalog.items() if key not in ("host", "checksum")})
+    return results
 
 
 def resolved(site: Path) -> Results:

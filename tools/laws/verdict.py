@@ -43,7 +43,7 @@ class Kind:
     hosts: frozenset[str] = frozenset()
 
 
-BUNDLES = Kind("bundles", "layers", judges.compiled)
+BUNDLES = Kind("bundles", "layers", judges.compiled_without_names)
 KINDS = [
     Kind("keys", "puppet", judges.puppet_keys, without="manifests"),
     Kind("catalogs", "puppet", judges.puppet_catalogs),
