@@ -40,14 +40,15 @@ git init -q
 git add -A
 git -c user.name=Bench -c user.email=bench@example.com -c commit.gpgsign=false -c gc.auto=0 commit -qm Before
 
-# A unique merge makes a list of a map that another key digs into, so the hosts fail too, and the line starts with that.
-everyone='(^|; )([0-9]+) of \2 hosts change'
+everyone='^([0-9]+) of \1 hosts change'
+# A unique merge makes a list of a map that another key digs into, so the hosts fail too.
+declare -A headline=([deep]=$everyone [unique]='^([0-9]+) hosts fail; \1 of \1 hosts change')
 sed -i 's/keep_days: 14/keep_days: 15/' data/common.yaml
 measure 'diff of one line' 4 "$everyone" diff --data-only
 for merge in deep unique; do
     git checkout -q .
     sed -i "s/^lookup_options:/&\n  '^.*': {merge: $merge}/" data/common.yaml
-    measure "diff of \`merge: $merge\` for every key" 4 "$everyone" diff --data-only
+    measure "diff of \`merge: $merge\` for every key" 4 "${headline[$merge]}" diff --data-only
 done
 measure 'the same as JSON' 4 '^\{"hosts":([0-9]+),"changed":\1,' diff --data-only --format json
 git checkout -q .
