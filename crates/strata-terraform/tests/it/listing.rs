@@ -1,4 +1,4 @@
-//! The walk of a repository never leaves out a unit in silence.
+//! What the walk of a repository does with a directory that it cannot list.
 
 use strata_diagnostics::Diagnostics;
 use strata_files::{Cause, Contents, Entries, FileError, Files, Memory};
