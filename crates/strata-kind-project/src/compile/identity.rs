@@ -5,6 +5,7 @@
 
 use std::path::{Path, PathBuf};
 
+use strata_files::OldAndNew;
 use strata_files::path::PathExt as _;
 use strata_manifest::bundle::Project;
 use strata_repository::{Settings, real};
@@ -38,9 +39,31 @@ impl ProjectIdentity {
 
     /// Returns what a bundle or a release records. It may ask git.
     pub fn project(&self) -> Project {
-        let name = self.name.clone().unwrap_or_else(|| default_name(&real(&self.home)));
-        Project { name, prunes: self.prunes }
+        Project { name: name_of(self.name.as_deref(), &self.home), prunes: self.prunes }
     }
+}
+
+/// Names the setting whose change makes the hosts remove other leftovers. `home` is the directory of the site file.
+///
+/// Without a prune, the name of the project has no effect on what a run does.
+pub(crate) fn changed_pruning(
+    settings: OldAndNew<Option<&Settings>>,
+    home: &Path,
+) -> Option<&'static str> {
+    let own = settings.map(|settings| settings?.of_kind::<ProjectSettings>());
+    match own.map(|own| own.filter(|own| own.prunes)) {
+        OldAndNew { old: None, new: None } => None,
+        OldAndNew { old: Some(old), new: Some(new) } => {
+            let is_same = old.name == new.name
+                || name_of(old.name.as_deref(), home) == name_of(new.name.as_deref(), home);
+            (!is_same).then_some("project")
+        }
+        _ => Some("prune"),
+    }
+}
+
+fn name_of(chosen: Option<&str>, home: &Path) -> String {
+    chosen.map_or_else(|| default_name(&real(home)), str::to_owned)
 }
 
 fn default_name(home: &Path) -> String {

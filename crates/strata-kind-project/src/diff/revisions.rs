@@ -15,6 +15,7 @@ use strata_site::AnyFleet;
 use strata_site::diff::{Gap, Ledger};
 use strata_site::layers::LayeredFleet;
 
+use crate::compile::changed_pruning;
 use crate::outside::Outside;
 use crate::site::ProjectSite;
 use crate::{Project, ProjectReading};
@@ -42,6 +43,10 @@ impl ProjectSite {
             own.enter_in(&mut ledger, fleets.as_ref().map(|fleet| &**fleet as &dyn AnyFleet));
         }
         site.account_for_host_files(sides, None, &mut ledger)?;
+        let settings = sides.settings.as_ref().map(Option::as_ref);
+        if let Some(setting) = changed_pruning(settings, &self.home) {
+            ledger.add_gap(Gap::Leftovers, setting);
+        }
         self.add_unseen(&sides.changes, &mut ledger);
         let mut diff = super::diff(fleets.as_ref().map(Arc::as_ref), ledger, request.wanted_keys());
         if site.options.select.is_given() || site.hosts()?.new.is_some() {

@@ -124,6 +124,8 @@ pub enum Gap {
     UnplacedPlay,
     /// Changed lists of the roles and collections that Ansible needs.
     Requirements,
+    /// A site file that changes which leftovers the hosts of a project remove. Only a host knows its leftovers.
+    Leftovers,
 }
 
 /// The files, keys or modules of each kind of gap.
@@ -172,6 +174,7 @@ impl Gap {
             Self::Spelling => "spelling",
             Self::Hierarchy => "invalid-hierarchy",
             Self::Wrapper => "wrapper",
+            Self::Leftovers => "leftovers",
         }
     }
 
@@ -309,6 +312,10 @@ impl Gap {
             Self::Requirements => (
                 "changed requirements of Ansible",
                 "review the new versions of their roles and collections",
+            ),
+            Self::Leftovers => (
+                "the leftovers that hosts remove, which depend on",
+                "only a host knows its leftovers; `strata deploy --plan` lists them",
             ),
             Self::Skipped => ("to save time, the catalogs of", "choose some with `--node`"),
             Self::Untypical => (

@@ -7,8 +7,8 @@ use std::sync::{Mutex, PoisonError};
 use strata_diagnostics::{Diagnostic, Diagnostics, SourceMap};
 use strata_files::OldAndNew;
 use strata_files::path::PathExt as _;
-use strata_manifest::bundle::Digest;
-use strata_manifest::{Catalog, Resource};
+use strata_manifest::Resource;
+use strata_manifest::bundle::{Bundle, Digest};
 use strata_repository::hosts::natural_order;
 use strata_site::diff::Diff;
 use strata_site::diff::layout::{Compared, LayoutOptions};
@@ -129,7 +129,7 @@ fn maps(paths: &Paths, sources: &SourceMap) -> Result<OldAndNew<Option<(Map, Dig
     };
     let map = |(name, bytes): &(String, Vec<u8>)| {
         let bundle = decode(name, bytes)?;
-        Ok::<_, Failed>((entries(bundle.catalog()), bundle.digest()))
+        Ok::<_, Failed>((entries(&bundle), bundle.digest()))
     };
     let files: [Result<_, Failed>; 2] = paths.each_ref().map(read);
     let [old, new] = files;
@@ -141,8 +141,11 @@ fn maps(paths: &Paths, sources: &SourceMap) -> Result<OldAndNew<Option<(Map, Dig
     Ok(OldAndNew { old: old_map, new: new.as_ref().map(map).transpose()? })
 }
 
-/// Lists the resources by id, and the outputs. An attribute that uses an asset has its digest.
-fn entries(catalog: &Catalog) -> Map {
+/// Lists the resources by id, the outputs, and whose leftovers a run removes.
+///
+/// An attribute that uses an asset has its digest.
+fn entries(bundle: &Bundle) -> Map {
+    let catalog = bundle.catalog();
     let resource = |resource: &Resource| {
         let attributes = resource.attributes_to_show();
         let attributes = attributes.iter().map(|entry| (entry.key, entry.value.clone()));
@@ -153,7 +156,9 @@ fn entries(catalog: &Catalog) -> Map {
     };
     let outputs = catalog.outputs.iter();
     let outputs = outputs.map(|it| (Key::new(&format!("output.{}", it.name)), it.value.clone()));
-    catalog.resources.iter().map(resource).chain(outputs).collect()
+    let pruned = bundle.project().filter(|project| project.prunes);
+    let prune = pruned.map(|project| (Key::new("prune"), Value::string(project.name.as_str())));
+    catalog.resources.iter().map(resource).chain(outputs).chain(prune).collect()
 }
 
 fn stem(path: &Path) -> String {

@@ -60,6 +60,9 @@ fn in_words(diff: &Diff, gap: Gap, items: &BTreeSet<String>) -> Option<String> {
         Gap::Decryption => {
             format!("the level {names} {} other options for decryption", verb("has", "have"))
         }
+        Gap::Leftovers => {
+            format!("{names} {} which leftovers are removed", verb("changes", "change"))
+        }
         Gap::Puppetfile => format!("the module of {names} {} not fetched", verb("is", "are")),
         // The answer says that already.
         Gap::Unreached
