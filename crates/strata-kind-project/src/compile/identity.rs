@@ -5,7 +5,6 @@
 
 use std::path::{Path, PathBuf};
 
-use strata_files::OldAndNew;
 use strata_files::path::PathExt as _;
 use strata_manifest::bundle::Project;
 use strata_repository::{Settings, real};
@@ -43,23 +42,15 @@ impl ProjectIdentity {
     }
 }
 
-/// Names the setting whose change makes the hosts remove other leftovers. `home` is the directory of the site file.
+/// Returns the name of the project, if the site file in `home` has its hosts remove their leftovers.
 ///
-/// Without a prune, the name of the project has no effect on what a run does.
-pub(crate) fn changed_pruning(
-    settings: OldAndNew<Option<&Settings>>,
-    home: &Path,
-) -> Option<&'static str> {
-    let own = settings.map(|settings| settings?.of_kind::<ProjectSettings>());
-    match own.map(|own| own.filter(|own| own.prunes)) {
-        OldAndNew { old: None, new: None } => None,
-        OldAndNew { old: Some(old), new: Some(new) } => {
-            let is_same = old.name == new.name
-                || name_of(old.name.as_deref(), home) == name_of(new.name.as_deref(), home);
-            (!is_same).then_some("project")
-        }
-        _ => Some("prune"),
+/// Without a prune, the name has no effect on what a run does.
+pub(crate) fn pruned_project(settings: Option<&Settings>, home: &Path) -> Option<String> {
+    let own = settings?.of_kind::<ProjectSettings>()?;
+    if !own.prunes {
+        return None;
     }
+    Some(name_of(own.name.as_deref(), home))
 }
 
 fn name_of(chosen: Option<&str>, home: &Path) -> String {

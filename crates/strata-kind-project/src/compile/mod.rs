@@ -39,7 +39,7 @@ pub(super) use disk::{OnDisk, cannot_open};
 pub use found::{FoundProject, find_project, with_layers_of};
 pub use hosts::{HostFinder, ProjectHost};
 pub use identity::ProjectIdentity;
-pub(crate) use identity::changed_pruning;
+pub(crate) use identity::pruned_project;
 use left_out::OpenUnusedLayers;
 pub use left_out::{UnusedLayers, unused_layers};
 use warnings::HostWarnings;

@@ -15,7 +15,7 @@ use strata_site::AnyFleet;
 use strata_site::diff::{Gap, Ledger};
 use strata_site::layers::LayeredFleet;
 
-use crate::compile::changed_pruning;
+use crate::compile::pruned_project;
 use crate::outside::Outside;
 use crate::site::ProjectSite;
 use crate::{Project, ProjectReading};
@@ -43,10 +43,7 @@ impl ProjectSite {
             own.enter_in(&mut ledger, fleets.as_ref().map(|fleet| &**fleet as &dyn AnyFleet));
         }
         site.account_for_host_files(sides, None, &mut ledger)?;
-        let settings = sides.settings.as_ref().map(Option::as_ref);
-        if let Some(setting) = changed_pruning(settings, &self.home) {
-            ledger.add_gap(Gap::Leftovers, setting);
-        }
+        self.add_changed_pruning(sides, &mut ledger);
         self.add_unseen(&sides.changes, &mut ledger);
         let mut diff = super::diff(fleets.as_ref().map(Arc::as_ref), ledger, request.wanted_keys());
         if site.options.select.is_given() || site.hosts()?.new.is_some() {
@@ -80,6 +77,17 @@ impl ProjectSite {
         let note =
             format!("in {revision}; `strata fetch modules --revision NAME` fetches for a revision");
         Err(noted(with_notes(errors.clone(), fleet.source_map()), &note))
+    }
+
+    /// Names the setting whose change makes the hosts remove other leftovers.
+    fn add_changed_pruning(&self, sides: &Sides, ledger: &mut Ledger<'_>) {
+        let old = pruned_project(sides.settings.old.as_ref(), &self.home);
+        let new = pruned_project(sides.settings.new.as_ref(), &self.home);
+        if old.is_some() != new.is_some() {
+            ledger.add_gap(Gap::Leftovers, "prune");
+        } else if old != new {
+            ledger.add_gap(Gap::Leftovers, "project");
+        }
     }
 
     /// Names the parts of the project whose changes git cannot show.

@@ -8,7 +8,7 @@ use strata_diagnostics::{Diagnostic, Diagnostics, SourceMap};
 use strata_files::OldAndNew;
 use strata_files::path::PathExt as _;
 use strata_manifest::Resource;
-use strata_manifest::bundle::{Bundle, Digest};
+use strata_manifest::bundle::{Bundle, Digest, Project};
 use strata_repository::hosts::natural_order;
 use strata_site::diff::Diff;
 use strata_site::diff::layout::{Compared, LayoutOptions};
@@ -156,8 +156,12 @@ fn entries(bundle: &Bundle) -> Map {
     };
     let outputs = catalog.outputs.iter();
     let outputs = outputs.map(|it| (Key::new(&format!("output.{}", it.name)), it.value.clone()));
-    let pruned = bundle.project().filter(|project| project.prunes);
-    let prune = pruned.map(|project| (Key::new("prune"), Value::string(project.name.as_str())));
+    let prune = match bundle.project() {
+        Some(Project { name, prunes: true }) => {
+            Some((Key::new("prune"), Value::string(name.as_str())))
+        }
+        _ => None,
+    };
     catalog.resources.iter().map(resource).chain(outputs).chain(prune).collect()
 }
 
