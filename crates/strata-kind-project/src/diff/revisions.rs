@@ -43,7 +43,10 @@ impl ProjectSite {
             own.enter_in(&mut ledger, fleets.as_ref().map(|fleet| &**fleet as &dyn AnyFleet));
         }
         site.account_for_host_files(sides, None, &mut ledger)?;
-        self.add_changed_pruning(sides, &mut ledger);
+        // A run of a CCM manifest takes no `prune` from the site file.
+        if self.configuration().is_some() {
+            self.add_changed_pruning(sides, &mut ledger);
+        }
         self.add_unseen(&sides.changes, &mut ledger);
         let mut diff = super::diff(fleets.as_ref().map(Arc::as_ref), ledger, request.wanted_keys());
         if site.options.select.is_given() || site.hosts()?.new.is_some() {
