@@ -114,7 +114,7 @@ class Lab:
         self.outputs: list[str] = []
         self.sh("ip link set lo up; ip link add br0 type bridge; ip link set br0 up")
         self.sh(f"ip address add {ADDRESS}/16 dev br0")
-        (self.site / "strata.toml").write_text('[site]\nfacts = "facts"\n')
+        (self.site / "strata.toml").write_text('[site]\nproject = "site"\nfacts = "facts"\n')
         (self.work / "bin/strata").symlink_to(self.program)
         (self.work / "bin/commit").symlink_to(REPOSITORY / "tools/testing/bin/commit")
         # `ssh` ignores HOME.

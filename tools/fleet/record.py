@@ -233,6 +233,57 @@ def killed(lab: Lab) -> list[str]:
     return [*paths, f"web1/root{SETTINGS}", "web1/root/etc/strata/agent.env"]
 
 
+def managed(lab: Lab) -> list[str]:
+    """The host has a download and a leftover."""
+    host = lab.host("web1")
+    upgrade.configure_download(lab, 1)
+    web(lab, lab.store)
+    for names in [["kept", "old"], ["kept"]]:
+        upgrade.configure_files(lab, *names)
+        lab.strata("compile", "--node", "web1", "--out", host.path("/srv/bundle"), "--replace").exits(0)
+        host.strata("apply", "/srv/bundle").exits(0)
+    keep_output(lab, host.strata("status", "--format", "json"))
+    return [STATE, "web1/root/srv", PRINTED]
+
+
+def pruning(lab: Lab) -> list[str]:
+    """The host has release 2. It has not seen the rollback, nor release 4, which prunes and forgets."""
+    host = lab.host("web1")
+    for names in [["kept", "old", "legacy"], ["kept", "old", "legacy", "undone"]]:
+        upgrade.configure_files(lab, *names)
+        lab.publish(lab.store).exits(0)
+        host.once(lab.store).exits(0)
+    lab.publish(lab.store, "--rollback").exits(0)
+    upgrade.configure_files(lab, "kept")
+    lab.publish(lab.store, "--prune", "--forget", "file.legacy").exits(0)
+    return [*KEYS, STATE, "web1/root/srv", "store"]
+
+
+def lists(lab: Lab) -> list[str]:
+    """A Hiera tree with a list of hosts, and a site file with each setting of `[ansible]`."""
+    lab.sh("""
+        rm -r facts; mkdir -p data/roles ansible/live
+        echo '{version: 5, hierarchy: [{name: all, paths: ["roles/%{facts.role}.yaml", common.yaml]}]}' >hiera.yaml
+        echo 'workers: 1' >data/common.yaml
+        echo 'workers: 2' >data/roles/web.yaml
+        printf 'web1.example.com:\\n  role: web\\n  os.name: Rocky\\ndb1.example.com: {role: db}\\n' >strata-hosts.yaml
+        echo '[{hosts: all, tasks: []}]' >ansible/site.yml
+        echo 'app1 workers=3' >ansible/live/hosts
+        echo 'app2 workers=4' >ansible/test.ini
+    """)
+    (lab.site / "strata.toml").write_text("""
+        [site]
+        config = "hiera.yaml"
+
+        [ansible]
+        directory = "ansible"
+        playbooks = ["ansible/*.yml"]
+        inventories = { live = ["ansible/live"], test = ["ansible/test.ini"] }
+    """)
+    keep_output(lab, lab.strata("hosts", "--format", "json").exits(0))
+    return ["site", PRINTED]
+
+
 # Each returns the paths in its lab to keep.
 RECORDERS: dict[str, Callable[[Lab], list[str]]] = {
     recorder.__name__: recorder
@@ -251,6 +302,9 @@ RECORDERS: dict[str, Callable[[Lab], list[str]]] = {
         reboot,
         handover,
         killed,
+        managed,
+        pruning,
+        lists,
     ]
 }
 

@@ -75,11 +75,12 @@ SAMPLE = [
     "test_nats.test_the_permissions_in_the_manual_are_enough",
     "test_s3.test_conditional_writes",
     "test_site.test_all_commands_agree_inside_and_outside",
-    "test_upgrade.agent_of_224b265e",
-    "test_upgrade.chunks_of_224b265e",
-    "test_upgrade.deploy_of_224b265e",
-    "test_upgrade.directory_of_224b265e",
-    "test_upgrade.lock_of_224b265e",
+    "test_upgrade.agent_of_847cf100",
+    "test_upgrade.chunks_of_847cf100",
+    "test_upgrade.deploy_of_847cf100",
+    "test_upgrade.directory_of_847cf100",
+    "test_upgrade.lock_of_847cf100",
+    "test_upgrade.pruning_of_847cf100",
 ]
 
 

@@ -53,16 +53,25 @@ def share(lab: Lab, store: Word, first: Word, second: Word) -> None:
     publish(lab.program, 4, "--sequence", "20")
 
 
-def rollback(lab: Lab) -> None:
-    """The released agent applies a rollback too, but prunes nothing."""
+def leftovers(lab: Lab) -> None:
+    """Both agents undo a release, forget and prune. Each also goes on from the record of the other."""
     one, two = mixed_pair(lab)
-    for version, more in [(1, ""), (2, EXTRA)]:
-        lab.configure(version, more)
-        lab.publish(lab.store).exits(0)
-        run_all(lab, lab.store)
-    lab.publish(lab.store, "--rollback").exits(0)
-    assert run_all(lab, lab.store) == [1, 1]
-    assert (one.read("/srv/extra"), two.read("/srv/extra")) == ("x", None)
+
+    def release(more: str, *words: Word) -> list[str | None]:
+        lab.configure(1, more)
+        lab.publish(lab.store, *words).exits(0)
+        assert run_all(lab, lab.store) == [1, 1]
+        return [host.read("/srv/extra") for host in [one, two]]
+
+    release("")
+    assert release(EXTRA) == ["x", "x"]
+    assert release("", "--rollback") == [None, None]
+    release(EXTRA)
+    lab.sh(f"umount {one.root}/usr/bin/strata; mount --bind -o ro {RELEASED} {two.root}/usr/bin/strata")
+    assert release("", "--prune") == [None, None]
+    release(EXTRA)
+    assert release("", "--prune", "--forget", "file.extra") == ["x", "x"]
+    assert release("", "--prune") == ["x", "x"]
 
 
 def small_messages(lab: Lab) -> None:
@@ -74,7 +83,7 @@ if RELEASED:
     TESTS = {
         "test_mixed.directory": lambda lab: share(lab, lab.store, lab.program, RELEASED),
         "test_mixed.s3": lambda lab: share(lab, S3(lab).store, lab.program, RELEASED),
-        "test_mixed.rollback": rollback,
+        "test_mixed.leftovers": leftovers,
         "test_mixed.small_messages": small_messages,
         "test_mixed.new_buckets": lambda lab: share(lab, Nats(lab).start().store, lab.program, RELEASED),
         "test_mixed.old_buckets": lambda lab: share(lab, Nats(lab).start().store, RELEASED, lab.program),

@@ -161,13 +161,17 @@ def lock(archive: Path, lab: Lab) -> None:
         host.strata("apply", "/bundle").exits(0)
         return [host.read(f"/srv/{name}") for name in ["tagged", "tracking", "asset"]]
 
-    # The cache has the asset without its address, so it is fetched once more. The modules have no repository.
-    lab.strata("compile", ".", "--facts", "facts.json", "--out", host.path("/bundle")).exits(1)
-    (lab.work / "assets").mkdir()
-    (lab.work / "assets/asset").write_bytes(upgrade.ASSET)
-    server = web(lab, lab.work / "assets")
+    # These commits cached the asset without its address, so it is fetched once more.
+    if archive.parent.name in ["f9231bda", "224b265e"]:
+        lab.strata("compile", ".", "--facts", "facts.json", "--out", host.path("/bundle")).exits(1)
+        (lab.work / "assets").mkdir()
+        (lab.work / "assets/asset").write_bytes(upgrade.ASSET)
+        server = web(lab, lab.work / "assets")
+        applied()
+        server.kill()
+
+    # The asset has no server, and the modules have no repository.
     assert applied() == ["1", "1", "an asset"]
-    server.kill()
 
     lab.sh(f"cp -r {lab.work}/shared ..")
     upgrade.release_shared_module(lab, 2)
@@ -265,6 +269,39 @@ def killed(archive: Path, lab: Lab) -> None:
         soon("the next release", lambda: host.read("/srv/version") == "3")
 
 
+def managed(archive: Path, lab: Lab) -> None:
+    restore(lab, archive, ["web1"])
+    [host] = lab.hosts
+    assert_keeps(printed(lab), host.strata("status", "--format", "json").json())
+    host.strata("apply", "/srv/bundle").exits(0).says("no changes", "no longer managed: file.old")
+
+    # Only the receipt knows the version of the download, and only the record that Strata has created the leftover.
+    upgrade.configure_files(lab, "kept")
+    upgrade.configure_download(lab, 2)
+    web(lab, lab.store)
+    lab.strata("compile", "--node", "web1", "--out", host.path("/srv/bundle"), "--replace").exits(0)
+    host.strata("apply", "/srv/bundle", "--prune").exits(0)
+    assert [host.read(f"/srv/{name}") for name in ["kept", "old", "tool"]] == ["kept", None, "tool 2"]
+
+
+def pruning(archive: Path, lab: Lab) -> None:
+    """The host also sleeps through the last release of the old publisher, which has the `--forget`."""
+    restore(lab, archive, ["web1"])
+    [host] = lab.hosts
+    upgrade.configure_files(lab, "kept", "new")
+    lab.publish(lab.store, "--prune").exits(0).says("published release 5")
+    host.once(lab.store).exits(0)
+    assert host.sh("ls /srv").split() == ["kept", "legacy", "new"]
+    assert host.strata("status", "--format", "json").exits(0).json()["leftovers"] == []
+
+
+def lists(archive: Path, lab: Lab) -> None:
+    restore(lab, archive, [])
+    assert_keeps(printed(lab), lab.strata("hosts", "--format", "json").exits(0).json())
+    for name, workers in {"db1.example.com": 1, "web1.example.com": 2, "app1": 3, "app2": 4}.items():
+        assert lab.strata("lookup", "workers", "--node", name, "--format", "json").exits(0).json() == workers
+
+
 # An archive has the name of its test. An older release has fewer kinds of data.
 KINDS = {
     f"{test.__name__}.tar.gz": test
@@ -283,6 +320,9 @@ KINDS = {
         reboot,
         handover,
         killed,
+        managed,
+        pruning,
+        lists,
     ]
 }
 TESTS: dict[str, Callable[[Lab], None]] = {

@@ -149,6 +149,19 @@ def configure_version(lab: Lab, version: int, more: str = "") -> None:
     (lab.site / "main.hcl").write_text(resource("file", "version", path="/srv/version", content=str(version)) + more)
 
 
+def configure_files(lab: Lab, *names: str) -> None:
+    """Gives `web1` one file in `/srv` for each name."""
+    (lab.site / "facts/web1.json").write_text('{"role": "web"}')
+    files = [resource("file", name, path=f"/srv/{name}", content=name) for name in names]
+    (lab.site / "main.hcl").write_text("".join(files))
+
+
+def configure_download(lab: Lab, version: int) -> None:
+    """Adds `/srv/tool`, whose address has the version. Only the host's receipt knows which version it has."""
+    (lab.store / f"tool-{version}").write_text(f"tool {version}")
+    (lab.site / "tool.hcl").write_text(resource("file", "tool", path="/srv/tool", url=f"{WEB}/tool-{version}"))
+
+
 def enter_checkout(lab: Lab) -> None:
     """Makes a control repository the lab's site. It has a module from each kind of source."""
     enter_fixed_site(lab, "control")
