@@ -51,7 +51,8 @@ fn of_paths(paths: &[PathBuf], sources: &SourceMap) -> Result<Settings, Diagnost
     Ok(settings)
 }
 
-fn for_path(path: &Path, sources: &SourceMap) -> Result<Settings, Diagnostics> {
+/// Reads the site file of one path.
+pub(crate) fn for_path(path: &Path, sources: &SourceMap) -> Result<Settings, Diagnostics> {
     load_settings(Path::new(""), sources)?.for_path(path, sources)
 }
 

@@ -15,6 +15,7 @@ use strata_repository::{
 use strata_site::layers::{LayeredFleet, Reading};
 use strata_site::{About, AnyFleet, parallel};
 
+use crate::compile::{check_prune, unique_name};
 use crate::lint::refusals::listing_errors;
 use crate::lint::{Depth, lint};
 use crate::outside::project_reading;
@@ -73,6 +74,7 @@ impl SiteKind for ProjectSite {
     }
 
     fn lint(&self, site: &OpenSite, options: &LintOptions) -> Result<Linted, Diagnostics> {
+        check_prune(&site.settings)?;
         let is_for_all = !site.options.selects_hosts();
         let mut of_listing = Diagnostics::new();
         if options.catalogs && is_for_all && self.configuration().is_some() {
@@ -120,9 +122,12 @@ impl SiteKind for ProjectSite {
                 format!("the layers of `{file}`, for the configuration in `{configuration}`"),
                 format!(
                     "# The manifest that lists the layers.\ndata-hierarchy = {}\n\n\
-                     # The directory of the root module.\nconfiguration = {}",
+                     # The directory of the root module.\nconfiguration = {}\n\n\
+                     # Hosts know the project by this name. Keep it, and give a copy another one.\n\
+                     project = {}",
                     quoted(&file),
-                    quoted(&configuration)
+                    quoted(&configuration),
+                    quoted(&unique_name(directory))
                 ),
             ),
             None => (

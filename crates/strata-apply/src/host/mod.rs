@@ -21,6 +21,7 @@ use std::rc::Rc;
 
 use crate::problem::{Problem, Result};
 use crate::secret::Secrets;
+use crate::source::OwnerName;
 use crate::{Mode, Options};
 
 use accounts::Accounts;
@@ -42,6 +43,8 @@ pub(crate) struct Host {
     pub(crate) state: PathBuf,
     /// Held while applying.
     pub(crate) lock: Option<Rc<Lock>>,
+    /// Whose resources the run has.
+    pub(crate) owner: Option<OwnerName>,
     /// Set while applying resources that have an owner.
     pub(crate) journal: Option<Rc<Journal>>,
     /// Counts the steps performed. An answer cached at an earlier count is stale.
@@ -86,6 +89,7 @@ impl Host {
             pending: Pending::default(),
             state: PathBuf::new(),
             lock: None,
+            owner: None,
             journal: None,
             generation: 0,
             managed: HashMap::new(),
@@ -120,11 +124,6 @@ impl Host {
     /// Whether any resource manages this resolved path, however it spells it.
     pub(crate) fn manages(&self, path: &Path) -> bool {
         self.has_manager(path, |_| true)
-    }
-
-    /// Lists the paths of all resources, as they spell them, in any order.
-    pub(crate) fn managed_paths(&self) -> impl Iterator<Item = &PathBuf> {
-        self.managed.values().flat_map(HashMap::keys)
     }
 
     /// Like [`Self::manages`], but ignores the current resource.

@@ -1,41 +1,112 @@
 //! What the resources of a run declare, in the terms of a record.
 
 use std::collections::{HashMap, HashSet};
+use std::ffi::OsString;
 use std::hash::{DefaultHasher, Hash as _, Hasher as _};
+use std::os::unix::fs::MetadataExt as _;
 use std::path::{Path, PathBuf};
 
-use super::record::ItemKey;
+use super::record::{ItemKey, Record};
+use super::survey::inspector;
 use super::trace::Trace;
+use crate::diff;
 use crate::host::Host;
-use crate::source::{Owner, Resource};
+use crate::problem::Result;
+use crate::source::{Owner, Resource, StillDeclared};
 use crate::types::Desired;
 
 /// The items that are not leftovers.
-pub(super) struct Declared<'r> {
-    /// The resolved paths of all resources, and the directories and links that lead to them.
+pub(super) struct Declared {
+    /// The resolved paths of all resources.
     paths: HashSet<PathBuf>,
-    things: HashSet<&'r str>,
+    /// The directories and links that lead to those.
+    on_the_way: HashSet<PathBuf>,
+    /// The SHA-256 of the key of each thing, as in [`StillDeclared`].
+    things: HashSet<String>,
 }
 
-impl<'r> Declared<'r> {
-    pub(super) fn new(list: &'r [Resource<'_>], host: &Host) -> Self {
-        let mut resolver = Resolver::default();
-        let mut paths: HashSet<_> =
-            host.managed_paths().map(|path| resolver.resolve(path, host)).collect();
-        for (written, resolved) in resolver.directories {
-            paths.extend(resolved.ancestors().map(Path::to_owned));
-            let on_the_way = written.ancestors().filter_map(|above| host.files.entry(above).ok());
-            paths.extend(on_the_way.map(|entry| entry.path));
+impl Declared {
+    /// Looks at the host as it is now, because a new user decides where the file of their keys is.
+    pub(super) fn new(list: &[Resource<'_>], host: &Host) -> Result<Self> {
+        let mut inspector = inspector(host);
+        let mut paths = Vec::new();
+        for resource in list {
+            paths.extend(resource.paths_on(&mut inspector)?);
         }
         let things = list.iter().flat_map(|resource| &resource.things);
-        Self { paths, things: things.map(|thing| thing.key.as_str()).collect() }
+        let things = things.map(|thing| digest_of_thing(&thing.key));
+        Ok(Self::of_parts(&paths, things.collect(), host))
     }
 
+    pub(super) fn by_earlier_release(declared: &StillDeclared, host: &Host) -> Self {
+        Self::of_parts(&declared.paths, declared.things.iter().cloned().collect(), host)
+    }
+
+    fn of_parts(written: &[PathBuf], things: HashSet<String>, host: &Host) -> Self {
+        let mut resolver = Resolver::default();
+        let paths = written.iter().map(|path| resolver.resolve(path, host)).collect();
+        let mut on_the_way = HashSet::new();
+        for (written, resolved) in resolver.directories {
+            on_the_way.extend(resolved.ancestors().map(Path::to_owned));
+            let entries = written.ancestors().filter_map(|above| host.files.entry(above).ok());
+            on_the_way.extend(entries.map(|entry| entry.path));
+        }
+        Self { paths, on_the_way, things }
+    }
+
+    /// Whether a resource declares the item, or needs it to reach its own path.
     pub(super) fn has(&self, key: &ItemKey) -> bool {
+        self.has_exactly(key) || key.path().is_some_and(|path| self.on_the_way.contains(path))
+    }
+
+    pub(super) fn has_exactly(&self, key: &ItemKey) -> bool {
         match key {
             ItemKey::Path(path) => self.paths.contains(path),
-            ItemKey::Thing(key) => self.things.contains(key.as_str()),
+            ItemKey::Thing(key) => self.things.contains(&digest_of_thing(key)),
         }
+    }
+
+    /// Gives an item the declared path that its own path leads to.
+    ///
+    /// Suppose that somebody moves `/srv/app` to `/data/app`, and leaves a link or a bind mount. The item
+    /// `/srv/app/a.conf` is then the declared `/data/app/a.conf`, and no leftover.
+    pub(super) fn follow_moves(&self, record: &mut Record, host: &Host) {
+        let undeclared = record.items.keys().filter(|key| !self.has(key));
+        let mut old_paths = HashMap::new();
+        for path in undeclared.filter_map(ItemKey::path) {
+            if let Some(place) = Place::of(path, host) {
+                old_paths.insert(place, path.to_owned());
+            }
+        }
+        let names: HashSet<_> = old_paths.keys().map(|place| place.name.clone()).collect();
+        let mut namesakes = Vec::from_iter(self.paths.union(&self.on_the_way));
+        namesakes.retain(|path| path.file_name().is_some_and(|name| names.contains(name)));
+        namesakes.sort();
+        for new in namesakes {
+            if let Some(old) = Place::of(new, host).and_then(|place| old_paths.remove(&place)) {
+                record.move_item(old, new.clone());
+            }
+        }
+    }
+}
+
+pub(super) fn digest_of_thing(key: &str) -> String {
+    diff::sha256_of(key.as_bytes())
+}
+
+/// A name in a directory, whichever path leads to that directory.
+#[derive(PartialEq, Eq, Hash)]
+struct Place {
+    device: u64,
+    inode: u64,
+    name: OsString,
+}
+
+impl Place {
+    fn of(path: &Path, host: &Host) -> Option<Self> {
+        let directory = host.files.target(path.parent()?).ok()?;
+        let found = host.files.on_disk(&directory.path).symlink_metadata().ok()?;
+        Some(Self { device: found.dev(), inode: found.ino(), name: path.file_name()?.to_owned() })
     }
 }
 
@@ -98,7 +169,7 @@ pub(super) fn without_declared<'t>(
 /// Sums up all that a record keeps of some resources. Another build may get another sum, which only costs time.
 pub(super) fn fingerprint(list: &[Resource<'_>], owner: &Owner) -> u64 {
     let mut hasher = DefaultHasher::new();
-    owner.undone.hash(&mut hasher);
+    (owner.release, &owner.undone, &owner.earlier_decisions).hash(&mut hasher);
     for resource in list {
         (&resource.id, &resource.things, &resource.subscribes).hash(&mut hasher);
         // Hashing a `Path` would parse it.

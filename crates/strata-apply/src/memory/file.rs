@@ -1,7 +1,8 @@
 //! The file of a record, in the format `strata-managed/1`.
 //!
-//! Each line is JSON. The first names the format and the owner. Items and traces follow, and then the
-//! notes of a run that has not ended. The end of a run replaces the whole file.
+//! Each line is JSON. The first names the format and the owner. Items and traces follow as the *body*, and then the
+//! notes of a run that has not ended. The end of a run replaces the whole file. The first line has a checksum
+//! of the body, because a file that has lost some lines would otherwise look whole.
 //!
 //! A record without leftovers ends with the fingerprint of its resources. The next run of the same resources
 //! then has nothing to parse and nothing to write.
@@ -26,7 +27,8 @@ const DIRECTORY: &str = "managed";
 
 pub(super) struct RecordFile {
     path: PathBuf,
-    /// Empty if there is no file yet.
+    /// `None` if there is no file yet.
+    header: Option<Header>,
     bytes: Vec<u8>,
 }
 
@@ -35,6 +37,18 @@ struct Header {
     format: String,
     #[serde(flatten)]
     owner: OwnerName,
+    /// See [`Record::release`].
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    release: Option<u64>,
+    /// Earlier releases wrote none.
+    #[serde(default)]
+    body: Option<Checksum>,
+}
+
+#[derive(PartialEq, Eq, Serialize, Deserialize)]
+struct Checksum {
+    bytes: usize,
+    sha256: String,
 }
 
 #[derive(Serialize, Deserialize)]
@@ -49,25 +63,47 @@ enum Line {
 /// The contents of a [`RecordFile`].
 #[derive(Default)]
 pub(super) struct Parsed {
+    /// `None` if there is no file.
+    pub(super) owner: Option<OwnerName>,
     pub(super) record: Record,
     /// Whether a run has not ended. Its notes are in the record already.
     pub(super) has_notes: bool,
 }
 
+impl Checksum {
+    fn of(body: &[u8]) -> Self {
+        Self { bytes: body.len(), sha256: diff::sha256_of(body) }
+    }
+}
+
+impl Header {
+    /// Reads the first line of a file. Returns `None` if that line or the body is damaged.
+    fn of(bytes: &[u8]) -> Option<Self> {
+        let (line, rest) = bytes.split_at(bytes.iter().position(|byte| *byte == b'\n')? + 1);
+        let header: Self = serde_json::from_slice(line).ok()?;
+        if let Some(checksum) = &header.body
+            && Checksum::of(rest.get(..checksum.bytes)?) != *checksum
+        {
+            return None;
+        }
+        (header.format == FORMAT).then_some(header)
+    }
+}
+
 impl RecordFile {
     pub(super) fn of(owner: &OwnerName, host: &Host) -> Result<Self> {
-        let digest = diff::sha256_of(&json_line(owner));
-        Self::read(host.state.join(DIRECTORY).join(format!("{}.jsonl", &digest[..32])), host)
+        Self::read(host.state.join(DIRECTORY).join(file_name(owner)), host)
     }
 
     /// Reads the files of all owners, except for `own`.
-    pub(super) fn all(host: &Host, own: Option<&Self>) -> Result<Vec<Self>> {
+    pub(super) fn all(host: &Host, own: Option<&OwnerName>) -> Result<Vec<Self>> {
         let directory = host.files.target(&host.state.join(DIRECTORY))?;
         let entries =
             if directory.exists() { host.files.list(&directory.path)? } else { Vec::new() };
+        let own = own.map(|owner| directory.path.join(file_name(owner)));
         let mut files = Vec::new();
         for entry in entries {
-            let is_own = own.is_some_and(|own| own.path.file_name() == entry.path.file_name());
+            let is_own = own.as_ref() == Some(&entry.path);
             if !is_own && entry.path.extension() == Some("jsonl".as_ref()) {
                 files.push(Self::read(entry.path, host)?);
             }
@@ -76,13 +112,21 @@ impl RecordFile {
     }
 
     fn read(path: PathBuf, host: &Host) -> Result<Self> {
-        let exists = host.files.target(&path)?.exists();
-        let bytes = if exists { host.files.read(&path)? } else { Vec::new() };
-        Ok(Self { path, bytes })
+        if !host.files.target(&path)?.exists() {
+            return Ok(Self { path, header: None, bytes: Vec::new() });
+        }
+        let bytes = host.files.read(&path)?;
+        let header = Header::of(&bytes).ok_or_else(|| damaged(host, &path))?;
+        Ok(Self { path, header: Some(header), bytes })
     }
 
-    pub(super) fn exists(&self) -> bool {
-        !self.bytes.is_empty()
+    pub(super) const fn exists(&self) -> bool {
+        self.header.is_some()
+    }
+
+    /// Returns the [release](Record::release) that the record had when the run began.
+    pub(super) fn release(&self) -> Option<u64> {
+        self.header.as_ref()?.release
     }
 
     pub(super) fn is_settled(&self, fingerprint: u64) -> bool {
@@ -90,21 +134,20 @@ impl RecordFile {
     }
 
     pub(super) fn parse(&self, host: &Host) -> Result<Parsed> {
-        let mut lines = self.bytes.split_inclusive(|byte| *byte == b'\n');
-        let Some(first) = lines.next() else { return Ok(Parsed::default()) };
-        if !serde_json::from_slice::<Header>(first).is_ok_and(|header| header.format == FORMAT) {
-            return Err(damaged(host, &self.path));
-        }
-        let mut parsed = Parsed::default();
+        let owner = self.header.as_ref().map(|header| header.owner.clone());
+        let mut parsed = Parsed { owner, ..Parsed::default() };
+        parsed.record.release = self.release();
         let mut notes = Vec::new();
-        for line in lines {
+        for line in self.bytes.split_inclusive(|byte| *byte == b'\n').skip(1) {
             match serde_json::from_slice(line) {
                 Ok(Line::Item(key, item)) => _ = parsed.record.items.insert(key, item),
                 Ok(Line::Trace(trace)) => parsed.record.traces.add(trace),
                 Ok(Line::Settled(_)) => {}
                 Ok(Line::Note(note)) => notes.push(note),
                 // A full disk or a power cut can leave half a note.
-                Err(_) if !line.ends_with(b"\n") => parsed.has_notes = true,
+                Err(_) if !line.ends_with(b"\n") && !line.starts_with(b"{\"item") => {
+                    parsed.has_notes = true
+                }
                 Err(_) => return Err(damaged(host, &self.path)),
             }
         }
@@ -116,17 +159,23 @@ impl RecordFile {
 
     /// Returns the text for a record. `settled` is the fingerprint of its resources, if it has no leftovers.
     pub(super) fn text(owner: &OwnerName, record: &Record, settled: Option<u64>) -> Vec<u8> {
-        let mut text = json_line(&Header { format: FORMAT.to_owned(), owner: owner.clone() });
+        let mut body = Vec::new();
         for (key, item) in &record.items {
-            text.extend(json_line(&Line::Item(key.clone(), item.clone())));
+            body.extend(json_line(&Line::Item(key.clone(), item.clone())));
         }
         for trace in record.traces.iter() {
-            text.extend(json_line(&Line::Trace(trace.clone())));
+            body.extend(json_line(&Line::Trace(trace.clone())));
         }
         if let Some(fingerprint) = settled {
-            text.extend(json_line(&Line::Settled(fingerprint)));
+            body.extend(json_line(&Line::Settled(fingerprint)));
         }
-        text
+        let header = Header {
+            format: FORMAT.to_owned(),
+            owner: owner.clone(),
+            release: record.release,
+            body: Some(Checksum::of(&body)),
+        };
+        [json_line(&header), body].concat()
     }
 
     pub(super) fn has(&self, text: &[u8]) -> bool {
@@ -145,6 +194,10 @@ impl RecordFile {
     }
 }
 
+fn file_name(owner: &OwnerName) -> String {
+    format!("{}.jsonl", &diff::sha256_of(&json_line(owner))[..32])
+}
+
 /// It is empty for a path that is not UTF-8, which is then not remembered.
 fn json_line(value: &impl Serialize) -> Vec<u8> {
     let Ok(mut line) = serde_json::to_vec(value) else { return Vec::new() };
@@ -154,8 +207,8 @@ fn json_line(value: &impl Serialize) -> Vec<u8> {
 
 fn damaged(host: &Host, path: &Path) -> Problem {
     Problem::certain(format!(
-        "`{}` is not in the format `{FORMAT}`",
+        "the record `{}` is damaged, or not in the format `{FORMAT}`",
         host.files.on_disk(path).display()
     ))
-    .help("use the Strata that wrote it, or delete the file to forget its leftovers")
+    .help("restore it, use the Strata that wrote it, or delete the file to forget its leftovers")
 }

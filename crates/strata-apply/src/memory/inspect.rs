@@ -48,6 +48,9 @@ impl Item {
     }
 
     fn obstacle(&self, path: &Path, host: &Host) -> Result<Option<&'static str>> {
+        if self.serves_forgotten {
+            return Ok(Some("something that was forgotten needs it"));
+        }
         if !self.is_created {
             return Ok(Some("Strata did not create it"));
         }
@@ -91,6 +94,9 @@ impl Item {
             let label = self.resource.split_once('.').map_or(&*self.resource, |(_, label)| label);
             return Some(self.removal.as_ref()?.declaration(owner, label));
         };
+        if self.serves_forgotten {
+            return None;
+        }
         let ty = match host.files.entry(path).ok()?.kind()? {
             FileKind::Directory => "directory",
             FileKind::Link(_) if matches!(owner, OwnerName::Project(_)) => "symlink",

@@ -12,25 +12,30 @@
 mod declared;
 mod deployed;
 mod file;
+mod forget;
+mod identity;
 mod inspect;
 mod leftover;
+mod others;
 mod record;
 mod reshape;
 mod survey;
 mod trace;
 
-use std::path::{Path, PathBuf};
+use std::path::PathBuf;
 use std::rc::Rc;
 
 use crate::host::Host;
 use crate::host::journal::{Author, Journal};
 use crate::problem::Result;
-use crate::run::selects;
-use crate::source::{Owner, Resource};
+use crate::source::{EarlierDecisions, Owner, Resource};
 use crate::types::Desired;
 use declared::{Declared, Resolver};
 use file::RecordFile;
+use forget::Forgetting;
+pub(crate) use identity::Handover;
 pub use leftover::Leftover;
+pub(crate) use others::OtherOwners;
 use record::{ItemKey, Record};
 pub(crate) use survey::leftovers_on;
 use survey::{Survey, inspector};
@@ -43,10 +48,14 @@ pub(crate) struct Memory<'a> {
     fingerprint: u64,
     /// `None` while the file is settled for these resources, and so need not be parsed.
     record: Option<Record>,
+    /// Whether the file must get the record before the run's first change.
+    is_changed: bool,
     /// The new text of the file, if that is outdated.
     unsaved: Option<Vec<u8>>,
     /// Whether the record has taken over `deployed.json`, which goes once the record is saved.
     has_import: bool,
+    /// The files of the projects that have handed items over, with their new texts.
+    handed_over: Vec<(RecordFile, Vec<u8>)>,
 }
 
 /// A leftover that a run is to remove.
@@ -63,67 +72,80 @@ pub(crate) struct Reached<'r> {
 }
 
 impl<'a> Memory<'a> {
-    /// Reads the record. When applying, it also starts the host's journal.
-    pub(crate) fn open(
-        owner: &'a Owner,
-        list: &'a [Resource<'a>],
-        host: &mut Host,
-    ) -> Result<Self> {
-        let file = RecordFile::of(&owner.name, host)?;
-        let fingerprint = declared::fingerprint(list, owner);
-        let mut memory =
-            Self { owner, list, file, fingerprint, record: None, unsaved: None, has_import: false };
-        let mut is_ready = Ok(());
-        if !memory.file.is_settled(fingerprint) {
+    /// Reads the record, and writes nothing.
+    pub(crate) fn open(owner: &'a Owner, list: &'a [Resource<'a>], host: &Host) -> Result<Self> {
+        let mut memory = Self {
+            owner,
+            list,
+            file: RecordFile::of(&owner.name, host)?,
+            fingerprint: declared::fingerprint(list, owner),
+            record: None,
+            is_changed: false,
+            unsaved: None,
+            has_import: false,
+            handed_over: Vec::new(),
+        };
+        if !memory.file.is_settled(memory.fingerprint) {
             let mut parsed = memory.file.parse(host)?;
             memory.has_import =
                 !memory.file.exists() && deployed::import(&mut parsed.record, owner, list, host)?;
-            if !host.is_plan() && (parsed.has_notes || !memory.file.exists()) {
-                memory.unsaved = Some(RecordFile::text(&owner.name, &parsed.record, None));
-                is_ready = memory.save(host);
-            }
+            memory.is_changed = parsed.has_notes || !memory.file.exists();
             memory.record = Some(parsed.record);
-        }
-        if !host.is_plan() {
-            // Saving at the end reports a file that cannot be written.
-            let file = is_ready.and_then(|()| memory.file.open_for_notes(host)).ok();
-            host.journal = Some(Rc::new(Journal::new(file)));
         }
         Ok(memory)
     }
 
+    /// Lets an application note its changes. It first saves the decisions, so that a kill loses none.
+    pub(crate) fn start_journal(&mut self, host: &mut Host) {
+        if host.is_plan() || host.journal.is_some() {
+            return;
+        }
+        if let Some(record) = self.record.as_ref().filter(|_| self.is_changed) {
+            self.unsaved = Some(RecordFile::text(&self.owner.name, record, None));
+        }
+        // Saving at the end reports a file that cannot be written.
+        let file = self.save(host).and_then(|()| self.file.open_for_notes(host)).ok();
+        host.journal = Some(Rc::new(Journal::new(file)));
+    }
+
+    /// Lists the decisions of the releases that this host has not applied.
+    fn missed_decisions(&self) -> impl Iterator<Item = &'a EarlierDecisions> + use<'a> {
+        let applied = self.file.release();
+        self.owner.earlier_decisions.iter().filter(move |earlier| Some(earlier.release) > applied)
+    }
+
     /// Drops the leftovers that match a pattern from the record, and returns them.
-    pub(crate) fn forget(&mut self, pattern: &str, host: &Host) -> Vec<Leftover> {
-        let Some(record) = &mut self.record else { return Vec::new() };
-        let declared = Declared::new(self.list, host);
+    pub(crate) fn forget(&mut self, pattern: &str, host: &Host) -> Result<Vec<Leftover>> {
+        let declared = &Declared::new(self.list, host)?;
+        self.apply(&Forgetting { pattern, declared, earlier_release: None }, host)
+    }
+
+    /// Forgets what the host would have forgotten in the releases that it has missed.
+    pub(crate) fn forget_as_missed(&mut self, host: &Host) -> Result<Vec<Leftover>> {
         let mut forgotten = Vec::new();
-        // Who lets go of a directory means its contents too.
-        let selects_path = |path: &str| {
-            let mut above = Path::new(path).ancestors().filter_map(Path::to_str);
-            above.any(|own| selects(pattern.trim_end_matches('/'), own))
-        };
-        let mut forgets = |resource: &str, subject: Option<String>, is_shown: bool| {
-            let matches =
-                selects(pattern, resource) || subject.as_deref().is_some_and(selects_path);
-            if matches && is_shown {
-                forgotten.push(Leftover {
-                    resource: resource.to_owned(),
-                    subject,
-                    ..Leftover::default()
-                });
+        for missed in self.missed_decisions() {
+            let declared = &match &missed.still_declared {
+                Some(declared) => Declared::by_earlier_release(declared, host),
+                None => Declared::new(self.list, host)?,
+            };
+            for pattern in &missed.decisions.forget {
+                let earlier_release = Some(missed.release);
+                forgotten
+                    .extend(self.apply(&Forgetting { pattern, declared, earlier_release }, host)?);
             }
-            matches
-        };
-        record.items.retain(|key, item| {
-            let is_shown = item.is_created || !item.is_implied;
-            declared.has(key) || !forgets(&item.resource, item.subject(key), is_shown)
-        });
-        record.traces.retain(|trace| {
-            let subject = inspect::shown_path(&trace.path, trace.is_secret);
-            !self.owner.has_undone(trace.release) || !forgets(&trace.resource, Some(subject), true)
-        });
-        forgotten.dedup();
-        forgotten
+        }
+        Ok(forgotten)
+    }
+
+    fn apply(&mut self, forgetting: &Forgetting<'_>, host: &Host) -> Result<Vec<Leftover>> {
+        if self.record.is_none() {
+            return Ok(Vec::new());
+        }
+        let mut record = self.take_record(&Declared::new(self.list, host)?, host)?;
+        let forgotten = forgetting.apply_to(&mut record, self.owner, host);
+        self.record = Some(record);
+        self.is_changed |= !forgotten.is_empty();
+        Ok(forgotten)
     }
 
     /// Lists the leftovers that this run is to prune, as the host is now. A directory comes after its contents.
@@ -131,8 +153,9 @@ impl<'a> Memory<'a> {
         if self.record.is_none() || !self.owner.prunes && self.owner.undone.is_empty() {
             return Ok(Vec::new());
         }
-        let record = self.take_record(host)?;
-        let doomed = self.survey(&record, host).map(|survey| survey.doomed);
+        let declared = Declared::new(self.list, host)?;
+        let record = self.take_record(&declared, host)?;
+        let doomed = self.survey(&record, &declared, host).map(|survey| survey.doomed);
         self.record = Some(record);
         doomed
     }
@@ -151,9 +174,11 @@ impl<'a> Memory<'a> {
         if self.record.is_none() && !has_notes {
             return Ok(Vec::new());
         }
-        let mut record = self.take_record(host)?;
-        adopt_all(&mut record, reached, host);
-        let survey = self.survey(&record, host)?;
+        let declared = Declared::new(self.list, host)?;
+        let mut record = self.take_record(&declared, host)?;
+        adopt_all(&mut record, reached, host)?;
+        record.release = record.release.max(self.owner.release);
+        let survey = self.survey(&record, &declared, host)?;
         let is_settled = is_whole && !survey.has_dropped_items;
         let leftovers = survey.enter(&mut record, self.owner, hold);
         let settled = (is_settled && leftovers.is_empty()).then_some(self.fingerprint);
@@ -170,11 +195,14 @@ impl<'a> Memory<'a> {
     pub(crate) fn save(&mut self, host: &Host) -> Result<()> {
         let Some(text) = self.unsaved.take() else { return Ok(()) };
         self.file.replace(host, text)?;
+        for (mut file, text) in self.handed_over.drain(..) {
+            file.replace(host, text)?;
+        }
         if std::mem::take(&mut self.has_import) { deployed::remove(host) } else { Ok(()) }
     }
 
     /// Returns the record with the changes of this run so far.
-    fn take_record(&mut self, host: &Host) -> Result<Record> {
+    fn take_record(&mut self, declared: &Declared, host: &Host) -> Result<Record> {
         let mut record = match self.record.take() {
             Some(record) => record,
             None => self.file.parse(host)?.record,
@@ -182,35 +210,49 @@ impl<'a> Memory<'a> {
         if let Some(journal) = &host.journal {
             record.replay(journal.take_notes());
         }
+        declared.follow_moves(&mut record, host);
         Ok(record)
     }
 
-    fn survey(&self, record: &Record, host: &Host) -> Result<Survey> {
-        Survey::new(record, self.owner, self.list, &self.file, &mut inspector(host))
+    fn survey(&self, record: &Record, declared: &Declared, host: &Host) -> Result<Survey> {
+        Survey::new(record, self.owner, self.list, declared, &mut inspector(host))
     }
 }
 
 /// Adds the items of resources that were as desired already, and gives all items their present ids.
-fn adopt_all<'r>(record: &mut Record, reached: impl Iterator<Item = Reached<'r>>, host: &Host) {
+fn adopt_all<'r>(
+    record: &mut Record,
+    reached: impl Iterator<Item = Reached<'r>>,
+    host: &Host,
+) -> Result<()> {
     let mut resolver = Resolver::default();
+    let mut inspector = inspector(host);
     for Reached { resource, author } in reached {
+        let mut created_files = Vec::new();
         if let Some(whole) = resource.desired().and_then(Desired::whole_path) {
             record.adopt(ItemKey::Path(resolver.resolve(whole.path, host)), &author, false);
         } else {
-            // These keep other owners from pruning a file that it edits or needs.
-            for entry in resource.paths().iter().filter_map(|path| host.files.target(path).ok()) {
-                if entry.exists() {
-                    record.adopt(ItemKey::Path(entry.path), &author, true);
+            // These keep other owners from removing a file that it edits or needs.
+            for path in resource.paths_on(&mut inspector)? {
+                if let Ok(entry) = host.files.target(&path)
+                    && entry.exists()
+                    && record.adopt(ItemKey::Path(entry.path.clone()), &author, true).is_created
+                    && !created_files.contains(&entry.path)
+                {
+                    created_files.push(entry.path);
                 }
             }
         }
         for thing in &resource.things {
             let key = ItemKey::Thing(thing.key.clone());
             if thing.is_present {
-                record.adopt(key, &author, false).removal.clone_from(&thing.removal);
+                let item = record.adopt(key, &author, false);
+                item.removal.clone_from(&thing.removal);
+                item.files = Some(created_files.clone());
             } else {
                 record.items.remove(&key);
             }
         }
     }
+    Ok(())
 }

@@ -9,10 +9,13 @@ use super::Leftover;
 use super::trace::{Aspect, Trace, Traces};
 use crate::host::Attributes;
 use crate::host::journal::{Author, Note, PathAction, PathChange, Stamp};
+use crate::schema::service::Name;
 use crate::source::Removal;
 
 #[derive(Clone, Default)]
 pub(super) struct Record {
+    /// The latest release that a run has taken to its end.
+    pub(super) release: Option<u64>,
     pub(super) items: BTreeMap<ItemKey, Item>,
     pub(super) traces: Traces,
 }
@@ -51,6 +54,12 @@ pub(super) struct Item {
     pub(super) subscribers: Vec<String>,
     #[serde(skip_serializing_if = "is_default")]
     pub(super) removal: Option<Removal>,
+    /// For a thing, the files that hold it, as far as Strata has created them. `None` if that is unknown.
+    #[serde(skip_serializing_if = "is_default")]
+    pub(super) files: Option<Vec<PathBuf>>,
+    /// Whether a forgotten thing is in this file, or needs it. The file then no longer counts as created.
+    #[serde(skip_serializing_if = "is_default")]
+    pub(super) serves_forgotten: bool,
     /// Whether no resource of the last run has declared it.
     #[serde(skip_serializing_if = "is_default")]
     pub(super) is_dropped: bool,
@@ -69,6 +78,14 @@ impl ItemKey {
     }
 }
 
+impl Item {
+    /// Returns its name, if it is a service.
+    pub(super) fn service(&self) -> Option<Name> {
+        let removal = self.removal.as_ref().filter(|removal| removal.ty == "service")?;
+        removal.text("name").map(Name::new)
+    }
+}
+
 impl Record {
     /// Returns the item of something that `author` manages, and adds it if it is new.
     pub(super) fn adopt(&mut self, key: ItemKey, author: &Author, is_implied: bool) -> &mut Item {
@@ -84,6 +101,14 @@ impl Record {
         item.is_dropped = false;
         item.left = None;
         item
+    }
+
+    /// Gives an item another path. If a run has written there since, that item is the newer one.
+    pub(super) fn move_item(&mut self, old: PathBuf, new: PathBuf) {
+        if let Some(item) = self.items.remove(&ItemKey::Path(old)) {
+            let is_created = item.is_created;
+            self.items.entry(ItemKey::Path(new)).or_insert(item).is_created |= is_created;
+        }
     }
 
     pub(super) fn replay(&mut self, notes: Vec<Note>) {
@@ -112,6 +137,7 @@ impl Record {
             PathAction::Create(stamp) => {
                 let item = self.adopt(key, &author, is_implied);
                 item.is_created = true;
+                item.serves_forgotten = false;
                 item.written = Some(stamp);
             }
             PathAction::Replace { old, new, edited } => {

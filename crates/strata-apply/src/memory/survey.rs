@@ -6,6 +6,7 @@ use std::path::{Path, PathBuf};
 use super::declared::{Declared, without_declared};
 use super::file::RecordFile;
 use super::inspect::shown_path;
+use super::others::OtherOwners;
 use super::record::{Item, ItemKey, Record};
 use super::{Doomed, Leftover};
 use crate::Mode;
@@ -46,11 +47,10 @@ impl Survey {
         record: &Record,
         owner: &Owner,
         list: &[Resource<'_>],
-        own_file: &RecordFile,
+        declared: &Declared,
         host: &mut Host,
     ) -> Result<Self> {
         let mut survey = Self::default();
-        let declared = Declared::new(list, host);
         let mut present = Vec::new();
         for (key, item) in record.items.iter().filter(|(key, _)| !declared.has(key)) {
             if (item.is_created || !item.is_implied) && item.is_there(key, host) {
@@ -65,13 +65,13 @@ impl Survey {
         }
         survey.has_dropped_items = true;
 
-        let of_others = managed_by_others(own_file, host)?;
-        let services = present.iter().filter_map(|(_, item)| service_of(item));
+        let others = OtherOwners::of(host)?;
+        let services = present.iter().filter_map(|(_, item)| item.service());
         let units_in_use: Vec<_> = services.flat_map(|name| name.definers()).collect();
         // Paths sort before their contents, so this order empties each directory before its turn.
         for (key, item) in present.into_iter().rev() {
-            let leftover = (!of_others.contains(key))
-                .then(|| survey.judge(key, item, owner, &units_in_use, host));
+            let leftover =
+                (!others.need(key)).then(|| survey.judge(key, item, owner, &units_in_use, host));
             survey.dropped.insert(key.clone(), leftover.flatten());
         }
         Ok(survey)
@@ -194,26 +194,6 @@ impl Survey {
         let of_items = record.items.values().filter_map(|item| item.left.clone());
         of_items.chain(record.traces.iter().filter_map(|trace| trace.left.clone())).collect()
     }
-}
-
-fn service_of(item: &Item) -> Option<Name> {
-    let removal = item.removal.as_ref().filter(|removal| removal.ty == "service")?;
-    removal.text("name").map(Name::new)
-}
-
-/// Lists the items that other owners declare, with the directories above them.
-fn managed_by_others(own_file: &RecordFile, host: &Host) -> Result<HashSet<ItemKey>> {
-    let mut keys = HashSet::new();
-    for file in RecordFile::all(host, Some(own_file))? {
-        for (key, item) in file.parse(host)?.record.items {
-            if !item.is_dropped {
-                let above = key.path().into_iter().flat_map(Path::ancestors);
-                keys.extend(above.map(|path| ItemKey::Path(path.to_owned())));
-                keys.insert(key);
-            }
-        }
-    }
-    Ok(keys)
 }
 
 /// Lists the leftovers that the last runs of all owners have reported, and that are still there.

@@ -109,6 +109,7 @@ impl<'a> Run<'a> {
         let root = options.root.as_deref().map(resolve_root).transpose()?;
         let mut host = Host::new(Options { root, ..options.clone() });
         host.secrets = resources.secrets.clone();
+        host.owner = resources.owner.as_ref().map(|owner| owner.name.clone());
         if options.mode == Mode::Plan {
             host.files.remember_directories();
         }
@@ -285,6 +286,9 @@ impl Iterator for Run<'_> {
     type Item = Event;
 
     fn next(&mut self) -> Option<Event> {
+        if let Some(memory) = &mut self.memory {
+            memory.start_journal(&mut self.host);
+        }
         if let Some(event) = self.queued.pop_front().or_else(|| self.next_turn()) {
             return Some(event);
         }
@@ -380,12 +384,7 @@ fn open_state(
         host.manage(path, true);
     }
     for resource in list {
-        host.pending.current = resource.id.clone();
-        let mut paths = resource.paths();
-        if let Some(desired) = resource.desired() {
-            paths.extend(desired.paths_on(host).map_err(failed)?);
-        }
-        for path in paths {
+        for path in resource.paths_on(host).map_err(failed)? {
             let is_owned = resource.desired().is_none_or(|desired| desired.owns(&path));
             host.manage(path, is_owned);
         }

@@ -1,47 +1,60 @@
 //! Keeps the host's [record](crate::memory) at the start and at the end of a run.
 
-use strata_diagnostics::{Diagnostic, Diagnostics};
+use strata_diagnostics::{Diagnostic, Diagnostics, one_line};
 
 use super::{Event, Outcome, Record, Run, STATE};
 use crate::host::journal::Author;
-use crate::memory::{Memory, Reached};
+use crate::memory::{Handover, Memory, Reached};
 use crate::problem::Problem;
 use crate::source::{Owner, Resource};
 use crate::{Leftover, Mode};
 
 impl<'a> Run<'a> {
-    /// Opens the record, forgets what the owner asks to, and prepares a prune.
+    /// Opens the record, follows the user's decisions, checks the project's name, and prepares a prune.
     ///
-    /// A record that cannot be read stops only a run that is asked to prune or to forget.
+    /// A record that cannot be read stops only a run that is asked to prune, or has decisions.
     pub(super) fn remember(&mut self, owner: &'a Owner) -> Result<(), Diagnostics> {
-        let opened = Memory::open(owner, self.list, &mut self.host).and_then(|memory| {
-            self.memory = Some(memory);
-            self.forget(owner);
-            self.prepare_prune()
-        });
-        match opened {
-            Err(problem) if owner.prunes || !owner.forget.is_empty() => {
+        match self.open_record(owner) {
+            Ok(Some(refusal)) => return Err(refusal.into()),
+            Ok(None) => {}
+            Err(problem) if owner.prunes || !owner.decisions.is_empty() => {
                 return Err(problem.diagnostic(STATE).into());
             }
             Err(problem) => self.note_record_problem("the leftovers are unknown", problem),
-            Ok(()) => {}
         }
         Ok(())
     }
 
-    fn forget(&mut self, owner: &'a Owner) {
-        let Some(memory) = &mut self.memory else { return };
-        for pattern in &owner.forget {
-            let forgotten = memory.forget(pattern, &self.host);
-            if forgotten.is_empty() {
+    /// Returns an error about the project's name, if there is one.
+    fn open_record(&mut self, owner: &'a Owner) -> Result<Option<Diagnostic>, Problem> {
+        let host = &self.host;
+        let memory = self.memory.insert(Memory::open(owner, self.list, host)?);
+        if let Some(refusal) = memory.unnamed_prune(host) {
+            return Ok(Some(refusal));
+        }
+        if let Some(refusal) = memory.rival_claim(host)? {
+            return Ok(Some(refusal));
+        }
+        for Handover { project, things } in memory.take_over(host)? {
+            let action = format!("taken over from `{}`", one_line(&project));
+            self.queued.extend(events_of_record(things, &action));
+        }
+
+        let mut forgotten = memory.forget_as_missed(host)?;
+        for pattern in &owner.decisions.forget {
+            let matching = memory.forget(pattern, host)?;
+            if matching.is_empty() {
                 self.unused_forget.get_or_insert(pattern);
             }
-            for Leftover { resource, subject, .. } in forgotten {
-                let actions = vec!["forgotten; it stays on the host".to_owned()];
-                let event = Event { resource, subject, actions, ..Event::default() };
-                self.queued.push_back(Event { outcome: Outcome::Changed, changed: true, ..event });
-            }
+            forgotten.extend(matching);
         }
+        self.queued.extend(events_of_record(forgotten, "forgotten; it stays on the host"));
+
+        if let Some(refusal) = memory.foreign_prune(host)? {
+            return Ok(Some(refusal));
+        }
+        self.prepare_prune()?;
+        Ok(None)
     }
 
     /// Finds the leftovers, and saves the record of an application. It does nothing the second time.
@@ -87,7 +100,7 @@ impl<'a> Run<'a> {
         self.record_warning.as_ref()
     }
 
-    /// Returns a pattern of [`Owner::forget`] that matches no leftover.
+    /// Returns a pattern of [`Decisions::forget`](crate::Decisions::forget) that matches no leftover.
     pub const fn unused_forget_pattern(&self) -> Option<&str> {
         self.unused_forget
     }
@@ -103,6 +116,18 @@ impl<'a> Run<'a> {
             self.note_record_problem("the host has no record of these resources", problem);
         }
     }
+}
+
+/// Reports a change of the record alone.
+fn events_of_record(things: Vec<Leftover>, action: &str) -> impl Iterator<Item = Event> {
+    things.into_iter().map(|Leftover { resource, subject, .. }| Event {
+        resource,
+        subject,
+        outcome: Outcome::Changed,
+        changed: true,
+        actions: vec![action.to_owned()],
+        ..Event::default()
+    })
 }
 
 pub(super) fn author_of(

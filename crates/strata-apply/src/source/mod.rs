@@ -2,6 +2,7 @@
 
 mod bundle;
 mod contradictions;
+mod decisions;
 #[cfg(unix)]
 mod manifest;
 mod owner;
@@ -12,6 +13,7 @@ mod resource;
 #[cfg(unix)]
 pub use bundle::is_same_host;
 pub use bundle::{CatalogCheck, health_check_names, property_names};
+pub use decisions::{Decisions, EarlierDecisions, StillDeclared};
 #[cfg(unix)]
 pub use manifest::{LoadedManifest, ManifestFiles, ManifestSource};
 pub use owner::Owner;

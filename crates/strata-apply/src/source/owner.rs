@@ -1,19 +1,27 @@
 //! The *owner* of some resources: the project or the manifest under whose name a host remembers them.
 
+use std::fmt;
 use std::ops::RangeInclusive;
 use std::path::Path;
 
 use serde::{Deserialize, Serialize};
-use strata_diagnostics::redact_url;
+use strata_diagnostics::{Code, Diagnostic, one_line, redact_url};
+use strata_manifest::bundle::Project;
+
+use super::decisions::{Decisions, EarlierDecisions};
 
 /// Says whose resources a run applies, and what it does about their [leftovers](crate::Leftover).
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Owner {
     pub(crate) name: OwnerName,
+    /// Whether no site file has the name. Another project may then have the same one, so the run must not prune.
+    pub(crate) is_name_guessed: bool,
     /// Whether the run removes the leftovers that it safely can.
     pub prunes: bool,
-    /// Ids and paths of leftovers to drop from the record. `*` and `?` are wildcards.
-    pub forget: Vec<String>,
+    /// What the user has decided for this run.
+    pub decisions: Decisions,
+    /// The decisions of earlier releases, oldest first. A host follows those that it has missed.
+    pub earlier_decisions: Vec<EarlierDecisions>,
     /// The number of the release that is being applied.
     pub release: Option<u64>,
     /// The releases that rollbacks have undone. A run prunes what they created.
@@ -29,7 +37,10 @@ pub(crate) enum OwnerName {
 }
 
 impl Owner {
-    /// The project that a bundle or a release names.
+    /// The code of the errors about the name of a project.
+    pub const NAME_ERROR: Code = "project-name";
+
+    /// The project that a release names.
     pub fn project(name: &str) -> Self {
         Self::new(OwnerName::Project(name.to_owned()))
     }
@@ -44,11 +55,64 @@ impl Owner {
         Some(Self::new(OwnerName::Manifest(real.to_str()?.to_owned())))
     }
 
-    const fn new(name: OwnerName) -> Self {
-        Self { name, prunes: false, forget: Vec::new(), release: None, undone: Vec::new() }
+    /// Refuses a prune of a project that no site file names. `known_name` is the name that its hosts know.
+    pub fn unnamed_prune(known_name: &str) -> Diagnostic {
+        let name = one_line(known_name);
+        let message = format!(
+            "a prune needs `project` in the site file; hosts know this project as `{name}`, \
+             but another project may have that name too"
+        );
+        Diagnostic::error(Self::NAME_ERROR, message).hint(format!(
+            "if no other project on those hosts has it, set `project = \"{name}\"` under `[site]` \
+             in the project's `strata.toml`; otherwise set a new name"
+        ))
+    }
+
+    /// Returns the help for a project that meets the things of the project `other`.
+    pub fn rename_or_handover(other: &str) -> String {
+        let other = one_line(other);
+        format!(
+            "if this is the same project under a new name, set `project = \"{other}\"` under `[site]`; \
+             if `{other}` hands over to this project, pass `--take-over {other}` once"
+        )
+    }
+
+    pub(super) fn of_bundle(project: &Project) -> Self {
+        Self {
+            is_name_guessed: project.is_name_guessed,
+            prunes: project.prunes,
+            ..Self::project(&project.name)
+        }
+    }
+
+    fn new(name: OwnerName) -> Self {
+        Self {
+            name,
+            is_name_guessed: false,
+            prunes: false,
+            decisions: Decisions::default(),
+            earlier_decisions: Vec::new(),
+            release: None,
+            undone: Vec::new(),
+        }
     }
 
     pub(crate) fn has_undone(&self, release: Option<u64>) -> bool {
         release.is_some_and(|number| self.undone.iter().any(|range| range.contains(&number)))
+    }
+}
+
+impl OwnerName {
+    pub(crate) fn project(&self) -> Option<&str> {
+        if let Self::Project(name) = self { Some(name) } else { None }
+    }
+}
+
+impl fmt::Display for OwnerName {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        match self {
+            Self::Project(name) => write!(f, "the project `{}`", one_line(name)),
+            Self::Manifest(path) => write!(f, "the manifest `{}`", one_line(path)),
+        }
     }
 }

@@ -157,6 +157,17 @@ impl<'a> Resource<'a> {
         }
     }
 
+    /// Like [`Self::paths`], with those that only the host knows. It makes this the host's current resource.
+    #[cfg(unix)]
+    pub(crate) fn paths_on(&self, host: &mut Host) -> Result<Vec<std::path::PathBuf>> {
+        host.pending.current = self.id.clone();
+        let mut paths = self.paths();
+        if let Some(desired) = self.desired() {
+            paths.extend(desired.paths_on(host)?);
+        }
+        Ok(paths)
+    }
+
     /// Returns the error for a problem that keeps a run from starting.
     #[cfg(unix)]
     pub(crate) fn refusal(&self, problem: Problem) -> Diagnostic {

@@ -7,6 +7,7 @@ use super::{Desired, Refresh, WholePath};
 use crate::Outcome;
 use crate::change::Change;
 use crate::host::{Attributes, Entry, FileKind, Host};
+use crate::memory::OtherOwners;
 use crate::problem::{Problem, Result};
 use crate::schema::directory::Directory;
 use crate::schema::path::Absent;
@@ -79,10 +80,14 @@ impl Directory {
     fn clear_the_way(&self, host: &mut Host, mut change: Change) -> Result<Change> {
         let directories = self.subdirectories().into_iter().map(|path| (path, FileKind::File));
         let files = self.files.keys().map(|path| (path.as_path(), FileKind::Directory));
+        let top = host.files.entry(&self.path)?.path;
         for (path, obstacle) in directories.chain(files) {
             // Below an obstacle, there is nothing to find.
             let Ok(entry) = host.files.entry(path) else { continue };
-            if entry.kind() == Some(&obstacle) && !is_needed_by_others(host, &entry)? {
+            if entry.kind() == Some(&obstacle)
+                && !is_needed_by_others(host, &entry)?
+                && !spares(host, &entry.path, &top)?
+            {
                 let removal = Absent { path: path.to_owned(), force: true }.check(host, None)?;
                 change.outcome = Outcome::Changed;
                 change.actions.push(format!("removes {}", path.display()));
@@ -115,11 +120,29 @@ fn is_needed_by_others(host: &Host, entry: &Entry) -> Result<bool> {
     Ok(host.is_managed_by_others(&entry.path))
 }
 
-/// Adds the removal of the unmanaged files and links in a resolved directory.
-pub(crate) fn purge(host: &Host, directory: &Path, mut change: Change) -> Result<Change> {
+/// Whether another project or manifest manages a resolved path below `top`, which a `purge` must then leave.
+pub(super) fn spares(host: &mut Host, path: &Path, top: &Path) -> Result<bool> {
+    let others = OtherOwners::of(host)?;
+    let Some(owner) = others.owner_of(path, top) else { return Ok(false) };
+    // That owner may have left the host, so its files must not stay in silence.
+    let note = format!("`purge` spares the files of {owner}");
+    if !host.notes.contains(&note) {
+        host.note(note);
+    }
+    Ok(true)
+}
+
+/// Adds the removal of the unmanaged files and links in a resolved directory. The `purge` is that of `top`.
+pub(crate) fn purge(
+    host: &mut Host,
+    directory: &Path,
+    top: &Path,
+    mut change: Change,
+) -> Result<Change> {
     for entry in host.files.list(directory)? {
         if matches!(entry.kind(), Some(FileKind::File | FileKind::Link(_)))
             && !host.manages(&entry.path)
+            && !spares(host, &entry.path, top)?
         {
             add_removal(host, &entry, &mut change)?;
         }

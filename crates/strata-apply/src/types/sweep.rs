@@ -48,7 +48,7 @@ impl Sweep {
             walk.directory(host, &top.path)?;
             walk.finish(host)?
         } else {
-            directory::purge(host, &top.path, change)?
+            directory::purge(host, &top.path, &top.path, change)?
         };
         if change.steps.len() > steps {
             top.require_direct()?;
@@ -81,7 +81,11 @@ impl Walk<'_> {
             return Ok(true);
         }
         let is_needed = entry.is_directory() && self.directory(host, &entry.path)?;
-        if self.sweep.purges && !is_needed && !host.manages(&entry.path) {
+        if self.sweep.purges
+            && !is_needed
+            && !host.manages(&entry.path)
+            && !directory::spares(host, &entry.path, &self.top)?
+        {
             directory::add_removal(host, entry, &mut self.change)?;
             return Ok(false);
         }

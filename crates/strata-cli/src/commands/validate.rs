@@ -71,6 +71,7 @@ impl Args {
         let one = self.explains().then_some("--explain");
         let is_selected = self.host.is_selected();
         let site = &self.project.find_in(site, &self.host);
+        self.project.identity().check()?;
         if !self.host.has_only_given_facts(site)? {
             self.host = self.host.in_site(site, one, |facts| !is_selected && is_fleet(facts))?;
         }

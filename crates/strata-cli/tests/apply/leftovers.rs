@@ -1,4 +1,4 @@
-//! What a host remembers of a project or a manifest: leftovers, `--prune` and `--forget`.
+//! What a host remembers of a project or a manifest: leftovers, and `--prune`.
 
 use serde_json::json;
 use strata_testing::has;
@@ -6,25 +6,30 @@ use strata_testing::has;
 use crate::harness::{Host, Run};
 use crate::promises::resource;
 
-const KEPT: (&str, &str) = ("file.kept", r#"path = "/srv/t/kept"; content = "k""#);
-const OLD: (&str, &str) = ("file.old", r#"path = "/srv/t/old"; content = "o""#);
+pub(crate) const KEPT: (&str, &str) = ("file.kept", r#"path = "/srv/t/kept"; content = "k""#);
+pub(crate) const OLD: (&str, &str) = ("file.old", r#"path = "/srv/t/old"; content = "o""#);
 
-/// Writes the project `/m/NAME`.
-fn declare_in(host: &Host, project: &str, resources: &[(&str, &str)]) {
+/// A public key without its last character.
+pub(crate) const KEY: &str =
+    "ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAIAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAA";
+
+/// Writes the project `/m/NAME`, which has that name.
+pub(crate) fn declare_in(host: &Host, project: &str, resources: &[(&str, &str)]) {
     let hcl: String = resources.iter().map(|(id, attributes)| resource(id, attributes)).collect();
     host.write(&format!("/m/{project}/main.hcl"), hcl);
+    host.write(&format!("/m/{project}/strata.toml"), format!("[site]\nproject = {project:?}\n"));
 }
 
-fn declare(host: &Host, resources: &[(&str, &str)]) {
+pub(crate) fn declare(host: &Host, resources: &[(&str, &str)]) {
     declare_in(host, "shop", resources);
 }
 
-fn run(host: &Host, command: &str, options: &[&str]) -> Run {
+pub(crate) fn run(host: &Host, command: &str, options: &[&str]) -> Run {
     host.strata(&[&[command, "shop", "--format", "json"], options].concat())
 }
 
 /// Returns a host that has had the `old` resources, and whose project now has the `new` ones.
-fn after_change(host: Host, old: &[(&str, &str)], new: &[(&str, &str)]) -> Host {
+pub(crate) fn after_change(host: Host, old: &[(&str, &str)], new: &[(&str, &str)]) -> Host {
     declare(&host, old);
     run(&host, "apply", &[]).exits(0);
     declare(&host, new);
@@ -32,7 +37,7 @@ fn after_change(host: Host, old: &[(&str, &str)], new: &[(&str, &str)]) -> Host 
 }
 
 /// Lists each leftover with its reason to stay.
-fn leftovers(run: &Run) -> Vec<String> {
+pub(crate) fn leftovers(run: &Run) -> Vec<String> {
     let all = run.summary()["leftovers"].as_array().unwrap().clone();
     all.iter()
         .map(|it| {
@@ -66,11 +71,14 @@ fn a_leftover_is_named_while_it_is_there() {
 fn a_new_label_or_another_spelling_is_no_removal() {
     let host = Host::folder();
     host.sh("ln -s t srv/alias");
-    let host =
-        after_change(host, &[OLD], &[("file.new", r#"path = "/srv/alias/old"; content = "o""#)]);
+    let host = after_change(
+        host,
+        &[KEPT, OLD],
+        &[KEPT, ("file.new", r#"path = "/srv/alias/old"; content = "o""#)],
+    );
     assert_eq!(run(&host, "apply", &["--prune"]).exits(0).ids("changed"), [""; 0]);
 
-    declare(&host, &[]);
+    declare(&host, &[KEPT]);
     assert_eq!(run(&host, "apply", &["--prune"]).exits(0).ids("changed"), ["file.new"]);
     assert!(!host.exists("/srv/t/old"));
 }
@@ -80,6 +88,7 @@ fn a_prune_takes_only_what_strata_has_made_and_nobody_has_changed() {
     let host = Host::folder();
     host.write("/srv/t/found", "theirs");
     let old = [
+        KEPT,
         OLD,
         ("file.found", r#"path = "/srv/t/found"; content = "ours""#),
         ("file.edited", r#"path = "/srv/t/edited"; content = "e""#),
@@ -90,7 +99,7 @@ fn a_prune_takes_only_what_strata_has_made_and_nobody_has_changed() {
         ("directory.full", r#"path = "/srv/t/full""#),
         ("directory.tree", r#"path = "/srv/t/tree"; source = { "x/y" = "z" }"#),
     ];
-    let host = after_change(host, &old, &[]);
+    let host = after_change(host, &old, &[KEPT]);
     host.sh("cd srv/t; echo >>edited; chmod 600 mode; ln -sfn found moved; touch full/data");
 
     let planned = run(&host, "plan", &["--prune"]).exits(4);
@@ -99,7 +108,7 @@ fn a_prune_takes_only_what_strata_has_made_and_nobody_has_changed() {
         (planned.ids("changed"), leftovers(&planned)),
         (pruned.ids("changed"), leftovers(&pruned))
     );
-    assert_eq!(host.sh("cd srv/t; echo *"), "edited found full mode moved\n");
+    assert_eq!(host.sh("cd srv/t; echo *"), "edited found full kept mode moved\n");
     assert_eq!(
         leftovers(&pruned),
         [
@@ -132,11 +141,7 @@ fn the_printed_declarations_remove_the_other_leftovers() {
     let Some(host) = Host::system() else { return };
     host.write("/srv/t/conf", "");
     let keys = |keys: &str| format!(r#"user = "root"; path = "/srv/t/keys"; keys = [{keys}]"#);
-    let key = |last: char| {
-        format!(
-            r#""ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAIAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAA{last}""#
-        )
-    };
+    let key = |last: char| format!(r#""{KEY}{last}""#);
     let (both, first) = (keys(&format!("{}, {}", key('A'), key('B'))), keys(&key('A')));
     let old = [
         ("user.ann", ""),
@@ -198,29 +203,17 @@ fn an_incomplete_run_prunes_nothing() {
 
 #[test]
 fn a_path_of_another_project_is_no_leftover() {
-    let host = after_change(Host::folder(), &[KEPT, OLD], &[]);
-    declare_in(&host, "base", &[OLD]);
-    host.strata(&["apply", "base", "--prune"]).exits(0).says("no changes");
+    let host = after_change(Host::folder(), &[KEPT, OLD], &[KEPT]);
+    for resources in [&[][..], &[OLD]] {
+        declare_in(&host, "base", resources);
+        host.strata(&["apply", "base", "--prune"]).exits(0).says("no changes");
+    }
     let pruned = run(&host, "apply", &["--prune"]).exits(0);
-    assert_eq!((pruned.ids("changed"), leftovers(&pruned)), (vec!["file.kept".to_owned()], vec![]));
+    assert_eq!((pruned.ids("changed"), leftovers(&pruned)), (vec![], vec![]));
 
     declare_in(&host, "base", &[]);
     host.strata(&["apply", "base"]).exits(0);
     assert_eq!(run(&host, "apply", &["--prune"]).exits(0).ids("changed"), ["file.old"]);
-}
-
-#[test]
-fn a_forgotten_leftover_stays_for_good() {
-    let host = after_change(Host::folder(), &[KEPT, OLD], &[]);
-    run(&host, "apply", &["--prune", "--forget", "file.odl"])
-        .exits(2)
-        .says("no leftover matches `file.odl`");
-    run(&host, "plan", &["--forget", "file.old"]).exits(4);
-    assert_eq!(leftovers(&run(&host, "plan", &[])).len(), 2, "a plan forgets nothing");
-
-    run(&host, "apply", &["--prune", "--forget", "/srv/t/o*"]).exits(0);
-    assert_eq!(leftovers(&run(&host, "apply", &["--prune"])), [""; 0]);
-    assert_eq!(host.sh("ls srv/t"), "old\n");
 }
 
 #[test]
@@ -257,7 +250,7 @@ fn a_bundle_of_a_site_names_its_project_in_every_clone() {
         return;
     }
     let host = after_change(Host::folder(), &[KEPT, OLD], &[KEPT]);
-    host.write("/m/shop/strata.toml", "[site]\nprune = true\n");
+    host.write("/m/shop/strata.toml", "[site]\nproject = \"shop\"\nprune = true\n");
     strata_testing::commit(host.path("/m/shop"));
     host.sh("git clone -q m/shop m/workspace");
     let compile = ["compile", "workspace", "--fact", "a=b", "--out", "source"];
@@ -271,7 +264,7 @@ fn a_bundle_of_a_site_names_its_project_in_every_clone() {
     assert_eq!(host.apply().exits(0).ids("changed"), ["file.old"]);
 
     host.hcl("");
-    host.strata(&["apply", "source", "--prune"]).exits(0).says("names no project");
+    host.strata(&["apply", "source", "--prune"]).exits(2).says("names no project");
     assert!(host.exists("/srv/t/kept"));
 }
 
@@ -299,12 +292,58 @@ fn a_secret_path_or_line_is_never_shown() {
 }
 
 #[test]
-fn a_damaged_record_stops_only_a_prune() {
-    let host = after_change(Host::folder(), &[OLD], &[KEPT]);
-    host.sh("sed -i s,managed/1,managed/2, var/lib/strata/managed/*");
-    run(&host, "apply", &["--prune"]).exits(1).says("not in the format `strata-managed/1`");
-    run(&host, "apply", &[]).exits(0).says("the leftovers are unknown");
-    assert_eq!(host.sh("ls srv/t; grep -c managed/2 var/lib/strata/managed/*"), "kept\nold\n1\n");
+fn a_damaged_record_is_reported_and_stops_only_a_prune() {
+    let damages = [
+        "sed -i s,managed/1,managed/2,",
+        "sed -i 2d",
+        "sed -i 2s/^/x/",
+        "truncate -s 0",
+        "truncate -s -9",
+    ];
+    for damage in damages {
+        let host = after_change(Host::folder(), &[KEPT, OLD], &[KEPT, OLD]);
+        host.sh(&format!("{damage} var/lib/strata/managed/*"));
+        let damaged = host.snapshot("/var/lib/strata/managed");
+        run(&host, "plan", &[]).exits(0).says("the leftovers are unknown");
+        host.strata(&["status"]).exits(4).says("is damaged");
+
+        declare(&host, &[KEPT]);
+        run(&host, "apply", &["--prune"]).exits(1).says("is damaged");
+        run(&host, "apply", &[]).exits(0).says("the leftovers are unknown");
+        assert!(host.exists("/srv/t/old"), "{damage}");
+        assert_eq!(host.snapshot("/var/lib/strata/managed"), damaged, "{damage}");
+    }
+}
+
+#[test]
+fn a_file_in_a_moved_directory_is_still_the_declared_one() {
+    let config = |content: &str| format!(r#"path = "/srv/t/app/a.conf"; content = "{content}""#);
+    let host = Host::folder();
+    host.sh("mkdir srv/t/app");
+    let host = after_change(
+        host,
+        &[KEPT, ("file.config", &config("1"))],
+        &[KEPT, ("file.config", &config("2"))],
+    );
+    host.sh("mv srv/t/app srv/large; ln -s ../large srv/t/app");
+    for _ in 0..2 {
+        assert_eq!(leftovers(&run(&host, "apply", &["--prune"]).exits(0)), [""; 0]);
+    }
+    assert_eq!(host.read("/srv/large/a.conf"), "2");
+
+    declare(&host, &[KEPT]);
+    assert_eq!(run(&host, "apply", &["--prune"]).exits(0).ids("changed"), ["file.config"]);
+    assert!(!host.exists("/srv/large/a.conf"));
+}
+
+#[test]
+fn a_prune_keeps_the_keys_of_a_user_that_the_same_run_creates() {
+    let Some(host) = Host::system() else { return };
+    let user = ("user.ann", r#"home = "/srv/t/ann""#);
+    let keys = format!(r#"user = "ann"; keys = ["{KEY}A"]"#);
+    let host = after_change(host, &[KEPT, OLD], &[KEPT, user, ("ssh_key.ann", &keys)]);
+    assert_eq!(leftovers(&run(&host, "apply", &["--prune"]).exits(0)), [""; 0]);
+    assert!(host.exists("/srv/t/ann/.ssh/authorized_keys") && !host.exists("/srv/t/old"));
 }
 
 #[test]
@@ -345,13 +384,4 @@ fn a_path_changes_its_kind_unless_somebody_has_changed_it() {
     assert_eq!(kind_after(&[KEPT, file], &["--prune"], 0), "regular file\n");
     host.write("/srv/t/x", "by hand");
     assert_eq!(kind_after(&[KEPT, link], &["--prune"], 1), "regular file\n");
-}
-
-#[test]
-fn forgetting_a_directory_keeps_its_contents() {
-    let inner = ("file.y", r#"path = "/srv/t/x/y"; content = "y""#);
-    let outer = ("directory.x", r#"path = "/srv/t/x""#);
-    let host = after_change(Host::folder(), &[KEPT, outer, inner], &[KEPT]);
-    run(&host, "apply", &["--prune", "--forget", "/srv/t/x/"]).exits(0);
-    assert!(host.exists("/srv/t/x/y"));
 }

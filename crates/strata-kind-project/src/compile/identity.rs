@@ -1,10 +1,13 @@
 //! Names a project for the records on its hosts.
 //!
-//! The name must be the same in each checkout, and differ between two projects of one host. By default, it is the
-//! name of the repository and the path in it, such as `acme/infra/web`.
+//! The name must be the same in each checkout, and differ between two projects of one host. Only the site file can
+//! promise that. Without a `project` there, Strata guesses one from the repository and the path in it, such as
+//! `acme/infra/web`. Hosts name their leftovers under such a guess, but prune none.
 
 use std::path::{Path, PathBuf};
 
+use strata_apply::Owner;
+use strata_diagnostics::{Diagnostic, Diagnostics};
 use strata_files::path::PathExt as _;
 use strata_manifest::bundle::Project;
 use strata_repository::{Settings, real};
@@ -38,8 +41,51 @@ impl ProjectIdentity {
 
     /// Returns what a bundle or a release records. It may ask git.
     pub fn project(&self) -> Project {
-        Project { name: name_of(self.name.as_deref(), &self.home), prunes: self.prunes }
+        Project {
+            name: name_of(self.name.as_deref(), &self.home),
+            is_name_guessed: self.name.is_none(),
+            prunes: self.prunes,
+        }
     }
+
+    /// Fails if it prunes without a name.
+    pub fn check(&self) -> Result<(), Diagnostics> {
+        if self.prunes && self.name.is_none() {
+            return Err(Owner::unnamed_prune(&self.project().name).into());
+        }
+        Ok(())
+    }
+}
+
+/// Fails if the site file has a `prune` that no run can follow.
+pub(crate) fn check_prune(settings: &Settings) -> Result<(), Diagnostics> {
+    refuse_prune_of_manifest(settings)?;
+    ProjectIdentity::of(settings.home(), settings).check()
+}
+
+/// Fails if a site file has `prune = true`, but no project. The agent reads no site file, so that setting
+/// could not hold for each run of a CCM manifest.
+pub fn refuse_prune_of_manifest(settings: &Settings) -> Result<(), Diagnostics> {
+    let (Some(file), Some(own)) = (settings.file(), settings.of_kind::<ProjectSettings>()) else {
+        return Ok(());
+    };
+    if !own.prunes || matches!(own.project, Some(crate::Project::Manifest { .. })) {
+        return Ok(());
+    }
+    let message = format!("`prune` in `{}` does not apply to a CCM manifest", file.slashed());
+    let error = Diagnostic::error("site-setting", message);
+    Err(error.hint("remove it, and pass `--prune` to `plan` and `apply`").into())
+}
+
+/// Makes a name for a new project in a directory.
+pub(crate) fn unique_name(directory: &Path) -> String {
+    let directory = real(directory);
+    let name = directory.file_name().unwrap_or_default().to_string_lossy();
+    // Messages quote it in a command line.
+    let plain = name.replace(|c: char| !c.is_alphanumeric(), "-");
+    format!("{}-{:08x}", plain.trim_matches('-'), fastrand::u32(..))
+        .trim_start_matches('-')
+        .to_owned()
 }
 
 /// Returns the name of the project, if the site file in `home` has its hosts remove their leftovers.

@@ -29,9 +29,13 @@ pub(super) fn catalog(value: &Value) -> Result<Decoded, Damage> {
         ..Catalog::default()
     };
     let host = member(value, "host").ok().map(string).transpose()?;
-    let prunes = member(value, "leftovers").is_ok_and(|word| word.as_str() == Some(text::PRUNE));
+    let says = |name, word| member(value, name).is_ok_and(|found| found.as_str() == Some(word));
     let name = member(value, "project").ok().map(string).transpose()?;
-    let project = name.map(|name| Project { name: name.to_string(), prunes });
+    let project = name.map(|name| Project {
+        name: name.to_string(),
+        is_name_guessed: says("naming", text::GUESSED),
+        prunes: says("leftovers", text::PRUNE),
+    });
     Ok(Decoded { catalog, host, project, assets: list(value, "assets", asset)? })
 }
 

@@ -30,8 +30,10 @@ impl fmt::Debug for Encoded {
 /// The project that a bundle is from. A host keeps one record of its resources for each.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Project {
-    /// The same in each checkout.
+    /// The `project` of its site file, or else a guess from its repository or its directory.
     pub name: String,
+    /// Whether the name is such a guess. No run then prunes.
+    pub is_name_guessed: bool,
     /// Whether a run removes the files that have left the project.
     pub prunes: bool,
 }

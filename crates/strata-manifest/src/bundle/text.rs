@@ -22,6 +22,9 @@ pub(super) const HIDDEN: &str = "(sensitive)";
 /// The value of `leftovers` for a project that prunes.
 pub(super) const PRUNE: &str = "prune";
 
+/// The value of `naming` for a project that no site file names.
+pub(super) const GUESSED: &str = "guessed";
+
 pub(super) struct WriteError {
     /// The output or resource, as messages name it.
     pub(super) of: String,
@@ -44,13 +47,15 @@ pub(super) fn document(
     if let Some(project) = project {
         names.push(("project", &project.name));
         names.push(("leftovers", if project.prunes { PRUNE } else { "keep" }));
+        if project.is_name_guessed {
+            names.push(("naming", GUESSED));
+        }
     }
-    let version = if project.is_some() {
-        3
-    } else if host.is_some() {
-        2
-    } else {
-        1
+    let version = match (project, host) {
+        (Some(project), _) if project.is_name_guessed => 4,
+        (Some(_), _) => 3,
+        (None, Some(_)) => 2,
+        (None, None) => 1,
     };
     let mut head = format!(r#"{{"format":"strata-bundle/{version}","digest":"{digest}","#);
     if names.is_empty() {

@@ -38,7 +38,7 @@ pub(super) fn run(
     options.check_host(bundle)?;
     let mut resources = Resources::of_bundle(bundle, false)?;
     if let Some(owner) = &mut resources.owner {
-        owner.forget.clone_from(&request.forget);
+        owner.decisions.clone_from(&request.decisions);
     }
     let resources = &resources;
     let host = HostRun { request, bundle, resources, options, state, answers };

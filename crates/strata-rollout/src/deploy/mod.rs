@@ -41,7 +41,7 @@ use std::path::PathBuf;
 use std::sync::atomic::{AtomicBool, AtomicUsize, Ordering};
 use std::sync::{Mutex, PoisonError};
 
-use strata_apply::Diffs;
+use strata_apply::{Decisions, Diffs};
 use strata_manifest::Catalog;
 use strata_manifest::bundle::Project;
 use strata_value::Map;
@@ -91,8 +91,8 @@ pub struct DeployOptions {
     pub only: Vec<String>,
     /// The project under whose name the hosts remember the resources, and whether they prune.
     pub project: Option<Project>,
-    /// The leftovers that the hosts let go of; see [`strata_apply::Owner::forget`].
-    pub forget: Vec<String>,
+    /// What the user has decided about the records of the hosts.
+    pub decisions: Decisions,
     /// Whether nothing will be applied. Otherwise a host without changes saves its record during its plan.
     pub only_plans: bool,
     /// In their order. They need [`Self::max_failures`], with which each host gets a plan first.
@@ -144,7 +144,7 @@ impl DeployOptions {
             site: String::new(),
             only: Vec::new(),
             project: None,
-            forget: Vec::new(),
+            decisions: Decisions::default(),
             only_plans: false,
             groups: Vec::new(),
             counts_unreachable: false,

@@ -10,7 +10,7 @@
 use std::io::{self, BufRead, Read as _, Write};
 
 use serde::{Deserialize, Serialize};
-use strata_apply::{Diffs, Event, HealthResult, Leftover, Outcome, Reboot};
+use strata_apply::{Decisions, Diffs, Event, HealthResult, Leftover, Outcome, Reboot};
 use strata_value::Value;
 
 use super::MachineIdentity;
@@ -59,9 +59,8 @@ pub(super) struct RunRequest {
     /// Whether a warning fails its resource.
     #[serde(default)]
     pub is_strict: bool,
-    /// The patterns of `--forget`.
-    #[serde(default)]
-    pub forget: Vec<String>,
+    #[serde(flatten)]
+    pub decisions: Decisions,
     /// Whether a plan without changes saves the host's record, since no run may follow.
     #[serde(default)]
     pub saves_record: bool,

@@ -205,7 +205,7 @@ impl Deployment<'_> {
             always_checks_health: self.options.max_failures.is_some(),
             only,
             is_strict: self.options.is_strict,
-            forget: self.options.forget.clone(),
+            decisions: self.options.decisions.clone(),
             saves_record: !self.options.only_plans,
         };
         session.send(&Request::Run(request), &encrypted).map_err(Failure::Unreachable)?;

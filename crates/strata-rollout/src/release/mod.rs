@@ -17,6 +17,7 @@ mod index;
 mod lockout;
 mod ownership;
 mod pending;
+mod project;
 mod prune;
 mod seal;
 mod signature;

@@ -6,7 +6,7 @@
 use std::ops::RangeInclusive;
 
 use serde::{Deserialize, Serialize};
-use strata_apply::Owner;
+use strata_apply::{Decisions, EarlierDecisions, Owner, StillDeclared};
 
 /// A host that has missed more rollbacks than these only names what the oldest have left.
 const MAX_ROLLBACKS: usize = 16;
@@ -18,8 +18,14 @@ pub(crate) struct Ownership {
     pub project: Option<String>,
     #[serde(skip_serializing_if = "std::ops::Not::not")]
     pub prune: bool,
+    #[serde(flatten)]
+    pub decisions: Decisions,
+    /// For the next release, which cannot decrypt this bundle. A rollback cannot either, and so has `None`.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub still_declared: Option<StillDeclared>,
+    /// Later releases keep the list, since a host may miss the release that has a decision.
     #[serde(skip_serializing_if = "Vec::is_empty")]
-    pub forget: Vec<String>,
+    pub earlier_decisions: Vec<EarlierDecisions>,
     /// The releases that rollbacks have undone. Later releases keep the list, since a host may miss the rollback.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub undone: Vec<RangeInclusive<u64>>,
@@ -29,7 +35,8 @@ impl Ownership {
     pub(crate) fn owner(&self, release: u64) -> Option<Owner> {
         let mut owner = Owner::project(self.project.as_deref()?);
         owner.prunes = self.prune;
-        owner.forget.clone_from(&self.forget);
+        owner.decisions.clone_from(&self.decisions);
+        owner.earlier_decisions.clone_from(&self.earlier_decisions);
         owner.release = Some(release);
         owner.undone.clone_from(&self.undone);
         Some(owner)
@@ -39,6 +46,27 @@ impl Ownership {
     pub(super) fn amounts_to(&self, next: &Self) -> bool {
         let project = self.project.clone().or_else(|| next.project.clone());
         Self { project, ..self.clone() } == *next
+    }
+
+    /// Returns the earlier decisions for the entry that replaces this one, which is in the release `sequence`.
+    ///
+    /// A repeated decision replaces the earlier one, so a job that always passes `--forget` adds nothing.
+    pub(super) fn decisions_before(
+        &self,
+        sequence: u64,
+        next: &Decisions,
+    ) -> Vec<EarlierDecisions> {
+        let mut earlier = self.earlier_decisions.clone();
+        earlier.push(EarlierDecisions {
+            release: sequence,
+            decisions: self.decisions.clone(),
+            still_declared: self.still_declared.clone(),
+        });
+        for entry in &mut earlier {
+            entry.decisions.drop_repeated(next);
+        }
+        earlier.retain(|entry| !entry.decisions.is_empty());
+        earlier
     }
 
     /// Returns the undone releases after a rollback to this one, which undoes the `later` ones.

@@ -4,8 +4,10 @@ use std::num::NonZeroUsize;
 use std::ops::RangeInclusive;
 use std::sync::{Mutex, MutexGuard, PoisonError};
 
+use strata_apply::{Decisions, Resources};
 use strata_diagnostics::{Diagnostic, Diagnostics};
 use strata_manifest::Catalog;
+use strata_manifest::bundle::Project;
 use strata_value::Map;
 
 use super::base::Base;
@@ -14,7 +16,7 @@ use super::ownership::Ownership;
 use super::prune::Prune;
 use super::seal::HostKey;
 use super::{
-    Entry, Index, Part, Pruned, Signers, SigningKey, admission, lockout, refusal, some_of,
+    Entry, Index, Part, Pruned, Signers, SigningKey, admission, lockout, project, refusal, some_of,
 };
 use crate::store::REQUESTS_AT_ONCE;
 use crate::{Release, ReleaseStore, Result, code, sha256, workers};
@@ -34,12 +36,11 @@ pub struct PublishOptions {
     pub keeps_other_hosts: bool,
     /// Deletes all but this many releases, which include the new one.
     pub keep: Option<NonZeroUsize>,
-    /// The name under which hosts remember the resources. A rollback keeps the one that they have.
-    pub project: Option<String>,
-    /// Whether the selected hosts remove their leftovers.
-    pub prunes: bool,
-    /// The leftovers that those hosts let go of; see [`strata_apply::Owner::forget`].
-    pub forget: Vec<String>,
+    /// The name under which hosts remember the resources, and whether the selected hosts prune. A rollback keeps
+    /// the name that they have.
+    pub project: Option<Project>,
+    /// What the user has decided about the records of those hosts.
+    pub decisions: Decisions,
 }
 
 /// A release in the making. No agent sees any of it before [`Self::finish`].
@@ -127,6 +128,11 @@ impl<'s> PendingRelease<'s> {
         Ok(release)
     }
 
+    /// Fails unless the project may publish its bundles to this store. A rollback needs no such check.
+    pub fn check_project(&self) -> Result<()> {
+        project::check_store(&self.base.entries, &self.options, self.store)
+    }
+
     /// Uploads the bundle of a host, unless the store has it intact. Threads may call this at once.
     ///
     /// The bundle is encrypted if the facts have an SSH key, whether or not a secret is known to be in it.
@@ -140,8 +146,7 @@ impl<'s> PendingRelease<'s> {
         let digest = encoded.digest.to_string();
         let fingerprint = key.as_ref().map(|key| key.fingerprint.clone());
         let signers = lockout::signers_in(catalog)?;
-        let undone = self.base.entries.get(host).map(|known| known.ownership.undone.clone());
-        let ownership = self.ownership(self.options.project.clone(), undone.unwrap_or_default());
+        let ownership = self.ownership_of_catalog(host, catalog)?;
         if let Some(known) = self.base.entries.get(host)
             && known.digest == digest
             && known.key == fingerprint
@@ -218,6 +223,7 @@ impl<'s> PendingRelease<'s> {
                 .into());
         }
         self.require_intact(&selected, hint)?;
+        self.problems.extend(project::dropped_prune(&selected, &self.options));
         self.problems.extend(lockout::revived_signers(&selected, current));
         if signer != self.key.fingerprint() {
             self.problems.extend(lockout::unknown_signers(&selected, current));
@@ -242,16 +248,43 @@ impl<'s> PendingRelease<'s> {
         };
         let project =
             current.and_then(|it| it.ownership.project.as_ref()).or(old.ownership.project.as_ref());
-        Entry { ownership: self.ownership(project.cloned(), undone), ..old.clone() }
+        let ownership = Ownership {
+            project: project.cloned(),
+            prune: project::prunes(project.map(String::as_str), &self.options),
+            ..self.ownership_after(current, undone)
+        };
+        Entry { ownership, ..old.clone() }
     }
 
-    fn ownership(&self, project: Option<String>, undone: Vec<RangeInclusive<u64>>) -> Ownership {
-        Ownership {
-            project,
-            prune: self.options.prunes,
-            forget: self.options.forget.clone(),
-            undone,
+    fn ownership_of_catalog(&self, host: &str, catalog: &Catalog) -> Result<Ownership> {
+        let current = self.base.entries.get(host);
+        if let Some(current) = current {
+            project::check_host(current, &self.options)?;
         }
+        let undone = current.map_or_default(|entry| entry.ownership.undone.clone());
+        let mut ownership = self.ownership_after(current, undone);
+        if let Some(project) = &self.options.project {
+            ownership.project = Some(project.name.clone());
+            ownership.prune = project.prunes;
+        }
+        if !ownership.decisions.forget.is_empty() {
+            let resources = Resources::of_catalog(catalog, false)?;
+            ownership.still_declared = Some(resources.still_declared(&ownership.decisions));
+        }
+        Ok(ownership)
+    }
+
+    /// Adds the decisions of this release to those of a host's current entry.
+    fn ownership_after(
+        &self,
+        current: Option<&Entry>,
+        undone: Vec<RangeInclusive<u64>>,
+    ) -> Ownership {
+        let decisions = self.options.decisions.clone();
+        let earlier_decisions = current.map_or_default(|entry| {
+            entry.ownership.decisions_before(self.base.sequence(), &decisions)
+        });
+        Ownership { decisions, earlier_decisions, undone, ..Ownership::default() }
     }
 
     /// Signs the index, replaces that of the store, and prunes.

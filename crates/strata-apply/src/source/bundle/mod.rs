@@ -56,9 +56,7 @@ const NEWER_TYPES: [&str; 9] =
 impl Resources<'_> {
     /// Like [`Self::of_catalog`], and takes the [owner](Self::owner) from the bundle.
     pub fn of_bundle(bundle: &Bundle, skip_unknown: bool) -> Result<Self, Diagnostics> {
-        let owner = bundle
-            .project()
-            .map(|project| Owner { prunes: project.prunes, ..Owner::project(&project.name) });
+        let owner = bundle.project().map(Owner::of_bundle);
         Ok(Self { owner, ..Self::of_catalog(bundle.catalog(), skip_unknown)? })
     }
 

@@ -74,7 +74,17 @@ pub(super) struct LeftoverArgs {
     pub(super) prune: bool,
     /// Leave a leftover on the host, and no longer name it: an id or a path, with `*` and `?` as wildcards
     #[arg(long, value_name = "ID")]
-    pub(super) forget: Vec<String>,
+    forget: Vec<String>,
+    /// Let the project of this name hand over what this one declares too, or its store
+    #[arg(long, value_name = "PROJECT")]
+    take_over: Vec<String>,
+}
+
+#[cfg(unix)]
+impl LeftoverArgs {
+    pub(super) fn decisions(&self) -> strata_apply::Decisions {
+        strata_apply::Decisions { forget: self.forget.clone(), take_over: self.take_over.clone() }
+    }
 }
 
 #[derive(clap::Args, Debug)]

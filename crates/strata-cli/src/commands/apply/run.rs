@@ -3,7 +3,7 @@
 use std::sync::atomic::Ordering;
 use std::time::Duration;
 
-use strata_apply::{Diffs, Mode, Options, Resources, Run};
+use strata_apply::{Diffs, Mode, Options, Owner, Resources, Run};
 use strata_diagnostics::{Diagnostic, Severity, SourceMap};
 use strata_repository::Settings;
 use strata_rollout::{HostState, Record, RecordedResource, Recorder, Trigger};
@@ -60,20 +60,12 @@ impl PlanArgs {
             global,
             report,
             |mut resources, digest, options, sources| {
+                let decisions = self.leftovers.decisions();
                 if let Some(owner) = &mut resources.owner {
                     owner.prunes |= self.leftovers.prune;
-                    owner.forget = self.leftovers.forget;
-                } else if self.leftovers.prune || !self.leftovers.forget.is_empty() {
-                    let warning = Diagnostic::warning(
-                        "apply-state",
-                        format!("`{name}` names no project, so it has no leftovers"),
-                    );
-                    report.show(
-                        &warning
-                            .hint("run `strata init` in the project, and compile it again")
-                            .into(),
-                        sources,
-                    );
+                    owner.decisions = decisions;
+                } else if self.leftovers.prune || !decisions.is_empty() {
+                    return Err(Failure::Usage(no_record(&name).into()));
                 }
                 let mut record = Record::new(Trigger::Apply, &name, options);
                 record.digest = Some(digest);
@@ -81,6 +73,13 @@ impl PlanArgs {
             },
         )
     }
+}
+
+fn no_record(source: &str) -> Diagnostic {
+    let message = format!("`{source}` names no project, so the host has no record of it");
+    Diagnostic::error(Owner::NAME_ERROR, message).hint(
+        "set `project` under `[site]` in `strata.toml` and compile again, or pass a manifest by its path",
+    )
 }
 
 fn execute(

@@ -6,6 +6,7 @@ use std::sync::Arc;
 use strata_apply::{ManifestSource, Options, Owner, Resources};
 use strata_ccm::{Document, Manifest};
 use strata_diagnostics::{Diagnostic, Diagnostics, SourceFile, SourceMap};
+use strata_kind_project::compile::refuse_prune_of_manifest;
 use strata_manifest::bundle::Bundle;
 use strata_repository::Settings;
 use strata_rollout::Record;
@@ -16,7 +17,7 @@ use crate::commands::render::{Outside, Purpose};
 use crate::global::{Global, MessageFormat};
 use crate::input::{self, Notation};
 use crate::report::{Failure, Report, Status};
-use crate::{compiling, remote};
+use crate::{compiling, remote, site_file};
 
 /// A bundle is a tar archive, which starts with the name of its first member.
 const BUNDLE_START: &[u8] = b"catalog.json\0";
@@ -66,6 +67,10 @@ impl SourceArgs {
             Ok(Source::Manifest(file)) => file,
             Err(errors) => return Ok(refuse(&errors)),
         };
+        // The run needs nothing from the site file, so `lint` reports a broken one.
+        if let Ok(own_site) = site_file::for_path(&self.file, &SourceMap::default()) {
+            refuse_prune_of_manifest(&own_site)?;
+        }
         self.context.facts.use_image_of(&options);
         self.context.find_in(site)?;
         let context = self.context.load(Purpose::Run, &sources, &outside, &mut warnings);

@@ -157,7 +157,7 @@ fn entries(bundle: &Bundle) -> Map {
     let outputs = catalog.outputs.iter();
     let outputs = outputs.map(|it| (Key::new(&format!("output.{}", it.name)), it.value.clone()));
     let prune = match bundle.project() {
-        Some(Project { name, prunes: true }) => {
+        Some(Project { name, prunes: true, .. }) => {
             Some((Key::new("prune"), Value::string(name.as_str())))
         }
         _ => None,

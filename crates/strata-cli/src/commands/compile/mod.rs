@@ -89,6 +89,7 @@ impl Args {
     pub(crate) fn in_site(mut self, site: &Settings) -> Result<Self, Diagnostics> {
         self.project.skips_resource_checks = self.skip_unknown;
         let site = &self.project.find_in(site, &self.host);
+        self.project.identity().check()?;
         if self.out.is_some() && self.host.has_only_given_facts(site)? {
             return Ok(self);
         }

@@ -8,7 +8,7 @@ use std::sync::atomic::{AtomicUsize, Ordering};
 
 use strata_diagnostics::Diagnostic;
 use strata_files::path::PathExt as _;
-use strata_manifest::bundle::{Bundle, Encoded};
+use strata_manifest::bundle::{Bundle, Encoded, Project};
 use strata_manifest::{Cause, Failure};
 use strata_sources::publish::{self, PublishError, Publisher};
 
@@ -98,8 +98,14 @@ fn only_lacks_names(existing: &[u8], new: &Encoded) -> bool {
     let (Ok(old), Ok(new)) = (Bundle::read(existing), Bundle::read(&new.bytes)) else {
         return false;
     };
+    // Version 3 does not say whether the name is a guess.
+    let is_same_project = |own: &Project| {
+        new.project().is_some_and(|new| {
+            new.is_name_guessed && new.name == own.name && new.prunes == own.prunes
+        })
+    };
     old.digest() == new.digest()
-        && old.project().is_none()
+        && old.project().is_none_or(is_same_project)
         && old.host().is_none_or(|host| new.host() == Some(host))
 }
 

@@ -73,10 +73,10 @@ impl PublishArgs {
         options.allows_plaintext = self.plaintext;
         options.sequence = self.sequence;
         options.keep = self.keep;
-        let project = self.project.identity().project();
-        options.project = Some(project.name);
-        options.prunes = project.prunes || self.leftovers.prune;
-        options.forget.clone_from(&self.leftovers.forget);
+        let mut project = self.project.identity().project();
+        project.prunes |= self.leftovers.prune;
+        options.project = Some(project);
+        options.decisions = self.leftovers.decisions();
         options.keeps_other_hosts =
             self.host.is_selected() || self.rollback.is_none() && self.host.from.facts.is_some();
         let key = SigningKey::read(&self.key)?;
@@ -92,6 +92,7 @@ impl PublishArgs {
                     .into())
             })?;
         } else {
+            release.check_project()?;
             let compiled = self.compile(&release, sources, global, report);
             match compiled.unwrap_or_else(|failure| show(failure, report, sources)) {
                 Status::Success => {}

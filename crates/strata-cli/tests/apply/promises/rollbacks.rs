@@ -107,7 +107,7 @@ struct World {
 fn new_host() -> Host {
     let host = Host::folder();
     host.write("/srv/t/found", "found");
-    host.write("/m/site/strata.toml", "[site]\nfacts = \"facts\"\n");
+    host.write("/m/site/strata.toml", "[site]\nproject = \"site\"\nfacts = \"facts\"\n");
     host.write("/m/site/facts/web1.json", "{}");
     host
 }

@@ -39,7 +39,7 @@ impl Desired for Purge {
         if !top.is_directory() {
             return Err(top.is_not("a directory").help("`purge` does not follow links"));
         }
-        let (mut change, mut open) = (Ok(Change::none()), vec![top.path]);
+        let (mut change, mut open) = (Ok(Change::none()), vec![top.path.clone()]);
         while let Some(path) = open.pop() {
             let below = host
                 .files
@@ -53,7 +53,7 @@ impl Desired for Purge {
                 ProblemKind::Unknown => Ok(Change::none()),
                 _ => Err(problem),
             });
-            change = directory::purge(host, &path, so_far?);
+            change = directory::purge(host, &path, &top.path, so_far?);
         }
         change
     }

@@ -38,10 +38,11 @@ pub(crate) fn run(
     let root_module = args.project.root_module();
     let mut options = args.options()?;
     options.is_strict = global.strict;
-    let mut identity = args.project.identity().project();
+    let mut identity = args.project.identity().clone();
     identity.prunes |= args.leftovers.prune;
+    identity.check()?;
     let printer = Printer { global, prunes: identity.prunes };
-    options.project = Some(identity);
+    options.project = Some(identity.project());
     if !args.host.is_selected() && !root_module.exists() {
         let message = format!("cannot find the directory `{}`", root_module.display());
         let error = Diagnostic::error("usage", message)
@@ -211,7 +212,7 @@ impl DeployArgs {
         options.counts_unreachable = self.stop_if_unreachable;
         options.programs.clone_from(&self.program);
         options.only.clone_from(&self.only);
-        options.forget.clone_from(&self.leftovers.forget);
+        options.decisions = self.leftovers.decisions();
         options.only_plans = self.plan;
         options.jobs = self.jobs.into();
         options.diffs = self.diff.into();

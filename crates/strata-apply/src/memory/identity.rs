@@ -1,0 +1,209 @@
+//! Checks that the name of a project and the records of a host agree.
+//!
+//! A name alone does not tell two projects apart: a site file can be copied, and a guessed name can change.
+//! The things in a record do. Where those disagree with the name, the run stops and the user decides.
+
+use std::collections::HashSet;
+use std::path::{Path, PathBuf};
+
+use strata_diagnostics::{Diagnostic, one_line};
+
+use super::declared::{Declared, Resolver};
+use super::file::RecordFile;
+use super::inspect::shown_path;
+use super::record::{Item, ItemKey, Record};
+use super::{Leftover, Memory};
+use crate::host::Host;
+use crate::problem::Result;
+use crate::source::{Owner, OwnerName, Resource};
+use crate::types::{Desired, Shape};
+
+/// The record of another project.
+pub(super) struct OtherProject {
+    name: String,
+    file: RecordFile,
+    record: Record,
+}
+
+/// What one project has handed over.
+pub(crate) struct Handover {
+    pub(crate) project: String,
+    pub(crate) things: Vec<Leftover>,
+}
+
+impl Memory<'_> {
+    /// Refuses a prune under a guessed name.
+    pub(crate) fn unnamed_prune(&self, host: &Host) -> Option<Diagnostic> {
+        let guess = self.owner.name.project()?;
+        if !self.owner.prunes || !self.owner.is_name_guessed {
+            return None;
+        }
+        // The run fails anyway, so a record that cannot be read only costs the better advice.
+        let former = self.former_name(host).ok().flatten();
+        Some(Owner::unnamed_prune(former.as_deref().unwrap_or(guess)))
+    }
+
+    /// Finds the name under which the host knows these resources, if the present one is new to it.
+    fn former_name(&self, host: &Host) -> Result<Option<String>> {
+        if self.file.exists() {
+            return Ok(None);
+        }
+        let declared = Declared::new(self.list, host)?;
+        let mut others = self.other_projects(host)?.into_iter();
+        let former = others.find(|other| other.record.shares_with(self.list, &declared));
+        Ok(former.map(|other| other.name))
+    }
+
+    /// Moves the items that this project declares from the records of the projects that hand over to it.
+    pub(crate) fn take_over(&mut self, host: &Host) -> Result<Vec<Handover>> {
+        let names = self.projects_to_take_over();
+        if names.is_empty() {
+            return Ok(Vec::new());
+        }
+        let declared = Declared::new(self.list, host)?;
+        let mut record = self.take_record(&declared, host)?;
+        let mut handovers = Vec::new();
+        for mut other in self.other_projects(host)? {
+            if !names.contains(&other.name) {
+                continue;
+            }
+            declared.follow_moves(&mut other.record, host);
+            let mut things = Vec::new();
+            let moves = |key: &ItemKey, item: &mut Item| {
+                declared.has_exactly(key) || item.is_implied && declared.has(key)
+            };
+            for (key, mut item) in other.record.items.extract_if(.., moves) {
+                if item.is_created || !item.is_implied {
+                    let (resource, subject) = (item.resource.clone(), item.subject(&key));
+                    things.push(Leftover { resource, subject, ..Leftover::default() });
+                }
+                // A rollback of this project must not take what the other one has created.
+                item.since = None;
+                if !record.items.get(&key).is_some_and(|own| own.is_created) {
+                    record.items.insert(key, item);
+                }
+            }
+            let text =
+                RecordFile::text(&OwnerName::Project(other.name.clone()), &other.record, None);
+            self.handed_over.push((other.file, text));
+            handovers.push(Handover { project: other.name, things });
+        }
+        self.record = Some(record);
+        self.is_changed = true;
+        Ok(handovers)
+    }
+
+    /// Refuses a project that is new to the host, and declares a whole file of another one.
+    pub(crate) fn rival_claim(&self, host: &Host) -> Result<Option<Diagnostic>> {
+        if self.file.exists() || self.owner.name.project().is_none() {
+            return Ok(None);
+        }
+        let taken_over = self.projects_to_take_over();
+        for other in self.other_projects(host)? {
+            if taken_over.contains(&other.name) {
+                continue;
+            }
+            let managed = other.record.whole_paths(host);
+            let mut resolver = Resolver::default();
+            for resource in self.list {
+                if let Some(path) = whole_file(resource)
+                    && managed.contains(&resolver.resolve(path, host))
+                {
+                    let message = format!(
+                        "{} is new to this host, but the project `{}` manages the file of {} ({})",
+                        self.owner.name,
+                        one_line(&other.name),
+                        resource.id,
+                        shown_path(path, resource.secrets.occur_in(&path.to_string_lossy())),
+                    );
+                    let error = Diagnostic::error(Owner::NAME_ERROR, message);
+                    return Ok(Some(error.hint(Owner::rename_or_handover(&other.name))));
+                }
+            }
+        }
+        Ok(None)
+    }
+
+    /// Refuses a prune of what looks like another project of the same name.
+    pub(crate) fn foreign_prune(&mut self, host: &Host) -> Result<Option<Diagnostic>> {
+        let Some(name) = self.owner.name.project() else { return Ok(None) };
+        let is_rollback = self.owner.has_undone(self.file.release());
+        if is_rollback || self.projects_to_take_over().iter().any(|other| other == name) {
+            return Ok(None);
+        }
+        let doomed = self.doomed(host)?;
+        let first = doomed.iter().find(|doomed| !doomed.leftover.undone);
+        let Some((first, record)) = first.zip(self.record.as_ref()) else { return Ok(None) };
+        // If the last run has declared nothing, it has already named all of these as leftovers.
+        if record.items.values().all(|item| item.is_dropped)
+            || record.shares_with(self.list, &Declared::new(self.list, host)?)
+        {
+            return Ok(None);
+        }
+        let name = one_line(name);
+        let message = format!(
+            "this project shares nothing with the last run of `{name}` on this host, \
+             and its prune would remove {}",
+            first.leftover
+        );
+        Ok(Some(Diagnostic::error(Owner::NAME_ERROR, message).hint(format!(
+            "if that run was of another project, rename this one with `project` under `[site]`; \
+             if this project replaces all of it, pass `--take-over {name}` once"
+        ))))
+    }
+
+    fn projects_to_take_over(&self) -> Vec<String> {
+        let mut names = self.owner.decisions.take_over.clone();
+        for missed in self.missed_decisions() {
+            names.extend_from_slice(&missed.decisions.take_over);
+        }
+        names
+    }
+
+    fn other_projects(&self, host: &Host) -> Result<Vec<OtherProject>> {
+        let mut others = Vec::new();
+        for file in RecordFile::all(host, Some(&self.owner.name))? {
+            let parsed = file.parse(host)?;
+            if let Some(OwnerName::Project(name)) = parsed.owner {
+                others.push(OtherProject { name, file, record: parsed.record });
+            }
+        }
+        Ok(others)
+    }
+}
+
+impl Record {
+    /// Whether its last run has declared a thing or a label that these resources have.
+    fn shares_with(&self, list: &[Resource<'_>], declared: &Declared) -> bool {
+        let labels: HashSet<_> = list.iter().map(|resource| label_of(&resource.id)).collect();
+        self.items.iter().filter(|(_, item)| !item.is_dropped).any(|(key, item)| {
+            let is_same_thing = !item.is_implied && declared.has_exactly(key);
+            is_same_thing || labels.contains(label_of(&item.resource))
+        })
+    }
+
+    /// Lists the paths that its last run has declared as a whole.
+    fn whole_paths(&self, host: &Host) -> HashSet<PathBuf> {
+        let mut resolver = Resolver::default();
+        let mut paths = HashSet::new();
+        for (key, item) in &self.items {
+            if let ItemKey::Path(path) = key
+                && !item.is_dropped
+                && !item.is_implied
+            {
+                paths.insert(resolver.resolve(path, host));
+            }
+        }
+        paths
+    }
+}
+
+/// All instances of a block with `for_each` have one label.
+fn label_of(id: &str) -> &str {
+    id.split_once('[').map_or(id, |(label, _)| label)
+}
+
+fn whole_file<'r>(resource: &'r Resource<'_>) -> Option<&'r Path> {
+    let whole = resource.desired().and_then(Desired::whole_path)?;
+    (whole.shape == Shape::File && whole.sets_content).then_some(whole.path)
+}
