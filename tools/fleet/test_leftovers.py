@@ -79,6 +79,27 @@ def test_a_host_without_changes_starts_its_record(lab: Lab) -> None:
     assert lab.strata("deploy").exits(0).out == "1 host: 1 as desired\n"
 
 
+def test_deploy_stops_where_a_name_and_a_record_disagree(lab: Lab) -> None:
+    (host,) = fleet(lab, 1)
+    site_file = lab.site / "strata.toml"
+    lab.configure(1, EXTRA)
+    lab.strata("deploy", "--yes").exits(0)
+
+    site_file.write_text('[site]\nfacts = "facts"\n')
+    lab.configure(2)
+    lab.strata("deploy", "--yes", "--prune").exits(2).says('`project = "site"`')
+
+    site_file.write_text('[site]\nproject = "shop"\nfacts = "facts"\n')
+    lab.configure(2, EXTRA)
+    lab.strata("deploy", "--yes").exits(1).says('`project = "site"`', "`--take-over site`")
+    assert host.version() == 1
+    lab.strata("deploy", "--take-over", "site", stdin="y\n").exits(0).says("taken over from `site`")
+
+    lab.configure(2)
+    lab.strata("deploy", "--yes", "--prune").exits(0)
+    assert (host.version(), host.read("/srv/extra")) == (2, None)
+
+
 def test_status_names_what_a_rollback_must_leave(lab: Lab) -> None:
     host = lab.host("web1").with_facts()
     for more in ["", EXTRA]:

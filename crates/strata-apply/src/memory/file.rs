@@ -7,6 +7,7 @@
 //! A record without leftovers ends with the fingerprint of its resources. The next run of the same resources
 //! then has nothing to parse and nothing to write.
 
+use std::collections::BTreeSet;
 use std::fs::File;
 use std::path::{Path, PathBuf};
 
@@ -40,6 +41,9 @@ struct Header {
     /// See [`Record::release`].
     #[serde(default, skip_serializing_if = "Option::is_none")]
     release: Option<u64>,
+    /// See [`Record::other_labels`].
+    #[serde(default, skip_serializing_if = "BTreeSet::is_empty")]
+    other_labels: BTreeSet<String>,
     /// Earlier releases wrote none.
     #[serde(default)]
     body: Option<Checksum>,
@@ -134,9 +138,10 @@ impl RecordFile {
     }
 
     pub(super) fn parse(&self, host: &Host) -> Result<Parsed> {
-        let owner = self.header.as_ref().map(|header| header.owner.clone());
-        let mut parsed = Parsed { owner, ..Parsed::default() };
-        parsed.record.release = self.release();
+        let Some(header) = &self.header else { return Ok(Parsed::default()) };
+        let mut parsed = Parsed { owner: Some(header.owner.clone()), ..Parsed::default() };
+        parsed.record.release = header.release;
+        parsed.record.other_labels.clone_from(&header.other_labels);
         let mut notes = Vec::new();
         for line in self.bytes.split_inclusive(|byte| *byte == b'\n').skip(1) {
             match serde_json::from_slice(line) {
@@ -173,6 +178,7 @@ impl RecordFile {
             format: FORMAT.to_owned(),
             owner: owner.clone(),
             release: record.release,
+            other_labels: record.other_labels.clone(),
             body: Some(Checksum::of(&body)),
         };
         [json_line(&header), body].concat()

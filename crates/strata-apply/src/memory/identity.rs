@@ -3,7 +3,7 @@
 //! A name alone does not tell two projects apart: a site file can be copied, and a guessed name can change.
 //! The things in a record do. Where those disagree with the name, the run stops and the user decides.
 
-use std::collections::HashSet;
+use std::collections::{BTreeSet, HashSet};
 use std::path::{Path, PathBuf};
 
 use strata_diagnostics::{Diagnostic, one_line};
@@ -176,6 +176,9 @@ impl Record {
     /// Whether its last run has declared a thing or a label that these resources have.
     fn shares_with(&self, list: &[Resource<'_>], declared: &Declared) -> bool {
         let labels: HashSet<_> = list.iter().map(|resource| label_of(&resource.id)).collect();
+        if self.other_labels.iter().any(|label| labels.contains(label.as_str())) {
+            return true;
+        }
         self.items.iter().filter(|(_, item)| !item.is_dropped).any(|(key, item)| {
             let is_same_thing = !item.is_implied && declared.has_exactly(key);
             is_same_thing || labels.contains(label_of(&item.resource))
@@ -196,6 +199,18 @@ impl Record {
         }
         paths
     }
+}
+
+/// Returns the [`Record::other_labels`] for a run.
+pub(super) fn labels_without_items(list: &[Resource<'_>]) -> BTreeSet<String> {
+    let mut labels = BTreeSet::new();
+    for resource in list {
+        let has_path = resource.desired().and_then(Desired::whole_path).is_some();
+        if !has_path && !resource.things.iter().any(|thing| thing.is_present) {
+            labels.insert(label_of(&resource.id).to_owned());
+        }
+    }
+    labels
 }
 
 /// All instances of a block with `for_each` have one label.

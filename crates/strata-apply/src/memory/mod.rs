@@ -177,6 +177,7 @@ impl<'a> Memory<'a> {
         let declared = Declared::new(self.list, host)?;
         let mut record = self.take_record(&declared, host)?;
         adopt_all(&mut record, reached, host)?;
+        record.other_labels = identity::labels_without_items(self.list);
         record.release = record.release.max(self.owner.release);
         let survey = self.survey(&record, &declared, host)?;
         let is_settled = is_whole && !survey.has_dropped_items;

@@ -59,9 +59,9 @@ impl OtherOwners {
         }
     }
 
-    /// Whether another owner manages the item, or something in it.
-    pub(super) fn need(&self, key: &ItemKey) -> bool {
-        self.items.contains_key(key) || key.path().is_some_and(|path| self.above.contains_key(path))
+    /// Finds an owner that manages the item, or something in it.
+    pub(super) fn needing(&self, key: &ItemKey) -> Option<&OwnerName> {
+        self.items.get(key).or_else(|| self.above.get(key.path()?)).map(Rc::as_ref)
     }
 
     /// Finds an owner that manages a resolved path, something in it, or a directory between it and `top`.

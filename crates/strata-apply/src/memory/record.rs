@@ -1,6 +1,6 @@
 //! The record of one owner on a host, and how the notes of a [journal](crate::host::journal) change it.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::path::{Path, PathBuf};
 
 use serde::{Deserialize, Serialize};
@@ -16,6 +16,8 @@ use crate::source::Removal;
 pub(super) struct Record {
     /// The latest release that a run has taken to its end.
     pub(super) release: Option<u64>,
+    /// The labels of the last run's resources that leave no item, such as its commands.
+    pub(super) other_labels: BTreeSet<String>,
     pub(super) items: BTreeMap<ItemKey, Item>,
     pub(super) traces: Traces,
 }

@@ -15,7 +15,7 @@ use crate::host::journal::Author;
 use crate::host::{Host, Pending};
 use crate::problem::Result;
 use crate::schema::service::Name;
-use crate::source::{Owner, Resource};
+use crate::source::{Owner, OwnerName, Resource};
 use crate::types::path::PathStep;
 
 #[derive(Default)]
@@ -70,9 +70,11 @@ impl Survey {
         let units_in_use: Vec<_> = services.flat_map(|name| name.definers()).collect();
         // Paths sort before their contents, so this order empties each directory before its turn.
         for (key, item) in present.into_iter().rev() {
-            let leftover =
-                (!others.need(key)).then(|| survey.judge(key, item, owner, &units_in_use, host));
-            survey.dropped.insert(key.clone(), leftover.flatten());
+            let leftover = match others.needing(key) {
+                Some(other) => found_file_of(other, key, item, host),
+                None => survey.judge(key, item, owner, &units_in_use, host),
+            };
+            survey.dropped.insert(key.clone(), leftover);
         }
         Ok(survey)
     }
@@ -194,6 +196,22 @@ impl Survey {
         let of_items = record.items.values().filter_map(|item| item.left.clone());
         of_items.chain(record.traces.iter().filter_map(|trace| trace.left.clone())).collect()
     }
+}
+
+/// Names a file that was there before this owner, and that another owner manages.
+///
+/// The other one may be this owner under an earlier name or path. It would then keep a withdrawn file in silence.
+fn found_file_of(other: &OwnerName, key: &ItemKey, item: &Item, host: &Host) -> Option<Leftover> {
+    let entry = host.files.entry(key.path()?).ok()?;
+    if item.is_created || entry.is_directory() {
+        return None;
+    }
+    Some(Leftover {
+        resource: item.resource.clone(),
+        subject: item.subject(key),
+        reason: Some(format!("{other} manages it")),
+        ..Leftover::default()
+    })
 }
 
 /// Lists the leftovers that the last runs of all owners have reported, and that are still there.

@@ -62,10 +62,10 @@ fn a_forgotten_part_keeps_its_file() {
 
 #[test]
 fn a_forgotten_service_keeps_its_unit_file() {
-    let Some(system) = Host::system() else { return };
+    let Some(system) = Host::system_with("systemd") else { return };
     let unit = r#"path = "/etc/systemd/system/app.service"; content = "[Service]\nExecStart=/bin/true\n[Install]\nWantedBy=multi-user.target\n""#;
     let old = [KEPT, ("file.unit", unit), ("service.app", "enable = true")];
-    let host = after_change(system, &old, &[KEPT]);
+    let host = after_change(system.image(), &old, &[KEPT]);
     let pruned = run(&host, "apply", &["--prune", "--forget", "service.app"]).exits(0);
     assert_eq!(leftovers(&pruned), ["file.unit: something that was forgotten needs it"]);
 }
@@ -86,9 +86,9 @@ impl Releases {
             |name| (format!("file.{name}"), format!(r#"path = "/srv/t/{name}"; content = "x""#));
         let files: Vec<_> = names.iter().map(file).collect();
         declare(&self.0, &Vec::from_iter(files.iter().map(|(id, rest)| (&**id, &**rest))));
-        self.0.write("/m/web1.json", "{}");
+        self.0.write("/m/facts/web1.json", "{}");
         let words =
-            ["publish", "shop", "--facts", "web1.json", "--to", "store", "--signing-key", "key"];
+            ["publish", "shop", "--facts", "facts", "--to", "store", "--signing-key", "key"];
         self.0.strata(&[&words[..], &["--prune"], options].concat()).exits(0)
     }
 

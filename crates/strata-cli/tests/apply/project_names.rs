@@ -76,6 +76,19 @@ fn a_handover_moves_a_file_from_one_record_to_the_other() {
 }
 
 #[test]
+fn the_record_of_an_earlier_path_keeps_no_file_in_silence() {
+    let host = Host::folder();
+    let file = "{name: /srv/t/old, ensure: present, owner: root, group: root, mode: '0644'}";
+    for name in ["earlier.yaml", "source"] {
+        host.write(&format!("/m/{name}"), format!("ccm:\n  resources:\n    - file: {file}\n"));
+        host.strata(&["apply", name]).exits(0);
+    }
+    host.manifest("ccm:\n  resources:\n    - file: {name: /srv/t/other, ensure: absent}\n");
+    let pruned = host.strata(&["apply", "source", "--prune"]).exits(0);
+    pruned.says("file#/srv/t/old stays: the manifest").says("earlier.yaml` manages it");
+}
+
+#[test]
 fn new_projects_may_share_a_directory_and_a_file_of_lines() {
     let directory = ("directory.d", r#"path = "/srv/t/d""#);
     let line = |text| format!(r#"path = "/srv/t/list"; line = "{text}"; create = true"#);
@@ -133,6 +146,19 @@ fn a_store_takes_one_project_until_a_handover() {
     publish(&host, "mail", &[]).exits(0);
     pull(&host).exits(0).says("taken over from `shop`");
     publish(&host, "shop", &[]).exits(2).says("belongs to the project `mail`");
+}
+
+#[test]
+fn an_agent_names_the_way_out() {
+    if !has(&["ssh-keygen"]) {
+        return;
+    }
+    let host = after_change(Host::folder(), &[OLD], &[KEPT]);
+    publish(&host, "shop", &["--prune"]).exits(0);
+    pull(&host).exits(1).says("`--take-over shop`");
+    publish(&host, "shop", &["--prune", "--take-over", "shop"]).exits(0);
+    pull(&host).exits(0);
+    assert_eq!(host.sh("ls srv/t"), "kept\n");
 }
 
 #[test]

@@ -35,8 +35,8 @@ use std::sync::Arc;
 use std::sync::mpsc::{Receiver, sync_channel};
 use std::time::{Duration, Instant, SystemTime};
 
-use strata_apply::{ManifestFiles, Options};
-use strata_diagnostics::{Diagnostics, SourceMap};
+use strata_apply::{ManifestFiles, Options, Owner};
+use strata_diagnostics::{Diagnostic, Diagnostics, SourceMap};
 use strata_sources::{Archive, Fetcher};
 use strata_value::Map;
 
@@ -402,8 +402,12 @@ pub fn check_sources(config: &Config, options: &Options, state: &HostState) -> R
 
 /// Returns the first error in one line, with its place in a file if it has one.
 fn located(errors: &Diagnostics, sources: &SourceMap) -> String {
+    let is_located =
+        |error: &Diagnostic| error.primary.as_ref().is_some_and(|label| !label.span.is_none());
+    // Its help has the answers that the user can give.
+    let is_question = |error: &Diagnostic| error.code == Owner::NAME_ERROR;
     match errors.iter().next() {
-        Some(error) if error.primary.as_ref().is_some_and(|label| !label.span.is_none()) => {
+        Some(error) if is_located(error) || is_question(error) => {
             errors.concise(sources).next().unwrap_or_default()
         }
         _ => summary(errors),

@@ -56,7 +56,8 @@ fn step() -> impl Strategy<Value = Step> {
 }
 
 fn hcl(configuration: &Configuration) -> String {
-    let mut text = String::new();
+    // A prune stops if two releases have nothing in common.
+    let mut text = resource("directory.common", r#"path = "/srv/common""#);
     let mut directories = BTreeSet::new();
     for (name, variant) in configuration {
         let (label, path) = (name.replace('/', "_"), format!(r#"path = "/srv/t/{name}""#));
