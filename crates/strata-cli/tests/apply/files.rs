@@ -1,5 +1,7 @@
 //! Files, directories and links, beyond what the vectors cover.
 
+use strata_testing::has;
+
 use crate::harness::Host;
 
 fn resource(ty: &str, name: &str, properties: &[&str]) -> String {
@@ -160,6 +162,20 @@ fn new_content_keeps_owner_mode_acl_and_extended_attributes() {
     host.hcl(&resource("file", "a", &["content = \"new\""]));
     assert_eq!(host.apply().exits(0).ids("changed"), ["file.a"]);
     assert_eq!(describe(), before);
+}
+
+#[test]
+fn a_label_that_the_file_system_cannot_set_is_no_obstacle() {
+    let Some(host) = has(&["strace"]).then(|| Host::system_with("acl")).flatten() else { return };
+    host.sh("cd /srv/t; touch a b; setfattr -n trusted.note -v kept b");
+    host.sh("setfattr -n security.selinux -v system_u:object_r:dosfs_t:s0 /srv/t/a");
+    let content = ["content = \"new\""];
+    host.hcl(&(resource("file", "a", &content) + &resource("file", "b", &content)));
+    let options = ["--follow-forks", "--trace=fsetxattr", "--inject=fsetxattr:error=EOPNOTSUPP"];
+    let (run, _) = host.image().traced(&options, &["apply", "source", "--format", "json"]);
+    // Any other attribute would be lost.
+    assert_eq!(run.exits(1).ids("failed"), ["file.b"]);
+    assert_eq!(host.read("/srv/t/a"), "new");
 }
 
 #[test]

@@ -12,6 +12,8 @@ const MAX_XATTR_BYTES: usize = 1 << 16;
 /// The attribute that holds a file's ACL on Linux.
 pub const ACL: &str = "system.posix_acl_access";
 
+const SELINUX_LABEL: &str = "security.selinux";
+
 /// The system sets these itself, from the content or from the program that writes the file.
 const DERIVED: [&str; 4] =
     ["security.ima", "security.evm", "com.apple.macl", "com.apple.provenance"];
@@ -33,10 +35,31 @@ pub fn copy_extended_attributes(from: &File, to: &File) -> io::Result<()> {
             if name == ACL.as_bytes() {
                 close_acl(&mut value[..length]);
             }
-            fs::fsetxattr(to, name, &value[..length], XattrFlags::empty())?;
+            if name == SELINUX_LABEL.as_bytes() {
+                set_selinux_label(to, &value[..length])?;
+            } else {
+                fs::fsetxattr(to, name, &value[..length], XattrFlags::empty())?;
+            }
         }
     }
     Ok(())
+}
+
+/// Gives a file a label, unless its file system decides that for all files.
+///
+/// On vfat, on NFS and with the option `context=` of `mount(8)`, each file shows a label, but none can be set.
+pub fn set_selinux_label(file: &File, label: &[u8]) -> io::Result<()> {
+    // A confined process may lack the permission to set even the label that the file has.
+    let mut present = vec![0; MAX_XATTR_BYTES];
+    if fs::fgetxattr(file, SELINUX_LABEL, &mut present[..])
+        .is_ok_and(|length| present[..length] == *label)
+    {
+        return Ok(());
+    }
+    match fs::fsetxattr(file, SELINUX_LABEL, label, XattrFlags::empty()) {
+        Err(Errno::NOTSUP) => Ok(()),
+        result => Ok(result?),
+    }
 }
 
 /// Setting an ACL also sets the mode, which may be too open for the new content. This clears the

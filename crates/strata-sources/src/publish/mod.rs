@@ -21,7 +21,7 @@ use strata_files::path::PathExt as _;
 use tempfile::NamedTempFile;
 
 #[cfg(unix)]
-pub use attributes::{ACL, copy_extended_attributes};
+pub use attributes::{ACL, copy_extended_attributes, set_selinux_label};
 pub use replace::{create, replace};
 
 /// An error writing a file. No partial file remains.

@@ -91,9 +91,6 @@ pub(crate) fn label(host: &Host, new: &std::fs::File, path: &Path, kind: &str) -
     if !output.text.contains(':') {
         return Ok(());
     }
-    let (label, flags) = (output.text.trim().as_bytes(), rustix::fs::XattrFlags::empty());
-    match rustix::fs::fsetxattr(new, "security.selinux", label, flags) {
-        Err(rustix::io::Errno::NOTSUP) => Ok(()),
-        result => result.or_cannot("label", path),
-    }
+    let label = output.text.trim().as_bytes();
+    strata_sources::publish::set_selinux_label(new, label).or_cannot("label", path)
 }
