@@ -10,7 +10,7 @@ use crate::properties::{Properties, scalar};
 
 pub(crate) const FSTAB: &str = "/etc/fstab";
 
-/// The fields are those of `fstab(5)`. An optional one that is left out keeps its value.
+/// The fields are those of `fstab(5)`, without escapes. An optional one that is left out keeps its value.
 pub(crate) struct Mount {
     pub(crate) path: PathBuf,
     pub(crate) state: MountState,
@@ -57,7 +57,7 @@ pub(super) fn read(p: &mut Properties<'_>) -> Box<dyn Desired> {
         p.invalid("fstype", "swap space is not mounted", "add it to `/etc/fstab` with a `line`");
     }
     Box::new(Mount {
-        path: p.managed_path(),
+        path: mount_point(p),
         state,
         device: device.unwrap_or_default(),
         fstype: fstype.unwrap_or_default(),
@@ -92,11 +92,43 @@ impl Declared for Mount {
     }
 }
 
+/// Reads the octal escapes of a field in `fstab(5)`, such as `\040` for a space. Any other backslash stays.
+///
+/// So does one for a byte that is not ASCII, or for NUL.
+pub(crate) fn unescape(field: &str) -> String {
+    let mut pieces = field.split('\\');
+    let mut text = pieces.next().unwrap_or_default().to_owned();
+    for piece in pieces {
+        let digits = piece.get(..3).filter(|digits| !digits.starts_with('+'));
+        if let Some(byte @ 1..0x80) = digits.and_then(|digits| u8::from_str_radix(digits, 8).ok()) {
+            text.push(byte.into());
+            text.push_str(&piece[3..]);
+        } else {
+            text.push('\\');
+            text.push_str(piece);
+        }
+    }
+    text
+}
+
+fn mount_point(p: &mut Properties<'_>) -> PathBuf {
+    let written = p.managed_path();
+    let path = PathBuf::from(unescape(&written.to_string_lossy()));
+    // The checks of a path have seen only the written names.
+    let has_same_names =
+        path.iter().count() == written.iter().count() && !path.iter().any(|name| name == "..");
+    if !has_same_names {
+        p.invalid("path", "`path` has an escape for `/` or `.`", "write that character itself");
+    }
+    path
+}
+
 /// A field must not read as a comment in `fstab`, or as an option of `mount`.
 fn field(value: &Value) -> Option<String> {
-    let text = scalar(value)?;
+    let written = scalar(value)?;
+    let text = unescape(&written);
     let is_valid = !text.is_empty() && !text.starts_with(['#', '-']);
-    (is_valid && !text.contains(char::is_control)).then_some(text)
+    (is_valid && !written.contains(char::is_control)).then_some(text)
 }
 
 fn options(value: &Value) -> Option<String> {

@@ -116,3 +116,28 @@ fn an_entry_keeps_its_comment_and_counts_its_rivals() {
         .says("removes 1 other line for this mount point");
     assert_eq!(host.read("/etc/fstab"), "/dev/b /data ext4 nodev 0 2 # the new disk\n");
 }
+
+#[test]
+fn an_escape_of_fstab_stays_one() {
+    let host = Host::folder();
+    let share = |device: &str, path: &str, more: &str| {
+        format!(r#"mount m: path = {path:?}; device = {device:?}; fstype = "cifs"; {more}"#)
+    };
+    let line = "//nas/My\\040Files /mnt/a\\040b cifs user=Ann\\040Lee 0 0\n";
+    host.write("/etc/fstab", "");
+    converge(
+        &host,
+        &share(r"//nas/My\040Files", r"/mnt/a\040b", r#"options = "user=Ann\\040Lee""#),
+    );
+    assert_eq!(host.read("/etc/fstab"), line);
+    declare(&host, &share("//nas/My Files", "/mnt/a b", r#"options = ["user=Ann Lee"]"#));
+    host.plan().exits(0);
+
+    let line = "LABEL=a\\x20b /mnt/\\050a\\051 cifs x=\\351,y=\\043 0 0\n";
+    host.write("/etc/fstab", line);
+    converge(&host, &share(r"LABEL=a\x20b", "/mnt/(a)", "pass = 2"));
+    assert_eq!(host.read("/etc/fstab"), line.replace("0 0", "0 2"));
+
+    declare(&host, &share("a", r"/mnt/\056\056", ""));
+    host.plan().exits(2).says("`path` has an escape");
+}

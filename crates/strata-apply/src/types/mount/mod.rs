@@ -32,8 +32,8 @@ impl Desired for Mount {
         let old_line =
             entries.clone().find(has_device).or_else(|| entries.next()).unwrap_or_default();
         let old = MountEntry::parse(old_line);
-        let comment = table::comment(old_line).to_vec();
         let new = self.entry(old.as_ref());
+        let new_line = new.to_line(old_line);
 
         let mut change = self.check_system(host, old.as_ref(), &new)?;
         let mut others = found.len().saturating_sub(1);
@@ -46,15 +46,11 @@ impl Desired for Mount {
                 // `mount -a` goes in order, so a mount must come before those inside it.
                 let is_inside = |entry: MountEntry| entry.path.starts_with(&self.path);
                 let inner = fstab.lines.find(|line| MountEntry::parse(line).is_some_and(is_inside));
-                fstab.lines.insert(*inner.first().unwrap_or(&fstab.lines.len()), new.to_string());
+                fstab.lines.insert(*inner.first().unwrap_or(&fstab.lines.len()), new_line);
                 (Outcome::Created, "adds it to fstab")
             } else {
                 let before = fstab.lines.len();
-                fstab.lines.replace(
-                    &found,
-                    is_current,
-                    [new.to_string().into_bytes(), comment].concat(),
-                );
+                fstab.lines.replace(&found, is_current, new_line);
                 others = before - fstab.lines.len();
                 (Outcome::Changed, "updates fstab")
             }
