@@ -3,10 +3,10 @@
 mod laws;
 
 use proptest::prelude::*;
-use proptest::test_runner::{Config, RngSeed};
+use proptest::test_runner::Config;
 
 proptest! {
-    #![proptest_config(Config { cases: strata_testing::cases(256), rng_seed: RngSeed::Fixed(14), failure_persistence: None, max_shrink_iters: 0, ..Config::default() })]
+    #![proptest_config(Config { cases: strata_testing::cases(256), failure_persistence: None, max_shrink_iters: 0, ..Config::default() })]
 
     #[test]
     fn layered_rows_equal_own_values(choices in prop::collection::vec(any::<u8>(), 80..82)) {

@@ -3,7 +3,6 @@
 use proptest::collection::vec;
 use proptest::prelude::*;
 use proptest::sample::{Index, select};
-use proptest::test_runner::RngSeed;
 use strata_diagnostics::SourceFile;
 use strata_puppet::Language::{Epp, Manifest, Ruby};
 use strata_puppet::MAX_DEPTH;
@@ -53,11 +52,8 @@ fn code() -> impl Strategy<Value = String> {
 }
 
 fn config() -> ProptestConfig {
-    let mut config = ProptestConfig { failure_persistence: None, ..ProptestConfig::default() };
-    if config.rng_seed == RngSeed::Random {
-        (config.rng_seed, config.cases) = (RngSeed::Fixed(1), 2000);
-    }
-    config
+    let cases = strata_testing::cases(2560);
+    ProptestConfig { cases, failure_persistence: None, ..ProptestConfig::default() }
 }
 
 proptest! {

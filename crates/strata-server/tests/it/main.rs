@@ -12,7 +12,7 @@ mod sites;
 use std::sync::Arc;
 
 use proptest::prelude::*;
-use proptest::test_runner::{Config, RngSeed};
+use proptest::test_runner::Config;
 use serde_json::Value;
 use strata_server::{Access, Explorer};
 
@@ -31,7 +31,7 @@ fn api(explorer: &Explorer, status: u16, target: &str) -> Value {
 }
 
 proptest! {
-    #![proptest_config(Config { rng_seed: RngSeed::Fixed(18), cases: strata_testing::cases(2000), failure_persistence: None, ..Config::default() })]
+    #![proptest_config(Config { cases: strata_testing::cases(2000), failure_persistence: None, ..Config::default() })]
 
     #[test]
     fn answers_are_safe(choices in prop::collection::vec(any::<u8>(), 0..60)) {

@@ -1,6 +1,5 @@
 use proptest::prelude::*;
 use proptest::sample::select;
-use proptest::test_runner::RngSeed;
 use strata_codec::Limits;
 use strata_codec::yaml::{self, Flavor};
 use strata_diagnostics::{SourceFile, SourceMap};
@@ -66,10 +65,7 @@ fn origins(map: &Map) -> Vec<(String, Origin, Vec<Origin>)> {
 }
 
 proptest! {
-    #![proptest_config(ProptestConfig {
-        rng_seed: RngSeed::Fixed(106),
-        ..ProptestConfig::with_cases(strata_testing::cases(3000))
-    })]
+    #![proptest_config(ProptestConfig::with_cases(strata_testing::cases(3000)))]
 
     #[test]
     fn the_rule_is_the_strategy_overlay(low in map_text(&["a", "b", "c"]), high in map_text(&["a", "b", "c"])) {

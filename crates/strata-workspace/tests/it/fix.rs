@@ -7,7 +7,7 @@ use std::path::Path;
 use proptest::collection::vec;
 use proptest::prelude::*;
 use proptest::sample::select;
-use proptest::test_runner::{Config, RngSeed, TestRunner};
+use proptest::test_runner::{Config, TestRunner};
 use strata_diagnostics::SourceMap;
 use strata_kind_settings::merge_settings;
 use strata_repository::lint::LintOptions;
@@ -92,7 +92,6 @@ fn fix(top: &Path, environment: Option<&str>) -> usize {
 fn fixes_change_no_value_of_any_environment() {
     let mut runner = TestRunner::new(Config {
         cases: strata_testing::cases(1500),
-        rng_seed: RngSeed::Fixed(105),
         failure_persistence: None,
         ..Config::default()
     });

@@ -4,7 +4,6 @@
 use proptest::collection::vec;
 use proptest::prelude::*;
 use proptest::sample::select;
-use proptest::test_runner::RngSeed;
 
 use super::resource;
 use crate::harness::Host;
@@ -16,15 +15,11 @@ const TARGET: &str = r"(\.\./|/srv/t/)?[abc](/[ab])?";
 const MODE: &str = "0644|0600|0750|2775";
 
 pub(super) fn config() -> ProptestConfig {
-    let mut config = ProptestConfig {
+    ProptestConfig {
         cases: strata_testing::cases(256),
         failure_persistence: None,
         ..ProptestConfig::default()
-    };
-    if config.rng_seed == RngSeed::Random {
-        config.rng_seed = RngSeed::Fixed(1);
     }
-    config
 }
 
 /// The shell lines that make files and directories, and the links with their targets.
