@@ -62,6 +62,69 @@ fn a_setting_lands_in_its_section() {
     }
 }
 
+const KEY: &str = r#"section = "A"; setting = "k"; value = 2"#;
+
+#[test]
+fn a_value_of_several_lines_is_replaced_and_removed_whole() {
+    let host = Host::folder();
+    for (name, before, value, after) in [
+        ("f", "[A]\n", "k = 2\n    10.0.0.0/8\n", "x = 1\n"),
+        ("f", "[A]\r\n", "k = a\r\n\tb\r\n\r\n# c\r\n\td>=1\r\n", "\r\n# About x\r\nx = 1\r\n"),
+        ("f", "[A]\n", "k = a[b=c]\n    d[e=f]\n    https://g/?h=i\n", "  [B]\n  k = 1\n"),
+        ("f", "[A]\n  x = 1\n", "  k = 1\n      10.0.0.1\n", "  y = 1\n"),
+        ("tox.ini", "[A]\nx =\n  k = 1\n", "k = 1\n  y = 1\n  [z]\n", "[B]\n"),
+    ] {
+        let path = format!("/srv/t/{name}");
+        let first_line = value.split_inclusive('\n').next().unwrap();
+        let old_value = first_line.split_once("= ").unwrap().1.trim_end();
+        for (ensure, new) in [("present", &*first_line.replace(old_value, "2")), ("absent", "")] {
+            host.write(&path, [before, value, after].concat());
+            converge(&host, &format!("ini_setting f: path = {path:?}; {KEY}; ensure = {ensure:?}"));
+            assert_eq!(host.read(&path), [before, new, after].concat());
+        }
+    }
+    assert_eq!(edit(&host, "ini_setting", "[A]\nk =\n  a\n  b\n", KEY), "[A]\nk=2\n");
+
+    let path = "/srv/t/a.sources";
+    host.write(path, "Signed-By:\n -----BEGIN-----\n .\n Version: 1\nSuites: a\n");
+    let setting = r#"separator = ": "; setting = "Signed-By"; value = "/key""#;
+    converge(&host, &format!("ini_setting f: path = {path:?}; {setting}"));
+    assert_eq!(host.read(path), "Signed-By: /key\nSuites: a\n");
+}
+
+#[test]
+fn an_indented_neighbour_stays() {
+    let host = Host::folder();
+    for (name, old, new) in [
+        ("f", "[A]\n\tk = 1\n\tflag\n\tx = 1\n", "[A]\n\tk = 2\n\tflag\n\tx = 1\n"),
+        ("f", "[A]\n\tk =\n    x y = 1\n", "[A]\n\tk=2\n    x y = 1\n"),
+        ("f", "[A]\n  w = 1\nk=1\n  x = 1\n", "[A]\n  w = 1\nk=2\n  x = 1\n"),
+        ("f", "[A]\n;k = 1\n  x = 1\n", "[A]\n;k = 1\n  k=2\n  x = 1\n"),
+        ("smb.conf", "[A]\nk = 1\n   x = 1\n", "[A]\nk = 2\n   x = 1\n"),
+        ("my.cnf", "[A]\nk = 1\n  skip-networking\n", "[A]\nk = 2\n  skip-networking\n"),
+    ] {
+        let path = format!("/srv/t/{name}");
+        host.write(&path, old);
+        converge(&host, &format!("ini_setting f: path = {path:?}; {KEY}"));
+        assert_eq!(host.read(&path), new);
+    }
+}
+
+#[test]
+fn a_value_without_a_clear_end_is_left_alone() {
+    let host = Host::folder();
+    for (old, message) in [
+        ("[A]\nw = a\n  b.c\nk = 1\n  x = 1\n", "whether line 5 is a part"),
+        ("[A]\nquick\nk = 1\n  quiet\n", "whether line 4 is a part"),
+        ("[A]\nk = \"a\nb\"\n", "may go on until line 3"),
+        ("[A]\nk = [\n  1,\n]\n", "may go on until line 4"),
+    ] {
+        host.write("/srv/t/f", old);
+        fails(&host, &format!("ini_setting f: path = \"/srv/t/f\"; {KEY}"), message);
+        assert_eq!(host.read("/srv/t/f"), old);
+    }
+}
+
 #[test]
 fn an_anchor_chooses_one_of_repeated_sections() {
     let host = Host::folder();
@@ -133,7 +196,7 @@ fn a_run_says_what_else_an_edit_meets() {
 
     host.write("/srv/t/f", "k = one\n  two\nann 1\nanna 2\n");
     converge(&host, r#"ini_setting f: path = "/srv/t/f"; setting = "k"; value = 1"#)
-        .says("line 2 is indented");
+        .says("removes 1 other line of this setting");
     converge(&host, r#"line f: path = "/srv/t/f"; line = "ann 3"; match = "^ann""#)
         .says("removes 1 other line");
 }

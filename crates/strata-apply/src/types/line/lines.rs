@@ -41,14 +41,38 @@ impl Lines {
     pub(super) fn join(&mut self, continues: impl Fn(&[u8], &[u8]) -> bool) {
         for line in std::mem::take(&mut self.lines) {
             match self.lines.last_mut() {
-                Some(last) if continues(&last.text, &line.text) => {
-                    last.text.extend(last.ending);
-                    last.text.extend(line.text);
-                    last.ending = line.ending;
-                }
+                Some(last) if continues(&last.text, &line.text) => last.append(line),
                 _ => self.lines.push(line),
             }
         }
+    }
+
+    /// Treats a line and those after it as one, if `last_of` returns the index of the last for that of the first.
+    pub(super) fn join_ranges(&mut self, last_of: impl Fn(&Self, usize) -> Option<usize>) {
+        let mut continues = vec![false; self.len()];
+        for at in 0..self.len() {
+            if !continues[at]
+                && let Some(last) = last_of(self, at)
+            {
+                continues[at + 1..=last].fill(true);
+            }
+        }
+        for (line, continues) in std::mem::take(&mut self.lines).into_iter().zip(continues) {
+            match self.lines.last_mut() {
+                Some(last) if continues => last.append(line),
+                _ => self.lines.push(line),
+            }
+        }
+    }
+
+    /// Counts the lines of the file at some indices. A joined line counts as several.
+    pub(super) fn count_in_file(&self, indices: impl IntoIterator<Item = usize>) -> usize {
+        indices.into_iter().map(|at| self.get(at).split(|byte| *byte == b'\n').count()).sum()
+    }
+
+    /// Returns the number that a line has in the file.
+    pub(super) fn number(&self, at: usize) -> usize {
+        self.count_in_file(0..at) + 1
     }
 
     pub(crate) fn len(&self) -> usize {
@@ -114,6 +138,14 @@ impl Lines {
             None => self.push(text),
         }
         true
+    }
+}
+
+impl Line {
+    fn append(&mut self, next: Self) {
+        self.text.extend(self.ending);
+        self.text.extend(next.text);
+        self.ending = next.ending;
     }
 }
 

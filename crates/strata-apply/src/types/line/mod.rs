@@ -6,6 +6,7 @@
 mod blocks;
 mod dialect;
 mod includes;
+mod indented;
 mod lines;
 mod marked;
 mod setting;
@@ -23,6 +24,7 @@ use crate::problem::{Problem, Result};
 use crate::schema::line::{Editor, Line, Part};
 
 use dialect::Dialect;
+use indented::Indentation;
 use whole_line::LineEdit;
 
 pub(super) use lines::Lines;
@@ -117,8 +119,10 @@ impl Editor {
             }
             Part::Setting(setting) => {
                 let dialect = Dialect::of(&self.path, &file.lines, setting.section.as_deref());
+                let indentation = Indentation::of(&self.path, setting, dialect);
+                setting.join_values(&mut file.lines, dialect, indentation)?;
                 let mut remarks = if self.is_present {
-                    setting.add_to(&mut file.lines, dialect)?
+                    setting.add_to(&mut file.lines, dialect, indentation)?
                 } else {
                     setting.remove_from(&mut file.lines, dialect)
                 };

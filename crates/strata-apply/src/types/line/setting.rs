@@ -5,10 +5,15 @@
 
 use super::blocks::{Ssh, is_unconditional};
 use super::dialect::{Dialect, is_unit_section};
+use super::indented::{Indentation, IndentedLines};
 use super::lines::{indentation, is_content};
 use super::{Lines, Remarks, removes_others};
 use crate::problem::{Problem, Result};
 use crate::schema::line::Setting;
+
+/// The quotes and brackets in which some formats let a value go on over several lines.
+const ENCLOSURES: [(&str, &str); 6] =
+    [(r#"""""#, r#"""""#), ("\"", "\""), ("'", "'"), ("[", "]"), ("(", ")"), ("{", "}")];
 
 /// The lines of a file, by their relation to one setting. Lists hold ascending indices.
 #[derive(Default)]
@@ -21,8 +26,54 @@ struct Survey {
 }
 
 impl Setting {
+    /// Makes one line of each value, before an edit. Fails if the end of this setting's value is not clear.
+    pub(super) fn join_values(
+        &self,
+        lines: &mut Lines,
+        dialect: Dialect,
+        meaning: Indentation,
+    ) -> Result<()> {
+        lines.join(|line, next| dialect.continues(line, next));
+        let indented = IndentedLines::new(lines, meaning, self.delimiter());
+        indented.join_values(lines);
+        for at in self.survey(lines, dialect).found.concat() {
+            if let Some(unclear) = indented.unclear_line(lines, at) {
+                let number = lines.number(unclear);
+                let message =
+                    format!("cannot tell whether line {number} is a part of this setting's value");
+                return Err(Problem::new(message)
+                    .help("remove the line if it is, or indent it like the setting if it is not; or use a `line`"));
+            }
+            if !self.is_current(lines.get(at))
+                && let Some(end) = self.closing_line(lines, at)
+            {
+                let message = format!("the value may go on until line {}", lines.number(end));
+                return Err(Problem::new(message)
+                    .help("put the value on one line, or manage the whole `file`"));
+            }
+        }
+        Ok(())
+    }
+
+    /// Returns a later line that closes a quote or bracket with which the value starts.
+    fn closing_line(&self, lines: &Lines, at: usize) -> Option<usize> {
+        let value = self.value_in(lines.get(at))?;
+        let (open, close) =
+            ENCLOSURES.into_iter().find(|(open, _)| value.starts_with(open.as_bytes()))?;
+        let closes = |text: &[u8]| text.windows(close.len()).any(|part| part == close.as_bytes());
+        if closes(&value[open.len()..]) {
+            return None;
+        }
+        (at + 1..lines.len()).find(|next| closes(lines.get(*next)))
+    }
+
     /// Gives the setting its value.
-    pub(super) fn add_to(&self, lines: &mut Lines, dialect: Dialect) -> Result<Remarks> {
+    pub(super) fn add_to(
+        &self,
+        lines: &mut Lines,
+        dialect: Dialect,
+        meaning: Indentation,
+    ) -> Result<Remarks> {
         if matches!(dialect, Dialect::Ssh(ssh) if ssh.is_header(self.name.as_bytes())) {
             let message = "`setting` starts a block in this file, and is not a setting";
             return Err(Problem::certain(message).help("name the block in `section`"));
@@ -41,15 +92,16 @@ impl Setting {
             }
         }
         if found.is_empty() {
-            self.insert(lines, &section, dialect);
+            self.insert(lines, &section, dialect, meaning);
         } else if found.len() > 1 {
             remarks.actions.push(format!("in {} sections of this name", found.len()));
         }
-        let mut removed = 0;
+        let before = lines.count_in_file(0..lines.len());
         // From the end, so that the other indices stay valid.
         for own in found.iter().rev() {
-            removed += self.assign(lines, own, dialect);
+            self.assign(lines, own, dialect);
         }
+        let removed = before.saturating_sub(lines.count_in_file(0..lines.len()));
         remarks.actions.extend(removes_others(removed, "of this setting"));
         Ok(remarks)
     }
@@ -58,7 +110,7 @@ impl Setting {
     pub(super) fn remove_from(&self, lines: &mut Lines, dialect: Dialect) -> Remarks {
         let Survey { found, mut remarks, .. } = self.survey(lines, dialect);
         let found = found.concat();
-        remarks.count_removed(found.len());
+        remarks.count_removed(lines.count_in_file(found.iter().copied()));
         lines.remove(&found);
         remarks
     }
@@ -75,8 +127,8 @@ impl Setting {
             .help("edit one of them with a `line` whose `after` leads into it, or manage the whole `file`"))
     }
 
-    /// Leaves one value in one occurrence of the section. Returns the number of lines that it removes.
-    fn assign(&self, lines: &mut Lines, mut found: &[usize], dialect: Dialect) -> usize {
+    /// Leaves one value in one occurrence of the section.
+    fn assign(&self, lines: &mut Lines, mut found: &[usize], dialect: Dialect) {
         // In systemd, an empty value such as `ExecStart=` clears those of earlier lines and files.
         let is_reset = |at: &usize| self.value_in(lines.get(*at)).is_some_and(<[u8]>::is_empty);
         if dialect == Dialect::Systemd
@@ -85,21 +137,27 @@ impl Setting {
         {
             if reset + 1 == found.len() {
                 lines.insert(found[reset] + 1, self.line());
-                return 0;
+                return;
             }
             found = &found[reset + 1..];
         }
-        let before = lines.len();
         let text = self.rewrite(lines.get(found[0]));
         lines.replace(found, |line| self.is_current(line), text);
-        before - lines.len()
     }
 
-    fn insert(&self, lines: &mut Lines, section: &[usize], dialect: Dialect) {
+    fn insert(&self, lines: &mut Lines, section: &[usize], dialect: Dialect, meaning: Indentation) {
         if dialect == Dialect::Ssh(Ssh::Client) && self.section.is_none() {
             Ssh::Client.add_global(lines, self.line().as_bytes());
         } else if let Some(at) = self.position(lines, section) {
-            lines.insert(at, self.line());
+            // Otherwise the next setting, if it is indented, would continue the new value.
+            let next = section.iter().find(|next| **next >= at && is_content(lines.get(**next)));
+            let text = match next {
+                Some(next) if meaning != Indentation::Ignored => {
+                    self.line_indented_like(lines.get(*next))
+                }
+                _ => self.line().into_bytes(),
+            };
+            lines.insert(at, text);
         } else if let Some(name) = &self.section {
             if let Dialect::Ssh(ssh) = dialect
                 && let Some(at) = ssh.defaults(lines)
@@ -121,12 +179,11 @@ impl Setting {
         let wanted = self.section.as_ref().map(String::as_bytes);
         let may_repeat = dialect != Dialect::Systemd || !is_unit_section(self.section.as_deref());
         let mut survey = Survey::default();
-        let mut warning = None;
+        let mut overriding = None;
         let mut current = None;
         let mut is_in_stanza = false;
         for at in 0..lines.len() {
             let line = lines.get(at);
-            let number = at + 1;
             let header = dialect.header(line);
             current = header.or(current);
             let is_assignment = header.is_none() && self.value_in(line).is_some();
@@ -147,29 +204,20 @@ impl Setting {
                 let own = survey.found.last_mut().expect("one was just added if there was none");
                 if is_assignment {
                     own.push(at);
-                } else if own.last().is_some_and(|found| found + 1 == at)
-                    && self.may_extend(lines.get(at - 1), line)
-                {
-                    warning = Some(format!(
-                        "line {number} is indented, and may be a part of this setting's value"
-                    ));
                 }
             } else if is_assignment
                 && wanted.is_none()
                 && current.is_some_and(|it| !dialect.is_block(it) || is_unconditional(it))
             {
                 // That line would win: PHP ignores sections, and `Match all` overrides global settings.
-                warning =
-                    Some(format!("line {number} has this setting in a section; set `section`"));
+                overriding = Some(at);
             }
         }
-        survey.remarks.warnings.extend(warning);
+        if let Some(number) = overriding.map(|at| lines.number(at)) {
+            let warning = format!("line {number} has this setting in a section; set `section`");
+            survey.remarks.warnings.push(warning);
+        }
         survey
-    }
-
-    /// Whether Python's `configparser` would add a line to the value before it.
-    fn may_extend(&self, setting: &[u8], line: &[u8]) -> bool {
-        !self.is_spaced() && indentation(line) > indentation(setting) && is_content(line)
     }
 
     /// Returns the value that a file gives to the setting. As in `sshd_config`, the first one wins.
@@ -225,8 +273,17 @@ impl Setting {
     /// Replaces only the value, if the line has one and still reads right afterwards.
     fn rewrite(&self, line: &[u8]) -> Vec<u8> {
         let old = self.value_in(line).unwrap_or_default();
-        let new = [&line[..line.len() - old.len()], self.value.as_bytes()].concat();
-        if !old.is_empty() && self.is_current(&new) { new } else { self.line().into_bytes() }
+        let start = &line[..line.len() - old.len()];
+        let new = [start, self.value.as_bytes()].concat();
+        if !old.is_empty() && !start.contains(&b'\n') && self.is_current(&new) {
+            new
+        } else {
+            self.line_indented_like(line)
+        }
+    }
+
+    fn line_indented_like(&self, model: &[u8]) -> Vec<u8> {
+        [&model[..indentation(model)], self.line().as_bytes()].concat()
     }
 
     fn line(&self) -> String {
