@@ -62,7 +62,7 @@ impl Analysis {
         if paths.is_empty() {
             return false;
         }
-        if paths.iter().any(|path| Sites::may_move_with(path)) {
+        if self.sites.may_move_with(&paths) {
             self.sites.close_all();
             for document in self.documents.values_mut() {
                 document.site = None;

@@ -105,10 +105,30 @@ impl Sites {
         }
     }
 
-    /// Whether a change on the disk may make, remove or rearrange a site. A workspace finds its parts only once.
-    pub(crate) fn may_move_with(path: &Path) -> bool {
-        let names = [Settings::FILE_NAME, "environment.conf", "hiera.yaml", "Puppetfile"];
-        names.iter().any(|name| path.ends_with(name)) || path.is_dir()
+    /// Whether changes on the disk may make, remove or rearrange a site. A workspace finds its parts only once.
+    pub(crate) fn may_move_with(&self, paths: &[&PathBuf]) -> bool {
+        let is_main_file = |path: &Path| self.workspaces.iter().any(|site| site.is_main_file(path));
+        for path in paths {
+            let is_marker = MARKERS.into_iter().flatten().any(|name| path.ends_with(name));
+            if is_marker || path.is_dir() || is_main_file(path) {
+                return true;
+            }
+        }
+        // Only its kind knows which files a site cannot do without. Editors remove temporary files all the time.
+        paths.iter().any(|path| !path.exists()) && !self.are_all_found_again()
+    }
+
+    fn are_all_found_again(&self) -> bool {
+        let identity = |site: &Workspace| (site.about().name, site.kind().inputs());
+        #[expect(clippy::iter_over_hash_type, reason = "the order does not matter")]
+        for ((root, reading), id) in &self.known {
+            let Some(id) = id else { continue };
+            let found = Workspace::open(root, self.options_for(reading)).ok();
+            if found.as_ref().map(identity) != Some(identity(&self.workspaces[*id])) {
+                return false;
+            }
+        }
+        true
     }
 
     pub(crate) fn close_all(&mut self) {
@@ -155,19 +175,23 @@ impl Sites {
         }
     }
 
-    fn open(&mut self, root: &Path, reading: Reading) -> Option<SiteId> {
-        let key = (root.to_owned(), reading);
-        if let Some(known) = self.known.get(&key) {
-            return *known;
-        }
+    fn options_for(&self, reading: &Reading) -> Options {
         let mut options = self.options.clone();
-        match &key.1 {
+        match reading {
             Reading::Usual => {}
             Reading::Environment(name) => options.tree.environment = Some(name.clone()),
             Reading::Code => options.tree.may_lack_hierarchy = true,
             Reading::Kind(kind) => options.tree.kind = Some(kind),
         }
-        let id = match Workspace::open(root, options) {
+        options
+    }
+
+    fn open(&mut self, root: &Path, reading: Reading) -> Option<SiteId> {
+        let key = (root.to_owned(), reading);
+        if let Some(known) = self.known.get(&key) {
+            return *known;
+        }
+        let id = match Workspace::open(root, self.options_for(&key.1)) {
             Ok(workspace)
                 if workspace.has_site()
                     && (matches!(key.1, Reading::Kind(_)) || !workspace.about().has_plans) =>

@@ -1,5 +1,7 @@
 //! After any edits, each answer equals that of a fresh analysis. The tests of `strata lsp` have the answers themselves.
 
+mod removals;
+
 use std::collections::BTreeMap;
 use std::fs;
 use std::path::{Path, PathBuf};
@@ -173,7 +175,7 @@ fn edited(example: &Example, path: &Path, text: &str, step: &Step) -> String {
 }
 
 /// Asks about the whole file, and at a few of its words.
-fn answers(analysis: &mut Analysis, path: &Path, text: &str, seed: Index) -> Vec<String> {
+fn answers(analysis: &mut Analysis, path: &Path, text: &str, seed: usize) -> Vec<String> {
     let all = 0..text.len();
     let mut answers = vec![
         format!("{:?}", analysis.findings(path)),
@@ -182,7 +184,7 @@ fn answers(analysis: &mut Analysis, path: &Path, text: &str, seed: Index) -> Vec
     ];
     let words: Vec<_> =
         text.match_indices(['$', '.', ':', '@']).map(|(at, _)| at + 1).chain([0]).collect();
-    for offset in words.iter().cycle().skip(seed.index(words.len())).step_by(3).take(3).copied() {
+    for offset in words.iter().cycle().skip(seed % words.len()).step_by(3).take(3).copied() {
         answers.push(format!("{offset}: {:?}", analysis.hover(path, offset)));
         answers.push(format!("{offset}: {:?}", analysis.definition(path, offset)));
         answers.push(format!("{offset}: {:?}", analysis.references(path, offset, &|| false)));
@@ -191,16 +193,22 @@ fn answers(analysis: &mut Analysis, path: &Path, text: &str, seed: Index) -> Vec
     answers
 }
 
+/// Makes a repository with an example. Returns its files, each with its text.
+fn check_out(name: &str, root: &Path) -> Vec<(PathBuf, String)> {
+    let mut files = Vec::new();
+    copy(
+        &Path::new(env!("CARGO_MANIFEST_DIR")).join("../../examples").join(name),
+        root,
+        &mut files,
+    );
+    strata_testing::output_of(strata_testing::command("git").arg("init").arg(root), "");
+    files
+}
+
 fn check(example: &Example, steps: &[Step]) -> Result<(), TestCaseError> {
     let directory = tempfile::tempdir().unwrap();
     let root = real(directory.path());
-    let mut files = Vec::new();
-    copy(
-        &Path::new(env!("CARGO_MANIFEST_DIR")).join("../../examples").join(example.name),
-        &root,
-        &mut files,
-    );
-    strata_testing::output_of(strata_testing::command("git").arg("init").arg(&root), "");
+    let mut files = check_out(example.name, &root);
     files
         .extend(example.new_files.iter().map(|(name, text)| (root.join(name), (*text).to_owned())));
     files.retain(|(path, _)| {
@@ -246,12 +254,12 @@ fn check(example: &Example, steps: &[Step]) -> Result<(), TestCaseError> {
             fresh.set_text(path, text.as_str().into());
         }
         for (path, text) in &open {
+            let seed = step.offset.index(text.len() + 1);
             // A question that stops at any point must leave nothing behind.
             let checks = AtomicUsize::new(step.snippet.index(40));
             let should_stop = move || checks.fetch_sub(1, Relaxed) == 0;
-            interruptible(should_stop, || answers(&mut analysis, path, text, step.offset));
-            let [kept, new] =
-                [&mut analysis, &mut fresh].map(|it| answers(it, path, text, step.offset));
+            interruptible(should_stop, || answers(&mut analysis, path, text, seed));
+            let [kept, new] = [&mut analysis, &mut fresh].map(|it| answers(it, path, text, seed));
             for (kept, new) in kept.iter().zip(&new) {
                 prop_assert_eq!(kept, new, "in {:?} after {:?} with {:#?}", path, history, open);
             }
