@@ -156,3 +156,24 @@ def test_an_old_package_index_drains_nothing(lab: Lab) -> None:
     lab.strata("deploy", "--plan").exits(0)
     lab.strata("deploy", "--yes").exits(0).says("3 as desired")
     assert take_log(balancer) == "" and stamp.stat().st_mtime > 0
+
+
+def test_forty_hosts_deploy_through_one_jump_host_and_one_balancer(lab: Lab) -> None:
+    """Each sshd has the default `MaxStartups`, and so drops logins while ten are under way."""
+    lab.host("jump").with_sshd()
+    balancer = lab.host("lb1").with_sshd()
+    webs = [lab.host(f"web{number}").with_sshd() for number in range(1, 41)]
+    for host in balancer, *webs:
+        (lab.site / f"facts/{host.name}.yaml").write_text(f"role: {'balancer' if host is balancer else 'web'}\n")
+    lab.sh("printf 'Host * !jump\\n  ProxyJump jump\\n' >>../ssh.conf")
+    site = lab.site / "strata.toml"
+    site.write_text(site.read_text() + GROUPS.replace("batch = 1", 'batch = "50%"'))
+    lab.configure(1)
+
+    lab.strata("deploy", "--yes").exits(0).says("41 hosts: 41 changed")
+    assert [host.version() for host in webs] == [1] * 40
+    steps = take_log(balancer).split(", ")
+    for host in webs:
+        assert [step for step in steps if step.endswith(f" {host.name}")] == [f"drain {host.name}", f"enable {host.name}"]
+    (jump_sshd,) = (job for job in lab.jobs if job.path.name.startswith("sshd-jump"))
+    assert "drop connection" in jump_sshd.log(), "the jump host was never busy"

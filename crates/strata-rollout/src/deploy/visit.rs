@@ -148,8 +148,13 @@ impl Deployment<'_> {
         target: &mut Target,
         sharing: Sharing,
     ) -> Result<(Session, Hello), String> {
-        let mut route =
-            Route { host: &target.name, options: &self.options, sharing, has_timeout: false };
+        let mut route = Route {
+            host: &target.name,
+            options: &self.options,
+            sharing,
+            has_timeout: false,
+            is_retry: false,
+        };
         route.has_timeout = *target.has_timeout.get_or_insert_with(|| route.finds_timeout());
         Session::open(&route, &self.programs)
     }

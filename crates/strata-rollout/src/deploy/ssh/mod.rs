@@ -3,16 +3,19 @@
 //! `ssh` hands a command to the user's login shell, which may be fish or csh. So each script is one line
 //! for `sh -c`, without a single quote, a backslash or an exclamation mark.
 
+mod login;
+
 use std::collections::VecDeque;
 use std::fs::File;
 use std::io::{self, BufReader, Read as _, Seek as _, Write as _};
 use std::path::Path;
-use std::process::{Child, ChildStdin, ChildStdout, Command, Stdio};
+use std::process::{Child, ChildStdin, ChildStdout, Command, ExitStatus, Stdio};
 
 use super::cipher::{self, ConnectionKey};
 use super::program::Programs;
 use super::protocol::{self, Answer, Hello, MARK, Request};
 use super::{DeployOptions, HOST_COMMAND, SudoPassword};
+use login::{Cause, SshFailure, with_retries};
 
 /// Only root can write there, which matters for a program that root runs.
 const DIRECTORY: &str = "/usr/local/lib/strata";
@@ -41,6 +44,8 @@ pub(super) struct Route<'r> {
     pub sharing: Sharing,
     /// Whether the user has set `ConnectTimeout` for the host.
     pub has_timeout: bool,
+    /// Whether the previous try of this login was dropped.
+    pub is_retry: bool,
 }
 
 /// Whether a session may use a master connection (`ControlMaster` in `ssh_config(5)`), which skips the login.
@@ -115,16 +120,19 @@ impl Session {
 
     fn greet(route: &Route<'_>, programs: &Programs) -> Result<(Self, Hello), String> {
         let own_copy = format!("{DIRECTORY}/strata");
-        let mut greeting = Self::start(route, &format!("$(command -v strata) {own_copy}"))?;
+        let start = |candidates: &str| with_retries(route, |route| Self::start(route, candidates));
+        let mut greeting = start(&format!("$(command -v strata) {own_copy}"))?;
         // Pass over an earlier build on the `PATH`, and then over an earlier copy.
         for candidates in [&own_copy, ""] {
             if matches!(greeting, Greeting::EarlierBuild) {
-                greeting = Self::start(route, candidates)?;
+                greeting = start(candidates)?;
             }
         }
         if let Greeting::Missing(system) = &greeting {
-            copy(programs.for_system(system)?, route)?;
-            greeting = Self::start(route, &own_copy)?;
+            let program = programs.for_system(system)?;
+            with_retries(route, |route| copy(program, route))
+                .map_err(|why| format!("cannot copy the program: {why}"))?;
+            greeting = start(&own_copy)?;
         }
         match greeting {
             Greeting::Hello(opened) => Ok(*opened),
@@ -135,7 +143,7 @@ impl Session {
         }
     }
 
-    fn start(route: &Route<'_>, candidates: &str) -> Result<Greeting, String> {
+    fn start(route: &Route<'_>, candidates: &str) -> Result<Greeting, SshFailure> {
         let version = &route.options.version;
         let (choose_sudo, errors) = match route.options.sudo_password {
             Some(_) => (SudoPassword::choose_sudo(), " 2>&1"),
@@ -173,7 +181,7 @@ impl Session {
     pub(super) fn send(&mut self, request: &Request, bundle: &[u8]) -> Result<(), String> {
         let sent =
             protocol::write(&mut self.input, request).and_then(|()| self.input.write_all(bundle));
-        sent.map_err(|_| self.ssh.last_words())
+        sent.map_err(|_| self.ssh.failure().message)
     }
 
     pub(super) fn receive(&mut self) -> Result<Answer, String> {
@@ -182,13 +190,13 @@ impl Session {
                 return Ok(answer);
             }
             let answers = protocol::read_answers(&mut self.output, &self.key);
-            self.unread = self.ssh.received(answers)?.into();
+            self.unread = self.ssh.received(answers).map_err(|failure| failure.message)?.into();
         }
     }
 }
 
 /// The program gets its name only if it has arrived whole, and runs.
-fn copy(program: &Path, route: &Route<'_>) -> Result<(), String> {
+fn copy(program: &Path, route: &Route<'_>) -> Result<(), SshFailure> {
     let cannot_read = |error| format!("cannot read `{}`: {error}", program.display());
     let file = File::open(program).map_err(cannot_read)?;
     let size = file.metadata().map_err(cannot_read)?.len();
@@ -212,18 +220,17 @@ fn copy(program: &Path, route: &Route<'_>) -> Result<(), String> {
         steps.join(" && ")
     );
     let mut ssh = match route.options.sudo_password {
-        Some(_) => feed_to_root(route, &script, file)
-            .map_err(|why| format!("cannot copy the program: {why}"))?,
+        Some(_) => feed_to_root(route, &script, file)?,
         None => Ssh::start(route, &script, file.into(), Stdio::null())?,
     };
     if ssh.child.wait().is_ok_and(|status| status.success()) {
         return Ok(());
     }
-    Err(format!("cannot copy the program: {}", ssh.last_words()))
+    Err(ssh.failure())
 }
 
 /// Runs a script of one line as root, with a file as its input. So `sudo` asks only once.
-fn feed_to_root(route: &Route<'_>, script: &str, mut file: File) -> Result<Ssh, String> {
+fn feed_to_root(route: &Route<'_>, script: &str, mut file: File) -> Result<Ssh, SshFailure> {
     let shell = format!(
         r#"{}; exec $sudo sh -c "echo {MARK}root; exec sh" 2>&1"#,
         SudoPassword::choose_sudo()
@@ -250,7 +257,11 @@ impl Ssh {
         if !route.has_timeout {
             command.args(["-o", DEFAULT_TIMEOUT]);
         }
-        if route.sharing == Sharing::Never {
+        // A retry must hear why it fails. With `ControlPersist`, `ssh` discards the messages about a jump host.
+        if route.is_retry {
+            command.args(["-o", "LogLevel=INFO"]);
+        }
+        if route.sharing == Sharing::Never || route.is_retry {
             // Unlike `-o ControlPath`, this also replaces a path in the user's options.
             command.args(["-S", "none"]);
         }
@@ -275,7 +286,7 @@ impl Ssh {
         route: &Route<'_>,
         input: &mut ChildStdin,
         output: &mut BufReader<ChildStdout>,
-    ) -> Result<Vec<u8>, String> {
+    ) -> Result<Vec<u8>, SshFailure> {
         let read = match &route.options.sudo_password {
             Some(password) => password.log_in(output, input, &mut self.errors),
             None => protocol::read(output),
@@ -284,12 +295,12 @@ impl Ssh {
     }
 
     /// Turns the end of the stream into an error.
-    fn received<T>(&mut self, read: io::Result<Option<T>>) -> Result<T, String> {
-        read.map_err(|error| error.to_string())?.ok_or_else(|| self.last_words())
+    fn received<T>(&mut self, read: io::Result<Option<T>>) -> Result<T, SshFailure> {
+        read.map_err(|error| error.to_string())?.ok_or_else(|| self.failure())
     }
 
     /// Waits for the end, and says what `ssh`, `sudo` or the shell has complained of.
-    fn last_words(&mut self) -> String {
+    fn failure(&mut self) -> SshFailure {
         const SHOWN_BYTES: u64 = 2000;
         const SHOWN_LINES: usize = 2;
         let status = self.child.wait();
@@ -299,12 +310,16 @@ impl Ssh {
         let _ = self.errors.seek(io::SeekFrom::Start(length.saturating_sub(SHOWN_BYTES)));
         let _ = (&self.errors).take(SHOWN_BYTES).read_to_end(&mut bytes);
         let text = String::from_utf8_lossy(&bytes);
-        let lines: Vec<_> = text.lines().map(str::trim).filter(|line| !line.is_empty()).collect();
-        match (&lines[lines.len().saturating_sub(SHOWN_LINES)..], status) {
+        let cause = Cause::of(status.as_ref().ok().and_then(ExitStatus::code), &text);
+        let mut lines: Vec<_> =
+            text.lines().map(str::trim).filter(|line| !line.is_empty()).collect();
+        login::remove_consequences(&mut lines);
+        let message = match (&lines[lines.len().saturating_sub(SHOWN_LINES)..], status) {
             ([], Ok(status)) => format!("the connection has ended ({status})"),
             ([], Err(error)) => format!("the connection has ended: {error}"),
             (last, _) => last.join("; "),
-        }
+        };
+        SshFailure { cause, message }
     }
 }
 
