@@ -8,6 +8,7 @@ import subprocess
 from collections.abc import Callable
 
 from lab import REPOSITORY, SECRET, Host, Lab, Result, soon
+from systemd import server
 
 SLOW = """
     resource "exec" "slow" {
@@ -402,3 +403,54 @@ def test_half_a_bundle_is_not_applied(lab: Lab) -> None:
     assert not list(host.path("/srv").iterdir())
     lab.strata("deploy", "--yes").exits(0)
     assert host.version() == 1
+
+
+def test_each_login_is_tried_again_if_it_is_dropped(lab: Lab) -> None:
+    host = lab.host("web1", has_program=False).with_sshd()
+    # A proxy that ends at once is like a server that drops the connection.
+    every_other = f"""
+        if rm {lab.work}/dropped 2>/dev/null; then exec ssh "$@"; fi
+        touch {lab.work}/dropped; exec ssh -o ProxyCommand=true "$@"
+    """
+    (lab.work / "flaky").write_text(f'case " $* " in *" -G "*) exit ;; esac{every_other}')
+    for version, options in enumerate(["", "-q", "-o LogLevel=QUIET"], 1):
+        lab.configure(version)
+        lab.strata("deploy", "--yes", "--node", "web1", "--ssh", f"sh {lab.work}/flaky {options}").exits(0)
+        assert host.version() == version
+    always = lab.strata("deploy", "--plan", "--node", "web1", "--ssh", "ssh -o ProxyCommand=true")
+    always.exits(1).says("each new try was dropped too", "1 unreachable")
+
+
+def test_a_refused_login_is_not_tried_again(lab: Lab) -> None:
+    lab.host("jump").with_sshd()
+    keyless, unknown, _ = fleet(lab, 3)
+    keyless.write("/etc/ssh/keys", "")
+    lab.sh(f"sed -i '/^{unknown.address} /d' ../known_hosts; printf 'Host web3\\n  Port 23\\n' >>../ssh.conf")
+    lab.configure(1)
+    counted = f"sh -c 'case $* in *-G*) ;; *) echo >>{lab.work}/logins ;; esac; exec ssh \"$@\"' ssh"
+    master = f"-o ControlMaster=auto -o ControlPersist=60 -S {lab.work}/master-%h"
+    # With a master connection, the first try does not hear what the jump host says about the closed port.
+    for options, logins in [("", 3), ("-J jump", 3), (f"-J jump {master}", 4)]:
+        (lab.work / "logins").write_text("")
+        result = lab.strata("deploy", "--plan", "--ssh", f"{counted} {options}").exits(1)
+        result.says("Permission denied", "Host key verification failed", "Connection refused", "3 unreachable")
+        assert (lab.work / "logins").read_text() == "\n" * logins, options
+
+
+def test_systemd_learns_of_the_new_service_of_a_timer(lab: Lab) -> None:
+    timer = """
+        resource "file" "timer" {
+          path    = "/etc/systemd/system/job.timer"
+          content = "[Unit]\\nDefaultDependencies=no\\n[Timer]\\nOnActiveSec=1d\\n"
+        }
+        resource "file" "job" {
+          path    = "/etc/systemd/system/job.service"
+          content = "[Service]\\nType=oneshot\\nExecStart=touch /srv/%s\\n"
+        }
+        resource "service" "timer" { name = "job.timer" }
+    """
+    with server(lab.host("web1", layers=["systemd"])) as system:
+        for name in ["old", "new"]:
+            lab.configure(1, timer % name)
+            lab.strata("deploy", "--yes", "--node", "web1").exits(0)
+            assert f"/srv/{name}" in system.sh("systemctl show --property=ExecStart job")

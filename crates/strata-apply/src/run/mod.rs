@@ -9,6 +9,7 @@ mod health;
 mod owed;
 mod prune;
 mod recheck;
+mod reload;
 mod remember;
 mod select;
 mod state;
@@ -293,12 +294,16 @@ impl Iterator for Run<'_> {
             return Some(event);
         }
         if let Some(pending) = self.pending_prune.take_if(|_| !self.host.options.is_interrupted()) {
+            crate::types::service::reload::before_change(&mut self.host);
             self.queued = self.prune(&pending);
             return self.next();
         }
         // After an interruption, the changes of the first pieces must still be reported.
         if let Some((_, event)) = self.unfinished.pop_first() {
             return Some(event);
+        }
+        if let Some(failure) = self.reload_systemd() {
+            return Some(failure);
         }
         while !self.host.options.is_interrupted() {
             let Some(index) = self.to_recheck.next() else {

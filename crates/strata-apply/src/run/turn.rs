@@ -18,6 +18,7 @@ use crate::host::journal::Note;
 use crate::problem::{Problem, ProblemKind, Result};
 use crate::source::{Body, Resource};
 use crate::types::path::PathStep;
+use crate::types::service::reload;
 use crate::types::{Desired, Refresh};
 
 /// What later resources need to know about a turn.
@@ -118,6 +119,9 @@ impl<'r> Turn<'r> {
         if self.record.reboot.is_some() {
             return Ok(());
         }
+        if !resource.health_checks.is_empty() {
+            reload::before_command(self.host);
+        }
         resource
             .health_checks
             .iter()
@@ -134,6 +138,7 @@ impl<'r> Turn<'r> {
             if self.host.is_plan() {
                 step.assume(self.host);
             } else {
+                reload::before_change(self.host);
                 self.host.generation += 1;
                 step.perform(self.host)?;
             }
@@ -279,6 +284,7 @@ impl<'r> Turn<'r> {
             lock.note_paths(&paths);
         }
         self.note_author(change);
+        reload::before_change(self.host);
         let result = self.owed.save(self.host).map_err(Problem::harmless).and_then(|()| {
             steps.iter().enumerate().try_for_each(|(done, step)| {
                 let result = step.perform(self.host);

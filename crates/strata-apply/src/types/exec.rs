@@ -3,6 +3,7 @@
 use std::collections::BTreeSet;
 use std::path::{Path, PathBuf};
 
+use super::service::reload;
 use super::{Desired, Refresh, Subscriber};
 use crate::Outcome;
 use crate::change::{Change, Step};
@@ -106,6 +107,7 @@ impl Exec {
 
 impl Step for Exec {
     fn perform(&self, host: &mut Host) -> Result<()> {
+        reload::before_command(host);
         let output = host.run(&self.command)?;
         if !self.returns.iter().any(|status| i32::from(*status) == output.status) {
             return Err(output.failure());

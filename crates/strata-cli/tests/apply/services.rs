@@ -3,6 +3,7 @@
 //! `.ci/systemd` covers a running systemd.
 
 use crate::harness::{Host, Run, wait_until};
+use crate::promises::resource;
 
 const UNIT: &str = "[Service]\nExecStart=/bin/true\n[Install]\nWantedBy=multi-user.target\n";
 
@@ -75,6 +76,79 @@ fn one_query_serves_all_units_and_one_reload_all_jobs() {
     assert_eq!(verbs(&host).replace(" show", ""), "show daemon-reload start start");
     host.apply().exits(0);
     assert_eq!(verbs(&host), "show");
+}
+
+#[test]
+fn any_change_of_a_unit_file_reloads_systemd_once() {
+    let Some(host) = Host::system() else { return };
+    host.sh("mkdir -p /etc/systemd/system/job.service.d; cd /etc/systemd/system
+             touch job.service.d/a.conf old.service; ln -s /srv/t/linked.service .");
+    host.write("/m/p/strata.toml", "[site]\nproject = \"p\"\n");
+    let verbs_of = |hcl: &str, options: &[&str]| {
+        host.write("/m/p/main.hcl", hcl.replace('~', "/etc/systemd/system"));
+        host.strata(&[&["apply", "p"], options].concat()).exits(0);
+        verbs(&host)
+    };
+    let other = resource("file.other", r#"path = "/srv/t/other"; content = "a""#);
+    assert_eq!(verbs_of(&other, &[]), "");
+    let units = resource("file.a", r#"count = 2; path = "~/${count.index}.timer"; content = "a""#);
+    assert_eq!(verbs_of(&(units + &other), &[]), "daemon-reload");
+    assert_eq!(verbs_of(&other, &["--prune"]), "daemon-reload");
+    for (id, properties) in [
+        ("line.a", r#"path = "~/job.service.d/a.conf"; line = "[Unit]""#),
+        ("file.a", r#"path = "~/old.service"; ensure = "absent""#),
+        ("file.a", r#"path = "/srv/t/linked.service"; content = "a""#),
+        ("symlink.a", r#"path = "~/masked.service"; target = "/dev/null""#),
+        ("directory.a", r#"path = "~/job.service.d"; purge = true"#),
+        (
+            "exec.a",
+            r#"command = "touch /lib/systemd/system/a.path"; creates = "/lib/systemd/system/a.path""#,
+        ),
+    ] {
+        let hcl = resource(id, properties);
+        assert_eq!(verbs_of(&hcl, &[]), "daemon-reload", "{hcl}");
+        assert_eq!(verbs_of(&hcl, &[]), "", "{hcl}");
+    }
+}
+
+#[test]
+fn a_reload_comes_after_a_stop_and_before_a_command() {
+    let Some(host) = Host::system() else { return };
+    let path = "/etc/systemd/system/web.service";
+    host.write("/var/lib/standin/web", "active enabled\n");
+    host.hcl(&subscriber(path, UNIT, "ensure = \"stopped\""));
+    host.apply().exits(0);
+    assert_eq!(verbs(&host).replace(" show", ""), "show stop daemon-reload");
+
+    let start = r#"command = "systemctl start web"; depends_on = [resource.file.f]"#;
+    let file = resource("file.f", &format!("path = {path:?}; content = \"new\""));
+    host.hcl(&(file + &resource("exec.e", start)));
+    host.apply().exits(0);
+    assert_eq!(verbs(&host), "daemon-reload start");
+}
+
+#[test]
+fn a_reload_stays_owed_after_a_failure_or_a_kill() {
+    let Some(host) = Host::system() else { return };
+    let change = |content: &str, systemctl: &str| {
+        host.script("/usr/local/sbin/systemctl", systemctl);
+        host.hcl(&resource(
+            "file.f",
+            &format!("path = \"/etc/systemd/system/a.service\"; content = {content:?}"),
+        ));
+        host.try_sh("strata apply /m/source")
+    };
+    // Without a running systemd, there is nothing to reload.
+    change("a", "exit 1").exits(0);
+    host.sh("mkdir -p /run/systemd/system");
+    for (systemctl, status) in [("echo no bus; exit 1", 1), ("kill -9 $PPID", 137)] {
+        change(systemctl, systemctl).exits(status);
+        host.sh("rm /usr/local/sbin/systemctl");
+        for expected in ["daemon-reload", ""] {
+            host.apply().exits(0);
+            assert_eq!(verbs(&host), expected);
+        }
+    }
 }
 
 #[test]

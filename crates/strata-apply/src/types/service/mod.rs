@@ -2,6 +2,7 @@
 
 mod journal;
 mod openrc;
+pub(crate) mod reload;
 mod systemctl;
 mod systemd;
 mod unit;

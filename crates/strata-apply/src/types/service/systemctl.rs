@@ -29,6 +29,11 @@ pub(super) fn command(host: &Host, verb: &str) -> Command {
     if host.is_image() { command.args(["--root=/"]).env("SYSTEMD_OFFLINE", "1") } else { command }
 }
 
+/// The test of `sd_booted(3)`.
+pub(super) fn is_booted(host: &Host) -> Result<bool> {
+    Ok(host.files.target(Path::new("/run/systemd/system"))?.exists())
+}
+
 /// Returns a unit for each name, in order. It ignores the plan.
 pub(super) fn query(host: &Host, names: &[Name]) -> Result<Vec<Unit>> {
     let disk = Files::new(host.files.on_disk(Path::new("/")));
@@ -81,8 +86,8 @@ fn show(host: &Host, names: &[Name]) -> Result<Vec<Report>> {
     if output.status == 0 && reports.len() == names.len() {
         return Ok(reports);
     }
-    // The test of `sd_booted(3)`. In a chroot, `show` prints nothing and succeeds.
-    let problem = if host.files.target(Path::new("/run/systemd/system"))?.exists() {
+    // In a chroot, `show` prints nothing and succeeds.
+    let problem = if is_booted(host)? {
         Problem::new("`systemctl show` did not report on every unit")
     } else {
         Problem::certain("systemd is not running")

@@ -7,7 +7,7 @@ use std::time::{Duration, SystemTime};
 
 use super::unit_files::UnitFiles;
 use super::units::{PATIENCE, Units, wait_while};
-use super::{Activity, Name, Unit, Verb, journal, systemctl};
+use super::{Activity, Name, Unit, Verb, journal, reload, systemctl};
 use crate::host::Host;
 use crate::problem::{Problem, Result};
 
@@ -54,8 +54,7 @@ pub(super) fn perform(host: &mut Host, verb: Verb, unit: &Unit) -> Result<()> {
     // definition knows how to stop the process that it started.
     if !host.is_image() && verb != Verb::Stop {
         if host.caches.get::<Units>().systemd.loaded_at != Some(host.generation) {
-            let output = host.run(&systemctl::command(host, "daemon-reload"))?;
-            output.success().map_err(Problem::harmless)?;
+            reload::now(host).map_err(Problem::harmless)?;
         }
         host.caches.get::<Units>().systemd.loaded_at = Some(host.generation + 1);
     }
@@ -65,7 +64,12 @@ pub(super) fn perform(host: &mut Host, verb: Verb, unit: &Unit) -> Result<()> {
             problem.output.extend(journal::last_lines(host, name, began));
         }
         problem
-    })
+    })?;
+    // These two change links in the load path, and then reload by themselves.
+    if matches!(verb, Verb::Enable | Verb::Disable) {
+        reload::note_loaded(host);
+    }
+    Ok(())
 }
 
 fn run_job(host: &Host, verb: Verb, name: &Name) -> Result<()> {

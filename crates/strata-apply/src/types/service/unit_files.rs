@@ -11,7 +11,7 @@ use crate::problem::Result;
 const LOCAL: &str = "/etc/systemd/system";
 
 /// See `systemd.unit(5)`, "Unit File Load Path". The first directory wins.
-const LOAD_PATH: [&str; 13] = [
+pub(super) const LOAD_PATH: [&str; 13] = [
     "/etc/systemd/system.control",
     "/run/systemd/system.control",
     "/run/systemd/transient",
