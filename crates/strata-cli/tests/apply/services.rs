@@ -136,12 +136,12 @@ fn a_reload_stays_owed_after_a_failure_or_a_kill() {
             "file.f",
             &format!("path = \"/etc/systemd/system/a.service\"; content = {content:?}"),
         ));
-        host.try_sh("strata apply /m/source")
+        host.try_sh("strata apply /m/source || exit $?")
     };
     // Without a running systemd, there is nothing to reload.
     change("a", "exit 1").exits(0);
     host.sh("mkdir -p /run/systemd/system");
-    for (systemctl, status) in [("echo no bus; exit 1", 1), ("kill -9 $PPID", 137)] {
+    for (systemctl, status) in [("false", 1), ("kill -9 $PPID", 137)] {
         change(systemctl, systemctl).exits(status);
         host.sh("rm /usr/local/sbin/systemctl");
         for expected in ["daemon-reload", ""] {

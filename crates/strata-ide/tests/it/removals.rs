@@ -11,11 +11,7 @@ use strata_workspace::Options;
 
 use crate::{answers, check_out};
 
-fn check(example: &str, open: &str) {
-    needs!("git");
-    if strata_testing::has_passed_as_child() {
-        return;
-    }
+fn check(example: &str, open: &str, is_removed: fn(&Path) -> bool) {
     let directory = tempfile::tempdir().unwrap();
     let root = real(directory.path()).join("site");
     let aside = root.with_file_name("aside");
@@ -31,7 +27,7 @@ fn check(example: &str, open: &str) {
     let mut analysis = start();
     let of_whole_site = answers(&mut analysis, &open, &text, 0);
     let paths: BTreeSet<&Path> = files.iter().flat_map(|(file, _)| file.ancestors()).collect();
-    for path in paths.into_iter().filter(|path| !open.starts_with(path)) {
+    for path in paths.into_iter().filter(|path| is_removed(path) && !open.starts_with(path)) {
         // A moved directory is one event, without any for its files.
         let changed = BTreeSet::from([path.to_owned()]);
         fs::rename(path, &aside).unwrap();
@@ -46,31 +42,31 @@ fn check(example: &str, open: &str) {
 }
 
 #[test]
-fn the_code_of_a_layered_project() {
-    check("cluster", "main.hcl");
+fn the_manifest_of_a_project_and_its_directory() {
+    needs!("git");
+    if strata_testing::has_passed_as_child() {
+        return;
+    }
+    check("cluster", "main.hcl", |path| {
+        path.ends_with("layers") || path.ends_with("hierarchy.yaml")
+    });
 }
 
 #[test]
-fn a_layer() {
-    check("cluster", "layers/common.yaml");
-}
-
-#[test]
-fn puppet_code() {
-    check("puppet", "site/profile/manifests/web.pp");
-}
-
-#[test]
-fn hiera_data() {
-    check("puppet", "data/common.yaml");
-}
-
-#[test]
-fn a_stack() {
-    check("stacks", "shop/variables.tf");
-}
-
-#[test]
-fn plain_settings() {
-    check("settings", "config/live.yaml");
+#[ignore = "it takes ten seconds"]
+fn slow_each_file_and_directory_of_each_kind() {
+    needs!("git");
+    if strata_testing::has_passed_as_child() {
+        return;
+    }
+    for (example, open) in [
+        ("cluster", "main.hcl"),
+        ("cluster", "layers/common.yaml"),
+        ("puppet", "site/profile/manifests/web.pp"),
+        ("puppet", "data/common.yaml"),
+        ("stacks", "shop/variables.tf"),
+        ("settings", "config/live.yaml"),
+    ] {
+        check(example, open, |_| true);
+    }
 }

@@ -19,7 +19,7 @@ use super::Route;
 const PATIENCE: Duration = Duration::from_secs(10);
 
 /// How long a login is tried again while others succeed, and so may be what keeps the server busy.
-const MAX_WAIT: Duration = Duration::from_secs(120);
+const MAX_WAIT: Duration = Duration::from_mins(2);
 
 /// With `-q`, a refusal looks like a dropped login, so that gets only a few tries.
 const MAX_SILENT_TRIES: usize = 4;
