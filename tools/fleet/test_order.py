@@ -174,6 +174,9 @@ def test_forty_hosts_deploy_through_one_jump_host_and_one_balancer(lab: Lab) -> 
     assert [host.version() for host in webs] == [1] * 40
     steps = take_log(balancer).split(", ")
     for host in webs:
-        assert [step for step in steps if step.endswith(f" {host.name}")] == [f"drain {host.name}", f"enable {host.name}"]
+        assert [step for step in steps if step.endswith(f" {host.name}")] == [
+            f"drain {host.name}",
+            f"enable {host.name}",
+        ]
     (jump_sshd,) = (job for job in lab.jobs if job.path.name.startswith("sshd-jump"))
     assert "drop connection" in jump_sshd.log(), "the jump host was never busy"
