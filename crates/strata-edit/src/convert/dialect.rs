@@ -43,6 +43,21 @@ impl Dialect {
         })
     }
 
+    /// Whether an attribute has keywords or references instead of strings. `keys` lead from its block to a value.
+    #[cfg(feature = "select")]
+    pub(crate) fn takes_keyword(self, block_type: &str, keys: &[&str]) -> bool {
+        let Some(attribute) = keys.first() else { return false };
+        let has = |list: &str, name: &str| list.split(' ').any(|listed| listed == name);
+        self.rows().any(|(block_types, names, entry)| {
+            has(block_types, block_type)
+                && match entry {
+                    Attribute(Bare) => has(names, attribute),
+                    Attribute(Requirement) => keys.get(1) == Some(&super::schema::ALIASES),
+                    _ => false,
+                }
+        })
+    }
+
     pub(super) fn rows(self) -> impl Iterator<Item = &'static Row> {
         let own = match self {
             Self::Terraform => TERRAFORM,

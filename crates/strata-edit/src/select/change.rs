@@ -32,28 +32,28 @@ pub enum Change {
 pub struct NewValue {
     pub(super) text: String,
     pub(super) kind: Kind,
-    /// See [`Self::typed`].
-    pub(super) keeps_strings: bool,
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Kind {
     Source,
+    Typed,
     String,
     Block,
 }
 
 impl NewValue {
-    /// An expression, or a value of YAML or JSON, in the file's own syntax.
+    /// An expression, or a value of YAML or JSON, in the file's own syntax. It replaces a YAML tag too.
     pub fn source(text: impl Into<String>) -> Self {
-        Self { text: text.into(), kind: Kind::Source, keeps_strings: false }
+        Self { text: text.into(), kind: Kind::Source }
     }
 
     /// Like [`Self::source`], for text whose quotes a shell may have removed.
     ///
-    /// In place of a string, a plain scalar is a string too. A reference, a list or a map is an error there.
+    /// A word, a date or a number such as `1.10` is a string, and so is any scalar in place of a string.
+    /// Text that could mean two things in its place is an error. A YAML tag stays.
     pub fn typed(text: impl Into<String>) -> Self {
-        Self { keeps_strings: true, ..Self::source(text) }
+        Self { kind: Kind::Typed, ..Self::source(text) }
     }
 
     /// A string, which gets the quotes it needs.
@@ -64,6 +64,10 @@ impl NewValue {
     /// The body of an HCL block in its braces. The missing steps of the path are its type and labels.
     pub fn block(text: impl Into<String>) -> Self {
         Self { kind: Kind::Block, ..Self::source(text) }
+    }
+
+    pub(super) fn is_string(&self) -> bool {
+        self.kind == Kind::String
     }
 
     pub(super) fn is_block(&self) -> bool {
@@ -132,7 +136,6 @@ impl Outline {
                 operations = plan.operations;
                 matches.extend(plan.added);
                 self.check_distinct(&matches, selector)?;
-                warnings.extend(self.lost_zero(&operations));
             }
             Change::Remove => {
                 operations.extend(found.iter().map(|it| (it.node, Operation::Remove(false))));

@@ -59,7 +59,7 @@ impl Outline {
     /// Reads a new value as a document of its own.
     pub(super) fn json_value(value: &NewValue) -> Result<Self, Refusal> {
         let text = match value.kind {
-            Kind::Source => value.text.trim().to_owned(),
+            Kind::Source | Kind::Typed => value.text.trim().to_owned(),
             Kind::String => quoted(&value.text),
             Kind::Block => {
                 let message = "JSON has no blocks".into();

@@ -30,12 +30,14 @@ mod json_comments;
 mod lines;
 mod moves;
 mod outline;
+mod reading;
+mod references;
 mod search;
 mod selector;
 mod set;
 mod spelling;
-mod strings;
 mod surprise;
+mod typed;
 mod yaml;
 
 pub use change::{Change, Changed, NewValue};

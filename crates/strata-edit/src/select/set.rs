@@ -5,10 +5,11 @@ use std::collections::HashSet;
 use strata_diagnostics::{Diagnostic, Diagnostics};
 use strata_syntax::ast::Expression;
 
-use super::apply::{Entry, Operation};
-use super::change::{Change, NewValue};
+use super::apply::{Entry, Operation, Refusal};
+use super::change::{Change, Kind, NewValue};
 use super::lines::Comments;
 use super::outline::{Form, Language, Outline};
+use super::reading::Reading;
 use super::search::Match;
 use super::selector::{Segment, Selector};
 use super::spelling::Spelling;
@@ -65,10 +66,12 @@ impl Outline {
         additions: Additions,
     ) -> Result<SetPlan<'s>, Diagnostics> {
         let mut plan = SetPlan { operations: Vec::new(), added: Vec::new() };
+        let reading = self.reading(value);
         for place in found {
-            plan.operations.push((place.node, Operation::Replace(self.fitted(place.node, value)?)));
+            let fitted = self.fitted(place.node, value, reading)?;
+            self.check_merges_survive(place.node, &fitted)?;
+            plan.operations.push((place.node, Operation::Replace(fitted)));
         }
-        self.check_merges_survive(found, value)?;
 
         let selected: HashSet<_> = found.iter().chain(&missing).map(identity).collect();
         let mut skipped = Diagnostics::new();
@@ -78,8 +81,11 @@ impl Outline {
                 continue;
             }
             self.check_not_merged(&place)?;
-            match self.entry(&place, &self.fitted_as_new(&place, value)?) {
+            // The value is judged only where the path selects a place for it.
+            let fitted = self.fitted_as_new(&place, value, reading);
+            match self.entry(&place, fitted.as_ref().unwrap_or(value)) {
                 Ok(entry) => {
+                    fitted?;
                     plan.operations.push((place.node, Operation::Add(entry)));
                     plan.added.push(place);
                 }
@@ -91,24 +97,35 @@ impl Outline {
     }
 
     /// Returns the value that takes the place of a node's.
-    fn fitted(&self, id: usize, value: &NewValue) -> Result<NewValue, Diagnostics> {
-        let fitted = self.in_place_of_string(id, value)?;
+    fn fitted(
+        &self,
+        id: usize,
+        value: &NewValue,
+        reading: Reading,
+    ) -> Result<NewValue, Diagnostics> {
+        let mut fitted = self.in_place_of(id, value, reading)?;
+        if value.kind != Kind::Source {
+            let tagged = self.with_tag_of(&self.nodes[self.resolved(id)], fitted);
+            fitted = tagged
+                .map_err(|Refusal(code, message, help)| self.error(code, id, message).hint(help))?;
+        }
         self.check_stays_encrypted(id, &fitted)?;
         Ok(fitted)
     }
 
     /// Returns the value of a new entry. Through `<<`, that may take the place of another.
-    fn fitted_as_new(&self, place: &Match<'_>, value: &NewValue) -> Result<NewValue, Diagnostics> {
-        if let [Segment::Name(name)] = place.missing
+    fn fitted_as_new(
+        &self,
+        place: &Match<'_>,
+        value: &NewValue,
+        reading: Reading,
+    ) -> Result<NewValue, Diagnostics> {
+        if let [Segment::Name(name) | Segment::Digit(name)] = place.missing
             && let Some(inherited) = self.inherited(place.node, name)
         {
-            return self.fitted(inherited, value);
+            return self.fitted(inherited, value, reading);
         }
-        let mut path = self.path(place.node);
-        for step in place.missing {
-            step.write(&mut path);
-        }
-        Ok(self.with_word_quoted(&path, value))
+        self.where_no_string_is(place.node, place.missing, value, reading)
     }
 
     /// Whether a match ends at an alias, and the path also selects the same place at its anchor.
@@ -132,23 +149,15 @@ impl Outline {
         self.search_from(anchor, place.missing, Some(Spelling::of_file(self.file.name())))
     }
 
-    fn check_merges_survive(
-        &self,
-        found: &[Match<'_>],
-        value: &NewValue,
-    ) -> Result<(), Diagnostics> {
+    fn check_merges_survive(&self, id: usize, value: &NewValue) -> Result<(), Diagnostics> {
         // An invalid value is reported when it is written.
-        let Some(new) = Self::yaml_value(value).ok().filter(|_| self.is_yaml()) else {
+        let breaks_merge = self.is_yaml()
+            && Self::yaml_value(value).is_ok_and(|new| self.would_break_merge(id, &new));
+        if !breaks_merge {
             return Ok(());
-        };
-        let Some(merged) = found.iter().find(|it| self.would_break_merge(it.node, &new)) else {
-            return Ok(());
-        };
+        }
         let message = "other maps merge this one, and the new value would take away keys of theirs";
-        Err(self
-            .error("edit-refused", merged.node, message)
-            .hint("make this change by hand")
-            .into())
+        Err(self.error("edit-refused", id, message).hint("make this change by hand").into())
     }
 
     /// Refuses a new key that would hide values that were not named, through `<<`.

@@ -21,8 +21,8 @@ use crate::input;
 /// A PATH has names between dots, for example `module.web.version`, `ports[0]` or
 /// `containers[web].image`; see `strata query --help`. `set` adds what is missing, and `ports[+]` appends to a list.
 ///
-/// A VALUE that replaces a string stays a string. Any other is written as in the file, so a new string in HCL
-/// needs its quotes or `--string`. `-` reads it from standard input, which keeps a secret out of the arguments.
+/// A VALUE that replaces a string stays a string. Elsewhere, `80`, `true`, `[1, 2]` and `var.size` are code, and
+/// `web`, `2027-03-01` and `1.10` are strings. `-` reads it from standard input, which keeps a secret out of the arguments.
 #[derive(clap::Args, Debug)]
 #[command(verbatim_doc_comment, allow_negative_numbers = true)]
 #[command(override_usage = "strata edit [OPTIONS] <FILE>... <get|set|rm|mv> <PATH> [VALUE]")]
@@ -37,7 +37,7 @@ pub(crate) struct Args {
     /// Take VALUE as a string, and add the quotes it needs
     #[arg(long)]
     string: bool,
-    /// Write VALUE as it is, even in place of a string
+    /// Write VALUE as it is, even in place of a string or a tag
     #[arg(long, conflicts_with_all = ["string", "block"])]
     raw: bool,
     /// Take VALUE as the body of a block, such as `{ port = 80 }`, and the end of PATH as its type and labels

@@ -14,9 +14,12 @@
 
 mod replace;
 mod style;
+mod tags;
 mod write;
 
-pub(super) use write::is_plain_string;
+pub(super) use style::yaml_string;
+pub(super) use tags::is_string_tag;
+pub(super) use write::{is_plain_string, is_same_notation};
 
 use super::apply::{Entry, Operation, Refusal};
 use super::change::NewValue;
@@ -39,7 +42,8 @@ impl Outline {
             Operation::Replace(value) => self.replacement(id, value),
             Operation::Add(entry) if node.is_null() => self.addition_to_null(id, entry),
             Operation::Add(entry) if self.outgrows_brackets(id, entry) => {
-                self.replacement(id, &NewValue::source(self.lines_of(node, entry)?))
+                let lines = NewValue::source(self.lines_of(node, entry)?);
+                self.replacement(id, &self.with_tag_of(node, lines)?)
             }
             Operation::Add(entry) if node.is_bracketed() => self.addition_to_flow(node, entry),
             Operation::Add(entry) => self.addition_to_block(node, entry),
@@ -89,6 +93,9 @@ impl Outline {
     /// Turns a null into a collection with one entry.
     fn addition_to_null(&self, id: usize, entry: &Entry) -> Result<Vec<TextEdit>, Refusal> {
         let node = &self.nodes[id];
+        if node.tag.is_some() {
+            return Err(Refusal::layout("the tag of the null may not fit a map or a list"));
+        }
         let text = self.lines_of(node, entry)?;
         if id != 0 {
             return self.replacement(id, &NewValue::source(text));

@@ -7,14 +7,11 @@ use crate::select::outline::{Form, Node, Outline};
 impl Outline {
     /// Falls back to double quotes, which can hold any text.
     pub(in crate::select) fn yaml_string_like(&self, old: &Node, text: &str) -> NewValue {
-        let is_one_line = !text.contains(needs_escape) && !text.contains(['\n', '\t']);
         let styled = match self.text()[old.value.clone()].chars().next() {
             Some('|' | '>') => Some(self.in_place_of_block_scalar(old, text)),
-            Some('\'') if is_one_line => Some(format!("'{}'", text.replace('\'', "''"))),
+            Some('\'') if is_one_line(text) => Some(format!("'{}'", text.replace('\'', "''"))),
             Some('"' | '\'') => None,
-            // More characters are special inside brackets.
-            _ if self.nodes[old.parent].is_bracketed() => return NewValue::string(text),
-            _ => (is_one_line && is_plain_string(text)).then(|| text.to_owned()),
+            _ => return yaml_string(text, self.nodes[old.parent].is_bracketed()),
         };
         NewValue::source(styled.unwrap_or_else(|| double_quoted(text)))
     }
@@ -68,6 +65,19 @@ impl Outline {
             .min()
             .map_or(2, |column| column.saturating_sub(self.column(node.range.start)).max(1))
     }
+}
+
+/// Writes a string without quotes if it needs none. More characters are special inside brackets.
+pub(in crate::select) fn yaml_string(text: &str, is_bracketed: bool) -> NewValue {
+    if !is_bracketed && is_one_line(text) && is_plain_string(text) {
+        NewValue::source(text)
+    } else {
+        NewValue::string(text)
+    }
+}
+
+fn is_one_line(text: &str) -> bool {
+    !text.contains(needs_escape) && !text.contains(['\n', '\t'])
 }
 
 /// Whether only double quotes can hold a character.

@@ -3,10 +3,14 @@
 use strata_codec::Limits;
 use strata_codec::yaml::{Flavor, layout, read};
 use strata_diagnostics::SourceFile;
+use strata_value::Value;
 
 use crate::select::apply::{Entry, Refusal};
 use crate::select::change::{Kind, NewValue};
 use crate::select::outline::{Form, Node, Outline};
+
+/// The readers whose scalars differ.
+const READERS: [Flavor; 4] = [Flavor::Core, Flavor::Psych, Flavor::PyYaml, Flavor::Helm];
 
 /// A value, ready to follow a `:` or `-`.
 pub(super) struct Written {
@@ -78,6 +82,7 @@ impl Outline {
     /// | --- | --- | --- | --- |
     /// | a scalar, or in brackets | either | all of it | none |
     /// | a block scalar | either | its header | its lines |
+    /// | a block map or list with a tag | either | the tag | its lines |
     /// | a block map or list | `:` | none | its lines |
     /// | a block map or list | `-` | its first line | the others |
     pub(super) fn written(
@@ -105,7 +110,8 @@ impl Outline {
             self.deeper(indent)
         };
         let mut lines = new.text().trim_end().lines();
-        let starts_below = is_block_collection && indicator == ":";
+        let has_tag_line = root.tag.is_some() && new.text().starts_with(['!', '&']);
+        let starts_below = is_block_collection && indicator == ":" && !has_tag_line;
         let first = if starts_below { "" } else { lines.next().unwrap_or_default() };
         let rest = indented(lines, &indent);
         if has_tail {
@@ -134,7 +140,7 @@ impl Outline {
     /// Reads a new value as a document of its own.
     pub(in crate::select) fn yaml_value(value: &NewValue) -> Result<Self, Refusal> {
         let text = match value.kind {
-            Kind::Source => value.text.trim_start_matches(['\r', '\n']).to_owned(),
+            Kind::Source | Kind::Typed => value.text.trim_start_matches(['\r', '\n']).to_owned(),
             Kind::String => scalar(&value.text),
             Kind::Block => {
                 let message = "YAML has no blocks".into();
@@ -187,15 +193,23 @@ fn scalar(text: &str) -> String {
 
 /// Whether both YAML 1.1 and 1.2 read a text without quotes as this string, outside of brackets.
 pub(in crate::select) fn is_plain_string(text: &str) -> bool {
-    let reads_back = |flavor| {
-        let read = read(&SourceFile::new("string", text), flavor, &Limits::default());
-        read.is_ok_and(|document| document.value.as_str() == Some(text))
-    };
-    // Other readers of YAML 1.1, such as PyYAML and go-yaml, know more types than Psych.
+    let reads_back = |flavor| read_by(flavor, text).is_some_and(|it| it.as_str() == Some(text));
+    // YAML 1.1 has more types than these readers know.
     let is_number =
         text.contains('_') && text.chars().all(|c| c.is_ascii_digit() || "_+-.:".contains(c));
     let is_special = is_number || matches!(text, "=" | "<<" | "y" | "Y" | "n" | "N");
-    !is_special && [Flavor::Core, Flavor::Psych].into_iter().all(reads_back)
+    !is_special && READERS.into_iter().all(reads_back)
+}
+
+/// Whether each reader gives two plain scalars one type, as for `yes` and `no`.
+pub(in crate::select) fn is_same_notation(one: &str, other: &str) -> bool {
+    let type_of = |flavor, text| read_by(flavor, text).map(|value| value.ty());
+    READERS.into_iter().all(|flavor| type_of(flavor, one) == type_of(flavor, other))
+}
+
+fn read_by(flavor: Flavor, text: &str) -> Option<Value> {
+    let document = read(&SourceFile::new("scalar", text), flavor, &Limits::default());
+    Some(document.ok()?.value)
 }
 
 /// See YAML 1.2.2, "Escaped Characters".
