@@ -16,14 +16,18 @@ NAMES = ["region", "zone", "size", "owner", "tier"]
 FILES = ["main.tf", "network.tf", "extra.tofu", "made.tf.json"]
 
 
-def read(module: Path, names: list[str]) -> object:
-    expression = "jsonencode({" + ", ".join(f"{name} = local.{name}" for name in names) + "})"
+def console(module: Path, expression: str) -> object:
+    line = f"jsonencode({expression})"
     environment = {**os.environ, "CHECKPOINT_DISABLE": "1", "TF_CLI_CONFIG_FILE": os.devnull}
     result = subprocess.run(
-        ["tofu", "console"], cwd=module, input=expression, env=environment, capture_output=True, text=True, check=False
+        ["tofu", "console"], cwd=module, input=line, env=environment, capture_output=True, text=True, check=False
     )
     require(result.returncode == 0 and "Error" not in result.stderr, result.stderr)
     return json.loads(json.loads(result.stdout))
+
+
+def read(module: Path, names: list[str]) -> object:
+    return console(module, "{" + ", ".join(f"{name} = local.{name}" for name in names) + "}")
 
 
 def law(rng: random.Random, module: Path) -> list[str]:

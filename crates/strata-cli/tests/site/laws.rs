@@ -69,6 +69,11 @@ fn an_edit_of_yaml_changes_one_thing() {
 }
 
 #[test]
+fn each_format_reads_back_what_edit_was_given() {
+    law(&["tofu", "ruby", "yq"], "edit_values.py", sample_or(2, 40));
+}
+
+#[test]
 fn each_changed_file_of_a_mixed_repository_is_mentioned() {
     law(&["git"], "sites.py", sample_or(30, 300));
 }
