@@ -16,6 +16,7 @@ use strata_repository::{
 use strata_site::About;
 use strata_site::layers::{LayeredFleet, Reading};
 
+use crate::conventions::helm::CHART_FILE;
 use crate::environments::{PlainSite, in_environment};
 use crate::parsed::ParsedFiles;
 use crate::{ABOUT, files_of_environment};
@@ -70,6 +71,14 @@ impl SiteKind for PlainSite {
         settings: &strata_site::lint::Settings,
     ) -> strata_site::lint::Report {
         crate::lint(fleet, settings)
+    }
+
+    fn is_own_code(&self, path: &Path) -> bool {
+        const OF_CHART: [&str; 3] = ["templates", "values.schema.json", CHART_FILE];
+        path.ancestors().any(|part| {
+            OF_CHART.iter().any(|name| part.ends_with(name))
+                && part.with_file_name(CHART_FILE).exists()
+        })
     }
 
     fn has_host_in(&self, site: &OpenSite, host: &Facts, files: &dyn Files) -> bool {

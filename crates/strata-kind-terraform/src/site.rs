@@ -82,6 +82,10 @@ impl SiteKind for StackSite {
         crate::lint(fleet, settings)
     }
 
+    fn is_own_code(&self, path: &Path) -> bool {
+        is_terraform_or_terragrunt_file(path)
+    }
+
     fn inputs(&self) -> Vec<PathBuf> {
         vec![PathBuf::from(&self.repository.top)]
     }

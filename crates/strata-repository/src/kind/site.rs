@@ -1,7 +1,7 @@
 //! [`SiteKind`]: the questions that a kind answers about its site.
 
 use std::any::Any;
-use std::path::PathBuf;
+use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
 use strata_diagnostics::{Diagnostic, Diagnostics};
@@ -144,6 +144,12 @@ pub trait SiteKind: HostSource + Editor + Follower + Any + Send + Sync {
     /// Checks the values in a fleet from [`Self::layers`].
     fn lint_layers(&self, _fleet: &LayeredFleet, _settings: &lint::Settings) -> lint::Report {
         lint::Report::default()
+    }
+
+    /// Whether a [real](crate::real) path is code that gets the merged values, although lint may not read it.
+    /// A key that only such files name can be fixed.
+    fn is_own_code(&self, _path: &Path) -> bool {
+        false
     }
 
     /// Whether another version of the files has a host of the working tree.

@@ -4,7 +4,7 @@
 //! `a` refers to `b`, the first round removes `a`, the second removes `b`, and the third finds nothing.
 
 use std::collections::{BTreeMap, BTreeSet};
-use std::path::PathBuf;
+use std::path::{Path, PathBuf};
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 
 use strata_diagnostics::{Diagnostics, SourceMap};
@@ -16,6 +16,7 @@ use strata_syntax::parse_body;
 
 use super::filter::file_of;
 use super::layers::{CheckedLayers, LayerLinter};
+use super::mentions::Mentions;
 use crate::{Repository, real};
 
 /// The rounds of `--fix`. After the last, the remaining findings are reported.
@@ -69,8 +70,13 @@ pub(super) fn plan_layers(linter: &LayerLinter<'_>) -> Result<(Fixes, CheckedLay
         linter.read_all_hosts(&trial).ok()
     };
     let mut checked = linter.check(&files)?;
+    let mut read: BTreeSet<_> = checked.fleet.by_file.keys().map(real).collect();
+    read.extend(checked.fleet.source_map().names().into_iter().map(real));
+    let is_own = |path: &Path| read.contains(path) || linter.site.kind().is_own_code(path);
+    let mut mentions = Mentions::new(linter.site, &linter.repository, &is_own);
     let mut findings = 0;
     for _ in 0..MAX_ROUNDS {
+        mentions.withhold_fixes(&mut checked.report, checked.fleet.source_map());
         let changes = checked.fleet.changes(&checked.report.findings, &read_with);
         if changes.is_empty() {
             withhold_refused(&mut checked.report);

@@ -23,7 +23,7 @@ pub(super) struct LayerLinter<'a> {
     rules: Rules<'a>,
     filter: Filter,
     settings: Settings,
-    repository: Repository,
+    pub repository: Repository,
     hosts: LintedHosts,
     /// All hosts, if `--environment` keeps some out of `hosts`. A fix must be safe for them too.
     of_all_environments: Option<Vec<Facts>>,

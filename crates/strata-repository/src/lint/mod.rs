@@ -3,6 +3,7 @@
 pub mod filter;
 pub mod fix;
 pub mod layers;
+pub mod mentions;
 pub mod since;
 
 use std::path::PathBuf;

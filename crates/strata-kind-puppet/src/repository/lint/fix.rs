@@ -1,15 +1,19 @@
 //! Makes the fixes of a Hiera tree in memory, in [rounds](strata_repository::lint::fix).
 
 use std::collections::BTreeSet;
+use std::path::Path;
 use std::sync::Arc;
 
 use strata_diagnostics::{Diagnostic, Diagnostics};
 use strata_repository::lint::Fixes;
 use strata_repository::lint::fix::{Drafts, MAX_ROUNDS, withhold_refused};
+use strata_repository::lint::mentions::Mentions;
 use strata_repository::real;
 use strata_site::lint::Rule;
 
+use super::environments::files_of;
 use super::{Checked, Linter};
+use crate::Site;
 use crate::repository::Version;
 
 /// Fixes a Hiera tree in memory until nothing changes, and returns the findings that remain.
@@ -21,8 +25,10 @@ pub(super) fn plan(linter: &Linter<'_>) -> Result<(Fixes, Checked), Diagnostics>
         |finding: &&Diagnostic| finding.code == Rule::DuplicateKey.code() && !finding.hide_source;
     let duplicates = checked.report.findings.iter().filter(is_shown);
     let with_duplicates = duplicates.filter_map(|finding| finding.path.clone()).collect();
+    let mut mentions = mentions(linter, &checked.site, &version);
     let mut findings = 0;
     for _ in 0..MAX_ROUNDS {
+        mentions.withhold_fixes(&mut checked.report, checked.site.sources());
         let changes = crate::lint::changes(&checked.site, &checked.report.findings);
         if changes.is_empty() {
             withhold_refused(&mut checked.report);
@@ -39,4 +45,27 @@ pub(super) fn plan(linter: &Linter<'_>) -> Result<(Fixes, Checked), Diagnostics>
         checked = linter.check(&version)?;
     }
     Ok((Fixes { files: drafts.changed(), findings, with_duplicates, has_hcl: false }, checked))
+}
+
+/// Prepares the search of all files but the data of any environment, Puppet code and third-party modules.
+///
+/// Templates are searched, because a script that one of them makes can read the data too.
+fn mentions<'l>(linter: &'l Linter<'_>, site: &Site, version: &Version) -> Mentions<'l> {
+    let mut data = files_of(site);
+    for (name, _) in &linter.others {
+        let setup = linter.site.setup.in_environment(Some(name));
+        // An environment that does not open is searched like any other files.
+        if let Ok(other) = linter.open(&setup, &[], version) {
+            data.extend(files_of(&other));
+        }
+    }
+    let modules = crate::module_directories(&site.tree).into_values();
+    let third_party: Vec<_> = modules.filter(|it| site.code.is_external(it)).map(real).collect();
+    let is_own = |path: &Path| {
+        data.contains(path)
+            || path.ends_with("hiera.yaml")
+            || path.extension().is_some_and(|extension| extension == "pp")
+            || third_party.iter().any(|module| path.starts_with(module))
+    };
+    Mentions::new(&linter.site, &linter.repository, &is_own)
 }
