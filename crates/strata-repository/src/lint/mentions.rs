@@ -22,23 +22,23 @@ const MAX_BYTES: u64 = 4 << 20;
 /// The search of one run of `--fix`.
 pub struct Mentions<'r> {
     repository: &'r Repository,
-    /// The files that are not the site's own, sorted. It is an error if a directory cannot be listed.
+    /// The files that are not the site's own. It is an error if a directory cannot be listed.
     files: Result<Vec<PathBuf>, String>,
     /// For each name that was searched, the reason to keep it.
     reasons: HashMap<String, Option<String>>,
 }
 
 impl<'r> Mentions<'r> {
-    /// `is_own` gets [real] paths, and accepts the site's layers and code. Its facts and its site file never count.
+    /// `is_own` gets [real] paths, and accepts the site's layers and code. Its site file, facts and tests never count.
     pub fn new(
         site: &OpenSite,
         repository: &'r Repository,
         is_own: &dyn Fn(&Path) -> bool,
     ) -> Self {
-        let facts: HashSet<_> = site.sources().names().into_iter().map(real).collect();
-        let files = list(&repository.root).map(|mut files| {
+        let inputs = inputs_of(site);
+        let files = files_around(site, repository).map(|mut files| {
             files.retain(|file| {
-                !file.ends_with(Settings::FILE_NAME) && !facts.contains(file) && !is_own(file)
+                !file.ends_with(Settings::FILE_NAME) && !is_among(file, &inputs) && !is_own(file)
             });
             files
         });
@@ -50,10 +50,9 @@ impl<'r> Mentions<'r> {
         let mut named = Vec::new();
         for finding in &mut report.findings {
             // Removing a duplicate leaves the key.
-            if finding.fix.is_some()
-                && finding.code != Rule::DuplicateKey.code()
-                && let Some(name) = key_of(finding, sources)
-            {
+            if finding.fix.is_some() && finding.code != Rule::DuplicateKey.code() {
+                let root_key = || finding.path.clone().unwrap_or_default();
+                let name = key_at(finding, sources).unwrap_or_else(root_key);
                 named.push((finding, name));
             }
         }
@@ -100,11 +99,39 @@ impl<'r> Mentions<'r> {
     }
 }
 
-/// Returns the key at which a finding points, without the keys that lead to it.
-fn key_of(finding: &Diagnostic, sources: &SourceMap) -> Option<String> {
+/// Returns the key at which a finding points, without the keys that lead to it. A key with spaces gives its first word.
+fn key_at(finding: &Diagnostic, sources: &SourceMap) -> Option<String> {
     let (file, range) = sources.resolve(location(finding))?;
-    let name = file.text()[range].trim_matches(['"', '\'', ':']);
+    let rest = file.text()[range.start..].trim_start_matches(['"', '\'']);
+    let mut words = rest.split(|c: char| !c.is_alphanumeric() && !"_-./:".contains(c));
+    let name = words.next()?.trim_matches(':');
     (!name.is_empty()).then(|| name.to_owned())
+}
+
+/// Lists the [real] paths at which a site has its hosts and its tests.
+fn inputs_of(site: &OpenSite) -> Vec<PathBuf> {
+    let mut paths = vec![site.settings.home().join("tests")];
+    paths.extend(site.kind().beside("tests"));
+    paths.extend(site.facts_path());
+    paths.extend(site.options.classified.clone());
+    paths.extend(site.options.scope.clone());
+    paths.into_iter().map(real).collect()
+}
+
+/// Whether a file is one of the inputs, or data in one. A script there is a reader like any other.
+fn is_among(file: &Path, inputs: &[PathBuf]) -> bool {
+    let is_data = ["yaml", "yml", "json"].iter().any(|it| file.extension() == Some(it.as_ref()));
+    inputs.iter().any(|input| file == input || is_data && file.starts_with(input))
+}
+
+/// Lists the files of the repository, and those of a site in a directory that git ignores.
+fn files_around(site: &OpenSite, repository: &Repository) -> Result<Vec<PathBuf>, String> {
+    let mut files = list(&repository.root)?;
+    let home = real(site.settings.home());
+    if home.starts_with(&repository.root) && !files.iter().any(|file| file.starts_with(&home)) {
+        files.extend(list(&home)?);
+    }
+    Ok(files)
 }
 
 /// Lists the [real] paths of the files that git does not ignore. Hidden ones count, as `.github` has scripts.
