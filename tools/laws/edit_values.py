@@ -23,7 +23,23 @@ WORDS = [
     *["web", "t3.large", "eu-west-1", "10.0.0.0/16", "5.1.0", "very large", "~> 5.0", ">=1.2", "*.example.com"],
     *["https://example.com/?a=b#c", "scripts/data.sh", "server.key", "build.sh", "a,b", "@daily", "#fff", "é", "|"],
 ]
-LOOKALIKES = ["no", "On", "y", "1:30", "0x1F", "0o17", "0b11", "1_000", "1,000", "1e3", "+4930", ".5", ".inf", ":a", "="]
+LOOKALIKES = [
+    "no",
+    "On",
+    "y",
+    "1:30",
+    "0x1F",
+    "0o17",
+    "0b11",
+    "1_000",
+    "1,000",
+    "1e3",
+    "+4930",
+    ".5",
+    ".inf",
+    ":a",
+    "=",
+]
 CHARACTERS = "ab1 \t\n\"'\\#:,-{}[]*&!|>%@`é"
 
 PSYCH = subprocess.Popen(
@@ -180,7 +196,8 @@ def check_tags(rng: random.Random, scratch: Path, events: list[str]) -> None:
         tag = rng.choice(["!Sub", "!unsafe"])
         properties = rng.choice([tag, f"{tag} &{key}", f"&{key} {tag}"])
         style = rng.choice(["old", "'old'", '"old"', "|-\n    old", ">-\n    old"])
-        lines.append(f"{key}:{rng.choice([' ', '\n  '])}{properties} {style}\n")
+        gap = rng.choice([" ", "\n  "])
+        lines.append(f"{key}:{gap}{properties} {style}\n")
         text = rng.choice(["${Stage}-logs", "80", "1.10", rng.choice(WORDS), rng.choice(LOOKALIKES)])
         expected[key] = [tag, key if "&" in properties else None, text]
     write(scratch / "tags.yaml", "".join(lines))
