@@ -42,6 +42,25 @@ pub fn did_you_mean<'a>(
     best.map(|(_, candidate)| candidate)
 }
 
+/// Whether `name` is probably a misspelling of `known`, and not a name of its own.
+///
+/// This is for errors, so it is stricter than [`did_you_mean`]. Names often differ on purpose in a
+/// number or in a whole word: `disk1` and `disk2`, or `is_db` and `is_web`.
+pub fn is_near_miss(name: &str, known: &str) -> bool {
+    let is_close = |name: &str, known: &str| did_you_mean(name, [known]).is_some();
+    let without_digits = |text: &str| text.replace(|c: char| c.is_ascii_digit(), "");
+    if !is_close(name, known) || without_digits(name) == without_digits(known) {
+        return false;
+    }
+    let words: Vec<&str> = name.split(['_', '-']).collect();
+    let known_words: Vec<&str> = known.split(['_', '-']).collect();
+    words.len() != known_words.len()
+        || words
+            .iter()
+            .zip(known_words)
+            .all(|(word, known)| *word == known || is_close(word, known))
+}
+
 fn without_separators(letters: &[char]) -> impl Iterator<Item = &char> {
     letters.iter().filter(|c| !matches!(c, '_' | '-'))
 }
@@ -70,6 +89,20 @@ fn letters_of(name: &str) -> impl Iterator<Item = char> {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn another_number_or_word_is_no_near_miss() {
+        for (name, known) in
+            [("rolle", "role"), ("Role", "role"), ("is_wbe", "is_web"), ("isweb", "is_web")]
+        {
+            assert!(is_near_miss(name, known), "{name}");
+        }
+        for (name, known) in
+            [("role", "role"), ("disk2", "disk1"), ("role2", "role"), ("is_db", "is_web")]
+        {
+            assert!(!is_near_miss(name, known), "{name}");
+        }
+    }
 
     #[test]
     fn close_names_are_found() {

@@ -26,7 +26,7 @@ mod work;
 
 pub use diagnostic::{Code, Diagnostic, Edit, Fix, Label, Severity};
 pub use diagnostics::{Diagnostics, Format};
-pub use did_you_mean::did_you_mean;
+pub use did_you_mean::{did_you_mean, is_near_miss};
 pub use redact::{is_key_material, redact, redact_url};
 pub use report::Report;
 pub use short_name::{ambiguous_name, full_name, is_short_for};

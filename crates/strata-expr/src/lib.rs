@@ -15,6 +15,7 @@
 
 mod builtins;
 mod check;
+mod element_reads;
 mod environment;
 mod error;
 mod evaluate;
@@ -27,10 +28,11 @@ mod parser;
 mod program;
 pub mod value;
 
+pub use element_reads::ElementRead;
 pub use environment::Environment;
 pub use error::{ExprError, Stage};
 pub use evaluate::limits;
-pub use field_reads::{FieldRead, FieldReads};
+pub use field_reads::{FieldRead, FieldReads, FieldSource};
 pub use names::{Names, Signature, Type};
 pub use program::{Program, Reference, compile};
 pub use strata_diagnostics::messages::EXPR as PAGES;

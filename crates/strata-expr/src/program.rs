@@ -5,8 +5,9 @@ use std::ops::Range;
 use strata_value::{Key, Kind, Value};
 
 use crate::check::{check, fold};
+use crate::element_reads::{ElementRead, element_reads};
 use crate::evaluate::evaluate;
-use crate::field_reads::{FieldReads, field_reads};
+use crate::field_reads::{FieldReads, FieldSource, field_reads};
 use crate::parser::{ExprId, ExprKind, Tree, parse};
 use crate::{Environment, ExprError, Names, Type};
 
@@ -111,8 +112,13 @@ impl Program {
     }
 
     /// Returns the paths that the expression reads from a variable, including those in branches that never run.
-    pub fn field_reads(&self, variable: Key) -> FieldReads {
-        field_reads(&self.tree, variable)
+    pub fn field_reads(&self, source: FieldSource) -> FieldReads {
+        field_reads(&self.tree, source)
+    }
+
+    /// Returns the fields that the expression reads from the elements of the lists that a function returns.
+    pub fn element_reads(&self, function: Key) -> Vec<ElementRead> {
+        element_reads(&self.tree, function)
     }
 
     /// Returns the literal fields after each use of a variable: `[os, family]` for `facts.os.family`.

@@ -27,7 +27,7 @@ mod manager;
 mod options;
 mod ssh;
 
-pub use built_in::built_in_facts;
+pub use built_in::{built_in_facts, built_in_names};
 pub use classification::Classification;
 pub use facter::with_facter_names;
 pub use files::{fact_files, read_facts};

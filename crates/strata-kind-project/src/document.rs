@@ -4,7 +4,7 @@ use std::collections::BTreeSet;
 use std::sync::Arc;
 
 use hashbrown::HashMap;
-use strata_ccm::document::{Document, LevelReport, Outcome, plain_data, whole_numbers};
+use strata_ccm::document::{Document, FactNames, LevelReport, Outcome, plain_data, whole_numbers};
 use strata_ccm::environment::Environment;
 use strata_codec::yaml::Flavor;
 use strata_diagnostics::{Diagnostic, Diagnostics, Severity, SourceFile};
@@ -199,10 +199,15 @@ fn resolve(
     host: &Facts,
     now: Option<i128>,
 ) -> (Result<Map, Diagnostics>, Vec<LevelReport>) {
-    let mut environment = match strata_site::layers::facts_along(host, &[Vec::new()]) {
-        Ok(facts) => Environment::of_facts(facts),
+    let facts = match strata_site::layers::facts_along(host, &[Vec::new()]) {
+        Ok(facts) => facts,
         Err(errors) => return (Err(errors), Vec::new()),
     };
+    let names = FactNames { present: &facts, built_in: strata_facts::built_in_names() };
+    if let Err(errors) = document.refuse_misspelled_levels(names) {
+        return (Err(errors), Vec::new());
+    }
+    let mut environment = Environment::of_facts(facts);
     if let Some(now) = now {
         environment = environment.at_time(now);
     }

@@ -3,11 +3,11 @@
 use std::fmt::Write as _;
 
 use strata_diagnostics::{Diagnostic, Diagnostics, did_you_mean};
-use strata_expr::{Environment, ExprError, Reference};
+use strata_expr::{Environment, ExprError, FieldReads, Reference};
 use strata_value::{Entry, Key, Kind, Map, Origin, Value};
 
 use super::explain::{LevelReport, OrderEntry, Outcome};
-use super::{PLACEHOLDER, hierarchy_error};
+use super::{PLACEHOLDER, fact_names, hierarchy_error};
 use crate::environment::Scope;
 use crate::interpolate::Template;
 use crate::message::span;
@@ -74,6 +74,14 @@ impl Level {
         self.template.is_some()
             && !stem.is_empty()
             && (stem == other || did_you_mean(other, [stem]).is_some())
+    }
+
+    /// Returns the facts that the level reads.
+    pub(super) fn fact_reads(&self) -> FieldReads {
+        match &self.template {
+            Some(Ok(template)) => template.reads(fact_names::source()),
+            _ => FieldReads::default(),
+        }
     }
 
     pub(super) fn outline(&self) -> OrderEntry {

@@ -6,6 +6,7 @@ use strata_value::{Entry, Key, Kind, Map, Value};
 use super::hierarchy::Hierarchy;
 use super::reference::Search;
 use super::{KEY, NUMBER, SECTION};
+use crate::interpolate::may_hold_expression;
 use crate::message::{Locator, span};
 
 /// The unused-section check is skipped, with a note, above this many (section, level) pairs.
@@ -32,6 +33,11 @@ impl Linter<'_> {
         let sections = [self.data_key, "hierarchy", "overrides", "ccm"];
         let has = |name: &&str| Key::known(name).is_some_and(|key| self.root.get(key).is_some());
         let mut found = unknown_keys(self.root, &sections, "the document", Report::Typos);
+        if let Some(error) = misspelled_hierarchy(self.root)
+            && found.iter().all(|other| other.primary != error.primary)
+        {
+            found.push(error);
+        }
         if !sections.iter().any(has) && found.is_empty() {
             found.extend(self.root.entries().first().map(|first| self.no_sections(first)));
         }
@@ -121,6 +127,30 @@ impl Linter<'_> {
         }
         search.found
     }
+}
+
+/// Finds the key that stands for a missing `hierarchy`: one with a similar name, or one that has an `order`.
+pub(super) fn misspelled_hierarchy(root: &Map) -> Option<Diagnostic> {
+    if root.get(Key::new("hierarchy")).is_some() {
+        return None;
+    }
+    let has_overrides = root.get(Key::new("overrides")).is_some();
+    let is_meant = |entry: &&Entry| {
+        let name = entry.key.as_str().unwrap_or_default();
+        // Without `overrides`, an order has nothing to select.
+        let order = entry.value.as_map().and_then(|map| map.get(Key::new("order")));
+        let has_order = has_overrides
+            && order.and_then(Value::as_seq).is_some_and(|list| list.iter().any(has_expression))
+            && !["data", "overrides", "ccm"].contains(&name);
+        !holds_anchors(name) && (has_order || did_you_mean(name, ["hierarchy"]).is_some())
+    };
+    let entry = root.iter().find(is_meant)?;
+    let error = Diagnostic::error(KEY, format!("unknown key `{}` in the document", entry.key));
+    Some(error.at(span(entry.key_origin), "").hint("did you mean `hierarchy`?"))
+}
+
+fn has_expression(value: &Value) -> bool {
+    value.as_str().is_some_and(may_hold_expression)
 }
 
 fn holds_anchors(name: &str) -> bool {

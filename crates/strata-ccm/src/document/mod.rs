@@ -27,6 +27,7 @@
 
 mod env;
 mod explain;
+pub(crate) mod fact_names;
 pub(crate) mod fold;
 mod hierarchy;
 pub(crate) mod lint;
@@ -45,6 +46,7 @@ use crate::message::span;
 
 pub use env::{Quoting, env};
 pub use explain::{LevelReport, OrderEntry, Outcome, Trace};
+pub use fact_names::FactNames;
 pub use output::{nothing_found, plain_data, query, whole_numbers};
 pub use read::{read_checked_data, read_data_with_warnings};
 pub use resolve::{Document, put_over};

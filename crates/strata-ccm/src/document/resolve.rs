@@ -9,8 +9,9 @@ use strata_merge::{Decision, DecisionLog, Fold, Lists, Log, NoLog, Strategy};
 use strata_value::{Entry, Key, Map, Origin, Step, Value};
 
 use super::explain::{OrderEntry, Outcome, Trace};
+use super::fact_names::{FactNames, Use};
 use super::hierarchy::{Hierarchy, Level, Merge};
-use super::lint::Linter;
+use super::lint::{Linter, misspelled_hierarchy};
 use super::read::{self, Parsed};
 use super::rules::{self, Rules};
 use super::{hierarchy_error, slips};
@@ -25,7 +26,7 @@ pub struct Document {
     data_key: Key,
     /// `None` unless the data key holds a map.
     data: Option<Section>,
-    hierarchy: Hierarchy,
+    pub(super) hierarchy: Hierarchy,
     overrides: HashMap<Key, Section>,
     rules: Rules,
     /// Warnings and [`slips`].
@@ -89,6 +90,18 @@ impl Document {
     /// Fails if CCM would ignore a part of the document that somebody meant to apply. Adds the other warnings.
     pub fn refuse_slips(&self, warnings: &mut Diagnostics) -> Result<(), Diagnostics> {
         slips::refuse(&self.findings, warnings)
+    }
+
+    /// Fails if a host would miss its sections, because `hierarchy` or a fact in its `order` is misspelled.
+    pub fn refuse_misspelled_levels(&self, names: FactNames<'_>) -> Result<(), Diagnostics> {
+        let mut errors = Diagnostics::new();
+        errors.extend(misspelled_hierarchy(&self.root));
+        for level in &self.hierarchy.order {
+            let written = &Value::text(&level.text).at(level.origin);
+            errors
+                .extend(names.check(&[Use { written, reads: level.fact_reads() }], &self.locator));
+        }
+        if errors.is_empty() { Ok(()) } else { Err(errors) }
     }
 
     pub(crate) fn add_findings(&mut self, findings: Vec<Diagnostic>) {

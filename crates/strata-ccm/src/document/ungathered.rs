@@ -3,11 +3,13 @@
 //! A level without its fact is skipped, and `lookup` in a value gives an empty string. That is wrong
 //! for a built-in fact, because a run on the host itself would have it.
 
-use strata_diagnostics::{Code, Diagnostic, Diagnostics, one_line};
-use strata_expr::Reference;
-use strata_value::{Key, Origin, Path, Value};
+use strata_diagnostics::{Code, Diagnostic, Diagnostics};
+use strata_expr::{FieldRead, FieldReads};
+use strata_value::{Key, Map, Origin, Path, Value};
 
-use super::{Document, OrderEntry, Outcome};
+use super::fact_names::{self, dotted, first_missing};
+use super::hierarchy::Level;
+use super::{Document, Outcome};
 use crate::environment::{Environment, Scope};
 use crate::interpolate::Template;
 use crate::message::span;
@@ -16,6 +18,24 @@ use crate::message::span;
 const NOT_GATHERED: Code = "facts-not-gathered";
 
 impl Document {
+    /// Returns the families of the `ungathered` facts that some level or value reads, and that `facts` lack.
+    pub fn families_to_gather(&self, facts: &Map, ungathered: &[String]) -> Vec<Key> {
+        let mut all: Vec<_> = self.hierarchy.order.iter().map(Level::fact_reads).collect();
+        for section in self.sections() {
+            all.extend(section.leaves().map(|(_, value)| fact_reads(value)));
+        }
+        let mut families = Vec::new();
+        for read in all.iter().flat_map(|reads| reads.required.iter().chain(&reads.tested)) {
+            // Documents often have a fact of their own with the name of a family, such as `host`.
+            let is_member = read.path.len() > 1;
+            if is_member && is_lacking(read, facts, ungathered) && !families.contains(&read.path[0])
+            {
+                families.push(read.path[0]);
+            }
+        }
+        families
+    }
+
     /// Returns an error for each level and each value that needs one of the `ungathered` facts, such as `host.info`.
     ///
     /// A fact that the environment has does not count. Nor does a level after the one that decides, or an overridden value.
@@ -28,25 +48,29 @@ impl Document {
         if ungathered.is_empty() {
             return errors;
         }
-        let is_lacking = |fact: &String| {
-            ungathered.iter().any(|name| overlap(name, fact))
-                && is_missing(environment.facts(), fact)
-        };
+        let facts = &environment.facts().as_map().cloned().unwrap_or_default();
+        let is_needed = |read: &&FieldRead| is_lacking(read, facts, ungathered);
         let (_, trace) = self.explain(environment);
-        for (at, level) in self.order().iter().enumerate() {
+        for (at, level) in self.hierarchy.order.iter().enumerate() {
             if trace.levels.get(at).is_some_and(|report| report.outcome == Outcome::Behind) {
                 break;
             }
-            if let Some(fact) = whole_paths(level).into_iter().find(is_lacking) {
-                errors.push(not_gathered("a level", &fact, level.origin));
+            let reads = level.fact_reads();
+            if let Some(read) = reads.required.iter().chain(&reads.tested).find(is_needed) {
+                errors.push(not_gathered("a level", &read.path, level.origin));
             }
         }
         for (section, written) in trace.written_at(&Path::ROOT) {
             for (path, value) in written.leaves() {
-                let facts = required_lookups(value.as_str().unwrap_or_default());
-                let Some(fact) = facts.into_iter().find(is_lacking) else { continue };
+                let reads = fact_reads(value);
+                let is_required = |read: &&FieldRead| {
+                    !reads.tested.iter().any(|tested| read.path.starts_with(&tested.path))
+                };
+                let Some(read) = reads.required.iter().filter(is_required).find(is_needed) else {
+                    continue;
+                };
                 if trace.written_at(&path).first().is_some_and(|(winner, _)| *winner == section) {
-                    errors.push(not_gathered("a value", &fact, value.origin()));
+                    errors.push(not_gathered("a value", &read.path, value.origin()));
                 }
             }
         }
@@ -54,55 +78,25 @@ impl Document {
     }
 }
 
-/// Lists the facts that a string passes to `lookup` without a default.
-fn required_lookups(text: &str) -> Vec<String> {
-    let Some(Ok(template)) = Template::of(text, Scope::Resolution) else { return Vec::new() };
-    let mut facts = Vec::new();
-    for reference in template.references() {
-        if let Reference::Call { argument: Some(path), range, .. } = reference
-            && text.get(range.end..).is_some_and(|rest| rest.trim_start().starts_with(')'))
-        {
-            facts.extend(path.to_string().strip_prefix("facts.").map(str::to_owned));
-        }
+/// Returns the facts that a value of the data reads.
+fn fact_reads(value: &Value) -> FieldReads {
+    match Template::of(value.as_str().unwrap_or_default(), Scope::Resolution) {
+        Some(Ok(template)) => template.reads(fact_names::source()),
+        _ => FieldReads::default(),
     }
-    facts
 }
 
-/// Lists the facts of a level. [`OrderEntry::facts`] has only `host` for `Facts.host.info.os`.
-fn whole_paths(level: &OrderEntry) -> Vec<String> {
-    let mut paths = level.facts.clone();
-    for rest in level.text.split("Facts.").skip(1) {
-        let is_of_path = |c: &char| c.is_alphanumeric() || matches!(c, '_' | '.');
-        paths.insert(0, rest.replace("?.", ".").chars().take_while(is_of_path).collect());
-    }
-    paths
+/// Whether a read needs one of the `ungathered` facts, and `facts` do not have it either.
+fn is_lacking(read: &FieldRead, facts: &Map, ungathered: &[String]) -> bool {
+    // One path is the start of the other.
+    let overlaps = |name: &String| {
+        name.split('.').zip(&read.path).all(|(step, key)| key.as_str() == Some(step))
+    };
+    ungathered.iter().any(overlaps) && first_missing(facts, &read.path).is_some()
 }
 
-fn steps(path: &str) -> impl Iterator<Item = &str> {
-    path.split(['.', '|'])
-}
-
-/// Whether one path is the start of the other.
-fn overlap(one: &str, other: &str) -> bool {
-    steps(one).zip(steps(other)).all(|(one, other)| one == other)
-}
-
-/// Follows the path through maps only. A query of a list that is there may well find nothing.
-fn is_missing(facts: &Value, path: &str) -> bool {
-    let mut value = facts;
-    for step in steps(path) {
-        let is_name = step.chars().all(|c| c.is_alphanumeric() || c == '_');
-        let Some(map) = value.as_map().filter(|_| is_name) else { return false };
-        match map.get(Key::new(step)) {
-            Some(member) => value = member,
-            None => return true,
-        }
-    }
-    false
-}
-
-fn not_gathered(subject: &str, fact: &str, origin: Origin) -> Diagnostic {
-    let message = format!("{subject} needs the fact `{}`, which was not gathered", one_line(fact));
+fn not_gathered(subject: &str, fact: &[Key], origin: Origin) -> Diagnostic {
+    let message = format!("{subject} needs the fact `{}`, which was not gathered", dotted(fact));
     Diagnostic::error(NOT_GATHERED, message)
         .at(span(origin), "")
         .hint("save the host's `strata facts` in its file, or pass `-S` to use this machine's")

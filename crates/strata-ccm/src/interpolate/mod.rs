@@ -22,8 +22,8 @@ mod expansion;
 mod scan;
 mod template;
 
-use strata_expr::{Environment, ExprError, FieldReads, Program, Stage, Type, compile};
-use strata_value::{Key, Kind};
+use strata_expr::{Environment, ExprError, FieldReads, FieldSource, Program, Stage, Type, compile};
+use strata_value::Kind;
 
 use crate::environment::Scope;
 
@@ -48,9 +48,9 @@ impl Condition {
         }
     }
 
-    /// Returns the paths that the condition reads from `Data`.
-    pub(crate) fn data_reads(&self) -> FieldReads {
-        self.program.field_reads(Key::new("Data"))
+    /// Returns the paths that the condition reads from the facts or the data.
+    pub(crate) fn reads(&self, source: FieldSource) -> FieldReads {
+        self.program.field_reads(source)
     }
 
     /// Evaluates the condition. Null is false, and any other non-boolean is an error.

@@ -4,8 +4,10 @@ use std::ops::Range;
 
 use strata_expr::missing::{Missing, or_stand_in};
 use strata_expr::value::{string_of_bytes, write_text};
-use strata_expr::{Environment, ExprError, FieldReads, Program, Reference, Stage, compile};
-use strata_value::{Key, Marks, Value};
+use strata_expr::{
+    Environment, ExprError, FieldReads, FieldSource, Program, Reference, Stage, compile,
+};
+use strata_value::{Marks, Value};
 
 use super::scan::{Piece, may_hold_expression, pieces};
 use crate::environment::Scope;
@@ -102,18 +104,12 @@ impl Template {
         all
     }
 
-    /// Returns the paths that the expressions read from `Data`, with byte ranges into the template.
-    pub(crate) fn data_reads(&self) -> FieldReads {
+    /// Returns the paths that the expressions read from the facts or the data, with byte ranges into the template.
+    pub(crate) fn reads(&self, source: FieldSource) -> FieldReads {
         let mut all = FieldReads::default();
         for part in &self.parts {
             let Part::Expression(expression) = part else { continue };
-            let reads = expression.program.field_reads(Key::new("Data"));
-            let start = expression.range.start;
-            for mut read in reads.required {
-                read.range = start + read.range.start..start + read.range.end;
-                all.required.push(read);
-            }
-            all.tested.extend(reads.tested);
+            all.add(expression.program.field_reads(source), expression.range.start);
         }
         all
     }

@@ -6,13 +6,14 @@
 
 use strata_diagnostics::{Diagnostic, Diagnostics, did_you_mean};
 use strata_expr::missing::Missing;
-use strata_expr::{FieldRead, FieldReads};
+use strata_expr::{FieldRead, FieldSource};
 use strata_value::{Key, Map, Value};
 
 use super::Declaration;
 use crate::document::REFERENCE;
+use crate::document::fact_names::Use;
 use crate::environment::Scope;
-use crate::interpolate::{Condition, Template, may_hold_expression};
+use crate::interpolate::{Template, may_hold_expression};
 
 /// The maps from which a manifest's data may get a key on some host.
 #[derive(Clone, Debug, Default)]
@@ -33,15 +34,13 @@ impl DataKeys {
 
     /// Returns an error for each unknown key that a resource relies on.
     pub(super) fn check(&self, resource: &Declaration) -> Diagnostics {
-        let mut uses = conditions(resource);
+        let mut uses = resource.reads_of_conditions(source());
         uses.extend(passed_on(resource));
-        let tested: Vec<&[Key]> =
-            uses.iter().flat_map(|used| &used.reads.tested).map(Vec::as_slice).collect();
         let mut errors = Diagnostics::new();
         for Use { written, reads } in &uses {
             let text = written.as_str().unwrap_or_default();
             for read in &reads.required {
-                if let Some(error) = self.unknown_key(read, &tested) {
+                if let Some(error) = self.unknown_key(read, &uses) {
                     let span = resource.locator.within(written.origin(), text, &read.range);
                     errors.push(error.at(span, "").path(&resource.path));
                 }
@@ -50,7 +49,7 @@ impl DataKeys {
         errors
     }
 
-    fn unknown_key(&self, read: &FieldRead, tested: &[&[Key]]) -> Option<Diagnostic> {
+    fn unknown_key(&self, read: &FieldRead, uses: &[Use<'_>]) -> Option<Diagnostic> {
         let mut values = self.0.clone();
         for (at, key) in read.path.iter().enumerate() {
             // An expression may give a map with any keys.
@@ -63,7 +62,8 @@ impl DataKeys {
             let members: Vec<Value> = members.map(|member| member.unmark().0).collect();
             if members.is_empty() {
                 let path = &read.path[..=at];
-                return (!tested.contains(&path)).then(|| unknown(path, &maps));
+                let is_optional = uses.iter().any(|used| used.reads.tests_for(path));
+                return (!is_optional).then(|| unknown(path, &maps));
             }
             values = members;
         }
@@ -71,23 +71,9 @@ impl DataKeys {
     }
 }
 
-/// A string of a resource, and what it reads from `Data`.
-struct Use<'d> {
-    written: &'d Value,
-    reads: FieldReads,
-}
-
-fn conditions(resource: &Declaration) -> Vec<Use<'_>> {
-    let control = resource.properties.get(Key::new("control")).and_then(Value::as_map);
-    let mut uses = Vec::new();
-    for entry in control.into_iter().flatten() {
-        let text = entry.value.as_str().unwrap_or_default();
-        // The evaluation reports a condition that does not compile.
-        if let Ok(condition) = Condition::compile(text, Scope::Full) {
-            uses.push(Use { written: &entry.value, reads: condition.data_reads() });
-        }
-    }
-    uses
+/// In a resource, `lookup` fails for a missing key by itself.
+fn source() -> FieldSource {
+    FieldSource { variable: Key::new("Data"), lookup_prefix: None }
 }
 
 /// Returns the templates in `data` whose results are missing.
@@ -99,7 +85,7 @@ fn passed_on(resource: &Declaration) -> Vec<Use<'_>> {
             && let Ok(template) =
                 Template::compile(written.as_str().unwrap_or_default(), Scope::Full)
         {
-            uses.push(Use { written, reads: template.data_reads() });
+            uses.push(Use { written, reads: template.reads(source()) });
         }
     }
     uses

@@ -1,14 +1,16 @@
 //! Renders the properties of a resource that the caller validates.
 
 use strata_diagnostics::{Diagnostics, Span};
+use strata_expr::FieldSource;
 use strata_value::{Entry, Key, Map, Origin, Value};
 
 use super::declare::must_be_quoted;
 use super::field::{Field, Phase, Shape};
 use super::template::Renderer;
 use super::{ResourceKind, key_text, resource_error};
+use crate::document::fact_names::Use;
 use crate::environment::{Environment, Scope};
-use crate::interpolate::{Template, may_hold_expression};
+use crate::interpolate::{Condition, Template, may_hold_expression};
 use crate::message::{Locator, Unmarked, span};
 
 /// A resource of any kind, with its defaults.
@@ -57,6 +59,20 @@ impl Declaration {
         let Some(gates) = gates else { return Ok(None) };
         let renderer = Renderer { environment, locator: &self.locator };
         renderer.gate(gates, name, &self.path).map_err(|error| (*error).into())
+    }
+
+    /// Returns what each condition in `control` reads from the facts or the data.
+    pub(super) fn reads_of_conditions(&self, source: FieldSource) -> Vec<Use<'_>> {
+        let control = self.properties.get(Key::new("control")).and_then(Value::as_map);
+        let mut uses = Vec::new();
+        for entry in control.into_iter().flatten() {
+            let text = entry.value.as_str().unwrap_or_default();
+            // The evaluation reports a condition that does not compile.
+            if let Ok(condition) = Condition::compile(text, Scope::Full) {
+                uses.push(Use { written: &entry.value, reads: condition.reads(source) });
+            }
+        }
+        uses
     }
 
     /// Renders one of the [`Self::deferred`] properties.

@@ -8,7 +8,7 @@ use super::read::check_schema;
 use super::render::no_resources;
 use super::template::Renderer;
 use super::{DataKeys, Declaration, Inputs, Manifest, ResourceKind, decode, key_text, lint, list};
-use crate::document::{NUMBER, refuse_ciphertext};
+use crate::document::{FactNames, NUMBER, fact_names, refuse_ciphertext};
 use crate::message::Locator;
 
 /// A manifest whose resources are not validated yet.
@@ -58,7 +58,7 @@ impl Manifest {
         }
         let keys = inputs.data_keys(&manifest.document, &data);
         if inputs.is_checked {
-            refuse_slips(&resources, &keys)?;
+            refuse_slips(&resources, &keys, inputs.fact_names())?;
         }
         let (ccm, renderer) = (&manifest.ccm, Renderer { environment, locator: &manifest.locator });
         Ok(Declared {
@@ -72,14 +72,21 @@ impl Manifest {
     }
 }
 
-fn refuse_slips(resources: &[Declaration], keys: &DataKeys) -> Result<(), Diagnostics> {
+fn refuse_slips(
+    resources: &[Declaration],
+    keys: &DataKeys,
+    facts: FactNames<'_>,
+) -> Result<(), Diagnostics> {
     let mut errors = Diagnostics::new();
     for resource in resources {
         if let Err(encrypted) = refuse_ciphertext(&Value::map(resource.properties.clone())) {
             errors.extend(encrypted);
         }
+        let conditions = resource.reads_of_conditions(fact_names::source());
+        let misspelled = facts.check(&conditions, &resource.locator);
+        let misspelled = misspelled.into_iter().map(|error| error.path(&resource.path));
         // Resources can share a condition through `defaults`.
-        for error in keys.check(resource) {
+        for error in keys.check(resource).into_iter().chain(misspelled) {
             if errors.iter().all(|earlier| earlier.primary != error.primary) {
                 errors.push(error);
             }

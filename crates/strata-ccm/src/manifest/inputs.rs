@@ -1,10 +1,12 @@
 //! Inputs for rendering a manifest.
 
+use std::sync::LazyLock;
+
 use strata_diagnostics::{Diagnostics, SourceMap};
 use strata_value::{Map, Value};
 
 use super::DataKeys;
-use crate::document::{Document, slips};
+use crate::document::{Document, FactNames, slips};
 use crate::environment::{Environment, World};
 
 /// The facts, extra data and options for [`Manifest::render`](super::Manifest::render).
@@ -12,6 +14,7 @@ use crate::environment::{Environment, World};
 pub struct Inputs<'a> {
     pub(super) facts: &'a Map,
     pub(super) ungathered: &'a [String],
+    built_in: Option<&'a Map>,
     pub(super) sources: &'a SourceMap,
     pub(super) world: &'a dyn World,
     pub(super) environ: Option<&'a Map>,
@@ -34,6 +37,7 @@ impl<'a> Inputs<'a> {
         Self {
             facts,
             ungathered: &[],
+            built_in: None,
             sources,
             world,
             environ: None,
@@ -52,6 +56,13 @@ impl<'a> Inputs<'a> {
     #[must_use]
     pub const fn ungathered(mut self, facts: &'a [String]) -> Self {
         self.ungathered = facts;
+        self
+    }
+
+    /// Gives [all names of the built-in facts](FactNames::built_in), so that any other name in their families is an error.
+    #[must_use]
+    pub const fn built_in_facts(mut self, names: &'a Map) -> Self {
+        self.built_in = Some(names);
         self
     }
 
@@ -91,7 +102,7 @@ impl<'a> Inputs<'a> {
         self
     }
 
-    /// Refuses what CCM lets through to a host: a printed missing value, an ignored key, or a ciphertext.
+    /// Refuses what CCM lets through to a host: a printed missing value, an ignored key, a misspelled fact, or a ciphertext.
     #[must_use]
     pub const fn checked(mut self) -> Self {
         self.is_checked = true;
@@ -142,6 +153,11 @@ impl<'a> Inputs<'a> {
         maps.extend(documents.into_iter().flatten().flat_map(Document::sections));
         maps.push(data.clone());
         DataKeys(maps)
+    }
+
+    pub(super) fn fact_names(&self) -> FactNames<'a> {
+        static NONE: LazyLock<Map> = LazyLock::new(Map::default);
+        FactNames { present: self.facts, built_in: self.built_in.unwrap_or(&NONE) }
     }
 
     /// Fails for the [`slips`] among the findings, unless the inputs are lenient.

@@ -199,6 +199,9 @@ pub(super) fn no_resources(list: &Value) -> Diagnostics {
 }
 
 fn resolve(document: &Document, inputs: &Inputs<'_>) -> Result<Value, Diagnostics> {
+    if inputs.is_checked {
+        document.refuse_misspelled_levels(inputs.fact_names())?;
+    }
     let environment = inputs.configure(Environment::of_facts(inputs.facts.clone()));
     let errors = document.ungathered_levels(&environment, inputs.ungathered);
     if errors.is_empty() { document.resolve(&environment) } else { Err(errors) }

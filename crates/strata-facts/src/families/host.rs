@@ -102,6 +102,13 @@ mod tests {
     use super::*;
 
     #[test]
+    fn linux_has_exactly_the_listed_names() {
+        let info = info(&HostFiles::of_this_host(), "linux", ["web1", "6.1", "x86_64"]);
+        let names = info.as_map().expect("a map").iter().map(|entry| entry.key.to_string());
+        assert_eq!(names.collect::<Vec<_>>(), crate::families::HOST_INFO);
+    }
+
+    #[test]
     fn macos_is_darwin_and_has_only_what_it_can_tell() {
         let root = tempfile::tempdir().expect("a directory");
         let directory = root.path().join("System/Library/CoreServices");

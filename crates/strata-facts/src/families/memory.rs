@@ -48,6 +48,12 @@ pub(super) fn gather(files: &HostFiles, with_swap: bool) -> Result<Value, String
     Ok(record([("virtual", virtual_memory(&info)), ("swap", swap)]))
 }
 
+pub(super) fn all_names() -> Value {
+    let info = MemInfo(String::new());
+    let swap = record([("info", swap::totals(&info, "")), ("devices", Value::NULL)]);
+    record([("virtual", virtual_memory(&info)), ("swap", swap)])
+}
+
 fn virtual_memory(info: &MemInfo) -> Value {
     let total = info.count("MemTotal");
     // Tools such as `free` count reclaimable slab as cache.

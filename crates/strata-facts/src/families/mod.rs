@@ -28,6 +28,23 @@ use crate::options::Options;
 
 pub(crate) use network::is_reachable;
 
+/// The members of `host.info`. Linux has all of them.
+const HOST_INFO: [&str; 13] = [
+    "hostname",
+    "uptime",
+    "bootTime",
+    "procs",
+    "os",
+    "platform",
+    "platformFamily",
+    "platformVersion",
+    "kernelVersion",
+    "kernelArch",
+    "virtualizationSystem",
+    "virtualizationRole",
+    "hostId",
+];
+
 /// A group of facts under one top-level key.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Family {
@@ -97,6 +114,15 @@ impl Family {
             Self::Partition => record([("partitions", empty_list()), ("usage", empty_list())]),
             Self::Cpu => record([("info", empty_list())]),
             Self::Memory => record([("virtual", empty_map()), ("swap", swap::empty())]),
+        }
+    }
+
+    /// Returns the family with every key that it can have. See [`built_in_names`](crate::built_in_names).
+    pub(crate) fn all_names(self) -> Value {
+        match self {
+            Self::Host => record([("info", record(HOST_INFO.map(|name| (name, Value::NULL))))]),
+            Self::Memory => memory::all_names(),
+            Self::Network | Self::Partition | Self::Cpu => self.empty(),
         }
     }
 

@@ -25,21 +25,25 @@ pub(super) fn empty() -> Value {
 }
 
 pub(super) fn gather(files: &HostFiles, info: &MemInfo) -> Value {
+    record([
+        ("info", totals(info, &files.text("proc/vmstat"))),
+        ("devices", devices(&files.text("proc/swaps"))),
+    ])
+}
+
+/// Returns `memory.swap.info`. `stat` is the text of `/proc/vmstat`.
+pub(super) fn totals(info: &MemInfo, stat: &str) -> Value {
     let total = info.count("SwapTotal");
     let free = info.count("SwapFree");
     let used = total.saturating_sub(free);
-    let stat = files.text("proc/vmstat");
-    let traffic = TRAFFIC.iter().map(|(fact, name)| (*fact, count(bytes(&stat, name))));
+    let traffic = TRAFFIC.iter().map(|(fact, name)| (*fact, count(bytes(stat, name))));
     let info = [
         ("total", count(total)),
         ("used", count(used)),
         ("free", count(free)),
         ("usedPercent", percent(used, total)),
     ];
-    record([
-        ("info", record(info.into_iter().chain(traffic))),
-        ("devices", devices(&files.text("proc/swaps"))),
-    ])
+    record(info.into_iter().chain(traffic))
 }
 
 fn bytes(stat: &str, name: &str) -> u64 {

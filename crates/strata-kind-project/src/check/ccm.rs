@@ -35,7 +35,8 @@ pub(super) fn check(file: &SourceFile, facts: &Map, reading: &Reading) -> Diagno
         has_guessed: Cell::new(false),
     };
     let has_guessed = || world.has_guessed.take();
-    let mut inputs = Inputs::new(facts, &reading.sources, &world);
+    let mut inputs =
+        Inputs::new(facts, &reading.sources, &world).built_in_facts(strata_facts::built_in_names());
     if let Some(now) = reading.now {
         inputs = inputs.at_time(now);
     }

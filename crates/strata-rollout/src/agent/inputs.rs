@@ -4,6 +4,7 @@ use std::time::{Duration, Instant};
 
 use strata_apply::Options;
 use strata_ccm::Document;
+use strata_ccm::document::FactNames;
 use strata_ccm::environment::Environment;
 use strata_diagnostics::{Diagnostics, SourceMap, redact_url};
 use strata_sources::Fetcher;
@@ -97,6 +98,8 @@ impl Inputs {
             let document = Document::read(&file, Document::DATA_KEY)?;
             let mut warnings = Diagnostics::new();
             document.refuse_slips(&mut warnings)?;
+            let built_in = strata_facts::built_in_names();
+            document.refuse_misspelled_levels(FactNames { present: facts, built_in })?;
             warnings.deny_warnings();
             if self.is_strict && warnings.has_errors() {
                 return Err(warnings);

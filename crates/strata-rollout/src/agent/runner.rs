@@ -183,6 +183,7 @@ impl Runner<'_> {
             manifest.open(content.to_vec(), sources, self.log.surroundings).map_err(obstacle)?;
         let environ = self.log.surroundings.environ();
         let mut inputs = strata_ccm::manifest::Inputs::new(facts, sources, &*opened.files)
+            .built_in_facts(strata_facts::built_in_names())
             .environ(&environ)
             .at_time(jiff::Timestamp::now().as_nanosecond());
         if let Some(external) = &external {

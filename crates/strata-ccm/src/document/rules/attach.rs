@@ -1,7 +1,7 @@
 //! Parses rule comments and attaches them to keys.
 
 use strata_codec::Comments;
-use strata_diagnostics::{Diagnostic, SourceFile, Span};
+use strata_diagnostics::{Diagnostic, SourceFile, Span, did_you_mean};
 use strata_expr::compile;
 use strata_value::{Key, Value};
 
@@ -53,6 +53,11 @@ impl Reader<'_> {
         let Some(owner) = self.owner(at) else { return };
         let Some(path) = self.path(owner) else { return };
         let key = key_text(&path);
+        if let Directive::Unknown(text) = directive {
+            self.found.findings.push(unknown(text, location).path(key.clone()));
+            self.found.unknown.push(UnknownDirective { key, text: (*text).to_owned() });
+            return;
+        }
         if path.iter().any(|key| key.as_str().is_some_and(|name| name.contains(['[', ']']))) {
             self.found.findings.push(
                 Diagnostic::error(DIRECTIVE, "a rule cannot apply to a key that contains brackets")
@@ -60,11 +65,6 @@ impl Reader<'_> {
                     .path(key)
                     .hint("rename the key"),
             );
-            return;
-        }
-        if let Directive::Unknown(text) = directive {
-            self.found.findings.push(unknown(text, location).path(key.clone()));
-            self.found.unknown.push(UnknownDirective { key, text: (*text).to_owned() });
             return;
         }
         let rule = self.rule(owner, key, path);
@@ -180,18 +180,29 @@ fn key_text(path: &[Key]) -> String {
     names.join(".")
 }
 
+/// Only a near miss of a rule is a slip. Other tools have their own words, such as `@deprecated`.
 fn unknown(text: &str, location: Span) -> Diagnostic {
-    let word = text.split_whitespace().next().unwrap_or(text);
-    let known = ["@require", "@validate"];
-    let hint = match known.iter().find(|known| word.eq_ignore_ascii_case(known)) {
-        Some(&"@validate") => "write `@validate EXPRESSION` in lower case".to_owned(),
-        Some(known) => format!("write `{known}` alone on its line"),
-        None => match strata_diagnostics::did_you_mean(word, known) {
-            Some(near) => format!("did you mean `{near}`?"),
-            None => "rules are `@require` and `@validate EXPRESSION`".to_owned(),
-        },
+    let message = format!("unknown rule `{text}`");
+    let after_sign = text.trim_start_matches(['@', ' ']);
+    let word = after_sign.split(|c: char| !c.is_alphabetic()).next().unwrap_or_default();
+    let word = word.to_lowercase();
+    let resembles = |rule: &&str| {
+        word.starts_with(rule)
+            || word.len() >= 3 && rule.starts_with(&word)
+            || did_you_mean(&word, [*rule]).is_some()
     };
-    Diagnostic::error(DIRECTIVE, format!("unknown rule `{text}`")).at(location, "").hint(hint)
+    let hint = match ["require", "required", "validate"].into_iter().find(resembles) {
+        Some("validate") if word == "validate" => {
+            "write `@validate EXPRESSION` in lower case".to_owned()
+        }
+        Some(_) if word == "require" => "write `@require` alone on its line".to_owned(),
+        Some(rule) => format!("did you mean `@{rule}`?"),
+        None => {
+            let warning = Diagnostic::warning(DIRECTIVE, message).at(location, "");
+            return warning.hint("rules are `@require` and `@validate EXPRESSION`");
+        }
+    };
+    Diagnostic::error(DIRECTIVE, message).at(location, "").hint(hint)
 }
 
 /// A comment that is a rule, or looks like one.

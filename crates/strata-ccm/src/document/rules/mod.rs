@@ -16,7 +16,7 @@ pub use check::{Violation, ViolationKind};
 #[derive(Debug, Default)]
 pub struct Rules {
     all: Vec<Rule>,
-    /// A slip for each ignored `@` comment.
+    /// A slip or a warning for each ignored `@` comment.
     pub(super) findings: Diagnostics,
     unknown: Vec<UnknownDirective>,
 }

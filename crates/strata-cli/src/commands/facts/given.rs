@@ -4,6 +4,7 @@
 
 use std::path::{Path, PathBuf};
 
+use strata_ccm::Document;
 use strata_diagnostics::{Diagnostic, Diagnostics, SourceMap};
 use strata_facts::built_in_facts;
 use strata_merge::{Lists, NoLog, Strategy};
@@ -140,6 +141,33 @@ impl FactSources<'_> {
         };
         facts.values = replace(&facts.values, &words);
         Ok(facts)
+    }
+
+    /// Gathers the built-in facts that a document reads and that `given` lacks, and puts them beneath the given ones.
+    ///
+    /// It does nothing if the command has gathered all facts, or is about another host.
+    pub(in crate::commands) fn completed_for(
+        &self,
+        document: &Document,
+        given: HostFacts,
+        sources: &SourceMap,
+        warnings: &mut Diagnostics,
+    ) -> Result<HostFacts, Diagnostics> {
+        if self.gathers() || self.host.subject == Subject::AnotherHost {
+            return Ok(given);
+        }
+        let families = document.families_to_gather(&given.values, &built_in_facts());
+        if families.is_empty() {
+            return Ok(given);
+        }
+        let machine = self.host.machine_facts(sources)?;
+        warnings.extend(machine.gathered.warnings);
+        let gathered = machine.gathered.facts.as_map().into_iter().flatten();
+        let wanted = gathered.filter(|entry| families.contains(&entry.key)).cloned().collect();
+        Ok(HostFacts {
+            values: over(Map::new(wanted), given.values, Lists::Replace)?,
+            ungathered: machine.failed_families.into_iter().map(str::to_owned).collect(),
+        })
     }
 
     fn gathers(&self) -> bool {

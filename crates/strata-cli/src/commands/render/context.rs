@@ -198,6 +198,7 @@ impl Context<'_> {
         let mut inputs = Inputs::new(&self.facts, sources, self.outside)
             .environ(&self.environ)
             .ungathered(&self.ungathered)
+            .built_in_facts(strata_facts::built_in_names())
             .checked();
         if let Some(now) = now() {
             inputs = inputs.at_time(now);

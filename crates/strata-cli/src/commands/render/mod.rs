@@ -13,7 +13,7 @@ use std::io::{self, Write as _};
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
-use strata_ccm::document::{Document, put_over, refuse_ciphertext};
+use strata_ccm::document::{Document, FactNames, put_over, refuse_ciphertext};
 use strata_ccm::environment::Environment;
 use strata_ccm::manifest::Manifest;
 use strata_diagnostics::{Diagnostics, SourceFile, SourceMap};
@@ -169,6 +169,8 @@ impl Args {
 impl Context<'_> {
     /// Resolves the document, merges `--data-file` over it and checks its rules.
     fn data_over(&self, document: &Document) -> Result<Value, Diagnostics> {
+        let built_in = strata_facts::built_in_names();
+        document.refuse_misspelled_levels(FactNames { present: &self.facts, built_in })?;
         let environment = at_this_time(Environment::of_facts(self.facts.clone()));
         let errors = document.ungathered_levels(&environment, &self.ungathered);
         if !errors.is_empty() {

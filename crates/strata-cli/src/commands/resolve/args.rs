@@ -28,7 +28,8 @@ pub(crate) struct Args {
     /// A JSON or YAML facts file; replaces facts of the same name
     #[arg(short, long, value_name = "PATH", help_heading = "Facts")]
     pub(crate) facts: Option<PathBuf>,
-    /// Gather this machine's facts; all other facts override them
+    /// Use all of this machine's facts, not only the built-in ones that the document reads; all
+    /// other facts override them
     #[arg(short = 'S', long, help_heading = "Facts")]
     pub(crate) system_facts: bool,
     #[command(flatten)]

@@ -10,7 +10,7 @@ use strata_ccm::document::{
     Document, Quoting, Trace, env, nothing_found, plain_data, put_over, query, whole_numbers,
 };
 use strata_ccm::environment::Environment;
-use strata_diagnostics::{Diagnostic, Diagnostics, SourceMap};
+use strata_diagnostics::{Diagnostics, SourceMap};
 use strata_merge::NoLog;
 use strata_value::{Marks, Value};
 
@@ -19,7 +19,6 @@ use args::Form;
 
 use super::now;
 use crate::global::Global;
-use crate::output::brief::first_of;
 use crate::output::{self, Format};
 use crate::report::{Failure, Report, Status};
 use crate::{remote, terminal};
@@ -88,31 +87,16 @@ fn read(
 ) -> Result<Given, Diagnostics> {
     let file = args.servers.read(&args.source()?, sources, warnings)?;
     let document = Document::read(&file, &args.data_key)?;
-    warnings.extend(document.warnings().clone());
     let overrides = inputs::overrides(args, sources, warnings)?;
     let facts = inputs::facts_for(&document, args, sources, warnings)?;
-    // An explanation names them itself.
-    if facts.is_empty() && !args.explain {
-        warnings.extend(skipped_levels(&document));
-    }
+    // These come last, because an error above may repeat one.
+    warnings.extend(document.warnings().clone());
     let facts = Environment::of_facts(facts);
     let environment = match now() {
         Some(now) => facts.at_time(now),
         None => facts,
     };
     Ok(Given { document, overrides, environment })
-}
-
-/// Names the levels that need facts, for a run without any.
-fn skipped_levels(document: &Document) -> Option<Diagnostic> {
-    let levels = document.order().into_iter().filter(|it| !it.facts.is_empty());
-    let names: Vec<_> = levels.map(|it| it.text).collect();
-    let message =
-        format!("no facts were given, so it skips {}", first_of(names.first().map(|_| &names)?));
-    Some(
-        Diagnostic::info("site-no-facts", message)
-            .hint("pass `--facts FILE`, `NAME=VALUE` or `--system-facts`"),
-    )
 }
 
 fn print(args: &Args, global: Global, report: &Report, data: &Value) -> Result<(), Failure> {
