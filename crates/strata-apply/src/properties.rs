@@ -4,6 +4,8 @@
 //! methods it calls give their types. So `read` must ask for every property on every path. A method
 //! that finds an invalid value records an error and returns `None`. Errors never quote a value.
 //!
+//! A default goes through a method too, such as [`Properties::string_or`], so that `strata test` sees it.
+//!
 //! `lint` has no key for encrypted layers, so a value may be unknown. It reads as `None`, and is never invalid.
 
 use std::path::PathBuf;
@@ -46,6 +48,8 @@ pub(crate) struct Properties<'a> {
     entries: Vec<(&'a str, &'a Entry)>,
     known: Vec<&'static str>,
     replaced: Vec<(&'static str, &'static str)>,
+    /// The values of the properties that were left out.
+    defaults: Vec<(Key, Value)>,
     errors: Diagnostics,
 }
 
@@ -58,7 +62,7 @@ impl<'a> Properties<'a> {
         dialect: Dialect<'a>,
     ) -> Self {
         let entries = map.iter().filter_map(|entry| Some((entry.key.as_str()?, entry))).collect();
-        let (known, replaced, secrets, errors) = Default::default();
+        let (known, replaced, defaults, secrets, errors) = Default::default();
         Self {
             dialect,
             label,
@@ -69,6 +73,7 @@ impl<'a> Properties<'a> {
             entries,
             known,
             replaced,
+            defaults,
             errors,
         }
     }
@@ -132,6 +137,16 @@ impl<'a> Properties<'a> {
         Some(text.reveal().to_owned())
     }
 
+    pub(crate) fn string_or(&mut self, name: &'static str, default: &str) -> String {
+        self.note_default(name, Value::string(default));
+        self.string(name).unwrap_or_else(|| default.to_owned())
+    }
+
+    /// Reads `name`, which defaults to the label.
+    pub(crate) fn name(&mut self) -> String {
+        self.string_or("name", self.label)
+    }
+
     pub(crate) fn strings(&mut self, name: &'static str) -> Option<Vec<String>> {
         self.parse(name, "a list of strings", |value| value.as_seq()?.iter().map(scalar).collect())
     }
@@ -140,13 +155,23 @@ impl<'a> Properties<'a> {
         self.parse(name, "true or false", Value::as_bool)
     }
 
+    pub(crate) fn bool_or(&mut self, name: &'static str, default: bool) -> bool {
+        self.note_default(name, Value::bool(default));
+        self.bool(name).unwrap_or(default)
+    }
+
     /// Reads a boolean that defaults to false.
     pub(crate) fn flag(&mut self, name: &'static str) -> bool {
-        self.bool(name).unwrap_or(false)
+        self.bool_or(name, false)
     }
 
     pub(crate) fn number(&mut self, name: &'static str) -> Option<u32> {
         self.parse(name, "a whole number, 0 or greater", |value| scalar(value)?.parse().ok())
+    }
+
+    pub(crate) fn number_or(&mut self, name: &'static str, default: u32) -> u32 {
+        self.note_default(name, Value::int(default.into()));
+        self.number(name).unwrap_or(default)
     }
 
     pub(crate) fn choice<T: Copy>(
@@ -166,9 +191,20 @@ impl<'a> Properties<'a> {
         None
     }
 
+    /// Reads one of the choices. The first is the default.
+    pub(crate) fn choice_or_first<T: Copy>(
+        &mut self,
+        name: &'static str,
+        choices: &[(&str, T)],
+    ) -> T {
+        let (word, default) = choices[0];
+        self.note_default(name, Value::string(word));
+        self.choice(name, choices).unwrap_or(default)
+    }
+
     /// Reads `ensure` as `present`, the default, or `absent`.
     pub(crate) fn is_present(&mut self) -> bool {
-        self.choice("ensure", &[("present", true), ("absent", false)]).unwrap_or(true)
+        self.choice_or_first("ensure", &[("present", true), ("absent", false)])
     }
 
     /// Reads an absolute path in any spelling.
@@ -205,14 +241,14 @@ impl<'a> Properties<'a> {
 
     pub(crate) fn duration(&mut self, name: &'static str) -> Option<Duration> {
         self.parse(name, "a duration, such as \"30s\" or \"1h30m\"", |value| {
-            // Choria's parser skips what it does not understand, and would read `1m30` as `1m`.
-            let text = value.as_str()?.replace(' ', "");
-            let is_whole = text.starts_with(|c: char| c.is_ascii_digit())
-                && text.chars().all(|c| c.is_ascii_alphanumeric() || c == '.')
-                && (text == "0" || text.ends_with(char::is_alphabetic));
-            let nanoseconds = strata_ccm::duration::nanoseconds(&text).filter(|_| is_whole)?;
-            nanoseconds.try_into().ok().map(Duration::from_nanos)
+            duration(value.as_str()?)
         })
+    }
+
+    /// Reads a duration. `default` is written as a user would, such as `10m`.
+    pub(crate) fn duration_or(&mut self, name: &'static str, default: &str) -> Duration {
+        self.note_default(name, Value::string(default));
+        self.duration(name).or_else(|| duration(default)).expect("a default is a valid duration")
     }
 
     /// Reads the result of `asset(…)`.
@@ -307,6 +343,18 @@ impl<'a> Properties<'a> {
         }
     }
 
+    /// Records the value that a property has if it is left out.
+    pub(crate) fn note_default(&mut self, name: &str, default: Value) {
+        if !self.has(name) {
+            self.defaults.push((Key::new(name), default));
+        }
+    }
+
+    /// Returns the defaults of the properties that were left out.
+    pub(crate) fn into_defaults(self) -> Map {
+        self.defaults.into_iter().collect()
+    }
+
     /// Lists the properties that were asked for.
     pub(crate) fn into_known(mut self) -> Vec<&'static str> {
         self.known.sort_unstable();
@@ -359,6 +407,16 @@ impl<'a> Properties<'a> {
         let error = Diagnostic::error(code, message).at(self.span_of(name), "");
         if self.is_secret(name) || name == "password" { error.hide_source() } else { error }
     }
+}
+
+fn duration(text: &str) -> Option<Duration> {
+    // Choria's parser skips what it does not understand, and would read `1m30` as `1m`.
+    let text = text.replace(' ', "");
+    let is_whole = text.starts_with(|c: char| c.is_ascii_digit())
+        && text.chars().all(|c| c.is_ascii_alphanumeric() || c == '.')
+        && (text == "0" || text.ends_with(char::is_alphabetic));
+    let nanoseconds = strata_ccm::duration::nanoseconds(&text).filter(|_| is_whole)?;
+    nanoseconds.try_into().ok().map(Duration::from_nanos)
 }
 
 fn asset_bytes(catalog: &Catalog, value: &Value) -> Option<Arc<[u8]>> {

@@ -1,12 +1,15 @@
 //! The resources of a host, as tests see them.
 
+use strata_apply::Resources;
 use strata_diagnostics::Diagnostics;
 use strata_site::layers::LayeredFleet;
 use strata_site::test::catalog::{BlankCatalog, FoundResource, FoundResources, TestedCatalog};
 use strata_site::{HostId, ResourceGlob};
 use strata_value::Value;
 
-use crate::catalog::{Compiled, CompiledResource, compile};
+use crate::catalog::{
+    Compiled, CompiledResource, DEPENDS_ON, OUTPUT, OUTPUT_VALUE, compile, configuration_of,
+};
 
 pub(crate) fn catalog(
     fleet: &LayeredFleet,
@@ -29,8 +32,31 @@ impl TestedCatalog for Compiled<'_> {
         self.found(|resource| name.matches_id(&resource.ty.to_string(), &resource.id))
     }
 
-    fn all_types(&self) -> Vec<&'static str> {
-        strata_apply::type_names().collect()
+    fn lacks_type(&self, ty: &str) -> bool {
+        // A project may have types of its own, for another program.
+        !self.known_types().iter().any(|known| known.eq_ignore_ascii_case(ty))
+            && configuration_of(self.fleet)
+                .is_some_and(|code| !code.resource_types().any(|own| own.eq_ignore_ascii_case(ty)))
+    }
+
+    fn known_types(&self) -> Vec<&'static str> {
+        strata_apply::type_names().chain([OUTPUT]).collect()
+    }
+
+    fn known_attributes(&self, ty: Option<&str>) -> Option<Vec<&'static str>> {
+        let mut names = match ty.map(str::to_ascii_lowercase).as_deref() {
+            Some(OUTPUT) => return Some(vec![OUTPUT_VALUE]),
+            Some(ty) => strata_apply::property_names(ty),
+            None if configuration_of(self.fleet)?.resource_types().all(is_built_in) => {
+                strata_apply::type_names().flat_map(strata_apply::property_names).collect()
+            }
+            None => return None,
+        };
+        if names.is_empty() {
+            return None;
+        }
+        names.push(DEPENDS_ON);
+        Some(names)
     }
 
     fn of_type(&self, ty: Option<&str>) -> FoundResources {
@@ -44,18 +70,29 @@ impl TestedCatalog for Compiled<'_> {
 impl Compiled<'_> {
     fn found(&self, is_wanted: impl Fn(&CompiledResource) -> bool) -> FoundResources {
         let mut list = Vec::new();
-        for resource in self.resources.iter().filter(|resource| is_wanted(resource)) {
+        let catalog = self.inspection.catalog();
+        for (at, resource) in self.resources.iter().enumerate() {
+            if !is_wanted(resource) {
+                continue;
+            }
+            // The outputs come after the catalog's resources.
+            let declared = catalog.resources.get(at);
             let attributes = self.attributes(resource).map_values(|_, entry| {
                 if resource.is_opaque(entry.key) { Value::dynamic() } else { entry.value.clone() }
             });
             list.push(FoundResource {
                 id: resource.id.clone(),
                 location: self.location(resource),
-                attributes,
+                attributes: Resources::with_health_check_defaults(&attributes, catalog),
+                defaults: declared.map_or_default(|own| Resources::defaults_of(own, catalog)),
                 may_have_more: false,
                 is_certain: true,
             });
         }
         FoundResources { list, may_be_more: false }
     }
+}
+
+fn is_built_in(ty: &str) -> bool {
+    strata_apply::type_names().any(|known| known == ty)
 }

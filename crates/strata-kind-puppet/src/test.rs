@@ -1,6 +1,7 @@
 //! The classes and resources of a host, as tests see them.
 
-use strata_diagnostics::Diagnostics;
+use strata_diagnostics::{Diagnostics, is_near_miss};
+use strata_puppet::Environment;
 use strata_puppet::catalog::{Resource, forms};
 use strata_site::model::marks::hidden_if;
 use strata_site::test::catalog::{FoundResource, FoundResources, TestedCatalog};
@@ -9,6 +10,8 @@ use strata_value::{Key, Map, Value};
 
 use crate::Fleet;
 use crate::catalog::{HostCatalog, hides_classes};
+
+const TITLE: &str = "title";
 
 pub(crate) struct TestedHost<'f> {
     pub fleet: &'f Fleet,
@@ -47,9 +50,45 @@ impl TestedCatalog for TestedHost<'_> {
             may_be_more: self.may_lack(ty),
         }
     }
+
+    /// A module that is not installed may have any type, so only a near miss counts.
+    fn lacks_type(&self, ty: &str) -> bool {
+        let known = self.known_types();
+        !known.iter().any(|known| known.eq_ignore_ascii_case(ty))
+            && known.iter().any(|known| is_near_miss(ty, known))
+            && self.environment().lacks_type(ty)
+    }
+
+    fn known_types(&self) -> Vec<&'static str> {
+        let declared = self.catalog.catalog.resources.iter().map(|resource| resource.ty);
+        Environment::built_in_types().chain(["class"]).chain(declared).collect()
+    }
+
+    fn known_attributes(&self, ty: Option<&str>) -> Option<Vec<&'static str>> {
+        let mut names = self.environment().all_attribute_names(ty?)?;
+        names.push(TITLE);
+        Some(names)
+    }
 }
 
 impl TestedHost<'_> {
+    fn environment(&self) -> &Environment {
+        self.fleet.place(self.host).0.site.code.environment()
+    }
+
+    /// Gives the title to the attribute that it stands for, such as the `name` of a package.
+    fn defaults_of(&self, resource: &Resource) -> Map {
+        match self.environment().namevar(resource.ty) {
+            Some(namevar)
+                if resource.parameters.get(namevar).is_none()
+                    && resource.other_parameters.is_none() =>
+            {
+                Map::from_iter([(namevar, as_data(&resource.title))])
+            }
+            _ => Map::default(),
+        }
+    }
+
     fn found(&self, is_wanted: impl Fn(&Resource) -> bool) -> Vec<FoundResource> {
         let mut list = Vec::new();
         for resource in &self.catalog.catalog.resources {
@@ -58,6 +97,7 @@ impl TestedHost<'_> {
                     id: resource.reference(),
                     location: self.catalog.location(resource),
                     attributes: attributes_of(resource),
+                    defaults: self.defaults_of(resource),
                     may_have_more: resource.other_parameters.is_some(),
                     is_certain: resource.condition.is_none(),
                 });
@@ -85,7 +125,7 @@ fn is_of(wanted: Option<&str>, ty: &str) -> bool {
 /// The title counts as an attribute.
 fn attributes_of(resource: &Resource) -> Map {
     let parameters = resource.parameters.iter().map(|entry| (entry.key, &entry.value));
-    let all = parameters.chain([(Key::new("title"), &resource.title)]);
+    let all = parameters.chain([(Key::new(TITLE), &resource.title)]);
     all.map(|(name, value)| (name, as_data(value))).collect()
 }
 

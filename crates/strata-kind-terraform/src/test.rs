@@ -33,6 +33,7 @@ impl<'f> TestedStack<'f> {
                 id: without_passwords(&item.address),
                 location: Location::at(item.span.start, &self.fleet.sources),
                 attributes: arguments_of(item),
+                defaults: Map::default(),
                 may_have_more: false,
                 is_certain: !item.address.contains(ANY_INSTANCE),
             });

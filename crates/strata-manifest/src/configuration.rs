@@ -135,6 +135,12 @@ impl Configuration {
         &self.usage.unused_variables
     }
 
+    /// Lists the type of each `resource` block in all modules, whichever hosts get it.
+    pub fn resource_types(&self) -> impl Iterator<Item = &'static str> {
+        let resources = self.modules.iter().flat_map(|module| &module.resources);
+        resources.filter_map(|resource| resource.ty.as_str())
+    }
+
     /// Computes the desired state of a host. `values` must be complete, with sensitive values
     /// marked, as [`Inputs::resolve`](crate::Inputs::resolve) returns them.
     ///

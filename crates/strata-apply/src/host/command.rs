@@ -5,7 +5,7 @@ use std::path::Path;
 use std::process::ExitStatus;
 
 use crate::problem::{Problem, Result};
-use crate::schema::command::Command;
+use crate::schema::command::{Command, DEFAULT_DIRECTORY};
 use crate::secret::HIDDEN;
 
 /// The number of lines shown after a failure.
@@ -36,7 +36,7 @@ impl Command {
     }
 
     pub(super) fn working_directory(&self) -> &Path {
-        self.directory.as_deref().unwrap_or(Path::new("/"))
+        self.directory.as_deref().unwrap_or(Path::new(DEFAULT_DIRECTORY))
     }
 
     /// `status` is `None` after a timeout.

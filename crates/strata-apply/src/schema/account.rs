@@ -75,7 +75,7 @@ pub(super) fn read_user(p: &mut Properties<'_>) -> Box<dyn Desired> {
         shell,
         comment: p.parse("comment", "a string without `:` or control characters", field),
         password: read_password(p),
-        creates_home: p.bool("create_home").unwrap_or(true),
+        creates_home: p.bool_or("create_home", true),
         removes_home: p.flag("remove_home"),
     })
 }
@@ -180,7 +180,7 @@ impl Identity {
         p.choice("provider", &[("shadow", ())]);
         p.require_public("name");
         p.require_public(database.id_name());
-        let name = p.string("name").unwrap_or_else(|| p.label.to_owned());
+        let name = p.name();
         if !is_name(&name) {
             let help =
                 "set `name` to at most 32 letters, digits and `._@-`, starting with a letter";

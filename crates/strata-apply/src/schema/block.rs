@@ -3,7 +3,7 @@
 use regex::Regex;
 
 use super::Desired;
-use super::line::{Editor, Part, anchors, single_line};
+use super::line::{Editor, Part, anchors, single_line, single_line_or};
 use crate::properties::Properties;
 
 #[derive(Clone)]
@@ -33,7 +33,7 @@ pub(super) fn read(p: &mut Properties<'_>) -> Box<dyn Desired> {
             "give only the name; Strata adds `# BEGIN` and `# END`",
         );
     }
-    let start = single_line(p, "comment").unwrap_or_else(|| "#".to_owned());
+    let start = single_line_or(p, "comment", "#");
     let end = single_line(p, "comment_end").unwrap_or_default();
     let markers = ["BEGIN", "END"]
         .map(|word| format!("{start} {word} {} {end}", name.trim()).trim().to_owned());

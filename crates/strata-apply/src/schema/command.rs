@@ -11,6 +11,12 @@ use super::claims::{Claims, Declared, Thing};
 use crate::properties::{Properties, scalar};
 use crate::secret::Text;
 
+/// Where a command without `cwd` runs.
+pub(crate) const DEFAULT_DIRECTORY: &str = "/";
+
+/// The exit status that an `exec` without `returns` expects.
+const SUCCESS: u8 = 0;
+
 #[derive(Clone, Default)]
 pub(crate) struct Command {
     /// The program and its arguments.
@@ -131,8 +137,9 @@ impl Command {
 pub(super) fn read_exec(p: &mut Properties<'_>) -> Box<dyn Desired> {
     p.choice("ensure", &[("present", ())]);
     p.instead_of("env", "write `environment`");
-    let is_shell = p.choice("provider", &[("posix", false), ("shell", true)]).unwrap_or(false);
+    let is_shell = p.choice_or_first("provider", &[("posix", false), ("shell", true)]);
     let (directory, timeout) = (p.absolute_path("cwd"), p.duration("timeout"));
+    p.note_default("cwd", Value::text(DEFAULT_DIRECTORY));
     let mut environment = read_environment(p);
     environment.extend(p.parse("path", "absolute directories, separated by `:`", |value| {
         let path =
@@ -153,6 +160,7 @@ pub(super) fn read_exec(p: &mut Properties<'_>) -> Box<dyn Desired> {
         let list = value.as_seq().filter(|list| !list.is_empty())?;
         list.iter().map(|status| status.as_int()?.try_into().ok()).collect()
     });
+    p.note_default("returns", Value::list(vec![Value::int(SUCCESS.into())]));
     Box::new(Exec {
         command: command.unwrap_or_default(),
         user: read_user(p),
@@ -160,7 +168,7 @@ pub(super) fn read_exec(p: &mut Properties<'_>) -> Box<dyn Desired> {
         onlyif,
         unless,
         refresh_only: p.flag("refreshonly"),
-        returns: returns.unwrap_or_else(|| vec![0]),
+        returns: returns.unwrap_or_else(|| vec![SUCCESS]),
         logs_output: p.flag("logoutput"),
     })
 }
@@ -230,8 +238,8 @@ impl HealthCheck {
             name: p.string("name"),
             command,
             format,
-            tries: p.number("tries").unwrap_or(1),
-            pause: p.duration("try_sleep").unwrap_or(Duration::from_secs(1)),
+            tries: p.number_or("tries", 1),
+            pause: p.duration_or("try_sleep", "1s"),
         }
     }
 }

@@ -12,7 +12,7 @@ use super::command::{read_environment, read_user};
 use crate::properties::Properties;
 use crate::secret::Text;
 
-const DEFAULT_TIMEOUT: Duration = Duration::from_secs(600);
+const DEFAULT_TIMEOUT: &str = "10m";
 
 #[derive(Clone)]
 pub(crate) struct Checkout {
@@ -52,7 +52,7 @@ pub(super) fn read(p: &mut Properties<'_>) -> Box<dyn Desired> {
         let help = "write `https://…`, `ssh://…`, `USER@HOST:PATH` or an absolute path";
         p.invalid("url", "`url` is not the address of a repository", help);
     }
-    let reference = p.string("ref").unwrap_or_else(|| "HEAD".to_owned());
+    let reference = p.string_or("ref", "HEAD");
     if !GitSource::is_reference(&reference) {
         p.invalid("ref", "`ref` is not a valid name", "name a tag, a branch or a commit");
     }
@@ -64,8 +64,8 @@ pub(super) fn read(p: &mut Properties<'_>) -> Box<dyn Desired> {
         user: read_user(p),
         environment: read_environment(p),
         force: p.flag("force"),
-        has_submodules: p.bool("submodules").unwrap_or(true),
-        timeout: p.duration("timeout").unwrap_or(DEFAULT_TIMEOUT),
+        has_submodules: p.bool_or("submodules", true),
+        timeout: p.duration_or("timeout", DEFAULT_TIMEOUT),
     })
 }
 

@@ -3,6 +3,7 @@
 use std::path::PathBuf;
 
 use regex::Regex;
+use strata_value::Value;
 
 use super::Desired;
 use super::block::Block;
@@ -76,7 +77,7 @@ pub(super) fn read_ini_setting(p: &mut Properties<'_>) -> Box<dyn Desired> {
         section: single_line(p, "section"),
         name: single_line(p, "setting").unwrap_or_default(),
         value: single_line(p, "value").unwrap_or_default(),
-        separator: single_line(p, "separator").unwrap_or_else(|| "=".to_owned()),
+        separator: single_line_or(p, "separator", "="),
     };
     setting.require_readable(p);
     let editor = Editor::read(p, Part::Setting(setting), &["section", "setting", "value"]);
@@ -190,6 +191,11 @@ pub(super) fn single_line(p: &mut Properties<'_>, name: &'static str) -> Option<
         );
     }
     Some(text)
+}
+
+pub(super) fn single_line_or(p: &mut Properties<'_>, name: &'static str, default: &str) -> String {
+    p.note_default(name, Value::string(default));
+    single_line(p, name).unwrap_or_else(|| default.to_owned())
 }
 
 /// Reads `after` and `before`.

@@ -7,6 +7,7 @@ pub(crate) mod archive;
 pub(crate) mod block;
 pub(crate) mod claims;
 pub(crate) mod command;
+pub(crate) mod defaults;
 pub(crate) mod directory;
 pub(crate) mod download;
 pub(crate) mod git;

@@ -1,5 +1,7 @@
 //! The properties of a `package`.
 
+use strata_value::Value;
+
 use super::Desired;
 use super::claims::{Claims, Declared, Thing};
 use crate::properties::Properties;
@@ -39,7 +41,7 @@ pub(super) fn read(p: &mut Properties<'_>) -> Box<dyn Desired> {
     p.instead_of("version", "write the version in `ensure`, for example `ensure = \"1.2-1\"`");
     p.require_public("name");
     p.require_public("ensure");
-    let name = p.string("name").unwrap_or_else(|| p.label.to_owned());
+    let name = p.name();
     // A leading `-` would be an option, and a leading `~` one of `apt-patterns(7)`.
     if !name.starts_with(|c: char| c.is_ascii_alphanumeric()) || !name.chars().all(is_allowed) {
         let help = "start with a letter or digit, then use letters, digits and `._+:~-`; \
@@ -56,6 +58,7 @@ pub(super) fn read(p: &mut Properties<'_>) -> Box<dyn Desired> {
         "purged" if is_bundle => Some(Ensure::Purged),
         text => is_version(text).then(|| Ensure::Version(text.to_owned())),
     });
+    p.note_default("ensure", Value::text("present"));
     let ensure = ensure.unwrap_or(Ensure::Present);
     let hold = if is_bundle { p.bool("hold") } else { None };
     if hold == Some(true) && ensure.is_absent() {

@@ -62,7 +62,7 @@ pub(super) fn read_file(p: &mut Properties<'_>) -> Box<dyn Desired> {
         access: Access::read(p),
         validate: Command::read(p, "validate", false),
         in_place: p.flag("in_place"),
-        replaces: p.bool("replace").unwrap_or(true),
+        replaces: p.bool_or("replace", true),
     };
     if file.validate.as_ref().is_some_and(|command| !command.words.concat().contains('%')) {
         let help = "write `%` for its path, for example `visudo -cf %`";

@@ -6,7 +6,7 @@ use super::Desired;
 use super::claims::Declared;
 use crate::properties::Properties;
 
-const DEFAULT_TIMEOUT: Duration = Duration::from_secs(600);
+const DEFAULT_TIMEOUT: &str = "10m";
 
 /// How to reboot a host that asks for it. A run never does that itself.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -19,11 +19,11 @@ pub struct Reboot {
 
 pub(super) fn read(p: &mut Properties<'_>) -> Box<dyn Desired> {
     p.require_public("command");
-    let command = p.string("command").unwrap_or_else(|| "reboot".to_owned());
+    let command = p.string_or("command", "reboot");
     if command.trim().is_empty() {
         p.invalid("command", "`command` is empty", "leave it out for `reboot`");
     }
-    let timeout = p.duration("timeout").unwrap_or(DEFAULT_TIMEOUT);
+    let timeout = p.duration_or("timeout", DEFAULT_TIMEOUT);
     if timeout.is_zero() {
         p.invalid("timeout", "`timeout` is zero", "give the host time, such as \"10m\"");
     }

@@ -62,7 +62,7 @@ pub(super) fn read(p: &mut Properties<'_>) -> Box<dyn Desired> {
         p.instead_of(name, "add the key's file to the project, and write `key = asset(\"PATH\")`");
     }
     p.require_public("name");
-    let name = p.string("name").unwrap_or_else(|| p.label.to_owned());
+    let name = p.name();
     // apt ignores files with other characters (`sources.list(5)`).
     if !is_name(&name) {
         let help = "start with a letter or digit, then use letters, digits and `._-`";

@@ -24,8 +24,9 @@ use crate::check;
 use crate::manifest::ManifestForm;
 
 /// An output counts as a resource with this one attribute.
-const OUTPUT_VALUE: &str = "value";
-const OUTPUT: &str = "output";
+pub(crate) const OUTPUT_VALUE: &str = "value";
+pub(crate) const OUTPUT: &str = "output";
+pub(crate) const DEPENDS_ON: &str = "depends_on";
 
 /// The result of [`compile`].
 pub struct Compiled<'f> {
@@ -310,7 +311,7 @@ fn attributes(resource: &Resource) -> Map {
     }
     let ids: Vec<_> = resource.depends_on.iter().map(|id| Value::string(&**id)).collect();
     let entry =
-        Entry { key: Key::new("depends_on"), key_origin: Origin::NONE, value: Value::list(ids) };
+        Entry { key: Key::new(DEPENDS_ON), key_origin: Origin::NONE, value: Value::list(ids) };
     attributes.with_changes([], vec![entry])
 }
 

@@ -4,7 +4,7 @@ use strata_files::path;
 use strata_value::Key;
 
 use super::{Environment, Reads};
-use crate::eval::resource_types::METAPARAMETERS;
+use crate::eval::resource_types::{METAPARAMETERS, TypeKind, built_in_types};
 use crate::loading::{file_of, module_of, namespaces};
 use crate::symbols::Name;
 
@@ -52,6 +52,33 @@ impl Environment {
         let mut names = ty.and_then(|ty| self.attributes_of(&ty)).unwrap_or_default();
         names.retain(|name| name.as_str() == Some("name") || !METAPARAMETERS.contains(name));
         names.into_iter().filter_map(Key::as_str).collect()
+    }
+
+    /// Lists the attributes of a resource type with the metaparameters, if they are certain.
+    pub fn all_attribute_names(&self, ty: &str) -> Option<Vec<&'static str>> {
+        let ty = self.resource_type(Key::new(ty), &mut Reads::new()).ok()??;
+        let own = self.attributes_of(&ty)?;
+        Some(own.iter().chain(&*METAPARAMETERS).filter_map(|name| name.as_str()).collect())
+    }
+
+    /// Returns the attribute that defaults to the title of a resource, if it is certain.
+    pub fn namevar(&self, ty: &str) -> Option<Key> {
+        match self.resource_type(Key::new(ty), &mut Reads::new()).ok()??.kind {
+            TypeKind::Core(core) => Some(core.namevar_key()),
+            TypeKind::Ruby(namevar) => namevar,
+            TypeKind::Written(_) => Some(Key::new("name")),
+            TypeKind::Missing(_) => None,
+        }
+    }
+
+    /// Whether neither Puppet nor an installed module has a resource type.
+    pub fn lacks_type(&self, ty: &str) -> bool {
+        matches!(self.resource_type(Key::new(ty), &mut Reads::new()), Ok(None))
+    }
+
+    /// Lists the resource types that come with Puppet.
+    pub fn built_in_types() -> impl Iterator<Item = &'static str> {
+        built_in_types()
     }
 
     /// Returns the directory of an installed module.

@@ -152,7 +152,7 @@ impl CoreType {
         self.keys().contains(&attribute)
     }
 
-    pub(super) fn namevar_key(&self) -> Key {
+    pub(crate) fn namevar_key(&self) -> Key {
         self.keys()[0]
     }
 
@@ -221,7 +221,6 @@ impl Environment {
 }
 
 /// Lists the types that come with Puppet.
-#[cfg(test)]
 pub(crate) fn built_in_types() -> impl Iterator<Item = &'static str> {
     CORE.iter().chain([&STAGE, &TIDY]).map(|core| core.name).chain(VENDORED.split(' '))
 }

@@ -40,6 +40,22 @@ impl ResourceGlob {
         self.written.contains('*')
     }
 
+    /// Returns the type that it names, such as `File` in `File[/etc/*]`, or `file` in `module.web.file.config`.
+    pub fn type_name(&self) -> Option<&str> {
+        let mut rest = self.written.as_str();
+        while let Some(call) = rest.strip_prefix("module.") {
+            let end = call.find(['.', '[', '*'])?;
+            rest = match call[end..].strip_prefix('.') {
+                Some(inner) => inner,
+                // A `*` may stand for further modules, or for the type too.
+                None if call.contains('*') => return None,
+                None => call.split_once("].")?.1,
+            };
+        }
+        let ty = rest.split(['.', '[']).next()?;
+        (!ty.contains('*') && ty != "module").then_some(ty)
+    }
+
     pub fn matches_reference(&self, reference: &str) -> bool {
         self.reference.is_match(reference)
     }

@@ -4,7 +4,7 @@ use strata_diagnostics::Diagnostics;
 use strata_value::{Key, Map, Step, Value};
 
 use super::expression::{Expression, Subjects, Truth};
-use super::{Observed, Problem};
+use super::{Observed, Problem, names};
 use crate::model::marks::{hidden_if, redacted};
 use crate::model::{HostId, Location, State};
 use crate::secrets::content;
@@ -20,9 +20,19 @@ pub trait TestedCatalog {
     /// Lists the resources of a type, or all.
     fn of_type(&self, ty: Option<&str>) -> FoundResources;
 
-    /// Lists all types that a resource can have. It is empty if the kind of site has no such list.
-    fn all_types(&self) -> Vec<&'static str> {
+    /// Whether it is certain that no host can have a resource of this type.
+    fn lacks_type(&self, _ty: &str) -> bool {
+        false
+    }
+
+    /// Lists the types that a misspelled one may stand for.
+    fn known_types(&self) -> Vec<&'static str> {
         Vec::new()
+    }
+
+    /// Lists the attributes that a resource of a type, or of any type, can have. `None` if Strata does not know them.
+    fn known_attributes(&self, _ty: Option<&str>) -> Option<Vec<&'static str>> {
+        None
     }
 }
 
@@ -38,6 +48,8 @@ pub struct FoundResource {
     pub location: Option<Location>,
     /// With their secrets marked. An opaque one is an unknown value.
     pub attributes: Map,
+    /// The values that a run uses for attributes that are missing or null.
+    pub defaults: Map,
     /// Whether an opaque value may add attributes.
     pub may_have_more: bool,
     /// Whether the host has it, whatever the opaque values are.
@@ -89,6 +101,10 @@ pub(super) fn check(
     };
     let mut truths = Vec::new();
     for expectation in expectations {
+        if let Some(problem) = names::first_unknown(expectation, &*catalog) {
+            truths.push(Truth::Fails(problem));
+            continue;
+        }
         truths.push(match expectation {
             Expectation::Compiles => match catalog.is_accepted() {
                 Ok(true) => Truth::Holds,
@@ -155,9 +171,10 @@ impl FoundResource {
         Observed { key: self.id.clone(), state: present(), locations, is_resource: true }
     }
 
-    /// A null expects that the attribute is not set.
+    /// A null expects that the attribute is not set, even if it has a default.
     fn check_attribute(&self, name: Key, expected: &Value) -> Truth {
-        let actual = match self.attributes.get(name) {
+        let default = if expected.is_null() { None } else { self.defaults.get(name) };
+        let actual = match default.or(self.attributes.get(name)) {
             Some(value) if super::opaque::is_in(value) => return Truth::Unknown,
             Some(value) => State::Value(value.clone()),
             None if self.may_have_more => return Truth::Unknown,

@@ -21,7 +21,7 @@ use crate::model::{HostId, Location, State, parallel};
 use crate::secrets::content;
 
 const LOOKUP: &str = "lookup";
-const RESOURCES: &str = "resources";
+pub(super) const RESOURCES: &str = "resources";
 
 /// Answers a call of `resources`, with or without a type.
 type Resources<'r> = &'r dyn Fn(Option<&str>) -> Value;

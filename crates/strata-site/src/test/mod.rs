@@ -14,6 +14,7 @@ mod expression;
 mod file;
 mod first;
 mod intent;
+mod names;
 mod opaque;
 mod policy;
 mod published;

@@ -7,12 +7,11 @@ use std::cell::RefCell;
 use std::collections::BTreeMap;
 use std::rc::Rc;
 
-use strata_diagnostics::did_you_mean;
 use strata_value::{Entry, Key, Origin, Value};
 
 use super::catalog::{FoundResource, FoundResources, TestedCatalog};
 use super::expression::{Expression, Subjects, Truth};
-use super::{Problem, opaque};
+use super::{Problem, names, opaque};
 use crate::HostId;
 
 /// The result of each call of `resources`, by its argument.
@@ -48,7 +47,9 @@ pub(super) fn check(
     };
 
     let with_all = with_only(&|_| true);
-    if let Some(problem) = misspelled_type(&calls.borrow(), catalog) {
+    let unknown_type =
+        calls.borrow().keys().flatten().find_map(|ty| names::unknown_type(ty, catalog));
+    if let Some(problem) = unknown_type {
         return Truth::Fails(problem);
     }
     let read: Vec<_> = calls.borrow().values().cloned().collect();
@@ -82,27 +83,6 @@ pub(super) fn check(
     }
 }
 
-/// Finds a call that lists nothing because of a typo. Most policies would hold then.
-fn misspelled_type(calls: &Calls, catalog: &dyn TestedCatalog) -> Option<Problem> {
-    for (ty, found) in calls {
-        if let Some(ty) = ty
-            && found.list.is_empty()
-            && let Some(meant) = did_you_mean(ty, catalog.all_types())
-            && !meant.eq_ignore_ascii_case(ty)
-        {
-            let error =
-                (format!("unknown resource type `{ty}`"), Some(format!("did you mean `{meant}`?")));
-            return Some(Problem::Condition {
-                text: None,
-                error: Some(error),
-                lookups: Vec::new(),
-                resources: Vec::new(),
-            });
-        }
-    }
-    None
-}
-
 const fn is_known(resource: &FoundResource) -> bool {
     resource.is_certain && !resource.may_have_more
 }
@@ -110,7 +90,8 @@ const fn is_known(resource: &FoundResource) -> bool {
 fn as_value(resource: &FoundResource) -> Value {
     let key = Key::new("id");
     let id = Entry { key, key_origin: Origin::NONE, value: Value::string(&resource.id) };
-    let others = resource.attributes.iter().filter(|entry| entry.key != key);
+    let others =
+        resource.attributes.iter().chain(&resource.defaults).filter(|entry| entry.key != key);
     let others = others.map(|entry| Entry { value: opaque::as_unknown(&entry.value), ..*entry });
     Value::map(others.chain([id]).collect::<Vec<_>>())
 }

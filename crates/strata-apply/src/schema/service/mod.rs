@@ -51,18 +51,18 @@ pub(super) fn read(p: &mut Properties<'_>) -> Box<dyn Desired> {
         provider: p.choice("provider", &providers),
         ensure: read_ensure(p),
         enable: p.bool("enable"),
-        refresh: p.choice("refresh", &refreshes).unwrap_or(Verb::Restart),
+        refresh: p.choice_or_first("refresh", &refreshes),
     })
 }
 
 fn read_ensure(p: &mut Properties<'_>) -> Ensure {
     let mut states = vec![("running", Ensure::Running), ("stopped", Ensure::Stopped)];
     if p.is_manifest() {
-        return p.choice("ensure", &states).unwrap_or(Ensure::Running);
+        return p.choice_or_first("ensure", &states);
     }
     states.push(("unmanaged", Ensure::Unmanaged));
-    let default = if p.has("enable") { Ensure::RunningUnlessOneshot } else { Ensure::Running };
-    p.choice("ensure", &states).unwrap_or(default)
+    let ensure = p.choice_or_first("ensure", &states);
+    if p.has("enable") && !p.has("ensure") { Ensure::RunningUnlessOneshot } else { ensure }
 }
 
 impl Declared for Service {

@@ -26,7 +26,7 @@ impl Name {
     /// Refuses what a program would take for an option, a pattern or a path.
     pub(crate) fn read(p: &mut Properties<'_>) -> Self {
         p.require_public("name");
-        let name = Self::new(p.string("name").as_deref().unwrap_or(p.label));
+        let name = Self::new(&p.name());
         let full = name.full();
         if full.starts_with(['-', '.', '@'])
             || full.len() > MAX_BYTES
