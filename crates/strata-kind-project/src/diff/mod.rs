@@ -6,7 +6,6 @@
 mod catalog_pair;
 pub(crate) mod ccm;
 mod files;
-mod misnamed;
 mod purge;
 mod resources;
 mod revisions;
@@ -47,9 +46,7 @@ pub fn diff(
         listed: ledger.listed.clone(),
         ..LayerComparison::new(fleets, None)
     };
-    let mut diff = comparison.diff(ledger, is_wanted);
-    diff.remainders.extend(misnamed::new_errors(fleets));
-    diff
+    comparison.diff(ledger, is_wanted)
 }
 
 /// Adds a gap if the resources of a CCM document differ, because Strata compares only its values.

@@ -3,6 +3,8 @@
 pub(crate) mod refusals;
 mod resources;
 
+use std::collections::BTreeSet;
+
 use strata_diagnostics::{Diagnostic, Diagnostics, Severity, Span, did_you_mean};
 use strata_site::AnyFleet as _;
 use strata_site::layers::lint::{LayerLint, ResourceCheck};
@@ -12,7 +14,7 @@ use strata_value::Key;
 
 use crate::catalog::configuration_of;
 use crate::has_ccm_resources;
-use crate::manifest::{ManifestForm, misnamed_layer};
+use crate::manifest::ManifestForm;
 pub use resources::Depth;
 
 /// Checks the layers against the variables and the hosts.
@@ -35,7 +37,8 @@ pub fn lint(fleet: &LayeredFleet, settings: &Settings, depth: Depth<'_>) -> Repo
         }
     }
     lint.report.findings.extend(unused_variables(fleet));
-    lint.report.findings.extend(strays(fleet));
+    let strays = strays(fleet, &lint.report.findings);
+    lint.report.findings.extend(strays);
     lint.add_unread_layers();
     lint.add_dead_values();
     lint.finish()
@@ -74,13 +77,11 @@ fn unused_variables(fleet: &LayeredFleet) -> Vec<Diagnostic> {
         .collect()
 }
 
-fn strays(fleet: &LayeredFleet) -> Vec<Diagnostic> {
+/// Reports the files that no level can name, unless an `earlier` finding is about them.
+fn strays(fleet: &LayeredFleet, earlier: &[Diagnostic]) -> Vec<Diagnostic> {
     let Some(ManifestForm { strays, .. }) = fleet.form() else { return Vec::new() };
     let missing = missing_names(fleet);
     let finding = |path: &String| {
-        if let Some(error) = misnamed_layer(fleet, path) {
-            return error;
-        }
         let hint = match did_you_mean(path, missing.iter().copied()) {
             Some(close) => format!("rename it to `{close}`, which a host looks for"),
             None => "move or remove it, or add a layer for it".to_owned(),
@@ -91,7 +92,13 @@ fn strays(fleet: &LayeredFleet) -> Vec<Diagnostic> {
             .at(start, "")
             .hint(hint)
     };
-    strays.iter().map(finding).collect()
+    let reported: BTreeSet<String> = earlier
+        .iter()
+        .filter_map(|finding| {
+            Some(fleet.sources.file_at(location(finding).start)?.name().to_owned())
+        })
+        .collect();
+    strays.iter().filter(|path| !reported.contains(*path)).map(finding).collect()
 }
 
 /// Lists the layers that hosts look for in vain.

@@ -11,6 +11,7 @@ use super::data;
 use super::explanation::Explanation;
 use super::layer::{Content, Rules};
 use super::load::Loader;
+use super::misnamed::Strays;
 use super::prefix::{NoRemovalLog, Prefix};
 use super::schema::{self, Manifest};
 use super::select::Selection;
@@ -36,6 +37,7 @@ pub struct Inputs<'s> {
     /// The combined size of the manifest and the vars file.
     pub(super) usage: Usage,
     pub(super) names: Map,
+    pub(super) strays: Strays,
     start: Arc<Prefix>,
     /// Keyed by the lower prefix's id, the layer's index and the address of its content.
     prefixes: Mutex<Generations<(u64, usize, usize), Shared>>,
@@ -120,6 +122,7 @@ impl<'s> Inputs<'s> {
             manifest_file,
             fixed: fixed(&variables, &vars),
             names: variables.iter().map(|variable| (variable.name, Value::NULL)).collect(),
+            strays: Strays::default(),
             start: Arc::new(Prefix::start(variables.len())),
             variables,
             vars,

@@ -12,6 +12,7 @@ mod inputs;
 mod inspector;
 mod layer;
 mod load;
+mod misnamed;
 pub(crate) mod opaque;
 mod prefix;
 mod schema;

@@ -46,7 +46,15 @@ impl Inputs<'_> {
         let mut usage = self.usage;
         for (at, (layer, path)) in self.manifest.layers.iter().zip(paths).enumerate() {
             let Some(path) = path else { continue };
-            match self.loader.load(layer, &path) {
+            let loaded = self.loader.load(layer, &path);
+            let exists = !matches!(loaded, Loaded::Missing);
+            if let Err(misnamed) = self.refuse_misnamed(layer, &path, exists) {
+                report(misnamed);
+                if !exists {
+                    continue;
+                }
+            }
+            match loaded {
                 Loaded::Missing if layer.is_optional => selection.skipped.push(at),
                 Loaded::Missing => report(load::missing(layer, &self.file_name(&path))),
                 Loaded::Failed(more) => failed.push((layer, path, more)),
@@ -93,7 +101,7 @@ impl Inputs<'_> {
         secret.flat_map(|(_, content)| content.values.iter().map(|(at, _)| *at)).collect()
     }
 
-    fn file_name(&self, path: &str) -> String {
+    pub(super) fn file_name(&self, path: &str) -> String {
         format!("{}{path}", self.loader.directory)
     }
 

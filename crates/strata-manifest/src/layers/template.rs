@@ -98,6 +98,18 @@ impl Template {
         glob
     }
 
+    /// Whether some facts may give this path. It compares only the start, the end and the depth.
+    pub(super) fn may_give(&self, path: &str) -> bool {
+        let Some((start, _)) = self.text.split_once("${") else { return *self.text == *path };
+        let end = match self.parts.last() {
+            Some(Part::Literal(text)) => text,
+            _ => "",
+        };
+        path.starts_with(start)
+            && path.ends_with(end)
+            && path.matches('/').count() == self.text.matches('/').count()
+    }
+
     /// Interpolates a host's facts. Errors never contain a fact's value.
     pub(super) fn path(&self, facts: &Value) -> Result<String, PathError> {
         let mut path = String::with_capacity(self.text.len());
