@@ -16,10 +16,11 @@ use strata_repository::{
 };
 use strata_value::Value;
 
-use crate::Project;
 use crate::manifest::ABOUT;
+use crate::project::SiteProject;
 use crate::settings::{ProjectSettings, SITE_SETTINGS};
 use crate::site::ProjectSite;
+use crate::{Project, without_layers};
 
 /// A manifest or a document is near the top. Deeper files are layers, facts and fixtures.
 const PATTERN: &str = "{,*/,*/*/}*.{yaml,yml,json}";
@@ -55,8 +56,12 @@ impl Kind for ProjectKind {
         let (project, home) = match (&tree.data_hierarchy, Project::named_in(search.settings)) {
             (Some(manifest), _) => of_manifest(manifest, search.settings)?,
             (None, Some(project)) => (project.clone(), search.settings.home().to_owned()),
-            (None, None) => return Ok(None),
+            (None, None) => {
+                let site = without_layers::find(search, &tree);
+                return Ok(site.map(|site| FoundSite::new(site, tree)));
+            }
         };
+        let project = SiteProject::Named(project);
         Ok(Some(FoundSite::new(ProjectSite { project, home }, tree)))
     }
 

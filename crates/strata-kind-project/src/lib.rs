@@ -46,6 +46,7 @@ mod settings;
 mod site;
 mod test;
 mod ungathered;
+mod without_layers;
 
 pub use diff::diff;
 pub use find::ProjectKind;

@@ -64,7 +64,8 @@ pub const ABOUT: &About = &About {
 
 pub(crate) struct ManifestForm {
     pub configuration: Configuration,
-    pub file: Arc<SourceFile>,
+    /// The manifest, if the project has layers.
+    pub file: Option<Arc<SourceFile>>,
     /// The data files among the layers that no level can name.
     pub strays: Vec<String>,
 }
@@ -93,7 +94,7 @@ impl Form for ManifestForm {
     }
 
     fn main_file(&self) -> Option<&Arc<SourceFile>> {
-        Some(&self.file)
+        self.file.as_ref()
     }
 
     fn strays(&self) -> Option<&[String]> {
@@ -143,18 +144,9 @@ impl Form for ManifestForm {
     }
 }
 
-/// Turns `.yml` into `.yaml`, and the reverse.
-fn with_other_yaml_extension(path: &str) -> Option<String> {
-    match path.rsplit_once('.')? {
-        (stem, "yml") => Some(format!("{stem}.yaml")),
-        (stem, "yaml") => Some(format!("{stem}.yml")),
-        _ => None,
-    }
-}
-
 pub(super) fn read(
     root_module: &str,
-    manifest: &str,
+    manifest: Option<&str>,
     project_reading: &ProjectReading,
     hosts: &[Facts],
 ) -> Result<Table, Diagnostics> {
@@ -162,13 +154,15 @@ pub(super) fn read(
     let OpenProject { configuration, mut inputs, manifest: file } = OpenProject::read(
         project_reading,
         root_module.as_ref(),
-        Some(manifest.as_ref()),
+        manifest.map(Path::new),
         None,
         &reading.sources,
     )?;
-    let file = file.expect("a manifest was given");
+    let (directory, own_name) = match manifest {
+        Some(path) => path.rsplit_once('/').unwrap_or((".", path)),
+        None => (root_module, ""),
+    };
     let root_module = Directory::new(root_module, reading);
-    let (directory, own_name) = manifest.rsplit_once('/').unwrap_or((".", manifest));
     let directory = Directory::new(directory, reading);
     if let Some(sops) = &reading.sops {
         inputs = inputs.with_sops(Arc::clone(sops));
@@ -315,19 +309,13 @@ impl Layers<'_> {
 
     /// Adds the files that a level names for other facts, and returns the data files that none can name.
     ///
-    /// Beside the configuration, a data file may be for anything. So there, only the directories of the levels count,
-    /// and the files that have the name of a layer.
+    /// Beside the configuration, a data file may be for anything. So there, only the directories of the levels count.
     fn add_unread(&mut self, manifest: &str, has_own_directory: bool) -> Vec<String> {
         // A directory that cannot be listed fails the hosts that read it.
         let glob = |pattern: &str| self.directory.glob(pattern).unwrap_or_default();
         let mut others = BTreeSet::new();
         if has_own_directory {
             others.extend(glob(&format!("**/{DATA_FILES}")));
-        } else {
-            let is_wanted = |path: String| self.ids.contains_key(&path);
-            let is_misnamed =
-                |path: &String| with_other_yaml_extension(path).is_some_and(is_wanted);
-            others.extend(glob(DATA_FILES).into_iter().filter(is_misnamed));
         }
         // `a.sops.yaml` also fits `${facts.name}.yaml`, so the longer pattern goes first.
         let mut rules: Vec<_> = self.rules.iter().enumerate().collect();
@@ -346,27 +334,6 @@ impl Layers<'_> {
         others.retain(|path| path != manifest && !self.ids.contains_key(path));
         others.iter().map(|path| self.directory.display(path)).collect()
     }
-}
-
-/// Returns an error if a stray is a layer of some host in all but its extension, as `web1.yml` is for `web1.yaml`.
-pub(crate) fn misnamed_layer(fleet: &LayeredFleet, stray: &str) -> Option<Diagnostic> {
-    let (stem, _) = stray.rsplit_once('.')?;
-    let has_stem = |name: &str| name.rsplit_once('.').is_some_and(|(own, _)| own == stem);
-    let other_spelling = with_other_yaml_extension(stray);
-    for choice in fleet.table.choices.iter().flatten() {
-        let (wanted, hint) = match choice {
-            Choice::Missing(name) if has_stem(name) => (name, "rename it"),
-            // A file of another format beside a layer may be made from it.
-            Choice::Read(id) if Some(&fleet.table.layers[*id].file) == other_spelling.as_ref() => {
-                (&fleet.table.layers[*id].file, "move its values there")
-            }
-            _ => continue,
-        };
-        let message = format!("no host reads this file, because the layer is `{wanted}`");
-        let start = fleet.sources.add_private(stray, "".into()).span(0..0);
-        return Some(Diagnostic::error("lint-unreachable-file", message).at(start, "").hint(hint));
-    }
-    None
 }
 
 /// Reads a file that must exist, such as the manifest or the document.

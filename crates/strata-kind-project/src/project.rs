@@ -48,12 +48,49 @@ impl Project {
     pub fn fleet(&self, reading: &ProjectReading, hosts: &Arc<[Facts]>) -> LayeredFleet {
         let table = match self {
             Self::Manifest { configuration, manifest } => {
-                manifest::read(configuration, manifest, reading, hosts)
+                manifest::read(configuration, Some(manifest), reading, hosts)
             }
             Self::Document { path, data_key } => {
                 document::read(path, data_key, &reading.site, hosts)
             }
         };
+        let table = table.unwrap_or_else(|errors| Table::broken(errors, hosts.len()));
+        LayeredFleet::new(self.about(), table, &reading.site, hosts)
+    }
+}
+
+/// What a site of this kind consists of.
+#[derive(Clone)]
+pub(crate) enum SiteProject {
+    /// A site file or an option names its manifest or its document.
+    Named(Project),
+    /// The directory of a root module that has no layers.
+    WithoutLayers(String),
+}
+
+impl SiteProject {
+    pub(crate) const fn about(&self) -> &'static About {
+        match self {
+            Self::Named(project) => project.about(),
+            Self::WithoutLayers(_) => manifest::ABOUT,
+        }
+    }
+
+    /// The manifest or the document.
+    pub(crate) fn file(&self) -> Option<&str> {
+        match self {
+            Self::Named(project) => Some(project.file()),
+            Self::WithoutLayers(_) => None,
+        }
+    }
+
+    /// See [`Project::fleet`].
+    pub(crate) fn fleet(&self, reading: &ProjectReading, hosts: &Arc<[Facts]>) -> LayeredFleet {
+        let root_module = match self {
+            Self::Named(project) => return project.fleet(reading, hosts),
+            Self::WithoutLayers(root_module) => root_module,
+        };
+        let table = manifest::read(root_module, None, reading, hosts);
         let table = table.unwrap_or_else(|errors| Table::broken(errors, hosts.len()));
         LayeredFleet::new(self.about(), table, &reading.site, hosts)
     }

@@ -15,14 +15,15 @@ use strata_repository::{
 use strata_site::layers::{LayeredFleet, Reading};
 use strata_site::{About, AnyFleet, parallel};
 
-use crate::compile::{check_prune, unique_name};
+use crate::compile::{check_prune, find_project, unique_name};
 use crate::lint::refusals::listing_errors;
 use crate::lint::{Depth, lint};
 use crate::outside::project_reading;
+use crate::project::SiteProject;
 use crate::{EnvironmentFact, Project};
 
 pub(crate) struct ProjectSite {
-    pub project: Project,
+    pub project: SiteProject,
     /// The directory of its site file.
     pub home: PathBuf,
 }
@@ -30,10 +31,10 @@ pub(crate) struct ProjectSite {
 impl ProjectSite {
     /// The directory of the root module, unless it is a document.
     pub(crate) fn configuration(&self) -> Option<&str> {
-        if let Project::Manifest { configuration, .. } = &self.project {
-            Some(configuration)
-        } else {
-            None
+        match &self.project {
+            SiteProject::Named(Project::Manifest { configuration, .. })
+            | SiteProject::WithoutLayers(configuration) => Some(configuration),
+            SiteProject::Named(Project::Document { .. }) => None,
         }
     }
 }
@@ -74,7 +75,12 @@ impl SiteKind for ProjectSite {
     }
 
     fn lint(&self, site: &OpenSite, options: &LintOptions) -> Result<Linted, Diagnostics> {
-        check_prune(&site.settings)?;
+        match &self.project {
+            SiteProject::Named(_) => check_prune(&site.settings)?,
+            SiteProject::WithoutLayers(root_module) => {
+                find_project(&site.settings, Some(root_module.as_ref()), None).identity.check()?;
+            }
+        }
         let is_for_all = !site.options.selects_hosts();
         let mut of_listing = Diagnostics::new();
         if options.catalogs && is_for_all && self.configuration().is_some() {
@@ -89,7 +95,7 @@ impl SiteKind for ProjectSite {
     }
 
     fn reads(&self, site: &OpenSite, paths: &[PathBuf]) -> Vec<PathBuf> {
-        let mut own = BTreeSet::from([real(self.project.file())]);
+        let mut own = BTreeSet::from_iter(self.project.file().map(real));
         // Without hosts, a fleet still has all files that some level can name.
         if let Ok(fleet) = self.layers(site, &site.reading(), &Arc::default()) {
             own.extend(fleet.source_map().names().into_iter().map(real));
@@ -100,7 +106,9 @@ impl SiteKind for ProjectSite {
     }
 
     fn inputs(&self) -> Vec<PathBuf> {
-        let file = Path::new(self.project.file());
+        let Some(file) = self.project.file().map(Path::new) else {
+            return Vec::from_iter(self.configuration().map(PathBuf::from));
+        };
         let mut paths = vec![file.to_owned()];
         if let Some(configuration) = self.configuration() {
             paths.extend([configuration.into(), file.with_file_name(".")]);
@@ -116,21 +124,23 @@ impl SiteKind for ProjectSite {
                 &Path::new(path).strip_prefix(directory).unwrap_or(path.as_ref()).slashed(),
             )
         };
-        let file = relative(self.project.file());
-        let (description, settings) = match self.configuration().map(relative) {
-            Some(configuration) => (
+        let file = self.project.file().map(relative);
+        let name = format!(
+            "# Hosts know the project by this name. Keep it, and give a copy another one.\nproject = {}",
+            quoted(&unique_name(directory))
+        );
+        let (description, settings) = match (file, self.configuration().map(relative)) {
+            (None, _) => ("a project without layers".to_owned(), name),
+            (Some(file), Some(configuration)) => (
                 format!("the layers of `{file}`, for the configuration in `{configuration}`"),
                 format!(
                     "# The manifest that lists the layers.\ndata-hierarchy = {}\n\n\
-                     # The directory of the root module.\nconfiguration = {}\n\n\
-                     # Hosts know the project by this name. Keep it, and give a copy another one.\n\
-                     project = {}",
+                     # The directory of the root module.\nconfiguration = {}\n\n{name}",
                     quoted(&file),
                     quoted(&configuration),
-                    quoted(&unique_name(directory))
                 ),
             ),
-            None => (
+            (Some(file), None) => (
                 format!("the CCM document `{file}`"),
                 format!("# The CCM document.\ndocument = {}", quoted(&file)),
             ),

@@ -109,8 +109,8 @@ pub(super) fn account(
 ///
 /// Two CCM documents never count as the same, because their comments can have rules.
 fn is_same_manifest(fleets: OldAndNew<&LayeredFleet>) -> bool {
-    let Some(ManifestForm { file: old, .. }) = fleets.old.form() else { return false };
-    let Some(ManifestForm { file: new, .. }) = fleets.new.form() else { return false };
+    let Some(ManifestForm { file: Some(old), .. }) = fleets.old.form() else { return false };
+    let Some(ManifestForm { file: Some(new), .. }) = fleets.new.form() else { return false };
     old.name() == new.name() && uncommented_lines(old.text()).eq(uncommented_lines(new.text()))
 }
 

@@ -9,7 +9,7 @@ use strata_files::{Changes, DiffSide, OldAndNew};
 use strata_lookup::Facts;
 use strata_manifest::Failure;
 use strata_repository::{
-    DiffRequest, OpenSite, Sides, SiteDiff, SiteKind as _, reading, real, with_notes,
+    DiffRequest, OpenSite, Settings, Sides, SiteDiff, SiteKind as _, reading, real, with_notes,
 };
 use strata_site::AnyFleet;
 use strata_site::diff::{Gap, Ledger};
@@ -17,6 +17,7 @@ use strata_site::layers::LayeredFleet;
 
 use crate::compile::pruned_project;
 use crate::outside::Outside;
+use crate::project::SiteProject;
 use crate::site::ProjectSite;
 use crate::{Project, ProjectReading};
 
@@ -33,9 +34,9 @@ impl ProjectSite {
             if let Some(own) = &own {
                 // The function `hosts` lists those of its own side.
                 let outside = Arc::new(working.in_version(&own.files[side]));
-                return self.open(sides, side, &outside, &own.hosts[side]);
+                return self.open(site, sides, side, &outside, &own.hosts[side]);
             }
-            self.open(sides, side, &working, &site.real_hosts()?)
+            self.open(site, sides, side, &working, &site.real_hosts()?)
         };
         let fleets = OldAndNew { old: open(DiffSide::Old)?, new: open(DiffSide::New)? };
         let mut ledger = sides.ledger(&(&*fleets.new as &dyn AnyFleet).names(), request);
@@ -59,14 +60,13 @@ impl ProjectSite {
     /// Fails if a module was not fetched. That says nothing about the hosts, so it is not their failure.
     fn open(
         &self,
+        site: &OpenSite,
         sides: &Sides,
         side: DiffSide,
         outside: &Arc<Outside>,
         hosts: &Arc<[Facts]>,
     ) -> Result<Arc<LayeredFleet>, Diagnostics> {
-        // The change may be that the site file names another manifest.
-        let project =
-            sides.settings[side].as_ref().and_then(Project::named_in).unwrap_or(&self.project);
+        let project = self.project_of_revision(site, sides.settings[side].as_ref());
         let reading = ProjectReading {
             site: reading(&sides.files()[side], &Arc::default()),
             outside: Some(outside.clone()),
@@ -80,6 +80,20 @@ impl ProjectSite {
         let note =
             format!("in {revision}; `strata fetch modules --revision NAME` fetches for a revision");
         Err(noted(with_notes(errors.clone(), fleet.source_map()), &note))
+    }
+
+    /// The change may be that the site file names another manifest, or its first one.
+    fn project_of_revision(&self, site: &OpenSite, settings: Option<&Settings>) -> SiteProject {
+        let Some(settings) = settings else { return self.project.clone() };
+        if let Some(project) = Project::named_in(settings) {
+            return SiteProject::Named(project.clone());
+        }
+        match self.configuration() {
+            Some(root_module) if site.options.tree.data_hierarchy.is_none() => {
+                SiteProject::WithoutLayers(root_module.to_owned())
+            }
+            _ => self.project.clone(),
+        }
     }
 
     /// Names the setting whose change makes the hosts remove other leftovers.

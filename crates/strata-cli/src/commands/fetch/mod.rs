@@ -92,8 +92,10 @@ pub(crate) fn run(
     let own_kind = context.site_without_facts().map(|site| site.about());
     let has_own_stacks = own_kind.is_some_and(|kind| kind.has_plans);
     let if_any = args.modules.if_any && args.part != Some(Part::Hosts);
-    // Without a site file, the HCL in a directory may be for any program.
-    let may_be_project = !has_own_stacks && (Project::named_in(site).is_some() || !if_any);
+    let is_project = Project::named_in(site).is_some()
+        || own_kind.is_some_and(|kind| kind.name == strata_kind_project::ABOUT.name);
+    // Any other HCL in a directory may be for any program.
+    let may_be_project = !has_own_stacks && (is_project || !if_any);
     if let Some(root_module) = project::root_module(site).filter(|_| may_be_project) {
         let status = project::fetch(&context, &root_module)?;
         if if_any {
