@@ -64,6 +64,7 @@ pub use memory::Leftover;
 pub use options::{Diffs, Mode, Options};
 #[cfg(unix)]
 pub use run::{Event, Health, HealthResult, Outcome, Run, RunLock, StateDirectory, Tally, selects};
+pub use schema::defaults::{defaults_of, with_health_check_defaults};
 pub use schema::reboot::Reboot;
 pub use schema::type_names;
 pub use source::*;

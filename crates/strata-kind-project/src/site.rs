@@ -15,7 +15,7 @@ use strata_repository::{
 use strata_site::layers::{LayeredFleet, Reading};
 use strata_site::{About, AnyFleet, parallel};
 
-use crate::compile::{check_prune, find_project, unique_name};
+use crate::compile::{check_prune, unique_name};
 use crate::lint::refusals::listing_errors;
 use crate::lint::{Depth, lint};
 use crate::outside::project_reading;
@@ -75,12 +75,7 @@ impl SiteKind for ProjectSite {
     }
 
     fn lint(&self, site: &OpenSite, options: &LintOptions) -> Result<Linted, Diagnostics> {
-        match &self.project {
-            SiteProject::Named(_) => check_prune(&site.settings)?,
-            SiteProject::WithoutLayers(root_module) => {
-                find_project(&site.settings, Some(root_module.as_ref()), None).identity.check()?;
-            }
-        }
+        check_prune(&site.settings, self.configuration())?;
         let is_for_all = !site.options.selects_hosts();
         let mut of_listing = Diagnostics::new();
         if options.catalogs && is_for_all && self.configuration().is_some() {

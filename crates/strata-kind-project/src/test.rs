@@ -1,6 +1,6 @@
 //! The resources of a host, as tests see them.
 
-use strata_apply::Resources;
+use strata_apply::{defaults_of, with_health_check_defaults};
 use strata_diagnostics::Diagnostics;
 use strata_site::layers::LayeredFleet;
 use strata_site::test::catalog::{BlankCatalog, FoundResource, FoundResources, TestedCatalog};
@@ -83,8 +83,8 @@ impl Compiled<'_> {
             list.push(FoundResource {
                 id: resource.id.clone(),
                 location: self.location(resource),
-                attributes: Resources::with_health_check_defaults(&attributes, catalog),
-                defaults: declared.map_or_default(|own| Resources::defaults_of(own, catalog)),
+                attributes: with_health_check_defaults(&attributes, catalog),
+                defaults: declared.map_or_default(|own| defaults_of(own, catalog)),
                 may_have_more: false,
                 is_certain: true,
             });

@@ -46,7 +46,7 @@ pub(super) fn read(p: &mut Properties<'_>) -> Box<dyn Desired> {
         ("unmounted", MountState::Unmounted),
         ("absent", MountState::Absent),
     ];
-    let state = p.choice("ensure", &states).unwrap_or(MountState::Mounted);
+    let state = p.choice_or_first("ensure", &states);
     if state != MountState::Absent {
         p.require("device");
         p.require("fstype");

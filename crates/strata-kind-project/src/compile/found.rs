@@ -77,7 +77,7 @@ fn root_module_for(settings: &Settings, directory: Option<&Path>) -> PathBuf {
     }
 }
 
-fn has_code(directory: &Path) -> bool {
+pub(super) fn has_code(directory: &Path) -> bool {
     let mut entries = fs::read_dir(directory).into_iter().flatten().flatten();
     entries.any(|entry| outline::is_module_file(&entry.file_name().to_string_lossy()))
 }

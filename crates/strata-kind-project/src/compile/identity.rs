@@ -13,6 +13,7 @@ use strata_manifest::bundle::Project;
 use strata_repository::{Settings, real};
 use strata_sources::git;
 
+use super::found::has_code;
 use super::manifest_of;
 use crate::settings::ProjectSettings;
 
@@ -42,7 +43,7 @@ impl ProjectIdentity {
     /// Returns what a bundle or a release records. It may ask git.
     pub fn project(&self) -> Project {
         Project {
-            name: name_of(self.name.as_deref(), &self.home),
+            name: self.name.clone().unwrap_or_else(|| default_name(&real(&self.home))),
             is_name_guessed: self.name.is_none(),
             prunes: self.prunes,
         }
@@ -57,10 +58,15 @@ impl ProjectIdentity {
     }
 }
 
-/// Fails if the site file has a `prune` that no run can follow.
-pub(crate) fn check_prune(settings: &Settings) -> Result<(), Diagnostics> {
-    refuse_prune_of_manifest(settings)?;
-    ProjectIdentity::of(settings.home(), settings).check()
+/// Fails if the site file has a `prune` that no run can follow. A CCM document has no root module.
+pub(crate) fn check_prune(
+    settings: &Settings,
+    root_module: Option<&str>,
+) -> Result<(), Diagnostics> {
+    match root_module {
+        Some(directory) => ProjectIdentity::of(directory.as_ref(), settings).check(),
+        None => refuse_prune_of_manifest(settings),
+    }
 }
 
 /// Fails if a site file has `prune = true`, but no project. The agent reads no site file, so that setting
@@ -69,7 +75,12 @@ pub fn refuse_prune_of_manifest(settings: &Settings) -> Result<(), Diagnostics> 
     let (Some(file), Some(own)) = (settings.file(), settings.of_kind::<ProjectSettings>()) else {
         return Ok(());
     };
-    if !own.prunes || matches!(own.project, Some(crate::Project::Manifest { .. })) {
+    let has_project = match own.project {
+        Some(crate::Project::Manifest { .. }) => true,
+        Some(crate::Project::Document { .. }) => false,
+        None => has_code(&settings.home().join(".")),
+    };
+    if !own.prunes || has_project {
         return Ok(());
     }
     let message = format!("`prune` in `{}` does not apply to a CCM manifest", file.slashed());
@@ -88,19 +99,11 @@ pub(crate) fn unique_name(directory: &Path) -> String {
         .to_owned()
 }
 
-/// Returns the name of the project, if the site file in `home` has its hosts remove their leftovers.
-///
-/// Without a prune, the name has no effect on what a run does.
-pub(crate) fn pruned_project(settings: Option<&Settings>, home: &Path) -> Option<String> {
-    let own = settings?.of_kind::<ProjectSettings>()?;
-    if !own.prunes {
-        return None;
-    }
-    Some(name_of(own.name.as_deref(), home))
-}
-
-fn name_of(chosen: Option<&str>, home: &Path) -> String {
-    chosen.map_or_else(|| default_name(&real(home)), str::to_owned)
+/// Returns what the site file of one revision, in `home`, says about its project.
+pub(crate) fn project_in(settings: Option<&Settings>, home: &Path) -> Project {
+    let own = settings.and_then(Settings::of_kind::<ProjectSettings>).cloned().unwrap_or_default();
+    let home = home.to_owned();
+    ProjectIdentity { home, name: own.name, prunes: own.prunes, has_site_file: true }.project()
 }
 
 fn default_name(home: &Path) -> String {

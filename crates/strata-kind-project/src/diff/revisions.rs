@@ -15,7 +15,7 @@ use strata_site::AnyFleet;
 use strata_site::diff::{Gap, Ledger};
 use strata_site::layers::LayeredFleet;
 
-use crate::compile::pruned_project;
+use crate::compile::project_in;
 use crate::outside::Outside;
 use crate::project::SiteProject;
 use crate::site::ProjectSite;
@@ -98,11 +98,11 @@ impl ProjectSite {
 
     /// Names the setting whose change makes the hosts remove other leftovers.
     fn add_changed_pruning(&self, sides: &Sides, ledger: &mut Ledger<'_>) {
-        let old = pruned_project(sides.settings.old.as_ref(), &self.home);
-        let new = pruned_project(sides.settings.new.as_ref(), &self.home);
-        if old.is_some() != new.is_some() {
+        let old = project_in(sides.settings.old.as_ref(), &self.home);
+        let new = project_in(sides.settings.new.as_ref(), &self.home);
+        if old.prunes != new.prunes {
             ledger.add_gap(Gap::Leftovers, "prune");
-        } else if old != new {
+        } else if old.name != new.name {
             ledger.add_gap(Gap::Leftovers, "project");
         }
     }
