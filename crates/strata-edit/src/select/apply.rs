@@ -47,6 +47,19 @@ impl Refusal {
         Self("edit-value", format!("the new value {reason}"), help)
     }
 
+    /// `--string` would escape a `${…}`, and quote a list as a whole, so the help names the quotes first.
+    pub(super) fn expression(text: &str) -> Self {
+        let refusal = Self::value("is not an HCL expression");
+        let help = if text.contains("${") {
+            "put a template in double quotes; `--string` keeps `${…}` as plain text"
+        } else if text.starts_with(['[', '{']) {
+            "quote each string in the list or map; `--string` makes one string of it all"
+        } else {
+            refusal.2
+        };
+        Self(refusal.0, refusal.1, help)
+    }
+
     pub(super) fn layout(reason: &str) -> Self {
         Self("edit-refused", reason.to_owned(), "make this change by hand")
     }

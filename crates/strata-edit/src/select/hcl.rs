@@ -204,8 +204,7 @@ fn written(
         // The reason could quote the value, which may be a secret.
         _ => format!(
             "a = {}\n",
-            expression_source(&value.text)
-                .map_err(|_| Refusal::value("is not an HCL expression"))?
+            expression_source(&value.text).map_err(|_| Refusal::expression(&value.text))?
         ),
     };
     let tree = parse_body(source);

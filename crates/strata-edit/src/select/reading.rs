@@ -5,7 +5,7 @@
 
 use strata_diagnostics::SourceFile;
 use strata_syntax::ast::Expression;
-use strata_syntax::parse_expression;
+use strata_syntax::{is_identifier, parse_expression};
 
 use super::change::{Kind, NewValue};
 use super::encrypted::has_eyaml;
@@ -26,7 +26,7 @@ pub(super) enum Reading {
     Unclear,
     /// Something that is not a string, such as "a list".
     Code(&'static str),
-    /// A collection with a value that would not be read as typed: `[1.10]`.
+    /// A collection with a value that would not be read as typed: `[1.10]`, or `[web]` in HCL.
     Lossy,
     /// A string in the file's syntax, or raw source. If it is invalid, that is reported when it is written.
     AsWritten,
@@ -122,7 +122,7 @@ impl Outline {
         }
     }
 
-    /// Whether a collection or a block has an unquoted version such as `1.10`, or in HCL a date, a range or `0644`.
+    /// Whether a collection or a block lacks the quotes of `1.10` or `0644`, or in HCL of a date, a range or a word.
     fn has_lossy_part(&self, value: &NewValue) -> bool {
         let new = match self.language {
             Language::Hcl => {
@@ -136,12 +136,25 @@ impl Outline {
         let Some(new) = new else { return false };
         new.nodes.iter().filter(|node| node.tag.is_none()).any(|node| {
             let text = &new.text()[node.value.clone()];
-            let is_computed = self.language == Language::Hcl
-                && text.chars().all(|c| c.is_ascii_digit() || c == '-')
-                && (text.starts_with('0') && text != "0"
-                    || text.trim_start_matches('-').contains('-'));
-            is_computed || loses_zero(text)
+            let is_digits = |text: &str| text.bytes().all(|byte| byte.is_ascii_digit());
+            let has_leading_zero = text.len() > 1 && text.starts_with('0') && is_digits(text);
+            let is_difference = self.language == Language::Hcl
+                && text.trim_start_matches('-').contains('-')
+                && text.split('-').all(is_digits);
+            // The attributes of a block may take keywords.
+            let is_word = self.has_no_own_variables()
+                && !value.is_block()
+                && is_identifier(text)
+                && !self.is_literal(text);
+            has_leading_zero || is_difference || is_word || loses_zero(text)
         })
+    }
+
+    /// Whether it is HCL in which a name alone refers to nothing.
+    fn has_no_own_variables(&self) -> bool {
+        self.language == Language::Hcl
+            && (matches!(self.dialect(), Some(Dialect::Terraform | Dialect::Variables))
+                || self.file.name().ends_with("terragrunt.hcl"))
     }
 }
 

@@ -3,7 +3,7 @@
 use strata_syntax::ast::{Expression, Traversal};
 use strata_syntax::{is_identifier, parse_traversal_abs};
 
-use super::outline::{Form, Language, Outline};
+use super::outline::{Form, Language, Node, Outline};
 use super::selector::Segment;
 use crate::convert::Dialect;
 
@@ -23,14 +23,14 @@ impl Outline {
             // No reference is valid here, but `var.size` can only be meant as one.
             Some(Dialect::Variables) => is_among("var local"),
             Some(Dialect::Terraform) => {
-                is_among(TERRAFORM_ROOTS) || root.contains('_') || self.has_iterator(root)
+                is_among(TERRAFORM_ROOTS) || self.names_resource(word) || self.has_iterator(root)
             }
             _ => {
                 is_among(TERRAFORM_ROOTS)
                     || is_among(OTHER_ROOTS)
-                    || root.contains('_')
+                    || self.names_resource(word)
                     || self.has_iterator(root)
-                    || self.refers_to(root)
+                    || self.refers_to(|known| known == root)
             }
         };
         is_known && parse_traversal_abs(word).errors().is_empty()
@@ -60,6 +60,24 @@ impl Outline {
             && is_identifier(text)
     }
 
+    /// Whether a word starts with the type of a resource, which another file may declare.
+    ///
+    /// `aws_vpc.main` and `user_data.sh` look alike. So a word of two steps needs a provider that this file uses.
+    fn names_resource(&self, word: &str) -> bool {
+        let Some((root, rest)) = word.split_once('.') else { return false };
+        let Some(underscore) = root.find('_') else { return false };
+        let provider = &root[..=underscore];
+        let declares_one = |node: &Node| match &node.names[..] {
+            [keyword, ty, _] => {
+                matches!(&**keyword, "resource" | "data") && ty.starts_with(provider)
+            }
+            _ => false,
+        };
+        rest.contains(['.', '['])
+            || self.nodes.iter().any(declares_one)
+            || self.refers_to(|known| known.starts_with(provider))
+    }
+
     /// Whether a `dynamic` block of the file has an iterator with this name.
     fn has_iterator(&self, name: &str) -> bool {
         self.nodes.iter().any(|node| {
@@ -68,10 +86,10 @@ impl Outline {
         })
     }
 
-    /// Whether the file already has a reference with this root.
-    fn refers_to(&self, root: &str) -> bool {
+    /// Whether the file already has a reference with such a root.
+    fn refers_to(&self, is_wanted: impl Fn(&str) -> bool) -> bool {
         let Some(tree) = &self.tree else { return false };
         let mut bases = tree.root().descendants().filter_map(|node| Traversal::cast(node)?.base());
-        bases.any(|base| base.node().text() == root)
+        bases.any(|base| is_wanted(base.node().text()))
     }
 }

@@ -130,8 +130,8 @@ impl Outline {
     }
 
     fn lossy_error(&self, id: usize) -> Diagnostics {
-        self.error("edit-type", id, "a part of the new value would be read as another number")
-            .hint("quote each version, date, range and number with a leading zero")
+        self.error("edit-type", id, "a part of the new value would not be read as you typed it")
+            .hint("quote each word, version, date, range and number with a leading zero")
             .into()
     }
 
