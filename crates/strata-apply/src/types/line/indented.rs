@@ -18,7 +18,7 @@ use super::lines::{indentation, is_comment, is_content};
 use crate::schema::line::Setting;
 
 /// The names of files, or of their directories, that are read as by `configparser`.
-const OF_PYTHON: &str = "ansible.cfg fail2ban jail.local pip.conf setup.cfg supervisor supervisord.conf \
+const OF_PYTHON: &str = "ansible.cfg .aws fail2ban jail.local pip.conf setup.cfg supervisor supervisord.conf \
     supervisord.d tox.ini yum.conf yum.repos.d";
 
 /// The same for programs that ignore indentation.
