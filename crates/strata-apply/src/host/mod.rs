@@ -43,8 +43,8 @@ pub(crate) struct Host {
     pub(crate) state: PathBuf,
     /// Held while applying.
     pub(crate) lock: Option<Rc<Lock>>,
-    /// Whose resources the run has.
-    pub(crate) owner: Option<OwnerName>,
+    /// The name of the run's owner, and those that it takes over. All other records are those of other owners.
+    pub(crate) own_names: Vec<OwnerName>,
     /// Set while applying resources that have an owner.
     pub(crate) journal: Option<Rc<Journal>>,
     /// Counts the steps performed. An answer cached at an earlier count is stale.
@@ -89,7 +89,7 @@ impl Host {
             pending: Pending::default(),
             state: PathBuf::new(),
             lock: None,
-            owner: None,
+            own_names: Vec::new(),
             journal: None,
             generation: 0,
             managed: HashMap::new(),

@@ -100,15 +100,14 @@ impl RecordFile {
     }
 
     /// Reads the files of all owners, except for `own`.
-    pub(super) fn all(host: &Host, own: Option<&OwnerName>) -> Result<Vec<Self>> {
+    pub(super) fn all(host: &Host, own: &[OwnerName]) -> Result<Vec<Self>> {
         let directory = host.files.target(&host.state.join(DIRECTORY))?;
         let entries =
             if directory.exists() { host.files.list(&directory.path)? } else { Vec::new() };
-        let own = own.map(|owner| directory.path.join(file_name(owner)));
+        let own: Vec<_> = own.iter().map(|owner| directory.path.join(file_name(owner))).collect();
         let mut files = Vec::new();
         for entry in entries {
-            let is_own = own.as_ref() == Some(&entry.path);
-            if !is_own && entry.path.extension() == Some("jsonl".as_ref()) {
+            if !own.contains(&entry.path) && entry.path.extension() == Some("jsonl".as_ref()) {
                 files.push(Self::read(entry.path, host)?);
             }
         }
@@ -151,7 +150,7 @@ impl RecordFile {
                 Ok(Line::Note(note)) => notes.push(note),
                 // A full disk or a power cut can leave half a note.
                 Err(_) if !line.ends_with(b"\n") && !line.starts_with(b"{\"item") => {
-                    parsed.has_notes = true
+                    parsed.has_notes = true;
                 }
                 Err(_) => return Err(damaged(host, &self.path)),
             }
@@ -192,6 +191,10 @@ impl RecordFile {
         write_state(host, &self.path, &text)?;
         self.bytes = text;
         Ok(())
+    }
+
+    pub(super) fn remove(&self, host: &Host) -> Result<()> {
+        disk::remove(&host.files, &self.path, false).or_cannot("remove", &self.path)
     }
 
     pub(super) fn open_for_notes(&self, host: &Host) -> Result<File> {

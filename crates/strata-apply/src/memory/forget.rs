@@ -54,7 +54,7 @@ impl Forgetting<'_> {
                 directories.extend(key.path().filter(|_| !item.is_implied));
             }
             if item.is_created || !item.is_implied {
-                forgotten.push(leftover(&item.resource, subject));
+                forgotten.push(Leftover::of(&item.resource, subject));
             }
             keys.push(key.clone());
         }
@@ -72,7 +72,7 @@ impl Forgetting<'_> {
                 && !self.is_later(trace.release)
                 && matches(&trace.resource, Some(&subject));
             if goes {
-                forgotten.push(leftover(&trace.resource, Some(subject)));
+                forgotten.push(Leftover::of(&trace.resource, Some(subject)));
             }
             !goes
         });
@@ -84,10 +84,6 @@ impl Forgetting<'_> {
     fn is_later(&self, release: Option<u64>) -> bool {
         self.earlier_release.is_some() && release > self.earlier_release
     }
-}
-
-fn leftover(id: &str, subject: Option<String>) -> Leftover {
-    Leftover { resource: id.to_owned(), subject, ..Leftover::default() }
 }
 
 /// Whether a pattern names the id, the subject, or a directory above that.

@@ -11,7 +11,7 @@ use strata_diagnostics::{Diagnostic, one_line};
 use super::declared::{Declared, Resolver};
 use super::file::RecordFile;
 use super::inspect::shown_path;
-use super::record::{Item, ItemKey, Record};
+use super::record::{ItemKey, Record};
 use super::{Leftover, Memory};
 use crate::host::Host;
 use crate::problem::Result;
@@ -25,7 +25,7 @@ pub(super) struct OtherProject {
     record: Record,
 }
 
-/// What one project has handed over.
+/// What a project has taken over from another one.
 pub(crate) struct Handover {
     pub(crate) project: String,
     pub(crate) things: Vec<Leftover>,
@@ -54,42 +54,31 @@ impl Memory<'_> {
         Ok(former.map(|other| other.name))
     }
 
-    /// Moves the items that this project declares from the records of the projects that hand over to it.
+    /// Adds the records of the projects that this one replaces to its own.
+    ///
+    /// It takes all of their items. Any that stayed behind would be nobody's leftover, and would keep a prune away.
     pub(crate) fn take_over(&mut self, host: &Host) -> Result<Vec<Handover>> {
         let names = self.projects_to_take_over();
         if names.is_empty() {
             return Ok(Vec::new());
         }
-        let declared = Declared::new(self.list, host)?;
-        let mut record = self.take_record(&declared, host)?;
+        let mut replaced = self.other_projects(host)?;
+        replaced.retain(|other| names.contains(&other.name));
+        let mut record = self.take_record(&Declared::new(self.list, host)?, host)?;
         let mut handovers = Vec::new();
-        for mut other in self.other_projects(host)? {
-            if !names.contains(&other.name) {
-                continue;
-            }
-            declared.follow_moves(&mut other.record, host);
+        for other in replaced {
             let mut things = Vec::new();
-            let moves = |key: &ItemKey, item: &mut Item| {
-                declared.has_exactly(key) || item.is_implied && declared.has(key)
-            };
-            for (key, mut item) in other.record.items.extract_if(.., moves) {
+            for (key, item) in other.record.items {
                 if item.is_created || !item.is_implied {
-                    let (resource, subject) = (item.resource.clone(), item.subject(&key));
-                    things.push(Leftover { resource, subject, ..Leftover::default() });
+                    things.push(Leftover::of(&item.resource, item.subject(&key)));
                 }
-                // A rollback of this project must not take what the other one has created.
-                item.since = None;
-                if !record.items.get(&key).is_some_and(|own| own.is_created) {
-                    record.items.insert(key, item);
-                }
+                record.inherit(key, item);
             }
-            let text =
-                RecordFile::text(&OwnerName::Project(other.name.clone()), &other.record, None);
-            self.handed_over.push((other.file, text));
             handovers.push(Handover { project: other.name, things });
+            self.taken_over.push(other.file);
+            self.is_changed = true;
         }
         self.record = Some(record);
-        self.is_changed = true;
         Ok(handovers)
     }
 
@@ -117,7 +106,11 @@ impl Memory<'_> {
                         shown_path(path, resource.secrets.occur_in(&path.to_string_lossy())),
                     );
                     let error = Diagnostic::error(Owner::NAME_ERROR, message);
-                    return Ok(Some(error.hint(Owner::rename_or_handover(&other.name))));
+                    return Ok(Some(error.hint(format!(
+                        "{}; to hand over only some files, remove them from `{}` and run that first",
+                        Owner::rename_or_handover(&other.name),
+                        one_line(&other.name)
+                    ))));
                 }
             }
         }
@@ -128,7 +121,9 @@ impl Memory<'_> {
     pub(crate) fn foreign_prune(&mut self, host: &Host) -> Result<Option<Diagnostic>> {
         let Some(name) = self.owner.name.project() else { return Ok(None) };
         let is_rollback = self.owner.has_undone(self.file.release());
-        if is_rollback || self.projects_to_take_over().iter().any(|other| other == name) {
+        let is_confirmed = !self.taken_over.is_empty()
+            || self.projects_to_take_over().iter().any(|other| other == name);
+        if is_rollback || is_confirmed {
             return Ok(None);
         }
         let doomed = self.doomed(host)?;
@@ -152,7 +147,7 @@ impl Memory<'_> {
         ))))
     }
 
-    fn projects_to_take_over(&self) -> Vec<String> {
+    pub(crate) fn projects_to_take_over(&self) -> Vec<String> {
         let mut names = self.owner.decisions.take_over.clone();
         for missed in self.missed_decisions() {
             names.extend_from_slice(&missed.decisions.take_over);
@@ -162,7 +157,7 @@ impl Memory<'_> {
 
     fn other_projects(&self, host: &Host) -> Result<Vec<OtherProject>> {
         let mut others = Vec::new();
-        for file in RecordFile::all(host, Some(&self.owner.name))? {
+        for file in RecordFile::all(host, std::slice::from_ref(&self.owner.name))? {
             let parsed = file.parse(host)?;
             if let Some(OwnerName::Project(name)) = parsed.owner {
                 others.push(OtherProject { name, file, record: parsed.record });

@@ -23,6 +23,10 @@ pub struct Leftover {
 }
 
 impl Leftover {
+    pub(super) fn of(id: &str, subject: Option<String>) -> Self {
+        Self { resource: id.to_owned(), subject, ..Self::default() }
+    }
+
     /// Names some leftovers in one line, and those of a rollback in another. `unlisted` counts further ones.
     pub fn summary(all: &[Self], unlisted: usize) -> Vec<String> {
         let (undone, others): (Vec<_>, Vec<_>) = all.iter().partition(|leftover| leftover.undone);

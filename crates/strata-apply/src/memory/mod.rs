@@ -54,8 +54,8 @@ pub(crate) struct Memory<'a> {
     unsaved: Option<Vec<u8>>,
     /// Whether the record has taken over `deployed.json`, which goes once the record is saved.
     has_import: bool,
-    /// The files of the projects that have handed items over, with their new texts.
-    handed_over: Vec<(RecordFile, Vec<u8>)>,
+    /// The files of the projects that this one has replaced. They too go once the record is saved.
+    taken_over: Vec<RecordFile>,
 }
 
 /// A leftover that a run is to remove.
@@ -83,7 +83,7 @@ impl<'a> Memory<'a> {
             is_changed: false,
             unsaved: None,
             has_import: false,
-            handed_over: Vec::new(),
+            taken_over: Vec::new(),
         };
         if !memory.file.is_settled(memory.fingerprint) {
             let mut parsed = memory.file.parse(host)?;
@@ -196,8 +196,8 @@ impl<'a> Memory<'a> {
     pub(crate) fn save(&mut self, host: &Host) -> Result<()> {
         let Some(text) = self.unsaved.take() else { return Ok(()) };
         self.file.replace(host, text)?;
-        for (mut file, text) in self.handed_over.drain(..) {
-            file.replace(host, text)?;
+        for file in self.taken_over.drain(..) {
+            file.remove(host)?;
         }
         if std::mem::take(&mut self.has_import) { deployed::remove(host) } else { Ok(()) }
     }

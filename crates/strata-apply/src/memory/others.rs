@@ -34,7 +34,7 @@ impl OtherOwners {
         let mut others = Self::default();
         // A directory may have moved since an owner's last run.
         let mut resolver = Resolver::default();
-        for file in RecordFile::all(host, host.owner.as_ref())? {
+        for file in RecordFile::all(host, &host.own_names)? {
             let parsed = file.parse(host)?;
             let Some(owner) = parsed.owner.map(Rc::new) else { continue };
             for (mut key, item) in parsed.record.items {

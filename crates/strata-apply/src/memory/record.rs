@@ -113,6 +113,17 @@ impl Record {
         }
     }
 
+    /// Adds an item from the record of a project that this owner replaces.
+    pub(super) fn inherit(&mut self, key: ItemKey, item: Item) {
+        // The other project's releases have their own numbers, and no rollback of this one undoes them.
+        let own = self.items.entry(key).or_insert(Item { since: None, ..item.clone() });
+        if item.is_created && !own.is_created && !own.serves_forgotten {
+            own.is_created = true;
+            own.since = None;
+            own.written = own.written.take().or(item.written);
+        }
+    }
+
     pub(super) fn replay(&mut self, notes: Vec<Note>) {
         let mut notes = notes.into_iter().peekable();
         while let Some(note) = notes.next() {

@@ -206,19 +206,15 @@ fn found_file_of(other: &OwnerName, key: &ItemKey, item: &Item, host: &Host) -> 
     if item.is_created || entry.is_directory() {
         return None;
     }
-    Some(Leftover {
-        resource: item.resource.clone(),
-        subject: item.subject(key),
-        reason: Some(format!("{other} manages it")),
-        ..Leftover::default()
-    })
+    let reason = Some(format!("{other} manages it"));
+    Some(Leftover { reason, ..Leftover::of(&item.resource, item.subject(key)) })
 }
 
 /// Lists the leftovers that the last runs of all owners have reported, and that are still there.
 pub(crate) fn leftovers_on(host: &Host) -> Result<Vec<Leftover>> {
     let host = &mut inspector(host);
     let mut leftovers = Vec::new();
-    for file in RecordFile::all(host, None)? {
+    for file in RecordFile::all(host, &[])? {
         let record = file.parse(host)?.record;
         for (key, item) in &record.items {
             if item.left.is_some() && item.is_there(key, host) {

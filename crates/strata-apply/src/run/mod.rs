@@ -110,7 +110,6 @@ impl<'a> Run<'a> {
         let root = options.root.as_deref().map(resolve_root).transpose()?;
         let mut host = Host::new(Options { root, ..options.clone() });
         host.secrets = resources.secrets.clone();
-        host.owner = resources.owner.as_ref().map(|owner| owner.name.clone());
         if options.mode == Mode::Plan {
             host.files.remember_directories();
         }

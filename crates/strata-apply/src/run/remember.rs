@@ -6,7 +6,7 @@ use super::{Event, Outcome, Record, Run, STATE};
 use crate::host::journal::Author;
 use crate::memory::{Handover, Memory, Reached};
 use crate::problem::Problem;
-use crate::source::{Owner, Resource};
+use crate::source::{Owner, OwnerName, Resource};
 use crate::{Leftover, Mode};
 
 impl<'a> Run<'a> {
@@ -27,8 +27,12 @@ impl<'a> Run<'a> {
 
     /// Returns an error about the project's name, if there is one.
     fn open_record(&mut self, owner: &'a Owner) -> Result<Option<Diagnostic>, Problem> {
+        self.host.own_names.push(owner.name.clone());
+        let memory = self.memory.insert(Memory::open(owner, self.list, &self.host)?);
+        self.host
+            .own_names
+            .extend(memory.projects_to_take_over().into_iter().map(OwnerName::Project));
         let host = &self.host;
-        let memory = self.memory.insert(Memory::open(owner, self.list, host)?);
         if let Some(refusal) = memory.unnamed_prune(host) {
             return Ok(Some(refusal));
         }

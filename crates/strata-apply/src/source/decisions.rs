@@ -15,7 +15,7 @@ pub struct Decisions {
     /// Ids and paths of leftovers to drop from the record. `*` and `?` are wildcards.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub forget: Vec<String>,
-    /// The names of the projects that hand over what this one declares too.
+    /// The names of the projects that this one replaces. It gets all that their records have.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub take_over: Vec<String>,
 }

@@ -73,7 +73,7 @@ impl Owner {
         let other = one_line(other);
         format!(
             "if this is the same project under a new name, set `project = \"{other}\"` under `[site]`; \
-             if `{other}` hands over to this project, pass `--take-over {other}` once"
+             if this project replaces all of `{other}`, pass `--take-over {other}` once"
         )
     }
 

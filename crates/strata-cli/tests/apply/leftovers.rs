@@ -303,7 +303,7 @@ fn a_damaged_record_is_reported_and_stops_only_a_prune() {
     for damage in damages {
         let host = after_change(Host::folder(), &[KEPT, OLD], &[KEPT, OLD]);
         host.sh(&format!("{damage} var/lib/strata/managed/*"));
-        let damaged = host.snapshot("/var/lib/strata/managed");
+        let records = host.snapshot("/var/lib/strata/managed");
         run(&host, "plan", &[]).exits(0).says("the leftovers are unknown");
         host.strata(&["status"]).exits(4).says("is damaged");
 
@@ -311,7 +311,7 @@ fn a_damaged_record_is_reported_and_stops_only_a_prune() {
         run(&host, "apply", &["--prune"]).exits(1).says("is damaged");
         run(&host, "apply", &[]).exits(0).says("the leftovers are unknown");
         assert!(host.exists("/srv/t/old"), "{damage}");
-        assert_eq!(host.snapshot("/var/lib/strata/managed"), damaged, "{damage}");
+        assert_eq!(host.snapshot("/var/lib/strata/managed"), records, "{damage}");
     }
 }
 

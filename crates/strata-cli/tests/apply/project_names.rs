@@ -60,19 +60,45 @@ fn the_errors_give_the_name_that_the_host_knows() {
 }
 
 #[test]
-fn a_handover_moves_a_file_from_one_record_to_the_other() {
-    let host = after_change(Host::folder(), &[KEPT, OLD], &[KEPT]);
-    declare_in(&host, "mail", &[MAIL, OLD]);
+fn a_take_over_gets_all_of_the_other_record() {
+    let host = after_change(Host::folder(), &[KEPT, OLD], &[]);
+    declare_in(&host, "mail", &[KEPT, MAIL]);
     host.strata(&["apply", "mail"]).exits(2).says("`--take-over shop`");
-    host.strata(&["plan", "mail", "--take-over", "shop"]).exits(4).says("taken over from `shop`");
     host.strata(&["apply", "mail", "--take-over", "shpo"]).exits(2);
-    assert!(!host.exists("/srv/t/mail"));
-    host.strata(&["apply", "mail", "--take-over", "shop"]).exits(0);
+    host.strata(&["plan", "mail", "--take-over", "shop", "--prune"]).exits(4).says("- file.old");
+    assert_eq!(host.sh("ls srv/t"), "kept\nold\n");
 
-    // `shop` has not run since, and no longer counts.
+    let taken = host.strata(&["apply", "mail", "--take-over", "shop"]).exits(0);
+    taken.says("taken over from `shop`").says("no longer managed: file.old");
+    assert_eq!(host.sh("ls var/lib/strata/managed | wc -l"), "1\n");
     declare_in(&host, "mail", &[MAIL]);
     host.strata(&["apply", "mail", "--prune"]).exits(0);
-    assert_eq!(host.sh("ls srv/t"), "kept\nmail\n");
+    assert_eq!(host.sh("ls srv/t"), "mail\n");
+}
+
+#[test]
+fn a_take_over_joins_the_two_records_of_a_renamed_project() {
+    let host = after_change(Host::folder(), &[KEPT, OLD], &[]);
+    for resources in [&[][..], &[KEPT, OLD], &[KEPT]] {
+        declare_in(&host, "mail", resources);
+        host.strata(&["apply", "mail"]).exits(0);
+    }
+    host.strata(&["apply", "mail", "--prune"])
+        .exits(0)
+        .says("stays: the project `shop` manages it");
+    host.strata(&["apply", "mail", "--prune", "--take-over", "shop"]).exits(0);
+    assert_eq!(host.sh("ls srv/t"), "kept\n");
+}
+
+#[test]
+fn one_file_moves_once_its_project_has_dropped_it() {
+    let host = after_change(Host::folder(), &[KEPT, OLD], &[KEPT]);
+    declare_in(&host, "mail", &[OLD]);
+    host.strata(&["apply", "mail"]).exits(2).says("remove them from `shop` and run that first");
+    run(&host, "apply", &[]).exits(0);
+    host.strata(&["apply", "mail"]).exits(0).says("no changes");
+    assert_eq!(leftovers(&run(&host, "apply", &["--prune"]).exits(0)), [""; 0]);
+    assert_eq!(host.sh("ls srv/t"), "kept\nold\n");
 }
 
 #[test]

@@ -331,7 +331,7 @@ impl<'s> PendingRelease<'s> {
     }
 
     /// Returns the added entries, and those of the hosts that keep their bundle.
-    fn all_entries(&self) -> Result<Part> {
+    fn all_entries(&mut self) -> Result<Part> {
         let mut entries = std::mem::take(&mut *locked(&self.entries));
         if self.options.keeps_other_hosts {
             if self.base.has_lost_parts {
@@ -341,6 +341,7 @@ impl<'s> PendingRelease<'s> {
             let mut others = self.base.entries.clone();
             others.retain(|host, _| !entries.contains_key(host));
             self.require_intact(&others, "select these hosts too, or publish for all")?;
+            self.problems.extend(project::partial_forget(&others, &self.options));
             entries.append(&mut others);
         }
         Ok(entries)

@@ -61,6 +61,18 @@ pub(super) fn dropped_prune(restored: &Part, options: &PublishOptions) -> Option
     Some(Diagnostic::info(Owner::NAME_ERROR, message).hint(hint))
 }
 
+/// Says that a decision does not reach the hosts outside of a selection. They may prune what it keeps.
+pub(super) fn partial_forget(others: &Part, options: &PublishOptions) -> Option<Diagnostic> {
+    if others.is_empty() || options.decisions.forget.is_empty() {
+        return None;
+    }
+    let message = "`--forget` holds only for the selected hosts";
+    Some(
+        Diagnostic::info("site-selection", message)
+            .hint("repeat it when you publish for the others"),
+    )
+}
+
 fn name_of(entry: &Entry) -> Option<&str> {
     entry.ownership.project.as_deref()
 }

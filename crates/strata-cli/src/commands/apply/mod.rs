@@ -75,7 +75,7 @@ pub(super) struct LeftoverArgs {
     /// Leave a leftover on the host, and no longer name it: an id or a path, with `*` and `?` as wildcards
     #[arg(long, value_name = "ID")]
     forget: Vec<String>,
-    /// Let the project of this name hand over what this one declares too, or its store
+    /// Replace the project of this name: all that hosts remember of it now belongs to this one
     #[arg(long, value_name = "PROJECT")]
     take_over: Vec<String>,
 }
