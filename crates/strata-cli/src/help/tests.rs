@@ -167,6 +167,7 @@ const SHARED: &str = "\
 --stat
 --strict
 --system-facts -S
+--take-over PROJECT
 --timeout SECONDS
 --to FORMAT | URL
 --var NAME=EXPR

@@ -33,11 +33,16 @@ fn check(example: &str, open: &str, is_removed: fn(&Path) -> bool) {
         fs::rename(path, &aside).unwrap();
         analysis.disk_has_changed(&changed);
         let fresh = answers(&mut start(), &open, &text, 0);
-        assert_eq!(answers(&mut analysis, &open, &text, 0), fresh, "without {path:?}");
+        assert_eq!(answers(&mut analysis, &open, &text, 0), fresh, "without {}", path.display());
 
         fs::rename(&aside, path).unwrap();
         analysis.disk_has_changed(&changed);
-        assert_eq!(answers(&mut analysis, &open, &text, 0), of_whole_site, "with {path:?} again");
+        assert_eq!(
+            answers(&mut analysis, &open, &text, 0),
+            of_whole_site,
+            "with {} again",
+            path.display()
+        );
     }
 }
 

@@ -8,6 +8,7 @@ use std::path::{Path, PathBuf};
 
 use strata_apply::Owner;
 use strata_diagnostics::{Diagnostic, Diagnostics};
+use strata_files::OldAndNew;
 use strata_files::path::PathExt as _;
 use strata_manifest::bundle::Project;
 use strata_repository::{Settings, real};
@@ -36,8 +37,12 @@ impl ProjectIdentity {
         if !has_site_file {
             return Self { home: root_module.to_owned(), ..Self::default() };
         }
-        let own = settings.of_kind::<ProjectSettings>().cloned().unwrap_or_default();
-        Self { home: settings.home().to_owned(), name: own.name, prunes: own.prunes, has_site_file }
+        Self::in_site_file(settings.of_kind(), settings.home())
+    }
+
+    fn in_site_file(own: Option<&ProjectSettings>, home: &Path) -> Self {
+        let own = own.cloned().unwrap_or_default();
+        Self { home: home.to_owned(), name: own.name, prunes: own.prunes, has_site_file: true }
     }
 
     /// Returns what a bundle or a release records. It may ask git.
@@ -99,11 +104,20 @@ pub(crate) fn unique_name(directory: &Path) -> String {
         .to_owned()
 }
 
-/// Returns what the site file of one revision, in `home`, says about its project.
-pub(crate) fn project_in(settings: Option<&Settings>, home: &Path) -> Project {
-    let own = settings.and_then(Settings::of_kind::<ProjectSettings>).cloned().unwrap_or_default();
-    let home = home.to_owned();
-    ProjectIdentity { home, name: own.name, prunes: own.prunes, has_site_file: true }.project()
+/// Names the setting whose change gives the hosts other leftovers. The site files are in `home`.
+pub(crate) fn changed_identity(
+    settings: OldAndNew<Option<&Settings>>,
+    home: &Path,
+) -> Option<&'static str> {
+    let OldAndNew { old, new } = settings.map(|settings| {
+        let own = settings.and_then(Settings::of_kind::<ProjectSettings>);
+        ProjectIdentity::in_site_file(own, home)
+    });
+    if old.prunes != new.prunes {
+        return Some("prune");
+    }
+    // Writing down the guessed name changes nothing.
+    (old.name != new.name && old.project().name != new.project().name).then_some("project")
 }
 
 fn default_name(home: &Path) -> String {

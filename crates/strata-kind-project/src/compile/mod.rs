@@ -39,7 +39,7 @@ pub(super) use disk::{OnDisk, cannot_open};
 pub use found::{FoundProject, find_project, with_layers_of};
 pub use hosts::{HostFinder, ProjectHost};
 pub use identity::{ProjectIdentity, refuse_prune_of_manifest};
-pub(crate) use identity::{check_prune, project_in, unique_name};
+pub(crate) use identity::{changed_identity, check_prune, unique_name};
 use left_out::OpenUnusedLayers;
 pub use left_out::{UnusedLayers, unused_layers};
 use warnings::HostWarnings;

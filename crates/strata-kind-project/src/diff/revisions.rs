@@ -15,7 +15,7 @@ use strata_site::AnyFleet;
 use strata_site::diff::{Gap, Ledger};
 use strata_site::layers::LayeredFleet;
 
-use crate::compile::project_in;
+use crate::compile::changed_identity;
 use crate::outside::Outside;
 use crate::project::SiteProject;
 use crate::site::ProjectSite;
@@ -44,9 +44,12 @@ impl ProjectSite {
             own.enter_in(&mut ledger, fleets.as_ref().map(|fleet| &**fleet as &dyn AnyFleet));
         }
         site.account_for_host_files(sides, None, &mut ledger)?;
-        // A run of a CCM manifest takes no `prune` from the site file.
-        if self.configuration().is_some() {
-            self.add_changed_pruning(sides, &mut ledger);
+        // A CCM manifest has no name, and refuses `prune`.
+        if self.configuration().is_some()
+            && let Some(setting) =
+                changed_identity(sides.settings.as_ref().map(Option::as_ref), &self.home)
+        {
+            ledger.add_gap(Gap::Leftovers, setting);
         }
         self.add_unseen(&sides.changes, &mut ledger);
         let mut diff = super::diff(fleets.as_ref().map(Arc::as_ref), ledger, request.wanted_keys());
@@ -60,13 +63,13 @@ impl ProjectSite {
     /// Fails if a module was not fetched. That says nothing about the hosts, so it is not their failure.
     fn open(
         &self,
-        site: &OpenSite,
+        opened: &OpenSite,
         sides: &Sides,
         side: DiffSide,
         outside: &Arc<Outside>,
         hosts: &Arc<[Facts]>,
     ) -> Result<Arc<LayeredFleet>, Diagnostics> {
-        let project = self.project_of_revision(site, sides.settings[side].as_ref());
+        let project = self.project_of_revision(opened, sides.settings[side].as_ref());
         let reading = ProjectReading {
             site: reading(&sides.files()[side], &Arc::default()),
             outside: Some(outside.clone()),
@@ -93,17 +96,6 @@ impl ProjectSite {
                 SiteProject::WithoutLayers(root_module.to_owned())
             }
             _ => self.project.clone(),
-        }
-    }
-
-    /// Names the setting whose change makes the hosts remove other leftovers.
-    fn add_changed_pruning(&self, sides: &Sides, ledger: &mut Ledger<'_>) {
-        let old = project_in(sides.settings.old.as_ref(), &self.home);
-        let new = project_in(sides.settings.new.as_ref(), &self.home);
-        if old.prunes != new.prunes {
-            ledger.add_gap(Gap::Leftovers, "prune");
-        } else if old.name != new.name {
-            ledger.add_gap(Gap::Leftovers, "project");
         }
     }
 

@@ -3,7 +3,7 @@
 //! Lint knows the readers that are a site's own code. A script such as `yq .db.port config/live.yaml` is
 //! another one, and Strata cannot tell what it needs. So a key stays if such a file has its name as a word.
 
-use std::collections::{HashMap, HashSet};
+use std::collections::{BTreeSet, HashMap};
 use std::fs;
 use std::path::{Path, PathBuf};
 
@@ -176,9 +176,9 @@ fn text_of(file: &Path) -> std::io::Result<Vec<u8>> {
 }
 
 /// Returns the positions of the searcher's names that a text has as whole words.
-fn words_in(text: &[u8], searcher: &AhoCorasick) -> HashSet<usize> {
+fn words_in(text: &[u8], searcher: &AhoCorasick) -> BTreeSet<usize> {
     let is_in_word = |byte: &u8| byte.is_ascii_alphanumeric() || *byte == b'_';
-    let mut names = HashSet::new();
+    let mut names = BTreeSet::new();
     for found in searcher.find_overlapping_iter(text) {
         let before = text[..found.start()].last();
         let after = text.get(found.end());

@@ -24,7 +24,7 @@ const BUNDLE_START: &[u8] = b"catalog.json\0";
 
 enum Source {
     /// With its digest.
-    Bundle(Resources<'static>, String),
+    Bundle(Box<Resources<'static>>, String),
     Manifest(Arc<SourceFile>),
 }
 
@@ -62,7 +62,7 @@ impl SourceArgs {
         };
         let file = match self.read(&mut outside, &options, &sources) {
             Ok(Source::Bundle(resources, digest)) => {
-                return run(resources, digest, &options, &sources);
+                return run(*resources, digest, &options, &sources);
             }
             Ok(Source::Manifest(file)) => file,
             Err(errors) => return Ok(refuse(&errors)),
@@ -156,7 +156,10 @@ impl SourceArgs {
             let help = "remove it; a bundle gets its facts and data from `strata compile`";
             return Err(usage(format!("`{option}` only applies to manifests"), help));
         }
-        Ok(Source::Bundle(self.resources_of(&bundle, options)?, bundle.digest().to_string()))
+        Ok(Source::Bundle(
+            Box::new(self.resources_of(&bundle, options)?),
+            bundle.digest().to_string(),
+        ))
     }
 
     fn resources_of(

@@ -28,8 +28,7 @@ pub(crate) struct Args {
     /// A JSON or YAML facts file; replaces facts of the same name
     #[arg(short, long, value_name = "PATH", help_heading = "Facts")]
     pub(crate) facts: Option<PathBuf>,
-    /// Use all of this machine's facts, not only the built-in ones that the document reads; all
-    /// other facts override them
+    /// Gather all of this machine's facts; all other facts override them
     #[arg(short = 'S', long, help_heading = "Facts")]
     pub(crate) system_facts: bool,
     #[command(flatten)]
