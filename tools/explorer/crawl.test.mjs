@@ -16,6 +16,8 @@ const EXAMPLES = [
   ...["stacks", "terraform", "terragrunt"],
   ...["ansible", "settings"],
 ];
+/** One example of each kind. `STRATA_LONG=1` takes all. */
+const SAMPLE = ["gate", "webstack", "stacks", "ansible", "settings"];
 /** Strata does not guess a layered project or a document. Each of these has the facts of one host. */
 const WITHOUT_SITE_FILE = { document: "web01.json", hierarchy: "facts.json" };
 
@@ -89,7 +91,7 @@ async function checkApi(site, document, address) {
 }
 
 describe("no link is dead", { concurrency: 2 }, () => {
-  for (const name of EXAMPLES) {
+  for (const name of process.env.STRATA_LONG === "1" ? EXAMPLES : SAMPLE) {
     test(name, { timeout: 2 * HANG_MS }, async () => {
       const site = new Example(name);
       try {

@@ -19,7 +19,7 @@ fn over_sockets() {
 
 #[test]
 fn the_links_of_each_example_work() {
-    node_test("crawl", true);
+    node_test("crawl", strata_testing::is_long());
 }
 
 #[test]

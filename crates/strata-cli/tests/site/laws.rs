@@ -21,7 +21,7 @@ fn law(judges: &[&str], script: &str, count: usize) {
 
 #[test]
 fn catalogs_are_the_same_after_a_fix() {
-    law(&["puppet"], "fix.py", 3);
+    law(&["puppet"], "fix.py", sample_or(2, 3));
 }
 
 #[test]
@@ -75,7 +75,7 @@ fn each_format_reads_back_what_edit_was_given() {
 
 #[test]
 fn each_changed_file_of_a_mixed_repository_is_mentioned() {
-    law(&["git"], "sites.py", sample_or(30, 300));
+    law(&["git"], "sites.py", sample_or(15, 300));
 }
 
 #[test]
@@ -85,7 +85,7 @@ fn a_path_from_a_diff_works_in_all_commands() {
 
 #[test]
 fn the_api_of_the_explorer_answers_as_the_commands_do() {
-    law(&["git"], "explorer.py", sample_or(3, 30));
+    law(&["git"], "explorer.py", sample_or(1, 30));
 }
 
 #[test]
