@@ -365,6 +365,7 @@ def test_seaweedfs(lab: Lab) -> None:
     rivals = []
     for number in range(3):
         lab.sh(f"""mkdir ../{number}; sed 's|"/a"|"/{number}"|' main.hcl >../{number}/main.hcl""")
+        (lab.work / f"{number}/strata.toml").write_text('site.project = "site"')
         words = ["publish", f"../{number}", "--facts", "facts", "--to", S3.store, "--signing-key", str(lab.key)]
         rivals.append(lab.start("publish", lab.program, *words))
     losers = [rival for rival in rivals if rival.process.wait() != 0]

@@ -78,6 +78,7 @@ class Fleet:
             (lab.site / f"facts/{name}.json").write_text(f'{{"owner": "{name}"}}')
         for person in self.staff:
             person.checkout.mkdir()
+            (person.checkout / "strata.toml").write_text('site.project = "shop"')
             self.edit(person, "good")
         lab.run(*self.deployer(self.staff[0], "--yes", "--save-facts")).exits(0)
         assert self.publish_as(self.staff[0]) == 0
