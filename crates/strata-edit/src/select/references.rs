@@ -14,6 +14,18 @@ const TERRAFORM_ROOTS: &str =
 /// The further roots of Strata's projects, Terragrunt, Packer and Nomad.
 const OTHER_ROOTS: &str = "facts dependency include feature values source build meta attr node env";
 
+/// The usual ends of the names of files and hosts.
+const ENDINGS: &str = "com csv html io json net org sh tpl txt yaml yml zip";
+
+/// Whether a reference also reads as the name of a file or a host, as `values.yaml` and `data.example.com` do.
+pub(super) fn may_be_name(reference: &str) -> bool {
+    let ending = reference.rsplit('.').next().unwrap_or_default();
+    // The type of a resource has a `_`, as in `data.aws_iam_policy_document.read.json`.
+    ENDINGS.split(' ').any(|known| known == ending)
+        && !reference.starts_with("var.")
+        && !reference.contains('_')
+}
+
 impl Outline {
     /// Whether a word such as `var.size` starts with a root that this file can have.
     pub(super) fn is_reference(&self, word: &str) -> bool {

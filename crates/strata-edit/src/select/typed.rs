@@ -15,6 +15,7 @@ use super::change::NewValue;
 use super::encrypted::has_eyaml;
 use super::outline::{Form, Language, Node, Outline};
 use super::reading::{REFERENCE, Reading, is_number, loses_zero};
+use super::references::may_be_name;
 use super::selector::Segment;
 use super::yaml::{is_plain_string, is_same_notation, is_string_tag, yaml_string};
 use crate::convert::Dialect;
@@ -80,6 +81,9 @@ impl Outline {
             Reading::Lossy => Err(self.lossy_error(id)),
             REFERENCE if self.dialect() == Some(Dialect::Variables) => {
                 Err(self.type_error(id, "a variable file cannot have a reference"))
+            }
+            REFERENCE if may_be_name(value.text.trim()) => {
+                Err(self.type_error(id, "the new value may be a name or a reference"))
             }
             Reading::Literal | Reading::Code(_) | Reading::AsWritten => Ok(value.clone()),
         }
