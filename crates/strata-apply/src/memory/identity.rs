@@ -107,7 +107,7 @@ impl Memory<'_> {
                     );
                     let error = Diagnostic::error(Owner::NAME_ERROR, message);
                     return Ok(Some(error.hint(format!(
-                        "{}; to hand over only some files, remove them from `{}` and run that first",
+                        "{}; to hand over only some files, remove them from `{}` and run that first, without a prune",
                         Owner::rename_or_handover(&other.name),
                         one_line(&other.name)
                     ))));
@@ -174,9 +174,11 @@ impl Record {
         if self.other_labels.iter().any(|label| labels.contains(label.as_str())) {
             return true;
         }
-        self.items.iter().filter(|(_, item)| !item.is_dropped).any(|(key, item)| {
-            let is_same_thing = !item.is_implied && declared.has_exactly(key);
-            is_same_thing || labels.contains(label_of(&item.resource))
+        // A parent directory keeps the label of the resource that created it, whoever needs it now.
+        let mut of_last_run =
+            self.items.iter().filter(|(_, item)| !item.is_dropped && !item.is_implied);
+        of_last_run.any(|(key, item)| {
+            declared.has_exactly(key) || labels.contains(label_of(&item.resource))
         })
     }
 

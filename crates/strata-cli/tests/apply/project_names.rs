@@ -140,6 +140,16 @@ fn a_copy_of_a_site_file_prunes_nothing_of_the_original() {
 }
 
 #[test]
+fn a_common_parent_directory_is_not_shared() {
+    let shop = [("directory.shop", r#"path = "/srv/t/acme/shop""#)];
+    let host =
+        after_change(Host::folder(), &shop, &[("directory.mail", r#"path = "/srv/t/acme/mail""#)]);
+    run(&host, "apply", &[]).exits(0);
+    declare(&host, &shop);
+    run(&host, "apply", &["--prune"]).exits(2).says("would remove directory.mail");
+}
+
+#[test]
 fn one_label_is_enough_for_a_prune() {
     let file = |key| {
         format!(r#"for_each = toset(["{key}"]); path = "/srv/t/${{each.key}}"; content = "x""#)
