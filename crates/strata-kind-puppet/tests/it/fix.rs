@@ -3,7 +3,6 @@
 use std::collections::BTreeMap;
 
 use proptest::prelude::*;
-use proptest::test_runner::RngSeed;
 use strata_kind_puppet::lint::changes;
 use strata_site::lint::Rule;
 
@@ -146,7 +145,7 @@ fn data() -> impl Strategy<Value = String> {
 }
 
 proptest! {
-    #![proptest_config(ProptestConfig { cases: strata_testing::cases(128), rng_seed: RngSeed::Fixed(14), ..ProptestConfig::default() })]
+    #![proptest_config(ProptestConfig { cases: strata_testing::cases(128), ..ProptestConfig::default() })]
 
     #[test]
     fn hosts_keep_their_values([node, web, db, common] in prop::array::uniform4(data()), has_facts: bool) {

@@ -4,10 +4,10 @@ pub(crate) mod catalogs;
 mod sites;
 
 use proptest::prelude::*;
-use proptest::test_runner::{Config, RngSeed};
+use proptest::test_runner::Config;
 
 proptest! {
-    #![proptest_config(Config { cases: strata_testing::cases(256), rng_seed: RngSeed::Fixed(14), failure_persistence: None, max_shrink_iters: 0, ..Config::default() })]
+    #![proptest_config(Config { cases: strata_testing::cases(256), failure_persistence: None, max_shrink_iters: 0, ..Config::default() })]
 
     #[test]
     fn answers_equal_lookups(choices in prop::collection::vec(any::<u8>(), 300)) {
@@ -67,12 +67,12 @@ proptest! {
 
 proptest! {
     // The length chooses between a project and a document.
-    #![proptest_config(Config { cases: strata_testing::cases(80), rng_seed: RngSeed::Fixed(14), failure_persistence: None, max_shrink_iters: 0, ..Config::default() })]
+    #![proptest_config(Config { cases: strata_testing::cases(80), failure_persistence: None, max_shrink_iters: 0, ..Config::default() })]
 }
 
 proptest! {
     // Each case lints a site many times.
-    #![proptest_config(Config { cases: strata_testing::cases(20), rng_seed: RngSeed::Fixed(14), failure_persistence: None, max_shrink_iters: 0, ..Config::default() })]
+    #![proptest_config(Config { cases: strata_testing::cases(20), failure_persistence: None, max_shrink_iters: 0, ..Config::default() })]
 
     #[test]
     fn files_get_their_share_of_lint(choices in prop::collection::vec(any::<u8>(), 300)) {
@@ -87,7 +87,7 @@ proptest! {
 
 proptest! {
     // Each case compiles about 150 catalogs.
-    #![proptest_config(Config { cases: strata_testing::cases(40), rng_seed: RngSeed::Fixed(14), failure_persistence: None, max_shrink_iters: 0, ..Config::default() })]
+    #![proptest_config(Config { cases: strata_testing::cases(40), failure_persistence: None, max_shrink_iters: 0, ..Config::default() })]
 
     #[test]
     fn diffs_of_samples_hold_for_all_that_fit(choices in prop::collection::vec(any::<u8>(), 70)) {

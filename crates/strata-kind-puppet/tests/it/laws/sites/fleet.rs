@@ -110,15 +110,21 @@ pub(crate) fn hosts_differ_as_fleets_do(choices: &[u8]) {
         alone(0).diff(&alone(1), Some(&|_| true)),
     ];
     // Two fleets skip a key whose inputs are equal. For two hosts, an unknown value may still differ.
+    let states = |key: &str| {
+        [0, 1].map(|host| whole.lookup(host, &LookupKey::root_only(key), None).unwrap().0)
+    };
     for key in &together.unknown {
-        let state = |host| whole.lookup(host, &LookupKey::root_only(key), None).unwrap().0;
-        assert!([0, 1].map(state).contains(&State::Unknown), "{key} in {case:#?}");
+        assert!(states(key).contains(&State::Unknown), "{key} in {case:#?}");
     }
     // Which keys are hidden, or known, also depends on the other hosts of a fleet.
     let secret =
         changes(&together).chain(changes(&apart)).filter(|it| is_secret(it)).map(|it| &it.edit.key);
-    let skipped: BTreeSet<_> = secret.chain(&apart.unknown).collect();
-    let plain = |diff| lines(changes(diff).filter(|it| !skipped.contains(&it.edit.key)), 1);
+    let mut skipped: BTreeSet<_> = secret.chain(&apart.unknown).map(String::as_str).collect();
+    // So does whether two errors differ, because the message about a secret has no details.
+    skipped.extend(
+        KEYS.into_iter().filter(|key| states(key).iter().all(|state| state.error().is_some())),
+    );
+    let plain = |diff| lines(changes(diff).filter(|it| !skipped.contains(it.edit.key.as_str())), 1);
     assert_eq!(plain(&together), plain(&apart), "{case:#?}");
 }
 

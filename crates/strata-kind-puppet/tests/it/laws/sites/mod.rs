@@ -73,6 +73,10 @@ pub(crate) fn failures_are_reported(choices: &[u8]) {
     let mut case = Case::new(choices);
     // `%{facts.tags.0}` fails where the fact is a string.
     case.hosts.retain(|host| host.values.get("tags".into()).unwrap().as_seq().is_some());
+    // Without any host that has it, the variable is unknown, and so is the merge of a module's keys.
+    if case.hosts.iter().all(|host| host.values.get("zone".into()).is_none()) {
+        return;
+    }
     loop {
         let site = Site::new(case.tree(), &case.hosts);
         let mut findings = site.lint(&Settings::default()).findings.into_iter();
