@@ -75,7 +75,7 @@ fn each_format_reads_back_what_edit_was_given() {
 
 #[test]
 fn each_changed_file_of_a_mixed_repository_is_mentioned() {
-    law(&["git"], "sites.py", sample_or(15, 300));
+    law(&["git"], "sites.py", sample_or(30, 300));
 }
 
 #[test]
