@@ -98,7 +98,7 @@ def given(rng: random.Random) -> Given:
             return Given(kind, json.dumps(collection), collection)
         case _:
             # A `-` would start an option, and in `.tf.json` a `%{` is part of a template.
-            text = "".join(rng.choices(CHARACTERS, k=rng.randint(2, 8))).replace("-", "a-").replace("%{", "%")
+            text = "".join(rng.choices(CHARACTERS, k=rng.randint(2, 8))).replace("-", "a-").replace("%{", "%a{")
     return Given(kind, text, text)
 
 
