@@ -1,13 +1,11 @@
 //! Compares the variables of one host in two states of a project.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeMap;
 
-use strata_value::{Key, Value};
+use strata_value::Key;
 
-use crate::jinja::Mentions;
 use crate::plays::ScopeId;
 use crate::project::Project;
-use crate::shared::{SharedChanges, may_be_named};
 use crate::values::{Answer, Values};
 
 /// One way in which a variable differs for a host.
@@ -35,7 +33,27 @@ type ByLabel<'v> = BTreeMap<String, Vec<ScopedAnswer<'v>>>;
 
 impl Project {
     /// Lists the variables that differ between a host of this project and one of the `new` state.
-    pub fn changed_keys(&self, old: &Values, new: (&Self, &Values)) -> Vec<KeyChange> {
+    pub fn changed_keys(
+        &self,
+        old: &Values,
+        (new_project, new): (&Self, &Values),
+    ) -> Vec<KeyChange> {
+        let mut changes = self.changed_answers(old, (new_project, new));
+        // Only a value of Vault that differs needs to be decrypted. It may have the same plain text.
+        let keys: Vec<_> = changes.iter().map(|change| change.key).collect();
+        let keys: Vec<_> = keys
+            .into_iter()
+            .filter(|key| self.is_sealed(old, *key) || new_project.is_sealed(new, *key))
+            .collect();
+        changes.retain(|change| !keys.contains(&change.key));
+        changes.extend(self.changed_answers(
+            &self.decrypted(old, &keys),
+            (new_project, &new_project.decrypted(new, &keys)),
+        ));
+        changes
+    }
+
+    fn changed_answers(&self, old: &Values, new: (&Self, &Values)) -> Vec<KeyChange> {
         let (new_project, new) = new;
         let are_alike = |one: Option<&Answer>, other: Option<&Answer>| match (one, other) {
             (Some(one), Some(other)) => self.sameness.of_answers(one, other),
@@ -87,48 +105,6 @@ impl Project {
         changes
     }
 
-    /// Lists the unknown values of a host that read something which differs, each with that name and its own place.
-    ///
-    /// `changed` has the names that differ for this host.
-    pub fn keys_in_doubt(
-        &self,
-        values: &Values,
-        mut changed: BTreeSet<String>,
-        shared: &SharedChanges,
-    ) -> Vec<(Key, String, Value)> {
-        let mut pending = Vec::new();
-        for &key in &values.keys {
-            for variant in values.variants(key) {
-                let parts = variant
-                    .answer
-                    .flaws
-                    .iter()
-                    .filter_map(|flaw| flaw.path.get(&variant.answer.value));
-                for part in parts {
-                    if let Some(text) = part.as_str().filter(|text| crate::jinja::is_template(text))
-                    {
-                        pending.push((key, self.layers.templates.mentions(text), part.clone()));
-                    }
-                }
-            }
-        }
-        let mut doubts = Vec::new();
-        loop {
-            let count = doubts.len();
-            for (key, mentions, written) in &pending {
-                if !changed.contains(&key.to_string())
-                    && let Some(name) = changed_input(mentions, &changed, shared)
-                {
-                    changed.insert(key.to_string());
-                    doubts.push((*key, name, written.clone()));
-                }
-            }
-            if doubts.len() == count {
-                return doubts;
-            }
-        }
-    }
-
     /// Returns a variable in each scope.
     fn by_label<'v>(&'v self, values: &'v Values, key: Key) -> ByLabel<'v> {
         let mut answers = ByLabel::new();
@@ -171,27 +147,4 @@ fn paired_scopes<'a, 'v>(
         }
     }
     pairs
-}
-
-/// Returns the name of something that differs, and that a template may read.
-pub(crate) fn changed_input(
-    mentions: &Mentions,
-    changed: &BTreeSet<String>,
-    shared: &SharedChanges,
-) -> Option<String> {
-    if let Some(name) = mentions.variables.intersection(changed).next() {
-        return Some(name.clone());
-    }
-    if let Some(name) = shared.input_of(mentions) {
-        return Some(name);
-    }
-    let named = changed.iter().find(|key| may_be_named(key, mentions));
-    if mentions.reads_by_name {
-        // A template in a file, or a name from a variable, may be any.
-        named.or(changed.first()).cloned()
-    } else if mentions.variables.contains("hostvars") {
-        named.cloned()
-    } else {
-        None
-    }
 }

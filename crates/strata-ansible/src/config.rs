@@ -48,8 +48,12 @@ pub(crate) struct Config {
     pub managed_text: Option<String>,
     /// The opposite of `error_on_missing_handler`.
     pub allows_missing_handlers: bool,
-    /// `vault_password_file`, as written.
-    pub password_file: Option<String>,
+    /// `inject_facts_as_vars`
+    pub injects_facts: bool,
+    /// Whether `constructed` reads the files of an inventory that end in `.config`.
+    pub enables_constructed: bool,
+    /// `vault_identity_list` and `vault_password_file`, as written.
+    pub password_files: Vec<String>,
     /// The endings of the names that an inventory folder skips. `None` stands for Ansible's own list.
     pub ignored_endings: Option<Vec<String>>,
     /// The regular expressions for further names that it skips.
@@ -58,18 +62,18 @@ pub(crate) struct Config {
     pub warnings: Diagnostics,
 }
 
-/// Returns the `vault_password_file` of the `ansible.cfg` in a directory, as it is written.
-pub fn password_file(files: Arc<dyn Files>, directory: &str) -> Option<String> {
-    Config::read(&Store::new(files, Arc::default(), Given::default()), directory)
-        .ok()?
-        .password_file
+/// Lists the files with passwords that the `ansible.cfg` in a directory names. Each may start with a label and `@`.
+pub fn password_files(files: Arc<dyn Files>, directory: &str) -> Vec<String> {
+    let config = Config::read(&Store::new(files, Arc::default(), Given::default()), directory);
+    config.map_or_default(|config| config.password_files)
 }
 
 impl Config {
     pub(crate) fn read(store: &Store, directory: &str) -> Result<Self, Diagnostics> {
         let path = path::join(directory, "ansible.cfg");
         let Some(Text::Plain { source, has_byte_order_mark }) = store.text(&path)? else {
-            return Ok(Self::default());
+            // The settings of a run are elsewhere then, and a file for a plug-in is there to be read.
+            return Ok(Self { injects_facts: true, enables_constructed: true, ..Self::default() });
         };
         if has_byte_order_mark {
             let hint = "save the file as UTF-8 without one";
@@ -101,7 +105,15 @@ impl Config {
             has_private_role_variables: flag("private_role_vars"),
             managed_text: optional("ansible_managed"),
             allows_missing_handlers: flag("error_on_missing_handler") == Some(false),
-            password_file: optional("vault_password_file"),
+            injects_facts: flag("inject_facts_as_vars") != Some(false),
+            enables_constructed: settings
+                .get("inventory", "enable_plugins")
+                .is_some_and(|plugins| plugins.value.contains("constructed")),
+            password_files: (settings.text("vault_identity_list").split(','))
+                .chain([settings.text("vault_password_file")])
+                .map(|file| unquoted(file.trim()).to_owned())
+                .filter(|file| !file.is_empty())
+                .collect(),
             repairs_group_names: matches!(
                 settings.text("force_valid_group_names"),
                 "always" | "silently"

@@ -4,6 +4,7 @@ use strata_files::limits::MAX_FILE_BYTES;
 use strata_files::{Entries, Files, path};
 
 use crate::inventory::{looks_like_broken_inventory, looks_like_inventory};
+use crate::plays::members;
 use crate::store::Store;
 
 /// The search goes this many directories down.
@@ -15,7 +16,8 @@ const SKIPPED: &str = "ansible_collections collections defaults doc docs example
     vars vendor venv";
 
 /// These have the files of roles, or of other people.
-const NOT_LOOSE: [&str; 5] = ["ansible_collections", "node_modules", "roles", "vendor", "venv"];
+pub(crate) const NOT_LOOSE: [&str; 5] =
+    ["ansible_collections", "node_modules", "roles", "vendor", "venv"];
 
 /// The usual names of a directory that has one inventory for each entry.
 pub const OF_INVENTORIES: &[&str] = &["inventories", "inventory", "environments", "envs", "hosts"];
@@ -187,6 +189,26 @@ pub(crate) fn name_of(source: &str, home: &str) -> String {
     }
     let telling = stems.iter().find(|stem| !OF_INVENTORIES.contains(stem));
     telling.or(stems.first()).copied().unwrap_or("inventory").to_owned()
+}
+
+/// Finds where the machine of a run has the project, if playbooks name several of its files by absolute paths there.
+pub(crate) fn deployed_at(store: &Store, home: &str, playbooks: &[String]) -> Option<String> {
+    let mut first_files = hashbrown::HashMap::<String, _>::new();
+    for document in playbooks.iter().filter_map(|file| store.document(file)) {
+        let crate::store::Content::Plain(plays) = &document.content else { continue };
+        for name in members(Some(plays)).iter().flat_map(crate::plays::names_of_files) {
+            let Some(name) = name.as_str().filter(|name| name.starts_with('/')) else { continue };
+            for (at, _) in name.match_indices('/').skip(1) {
+                let file = path::join(home, &name[at + 1..]);
+                if store.is_file(&file)
+                    && *first_files.entry_ref(&name[..at]).or_insert(file.clone()) != file
+                {
+                    return Some(name[..at].to_owned());
+                }
+            }
+        }
+    }
+    None
 }
 
 /// Whether a text is a list whose members have `hosts` or `import_playbook`. It need not be valid YAML.

@@ -11,6 +11,11 @@ use crate::layers::{Layers, Level, Rank, Segment, variables_in};
 use crate::store::{self, span};
 use crate::vault::Vault;
 
+/// The starts of the names of facts that any host has, after `ansible_`.
+const USUAL_FACTS: &str = "all_ipv architecture date_time default_ipv distribution domain env fqdn hostname \
+    interfaces kernel lsb machine memtotal mounts nodename os_family pkg_mgr processor selinux service_mgr \
+    system virtualization";
+
 /// The inputs of a run that are not files of the project.
 #[derive(Clone, Debug, Default)]
 pub struct Given {
@@ -33,6 +38,14 @@ impl Given {
         })
     }
 
+    /// Whether a name is that of a fact, and so needs `inject_facts_as_vars`.
+    pub(crate) fn is_fact(&self, host: &str, name: &str) -> bool {
+        let is_usual = |rest: &str| USUAL_FACTS.split(' ').any(|start| rest.starts_with(start));
+        !matches!(name, "ansible_facts" | "ansible_local")
+            && (name.strip_prefix("ansible_").is_some_and(is_usual)
+                || self.fact(host, name).is_some())
+    }
+
     /// Returns a variable such as `ansible_os_family` or `ansible_facts`.
     pub(crate) fn fact(&self, host: &str, name: &str) -> Option<Value> {
         let facts = self.facts.get(host).or(self.facts.get("*"))?;
@@ -49,6 +62,20 @@ impl Given {
 }
 
 impl Layers {
+    /// Returns the given facts of a host that replace a variable. `is_defined` says whether a weaker level has a name.
+    pub(crate) fn of_facts(&self, host: &str, is_defined: impl Fn(Key) -> bool) -> Option<Level> {
+        let given = &self.store.given;
+        let mut facts = Vec::new();
+        for entry in given.facts.get(host).or(given.facts.get("*"))? {
+            let name = format!("ansible_{}", entry.key.to_string().trim_start_matches("ansible_"));
+            if let Some(key) = Key::known(&name).filter(|key| is_defined(*key)) {
+                facts.push((key, entry.value.clone()));
+            }
+        }
+        let layer = self.of_section("--facts", &Map::from_iter(facts))?;
+        Some(Level::new(Rank::Facts, &format!("host {host}").into(), layer))
+    }
+
     pub(crate) fn of_extra_variables(&self) -> Result<Arc<Segment>, Diagnostics> {
         let mut levels = Vec::new();
         for (name, text) in &self.store.given.extra_variables {

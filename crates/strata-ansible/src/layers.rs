@@ -7,7 +7,6 @@ use std::sync::{Arc, Mutex, PoisonError};
 
 use hashbrown::HashMap;
 use strata_diagnostics::{Diagnostic, Diagnostics, SourceFile};
-use strata_files::path;
 use strata_value::{Entry, Key, Kind, Map, Origin, Value};
 
 use crate::hidden::Hides;
@@ -61,6 +60,7 @@ pub(crate) enum Rank {
     GroupFileOfPlay,
     HostLine,
     HostFile,
+    Facts,
     Play,
     PlayFile,
     Role,
@@ -103,12 +103,14 @@ pub(crate) struct Layers {
     /// For a directory, whether its encrypted files have only names with `vault_`.
     pub conventions: Cache<bool>,
     of_files: Mutex<HashMap<String, Option<Arc<Layer>>>>,
+    of_lists: Cache<Option<Arc<Layer>>>,
+    segments_of_files: Cache<Arc<Segment>>,
     of_sections: Mutex<HashMap<(Origin, Value), Arc<Layer>>>,
 }
 
 impl Level {
     /// The names of [the steps](Self::step), weakest first.
-    pub const STEPS: [&str; 13] = [
+    pub const STEPS: [&str; 14] = [
         "role defaults",
         "inventory group",
         "group_vars/all",
@@ -116,6 +118,7 @@ impl Level {
         "playbook group_vars",
         "inventory host",
         "host_vars",
+        "facts",
         "play vars",
         "vars_files",
         "role vars",
@@ -161,6 +164,8 @@ impl Layers {
             merges_maps,
             conventions: Cache::default(),
             of_files: Mutex::default(),
+            of_lists: Cache::default(),
+            segments_of_files: Cache::default(),
             of_sections: Mutex::default(),
         }
     }
@@ -176,15 +181,29 @@ impl Layers {
         known().entry_ref(path).or_insert(layer).clone()
     }
 
-    /// Finds the file for an entry of `vars_files` in a playbook.
-    pub(crate) fn of_vars_files(&self, playbook: &str, name: &str) -> Option<Arc<Layer>> {
-        let name = name.trim_start_matches("{{ playbook_dir }}/");
-        if path::is_absolute(name) {
-            return None;
+    /// Like [`Self::of_file`], for an entry of `vars_files`. Only such a file may have a list of maps.
+    pub(crate) fn of_vars_files(&self, file: &str) -> Option<Arc<Layer>> {
+        let document = self.store.document(file)?;
+        match &document.content {
+            Content::Plain(value) | Content::Decrypted(value)
+                if let Some(values) = variables_in(value).filter(|_| value.as_seq().is_some()) =>
+            {
+                let layer = || Some(Arc::new(self.layer(file, document.source.clone(), &values)));
+                self.of_lists.get(file, layer)
+            }
+            _ => self.of_file(file),
         }
-        let directory = path::parent(playbook);
-        let places = [path::join(directory, "vars"), directory.to_owned()];
-        places.iter().find_map(|place| self.of_file(&path::join(place, name)))
+    }
+
+    /// Returns the segment for one of the `vars_files` in a playbook.
+    pub(crate) fn segment_of_vars_files(&self, playbook: &str, layer: Arc<Layer>) -> Arc<Segment> {
+        self.segments_of_files.get(&format!("{playbook}\n{}", layer.file), || {
+            self.segment(vec![Level::new(
+                Rank::PlayFile,
+                &format!("play in {playbook}").into(),
+                layer,
+            )])
+        })
     }
 
     /// Reads the files that a directory such as `group_vars` has for a name, weakest first.
@@ -204,6 +223,12 @@ impl Layers {
             Arc::new(Layer { is_whole_file: false, ..self.layer(file, source, values) })
         });
         Some(Arc::clone(layer))
+    }
+
+    /// Whether a file has been read as variables so far.
+    pub(crate) fn has_read(&self, file: &str) -> bool {
+        let known = self.of_files.lock().unwrap_or_else(PoisonError::into_inner);
+        known.get(file).is_some_and(Option::is_some) || self.of_lists.has(file)
     }
 
     /// Lists the layers so far that are whole files, by path.
@@ -257,7 +282,8 @@ impl Layers {
             }
             Content::Broken(errors) => Layer { errors: errors.clone(), ..empty },
             Content::Plain(value) | Content::Decrypted(value) => {
-                if let Some(values) = variables_in(value) {
+                let is_list = value.as_seq().is_some_and(|members| !members.is_empty());
+                if let Some(values) = variables_in(value).filter(|_| !is_list) {
                     return Some(self.layer(path, document.source.clone(), &values));
                 }
                 let error = Diagnostic::error("ansible-structure", "variables must be a map")
@@ -270,10 +296,6 @@ impl Layers {
     }
 
     fn layer(&self, file: &str, source: Option<Arc<SourceFile>>, values: &Map) -> Layer {
-        let values = match &self.store.given.vault {
-            Some(vault) => &values.map_values(|_, entry| vault.with_inline_secrets(&entry.value)),
-            None => values,
-        };
         Layer {
             file: file.to_owned(),
             source,
@@ -294,7 +316,7 @@ impl Layers {
                 let mentions = self.templates.mentions(text);
                 let reads = reads.get_or_insert_default();
                 reads.variables.extend(mentions.variables.iter().map(|name| Key::new(name)));
-                reads.is_open |= mentions.reads_by_name || crate::names::has_lookup(text);
+                reads.is_open |= mentions.is_open;
             } else if matches!(leaf.kind(), Kind::Capsule(_)) {
                 reads.get_or_insert_default();
             }

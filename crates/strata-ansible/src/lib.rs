@@ -34,31 +34,36 @@ mod vault;
 // From a host to its values and its files.
 mod hidden;
 mod jinja;
-mod lookups;
 mod precedence;
 mod run;
+mod search;
+mod shape;
 mod stack;
 mod values;
 
 // Questions about all hosts.
+mod breaks;
 mod changes;
+mod classify;
 mod lint;
-mod names;
-mod reach;
+mod readers;
 mod sameness;
-mod shared;
 mod syntax;
 
+pub use breaks::BrokenReference;
 pub use changes::KeyChange;
-pub use config::password_file;
+pub use classify::FileRole;
+pub use config::password_files;
 pub use discover::{Inputs, OF_INVENTORIES, is_installed};
 pub use given::Given;
 pub use layers::{Layer, Level};
 pub use lint::Findings;
 pub use plays::{ScopeId, assignments};
 pub use project::{Host, Layout, Project};
-pub use reach::{BrokenReference, FileReach, FileRole, Reach};
-pub use run::{EvaluatedTask, Line, RenderedFile, Run, RunChanges, RunInputs, TaskFailure};
-pub use shared::SharedChanges;
+pub use run::{
+    Cause, Comparison, Effect, EvaluatedTask, Line, RenderedFile, RunChanges, TaskFailure,
+};
+pub use search::{ChangedFile, ChangedFiles};
+pub use shape::fits;
 pub use values::{Answer, Flaw, Selection, Values, Variant};
 pub use vault::Vault;

@@ -12,11 +12,11 @@ use strata_value::{Entry, Key, Map, Value};
 
 use crate::discover::is_inside;
 use crate::inventory::{HostId, terms_of};
-use crate::jinja::{Evaluator, is_template};
+use crate::jinja::is_template;
 use crate::layers::{Level, Rank, Segment};
-use crate::names::{has_word, pieces};
 use crate::plays::{Play, members};
 use crate::project::{Fleet, Project};
+use crate::shape::{self, HOLE};
 use crate::stack::Stack;
 
 /// In a pattern, these name the machine that Ansible runs on, even if no inventory has it.
@@ -123,7 +123,7 @@ impl Project {
         let mut pattern = play.pattern.clone();
         if pattern.leaves().any(|(_, leaf)| leaf.as_str().is_some_and(is_template)) {
             let stack = Stack::of_pattern(self, fleet, play, extra);
-            pattern = Evaluator::new(&stack, &self.layers.templates).evaluate(&pattern).ok()?;
+            pattern = stack.evaluator().evaluate(&pattern).ok()?;
         }
         let mut terms = Vec::new();
         for member in members(Some(&pattern)) {
@@ -139,7 +139,8 @@ impl Project {
         for member in members(Some(&play.pattern)) {
             let Some(text) = member.as_str().filter(|text| is_template(text)) else { continue };
             names.extend(self.layers.templates.mentions(text).variables.iter().cloned());
-            for around in pieces(text).windows(2) {
+            let shape = shape::of_written(text);
+            for around in shape.split(HOLE).collect::<Vec<_>>().windows(2) {
                 let start = around[0].rsplit(SEPARATORS).next().unwrap_or_default();
                 let end = around[1].split(SEPARATORS).next().unwrap_or_default();
                 // In `web:&{{ stage }}`, any group may be the stage. But `{{ target }}` alone says nothing.
@@ -189,7 +190,9 @@ impl Project {
     fn rank_as_stage(&self, group: &str) -> u8 {
         let has_group = |play: &Play| {
             let patterns = members(Some(&play.pattern));
-            patterns.iter().filter_map(Value::as_str).any(|text| has_word(pieces(text)[0], group))
+            let mut shapes = patterns.iter().filter_map(Value::as_str).map(shape::of_written);
+            shapes
+                .any(|shape| shape::known_start(&shape).split(SEPARATORS).any(|term| term == group))
         };
         if STAGES.iter().any(|start| group.starts_with(start)) {
             0

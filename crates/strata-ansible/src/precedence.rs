@@ -42,6 +42,16 @@ impl Project {
                     levels.push(Level::new(Rank::HostFile, &owner, layer));
                 }
             }
+            let is_defined = |name| {
+                let mut defaults =
+                    self.plays.all.iter().flat_map(|play| &play.scopes).map(|it| &it.defaults);
+                levels.iter().any(|level| level.layer.values.get(name).is_some())
+                    || of_groups.get(name).is_some()
+                    || defaults.any(|defaults| defaults.get(name).is_some())
+            };
+            levels.extend(
+                self.layers.of_facts(name, is_defined).filter(|_| self.config.injects_facts),
+            );
             [of_groups, self.layers.segment(levels)]
         })
     }

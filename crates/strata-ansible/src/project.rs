@@ -9,17 +9,17 @@ use strata_files::{Entries, Files, path};
 use strata_value::{Key, Value};
 
 use crate::config::Config;
-use crate::discover::{Candidates, Inputs, is_inside, name_of};
+use crate::discover::{Candidates, Inputs, deployed_at, is_inside, name_of};
 use crate::given::Given;
 use crate::hidden::Hides;
 use crate::inventory::{GroupId, Inventory, Section, terms_of};
-use crate::jinja::Mentions;
 use crate::layers::{Layers, Segment, owner_of};
-use crate::lookups::{Lookups, places_of};
-use crate::names::{fits, is_any_name, may_name};
 use crate::placement::{LOCAL_NAMES, Placement};
-use crate::plays::{self, Play, Plays, ScopeId, Target};
+use crate::plays::{self, Play, Plays, ScopeId, Targets};
+use crate::run::{ChangedFacts, Traces};
 use crate::sameness::Sameness;
+use crate::search::{ChangedFiles, Searches};
+use crate::shape;
 use crate::store::Store;
 
 const PLUGIN_FOLDERS: [&str; 4] =
@@ -38,6 +38,10 @@ pub struct Layout {
     pub known: Inputs,
     /// The password, the facts and the variables of a run.
     pub given: Given,
+    /// The top of the repository. By default, it is the directory.
+    pub top: Option<String>,
+    /// For a diff, the files that differ.
+    pub changes: Option<Arc<ChangedFiles>>,
 }
 
 /// One state of a repository with Ansible's files.
@@ -48,6 +52,7 @@ pub struct Project {
     pub(crate) fleets: Vec<Fleet>,
     pub(crate) plays: Plays,
     hosts: Vec<Host>,
+    has_several_inventories: bool,
     by_name: HashMap<String, usize>,
     errors: Diagnostics,
     /// The directories of playbooks that have `group_vars` or `host_vars`.
@@ -55,10 +60,14 @@ pub struct Project {
     /// The names that a task of any play may set, or that a group has which only a task makes.
     pub(crate) set_names: HashSet<Key>,
     pub(crate) has_plugins: bool,
-    pub(crate) lookups: Lookups,
     pub(crate) extra_variables: Arc<Segment>,
-    /// What each task reads, or each condition, for which the flag is set.
-    pub(crate) mentions_of_tasks: Mutex<HashMap<(Value, bool), Arc<Mentions>>>,
+    pub(crate) top: String,
+    pub(crate) changes: Option<Arc<ChangedFiles>>,
+    playbooks: Vec<String>,
+    pub(crate) searches: Searches,
+    pub(crate) traces: Traces,
+    pub(crate) facts: ChangedFacts,
+    pub(crate) sources_of_tasks: crate::readers::Sources,
     pub(crate) sameness: Arc<Sameness>,
 }
 
@@ -71,6 +80,8 @@ pub(crate) struct Fleet {
     pub first_host: usize,
     /// The hosts from this position on stand in for groups.
     pub real_hosts: usize,
+    /// Whether it gets its hosts during a run.
+    is_dynamic: bool,
     /// For each play.
     pub placements: Vec<Placement>,
     /// The value of `groups`.
@@ -131,6 +142,21 @@ impl Layout {
 impl Project {
     /// Reads the inventories, the playbooks and the roles. Variables are read when a host needs them.
     pub fn read(files: Arc<dyn Files>, sources: Arc<SourceMap>, layout: &Layout) -> Self {
+        let mut project = Self::outline(files, sources, layout);
+        let mut targets = Targets::new();
+        // Each round follows one more level of computed names.
+        while project.add_targets(&mut targets) {
+            project.plays = project.read_plays(&targets);
+            project.survey_directories();
+            project.place_hosts();
+            project.searches = Searches::default();
+            project.traces = Traces::default();
+        }
+        project
+    }
+
+    /// Like [`Self::read`], without the files and the roles behind computed names. That is enough to list the hosts.
+    pub fn outline(files: Arc<dyn Files>, sources: Arc<SourceMap>, layout: &Layout) -> Self {
         let store = Store::new(files, sources, layout.given.clone());
         let directory = &layout.directory;
         let mut errors = Diagnostics::new();
@@ -138,14 +164,15 @@ impl Project {
             errors = broken;
             Config::default()
         });
-        let layers = Layers::new(store, config.merges_maps);
+        let mut layers = Layers::new(store, config.merges_maps);
         let candidates = Candidates::new(&layers.store, directory, &config.roles_path);
         let playbooks = match &layout.playbooks {
             Some(globs) => matches_of(globs, &layers.store, &mut errors),
             None => candidates.playbooks(&layout.known),
         };
         let inventories = inventories_of(layout, &config, &candidates, &layers.store);
-        let plays = plays::read(&layers, &config, directory, &playbooks);
+        layers.store.deployed_at = deployed_at(&layers.store, directory, &playbooks)
+            .map(|place| (place, directory.clone()));
 
         let extra_variables = layers.of_extra_variables().unwrap_or_else(|broken| {
             errors.extend(broken);
@@ -154,24 +181,34 @@ impl Project {
 
         let mut project = Self {
             extra_variables,
-            mentions_of_tasks: Mutex::default(),
+            top: layout
+                .top
+                .as_ref()
+                .map_or_else(|| directory.clone(), |top| layers.store.path_of_identity(top)),
+            changes: layout.changes.clone(),
+            playbooks,
+            searches: Searches::default(),
+            traces: Traces::default(),
+            facts: ChangedFacts::default(),
+            sources_of_tasks: crate::readers::Sources::default(),
             sameness: Arc::default(),
             directory: directory.clone(),
             config,
             layers,
             fleets: Vec::new(),
-            plays,
+            plays: Plays::default(),
             hosts: Vec::new(),
+            has_several_inventories: false,
             by_name: HashMap::new(),
             errors,
             play_directories: Vec::new(),
             set_names: HashSet::new(),
             has_plugins: false,
-            lookups: Lookups::default(),
         };
+        project.plays = project.read_plays(&Targets::new());
         project.survey_directories();
         let inventories = project.read_inventories(inventories, layout.inventories.is_empty());
-        let has_several = inventories.len() > 1;
+        project.has_several_inventories = inventories.len() > 1;
         // Inventories without any host only hold the place of one that a run supplies.
         let are_all_empty = inventories
             .iter()
@@ -181,13 +218,17 @@ impl Project {
                 Ok(inventory) => {
                     let is_dynamic =
                         are_all_empty || !inventory.unread.is_empty() || sources.is_empty();
-                    project.add_fleet(name, sources, inventory, has_several, is_dynamic);
+                    project.add_fleet(name, sources, inventory, is_dynamic);
                 }
                 Err(errors) => project.errors.extend(errors),
             }
         }
-        project.collect_set_names();
+        project.place_hosts();
         project
+    }
+
+    fn read_plays(&self, targets: &Targets) -> Plays {
+        plays::read(&self.layers, &self.config, &self.directory, &self.playbooks, targets)
     }
 
     /// The hosts of all inventories.
@@ -303,6 +344,11 @@ impl Project {
             "cannot find the playbooks",
             "their plays are missing",
         );
+        note(
+            Vec::from_iter(self.layers.store.deployed_at.as_ref().map(|(place, _)| place)),
+            "cannot see",
+            "Strata assumes that a run has this project there",
+        );
         if let Some(first) = self.plays.errors.values().flatten().next() {
             let message = format!(
                 "values may be missing, because of errors in {}",
@@ -337,35 +383,26 @@ impl Project {
         self.play_directories.iter().position(|directory| directory == path::parent(&play.file))
     }
 
-    /// Finds the file for a `src` without Jinja in a scope. `folder` is `files` or `templates`.
-    pub(crate) fn find_source(
-        &self,
-        play: &Play,
-        scope: usize,
-        folder: &str,
-        name: &str,
-    ) -> Option<String> {
-        let mut search_path = play.scopes[scope].directories.clone();
-        search_path.push(path::parent(&play.file).to_owned());
-        places_of(&search_path, folder, name)
-            .into_iter()
-            .find(|file| self.layers.store.is_file(file))
-    }
-
     /// Whether a task may make a group with this name.
     pub(crate) fn may_make_group(&self, name: &str) -> bool {
         let mut patterns = self.plays.all.iter().flat_map(|play| &play.effects.new_groups);
-        patterns.any(|pattern| fits(pattern, name))
+        patterns.any(|pattern| shape::fits(&shape::of_written(pattern), name))
     }
 
     /// Whether the `vars_files` or a task of any play may load a file, whatever the host.
     pub(crate) fn may_load_by_name(&self, file: &str) -> bool {
         self.plays.all.iter().any(|play| {
-            let is_loaded =
-                |target: &Target| matches!(target, Target::File { path, .. } if path == file);
-            let mut names = play.variable_file_names().filter_map(Value::as_str);
-            names.any(|name| !is_any_name(name) && may_name(name, file))
-                || play.effects.uses.iter().any(|used| is_loaded(&used.target))
+            let search = crate::search::Search::new("vars", &[path::parent(&play.file).to_owned()]);
+            let names = play
+                .variable_files
+                .iter()
+                .flatten()
+                .filter_map(Value::as_str)
+                .map(shape::of_written);
+            let mut found =
+                names.filter(|name| !shape::is_blank(name)).map(|name| self.find(&search, &name));
+            play.effects.loaded_files.contains(file)
+                || found.any(|it| it.files.iter().any(|own| own == file))
         })
     }
 
@@ -432,6 +469,7 @@ impl Project {
         };
         let mut directories = BTreeSet::from([self.directory.as_str()]);
         directories.extend(self.plays.all.iter().map(|play| path::parent(&play.file)));
+        self.play_directories.clear();
         for directory in &directories {
             if has_any(directory, &["group_vars", "host_vars"]) {
                 self.play_directories.push((*directory).to_owned());
@@ -452,42 +490,58 @@ impl Project {
         name: String,
         sources: Vec<String>,
         mut inventory: Inventory,
-        has_several: bool,
         is_dynamic: bool,
     ) {
         let real_hosts = inventory.hosts.len();
         if is_dynamic {
             inventory.add_stand_ins(&self.groups_without_hosts(&inventory));
         }
-        let mut fleet = Fleet {
+        self.fleets.push(Fleet {
             name,
             sources,
             inventory,
-            first_host: self.hosts.len(),
+            first_host: 0,
             real_hosts,
+            is_dynamic,
             placements: Vec::new(),
             groups: OnceLock::new(),
             segments: Mutex::default(),
-        };
-        fleet.placements =
-            self.plays.all.iter().map(|play| self.place(play, &fleet, is_dynamic)).collect();
-        let mut placed =
-            fleet.placements.iter().flat_map(|placement| placement.hosts.iter().flatten());
-        let has_implicit_host = placed.any(|id| *id == fleet.implicit_host());
-        for id in 0..fleet.inventory.hosts.len() + usize::from(has_implicit_host) {
-            let host = self.new_host(&fleet, id, has_several);
-            self.by_name.insert(host.name.clone(), self.hosts.len());
-            self.hosts.push(host);
-        }
-        for (position, placement) in fleet.placements.iter().enumerate() {
-            for id in placement.hosts.iter().flatten() {
-                self.hosts[fleet.first_host + id].plays.push(position);
-            }
-        }
-        self.fleets.push(fleet);
+        });
     }
 
-    fn new_host(&self, fleet: &Fleet, id: usize, has_prefix: bool) -> Host {
+    /// Finds the hosts of each play.
+    fn place_hosts(&mut self) {
+        self.hosts.clear();
+        for at in 0..self.fleets.len() {
+            let fleet = &self.fleets[at];
+            let placements: Vec<_> = self
+                .plays
+                .all
+                .iter()
+                .map(|play| self.place(play, fleet, fleet.is_dynamic))
+                .collect();
+            let first_host = self.hosts.len();
+            let mut placed =
+                placements.iter().flat_map(|placement| placement.hosts.iter().flatten());
+            let has_implicit_host = placed.any(|id| *id == fleet.implicit_host());
+            for id in 0..fleet.inventory.hosts.len() + usize::from(has_implicit_host) {
+                let host = self.new_host(at, id);
+                self.by_name.insert(host.name.clone(), self.hosts.len());
+                self.hosts.push(host);
+            }
+            for (position, placement) in placements.iter().enumerate() {
+                for id in placement.hosts.iter().flatten() {
+                    self.hosts[first_host + id].plays.push(position);
+                }
+            }
+            self.fleets[at].first_host = first_host;
+            self.fleets[at].placements = placements;
+        }
+        self.collect_set_names();
+    }
+
+    fn new_host(&self, position: usize, id: usize) -> Host {
+        let fleet = &self.fleets[position];
         let (name, groups, _) = fleet.entry_of(id);
         let mut groups: Vec<_> =
             groups.iter().map(|group| fleet.inventory.groups[*group].name.clone()).collect();
@@ -495,13 +549,17 @@ impl Project {
         let is_implicit = id == fleet.implicit_host();
         let is_stand_in = id >= fleet.real_hosts && !is_implicit;
         Host {
-            name: if has_prefix { format!("{}:{name}", fleet.name) } else { name.to_owned() },
+            name: if self.has_several_inventories {
+                format!("{}:{name}", fleet.name)
+            } else {
+                name.to_owned()
+            },
             inventory: fleet.name.clone(),
             groups,
             limit: name.strip_prefix("group=").filter(|_| is_stand_in).unwrap_or(name).to_owned(),
             is_stand_in,
             is_implicit,
-            fleet: self.fleets.len(),
+            fleet: position,
             id,
             plays: Vec::new(),
             segments: (0..=self.play_directories.len()).map(|_| OnceLock::new()).collect(),
@@ -555,7 +613,7 @@ impl Project {
         }
         for play in &mut self.plays.all {
             play.effects.set_names.extend(&of_groups);
-            self.set_names.extend(&play.effects.set_names);
+            self.set_names.extend(play.effects.set_names.iter().chain(&play.effects.loaded_names));
         }
     }
 }

@@ -27,14 +27,16 @@ struct Comparison {
 }
 
 impl Sameness {
-    /// Whether two answers are [alike](Answer::is_like), and have the keys of their maps in the same order.
+    /// Whether two answers are [alike](Answer::is_like), with the same symbols and the keys of their maps in the same order.
     ///
     /// Loops and templates keep that order.
     pub(crate) fn of_answers(&self, one: &Answer, other: &Answer) -> bool {
-        one.has_flaws_of(other) && self.of_values(&one.value, &other.value)
+        one.has_flaws_of(other)
+            && one.has_symbols_of(other)
+            && self.of_values(&one.value, &other.value)
     }
 
-    fn of_values(&self, one: &Value, other: &Value) -> bool {
+    pub(crate) fn of_values(&self, one: &Value, other: &Value) -> bool {
         let (Some(first), Some(second)) = (address_if_large(one), address_if_large(other)) else {
             return self.compare(one, other);
         };

@@ -25,6 +25,9 @@ pub(crate) struct Store {
     pub files: Arc<dyn Files>,
     pub sources: Arc<SourceMap>,
     pub given: Given,
+    /// Where the machine of a run has the project, and the directory of the project.
+    pub deployed_at: Option<(String, String)>,
+    working_directory: String,
     existence: Cache<bool>,
     texts: Cache<Result<Option<Text>, Diagnostics>>,
     documents: Cache<Option<Arc<Document>>>,
@@ -71,6 +74,10 @@ impl<T> Default for Cache<T> {
 }
 
 impl<T: Clone> Cache<T> {
+    pub(crate) fn has(&self, path: &str) -> bool {
+        self.0.lock().unwrap_or_else(PoisonError::into_inner).contains_key(path)
+    }
+
     pub(crate) fn get(&self, path: &str, compute: impl FnOnce() -> T) -> T {
         let mut cells = self.0.lock().unwrap_or_else(PoisonError::into_inner);
         let cell = Arc::clone(cells.entry_ref(path).or_default());
@@ -82,6 +89,8 @@ impl<T: Clone> Cache<T> {
 impl Store {
     pub(crate) fn new(files: Arc<dyn Files>, sources: Arc<SourceMap>, given: Given) -> Self {
         Self {
+            deployed_at: None,
+            working_directory: files.identity("."),
             files,
             sources,
             given,
@@ -246,6 +255,28 @@ impl Store {
     /// Whether a listed name is a symbolic link to nothing.
     fn is_dangling(&self, path: &str) -> bool {
         matches!(self.files.read(path, 0), Ok(None))
+    }
+
+    /// Joins paths. One that leaves the working directory and comes back gets the usual spelling.
+    pub(crate) fn join(&self, directory: &str, name: &str) -> String {
+        let joined = path::join(directory, name);
+        if joined.starts_with("../") { self.path_of_identity(&joined) } else { joined }
+    }
+
+    pub(crate) fn path_of_identity(&self, identity: &str) -> String {
+        path::from_directory(
+            &self.working_directory,
+            &path::join(&self.working_directory, identity),
+        )
+    }
+
+    /// Returns the path that an absolute name of a run has here, if it is in the repository.
+    pub(crate) fn path_of_absolute(&self, name: &str) -> Option<String> {
+        if let Some(inside) = name.strip_prefix(crate::shape::TOP) {
+            return Some(self.join(".", inside));
+        }
+        let (place, home) = self.deployed_at.as_ref()?;
+        Some(self.join(home, path::below(place, &path::clean(name))?))
     }
 
     pub(crate) fn exists(&self, path: &str) -> bool {

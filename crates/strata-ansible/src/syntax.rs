@@ -10,7 +10,7 @@ use strata_value::Value;
 use crate::discover::{files_below, is_jinja};
 use crate::jinja::{Syntax, is_template};
 use crate::layers::Layer;
-use crate::plays::{Action, Target, member, members};
+use crate::plays::{Action, member, members};
 use crate::project::Project;
 use crate::store::{Content, span};
 
@@ -23,12 +23,19 @@ impl Project {
         let mut seen = HashSet::new();
         let mut files = BTreeSet::new();
         for play in &self.plays.all {
-            for used in &play.effects.uses {
-                let Target::Source { name, is_template: true } = &used.target else { continue };
-                let Some(name) = name.as_str().filter(|name| !is_template(name)) else { continue };
-                let roles = &play.scopes[used.scope].directories;
+            for step in play
+                .effects
+                .steps
+                .iter()
+                .filter(|it| it.action == Action::Template && !it.has_own_syntax())
+            {
+                let name = step.source().and_then(|(name, _)| name.as_str());
+                let Some(name) = name.filter(|name| !is_template(name)) else { continue };
+                let roles = &play.scopes[step.scope].directories;
                 if seen.insert((name, roles, path::parent(&play.file))) {
-                    files.extend(self.find_source(play, used.scope, "templates", name));
+                    files.extend(
+                        self.find(&step.search("templates", play), name).files.iter().cloned(),
+                    );
                 }
             }
         }

@@ -5,7 +5,6 @@
 //! those that read them.
 
 use std::convert::Infallible;
-use std::hash::{BuildHasher as _, BuildHasherDefault, DefaultHasher};
 use std::sync::Arc;
 
 use hashbrown::{HashMap, HashSet};
@@ -14,13 +13,17 @@ use strata_files::{OldAndNew, path};
 use strata_value::{Key, Marks, Origin, Path, Step, Value};
 
 use crate::hidden::Hides;
-use crate::jinja::{Binding, Evaluator, Failure, Variables as _, is_template};
+use crate::jinja::{Binding, Evaluator, Failure, Variables as _, digest, is_template};
 use crate::layers::{Layer, Level};
 use crate::plays::ScopeId;
 use crate::project::{Host, Project};
+use crate::run::Tasks;
 use crate::sameness::Sameness;
 use crate::stack::{MAGIC, Stack, UNCLEAR_MERGE};
 use crate::tagged;
+
+/// The [cause](Flaw::cause) of a value that needs a password.
+pub(crate) const VAULT: &str = "Vault";
 
 /// Chooses among the plays and the roles of a host. The default is all of them.
 #[derive(Clone, Debug, Default)]
@@ -49,10 +52,13 @@ pub struct Values {
     sameness: Arc<Sameness>,
 }
 
+#[derive(Clone)]
 pub(crate) struct Frame {
     /// `None` for the inventory.
     pub scope: Option<ScopeId>,
     parent: Option<usize>,
+    /// For the inventory, see [`Project::segments_of`].
+    directory: Option<usize>,
     /// Whether the host runs anything there.
     pub is_used: bool,
 }
@@ -85,6 +91,8 @@ pub struct Flaw {
     pub(crate) is_incomplete: bool,
     /// For a value of Vault, a number that changes with its text.
     pub(crate) cipher: u64,
+    /// In a diff, a number that changes with all that it is computed from.
+    symbol: u64,
 }
 
 /// One of the different values that a variable has for a host.
@@ -164,6 +172,11 @@ impl Answer {
             a.path == b.path && a.is_error == b.is_error && a.cipher == b.cipher
         };
         self.flaws.len() == other.flaws.len() && self.flaws.iter().zip(&other.flaws).all(is_alike)
+    }
+
+    /// Whether the unknown parts of both are computed from the same.
+    pub fn has_symbols_of(&self, other: &Self) -> bool {
+        self.flaws.iter().map(|flaw| flaw.symbol).eq(other.flaws.iter().map(|flaw| flaw.symbol))
     }
 
     fn add_doubt(&mut self, setter: Setter) {
@@ -256,7 +269,7 @@ impl Values {
     fn add_frame(&mut self, frame: Frame, stack: &Stack<'_>, names: &[Key]) -> usize {
         let position = self.frames.len();
         self.frames.push(frame);
-        let evaluator = Evaluator::new(stack, &stack.project.layers.templates);
+        let evaluator = stack.evaluator();
         for name in names {
             if let Some(answer) = answer_of(*name, stack, &evaluator) {
                 self.records.entry(*name).or_default().push((position, answer));
@@ -280,7 +293,7 @@ impl Project {
             let directory = self.directory_of(&self.plays.all[play]);
             let root = roots.iter().position(|root| root.0 == directory).unwrap_or_else(|| {
                 let stack = Stack::of_host(self, host, directory);
-                let frame = Frame { scope: None, parent: None, is_used: false };
+                let frame = Frame { scope: None, parent: None, directory, is_used: false };
                 roots.push((directory, values.add_frame(frame, &stack, &all_names(&stack)), stack));
                 roots.len() - 1
             });
@@ -288,6 +301,7 @@ impl Project {
             let frame = Frame {
                 scope: Some(ScopeId { play, scope: 0 }),
                 parent: Some(*root),
+                directory,
                 is_used: used[0] == 0,
             };
             let of_play = values.add_frame(frame, &stack, &names_that_differ(&stack, of_inventory));
@@ -297,16 +311,17 @@ impl Project {
                 let frame = Frame {
                     scope: Some(ScopeId { play, scope }),
                     parent: Some(of_play),
+                    directory,
                     is_used: true,
                 };
                 values.add_frame(frame, &inner, &names_that_differ(&inner, &stack));
                 segments.extend(own.segments().map(Arc::clone));
             }
-            for file in stack.open_files {
-                values.absent_files.extend(file.candidates.is_empty().then_some(file.name));
-                values.possible_files.extend(file.candidates);
+            for file in &stack.base.open_files {
+                values.absent_files.extend(file.candidates.is_empty().then(|| file.name.clone()));
+                values.possible_files.extend(file.candidates.iter().cloned());
             }
-            segments.extend(stack.segments);
+            segments.extend(stack.segments().cloned());
         }
         let is_inventory = selection.play.as_deref() == Some("none");
         if values.frames.is_empty() && (is_inventory || !selection.is_given()) {
@@ -314,11 +329,11 @@ impl Project {
                 self.play_directories.iter().position(|directory| *directory == self.directory);
             let stack = Stack::of_host(self, host, home);
             values.add_frame(
-                Frame { scope: None, parent: None, is_used: true },
+                Frame { scope: None, parent: None, directory: home, is_used: true },
                 &stack,
                 &all_names(&stack),
             );
-            segments.extend(stack.segments);
+            segments.extend(stack.segments().cloned());
         }
 
         self.doubt_names_of_tasks(&mut values);
@@ -345,6 +360,38 @@ impl Project {
         if errors.has_errors() { Err(errors) } else { Ok(values) }
     }
 
+    /// Whether a variable needs a value of Vault that a password may fit. [`Self::values`] decrypts none, since that is slow.
+    pub fn is_sealed(&self, values: &Values, key: Key) -> bool {
+        let mut flaws =
+            values.records.get(&key).into_iter().flatten().flat_map(|(_, answer)| &answer.flaws);
+        self.layers.store.given.vault.is_some() && flaws.any(|flaw| flaw.cause == VAULT)
+    }
+
+    /// Evaluates some variables again, and decrypts what they need. The result has only those.
+    pub fn decrypted(&self, values: &Values, keys: &[Key]) -> Values {
+        let (frames, sameness) = (values.frames.clone(), Arc::clone(&values.sameness));
+        let mut opened = Values { host: values.host, frames, sameness, ..Values::default() };
+        let host = &self.hosts()[values.host];
+        for (key, records) in keys.iter().filter_map(|key| values.records.get_key_value(key)) {
+            let mut answers = Vec::new();
+            for &(at, _) in records {
+                let mut stack = match values.frames[at].scope {
+                    Some(ScopeId { play, scope }) => {
+                        Stack::of_play(self, host, play).within(&self.plays.all[play].scopes[scope])
+                    }
+                    None => Stack::of_host(self, host, values.frames[at].directory),
+                };
+                stack.mode.decrypts = true;
+                answers
+                    .extend(answer_of(*key, &stack, &stack.evaluator()).map(|answer| (at, answer)));
+            }
+            opened.records.insert(*key, answers);
+        }
+        opened.keys = values.keys.iter().copied().filter(|key| keys.contains(key)).collect();
+        self.doubt_names_of_tasks(&mut opened);
+        opened
+    }
+
     /// Returns a variable that Ansible defines itself, such as `group_names`, for the last scope of a host.
     pub fn magic(&self, values: &Values, name: &str) -> Option<Value> {
         let host = &self.hosts()[values.host];
@@ -359,8 +406,7 @@ impl Project {
     /// Says why a host may have a variable that none of its levels shows.
     pub fn unseen_definition(&self, values: &Values, key: Key) -> Option<Flaw> {
         let flaw = |reason, cause| Some(Flaw::new(&Path::default(), &Value::NULL, reason, cause));
-        if values.scopes().any(|scope| self.plays.all[scope.play].effects.set_names.contains(&key))
-        {
+        if values.scopes().any(|scope| self.plays.all[scope.play].effects.may_set(key)) {
             return Some(Setter::Task.flaw(&Value::NULL));
         } else if values.possible_files.iter().any(|layer| layer.values.get(key).is_some()) {
             return Some(Setter::VariableFile.flaw(&Value::NULL));
@@ -369,7 +415,7 @@ impl Project {
         }
         let name = key.to_string();
         let level = values.levels.iter().rfind(|level| level.layer.hides.covers(&name))?;
-        flaw(format!("the encrypted `{}` may set it", level.layer.file), "Vault")
+        flaw(format!("the encrypted `{}` may set it", level.layer.file), VAULT)
     }
 
     /// Lists the variables that the templates in a written value name, each with the location of its template.
@@ -395,8 +441,7 @@ impl Project {
     /// If a task sets a name in a scope without a definition, the other scopes do not tell the host's value.
     fn doubt_names_of_tasks(&self, values: &mut Values) {
         for &name in &self.set_names {
-            let sets_it =
-                |scope: ScopeId| self.plays.all[scope.play].effects.set_names.contains(&name);
+            let sets_it = |scope: ScopeId| self.plays.all[scope.play].effects.may_set(name);
             if values.records.contains_key(&name)
                 && values
                     .answers(name)
@@ -423,7 +468,12 @@ impl Project {
             }
             let stack = Stack::of_play(self, host, position);
             scopes.retain(|scope| {
-                !stack.rules_out(&self.plays.all[position].scopes[*scope].conditions, *scope)
+                let own = &self.plays.all[position].scopes[*scope];
+                !stack.rules_out(&own.conditions, *scope)
+                    && own
+                        .choice
+                        .as_ref()
+                        .is_none_or(|choice| Tasks::may_choose(&stack, position, choice))
             });
             if !scopes.is_empty() {
                 plays.push((position, stack, scopes));
@@ -477,8 +527,7 @@ impl Project {
 fn all_names(stack: &Stack<'_>) -> Vec<Key> {
     let mut seen = HashSet::new();
     stack
-        .segments
-        .iter()
+        .segments()
         .flat_map(|segment| &segment.names)
         .copied()
         .filter(|name| seen.insert(*name))
@@ -489,9 +538,8 @@ fn all_names(stack: &Stack<'_>) -> Vec<Key> {
 fn names_that_differ(stack: &Stack<'_>, parent: &Stack<'_>) -> Vec<Key> {
     let mut names = Vec::new();
     let mut known = HashSet::new();
-    let is_own =
-        |segment: &&Arc<_>| !parent.segments.iter().any(|other| Arc::ptr_eq(segment, other));
-    for name in stack.segments.iter().filter(is_own).flat_map(|segment| &segment.names) {
+    let is_own = |segment: &&Arc<_>| !parent.segments().any(|other| Arc::ptr_eq(segment, other));
+    for name in stack.segments().filter(is_own).flat_map(|segment| &segment.names) {
         let is_same = match (stack.definition(*name), parent.definition(*name)) {
             (Some(own), Some(other)) => {
                 Arc::ptr_eq(&own, &other) && stack.setter_of(*name) == parent.setter_of(*name)
@@ -504,21 +552,21 @@ fn names_that_differ(stack: &Stack<'_>, parent: &Stack<'_>) -> Vec<Key> {
     }
     let is_new_play = stack.is_in_play() != parent.is_in_play();
     if is_new_play {
-        for name in parent.segments.iter().flat_map(|segment| &segment.names) {
+        for name in parent.segments().flat_map(|segment| &segment.names) {
             if stack.setter_of(*name).is_some() && known.insert(*name) {
                 names.push(*name);
             }
         }
     }
-    let has_other_gaps = stack.unseen_source.is_some() != parent.unseen_source.is_some()
-        || stack.hides != parent.hides;
+    let has_other_gaps = stack.base.unseen_source.is_some() != parent.base.unseen_source.is_some()
+        || stack.hides() != parent.hides();
     if names.is_empty() && !is_new_play && !has_other_gaps {
         return names;
     }
 
     // Then those that read one of them, until there are no more.
     let mut pending = Vec::new();
-    for name in stack.segments.iter().flat_map(|segment| &segment.computed) {
+    for name in stack.segments().flat_map(|segment| &segment.computed) {
         pending.extend(stack.definition(*name).filter(|_| !known.contains(name)));
     }
     let of_play = [Key::new("ansible_play_hosts_all"), Key::new("hostvars")];
@@ -572,15 +620,14 @@ fn answer_of(name: Key, stack: &Stack<'_>, evaluator: &Evaluator<'_>) -> Option<
     };
     if definition.reads.is_some() {
         let Ok(value) = written.replace_leaves::<Infallible>(&mut |path, leaf| {
-            if let Some(text) = tagged::text_of(tagged::VAULT, leaf) {
-                let cipher = BuildHasherDefault::<DefaultHasher>::default().hash_one(text);
-                answer.flaws.push(Flaw {
-                    cipher,
-                    ..Flaw::new(path, leaf, "it is encrypted".to_owned(), "Vault")
-                });
+            let ciphertext = tagged::text_of(tagged::VAULT, leaf);
+            if let Some(text) = ciphertext.filter(|text| stack.decrypt(text).is_none()) {
+                let flaw = Flaw::new(path, leaf, "it is encrypted".to_owned(), VAULT);
+                answer.flaws.push(Flaw { cipher: digest(text), ..flaw });
+                return Ok(tagged::as_data(leaf));
             }
             if !leaf.as_str().is_some_and(is_template)
-                && tagged::text_of(tagged::SECRET_TEMPLATE, leaf).is_none()
+                && ciphertext.or(tagged::text_of(tagged::SECRET_TEMPLATE, leaf)).is_none()
             {
                 return Ok(tagged::as_data(leaf));
             }
@@ -590,7 +637,10 @@ fn answer_of(name: Key, stack: &Stack<'_>, evaluator: &Evaluator<'_>) -> Option<
                 Ok(value) => Some(value),
                 Err(failure) => {
                     let failure = if is_secret { failure.without_names() } else { failure };
-                    answer.flaws.push(Flaw::of(failure, path, leaf, stack));
+                    let sketch = stack.project.changes.is_some().then(|| evaluator.sketch(leaf));
+                    let symbol =
+                        sketch.map_or(0, |sketch| digest(&(sketch.digest(), sketch.symbol)));
+                    answer.flaws.push(Flaw { symbol, ..Flaw::of(failure, path, leaf, stack) });
                     tagged::as_data(leaf)
                 }
             })
@@ -621,6 +671,7 @@ impl Flaw {
             is_error: false,
             is_incomplete: false,
             cipher: 0,
+            symbol: 0,
         }
     }
 

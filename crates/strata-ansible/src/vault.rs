@@ -2,30 +2,28 @@
 //!
 //! After its first line, a text is hexadecimal. That decodes to three more such lines: a salt, an HMAC and the ciphertext.
 
-use std::convert::Infallible;
 use std::fmt;
-use std::sync::{Mutex, PoisonError};
 
 use ctr::cipher::{KeyIvInit as _, StreamCipher as _};
-use hashbrown::HashMap;
 use hmac::{Hmac, KeyInit as _, Mac as _};
 use sha2::Sha256;
+use strata_diagnostics::Work;
 use strata_value::{Kind, Origin, Value, json};
 use zeroize::Zeroizing;
 
 use crate::jinja::is_template;
-use crate::store::tagged;
+use crate::store::{Cache, tagged};
 use crate::tagged::{SECRET, SECRET_TEMPLATE, VAULT, as_data, text_of};
 
 const ITERATIONS: u32 = 10_000;
 
 type Plaintext = Zeroizing<String>;
 
-/// A password of Ansible Vault.
+/// The passwords of Ansible Vault.
 pub struct Vault {
-    password: Zeroizing<Vec<u8>>,
+    passwords: Vec<Zeroizing<Vec<u8>>>,
     /// By ciphertext. Deriving a key is slow on purpose, and two revisions share most texts.
-    known: Mutex<HashMap<String, Option<Plaintext>>>,
+    known: Cache<Option<Plaintext>>,
 }
 
 impl fmt::Debug for Vault {
@@ -35,23 +33,20 @@ impl fmt::Debug for Vault {
 }
 
 impl Vault {
-    /// Takes the content of a password file.
-    pub fn new(content: Vec<u8>) -> Self {
-        let content = Zeroizing::new(content);
-        Self { password: content.trim_ascii().to_vec().into(), known: Mutex::default() }
+    /// Takes the content of each password file.
+    pub fn new(contents: impl IntoIterator<Item = Vec<u8>>) -> Self {
+        let trimmed = |content| Zeroizing::<Vec<u8>>::new(content).trim_ascii().to_vec().into();
+        Self { passwords: contents.into_iter().map(trimmed).collect(), known: Cache::default() }
     }
 
-    /// Returns `None` if the text needs another password, is damaged, or hides something other than UTF-8.
+    /// Returns `None` if no password fits, or if the text is damaged or hides something other than UTF-8.
     pub(crate) fn decrypt(&self, text: &str) -> Option<Plaintext> {
-        let known = || self.known.lock().unwrap_or_else(PoisonError::into_inner);
-        if let Some(plaintext) = known().get(text) {
-            return plaintext.clone();
-        }
-        let plaintext = self.open(text);
-        known().entry_ref(text).or_insert(plaintext).clone()
+        self.known
+            .get(text, || self.passwords.iter().find_map(|password| Self::open(text, password)))
     }
 
-    fn open(&self, text: &str) -> Option<Plaintext> {
+    fn open(text: &str, password: &[u8]) -> Option<Plaintext> {
+        Work::Decryption.add();
         let (header, body) = text.trim_start().split_once('\n')?;
         if header.split(';').nth(2)?.trim() != "AES256" {
             return None;
@@ -62,7 +57,7 @@ impl Vault {
         let (salt, signature, data) = (parts.next()??, parts.next()??, parts.next()??);
 
         let mut keys = Zeroizing::new([0; 80]);
-        pbkdf2::pbkdf2_hmac::<Sha256>(&self.password, &salt, ITERATIONS, &mut *keys);
+        pbkdf2::pbkdf2_hmac::<Sha256>(password, &salt, ITERATIONS, &mut *keys);
         let mac = Hmac::<Sha256>::new_from_slice(&keys[32..64]).ok()?;
         mac.chain_update(&data).verify_slice(&signature).ok()?;
         let mut data = Zeroizing::new(data);
@@ -71,15 +66,6 @@ impl Vault {
         cipher.apply_keystream(&mut data);
         let length = data.len().checked_sub(usize::from(*data.last()?))?;
         Some(str::from_utf8(&data[..length]).ok()?.to_owned().into())
-    }
-
-    /// Replaces each `!vault` that the password fits.
-    pub(crate) fn with_inline_secrets(&self, value: &Value) -> Value {
-        let Ok(value) = value.replace_leaves::<Infallible>(&mut |_, leaf| {
-            let plaintext = text_of(VAULT, leaf).and_then(|text| self.decrypt(text));
-            Ok(plaintext.and_then(|text| Some(secret(&Value::string(&**text))?.at(leaf.origin()))))
-        });
-        value
     }
 }
 

@@ -218,9 +218,16 @@ impl Report {
         let [files, evaluations, processes] =
             [Work::File, Work::Evaluation, Work::Git].map(Work::total);
         if evaluations + processes > 0 {
-            let message = format!(
+            let mut message = format!(
                 "files parsed: {files}; hosts evaluated: {evaluations}; runs of git: {processes}"
             );
+            for (work, name) in
+                [(Work::Task, "tasks evaluated"), (Work::Decryption, "keys of Vault derived")]
+            {
+                if work.total() > 0 {
+                    message.extend(["; ", name, ": ", &work.total().to_string()]);
+                }
+            }
             self.show(&Diagnostic::info("work-done", message).into(), &SourceMap::default());
         }
     }

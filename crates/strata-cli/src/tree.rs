@@ -69,9 +69,9 @@ pub(crate) struct TreeOptions {
     /// Set variables as a run does: `NAME=VALUE`, JSON, or `@FILE`; repeatable
     #[arg(short, long, value_name = "VARS", help_heading = "Ansible")]
     extra_vars: Vec<String>,
-    /// Decrypt Vault in memory with the password in this file [default: that of ansible.cfg]
-    #[arg(long, value_name = "FILE", help_heading = "Ansible")]
-    vault_password_file: Option<PathBuf>,
+    /// Decrypt Vault in memory with the password in this file, besides those of ansible.cfg; repeatable
+    #[arg(long, visible_alias = "vault-id", value_name = "[ID@]FILE", help_heading = "Ansible")]
+    vault_password_file: Vec<PathBuf>,
     /// Puppet's setting: its hiera.yaml is the default global layer
     #[arg(long, value_name = "DIR", hide = true)]
     confdir: Option<PathBuf>,
@@ -112,7 +112,7 @@ impl TreeOptions {
             play: given.play,
             role: given.role,
             extra_vars: given.extra_vars,
-            vault_password_file: given.vault_password_file,
+            vault_password_files: given.vault_password_file,
             kind: kinds.into_iter().find_map(|(name, is_chosen)| is_chosen.then_some(name)),
             may_lack_hierarchy: false,
             cache: crate::directories::cache(),

@@ -11,9 +11,13 @@ pub enum Work {
     Evaluation,
     /// Git is started.
     Git,
+    /// A task of Ansible is evaluated, for all hosts that read the same.
+    Task,
+    /// A password is tried on a text of Ansible Vault.
+    Decryption,
 }
 
-static COUNTS: [AtomicUsize; 3] = [const { AtomicUsize::new(0) }; 3];
+static COUNTS: [AtomicUsize; 5] = [const { AtomicUsize::new(0) }; 5];
 
 impl Work {
     /// Counts one step.

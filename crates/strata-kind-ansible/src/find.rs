@@ -118,8 +118,11 @@ fn has_sign(path: &Path, directory: &Directory, listing: &Listing) -> bool {
 }
 
 fn has_hosts_or_errors(home: &Path) -> bool {
-    let project =
-        Project::read(Arc::new(Disk::unconfined()), Arc::default(), &Layout::new(&home.slashed()));
+    let project = Project::outline(
+        Arc::new(Disk::unconfined()),
+        Arc::default(),
+        &Layout::new(&home.slashed()),
+    );
     let has_plays = project.has_scope(&Selection::default());
     let is_real = |host: &Host| !host.is_implicit && (has_plays || !host.is_stand_in);
     project.hosts().iter().any(is_real) || project.errors().has_errors()

@@ -21,25 +21,32 @@ pub(crate) fn read(site: &OpenSite, layout: &Layout) -> Result<Given, Diagnostic
     if let Some(path) = &site.options.facts {
         given.facts = Arc::new(facts_at(path)?);
     }
-    let password = match &tree.vault_password_file {
-        Some(path) if is_script(path) => {
-            let message = format!("`{}` is executable, and Strata runs no script", path.slashed());
-            let hint = "pass its output, as with `--vault-password-file <(./script)`";
-            return Err(Diagnostic::error("usage", message).hint(hint).into());
-        }
-        Some(path) => Some(bytes_of(path)?),
-        None => configured_password_file(site, layout).map(|path| bytes_of(&path)).transpose()?,
-    };
-    given.vault = password.map(|password| Arc::new(Vault::new(password)));
+    let mut files: Vec<_> =
+        tree.vault_password_files.iter().map(|path| without_label(path)).collect();
+    if let Some(path) = files.iter().find(|path| is_script(path)) {
+        let message = format!("`{}` is executable, and Strata runs no script", path.slashed());
+        let hint = "pass its output, as with `--vault-password-file <(./script)`";
+        return Err(Diagnostic::error("usage", message).hint(hint).into());
+    }
+    let configured = strata_ansible::password_files(site.working_tree(), &layout.directory);
+    files.extend(configured.iter().filter_map(|written| configured_file(written, layout)));
+    let passwords = files.iter().map(|path| bytes_of(path)).collect::<Result<Vec<_>, _>>()?;
+    given.vault = (!passwords.is_empty()).then(|| Arc::new(Vault::new(passwords)));
     Ok(given)
 }
 
-/// Most clones lack the file that `ansible.cfg` names.
-fn configured_password_file(site: &OpenSite, layout: &Layout) -> Option<PathBuf> {
-    let written = strata_ansible::password_file(site.working_tree(), &layout.directory)?;
-    let path = match written.strip_prefix("~/").or(written.strip_prefix("$HOME/")) {
-        Some(inside) => std::env::home_dir()?.join(inside),
-        None => Path::new(&layout.directory).join(written),
+/// Removes the `live@` of `live@password.txt`. As in Ansible, each password is tried on each text.
+fn without_label(path: &Path) -> PathBuf {
+    let unlabelled = path.to_str().and_then(|text| text.split_once('@')).filter(|_| !path.exists());
+    unlabelled.map_or_else(|| path.to_owned(), |(_, file)| file.into())
+}
+
+/// Most clones lack the files that `ansible.cfg` names.
+fn configured_file(written: &str, layout: &Layout) -> Option<PathBuf> {
+    let written = without_label(Path::new(written));
+    let path = match written.strip_prefix("~").or(written.strip_prefix("$HOME")) {
+        Ok(inside) => std::env::home_dir()?.join(inside),
+        Err(_) => Path::new(&layout.directory).join(written),
     };
     (path.is_file() && !is_script(&path)).then_some(path)
 }

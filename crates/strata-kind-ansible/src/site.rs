@@ -3,7 +3,7 @@
 use std::path::PathBuf;
 use std::sync::{Arc, OnceLock};
 
-use strata_ansible::{FileRole, Given, Layout, Project, Reach, Selection};
+use strata_ansible::{FileRole, Given, Layout, Project, Selection};
 use strata_diagnostics::{Diagnostic, Diagnostics, first_of};
 use strata_files::path::PathExt as _;
 use strata_lookup::Facts;
@@ -35,17 +35,21 @@ impl AnsibleSite {
         site: &OpenSite,
     ) -> Result<Layout, Diagnostics> {
         let given = self.given.get_or_init(|| crate::given::read(site, &self.layout)).clone()?;
-        Ok(Layout { given, ..layout.clone() })
+        let top = site.repository().ok().map(|repository| repository.root.slashed().into_owned());
+        Ok(Layout { given, top, ..layout.clone() })
     }
 
     /// Reads the working tree. It fails if an inventory is broken, or if the options name nothing.
     fn project_of(&self, site: &OpenSite) -> Result<Project, Diagnostics> {
         let layout = self.completed(&self.layout, site)?;
-        let project = Project::read(site.working_tree(), Arc::clone(site.sources()), &layout);
+        let project = Project::outline(site.working_tree(), Arc::clone(site.sources()), &layout);
         if project.errors().has_errors() {
             return Err(project.errors().clone());
         }
-        self.check_selection(&project)?;
+        // A role that `--role` names may be behind a computed name.
+        if self.check_selection(&project).is_err() {
+            self.check_selection(&Project::read(site.working_tree(), Arc::default(), &layout))?;
+        }
         Ok(project)
     }
 
@@ -105,10 +109,12 @@ impl SiteKind for AnsibleSite {
     /// Tasks and templates count too, so that an editor shows their errors.
     fn reads(&self, site: &OpenSite, paths: &[PathBuf]) -> Vec<PathBuf> {
         let project = read_project(&self.layout, &reading(&site.working_tree(), &Arc::default()));
-        let reach = Reach::new(&project, Vec::new());
+        let here = site.files().identity(".");
         let mut read = paths.to_vec();
         read.retain(|path| {
-            reach.role_of(&site.files().identity(&path.slashed())) != FileRole::Other
+            let path =
+                strata_files::path::from_directory(&here, &site.files().identity(&path.slashed()));
+            project.role_of_file(&path) != FileRole::Other
         });
         read
     }

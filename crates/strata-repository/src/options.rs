@@ -47,7 +47,7 @@ pub struct TreeOptions {
     pub play: Option<String>,
     pub role: Option<String>,
     pub extra_vars: Vec<String>,
-    pub vault_password_file: Option<PathBuf>,
+    pub vault_password_files: Vec<PathBuf>,
     /// Selects the sites of one kind by its [name](strata_site::About::name), as `--settings` does.
     pub kind: Option<&'static str>,
     /// Whether Puppet code without any `hiera.yaml` is a site too. It has no data.
@@ -115,7 +115,7 @@ impl Options {
             ("--play", tree.play.is_some()),
             ("--role", tree.role.is_some()),
             ("--extra-vars", !tree.extra_vars.is_empty()),
-            ("--vault-password-file", tree.vault_password_file.is_some()),
+            ("--vault-password-file", !tree.vault_password_files.is_empty()),
         ];
         all.into_iter().filter(|(_, is_given)| *is_given).map(|(name, _)| name)
     }

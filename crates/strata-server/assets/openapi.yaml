@@ -541,6 +541,7 @@ components:
           description: Those lines with their context.
           items: {type: object, required: [before, old, new, after], properties: {before: *strings, old: *strings, new: *strings, after: *strings}}
         scopes: {type: array, items: {type: string}, description: The plays and roles that have the change.}
+        conditional: {type: boolean, description: Only a run can tell whether the task runs.}
         absent: {type: boolean, description: The resource ensures that something does not exist.}
         destroyed: {type: boolean}
         purged_by: *string

@@ -108,7 +108,8 @@ fn fleet(case: &Json) -> Result<LayeredFleet, String> {
         files.map(|(path, text)| (path.as_str(), text.as_str().unwrap_or_default())).collect();
     let reading = Reading::new(Arc::new(files), Arc::default());
     let mut layout = Layout::new(".");
-    layout.given.vault = case["vault_password"].as_str().map(|it| Arc::new(Vault::new(it.into())));
+    layout.given.vault =
+        case["vault_password"].as_str().map(|it| Arc::new(Vault::new([it.into()])));
     let sources = strings(&case["inventory"]);
     if !sources.is_empty() {
         layout.inventories.push(("inventory".to_owned(), sources));

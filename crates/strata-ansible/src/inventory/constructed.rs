@@ -292,7 +292,7 @@ struct Scope {
 
 impl Variables for Scope {
     fn find(&self, name: &str) -> Binding {
-        let unknown = Binding::Unknown(String::new());
+        let unknown = Binding::unknown(String::new());
         match name {
             "inventory_hostname" => return Binding::Final(Value::string(&*self.name)),
             "inventory_hostname_short" => {
@@ -314,18 +314,6 @@ impl Variables for Scope {
             None if self.may_have_more => unknown,
             None => Binding::Undefined,
         }
-    }
-
-    fn find_of_host(&self, _host: &str, _name: &str) -> Binding {
-        Binding::Unknown(String::new())
-    }
-
-    fn has_host(&self, _host: &str) -> Result<bool, String> {
-        Err(String::new())
-    }
-
-    fn read(&self, _folder: &str, _name: &str) -> Result<Arc<str>, String> {
-        Err(String::new())
     }
 
     fn has_plugins(&self) -> bool {

@@ -61,7 +61,15 @@ impl Reader<'_> {
         is_in_folder: bool,
         inventory: &mut Inventory,
     ) -> Result<(), Diagnostics> {
-        let Some(text) = self.store.text(path)? else {
+        let text = self.store.text(path);
+        let is_too_large = |errors: &Diagnostics| errors.iter().any(|it| it.code == "limit-bytes");
+        if is_in_folder && text.as_ref().is_err_and(|errors| !is_too_large(errors)) {
+            let text = crate::discover::text_of(self.store, path);
+            if text.is_some_and(|text| !guess::looks_like_inventory(&text)) {
+                return Ok(());
+            }
+        }
+        let Some(text) = text? else {
             let message =
                 format!("the inventory `{}` does not exist", self.store.files.display(path));
             return Err(Diagnostic::error(CODE, message).into());
@@ -82,9 +90,11 @@ impl Reader<'_> {
         let start = start_of(&source);
         let mut yaml_errors = None;
         let mut is_other_yaml = false;
-        if EXTENSIONS.contains(&extension) {
+        let is_meant = guess::starts_like_yaml(source.text());
+        let is_of_plugin = extension == ".config" && self.config.enables_constructed;
+        if EXTENSIONS.contains(&extension) || is_of_plugin && source.text().contains("constructed")
+        {
             let mut warnings = Diagnostics::new();
-            let is_meant = guess::starts_like_yaml(source.text());
             match store::parse(&source, has_byte_order_mark, &mut warnings) {
                 Ok(root) if root.is_null() => return Ok(()),
                 Ok(root) => {
@@ -101,7 +111,11 @@ impl Reader<'_> {
                         ));
                     }
                 }
-                Err(errors) if is_meant => yaml_errors = Some(errors),
+                Err(errors) if is_meant => {
+                    let words = ["children", "hosts", "plugin"];
+                    is_other_yaml = !words.iter().any(|word| source.text().contains(word));
+                    yaml_errors = Some(errors);
+                }
                 Err(_) => {}
             }
         }
@@ -111,7 +125,8 @@ impl Reader<'_> {
         }
         let Err(errors) = ini::read(&source, Arc::from(path), inventory) else { return Ok(()) };
         let is_other = is_other_yaml
-            || !guess::starts_like_yaml(source.text()) && guess::is_plainly_other(source.text());
+            || is_meant && !EXTENSIONS.contains(&extension)
+            || !is_meant && guess::is_plainly_other(source.text());
         if !is_in_folder || !is_other {
             return Err(yaml_errors.unwrap_or(errors));
         }
@@ -126,7 +141,7 @@ impl Reader<'_> {
         };
         let is_constructed =
             matches!(plugin.as_str(), Some("constructed" | "ansible.builtin.constructed"))
-                && matches!(store::extension(path), ".yml" | ".yaml");
+                && matches!(store::extension(path), ".config" | ".yml" | ".yaml");
         if !is_constructed || !constructed::apply(self, root, path, inventory)? {
             inventory.unread.push(path.to_owned());
         }

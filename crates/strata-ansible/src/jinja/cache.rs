@@ -6,7 +6,7 @@ use std::sync::{PoisonError, RwLock};
 
 use hashbrown::HashMap;
 
-pub(super) struct Cache<K, V>(RwLock<HashMap<K, V>>);
+pub(crate) struct Cache<K, V>(RwLock<HashMap<K, V>>);
 
 impl<K, V> Default for Cache<K, V> {
     fn default() -> Self {
@@ -15,7 +15,11 @@ impl<K, V> Default for Cache<K, V> {
 }
 
 impl<K: Hash + Eq, V: Clone> Cache<K, V> {
-    pub(super) fn get_or_make<Q>(&self, key: &Q, make: impl FnOnce() -> V) -> V
+    pub(crate) fn any(&self, fits: impl FnMut(&V) -> bool) -> bool {
+        self.0.read().unwrap_or_else(PoisonError::into_inner).values().any(fits)
+    }
+
+    pub(crate) fn get_or_make<Q>(&self, key: &Q, make: impl FnOnce() -> V) -> V
     where
         K: Borrow<Q>,
         Q: Hash + Eq + ToOwned<Owned = K> + ?Sized,

@@ -160,7 +160,16 @@ impl<'r> Rendering<'r> {
     }
 
     fn call(&mut self, call: &'r Call) -> Outcome {
-        let positional = self.evaluate_all(&call.positional)?;
+        let mut positional = self.evaluate_all(&call.positional);
+        if call.callee == Callee::Function
+            && !positional
+                .as_ref()
+                .is_ok_and(|all| all.iter().all(|it| !special::is(special::UNKNOWN, it)))
+            && let Some(arguments) = self.lookup_of_path(call)
+        {
+            positional = Ok(arguments);
+        }
+        let positional = positional?;
         let mut named = Vec::with_capacity(call.named.len());
         for (name, expr) in &call.named {
             named.push((name.as_str(), self.evaluate(expr)?));
@@ -168,7 +177,21 @@ impl<'r> Rendering<'r> {
         self.dispatch(call, &Arguments { positional: &positional, named: &named })
     }
 
-    fn dispatch(&mut self, call: &'r Call, arguments: &Arguments<'_, 'r>) -> Outcome {
+    /// In `lookup('file', role_path ~ '/a')`, the path is unknown, but its file is not.
+    fn lookup_of_path(&mut self, call: &'r Call) -> Option<Vec<Value>> {
+        let [plugin, term] = &call.positional[..] else { return None };
+        let name = plugin
+            .as_str()
+            .map(filters::short_name)
+            .filter(|it| matches!(*it, "file" | "template"))?;
+        let symbol = self.evaluator.symbol.get();
+        let path = self.sketch(term);
+        self.evaluator.symbol.set(symbol);
+        special::is_exact(&path)
+            .then(|| vec![python::string(name), Value::string(special::shape(&path))])
+    }
+
+    pub(super) fn dispatch(&mut self, call: &'r Call, arguments: &Arguments<'_, 'r>) -> Outcome {
         let result = match (call.callee, arguments.split_first()) {
             (Callee::Filter | Callee::Test, Some((subject, rest))) => {
                 if !self.evaluator.variables.has_plugins()

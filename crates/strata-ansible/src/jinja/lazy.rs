@@ -1,18 +1,21 @@
 //! Evaluates a written template when it is first used, and remembers the result.
 
+use std::sync::Arc;
+
 use hashbrown::HashMap;
 use strata_value::{Entry, Key, Kind, Origin, Value};
 
 use super::parse::Escapes;
 use super::special::{self, TEMPLATE, TEMPLATE_OF_HOST, UNKNOWN};
-use super::{Binding, Evaluator, Failure, Outcome, is_template, limits};
+use super::{Binding, ENCRYPTED, Evaluator, Failure, Outcome, is_template, limits};
 use crate::tagged;
 
 /// Searching a collection of up to this size for templates is as quick as finding it in the cache.
 const SMALL_COLLECTION: u32 = 32;
 
 /// The types of the values that [`Evaluator::force`] replaces.
-const LAZY: [&str; 4] = [TEMPLATE, TEMPLATE_OF_HOST, tagged::SECRET, tagged::SECRET_TEMPLATE];
+const LAZY: [&str; 5] =
+    [TEMPLATE, TEMPLATE_OF_HOST, tagged::SECRET, tagged::SECRET_TEMPLATE, tagged::VAULT];
 
 #[derive(Default)]
 pub(super) struct Memory {
@@ -24,13 +27,23 @@ pub(super) struct Memory {
     last_variable: String,
     pub(super) namespaces_made: u64,
     pub(super) modules: Vec<super::modules::Module>,
+    /// Each with its symbol, and whether it is a secret.
+    pub(super) sketches: HashMap<(Value, Origin, Extent), (Value, u64, bool)>,
+    /// The texts of the included templates that are being sketched.
+    pub(super) included: Vec<Arc<str>>,
 }
 
 /// How much of a template's result is evaluated.
 #[derive(Clone, Copy, PartialEq, Eq, Hash)]
-enum Extent {
+pub(super) enum Extent {
     Top,
     Whole,
+    /// The top, as a sketch.
+    Sketch,
+    /// The whole, as a sketch.
+    Settled,
+    /// The sketch of a file that may be read.
+    File,
 }
 
 impl Evaluator<'_> {
@@ -55,7 +68,7 @@ impl Evaluator<'_> {
         self.force(&lazy)
     }
 
-    fn bound(&self, name: &str, binding: Binding, host: Option<&str>) -> Value {
+    pub(super) fn bound(&self, name: &str, binding: Binding, host: Option<&str>) -> Value {
         match binding {
             Binding::Written(written) => self.defer(&written, host),
             Binding::Final(value) => value,
@@ -63,7 +76,7 @@ impl Evaluator<'_> {
                 self.count_secret();
                 value
             }
-            Binding::Unknown(reason) => special::new(UNKNOWN, reason),
+            Binding::Unknown(unknown) => special::unknown(&unknown.reason, &unknown.shape),
             Binding::Undefined => special::new(special::UNDEFINED, name),
         }
     }
@@ -89,25 +102,27 @@ impl Evaluator<'_> {
 
     /// Evaluates a value if it is a template. The parts of the result stay lazy, and a failure is a value.
     pub(super) fn force(&self, value: &Value) -> Value {
-        let (host, text) = match special::parts(value) {
-            Some((TEMPLATE, text)) => (None, text),
-            Some((TEMPLATE_OF_HOST, both)) => {
-                let (host, text) = both.split_once('\n').unwrap_or_default();
-                (Some(host), text)
-            }
-            Some((tagged::SECRET_TEMPLATE, text)) => {
-                self.count_secret();
-                (None, text)
-            }
+        match special::parts(value) {
+            Some((tagged::SECRET_TEMPLATE, _)) => self.count_secret(),
             Some((tagged::SECRET, json)) => {
                 self.count_secret();
                 return tagged::revealed(json).at(value.origin());
             }
-            _ => return value.clone(),
-        };
+            Some((tagged::VAULT, ciphertext)) => {
+                let Some(plaintext) = self.variables.decrypt(ciphertext) else {
+                    return special::new(UNKNOWN, ENCRYPTED);
+                };
+                self.count_secret();
+                return plaintext.at(value.origin());
+            }
+            _ => {}
+        }
+        let Some((host, text)) = template_in(value) else { return value.clone() };
+        let render =
+            |it: &Evaluator<'_>| it.render(text, Escapes::OnlyInBlocks, host, value.origin());
         self.once(value, Extent::Top, &|| match host {
-            Some(_) => self.render(text, Escapes::OnlyInBlocks, host, value.origin()),
-            None => self.render_or_share(text, value.origin()),
+            Some(_) => render(self),
+            None => self.shared((text, value.origin(), Extent::Top), &render),
         })
     }
 
@@ -186,6 +201,15 @@ impl Evaluator<'_> {
     }
 }
 
+/// Returns the text of a template that is not evaluated yet, with its host if it comes from `hostvars`.
+pub(super) fn template_in(value: &Value) -> Option<(Option<&str>, &str)> {
+    match special::parts(value)? {
+        (TEMPLATE | tagged::SECRET_TEMPLATE, text) => Some((None, text)),
+        (TEMPLATE_OF_HOST, both) => both.split_once('\n').map(|(host, text)| (Some(host), text)),
+        _ => None,
+    }
+}
+
 fn deferred(written: &Value, host: Option<&str>) -> Value {
     let lazy = match (written.kind(), host) {
         (Kind::String(text), None) if is_template(text) => special::new(TEMPLATE, text.clone()),
@@ -212,9 +236,8 @@ fn deferred(written: &Value, host: Option<&str>) -> Value {
         (Kind::Capsule(_) | Kind::Marked(_) | Kind::Unknown(_), _) => match special::parts(written)
         {
             Some((tagged::UNSAFE, text)) => Value::string(text),
-            Some((tagged::TIMESTAMP | tagged::SECRET, _)) => written.clone(),
+            Some((tagged::TIMESTAMP | tagged::SECRET | tagged::VAULT, _)) => written.clone(),
             Some((tagged::SECRET_TEMPLATE, _)) if host.is_none() => written.clone(),
-            Some((tagged::VAULT, _)) => special::new(UNKNOWN, "it needs an encrypted value"),
             _ => special::new(UNKNOWN, "it needs a value that Strata cannot read"),
         },
         _ => return written.clone(),

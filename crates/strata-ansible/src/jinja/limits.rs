@@ -66,11 +66,16 @@ impl Budget {
 
     pub(super) fn enter(&self) -> Outcome<Nesting<'_>> {
         self.spend(1)?;
-        if self.depth.get() >= MAX_DEPTH {
-            return Err(self.interrupt(Failure::Unknown("it is nested too deeply".to_owned())));
-        }
-        self.depth.set(self.depth.get() + 1);
-        Ok(Nesting(&self.depth))
+        let too_deep = || self.interrupt(Failure::Unknown("it is nested too deeply".to_owned()));
+        self.nest().ok_or_else(too_deep)
+    }
+
+    /// Like [`Self::enter`], also after the last step.
+    pub(super) fn nest(&self) -> Option<Nesting<'_>> {
+        (self.depth.get() < MAX_DEPTH).then(|| {
+            self.depth.set(self.depth.get() + 1);
+            Nesting(&self.depth)
+        })
     }
 }
 

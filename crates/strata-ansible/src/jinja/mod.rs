@@ -21,9 +21,10 @@ mod page;
 mod parse;
 mod predicates;
 mod python;
+mod record;
 mod regex;
 mod render;
-mod sharing;
+mod sketch;
 mod special;
 #[cfg(test)]
 mod tests;
@@ -34,10 +35,15 @@ use std::sync::Arc;
 
 use strata_value::{Origin, Value};
 
-use cache::Cache;
+use crate::search::Touched;
+use crate::shape::HOLE;
+pub(crate) use cache::Cache;
 pub(crate) use page::{Page, Piece, PieceKind};
 pub(crate) use parse::Syntax;
 use parse::{Body, Escapes, Template};
+pub(crate) use record::{Peers, Question, Record, Recorder, Results};
+pub(crate) use sketch::{Sketch, digest, digest_of_value};
+pub(crate) use special::shape as shape_of;
 
 /// Says why there is no value.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -76,7 +82,8 @@ impl Failure {
     }
 }
 
-pub(crate) use sharing::Peers;
+/// The reason for a value that needs one of Vault.
+pub(crate) const ENCRYPTED: &str = "it needs an encrypted value";
 
 type Outcome<T = Value> = Result<T, Failure>;
 
@@ -89,34 +96,98 @@ pub(crate) enum Binding {
     Final(Value),
     /// Like [`Self::Final`], and computed from a secret.
     Secret(Value),
-    /// With the reason.
-    Unknown(String),
+    Unknown(Unknown),
     Undefined,
 }
 
-/// The variables of one host, in one play or role. The evaluator supplies only `hostvars`, `vars` and the functions.
-pub(crate) trait Variables {
-    fn find(&self, name: &str) -> Binding;
+/// What is known of a variable whose value only a run has.
+#[derive(Clone, PartialEq)]
+pub(crate) struct Unknown {
+    pub reason: String,
+    pub shape: String,
+    /// The written values that it may have, and the digests of the unseen things that may set it.
+    pub candidates: Vec<Value>,
+}
 
-    /// Finds `hostvars[host][name]`. Its templates see the other `hostvars` of that host.
-    fn find_of_host(&self, host: &str, name: &str) -> Binding;
-
-    /// Whether `hostvars` has a host. If Strata cannot tell, the error is the reason.
-    fn has_host(&self, host: &str) -> Result<bool, String>;
-
-    /// Reads a file for a lookup. `folder` is `files` or `templates`. The error is the reason why it is unknown.
-    fn read(&self, folder: &str, name: &str) -> Result<Arc<str>, String>;
-
-    /// Finds the file for `include` or `import`, if there is one. The error is the reason why it is unknown.
-    fn include(&self, _name: &str) -> Result<Option<TemplateFile>, String> {
-        Err("Strata follows `include` and `import` only in the template of a task".to_owned())
+impl Binding {
+    pub(crate) fn unknown(reason: String) -> Self {
+        Self::Unknown(Unknown { reason, shape: HOLE.to_owned(), candidates: Vec::new() })
     }
+
+    /// Lists the values that it has, or may have.
+    pub(crate) fn values(&self) -> &[Value] {
+        match self {
+            Self::Written(value) | Self::Final(value) | Self::Secret(value) => {
+                std::slice::from_ref(value)
+            }
+            Self::Unknown(unknown) => &unknown.candidates,
+            Self::Undefined => &[],
+        }
+    }
+
+    fn origin(&self) -> Origin {
+        self.values().first().map_or(Origin::NONE, Value::origin)
+    }
+}
+
+/// The variables of one host, in one play or role. The evaluator supplies only `hostvars`, `vars` and the functions.
+///
+/// Each name is a [shape](crate::shape), and each error is the reason why the answer is unknown. By default, there are
+/// no other hosts and no files.
+pub(crate) trait Variables {
+    /// For a name with a hole, the answer is the list of the names that fit.
+    fn find(&self, name: &str) -> Binding;
 
     /// Whether the repository has plug-ins, which may be any filter or test that Ansible lacks.
     fn has_plugins(&self) -> bool;
 
-    /// Identifies its answers about other hosts. With `None`, it shares no results.
+    /// Finds `hostvars[host][name]`. Its templates see the other `hostvars` of that host.
+    fn find_of_host(&self, _host: &str, _name: &str) -> Binding {
+        Binding::unknown(String::new())
+    }
+
+    /// Whether `hostvars` has a host.
+    fn has_host(&self, _host: &str) -> Result<bool, String> {
+        Err(String::new())
+    }
+
+    /// Lists the hosts that `hostvars` may have.
+    fn hosts(&self) -> Vec<String> {
+        Vec::new()
+    }
+
+    /// Identifies its answers about other hosts.
     fn peers(&self) -> Option<Peers> {
+        None
+    }
+
+    /// Reads a file for a lookup. `folder` is `files` or `templates`.
+    fn read(&self, _folder: &'static str, _name: &str) -> Result<Arc<str>, String> {
+        Err(String::new())
+    }
+
+    /// Finds the file for `include` or `import`, if there is one.
+    fn include(&self, _name: &str) -> Result<Option<TemplateFile>, String> {
+        Err(String::new())
+    }
+
+    /// Finds the changed files that a name may lead to.
+    fn changes_at(&self, _folder: &'static str, _name: &str) -> Arc<Touched> {
+        Arc::default()
+    }
+
+    /// Reads the templates that a name may lead to.
+    fn templates_at(&self, _name: &str) -> Vec<Arc<str>> {
+        Vec::new()
+    }
+
+    /// Lists the files of `fileglob`.
+    fn glob(&self, _glob: &str) -> Vec<String> {
+        Vec::new()
+    }
+
+    /// Returns the plain text of a value of Vault, if it is wanted and a password fits.
+    fn decrypt(&self, _text: &str) -> Option<Value> {
         None
     }
 }
@@ -126,71 +197,19 @@ pub(crate) struct TemplateFile {
     pub text: Arc<str>,
 }
 
-/// What a template may read, in any of its branches.
+/// The variables that a template names, in any of its branches.
 #[derive(Default)]
 pub(crate) struct Mentions {
-    /// The variables that it does not set itself. For `groups.web` and `groups['web']`, see `groups`.
+    /// Those that it does not set itself.
     pub variables: BTreeSet<String>,
-    /// The groups that it names after `groups`. With any other use, `groups` is among the variables.
-    /// Going through `hostvars` counts as naming `all`.
-    pub groups: BTreeSet<String>,
-    /// Its attributes and its string constants. They may be names in `hostvars` or `vars`, or the starts of those.
-    pub words: BTreeSet<String>,
-    /// The parts of its string constants that a lookup may take for a file or a directory.
-    pub paths: BTreeSet<String>,
-    /// Whether it has `vars`, or a lookup of variables or of a template, and so may read other variables.
-    pub reads_by_name: bool,
-    pub has_lookup: bool,
-    /// What it takes from the `hostvars` of other hosts.
-    pub of_peers: PeerUse,
-}
-
-/// How much a template reads of the *peers*, the other hosts of its inventory.
-#[derive(Clone, Copy, Default, PartialEq, Eq, PartialOrd, Ord)]
-pub(crate) enum PeerUse {
-    #[default]
-    Nothing,
-    /// The variables among its words.
-    Named,
-    /// Its result has all their variables, as that of `hostvars[peer]` does.
-    All,
+    /// Whether it has `vars`, a lookup or another template, and so may read more.
+    pub is_open: bool,
 }
 
 impl Mentions {
-    pub(crate) fn add(&mut self, other: &Self) {
-        self.variables.extend(other.variables.iter().cloned());
-        self.groups.extend(other.groups.iter().cloned());
-        self.words.extend(other.words.iter().cloned());
-        self.paths.extend(other.paths.iter().cloned());
-        self.reads_by_name |= other.reads_by_name;
-        self.has_lookup |= other.has_lookup;
-        self.of_peers = self.of_peers.max(other.of_peers);
-    }
-
-    fn add_string(&mut self, text: &str) {
-        self.words.insert(text.to_owned());
-        // A path may be part of a command, or of an argument such as `file=a.csv`.
-        for part in text.split([' ', '=']).chain([text]) {
-            if part.contains(['.', '/']) {
-                self.paths.insert(part.to_owned());
-            }
-        }
-    }
-
-    /// Adds a variable that is used as a whole.
     fn add_variable(&mut self, name: &str) {
         self.variables.insert(name.to_owned());
-        self.reads_by_name |= name == "vars";
-        if name == "hostvars" {
-            self.add_peer_use(PeerUse::Named);
-            self.groups.insert("all".to_owned());
-        }
-    }
-
-    /// Adds `hostvars`, from which the template takes one host at a time.
-    fn add_peer_use(&mut self, used: PeerUse) {
-        self.variables.insert("hostvars".to_owned());
-        self.of_peers = self.of_peers.max(used);
+        self.is_open |= matches!(name, "lookup" | "q" | "query" | "vars");
     }
 }
 
@@ -201,7 +220,7 @@ pub(crate) struct Templates {
     regexes: Cache<String, Option<Arc<fancy_regex::Regex>>>,
     /// Large written collections by address, each with its lazy form. Keeping the collection reserves the address.
     collections: Cache<usize, (Value, Value)>,
-    shared: sharing::SharedResults,
+    shared: record::SharedValues,
 }
 
 /// Whether a string has Jinja. Any other string is its own value.
@@ -249,6 +268,10 @@ pub(crate) struct Evaluator<'e> {
     budget: limits::Budget,
     /// Counts each use of a decrypted value, or of something that is computed from one.
     secrets_read: Cell<u64>,
+    /// The symbol of the present [sketch], so far.
+    symbol: Cell<u64>,
+    /// Whether its whole result is for other hosts too.
+    is_shared: bool,
 }
 
 impl<'e> Evaluator<'e> {
@@ -259,6 +282,8 @@ impl<'e> Evaluator<'e> {
             memory: RefCell::default(),
             budget: limits::Budget::default(),
             secrets_read: Cell::new(0),
+            symbol: Cell::new(0),
+            is_shared: false,
         }
     }
 

@@ -161,7 +161,7 @@ impl<'r> Rendering<'r> {
     }
 
     /// Lets the macros of this template see its top-level names, as they are now.
-    fn publish_names(&self) {
+    pub(super) fn publish_names(&self) {
         let Some(module) = self.module else { return };
         let locals = &self.locals[..self.top_level.unwrap_or(self.locals.len())];
         let names =

@@ -360,7 +360,7 @@ impl<'r> Rendering<'r> {
         }
     }
 
-    fn forget_namespaces(&mut self) {
+    pub(super) fn forget_namespaces(&mut self) {
         if self.template.mutations.has_attributes {
             self.namespaces.clear();
         }

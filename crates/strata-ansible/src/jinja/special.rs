@@ -9,6 +9,7 @@ use arcstr::ArcStr;
 use strata_value::{Capsule, CapsuleData, Entry, Kind, Value};
 
 use super::{Failure, Outcome, python};
+use crate::shape::{self, HOLE};
 use crate::tagged;
 
 /// A written template that is not evaluated yet.
@@ -17,6 +18,7 @@ pub(super) const TEMPLATE: &str = "template";
 pub(super) const TEMPLATE_OF_HOST: &str = "template of host";
 pub(super) const UNDEFINED: &str = "undefined";
 pub(super) const ERROR: &str = "error";
+/// With the reason, and perhaps [`SHAPE`] and a shape.
 pub(super) const UNKNOWN: &str = "unknown";
 /// The result of `a if false`, which prints as nothing.
 pub(super) const BLANK: &str = "if";
@@ -35,6 +37,8 @@ pub(super) const OMIT: &str = "omit";
 pub(super) const MACRO: &str = "macro";
 /// A method of a map that is not called.
 pub(super) const METHOD: &str = "method";
+
+const SHAPE: char = '\0';
 
 pub(super) fn new(type_name: &'static str, text: impl Into<ArcStr>) -> Value {
     Value::capsule(Capsule { type_name, data: CapsuleData::Text(text.into()) })
@@ -62,6 +66,49 @@ pub(super) fn failed(failure: Failure) -> Value {
     }
 }
 
+pub(super) fn unknown(reason: &str, shape: &str) -> Value {
+    new(UNKNOWN, format!("{reason}{SHAPE}{shape}"))
+}
+
+/// Returns an unknown string with a shape.
+pub(super) fn partial(shape: &str) -> Value {
+    unknown("it depends on the run", shape)
+}
+
+/// Returns the [shape](crate::shape) of the text that a value prints as.
+pub(crate) fn shape(value: &Value) -> String {
+    let known = match tagged::text_of(UNKNOWN, value) {
+        Some(text) => text.split_once(SHAPE).map(|(_, shape)| shape.to_owned()),
+        None => printable(value).ok().and_then(|it| Some(python::text(&it)?.into_owned())),
+    };
+    known.unwrap_or_else(|| HOLE.to_owned())
+}
+
+/// Whether a value is unknown, but has some known text.
+pub(super) fn has_shape(value: &Value) -> bool {
+    is(UNKNOWN, value) && shape(value) != HOLE
+}
+
+/// Whether a value is a path in the repository, and only the place of that is unknown.
+pub(super) fn is_exact(value: &Value) -> bool {
+    is(UNKNOWN, value) && shape::is_exact(&shape(value))
+}
+
+/// Returns the last part of such a path, unless that is `.` or `..`.
+pub(super) fn file_name(value: &Value) -> Option<Value> {
+    let path = Some(shape(value)).filter(|path| is_exact(value) && !path.contains(shape::OR))?;
+    path.rsplit('/').next().filter(|name| !name.ends_with('.')).map(Value::string)
+}
+
+/// Whether a value is `hostvars`, or stands for any of its hosts.
+pub(super) fn has_any_host(value: &Value) -> bool {
+    matches!(parts(value), Some((HOSTVARS, _) | (HOST, HOLE)))
+}
+
+fn reason_in(text: &str) -> &str {
+    text.split(SHAPE).next().unwrap_or(text)
+}
+
 pub(super) fn is_failure(value: &Value) -> bool {
     matches!(parts(value), Some((UNDEFINED | ERROR | UNKNOWN, _)))
 }
@@ -70,7 +117,7 @@ pub(super) fn raise(value: &Value) -> Outcome<()> {
     match parts(value) {
         Some((UNDEFINED, name)) => Err(Failure::Undefined(name.to_owned())),
         Some((ERROR, message)) => Err(Failure::Error(message.to_owned(), value.origin())),
-        Some((UNKNOWN, reason)) => Err(Failure::Unknown(reason.to_owned())),
+        Some((UNKNOWN, text)) => Err(Failure::Unknown(reason_in(text).to_owned())),
         _ => Ok(()),
     }
 }
@@ -96,7 +143,7 @@ pub(super) fn refuse(operation: &str, value: &Value) -> Failure {
         (_, Some((HOSTVARS | HOST | VARS, _))) => "it uses all variables of a host",
         (_, Some((tagged::TIMESTAMP, _))) => "Strata does not evaluate times",
         (_, Some((BLANK, _))) => "it uses the result of an `if` without `else`",
-        (_, Some((UNKNOWN, reason))) => reason,
+        (_, Some((UNKNOWN, text))) => reason_in(text),
         _ => return Failure::unsupported(operation),
     };
     Failure::Unknown(reason.to_owned())

@@ -28,7 +28,7 @@ impl Variables for OneFile {
         Ok(true)
     }
 
-    fn read(&self, _folder: &str, _name: &str) -> Result<Arc<str>, String> {
+    fn read(&self, _folder: &'static str, _name: &str) -> Result<Arc<str>, String> {
         Ok("{{ lookup('template', 'itself') }}".into())
     }
 
@@ -141,17 +141,13 @@ fn mentions_cover_all_branches_but_not_own_names() {
         "{% set own = a %}{% for x in groups.web + groups['db'] %}{{ hostvars[x].port if loop.last else own }}{% endfor %}\
          {% if b %}{% set c = range(2) %}{% endif %}{{ c }}{{ lookup('file', 'key.pub') }}",
     );
-    assert_eq!(Vec::from_iter(&mentions.variables), ["a", "b", "c", "hostvars"]);
-    assert_eq!(Vec::from_iter(&mentions.groups), ["db", "web"]);
-    assert_eq!(Vec::from_iter(&mentions.words), ["db", "file", "key.pub", "port", "web"]);
-    assert!(!mentions.reads_by_name);
-
+    assert_eq!(Vec::from_iter(&mentions.variables), ["a", "b", "c", "groups", "hostvars"]);
     assert!(templates.mentions("{{ groups[name] }}").variables.contains("groups"));
     assert!(
         templates.mentions("{{ lookup('file', '{{ folder }}/a') }}").variables.contains("folder")
     );
     assert!(templates.mentions("{{ broken + }}").variables.contains("broken"));
     for text in ["{{ vars[a] }}", "{{ q('ansible.builtin.vars', a) }}", "{% include 'a' %}"] {
-        assert!(templates.mentions(text).reads_by_name, "{text}");
+        assert!(templates.mentions(text).is_open, "{text}");
     }
 }

@@ -1,8 +1,11 @@
 //! Playbooks, as far as they decide the values of a host and the files that reach it.
 //!
 //! A *scope* is a part of a play with its own view of the variables: the play's own tasks, or one use of a role.
-//! The order of tasks plays no part. A name that any task of a play may set is unknown in all of that play.
+//! A name that any task of a play may set is unknown in all of that play, unless only `include_vars` sets it.
+//!
+//! A name with Jinja leads to the files or the roles in [`Targets`], which the evaluation for the hosts has found.
 
+mod arguments;
 mod playbooks;
 mod roles;
 mod steps;
@@ -11,15 +14,28 @@ mod tasks;
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
-use hashbrown::HashSet;
+use hashbrown::{HashMap, HashSet};
 use strata_diagnostics::Diagnostics;
-use strata_value::{Key, Value};
+use strata_value::{Key, Origin, Value};
 
-use crate::layers::{Layer, Level, Segment};
-pub(crate) use playbooks::read;
-pub(crate) use steps::{Action, Step};
-pub(crate) use tasks::arguments_of;
-pub use tasks::assignments;
+use crate::layers::{Level, Segment};
+pub use arguments::assignments;
+pub(crate) use arguments::{is_expression, is_inherited, is_keyword};
+pub(crate) use playbooks::{names_of_files, read};
+pub(crate) use steps::{Action, Phase, Step};
+
+/// For a play and the location of a computed name, the files or the roles that it may lead to.
+pub(crate) type Targets = HashMap<(usize, Origin), BTreeMap<String, Certainty>>;
+
+/// How sure it is that some host comes to a target. The least sure is first.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+pub(crate) enum Certainty {
+    /// It fits a name with an unknown part.
+    Possible,
+    Exact,
+    /// The name is exact, and leads to no file.
+    Missing,
+}
 
 /// All plays of a project. A playbook that several others import has its plays only once.
 #[derive(Default)]
@@ -31,6 +47,8 @@ pub(crate) struct Plays {
     pub errors: BTreeMap<String, Diagnostics>,
     /// The files of plays, tasks and dependencies.
     pub files: BTreeSet<String>,
+    /// The `vars_files` whose names need no host.
+    pub variable_files: BTreeSet<String>,
     /// The imported playbooks that Strata cannot find, as written.
     pub unread_imports: BTreeSet<String>,
 }
@@ -44,11 +62,10 @@ pub(crate) struct Play {
     pub name: Option<String>,
     /// Its `hosts`, as written. It is null if the play stands for one of the [`Plays::unread_imports`].
     pub pattern: Value,
-    /// Its keywords, other than those whose effect shows in the hosts and the values.
-    pub body: Value,
     /// Its own `vars`, and those of its imports.
     pub variables: Arc<Segment>,
-    pub variable_files: Vec<VariableFile>,
+    /// For each entry of `vars_files`, its names. The first that exists counts.
+    pub variable_files: Vec<Vec<Value>>,
     /// The `defaults` of its public roles.
     pub defaults: Arc<Segment>,
     /// Their `vars`.
@@ -58,15 +75,7 @@ pub(crate) struct Play {
     pub effects: Effects,
 }
 
-/// An entry of `vars_files`.
-pub(crate) struct VariableFile {
-    /// The first that exists counts.
-    pub alternatives: Vec<Value>,
-    /// The files that it may be, if any name is computed.
-    pub candidates: Vec<Arc<Layer>>,
-}
-
-/// A name without Jinja that leads to nothing.
+/// A name that leads to nothing.
 #[derive(Clone)]
 pub(crate) struct Missing {
     /// What it should name, such as `role`.
@@ -84,9 +93,10 @@ pub(crate) struct Missing {
 /// What the roles and the tasks of a play do.
 #[derive(Default)]
 pub(crate) struct Effects {
-    pub uses: Vec<Use>,
-    /// Its tasks, other than blocks and includes.
+    /// Its tasks in the order of a run, without blocks and includes. Each computed name is a [choice](Action::Choice) without a target.
     pub steps: Vec<Arc<Step>>,
+    /// The files that `include_vars` may load.
+    pub loaded_files: BTreeSet<String>,
     /// The names that `notify` can have.
     pub handlers: Vec<String>,
     /// It lacks the `src` of tasks, and their handlers.
@@ -97,12 +107,14 @@ pub(crate) struct Effects {
     pub has_tasks: bool,
     /// The names from `set_fact`, `register` and the like, also in earlier plays of a playbook.
     pub set_names: HashSet<Key>,
-    /// The names from its own `set_fact` and `register`, each with its task.
-    pub facts: Vec<(Key, Value)>,
+    /// Likewise, the names from an `include_vars` that has a fixed place among the tasks.
+    pub loaded_names: HashSet<Key>,
     /// The names in the `vars` of tasks, and those of loops.
     pub local_names: HashSet<Key>,
     /// Something that may define any further name, such as `include_vars`.
     pub unseen_source: Option<String>,
+    /// Whether it has a role whose name only a run can tell.
+    pub has_unknown_role: bool,
     pub absent_roles: BTreeSet<String>,
     /// The groups that tasks make, as written.
     pub new_groups: Vec<String>,
@@ -120,6 +132,8 @@ pub(crate) struct Scope {
     pub variables: Arc<Segment>,
     pub parameters: Arc<Segment>,
     pub conditions: Vec<Condition>,
+    /// The nearest computed name that leads to it.
+    pub choice: Option<Arc<Step>>,
 }
 
 /// One play, or one use of a role in it.
@@ -137,30 +151,11 @@ pub(crate) struct Condition {
     pub scope: Option<usize>,
 }
 
-/// A place where a play may read a file.
-pub(crate) struct Use {
-    pub target: Target,
-    pub scope: usize,
-    pub conditions: Vec<Condition>,
-}
-
-pub(crate) enum Target {
-    /// A file of tasks or variables, with the name that may lead to it.
-    File { path: String, name: Value },
-    /// The `src` of a task, or the like.
-    Source { name: Value, is_template: bool },
-    /// A role whose name is computed.
-    Role(Value),
-}
-
-impl Play {
-    /// Lists the names in its `vars_files`.
-    pub(crate) fn variable_file_names(&self) -> impl Iterator<Item = &Value> {
-        self.variable_files.iter().flat_map(|entry| &entry.alternatives)
-    }
-}
-
 impl Effects {
+    pub(crate) fn may_set(&self, name: Key) -> bool {
+        self.set_names.contains(&name) || self.loaded_names.contains(&name)
+    }
+
     /// Like [`Self::unseen_source`], or else an absent role.
     pub(crate) fn any_unseen_source(&self) -> Option<String> {
         let role = || self.absent_roles.first().map(|name| format!("the absent role `{name}`"));

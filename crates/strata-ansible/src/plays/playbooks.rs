@@ -8,11 +8,14 @@ use strata_files::path;
 use strata_value::{Key, Origin, Value};
 
 use super::roles::{PlayReader, Position};
+use super::steps::Phase;
 use super::{
-    Condition, Missing, Play, Plays, VariableFile, member, members, short_name, without_repeats,
+    Condition, Missing, Play, Plays, Targets, member, members, short_name, without_repeats,
 };
 use crate::config::Config;
 use crate::layers::{Layers, Level, Rank, variables_in};
+use crate::search::Search;
+use crate::shape::{self, TOP};
 use crate::store::{Content, span};
 
 /// The most plays of one project. Imports with variables could multiply them without end.
@@ -22,13 +25,19 @@ const MAX_PLAYS: usize = 20_000;
 pub(super) const MAX_DEPTH: usize = 40;
 
 /// In the order in which Ansible loads them, which decides between the roles that they import.
-const TASK_LISTS: [&str; 4] = ["handlers", "pre_tasks", "post_tasks", "tasks"];
+const TASK_LISTS: [(&str, Phase); 4] = [
+    ("handlers", Phase::Handlers),
+    ("pre_tasks", Phase::Before),
+    ("post_tasks", Phase::After),
+    ("tasks", Phase::Tasks),
+];
 
 pub(super) struct Loader<'l> {
     pub layers: &'l Layers,
     pub config: &'l Config,
     /// Where Ansible runs.
     pub home: &'l str,
+    pub targets: &'l Targets,
     pub plays: Plays,
     /// The playbooks that are being read, outermost first.
     open: Vec<String>,
@@ -42,15 +51,24 @@ struct Import {
     /// Weakest first.
     variables: Vec<Level>,
     conditions: Vec<Condition>,
+    /// The playbooks that add anything.
+    files: Vec<String>,
 }
 
 /// Reads some playbooks. One that another of them imports counts only with what that import adds.
-pub(crate) fn read(layers: &Layers, config: &Config, home: &str, paths: &[String]) -> Plays {
-    let mut loader = Loader { layers, config, home, plays: Plays::default(), open: Vec::new() };
+pub(crate) fn read(
+    layers: &Layers,
+    config: &Config,
+    home: &str,
+    paths: &[String],
+    targets: &Targets,
+) -> Plays {
+    let mut loader =
+        Loader { layers, config, home, targets, plays: Plays::default(), open: Vec::new() };
     let mut imported = BTreeSet::new();
     for file in paths {
         for entry in loader.list_in(file) {
-            imported.extend(import_of(&entry).and_then(|name| imported_path(file, name)));
+            imported.extend(import_of(&entry).and_then(|name| loader.imported_path(file, name)));
         }
     }
     let (inner, outer): (Vec<_>, Vec<_>) = paths.iter().partition(|file| imported.contains(*file));
@@ -166,12 +184,13 @@ impl Loader<'_> {
     }
 
     fn import(&mut self, file: &str, entry: &Value, name: &Value, outer: &Import) -> Vec<usize> {
-        let target = imported_path(file, name).filter(|path| self.layers.store.is_file(path));
+        let target = self.imported_path(file, name).filter(|path| self.layers.store.is_file(path));
         let Some(target) = target else {
             // It has a computed name, or comes from a collection. A play without a pattern stands for it.
             self.plays.unread_imports.extend(name.as_str().map(str::to_owned));
             let position = self.add_play(file, entry, &Value::NULL, outer);
-            let places = imported_path(file, name).filter(|path| crate::discover::is_yaml(path));
+            let places =
+                self.imported_path(file, name).filter(|path| crate::discover::is_yaml(path));
             self.plays.all[position].effects.missing.extend(places.map(|place| Missing {
                 noun: "playbook",
                 name: name.clone(),
@@ -199,6 +218,7 @@ impl Loader<'_> {
         }
         if !import.variables.is_empty() || !import.conditions.is_empty() {
             import.playbook.get_or_insert_with(|| file.to_owned());
+            import.files.push(file.to_owned());
         }
         self.playbook(&target, &import)
     }
@@ -212,13 +232,23 @@ impl Loader<'_> {
 
         let layers = self.layers;
         let mut position = Position::of_play(file, line, import.conditions.clone());
+        position.keywords.sources.clone_from(&import.files);
         position.keywords.inherit(play);
+        let files = members(member(play, "vars_files"));
+        // The values show what a plain file adds, but not what an encrypted, absent or computed one does.
+        let mut unseen_files = files.clone();
+        unseen_files.retain(|name| !self.is_plain_variable_file(file, name));
+        position.keywords.add("vars_files", unseen_files);
+
         let mut reader = PlayReader::new(self, path::parent(file), &position);
-        reader.listed_roles(&members(member(play, "roles")), &position);
-        for name in TASK_LISTS {
-            let inner = if name == "handlers" { &position.in_handlers() } else { &position };
-            reader.tasks(&members(member(play, name)), inner);
+        if pattern.is_null() {
+            reader.add_unread("playbook", import_of(play).unwrap_or(play), &position);
         }
+        reader.listed_roles(&members(member(play, "roles")), &position.in_phase(Phase::Roles));
+        for (name, phase) in TASK_LISTS {
+            reader.tasks(&members(member(play, name)), &position.in_phase(phase));
+        }
+        reader.effects.steps.sort_by_key(|step| step.keywords.phase);
         for prompt in members(member(play, "vars_prompt")) {
             reader
                 .effects
@@ -226,32 +256,14 @@ impl Loader<'_> {
                 .extend(member(&prompt, "name").and_then(Value::as_str).map(Key::new));
         }
 
-        let mut body = Vec::new();
-        for entry in play.as_map().into_iter().flatten() {
-            if !matches!(entry.key.as_str(), Some("hosts" | "name" | "vars" | "vars_files")) {
-                body.push(entry.clone());
-            }
-        }
-        let conditions: Vec<_> =
-            import.conditions.iter().map(|condition| condition.expression.clone()).collect();
-        let files = members(member(play, "vars_files"));
-        // The values show what a plain file adds, but not what an encrypted or absent one does.
-        let is_plain = |entry: &&Value| {
-            let layer = entry.as_str().and_then(|name| layers.of_vars_files(file, name));
-            layer.is_some_and(|layer| !layer.is_encrypted)
-        };
-        let unseen_files: Vec<_> = files.iter().filter(|entry| !is_plain(entry)).cloned().collect();
-        let variable_files = files.iter().map(|entry| reader.variable_file(entry)).collect();
-        let body = vec![Value::map(body), Value::list(conditions), Value::list(unseen_files)];
         let play = Play {
             playbook: import.playbook.clone().unwrap_or_else(|| file.to_owned()),
             file: file.to_owned(),
             line,
             name: member(play, "name").and_then(Value::as_str).map(str::to_owned),
             pattern: pattern.clone(),
-            body: Value::list(body),
             variables: layers.segment(variables),
-            variable_files,
+            variable_files: files.iter().map(|entry| members(Some(entry))).collect(),
             defaults: layers.segment(without_repeats(reader.defaults)),
             exports: layers.segment(without_repeats(reader.exports)),
             scopes: reader.scopes,
@@ -263,40 +275,52 @@ impl Loader<'_> {
 
     /// A fact that a task sets lasts until the end of the run.
     fn pass_on_names(&mut self, positions: &[usize]) {
-        let mut names = hashbrown::HashSet::new();
-        for position in positions {
-            let own = &mut self.plays.all[*position].effects.set_names;
-            own.extend(&names);
-            names.clone_from(own);
+        for pair in positions.windows(2) {
+            let earlier = &self.plays.all[pair[0]].effects;
+            let names = (earlier.set_names.clone(), earlier.loaded_names.clone());
+            let later = &mut self.plays.all[pair[1]].effects;
+            later.set_names.extend(names.0);
+            later.loaded_names.extend(names.1);
         }
+    }
+
+    /// Finds the file for a name in a playbook that needs no host.
+    fn path_of(&self, playbook: &str, name: &Value, folder: &'static str) -> Vec<String> {
+        let directory = path::parent(playbook);
+        let mut name = name.as_str().unwrap_or_default().to_owned();
+        if let Some((start, rest)) = name.split_once("}}")
+            && start.replace(' ', "") == "{{playbook_dir"
+        {
+            name = format!("{TOP}{directory}{rest}");
+        }
+        let search = Search::new(folder, &[directory.to_owned()]);
+        let is_exact = !name.is_empty() && shape::is_exact(&shape::of_written(&name));
+        if is_exact { search.places(&name, &self.layers.store) } else { Vec::new() }
+    }
+
+    fn imported_path(&self, playbook: &str, name: &Value) -> Option<String> {
+        self.path_of(playbook, name, ".").pop()
+    }
+
+    fn is_plain_variable_file(&mut self, playbook: &str, name: &Value) -> bool {
+        let places = self.path_of(playbook, name, "vars");
+        let Some(layer) = places.iter().find_map(|it| self.layers.of_vars_files(it)) else {
+            return false;
+        };
+        self.plays.variable_files.insert(layer.file.clone());
+        if layer.errors.has_errors() {
+            self.plays.errors.insert(layer.file.clone(), layer.errors.clone());
+        }
+        !layer.is_encrypted && !layer.errors.has_errors()
     }
 }
 
-impl PlayReader<'_, '_> {
-    fn variable_file(&self, entry: &Value) -> VariableFile {
-        let alternatives = members(Some(entry));
-        let directories = [path::join(self.directory, "vars"), self.directory.to_owned()];
-        let mut candidates = Vec::new();
-        for name in &alternatives {
-            for directory in &directories {
-                let files = self.candidates(name, std::slice::from_ref(directory));
-                let layers = files.iter().filter_map(|file| self.loader.layers.of_file(file));
-                candidates.extend(layers.filter(|layer| !layer.errors.has_errors()));
-            }
-        }
-        VariableFile { alternatives, candidates }
-    }
+/// Lists the names of files in a play or in an import of one, other than those in tasks.
+pub(crate) fn names_of_files(entry: &Value) -> Vec<Value> {
+    members(import_of(entry).or(member(entry, "vars_files")))
 }
 
 fn import_of(entry: &Value) -> Option<&Value> {
     let is_import = |key: Key| key.as_str().map(short_name) == Some("import_playbook");
     entry.as_map()?.iter().find(|entry| is_import(entry.key)).map(|entry| &entry.value)
-}
-
-fn imported_path(file: &str, name: &Value) -> Option<String> {
-    let name = name.as_str()?.trim_start_matches("{{ playbook_dir }}/");
-    if crate::jinja::is_template(name) || path::is_absolute(name) {
-        return None;
-    }
-    Some(path::join(path::parent(file), name))
 }

@@ -10,19 +10,15 @@ use strata_files::path;
 use strata_value::{Map, Value};
 
 use super::playbooks::{Loader, MAX_DEPTH};
-use super::steps::Keywords;
-use super::{Condition, Effects, Scope, Target, Use, member, members, without_repeats};
+use super::steps::{Keywords, Phase};
+use super::{Action, Condition, Effects, Scope, member, members, without_repeats};
 use crate::jinja::is_template;
 use crate::layers::{Level, Rank};
+use crate::search::Search;
+use crate::shape::{self, TOP};
 
 /// The most uses of roles in one play. Shared dependencies can double them at each step.
 const MAX_USES: usize = 5_000;
-
-/// In the entry of a role, these set no variable.
-const KEYWORDS: &str = "any_errors_fatal become become_exe become_flags become_method become_user \
-    check_mode collections connection debugger delegate_facts delegate_to diff environment \
-    ignore_errors ignore_unreachable module_defaults name no_log port remote_user role run_once \
-    tags throttle timeout vars when";
 
 /// Collects the roles and the tasks of one play.
 pub(super) struct PlayReader<'r, 'l> {
@@ -35,6 +31,7 @@ pub(super) struct PlayReader<'r, 'l> {
     pub exports: Vec<Level>,
     /// The files that only a chain of computed names leads to, each with its scope.
     pub guessed_files: HashSet<(String, usize)>,
+    pub files_read: usize,
     uses_of_roles: usize,
 }
 
@@ -55,9 +52,8 @@ pub(super) struct Position {
     pub parameters: Vec<Level>,
     /// Whether a dynamic include has led here, so that Ansible reads this only during the run.
     pub is_dynamic: bool,
-    /// Whether a computed name has led here, which may mean another file.
+    /// Whether a name with an unknown part has led here, which may mean another file.
     pub is_guessed: bool,
-    pub is_of_handlers: bool,
     pub keywords: Keywords,
 }
 
@@ -72,7 +68,8 @@ pub(super) struct Role {
     /// The `vars` of its entry.
     entry_variables: Option<Level>,
     parameters: Option<Level>,
-    conditions: Vec<Value>,
+    /// Its entry in `roles` or `dependencies`, with the file that has it.
+    entry: Option<(Value, String)>,
     dependencies: Vec<Arc<Role>>,
 }
 
@@ -89,15 +86,24 @@ impl Position {
             parameters: Vec::new(),
             is_dynamic: false,
             is_guessed: false,
-            is_of_handlers: false,
             keywords: Keywords::default(),
         }
     }
 
-    pub(super) fn in_handlers(&self) -> Self {
-        let keywords =
-            Keywords { doubt: Some("only a change runs the handler"), ..self.keywords.clone() };
-        Self { is_of_handlers: true, keywords, ..self.clone() }
+    pub(super) fn in_phase(&self, phase: Phase) -> Self {
+        let mut inner = self.clone();
+        inner.keywords.phase = phase;
+        if phase == Phase::Handlers {
+            inner.keywords.skip_reason = Some("only a change runs the handler");
+        }
+        inner
+    }
+
+    /// Adds the conditions and the keywords in the entry of a role.
+    fn add_entry(&mut self, entry: &Value) {
+        let conditions = members(member(entry, "when")).into_iter();
+        self.conditions.extend(conditions.map(|expression| Condition { expression, scope: None }));
+        self.keywords.inherit(entry);
     }
 
     pub(super) fn file(&self) -> &str {
@@ -113,11 +119,15 @@ impl Role {
         levels
     }
 
+    fn conditions(&self) -> Vec<Value> {
+        members(self.entry.as_ref().and_then(|(entry, _)| member(entry, "when")))
+    }
+
     /// Whether Ansible takes both for the same use of a role.
     fn is_like(&self, other: &Self) -> bool {
         let values = |level: &Option<Level>| level.as_ref().map(|level| level.layer.values.clone());
         self.directory == other.directory
-            && self.conditions == other.conditions
+            && self.conditions() == other.conditions()
             && values(&self.parameters) == values(&other.parameters)
             && values(&self.entry_variables) == values(&other.entry_variables)
     }
@@ -145,6 +155,7 @@ impl<'r, 'l> PlayReader<'r, 'l> {
             defaults: Vec::new(),
             exports: Vec::new(),
             guessed_files: HashSet::new(),
+            files_read: 0,
             uses_of_roles: 0,
         }
     }
@@ -153,13 +164,14 @@ impl<'r, 'l> PlayReader<'r, 'l> {
     pub(super) fn listed_roles(&mut self, entries: &[Value], play: &Position) {
         let mut roles = Vec::new();
         for entry in entries {
-            let mut position = Position { line: self.loader.line_of(entry), ..play.clone() };
-            position.keywords.inherit(entry);
-            let Some(role) = self.role_of_entry(entry, &position, &[]) else { continue };
-            if self.loader.config.has_private_role_variables != Some(true) {
-                self.publish(&role);
+            let position = Position { line: self.loader.line_of(entry), ..play.clone() };
+            for (name, position) in self.role_names(name_in(entry), &position) {
+                let Some(role) = self.role_of_entry(entry, &name, &position, &[]) else { continue };
+                if self.loader.config.has_private_role_variables != Some(true) {
+                    self.publish(&role, &position);
+                }
+                roles.push((role, position));
             }
-            roles.push((role, position));
         }
         for (role, position) in roles {
             self.enter(&role, &position, None);
@@ -174,41 +186,52 @@ impl<'r, 'l> PlayReader<'r, 'l> {
         is_public: bool,
         position: &Position,
     ) {
-        let part = |option| member(arguments, option).and_then(Value::as_str);
+        let part = |option| member(arguments, option);
         let parts = [part("defaults_from"), part("vars_from")];
-        let Some(role) = self.role(name, parts, position, &[]) else { return };
+        let Some(role) = self.role(name, parts, position, &[]) else {
+            return self.add_unread("role", name, position);
+        };
         let role = Arc::new(role);
         // The parameters of the role that has the task beat the task's `vars`.
         let mut inner = position.clone();
         inner.parameters.extend(position.roles.last().and_then(|user| user.parameters.clone()));
         self.enter(&role, &inner, member(arguments, "tasks_from"));
-        if is_public && position.is_dynamic {
-            self.publish_during_run(&role, position);
-        } else if is_public {
-            self.publish(&role);
+        if is_public {
+            self.publish(&role, position);
         }
     }
 
-    pub(super) fn add_use(&mut self, target: Target, position: &Position) {
-        self.effects.uses.push(Use {
-            target,
-            scope: position.scope,
-            conditions: position.conditions.clone(),
-        });
+    /// Lists the names that a role may have, each with the way to it.
+    pub(super) fn role_names(
+        &mut self,
+        written: &Value,
+        position: &Position,
+    ) -> Vec<(Value, Position)> {
+        if !written.as_str().is_some_and(is_template) {
+            return vec![(written.clone(), position.clone())];
+        }
+        let user = position.roles.last().map(|role| &role.directory);
+        let search = Search { folder: "roles", directories: self.parents_of_roles(user) };
+        let mut names = Vec::new();
+        for (name, inner) in self.targets(written, &search, position) {
+            names.push((Value::string(name).at(written.origin()), inner));
+        }
+        names
     }
 
-    fn publish(&mut self, role: &Role) {
-        self.defaults.extend(role.all_defaults());
-        self.exports.extend(role.exports.iter().cloned());
-    }
-
-    /// Only later tasks see the variables of the role. They see them on all hosts, even if a condition spares some.
-    fn publish_during_run(&mut self, role: &Role, position: &Position) {
-        let of_play = Position { scope: 0, conditions: Vec::new(), ..position.clone() };
+    /// Lets all tasks of the play see the variables of a role.
+    fn publish(&mut self, role: &Role, position: &Position) {
+        if position.keywords.outer.is_none() {
+            self.defaults.extend(role.all_defaults());
+            self.exports.extend(role.exports.iter().cloned());
+            return;
+        }
+        // After a dynamic include, only later tasks see them. They do on all hosts, even if a condition spares some.
+        let keywords = Keywords { outer: None, ..position.keywords.clone() };
+        let of_play = Position { scope: 0, conditions: Vec::new(), keywords, ..position.clone() };
         for level in role.all_defaults().iter().chain(&role.exports) {
-            self.may_load(&level.layer.file);
-            let path = level.layer.file.clone();
-            self.add_use(Target::File { path, name: Value::NULL }, &of_play);
+            let name = Value::string(format!("{TOP}{}", level.layer.file));
+            self.load_at_any_time(&name, &Search::new("vars", &[".".to_owned()]), &of_play);
         }
     }
 
@@ -216,23 +239,29 @@ impl<'r, 'l> PlayReader<'r, 'l> {
     fn role_of_entry(
         &mut self,
         entry: &Value,
+        name: &Value,
         position: &Position,
         users: &[String],
     ) -> Option<Arc<Role>> {
-        let name =
-            ["role", "name", "src"].iter().find_map(|key| member(entry, key)).unwrap_or(entry);
-        let mut role = self.role(name, [None, None], position, users)?;
         let mut parameters = Vec::new();
         for entry in entry.as_map().into_iter().flatten() {
-            if !KEYWORDS.split(' ').any(|keyword| entry.key.as_str() == Some(keyword)) {
+            if !entry.key.as_str().is_some_and(is_keyword_of_role) {
                 parameters.push(entry.clone());
             }
         }
-        let owner = format!("role {}, in {}", role.name, position.file()).into();
+        let owner = format!("role {}, in {}", name.as_str()?, position.file()).into();
         let layer = self.loader.layers.of_section(position.file(), &Map::new(parameters));
-        role.parameters = layer.map(|layer| Level::new(Rank::Parameters, &owner, layer));
-        role.entry_variables = self.loader.level_of(entry, position.file(), Rank::Role, &owner);
-        role.conditions = members(member(entry, "when"));
+        let parameters = layer.map(|layer| Level::new(Rank::Parameters, &owner, layer));
+        let entry_variables = self.loader.level_of(entry, position.file(), Rank::Role, &owner);
+        let Some(role) = self.role(name, [None, None], position, users) else {
+            let mut inner = position.clone();
+            inner.add_entry(entry);
+            inner.variables.extend(entry_variables.into_iter().chain(parameters));
+            self.add_unread("role", name, &inner);
+            return None;
+        };
+        let entry = Some((entry.clone(), position.file().to_owned()));
+        let role = Role { entry_variables, parameters, entry, ..role };
         Some(Arc::new(role))
     }
 
@@ -240,17 +269,17 @@ impl<'r, 'l> PlayReader<'r, 'l> {
     fn role(
         &mut self,
         written: &Value,
-        parts: [Option<&str>; 2],
+        parts: [Option<&Value>; 2],
         position: &Position,
         users: &[String],
     ) -> Option<Role> {
         // An old dependency may be `source,version,name`.
-        let name = written.as_str()?.rsplit(',').next()?.trim_start_matches("{{ playbook_dir }}/");
-        if is_template(name) {
+        let name = written.as_str()?.rsplit(',').next()?;
+        if !shape::is_exact(&shape::of_written(name)) {
+            self.effects.has_unknown_role = true;
             self.effects
                 .unseen_source
                 .get_or_insert_with(|| "a role with a computed name".to_owned());
-            self.add_use(Target::Role(written.clone()), position);
             return None;
         }
         let user = users.last().or(position.roles.last().map(|role| &role.directory));
@@ -266,6 +295,7 @@ impl<'r, 'l> PlayReader<'r, 'l> {
             self.effects.absent_roles.insert(name.to_owned());
             return None;
         };
+        let name = name.trim_start_matches(TOP).trim_start_matches("./");
         self.uses_of_roles += 1;
         if users.contains(&directory) || users.len() > MAX_DEPTH {
             let message = format!("the role `{name}` depends on itself");
@@ -287,19 +317,19 @@ impl<'r, 'l> PlayReader<'r, 'l> {
             return None;
         }
         let owner = format!("role {name}").into();
-        let variables = self.levels_in(&directory, "vars", parts[1], &owner);
+        let variables = self.levels_in(&directory, "vars", parts[1], &owner, position);
         let dependencies = self.dependencies(&directory, position, users);
         let mut ordered = Vec::new();
         add_in_order(&dependencies, &mut ordered);
         let exports = ordered.iter().flat_map(|role| &role.exports).chain(&variables);
         Some(Role {
             name: name.to_owned(),
-            defaults: self.levels_in(&directory, "defaults", parts[0], &owner),
+            defaults: self.levels_in(&directory, "defaults", parts[0], &owner, position),
             exports: without_repeats(exports.cloned().collect()),
             variables,
             entry_variables: None,
             parameters: None,
-            conditions: Vec::new(),
+            entry: None,
             dependencies,
             directory,
         })
@@ -309,19 +339,19 @@ impl<'r, 'l> PlayReader<'r, 'l> {
         &mut self,
         role: &str,
         folder: &str,
-        part: Option<&str>,
+        part: Option<&Value>,
         owner: &Arc<str>,
+        position: &Position,
     ) -> Vec<Level> {
         let rank = if folder == "defaults" { Rank::RoleDefaults } else { Rank::Role };
         let mut levels = Vec::new();
-        if part.is_some_and(is_template) {
-            let name = Value::string(part.unwrap_or_default());
-            for file in self.candidates(&name, &[path::join(role, folder)]) {
-                self.may_load(&file);
-            }
+        if let Some(name) = part.filter(|name| name.as_str().is_some_and(is_template)) {
+            let search = Search { folder: "vars", directories: vec![path::join(role, folder)] };
+            self.load_at_any_time(&with_extension(name), &search, position);
             return levels;
         }
-        for layer in self.loader.layers.named(&path::join(role, folder), part.unwrap_or("main")) {
+        let name = part.and_then(Value::as_str).unwrap_or("main");
+        for layer in self.loader.layers.named(&path::join(role, folder), name) {
             if layer.errors.has_errors() {
                 self.effects.unseen_source.get_or_insert_with(|| format!("`{}`", layer.file));
                 self.loader.plays.errors.insert(layer.file.clone(), layer.errors.clone());
@@ -345,7 +375,7 @@ impl<'r, 'l> PlayReader<'r, 'l> {
             let mut position = position.clone();
             position.files.push(file);
             for entry in members(member(&meta, "dependencies")) {
-                roles.extend(self.role_of_entry(&entry, &position, &users));
+                roles.extend(self.role_of_entry(&entry, name_in(&entry), &position, &users));
             }
         }
         roles
@@ -353,7 +383,7 @@ impl<'r, 'l> PlayReader<'r, 'l> {
 
     /// Lists where Ansible looks for a role. `user` is the directory of the role that names it.
     fn places_of(&self, name: &str, user: Option<&String>) -> Vec<String> {
-        let Loader { config, home, .. } = &*self.loader;
+        let config = self.loader.config;
         let mut candidates = Vec::new();
         if let [namespace, collection, role] = name.split('.').collect::<Vec<_>>()[..] {
             let inside = format!("ansible_collections/{namespace}/{collection}/roles/{role}");
@@ -365,13 +395,19 @@ impl<'r, 'l> PlayReader<'r, 'l> {
                     .map(|top| path::join(top, &inside)),
             );
         }
+        let search = Search { folder: "roles", directories: self.parents_of_roles(user) };
+        candidates.extend(search.places(name, &self.loader.layers.store));
+        candidates
+    }
+
+    fn parents_of_roles(&self, user: Option<&String>) -> Vec<String> {
+        let Loader { config, home, .. } = &*self.loader;
         let mut parents = vec![path::join(self.directory, "roles")];
         parents.extend(config.roles_path.iter().cloned());
         parents.extend(user.map(|directory| path::parent(directory).to_owned()));
         // The last is not among Ansible's, but a wrapper or `ANSIBLE_ROLES_PATH` often adds it.
         parents.extend([self.directory.to_owned(), (*home).to_owned(), path::join(home, "roles")]);
-        candidates.extend(parents.iter().map(|parent| path::join(parent, name)));
-        if path::is_absolute(name) { Vec::new() } else { candidates }
+        parents
     }
 
     /// The directory of a submodule exists even without its files.
@@ -386,8 +422,9 @@ impl<'r, 'l> PlayReader<'r, 'l> {
     fn enter(&mut self, role: &Arc<Role>, outer: &Position, first_tasks: Option<&Value>) {
         let mut position = outer.clone();
         position.roles.push(Arc::clone(role));
-        for expression in &role.conditions {
-            position.conditions.push(Condition { expression: expression.clone(), scope: None });
+        if let Some((entry, file)) = &role.entry {
+            position.add_entry(entry);
+            position.keywords.sources.push(file.clone());
         }
         for dependency in &role.dependencies {
             self.enter(dependency, &position, None);
@@ -404,18 +441,16 @@ impl<'r, 'l> PlayReader<'r, 'l> {
                 self.add_missing("file", &name, vec![path::join(&folder, text)], true, outer);
             }
             for file in files {
-                self.task_file(&file, &Value::NULL, &position);
+                self.task_file(&file, &name, &position);
             }
         } else {
-            // The name may lack the extension.
-            let pattern = Value::string(format!("{}{{{{ }}}}", name.as_str().unwrap_or_default()));
-            for file in self.candidates(&pattern, &[folder]) {
-                let inner = Position { is_guessed: true, ..position.choosing(Some(&name), &file) };
-                self.task_file(&file, &Value::NULL, &inner);
+            let search = Search { folder: "tasks", directories: vec![folder] };
+            for (file, inner) in self.targets(&with_extension(&name), &search, &position) {
+                self.task_file(&file, &name, &inner);
             }
         }
         for file in store.variable_files(&path::join(&role.directory, "handlers"), "main") {
-            self.task_file(&file, &Value::NULL, &position.in_handlers());
+            self.task_file(&file, &Value::NULL, &position.in_phase(Phase::Handlers));
         }
     }
 
@@ -436,6 +471,8 @@ impl<'r, 'l> PlayReader<'r, 'l> {
         parameters.extend(role.parameters.iter().chain(&position.parameters).cloned());
 
         let layers = self.loader.layers;
+        let mut chain =
+            std::iter::successors(position.keywords.outer.clone(), |it| it.keywords.outer.clone());
         Scope {
             role: Some(role.name.clone()),
             directories: position.roles.iter().rev().map(|role| role.directory.clone()).collect(),
@@ -444,6 +481,22 @@ impl<'r, 'l> PlayReader<'r, 'l> {
             variables: layers.segment(without_repeats(variables)),
             parameters: layers.segment(parameters),
             conditions: position.conditions.clone(),
+            choice: chain.find(|step| matches!(step.action, Action::Choice { .. })),
         }
     }
+}
+
+fn name_in(entry: &Value) -> &Value {
+    ["role", "name", "src"].iter().find_map(|key| member(entry, key)).unwrap_or(entry)
+}
+
+/// In the entry of a role, these set no variable.
+fn is_keyword_of_role(name: &str) -> bool {
+    ["name", "role", "tags", "vars", "when"].contains(&name) || super::arguments::is_inherited(name)
+}
+
+/// The name of a file in a role may lack its extension.
+fn with_extension(name: &Value) -> Value {
+    let name_or = |end| format!("{}{end}{}", name.as_str().unwrap_or_default(), shape::OR);
+    Value::string([".yml", ".yaml", ".json", ""].map(name_or).concat()).at(name.origin())
 }

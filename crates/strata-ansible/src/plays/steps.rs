@@ -3,16 +3,23 @@
 use std::sync::{Arc, OnceLock};
 
 use strata_files::path;
-use strata_value::Value;
+use strata_value::{Entry, Key, Value};
 
+use super::arguments::{FREE_FORM, is_inherited, is_of_play};
 use super::roles::{PlayReader, Position};
 use super::{Condition, Play, member, members};
 use crate::jinja::is_template;
-use crate::layers::{Level, Segment};
+use crate::layers::{Layers, Level, Segment};
 use crate::run::Summary;
+use crate::search::Search;
+
+/// The `src` of these modules is on the host.
+const WITH_REMOTE_SOURCE: [&str; 6] = ["fetch", "file", "mount", "slurp", "win_file", "win_unzip"];
 
 pub(crate) struct Step {
     pub action: Action,
+    /// Without the name of Ansible's own collection.
+    pub module: String,
     /// As it is written.
     pub task: Value,
     /// Those of its module, as a map.
@@ -24,6 +31,8 @@ pub(crate) struct Step {
     /// The `vars` of tasks, weakest first: those below the parameters of a role, and those above.
     pub variables: [Vec<Level>; 2],
     pub keywords: Keywords,
+    /// The variables that it sets on its host.
+    pub sets: Vec<Key>,
     pub segments: OnceLock<[Arc<Segment>; 2]>,
     pub summary: OnceLock<Summary>,
 }
@@ -33,30 +42,74 @@ pub(crate) enum Action {
     Template,
     Copy,
     Script,
+    /// It loads variables from the file with this name.
+    Load {
+        search: Search,
+        name: Value,
+    },
     /// A dynamic include, whose loop and condition decide about the tasks inside.
     Include,
     /// The tasks inside run only if the computed name in the arguments leads to this file or role.
-    Choice(String),
+    Choice {
+        search: Search,
+        target: String,
+    },
+    /// It stands for the tasks of a role or a file that Strata cannot read.
+    Unread,
     Other,
+}
+
+/// The parts of a play, in the order of a run.
+#[derive(Clone, Copy, Default, PartialEq, Eq, PartialOrd, Ord, Hash)]
+pub(crate) enum Phase {
+    #[default]
+    Before,
+    Roles,
+    Tasks,
+    After,
+    Handlers,
 }
 
 /// What a task takes over from those around it.
 #[derive(Clone, Default)]
+#[expect(clippy::struct_excessive_bools, reason = "they are independent")]
 pub(crate) struct Keywords {
     /// The nearest dynamic include or choice.
     pub outer: Option<Arc<Step>>,
+    pub phase: Phase,
+    /// The files that lead to it, and its own.
+    pub sources: Vec<String>,
+    /// Those such as `become`, outermost first.
+    pub inherited: Vec<Entry>,
+    /// The entries of `module_defaults`, outermost first.
+    pub defaults: Vec<Entry>,
     pub notify: Vec<Value>,
     /// Why a usual run may skip it, whatever its conditions are.
-    pub doubt: Option<&'static str>,
+    pub skip_reason: Option<&'static str>,
     /// `no_log`, or `diff: false`.
     pub is_hidden: bool,
     pub ignores_errors: bool,
     /// Whether it acts on another host.
     pub is_delegated: bool,
+    /// Whether Ansible needs the file that it names before the run.
+    pub is_static: bool,
 }
 
 impl Keywords {
+    /// Adds the keywords of a play, a role, a block or a task.
     pub(super) fn inherit(&mut self, task: &Value) {
+        let is_play = member(task, "hosts").is_some();
+        let is_passed_on = |name: &str| is_inherited(name) || is_play && is_of_play(name);
+        for entry in task.as_map().into_iter().flatten() {
+            let name = entry.key.as_str().unwrap_or_default();
+            if name == "module_defaults" {
+                let maps = members(Some(&entry.value));
+                self.defaults.extend(maps.iter().filter_map(Value::as_map).flatten().cloned());
+            } else if is_passed_on(name) {
+                self.inherited.retain(|outer| outer.key != entry.key || name == "environment");
+                self.inherited.push(entry.clone());
+            }
+        }
         let is_on = |name| member(task, name).is_some_and(|value| value.as_bool() != Some(false));
         if let Some(handlers) = member(task, "notify") {
             self.notify = members(Some(handlers));
@@ -64,13 +117,18 @@ impl Keywords {
         self.is_hidden |=
             is_on("no_log") || member(task, "diff").is_some_and(|it| it.as_bool() != Some(true));
         self.ignores_errors |= is_on("ignore_errors") || member(task, "failed_when").is_some();
-        self.is_delegated |= member(task, "delegate_to").is_some();
+        self.is_delegated |= is_on("delegate_to") || is_on("local_action");
         if is_on("run_once") {
-            self.doubt = Some("only one host runs the task");
+            self.skip_reason = Some("only one host runs the task");
         }
         if members(member(task, "tags")).contains(&Value::text("never")) {
-            self.doubt = Some("the task has the tag `never`");
+            self.skip_reason = Some("the task has the tag `never`");
         }
+    }
+
+    pub(super) fn add(&mut self, name: &str, values: Vec<Value>) {
+        let value = Value::list(values);
+        self.inherited.push(Entry { key: Key::new(name), key_origin: value.origin(), value });
     }
 }
 
@@ -87,19 +145,35 @@ impl Step {
     pub(crate) fn own_conditions(&self) -> Vec<Value> {
         let inherited = self.conditions.iter().filter(|condition| condition.scope.is_none());
         let mut expressions: Vec<_> = inherited.map(|it| it.expression.clone()).collect();
-        match self.action {
-            Action::Include => expressions.extend(members(member(&self.task, "when"))),
-            Action::Choice(_) => expressions.clear(),
-            _ => {}
+        if self.action == Action::Include {
+            expressions.extend(members(member(&self.task, "when")));
         }
         expressions
     }
 
-    /// Lists the directories in which it looks for files.
-    pub(crate) fn search_path(&self, play: &Play) -> Vec<String> {
+    /// Returns its `loop` or `with_…`, with the name of that keyword.
+    pub(crate) fn loop_keyword(&self) -> Option<(&'static str, &Value)> {
+        let is_loop = |name: &&str| *name == "loop" || name.starts_with("with_");
+        self.task
+            .as_map()?
+            .iter()
+            .find_map(|it| Some((it.key.as_str().filter(is_loop)?, &it.value)))
+    }
+
+    pub(crate) fn segments(&self, layers: &Layers) -> &[Arc<Segment>; 2] {
+        self.segments.get_or_init(|| self.variables.clone().map(|levels| layers.segment(levels)))
+    }
+
+    /// Says where it looks for one kind of file.
+    pub(crate) fn search(&self, folder: &'static str, play: &Play) -> Search {
+        if let Action::Choice { search, .. } | Action::Load { search, .. } = &self.action
+            && search.folder == folder
+        {
+            return search.clone();
+        }
         let mut directories = play.scopes[self.scope].directories.clone();
         directories.extend([&self.file, &play.file].map(|file| path::parent(file).to_owned()));
-        directories
+        Search::new(folder, &directories)
     }
 
     /// Whether its template has other delimiters, line breaks or an encoding.
@@ -113,40 +187,46 @@ impl Step {
 
     /// Returns the name of its file in the repository, with the folder that has such files.
     pub(crate) fn source(&self) -> Option<(&Value, &'static str)> {
-        let (name, folder) = match self.action {
-            Action::Template => (member(&self.arguments, "src")?, "templates"),
-            Action::Copy => (member(&self.arguments, "src")?, "files"),
-            Action::Script => (member(&self.arguments, super::tasks::FREE_FORM)?, "files"),
-            _ => return None,
-        };
-        Some((name, folder))
+        let argument = |name| member(&self.arguments, name);
+        let module = self.module.rsplit('.').next().unwrap_or_default();
+        if WITH_REMOTE_SOURCE.contains(&module)
+            || argument("remote_src").is_some_and(super::tasks::may_be_true)
+        {
+            return None;
+        }
+        match self.action {
+            Action::Script => Some((argument("cmd").or(argument(FREE_FORM))?, "files")),
+            Action::Unread => None,
+            // Modules such as `k8s` render the file in `template`.
+            _ if module.ends_with("template") => Some((argument("src")?, "templates")),
+            _ if module == "k8s"
+                && let Some(name) = argument("template") =>
+            {
+                Some((name, "templates"))
+            }
+            _ => Some((argument("src")?, "files")),
+        }
     }
 }
 
 impl Position {
-    pub(super) fn step(&self, action: Action, task: &Value, arguments: &Value) -> Arc<Step> {
-        Arc::new(Step {
+    pub(super) fn step(&self, action: Action, task: &Value, arguments: &Value) -> Step {
+        let mut keywords = self.keywords.clone();
+        keywords.sources.extend(self.files.iter().cloned());
+        Step {
             action,
+            module: String::new(),
             task: task.clone(),
             arguments: arguments.clone(),
             file: self.file().to_owned(),
             scope: self.scope,
             conditions: self.conditions.clone(),
             variables: [self.variables.clone(), self.parameters.clone()],
-            keywords: self.keywords.clone(),
+            keywords,
+            sets: Vec::new(),
             segments: OnceLock::new(),
             summary: OnceLock::new(),
-        })
-    }
-
-    /// Goes to the file or the role that a name leads to, or may.
-    pub(super) fn choosing(&self, written: Option<&Value>, target: &str) -> Self {
-        let mut inner = self.clone();
-        if let Some(name) = written.filter(|name| name.as_str().is_some_and(is_template)) {
-            inner.keywords.outer =
-                Some(self.step(Action::Choice(target.to_owned()), &Value::NULL, name));
         }
-        inner
     }
 }
 

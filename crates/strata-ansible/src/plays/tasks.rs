@@ -1,23 +1,22 @@
 //! Reads tasks for the files that they use, the roles that they include, and the names that they set.
 
 use strata_files::path;
-use strata_value::{Entry, Key, Map, Value};
+use strata_value::{Key, Map, Value};
 
+use super::arguments::{FREE_FORM, entry_of_module, module_of};
 use super::playbooks::MAX_DEPTH;
 use super::roles::{PlayReader, Position};
-use super::{Action, Condition, Target, member, members, short_name};
-use crate::config::unquoted;
-use crate::discover::{file_name, files_below};
+use super::steps::Phase;
+use super::{Action, Certainty, Condition, Step, member, members};
 use crate::hidden::Hides;
 use crate::jinja::is_template;
 use crate::layers::Rank;
-use crate::names::{fits, has_lookup, is_any_name};
+use crate::search::Search;
+use crate::shape::{HOLE, TOP};
+use crate::store::Content;
 
-/// The most places in one play that name a file. Includes with computed names can multiply them.
-const MAX_USES: usize = 200_000;
-
-/// The argument that stands for the words of a module's free form that have no `=`.
-pub(super) const FREE_FORM: &str = "free-form";
+/// The most tasks of one play. Includes with computed names can multiply them.
+const MAX_STEPS: usize = 200_000;
 
 impl PlayReader<'_, '_> {
     pub(super) fn tasks(&mut self, tasks: &[Value], position: &Position) {
@@ -46,8 +45,8 @@ impl PlayReader<'_, '_> {
             );
             return;
         }
-        if self.effects.uses.len() > MAX_USES {
-            let message = format!("a play includes files more than {MAX_USES} times");
+        if self.effects.steps.len().max(self.files_read) > MAX_STEPS {
+            let message = format!("a play has more than {MAX_STEPS} tasks or includes");
             self.loader.error(
                 &position.files[0],
                 strata_value::Origin::NONE,
@@ -56,170 +55,153 @@ impl PlayReader<'_, '_> {
             );
             return;
         }
-        self.add_use(Target::File { path: file.to_owned(), name: name.clone() }, position);
-        // A computed name may also fit a file that has no tasks, which is no error.
-        let is_list = self.loader.value_in(file).is_some_and(|value| value.as_seq().is_some());
-        let is_computed = name.as_str().is_some_and(is_template);
-        if is_list || !is_computed {
-            let mut inner = position.clone();
-            if is_computed && position.is_guessed {
-                // Following each order in which such files could include each other would never end.
-                if !self.guessed_files.insert((file.to_owned(), position.scope)) {
-                    return;
-                }
-                inner.conditions.clone_from(&self.scopes[position.scope].conditions);
-            }
-            inner.is_guessed |= is_computed;
-            inner.files.push(file.to_owned());
-            let tasks = self.loader.list_in(file);
-            self.tasks(&tasks, &inner);
+        self.files_read += 1;
+        // A name with an unknown part may also fit a file that has no tasks, which is no error.
+        let content = self.loader.layers.store.document(file);
+        let content = content.as_ref().map(|document| &document.content);
+        let is_list = matches!(content, Some(Content::Plain(value)) if value.as_seq().is_some());
+        let is_guess = position
+            .keywords
+            .outer
+            .as_ref()
+            .is_some_and(|outer| outer.arguments.origin() == name.origin());
+        if position.is_guessed && is_guess && !is_list {
+            return;
+        }
+        let mut inner = position.clone();
+        inner.files.push(file.to_owned());
+        let tasks = self.loader.list_in(file);
+        self.tasks(&tasks, &inner);
+        if !matches!(content, Some(Content::Plain(_))) {
+            self.add_unread("file", &Value::string(format!("{TOP}{file}")), &inner);
         }
     }
 
-    /// Lists the files that a name may lead to from some directories. A name without Jinja leads to the first one.
-    pub(super) fn candidates(&self, name: &Value, directories: &[String]) -> Vec<String> {
+    /// Lists the files or the roles that a name leads to, or may, each with the way to it.
+    pub(super) fn targets(
+        &mut self,
+        name: &Value,
+        search: &Search,
+        position: &Position,
+    ) -> Vec<(String, Position)> {
+        let Some(text) = name.as_str() else { return Vec::new() };
         let store = &self.loader.layers.store;
-        let Some(mut name) = name.as_str() else { return Vec::new() };
-        for start in ["{{ role_path }}/", "{{ playbook_dir }}/"] {
-            name = name.trim_start_matches(start);
+        if !is_template(text) {
+            let places = search.places(text, store);
+            let found = places.iter().find(|place| store.is_file(place)).cloned();
+            if found.is_none() {
+                self.add_missing("file", name, places, position.keywords.is_static, position);
+            }
+            return Vec::from_iter(found.map(|file| (file, position.clone())));
         }
-        if !is_template(name) {
-            let mut paths = directories.iter().map(|directory| path::join(directory, name));
-            return Vec::from_iter(
-                paths.find(|file| !path::is_absolute(name) && store.is_file(file)),
-            );
-        }
-        // The known directories at its start narrow the search.
-        let known = name.split('{').next().unwrap_or_default().rfind('/').map_or(0, |at| at + 1);
-        let (start, rest) = name.split_at(known);
-        let mut files = Vec::new();
-        for directory in directories {
-            let top = path::join(directory, start);
-            // A directory such as the playbook's has all kinds of files.
-            let is_general =
-                start.is_empty() && !["tasks", "vars", "defaults"].contains(&file_name(&top));
-            if path::is_absolute(start)
-                || is_general && (is_any_name(rest) || directories.len() > 1)
+        let choice = |target| {
+            position.step(Action::Choice { search: search.clone(), target }, &Value::NULL, name)
+        };
+        self.effects.steps.push(choice(String::new()).into());
+        let mut ways = Vec::new();
+        let key = (self.loader.plays.all.len(), name.origin());
+        for (target, certainty) in self.loader.targets.get(&key).into_iter().flatten() {
+            let is_guess = *certainty == Certainty::Possible;
+            if *certainty == Certainty::Missing {
+                let shown = Value::string(target.trim_start_matches(TOP)).at(name.origin());
+                self.add_missing("file", &shown, search.places(target, store), false, position);
+            // Following each order in which such files could include each other would never end.
+            } else if !(is_guess && position.is_guessed)
+                || self.guessed_files.insert((target.clone(), position.scope))
             {
-                continue;
-            }
-            for file in files_below(store, &top, &|_| true) {
-                let inside = file.strip_prefix(&top).unwrap_or(&file).trim_start_matches('/');
-                let is_data = crate::discover::is_yaml(&file) || !file_name(&file).contains('.');
-                if is_data && fits(rest, inside) && !files.contains(&file) {
-                    files.push(file);
-                }
+                let mut inner = position.clone();
+                inner.is_guessed |= is_guess;
+                inner.keywords.outer = Some(choice(target.clone()).into());
+                ways.push((target.clone(), inner));
             }
         }
-        files
+        ways
     }
 
-    /// Takes note that a task may load the variables of a file.
-    pub(super) fn may_load(&mut self, file: &str) {
-        let Some(layer) = self.loader.layers.of_file(file) else { return };
-        self.effects.set_names.extend(layer.values.iter().map(|entry| entry.key));
-        if layer.hides != Hides::Nothing || layer.errors.has_errors() {
-            self.effects.unseen_source.get_or_insert_with(|| format!("`{file}`"));
-        }
+    /// Adds a step for a role or a file that Strata cannot read. Its arguments are the variables that it gets.
+    pub(super) fn add_unread(&mut self, noun: &str, name: &Value, position: &Position) {
+        let levels = position.variables.iter().chain(&position.parameters);
+        let definitions = levels.flat_map(|level| &level.layer.definitions);
+        let arguments = Value::map(definitions.map(|it| it.entry.clone()).collect::<Vec<_>>());
+        let module = format!("{noun} `{}`", crate::shape::shown(name.as_str().unwrap_or_default()));
+        let step = position.step(Action::Unread, name, &arguments);
+        self.effects.steps.push(Step { module, ..step }.into());
     }
 
     fn task(&mut self, task: &Value, mut position: Position) {
-        let Some(entries) = task.as_map() else { return };
-        let action_of = |entry: &Entry| short_name(entry.key.as_str().unwrap_or_default());
-        let is_dynamic = entries
-            .iter()
-            .any(|entry| matches!(action_of(entry), "include_tasks" | "include_role"));
+        let key = entry_of_module(task).and_then(|entry| entry.key.as_str());
+        let is_dynamic =
+            matches!(key.map(super::short_name), Some("include_tasks" | "include_role"));
         self.inherit(task, is_dynamic, &mut position);
-        if position.is_of_handlers {
+        if position.keywords.phase == Phase::Handlers {
             self.add_handler(task, &position);
         }
+        if ["block", "rescue", "always"].iter().any(|section| member(task, section).is_some()) {
+            return self.block(task, &position);
+        }
+        let Some((module, arguments)) = module_of(task, &position.keywords.defaults) else {
+            return;
+        };
         if is_dynamic {
-            position.keywords.outer = Some(position.step(Action::Include, task, &Value::NULL));
+            position.keywords.outer =
+                Some(position.step(Action::Include, task, &Value::NULL).into());
+            position.keywords.inherit(member(&arguments, "apply").unwrap_or(&Value::NULL));
         }
+        position.keywords.is_static = !is_dynamic && module != "include_vars";
+        let argument = |name| member(&arguments, name).or_else(|| member(&arguments, FREE_FORM));
+        let mut sets = Vec::new();
+        let action = match &*module {
+            "include_role" | "import_role" => {
+                return self.include_role(&arguments, is_dynamic, &position);
+            }
+            "include_tasks" | "import_tasks" | "include" => {
+                self.effects.has_tasks |= position.scope == 0;
+                let name = &argument("file").cloned().unwrap_or(Value::NULL);
+                for (file, inner) in self.targets(name, &self.search("tasks", &position), &position)
+                {
+                    self.task_file(&file, name, &inner);
+                }
+                return;
+            }
+            "include_vars" => {
+                self.include_variables(task, argument("file"), &arguments, &position, &mut sets)
+            }
+            "template" => Action::Template,
+            "copy" if !member(&arguments, "remote_src").is_some_and(may_be_true) => Action::Copy,
+            "script" => Action::Script,
+            "set_fact" | "add_host" | "group_by" => {
+                sets = self.names_set_by(&module, &arguments);
+                Action::Other
+            }
+            _ => Action::Other,
+        };
+        if let Some(register) = member(task, "register") {
+            let names = register.as_map().into_iter().flatten().map(|entry| entry.key);
+            sets.extend(names.chain(register.as_str().map(Key::new)));
+        }
+        self.effects.set_names.extend(&sets);
+        self.effects.has_tasks |= position.scope == 0;
+        let step = position.step(action, task, &arguments);
+        self.effects.steps.push(Step { module, sets, ..step }.into());
+    }
 
-        let mut is_work = true;
-        let mut module = Some((Action::Other, Value::NULL));
-        for entry in entries {
-            let arguments = arguments_of(&entry.value, member(task, "args"));
-            let argument =
-                |name| member(&arguments, name).or_else(|| member(&arguments, FREE_FORM));
-            let named = |name| names_of(argument(name), task);
-            match action_of(entry) {
-                section @ ("block" | "rescue" | "always") => {
-                    is_work = false;
-                    let mut inner = position.clone();
-                    inner.keywords.ignores_errors |=
-                        section == "block" && member(task, "rescue").is_some();
-                    if section == "rescue" {
-                        inner.keywords.doubt = Some("only a failure runs the task");
-                    }
-                    self.tasks(&members(Some(&entry.value)), &inner);
-                }
-                "include_role" | "import_role" => {
-                    is_work = false;
-                    let is_public = match member(&arguments, "public").and_then(Value::as_bool) {
-                        Some(is_public) => is_public,
-                        None => {
-                            !self.loader.config.has_private_role_variables.unwrap_or(is_dynamic)
-                        }
-                    };
-                    let written = member(&arguments, "name").or(member(&arguments, "role"));
-                    for name in names_of(written, task) {
-                        let inner = position.choosing(written, name.as_str().unwrap_or_default());
-                        self.included_role(&name, &arguments, is_public, &inner);
-                    }
-                }
-                "include_tasks" | "import_tasks" | "include" => {
-                    module = None;
-                    self.include_tasks(task, argument("file"), is_dynamic, &position);
-                }
-                "include_vars" => {
-                    self.include_variables(task, argument("file"), &arguments, &position);
-                }
-                "set_fact" => self.set_facts(&arguments, task),
-                "register" => {
-                    if let Some(name) = entry.value.as_str() {
-                        self.add_fact(Key::new(name), task);
-                    }
-                }
-                "group_by" => self.add_groups(argument("key")),
-                "add_host" => self.add_host(&arguments),
-                "script" => {
-                    self.add_sources(named("cmd"), false, &position);
-                    module = Some((Action::Script, arguments.clone()));
-                }
-                // The `src` of these is on the host.
-                "fetch" | "file" | "slurp" | "mount" | "ansible.posix.mount" => {}
-                _ if member(&arguments, "remote_src").is_some_and(may_be_true) => {}
-                "name" | "vars" | "args" | "when" | "environment" => {}
-                action => {
-                    let options =
-                        ["variable_start_string", "block_start_string", "comment_start_string"];
-                    let has_usual_delimiters =
-                        options.iter().all(|option| member(&arguments, option).is_none());
-                    match action {
-                        "template" => module = Some((Action::Template, arguments.clone())),
-                        "copy" => module = Some((Action::Copy, arguments.clone())),
-                        _ => {}
-                    }
-                    let sources = names_of(member(&arguments, "src"), task);
-                    if sources.iter().filter_map(Value::as_str).any(is_template) {
-                        self.add_sources(paths_beside_action(task), false, &position);
-                    }
-                    self.add_sources(
-                        sources,
-                        action == "template" && has_usual_delimiters,
-                        &position,
-                    );
-                }
+    fn block(&mut self, task: &Value, position: &Position) {
+        for section in ["block", "rescue", "always"] {
+            let mut inner = position.clone();
+            inner.keywords.ignores_errors |= section == "block" && member(task, "rescue").is_some();
+            if section == "rescue" {
+                inner.keywords.skip_reason = Some("only a failure runs the task");
             }
+            self.tasks(&members(member(task, section)), &inner);
         }
-        if is_work {
-            self.effects.has_tasks |= position.scope == 0;
-            self.add_lookups(task, &position);
-            if let Some((action, arguments)) = module {
-                self.effects.steps.push(position.step(action, task, &arguments));
-            }
+    }
+
+    fn include_role(&mut self, arguments: &Value, is_dynamic: bool, position: &Position) {
+        let is_private = self.loader.config.has_private_role_variables.unwrap_or(is_dynamic);
+        let is_public = member(arguments, "public").and_then(Value::as_bool).unwrap_or(!is_private);
+        let Some(written) = member(arguments, "name").or(member(arguments, "role")) else { return };
+        for (name, inner) in self.role_names(written, position) {
+            self.included_role(&name, arguments, is_public, &inner);
         }
     }
 
@@ -248,126 +230,108 @@ impl PlayReader<'_, '_> {
         }
     }
 
-    fn include_tasks(
-        &mut self,
-        task: &Value,
-        written: Option<&Value>,
-        is_dynamic: bool,
-        position: &Position,
-    ) {
-        let directories = self.search_path("tasks", position);
-        for name in names_of(written, task) {
-            let files = self.candidates(&name, &directories);
-            if files.is_empty() {
-                self.add_missing_file(task, &name, &directories, !is_dynamic, position);
-            }
-            for file in files {
-                self.task_file(&file, &name, &position.choosing(written, &file));
-            }
-        }
-    }
-
-    fn add_missing_file(
-        &mut self,
-        task: &Value,
-        name: &Value,
-        directories: &[String],
-        is_static: bool,
-        position: &Position,
-    ) {
-        if member(task, "with_first_found").is_none() {
-            let text = name.as_str().unwrap_or_default();
-            let places = directories.iter().map(|directory| path::join(directory, text)).collect();
-            self.add_missing("file", name, places, is_static, position);
-        }
-    }
-
+    /// `sets` gets the name of the map that holds the variables, if the task has one.
     fn include_variables(
         &mut self,
         task: &Value,
-        written: Option<&Value>,
+        file: Option<&Value>,
         arguments: &Value,
         position: &Position,
-    ) {
-        let mut names = names_of(written, task);
-        if let Some(directory) = member(arguments, "dir").and_then(Value::as_str) {
-            names.push(Value::string(format!("{directory}/{{{{ file }}}}")));
-        }
-        let directories = self.search_path("vars", position);
-        let container = member(arguments, "name").and_then(Value::as_str);
-        self.effects.set_names.extend(container.map(Key::new));
-        let mut has_file = false;
-        for name in names {
-            let files = self.candidates(&name, &directories);
-            if files.is_empty() {
-                self.add_missing_file(task, &name, &directories, false, position);
+        sets: &mut Vec<Key>,
+    ) -> Action {
+        let name = match member(arguments, "dir") {
+            Some(top) => {
+                let files = format!(
+                    "{}/{{{{ '{HOLE}' }}}}",
+                    top.as_str().unwrap_or_default().trim_end_matches('/')
+                );
+                Value::string(files).at(top.origin())
             }
-            for file in files {
-                has_file = true;
-                if let Some(layer) = self.loader.layers.of_file(&file)
-                    && layer.errors.has_errors()
-                    && !name.as_str().is_some_and(is_any_name)
-                {
-                    self.loader.plays.errors.insert(file.clone(), layer.errors.clone());
-                }
-                if container.is_none() {
-                    self.may_load(&file);
-                }
-                self.add_use(Target::File { path: file, name: name.clone() }, position);
-            }
-            // The search above does not follow a name whose directory is computed.
-            self.add_use(Target::Source { name, is_template: false }, position);
+            None => file.cloned().unwrap_or(Value::NULL),
+        };
+        let search = self.search("vars", position);
+        sets.extend(member(arguments, "name").and_then(Value::as_str).map(Key::new));
+        // The turns of a loop, and the handlers, have no one place among the tasks.
+        let mut outer = std::iter::successors(position.keywords.outer.as_deref(), |it| {
+            it.keywords.outer.as_deref()
+        });
+        let has_place = !outer.any(|step| step.loop_keyword().is_some())
+            && position.keywords.phase != Phase::Handlers
+            && !self.loader.layers.merges_maps
+            && member(arguments, "hash_behaviour").is_none();
+        // The name may need the item of the task's own loop.
+        let mut inner = position.clone();
+        inner.keywords.outer = Some(position.step(Action::Include, task, &Value::NULL).into());
+        let names = self.names_loaded_by(&name, &search, &inner);
+        if sets.is_empty() {
+            if has_place { &mut self.effects.loaded_names } else { &mut self.effects.set_names }
+                .extend(names);
         }
-        if !has_file && container.is_none() {
+        Action::Load { search, name }
+    }
+
+    /// Adds a step that loads a file of variables, which any task of the play may see.
+    pub(super) fn load_at_any_time(&mut self, name: &Value, search: &Search, position: &Position) {
+        let names = self.names_loaded_by(name, search, position);
+        self.effects.set_names.extend(names);
+        let action = Action::Load { search: search.clone(), name: name.clone() };
+        self.effects.steps.push(position.step(action, name, &Value::NULL).into());
+    }
+
+    fn names_loaded_by(&mut self, name: &Value, search: &Search, position: &Position) -> Vec<Key> {
+        let mut names = Vec::new();
+        let targets = self.targets(name, search, position);
+        // Before the first evaluation, no computed name has a target.
+        if targets.is_empty()
+            && (!self.loader.targets.is_empty() || !name.as_str().is_some_and(is_template))
+        {
             self.effects.unseen_source.get_or_insert_with(|| "`include_vars`".to_owned());
         }
+        for (file, inner) in targets {
+            let Some(layer) = self.loader.layers.of_file(&file) else { continue };
+            names.extend(layer.values.iter().map(|entry| entry.key));
+            if layer.errors.has_errors() && !inner.is_guessed {
+                self.loader.plays.errors.insert(file.clone(), layer.errors.clone());
+            }
+            if layer.hides != Hides::Nothing || layer.errors.has_errors() {
+                self.effects.unseen_source.get_or_insert_with(|| format!("`{file}`"));
+            }
+            self.effects.loaded_files.insert(file);
+        }
+        names
     }
 
-    fn search_path(&self, folder: &str, position: &Position) -> Vec<String> {
-        let mut directories = Vec::new();
-        let own = path::parent(position.file());
+    fn search(&self, folder: &'static str, position: &Position) -> Search {
+        let own = path::parent(position.file()).to_owned();
+        let mut search_path: Vec<_> =
+            position.roles.iter().rev().map(|role| role.directory.clone()).collect();
+        search_path.extend([own.clone(), self.directory.to_owned()]);
+        let mut search = Search::new(folder, &search_path);
         if folder == "tasks" {
-            directories.push(own.to_owned());
+            search.directories.insert(0, own);
         }
-        for role in position.roles.iter().rev() {
-            directories.extend([path::join(&role.directory, folder), role.directory.clone()]);
-        }
-        for directory in [own, self.directory] {
-            directories.extend([path::join(directory, folder), directory.to_owned()]);
-        }
-        directories
+        search
     }
 
-    fn set_facts(&mut self, arguments: &Value, task: &Value) {
-        for entry in arguments.as_map().into_iter().flatten() {
-            match entry.key.as_str() {
-                Some("cacheable") => {}
-                Some(name) if !is_template(name) && name != FREE_FORM => {
-                    self.add_fact(entry.key, task);
+    /// Lists the variables of `set_fact` or `add_host`, and takes note of new groups.
+    fn names_set_by(&mut self, module: &str, arguments: &Value) -> Vec<Key> {
+        let mut names = Vec::new();
+        for entry in arguments.as_map().into_iter().flat_map(Map::iter) {
+            match (module, entry.key.as_str().unwrap_or_default()) {
+                ("group_by", "key" | FREE_FORM)
+                | ("add_host", "groups" | "group" | "groupname") => {
+                    self.add_groups(Some(&entry.value));
                 }
-                _ => {
+                ("group_by", _)
+                | ("set_fact", "cacheable")
+                | ("add_host", "name" | "host" | "hostname" | FREE_FORM) => {}
+                (_, name) if is_template(name) || name == FREE_FORM => {
                     self.effects.unseen_source.get_or_insert_with(|| "`set_fact`".to_owned());
                 }
+                _ => names.push(entry.key),
             }
         }
-    }
-
-    fn add_fact(&mut self, name: Key, task: &Value) {
-        self.effects.set_names.insert(name);
-        self.effects.facts.push((name, task.clone()));
-    }
-
-    /// Any argument other than the host and its groups becomes a variable of that host.
-    fn add_host(&mut self, arguments: &Value) {
-        for entry in arguments.as_map().into_iter().flatten() {
-            match entry.key.as_str() {
-                Some("groups" | "group" | "groupname") => self.add_groups(Some(&entry.value)),
-                Some("name" | "host" | "hostname" | FREE_FORM) => {}
-                _ => {
-                    self.effects.set_names.insert(entry.key);
-                }
-            }
-        }
+        names
     }
 
     fn add_groups(&mut self, names: Option<&Value>) {
@@ -380,121 +344,10 @@ impl PlayReader<'_, '_> {
             }
         }
     }
-
-    fn add_sources(&mut self, names: Vec<Value>, is_template: bool, position: &Position) {
-        for name in names {
-            self.add_use(Target::Source { name, is_template }, position);
-        }
-    }
-
-    /// Takes each path beside a lookup, and each item of `with_file` and its kin, for the name of a file.
-    fn add_lookups(&mut self, task: &Value, position: &Position) {
-        let mut names = Vec::new();
-        for (_, leaf) in task.leaves() {
-            if let Some(text) = leaf.as_str().filter(|text| is_template(text) && has_lookup(text)) {
-                let mentions = self.loader.layers.templates.mentions(text);
-                names.extend(mentions.paths.iter().map(Value::string));
-            }
-        }
-        for lookup in [
-            "with_file",
-            "with_fileglob",
-            "with_filetree",
-            "with_community.general.filetree",
-            "with_template",
-        ] {
-            names.extend(members(member(task, lookup)));
-        }
-        self.add_sources(names, false, position);
-    }
 }
 
 /// The arguments in a string have words in the place of booleans.
-fn may_be_true(value: &Value) -> bool {
+pub(super) fn may_be_true(value: &Value) -> bool {
     let is_false = |word: &str| ["no", "false", "0", "off"].contains(&&*word.to_lowercase());
     value.as_bool() != Some(false) && !value.as_str().is_some_and(is_false)
-}
-
-/// Lists the strings that an argument may be. If it is the item of a loop, those are the items as they are written.
-fn names_of(argument: Option<&Value>, task: &Value) -> Vec<Value> {
-    let Some(text) = argument.and_then(Value::as_str) else { return Vec::new() };
-    let is_item = text.replace(' ', "") == "{{item}}";
-    let items = ["loop", "with_items", "with_list", "with_first_found"]
-        .iter()
-        .find_map(|keyword| member(task, keyword));
-    match items.and_then(Value::as_seq) {
-        Some(items) if is_item && items.iter().all(|item| item.as_str().is_some()) => {
-            items.to_vec()
-        }
-        _ => Vec::from_iter(argument.cloned()),
-    }
-}
-
-/// Lists the paths in the loop and the variables of a task, which a computed `src` such as `item.src` may be.
-fn paths_beside_action(task: &Value) -> Vec<Value> {
-    let mut paths = Vec::new();
-    for keyword in ["loop", "with_dict", "with_items", "with_list", "vars"] {
-        for (_, leaf) in member(task, keyword).into_iter().flat_map(Value::leaves) {
-            if leaf.as_str().is_some_and(|text| text.contains(['.', '/']) && !is_template(text)) {
-                paths.push(leaf.clone());
-            }
-        }
-    }
-    paths
-}
-
-/// Returns the arguments of a module as a map, also if they are a string such as `src=a dest={{ b }}`.
-pub(crate) fn arguments_of(written: &Value, more: Option<&Value>) -> Value {
-    let mut entries: Vec<Entry> =
-        more.and_then(Value::as_map).into_iter().flatten().cloned().collect();
-    entries.extend(written.as_map().into_iter().flatten().cloned());
-    let mut has_free_form = false;
-    for word in words_of(written.as_str().unwrap_or_default()) {
-        let (name, text) = match word.split_once('=') {
-            Some((name, text)) if !name.contains(['{', '"', '\'']) => (name, text),
-            // Only the first is a name, such as that of a script.
-            _ if std::mem::replace(&mut has_free_form, true) => continue,
-            _ => (FREE_FORM, word),
-        };
-        // Interning each word of each command would take memory for nothing.
-        if name.chars().all(|c| c.is_alphanumeric() || "_-".contains(c)) {
-            let value = Value::string(unquoted(text)).at(written.origin());
-            entries.push(Entry { key: Key::new(name), key_origin: written.origin(), value });
-        }
-    }
-    Value::map(entries)
-}
-
-/// Reads words such as `stage=live motd='a b'`, if all have a `=`.
-pub fn assignments(text: &str) -> Option<Map> {
-    let arguments = arguments_of(&Value::string(text), None);
-    arguments
-        .as_map()
-        .filter(|map| !map.is_empty() && map.get(Key::new(FREE_FORM)).is_none())
-        .cloned()
-}
-
-/// Splits at the blanks outside of quotes and Jinja.
-fn words_of(text: &str) -> Vec<&str> {
-    let mut words = Vec::new();
-    let mut start = 0;
-    let mut braces = 0_usize;
-    let mut quote = None;
-    for (at, c) in text.char_indices() {
-        match c {
-            '{' => braces += 1,
-            '}' => braces = braces.saturating_sub(1),
-            _ if braces > 0 => {}
-            '"' | '\'' if quote.is_none() => quote = Some(c),
-            _ if quote == Some(c) => quote = None,
-            _ if c.is_whitespace() && quote.is_none() => {
-                words.push(&text[start..at]);
-                start = at + c.len_utf8();
-            }
-            _ => {}
-        }
-    }
-    words.push(&text[start..]);
-    words.retain(|word| !word.is_empty());
-    words
 }

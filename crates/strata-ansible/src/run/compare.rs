@@ -1,238 +1,375 @@
-//! Runs the tasks of one host in two states, but only those that a change may reach.
+//! Compares the tasks of one host in two revisions.
+//!
+//! A task that is written alike in both, and that gets the same answers for all that it reads, does the same. So only
+//! the new revision is traced for those. The others are *suspects*, and are traced in both. Their turns cancel each other
+//! if they are equal, whichever task has them, and the rest is what the host does differently.
 
-use std::collections::BTreeSet;
-use std::hash::{DefaultHasher, Hash as _, Hasher as _};
-use std::sync::{Arc, PoisonError};
+use std::collections::{BTreeMap, BTreeSet};
+use std::sync::Arc;
 
 use hashbrown::{HashMap, HashSet};
 use strata_files::{DiffSide, OldAndNew};
-use strata_value::{Key, Origin, Value};
+use strata_value::Key;
 
-use super::{EvaluatedTask, Interest, RenderedFile, Run, TaskFailure};
-use crate::changes::changed_input;
-use crate::jinja::{Mentions, is_template};
-use crate::lookups::places_of;
-use crate::plays::{Action, Play, Step};
+use super::causes::{Cause, Effect};
+use super::trace::{Trace, TracedTurn};
+use super::walk::Walk;
+use super::{CAUTIOUS, EvaluatedTask, RenderedFile, TaskFailure, Tasks, USUAL};
+use crate::jinja::{Cache, Peers};
+use crate::plays::{Action, ScopeId, Step, member};
 use crate::project::Project;
-use crate::reach::{Reach, add_mentions};
-use crate::shared::SharedChanges;
+use crate::stack::{Mode, Stack};
 use crate::values::Values;
 
-/// What a task depends on, whichever host runs it.
-pub(crate) struct Summary {
-    /// The same in two states if the task and those around it are.
-    identity: u64,
-    /// The same in two states if the task itself is written alike.
-    text: u64,
-    mentions: Vec<Arc<Mentions>>,
-    /// The identity of its template, its file or its directory.
-    source: Option<String>,
-    /// Whether it may read other files.
-    is_open: bool,
-}
-
-/// What differs for a host.
-#[derive(Clone, Copy)]
-pub struct RunInputs<'i> {
-    /// The names of the variables.
-    pub keys: &'i BTreeSet<String>,
-    /// The identities of the changed files that are not variables, tasks or playbooks.
-    pub files: &'i BTreeSet<String>,
-    /// What differs for the other hosts.
-    pub shared: &'i SharedChanges,
+/// Two revisions of a project.
+pub struct Comparison<'p> {
+    pub(super) projects: OldAndNew<&'p Project>,
+    /// Whether any host has another value for a name in `hostvars`.
+    pub(super) peers: Cache<(Peers, String), bool>,
+    /// Whether a file of plays or tasks has other data.
+    pub(super) files: Cache<String, bool>,
 }
 
 /// What the tasks of a host do differently.
 #[derive(Default)]
 pub struct RunChanges {
-    /// The files of the tasks that the change may reach.
+    /// The files of the tasks that differ.
     pub files: OldAndNew<Vec<RenderedFile>>,
-    /// The other tasks that are edited or read what differs, in the roles that both states have.
+    /// The other tasks that differ. Those of a role that the host leaves are left out.
     pub tasks: OldAndNew<Vec<EvaluatedTask>>,
-    /// The certain failures that only the new state has.
+    /// The certain failures that only the new revision has.
     pub failures: Vec<TaskFailure>,
+    /// The changed files and the inputs that lead to the differences, other than the host's changed variables.
+    pub causes: BTreeMap<Cause, Effect>,
+    /// Whether a task differs for certain, when it runs.
+    pub is_certain: bool,
+    /// The new scopes whose tasks differ, or may.
+    pub scopes: BTreeSet<ScopeId>,
+    /// Whether any task differs, or may.
+    pub has_differences: bool,
+    /// Whether the host has any task at all.
+    pub has_tasks: bool,
+    /// The names that the differing tasks set.
+    facts: HashSet<Key>,
 }
 
-/// The tasks of one host in one state, before any is evaluated.
-#[derive(Default)]
-struct WrittenTasks<'p> {
-    /// How often it has the tasks with each identity. It may use one role several times.
-    uses: HashMap<u64, usize>,
-    /// Where each text is written. An edit may give a task the text of another.
-    texts: HashMap<u64, HashSet<Origin>>,
-    /// The texts of the tasks that read something which differs.
-    reached_texts: HashSet<u64>,
-    /// `None` stands for the plays' own tasks.
-    roles: HashSet<Option<&'p str>>,
+/// A task that does something else, or may.
+pub(super) struct Difference {
+    pub side: DiffSide,
+    pub position: usize,
+    pub trace: Arc<Trace>,
+    pub mode: Mode,
+    /// `None` if it is certain.
+    pub doubt: Option<String>,
 }
 
-impl<'p> WrittenTasks<'p> {
-    fn of(project: &'p Project, values: &Values, inputs: RunInputs<'_>) -> Self {
-        let mut tasks = Self::default();
-        for (scope, step) in project.steps_of(values) {
-            let play = &project.plays.all[scope.play];
-            let summary = project.summary(play, step);
-            *tasks.uses.entry(summary.identity).or_default() += 1;
-            tasks.texts.entry(summary.text).or_default().insert(step.task.origin());
-            if summary.reads(inputs) {
-                tasks.reached_texts.insert(summary.text);
-            }
-            tasks.roles.insert(play.scopes[step.scope].role.as_deref());
-        }
-        tasks
+/// One turn of a suspect.
+struct SuspectTurn<'p> {
+    step: &'p Step,
+    turn: TracedTurn,
+    position: usize,
+    trace: Arc<Trace>,
+}
+
+pub(super) type BothTasks<'t, 'p> = OldAndNew<&'t Tasks<'p>>;
+
+impl<'p> Comparison<'p> {
+    /// Both projects must have been read with the [changed files](crate::Layout::changes).
+    pub fn new(projects: OldAndNew<&'p Project>) -> Self {
+        Self { projects, peers: Cache::default(), files: Cache::default() }
     }
 
-    /// Counts the places that have a task with this text.
-    fn copies_of(&self, text: u64) -> usize {
-        self.texts.get(&text).map_or(0, HashSet::len)
+    /// Lets the hosts see which names the tasks of the others set differently. Returns whether to compare them again.
+    pub fn share_facts<'c>(&self, all: impl Iterator<Item = &'c RunChanges>) -> bool {
+        self.projects.new.facts.add(all.flat_map(|changes| &changes.facts).copied())
     }
-}
 
-impl RunChanges {
-    /// Compares a host. Without `old` values it is new, and only its failures are listed.
-    pub fn of(
-        sides: OldAndNew<&Reach<'_>>,
-        old: Option<&Values>,
-        new: &Values,
-        inputs: RunInputs<'_>,
-    ) -> Self {
-        let projects = sides.map(|reach| reach.project);
-        let Some(old) = old else {
-            let mut failures = projects.new.run_steps(new, &[], &|_, _| Interest::Effects).failures;
+    /// Compares a host. `keys` are its changed variables.
+    pub fn of_host(&self, values: OldAndNew<&Values>, keys: &BTreeSet<String>) -> RunChanges {
+        let old = Tasks::of_host(self.projects.old, values.old);
+        let mut new = Tasks::of_host(self.projects.new, values.new);
+        let is_gone = |key: &Key| values.new.keys.binary_search_by(|it| it.cmp_text(*key)).is_err();
+        new.removed = values.old.keys.iter().copied().filter(is_gone).collect();
+        self.compare(OldAndNew { old: &old, new: &new }, keys)
+    }
+
+    /// Lists the failures of a host that only the new revision has.
+    pub fn of_new_host(&self, values: &Values) -> RunChanges {
+        let tasks = Tasks::of_host(self.projects.new, values);
+        let mut changes = RunChanges::default();
+        for position in 0..tasks.steps.len() {
+            let trace = tasks.trace(position, USUAL);
+            let details =
+                trace.details.get_or_init(|| Walk::new(&tasks, position, USUAL).details());
             // Any other failure is as likely to be one of all hosts.
-            failures.retain(|it| {
-                (it.undefined.is_some() || !it.places.is_empty()) && is_certain(it, &[], sides)
-            });
-            return Self { failures, ..Self::default() };
-        };
-        let values = OldAndNew { old, new };
-        let written =
-            OldAndNew::from_fn(|side| WrittenTasks::of(projects[side], values[side], inputs));
-        let is_gone = |key: &Key| new.keys.binary_search_by(|other| other.cmp_text(*key)).is_err();
-        let removed: Vec<_> = old.keys.iter().copied().filter(is_gone).collect();
-        let run_on = |side: DiffSide, removed: &[Key]| -> Run {
-            projects[side].run_steps(values[side], removed, &|play, step| {
-                let summary = projects[side].summary(play, step);
-                let (own, other) = (&written[side], &written[side.other()]);
-                let role = play.scopes[step.scope].role.as_deref();
-                let is_edited = own.copies_of(summary.text) != other.copies_of(summary.text);
-                // A new variable around a task reaches it on one side. Alone, that side's task would look new.
-                let is_reached = own.reached_texts.contains(&summary.text)
-                    || other.reached_texts.contains(&summary.text);
-                if step.action == Action::Other
-                    && other.roles.contains(&role)
-                    && (is_edited || is_reached)
-                {
-                    Interest::Arguments
-                } else if is_reached && summary.reads(inputs)
-                    || own.uses.get(&summary.identity) != other.uses.get(&summary.identity)
-                {
-                    Interest::Effects
-                } else {
-                    Interest::Nothing
-                }
-            })
-        };
-        let (before, after) = (run_on(DiffSide::Old, &[]), run_on(DiffSide::New, &removed));
-        let mut failures = after.failures;
-        failures.retain(|failure| {
-            before.failures.iter().all(|known| known.message != failure.message)
-                && is_certain(failure, &removed, sides)
-        });
-        let tasks = OldAndNew { old: before.tasks, new: after.tasks };
-        Self { files: OldAndNew { old: before.files, new: after.files }, tasks, failures }
-    }
-}
-
-/// Whether a failure is no matter of what a run gets with `-e`, or of a condition.
-fn is_certain(failure: &TaskFailure, removed: &[Key], sides: OldAndNew<&Reach<'_>>) -> bool {
-    let Some(name) = &failure.undefined else { return !failure.is_doubtful };
-    let key = Key::new(name);
-    if removed.contains(&key) {
-        // The variable was there for a host that runs the task.
-        return !failure.is_doubtful || !failure.is_guarded;
-    }
-    let old = sides.old.project;
-    let is_defined = old.layers.files().iter().any(|layer| layer.values.get(key).is_some());
-    let is_old_playbook =
-        old.plays.by_playbook.contains_key(sides.new.project.playbook_of(failure.scope));
-    !failure.is_doubtful && is_old_playbook && (is_defined || !sides.old.is_read(name))
-}
-
-impl Summary {
-    fn reads(&self, RunInputs { keys, files, shared }: RunInputs<'_>) -> bool {
-        let has_file =
-            |source: &String| files.iter().any(|file| crate::discover::is_inside(file, source));
-        self.is_open && !(keys.is_empty() && files.is_empty() && shared.is_empty())
-            || self.source.as_ref().is_some_and(has_file)
-            || self.mentions.iter().any(|mentions| changed_input(mentions, keys, shared).is_some())
-    }
-}
-
-impl Project {
-    fn summary<'s>(&self, play: &Play, step: &'s Step) -> &'s Summary {
-        step.summary.get_or_init(|| {
-            let mut hasher = DefaultHasher::new();
-            let mut mentions = Vec::new();
-            step.task.hash(&mut hasher);
-            let text = hasher.finish();
-            (&play.playbook, &play.scopes[step.scope].role).hash(&mut hasher);
-            for link in step.chain() {
-                (&link.action, &link.task, &link.arguments).hash(&mut hasher);
-                mentions.push(self.mentions_of_task(
-                    if link.task.is_null() { &link.arguments } else { &link.task },
-                    false,
-                ));
+            let is_of_host = |it: &&TaskFailure| it.undefined.is_some() || !it.places.is_empty();
+            for failure in details.failures.iter().filter(is_of_host) {
+                self.add_failure(failure, &tasks, position, &mut changes);
             }
-            (step.keywords.is_delegated, step.keywords.is_hidden).hash(&mut hasher);
-            for condition in &step.conditions {
-                condition.expression.hash(&mut hasher);
-                mentions.push(self.mentions_of_task(&condition.expression, true));
-            }
-            // Another use of the role may have the same tasks, with other parameters.
-            let parameters = &play.scopes[step.scope].parameters.levels;
-            for entry in step
-                .variables
-                .iter()
-                .flatten()
-                .chain(parameters)
-                .flat_map(|level| &level.layer.values)
-            {
-                (entry.key, &entry.value).hash(&mut hasher);
-                mentions.push(self.mentions_of_task(&entry.value, false));
-            }
-
-            let name = step.source().and_then(|(name, folder)| Some((name.as_str()?, folder)));
-            let mut is_open = name.is_some_and(|(name, _)| is_template(name));
-            let source = name.filter(|_| !is_open).and_then(|(name, folder)| {
-                let mut places = places_of(&step.search_path(play), folder, name).into_iter();
-                places.find(|place| self.layers.store.exists(place))
-            });
-            if let Some(text) = source
-                .as_ref()
-                .filter(|_| step.action == Action::Template)
-                .and_then(|it| self.plain_text(it))
-            {
-                mentions.push(self.layers.templates.mentions_in_file(&text));
-            }
-            is_open |= matches!(step.action, Action::Template | Action::Copy)
-                && mentions.iter().any(|it| it.reads_by_name || it.has_lookup);
-            // Both states must agree on whether they run the task.
-            (&source, is_open).hash(&mut hasher);
-            let source = source.map(|file| self.layers.store.files.identity(&file));
-            Summary { identity: hasher.finish(), text, mentions, source, is_open }
-        })
-    }
-
-    /// Many plays share the tasks of a role.
-    fn mentions_of_task(&self, written: &Value, is_expression: bool) -> Arc<Mentions> {
-        let known = || self.mentions_of_tasks.lock().unwrap_or_else(PoisonError::into_inner);
-        let key = (written.clone(), is_expression);
-        if let Some(mentions) = known().get(&key) {
-            return Arc::clone(mentions);
         }
-        let mut mentions = Mentions::default();
-        add_mentions(written, is_expression, &self.layers.templates, &mut mentions);
-        Arc::clone(known().entry(key).or_insert(Arc::new(mentions)))
+        changes
+    }
+
+    /// Compares the plays whose hosts only a run can tell. Also lists the variables that they read.
+    pub fn of_unplaced_plays(&self) -> (RunChanges, Vec<String>) {
+        let tasks = self.projects.map(|project| {
+            let mut tasks = Tasks::new(project);
+            for (position, play) in project.plays.all.iter().enumerate() {
+                if let Some(fleet) =
+                    project.fleets.iter().find(|it| it.placements[position].is_incomplete())
+                {
+                    let steps = play.effects.steps.iter().map(Arc::as_ref);
+                    tasks.add_play(position, Stack::of_any_host(project, fleet, position), steps);
+                }
+            }
+            tasks
+        });
+        let mut names = BTreeSet::new();
+        for position in 0..tasks.new.steps.len() {
+            let trace = tasks.new.trace(position, CAUTIOUS);
+            names.extend(
+                trace.records.iter().flat_map(|it| &it.questions).map(|it| it.name.clone()),
+            );
+        }
+        (self.compare(tasks.as_ref(), &BTreeSet::new()), Vec::from_iter(names))
+    }
+
+    fn compare(&self, tasks: BothTasks<'_, 'p>, keys: &BTreeSet<String>) -> RunChanges {
+        let has_tasks = tasks.iter().any(|tasks| !tasks.steps.is_empty());
+        let mut changes = RunChanges { has_tasks, ..RunChanges::default() };
+        let mut playbooks: BTreeMap<&str, OldAndNew<Vec<usize>>> = BTreeMap::new();
+        for side in DiffSide::BOTH {
+            for position in 0..tasks[side].steps.len() {
+                playbooks.entry(&tasks[side].play_of(position).playbook).or_default()[side]
+                    .push(position);
+            }
+        }
+        let mut old_failures = HashSet::new();
+        for positions in playbooks.values() {
+            let suspects = self.suspects(tasks, positions);
+            let mut found = differences(tasks, &suspects, USUAL);
+            let shown = found.len();
+            if tasks.new.stacks.iter().chain(&tasks.old.stacks).any(Stack::has_unseen_files) {
+                let doubt =
+                    Some("a file that Strata cannot read may set what leads to it".to_owned());
+                for more in differences(tasks, &suspects, Mode { is_cautious: true, ..USUAL }) {
+                    if !found[..shown]
+                        .iter()
+                        .any(|it| it.side == more.side && it.position == more.position)
+                    {
+                        found.push(Difference { doubt: doubt.clone(), ..more });
+                    }
+                }
+            }
+            for (number, difference) in found.iter().enumerate() {
+                let step = tasks[difference.side].steps[difference.position].step;
+                changes.facts.extend(&step.sets);
+                changes.facts.extend(
+                    difference.trace.loaded.iter().flat_map(|(it, _)| &it.values).map(|it| it.key),
+                );
+                // The tasks that read its variables show what `include_vars` changes.
+                if !matches!(step.action, Action::Load { .. }) {
+                    let causes =
+                        self.add_difference(tasks, difference, &suspects, keys, &mut changes);
+                    if number < shown {
+                        self.add_details(
+                            tasks,
+                            difference,
+                            &causes,
+                            &mut old_failures,
+                            &mut changes,
+                        );
+                    }
+                }
+            }
+        }
+        self.add_unread_roles(tasks.new, keys, &mut changes);
+        add_derived_facts(tasks.new, &mut changes.facts);
+        changes
+    }
+
+    /// Lists the tasks of one playbook that may differ: those from the first edit to the last, and those that read a change.
+    fn suspects(
+        &self,
+        tasks: BothTasks<'_, 'p>,
+        positions: &OldAndNew<Vec<usize>>,
+    ) -> OldAndNew<Vec<usize>> {
+        let is_alike = |(old, new): &(&usize, &usize)| {
+            tasks.old.summary(**old).identity == tasks.new.summary(**new).identity
+        };
+        let start = positions.old.iter().zip(&positions.new).take_while(is_alike).count();
+        let rest = positions.as_ref().map(|all| &all[start..]);
+        let end = rest.old.iter().rev().zip(rest.new.iter().rev()).take_while(is_alike).count();
+        let mut suspects = rest.map(|rest| rest[..rest.len() - end].to_vec());
+        let first = positions.old.iter().zip(&positions.new).take(start);
+        for (&old, &new) in first.chain(rest.old.iter().rev().zip(rest.new.iter().rev()).take(end))
+        {
+            let trace = tasks.new.trace(new, CAUTIOUS);
+            let has_changed_file = trace
+                .records
+                .iter()
+                .any(|it| it.has_changed_choice || !it.changed_files.is_empty());
+            if has_changed_file
+                || !self
+                    .other_answers(&trace, (tasks.new, new), (tasks.old, old), CAUTIOUS)
+                    .is_empty()
+            {
+                suspects.old.push(old);
+                suspects.new.push(new);
+            }
+        }
+        suspects.old.sort_unstable();
+        suspects.new.sort_unstable();
+        suspects
+    }
+
+    /// Adds the files, the arguments and the failures of a task. The old side comes first.
+    fn add_details(
+        &self,
+        tasks: BothTasks<'_, 'p>,
+        Difference { side, position, trace, .. }: &Difference,
+        causes: &[String],
+        old_failures: &mut HashSet<String>,
+        changes: &mut RunChanges,
+    ) {
+        let own = tasks[*side];
+        let details = trace.details.get_or_init(|| Walk::new(own, *position, USUAL).details());
+        for file in &details.files {
+            changes.files[*side]
+                .push(RenderedFile { inputs: [&file.inputs[..], causes].concat(), ..file.clone() });
+        }
+        let role = own.project.role_of(own.steps[*position].scope);
+        let has_role =
+            || tasks.new.steps.iter().any(|it| tasks.new.project.role_of(it.scope) == role);
+        if let Some(task) = details.task.as_ref().filter(|_| *side == DiffSide::New || has_role()) {
+            changes.tasks[*side].push(EvaluatedTask {
+                conditions: [&task.conditions[..], causes].concat(),
+                ..task.clone()
+            });
+        }
+        for failure in &details.failures {
+            if *side == DiffSide::Old {
+                old_failures.insert(failure.message.clone());
+            } else if !old_failures.contains(&failure.message) {
+                self.add_failure(failure, own, *position, changes);
+            }
+        }
+    }
+
+    /// Keeps a failure that is no matter of what a run gets with `-e`, or of a condition.
+    fn add_failure(
+        &self,
+        failure: &TaskFailure,
+        tasks: &Tasks<'_>,
+        position: usize,
+        changes: &mut RunChanges,
+    ) {
+        let old = self.projects.old;
+        let is_certain = match &failure.undefined {
+            None => !failure.is_doubtful,
+            // The variable was there for a host that runs the task.
+            Some(name) if tasks.removed.contains(&Key::new(name)) => {
+                !failure.is_doubtful || !failure.is_guarded
+            }
+            Some(name) => {
+                let is_defined =
+                    || old.layers.files().iter().any(|it| it.values.get(Key::new(name)).is_some());
+                !failure.is_doubtful
+                    && old.plays.by_playbook.contains_key(&tasks.play_of(position).playbook)
+                    && (is_defined() || !old.is_read(name))
+            }
+        };
+        if is_certain && changes.failures.iter().all(|known| known.message != failure.message) {
+            changes.failures.push(failure.clone());
+        }
+    }
+}
+
+/// Lists the suspects with a turn that the other side lacks, or has at another place. Those of the old side come first.
+fn differences(
+    tasks: BothTasks<'_, '_>,
+    suspects: &OldAndNew<Vec<usize>>,
+    mode: Mode,
+) -> Vec<Difference> {
+    let turns = OldAndNew::from_fn(|side| {
+        let mut turns = Vec::new();
+        for &position in &suspects[side] {
+            let trace = tasks[side].trace(position, mode);
+            turns.extend(trace.turns.iter().map(|turn| SuspectTurn {
+                step: tasks[side].steps[position].step,
+                turn: *turn,
+                position,
+                trace: Arc::clone(&trace),
+            }));
+        }
+        turns
+    });
+    let effect = |it: &SuspectTurn| (it.turn.digest, it.turn.symbol);
+    if unmatched(&turns, effect).iter().all(Vec::is_empty) {
+        let moved = turns.old.iter().zip(&turns.new).find(|(old, new)| effect(old) != effect(new));
+        let doubt = || Some("tasks run in another order".to_owned());
+        return Vec::from_iter(moved.map(|(_, new)| new.difference(DiffSide::New, mode, doubt())));
+    }
+    // One task may take the arguments of another, and then both differ.
+    let others = unmatched(&turns, |it| (effect(it), member(&it.step.task, "name").cloned()));
+    let mut found: Vec<Difference> = Vec::new();
+    for side in DiffSide::BOTH {
+        let digests: HashSet<_> = others[side.other()].iter().map(|it| it.turn.digest).collect();
+        for own in &others[side] {
+            let doubt =
+                (own.turn.is_guess || digests.contains(&own.turn.digest)).then(|| {
+                    match own.step.action {
+                        Action::Unread => format!("Strata cannot read the {}", own.step.module),
+                        _ => "a task may read it, but only a run can tell".to_owned(),
+                    }
+                });
+            match found.last_mut().filter(|last| last.side == side && last.position == own.position)
+            {
+                Some(last) => last.doubt = last.doubt.take().and(doubt),
+                None => found.push(own.difference(side, mode, doubt)),
+            }
+        }
+    }
+    found
+}
+
+/// Lists the turns of each side that are left after each has cancelled one with the same key.
+fn unmatched<'t, 'p, K: Eq + std::hash::Hash>(
+    turns: &'t OldAndNew<Vec<SuspectTurn<'p>>>,
+    key: impl Fn(&SuspectTurn<'p>) -> K,
+) -> OldAndNew<Vec<&'t SuspectTurn<'p>>> {
+    OldAndNew::from_fn(|side| {
+        let mut counts: HashMap<K, isize> = HashMap::new();
+        for turn in &turns[side.other()] {
+            *counts.entry(key(turn)).or_default() += 1;
+        }
+        let is_left = |turn: &&SuspectTurn<'p>| {
+            let count = counts.entry(key(turn)).or_default();
+            *count -= 1;
+            *count < 0
+        };
+        turns[side].iter().filter(is_left).collect()
+    })
+}
+
+impl SuspectTurn<'_> {
+    fn difference(&self, side: DiffSide, mode: Mode, doubt: Option<String>) -> Difference {
+        Difference { side, position: self.position, trace: Arc::clone(&self.trace), mode, doubt }
+    }
+}
+
+/// One name may be made of another: a new `port` changes `address`, and so `url`.
+fn add_derived_facts(tasks: &Tasks<'_>, facts: &mut HashSet<Key>) {
+    for (position, placed) in tasks.steps.iter().enumerate() {
+        if facts.is_empty() || placed.step.sets.is_empty() {
+            continue;
+        }
+        let trace = tasks.trace(position, CAUTIOUS);
+        let mut questions = trace.records.iter().flat_map(|record| &record.questions);
+        if questions
+            .any(|question| Key::known(&question.name).is_some_and(|key| facts.contains(&key)))
+        {
+            facts.extend(&placed.step.sets);
+        }
     }
 }

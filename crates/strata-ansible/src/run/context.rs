@@ -1,114 +1,118 @@
-//! [`TaskContext`]: the variables and the search path that only one task has.
+//! [`TaskContext`]: the variables that only one turn of a task has, above those of its host.
+
+use std::sync::Arc;
 
 use strata_files::path;
-use strata_value::{Key, Value};
+use strata_value::Value;
 
-use super::{Turn, Walk};
+use super::walk::{Turn, Walk};
 use crate::discover::file_name;
-use crate::jinja::{Binding, Evaluator, Failure};
-use crate::plays::Step;
+use crate::jinja::{Binding, Evaluator, Recorder, Sketch, Syntax, Variables, is_template};
+use crate::search::Touched;
+use crate::shape::HOLE;
 
-/// Stands for the place of the repository on the machine of a run.
-const TOP: &str = "/«top»/";
+/// The variables of one turn, each with its name. The innermost come last.
+pub(super) type TaskContext = Vec<(String, Binding)>;
 
-pub(crate) struct TaskContext<'c> {
-    step: &'c Step,
-    /// The innermost come last.
-    variables: Vec<LoopVariable>,
-    /// What Ansible defines for the task, unless the repository does.
-    pub(super) supplied: Vec<(&'static str, String)>,
-    pub search_path: Vec<String>,
-    /// Where its template is, while that is rendered.
-    pub template_directory: Option<String>,
-    /// The variables that only an older state has.
-    pub removed: &'c [Key],
-}
-
-#[derive(Clone)]
-pub(super) struct LoopVariable {
-    pub name: String,
-    pub item: Item,
-    /// The variables that the loop reads.
-    pub inputs: Vec<String>,
-}
-
-#[derive(Clone)]
-pub(super) enum Item {
-    Known(Value),
-    Secret(Value),
-    /// With the reason.
-    Unknown(String),
-}
-
-impl TaskContext<'_> {
-    pub(crate) fn loop_variable(&self, name: &str) -> Option<Binding> {
-        Some(match &self.variables.iter().rfind(|variable| variable.name == name)?.item {
-            Item::Known(value) => Binding::Final(value.clone()),
-            Item::Secret(value) => Binding::Secret(value.clone()),
-            Item::Unknown(reason) => Binding::Unknown(reason.clone()),
+impl Walk<'_> {
+    /// `link` is a position among the includes around the task.
+    pub(super) fn with_context<T>(
+        &self,
+        link: usize,
+        turn: &Turn,
+        work: impl FnOnce(&dyn Variables) -> T,
+    ) -> T {
+        let step = self.chain[link];
+        let mut stack = self.tasks.stack(self.position, step, self.mode);
+        stack
+            .task
+            .iter_mut()
+            .for_each(|task| task.template_directory = turn.template_directory.as_deref());
+        let role =
+            self.play().scopes[step.scope].role.as_deref().filter(|name| !name.contains('.'));
+        let mut supplied = turn.supplied.clone();
+        supplied.extend(role.map(|name| ("role_name", Value::string(file_name(name)))));
+        work(&Recorder {
+            own: &turn.variables,
+            supplied: &supplied,
+            ..Recorder::new(&stack, &self.records[link])
         })
-    }
-
-    pub(crate) fn supplied(&self, name: &str) -> Option<Value> {
-        self.supplied.iter().find(|(own, _)| *own == name).map(|(_, text)| Value::string(text))
-    }
-}
-
-impl<'w> Walk<'w> {
-    pub(super) fn context<'c>(&self, step: &'c Step, turn: &Turn) -> TaskContext<'c>
-    where
-        'w: 'c,
-    {
-        let role = self.play.scopes[step.scope].role.as_deref().filter(|name| !name.contains('.'));
-        TaskContext {
-            step,
-            variables: turn.variables.clone(),
-            supplied: Vec::from_iter(role.map(|name| ("role_name", file_name(name).to_owned()))),
-            search_path: step.search_path(self.play),
-            template_directory: None,
-            removed: self.removed,
-        }
     }
 
     pub(super) fn with_evaluator<T>(
         &self,
-        context: &TaskContext<'_>,
+        link: usize,
+        turn: &Turn,
         work: impl FnOnce(&Evaluator<'_>) -> T,
     ) -> T {
-        let (step, layers) = (context.step, &self.project.layers);
-        let segments = step
-            .segments
-            .get_or_init(|| step.variables.clone().map(|levels| layers.segment(levels)));
-        let mut stack =
-            self.stack.within(&self.play.scopes[step.scope]).with_task_variables(segments);
-        stack.task = Some(context);
-        work(&Evaluator::new(&stack, &layers.templates))
+        self.with_context(link, turn, |it| {
+            work(&Evaluator::new(it, &self.tasks.project.layers.templates))
+        })
     }
 
-    /// Evaluates the name of a file. It may start at the [top](without_top), through `role_path` or `playbook_dir`.
-    pub(super) fn path(
-        &self,
-        step: &Step,
-        turn: &Turn,
-        written: &Value,
-    ) -> Result<String, Failure> {
-        let mut context = self.context(step, turn);
-        let role = self.play.scopes[step.scope].directories.first();
-        context.supplied.extend(role.map(|directory| ("role_path", format!("{TOP}{directory}"))));
-        context.supplied.push(("playbook_dir", format!("{TOP}{}", path::parent(&self.play.file))));
-        let (name, is_secret) =
-            self.with_evaluator(&context, |it| it.watching(|| it.evaluate(written)));
-        if is_secret {
-            return Err(Failure::Unknown("the name of its file is a secret".to_owned()));
+    pub(super) fn sketch(&self, link: usize, turn: &Turn, written: &Value) -> Sketch {
+        if written.depth() == 0
+            && !written.contains_capsule()
+            && !written.as_str().is_some_and(is_template)
+        {
+            return Sketch { value: written.clone(), symbol: 0 };
         }
-        name?
-            .as_str()
-            .map(str::to_owned)
-            .ok_or_else(|| Failure::Unknown("the name of its file is no string".to_owned()))
+        self.with_evaluator(link, turn, |it| it.sketch(written))
     }
-}
 
-/// Makes a name that starts at the top of the repository a path of its files.
-pub(super) fn without_top(name: &str) -> &str {
-    name.strip_prefix(TOP).unwrap_or(name)
+    pub(super) fn changes_at(&self, link: usize, folder: &'static str, name: &str) -> Arc<Touched> {
+        self.with_context(link, &Turn::default(), |it| it.changes_at(folder, name))
+    }
+
+    /// Returns the shape of a name. No message may quote a secret, so that is unknown.
+    pub(super) fn name_of(&self, link: usize, turn: &Turn, written: &Value) -> String {
+        let (name, is_secret) =
+            self.with_evaluator(link, turn, |it| it.watching(|| it.sketch(written)));
+        if is_secret { HOLE.to_owned() } else { name.shape() }
+    }
+
+    pub(super) fn name_of_source(&self, written: &Value, turn: &Turn) -> String {
+        let name = self.name_of(self.last(), turn, written);
+        match self.step().action {
+            crate::plays::Action::Script => {
+                crate::shape::arguments(&name).next().unwrap_or_default().to_owned()
+            }
+            _ => name,
+        }
+    }
+
+    /// Returns a turn in which the module `template` renders a file, and the syntax of that file if it is known.
+    pub(super) fn for_template(&self, file: &str, turn: &Turn) -> (Turn, Option<Syntax>) {
+        let step = self.step();
+        let mut inner =
+            Turn { template_directory: Some(path::parent(file).to_owned()), ..turn.clone() };
+        let managed =
+            self.tasks.project.config.managed_text.as_deref().unwrap_or("Ansible managed");
+        let text_of = |name| {
+            self.argument(name, turn).filter(|it| it.as_str().is_some() && !it.contains_marks())
+        };
+        for (name, value) in [
+            ("ansible_managed", (!managed.contains(['{', '%'])).then(|| Value::string(managed))),
+            (
+                "template_path",
+                text_of("src").filter(|it| it.as_str().is_some_and(|it| !it.starts_with('/'))),
+            ),
+            (
+                "template_destpath",
+                text_of("dest").filter(|it| it.as_str().is_some_and(|it| !it.ends_with('/'))),
+            ),
+        ] {
+            inner.supplied.extend(value.map(|value| (name, value)));
+        }
+        let mut syntax = Syntax::OF_FILES;
+        syntax.trim_blocks = self.flag("trim_blocks", turn).unwrap_or(true);
+        syntax.lstrip_blocks = self.flag("lstrip_blocks", turn).unwrap_or(false);
+        (inner, (!step.has_own_syntax()).then_some(syntax))
+    }
+
+    pub(super) fn sketch_template(&self, file: &str, turn: &Turn) -> Sketch {
+        let (inner, syntax) = self.for_template(file, turn);
+        let text = self.tasks.project.text_to_sketch(file);
+        self.with_evaluator(self.last(), &inner, |it| it.sketch_file(&text, syntax))
+    }
 }

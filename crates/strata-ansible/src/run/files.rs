@@ -6,24 +6,25 @@ use strata_diagnostics::Span;
 use strata_files::path;
 use strata_value::{Key, Map, Marks, Value};
 
-use super::context::without_top;
+use super::TaskFailure;
 use super::lines::{Line, add_new, lines_of};
-use super::{TaskFailure, Turn, Walk};
+use super::walk::{Turn, Walk};
 use crate::discover::{file_name, files_below, is_jinja};
 use crate::jinja::{Page, Piece, Syntax, TemplateFile, is_template};
-use crate::lookups::places_of;
-use crate::plays::{Action, ScopeId, member};
+use crate::plays::{Action, member};
+use crate::shape::{self, OR};
 use crate::store::span;
 
 /// The content of a larger file is unknown, and counts as unchanged.
 const MAX_BYTES: u64 = 64 << 20;
 
 /// A file that a task gives a host.
+#[derive(Clone)]
 pub struct RenderedFile {
     /// Its path on the host. It may have unknown and hidden pieces, as a line does.
     pub destination: String,
-    /// Its content.
-    pub lines: Vec<Line>,
+    /// Its content. Hosts that read the same share it.
+    pub lines: Arc<[Line]>,
     /// Its `mode`, `owner` and `group`, as far as they are known.
     pub attributes: Map,
     /// The names of those that the task sets to an unknown value.
@@ -32,12 +33,14 @@ pub struct RenderedFile {
     pub source: Option<String>,
     /// The task.
     pub span: Span,
-    /// The play and the role of the task.
-    pub scope: ScopeId,
     /// The handlers that a change triggers.
     pub handlers: Vec<String>,
     /// Why the host may not get it.
     pub doubt: Option<String>,
+    /// Whether that is a name with an unknown part, and not a condition.
+    pub is_guess: bool,
+    /// It is equal in two revisions if the unknown parts are.
+    pub symbol: u64,
     /// The variables that decide whether it does, and where.
     pub inputs: Vec<String>,
 }
@@ -49,7 +52,7 @@ impl RenderedFile {
 
 impl Walk<'_> {
     pub(super) fn write(&mut self, turn: &Turn) {
-        let step = self.step;
+        let step = self.step();
         let Some(written) = member(&step.arguments, "dest") else { return };
         let lines = lines_of(&self.page_of_string(written, turn).pieces, false);
         let destination: String = lines.iter().map(|line| line.shown.as_str()).collect();
@@ -65,7 +68,7 @@ impl Walk<'_> {
             }
             return;
         };
-        turn.inputs.extend(self.project.inputs_of(name).into_iter().map(|(name, _)| name));
+        turn.inputs.extend(self.tasks.project.inputs_of(name).into_iter().map(|(name, _)| name));
         match self.sources(name, folder, &turn) {
             Ok(sources) => {
                 for (source, inside) in sources {
@@ -76,7 +79,7 @@ impl Walk<'_> {
                         }
                         None => destination.clone(),
                     };
-                    let page = self.page_of_file(&source, &destination, &turn);
+                    let page = self.page_of_file(&source, &turn);
                     self.add_file(destination, Some(source), &page, &turn);
                 }
             }
@@ -91,25 +94,26 @@ impl Walk<'_> {
     fn sources(
         &mut self,
         written: &Value,
-        folder: &str,
+        folder: &'static str,
         turn: &Turn,
     ) -> Result<Vec<(String, Option<String>)>, String> {
-        let store = &self.project.layers.store;
-        let name = self.path(self.step, turn, written).map_err(|failure| failure.reason())?;
-        let places = match without_top(&name) {
-            inside if inside.len() < name.len() => vec![path::clean(inside)],
-            _ if name.starts_with(['/', '~', '$']) => {
+        let store = &self.tasks.project.layers.store;
+        let name = self.name_of_source(written, turn);
+        let search = self.step().search(folder, self.play());
+        let found = self.tasks.project.find(&search, &name);
+        let Some(source) = found.files.first().filter(|_| found.is_certain) else {
+            let places = search.places(&name, store);
+            if !shape::is_exact(&name) || name.contains(OR) {
+                return Err("only a run can tell its source".to_owned());
+            } else if places.is_empty() {
                 return Err("its source is outside of the repository".to_owned());
             }
-            _ => places_of(&self.step.search_path(self.play), folder, &name),
-        };
-        let Some(source) = places.iter().find(|place| store.exists(place)) else {
             // A name without Jinja needs no host, and is checked for all at once.
             if written.as_str().is_some_and(is_template) {
-                let message = format!("the file `{}` does not exist", without_top(&name));
+                let message = format!("the file `{}` does not exist", shape::shown(&name));
                 self.add_failure(TaskFailure {
                     places,
-                    ..self.failure(message, span(written.origin()), turn)
+                    ..Self::failure(message, span(written.origin()), turn)
                 });
             }
             return Err("the repository lacks its source".to_owned());
@@ -125,11 +129,11 @@ impl Walk<'_> {
         Ok(files_below(store, source, &|_| true).into_iter().map(with_path).collect())
     }
 
-    fn page_of_file(&mut self, source: &str, destination: &str, turn: &Turn) -> Page {
-        let (step, store) = (self.step, &self.project.layers.store);
+    fn page_of_file(&mut self, source: &str, turn: &Turn) -> Page {
+        let (step, store) = (self.step(), &self.tasks.project.layers.store);
         let path: Arc<str> = store.files.display(source).into();
         let mut page = Page::default();
-        let text = self.project.plain_text(source).filter(|_| !step.has_own_syntax());
+        let text = self.tasks.project.plain_text(source).filter(|_| !step.has_own_syntax());
         let Some(text) = text else {
             let bytes = store.files.read(source, MAX_BYTES).ok().flatten();
             let reason = if step.has_own_syntax() {
@@ -154,33 +158,21 @@ impl Walk<'_> {
             });
             return page;
         }
-        let mut syntax = Syntax::OF_FILES;
-        syntax.trim_blocks = self.flag("trim_blocks", turn).unwrap_or(true);
-        syntax.lstrip_blocks = self.flag("lstrip_blocks", turn).unwrap_or(false);
-        let mut context = self.context(step, turn);
-        context.template_directory = Some(path::parent(source).to_owned());
-        let managed = self.project.config.managed_text.as_deref().unwrap_or("Ansible managed");
-        let name = step.source().and_then(|(name, _)| self.path(step, turn, name).ok());
-        for (variable, text) in [
-            ("ansible_managed", Some(managed).filter(|text| !text.contains(['{', '%']))),
-            ("template_path", name.as_deref().filter(|name| !name.starts_with('/'))),
-            ("template_destpath", Some(destination).filter(|text| !text.contains(['«', '(']))),
-        ] {
-            context.supplied.extend(text.map(|text| (variable, text.to_owned())));
-        }
-        let page =
-            self.with_evaluator(&context, |it| it.page(&TemplateFile { path, text }, 1, syntax));
+        let (inner, syntax) = self.for_template(source, turn);
+        let (file, syntax) = (TemplateFile { path, text }, syntax.unwrap_or(Syntax::OF_FILES));
+        let page = self.with_evaluator(self.last(), &inner, |it| it.page(&file, 1, syntax));
         if let Some((failure, position)) = &page.failure {
             let piece = page
                 .pieces
                 .get(*position)
                 .filter(|piece| *piece.file == *store.files.display(source));
-            let place = self.project.span_of_line(source, piece.map_or(1, |piece| piece.line));
+            let place =
+                self.tasks.project.span_of_line(source, piece.map_or(1, |piece| piece.line));
             // The check of the changed files has a syntax error already, if it can tell that this is a template.
             let is_computed =
                 step.source().and_then(|(name, _)| name.as_str()).is_some_and(is_template);
             let is_checked = is_jinja(source) || !is_computed;
-            if !is_checked || self.project.error_in_template(source).is_none() {
+            if !is_checked || self.tasks.project.error_in_template(source).is_none() {
                 self.fail(failure, place, turn);
             }
         }
@@ -188,9 +180,9 @@ impl Walk<'_> {
     }
 
     /// Renders an argument of the task.
-    fn page_of_string(&self, written: &Value, turn: &Turn) -> Page {
+    pub(super) fn page_of_string(&self, written: &Value, turn: &Turn) -> Page {
         let is_of_words = self
-            .step
+            .step()
             .task
             .as_map()
             .into_iter()
@@ -211,17 +203,14 @@ impl Walk<'_> {
             return page;
         }
         let file = TemplateFile { path, text: text.into() };
-        self.with_evaluator(&self.context(self.step, turn), |it| {
-            it.page(&file, line, Syntax::OF_VALUES)
-        })
+        self.with_evaluator(self.last(), turn, |it| it.page(&file, line, Syntax::OF_VALUES))
     }
 
     fn unknown_page(&self, written: &Value, reason: String) -> Page {
         let (path, line) = self.place_of(written);
-        let names = self.project.inputs_of(written).into_iter().map(|(name, _)| name).collect();
-        let mut hasher = std::hash::DefaultHasher::new();
-        std::hash::Hash::hash(written, &mut hasher);
-        let source = std::hash::Hasher::finish(&hasher).to_le_bytes();
+        let names =
+            self.tasks.project.inputs_of(written).into_iter().map(|(name, _)| name).collect();
+        let source = crate::jinja::digest(written).to_le_bytes();
         let mut page = Page::default();
         page.pieces.push(Piece { names, ..Piece::of_unknown_file(&path, line, &source, reason) });
         page
@@ -229,7 +218,7 @@ impl Walk<'_> {
 
     /// Returns the file of an argument, and the line on which its text starts.
     fn place_of(&self, written: &Value) -> (Arc<str>, usize) {
-        let store = &self.project.layers.store;
+        let store = &self.tasks.project.layers.store;
         let address = written.origin().address().unwrap_or_default();
         let line = store.sources.file_at(address).map_or(1, |file| {
             let offset = address - file.base();
@@ -237,22 +226,21 @@ impl Walk<'_> {
                 file.text().get(offset as usize..).is_some_and(|rest| rest.starts_with(['|', '>']));
             file.line_at(offset) + usize::from(is_block)
         });
-        (store.files.display(&self.step.file).into(), line)
+        (store.files.display(&self.step().file).into(), line)
     }
 
     /// Returns an argument of the task, if it is known.
-    fn argument(&self, name: &str, turn: &Turn) -> Option<Value> {
-        self.known(member(&self.step.arguments, name)?, turn)
+    pub(super) fn argument(&self, name: &str, turn: &Turn) -> Option<Value> {
+        self.known(member(&self.step().arguments, name)?, turn)
     }
 
     pub(super) fn known(&self, written: &Value, turn: &Turn) -> Option<Value> {
-        let context = self.context(self.step, turn);
         let (value, is_secret) =
-            self.with_evaluator(&context, |it| it.watching(|| it.evaluate(written)));
+            self.with_evaluator(self.last(), turn, |it| it.watching(|| it.evaluate(written)));
         value.ok().map(|value| if is_secret { value.marked(Marks::SENSITIVE) } else { value })
     }
 
-    fn flag(&self, name: &str, turn: &Turn) -> Option<bool> {
+    pub(super) fn flag(&self, name: &str, turn: &Turn) -> Option<bool> {
         let value = self.argument(name, turn)?;
         let of_word =
             || Some(["yes", "true", "on", "1"].contains(&&*value.as_str()?.to_lowercase()));
@@ -260,11 +248,10 @@ impl Walk<'_> {
     }
 
     fn add_file(&mut self, destination: String, source: Option<String>, page: &Page, turn: &Turn) {
-        let step = self.step;
+        let step = self.step();
         let mut lines = lines_of(&page.pieces, step.keywords.is_hidden);
         for line in &mut lines {
             self.add_indirect_inputs(&mut line.names, turn);
-            self.add_indirect_inputs(&mut line.unknown_names, turn);
             self.add_indirect_inputs(&mut line.conditions, turn);
         }
         let mut attributes = Vec::new();
@@ -287,16 +274,17 @@ impl Walk<'_> {
         let handlers: Vec<_> = handlers.flat_map(|it| crate::plays::members(Some(&it))).collect();
         let mut inputs = turn.inputs.clone();
         self.add_indirect_inputs(&mut inputs, turn);
-        self.run.files.push(RenderedFile {
+        self.details.get_or_insert_default().files.push(RenderedFile {
             destination,
-            lines,
+            lines: lines.into(),
             attributes: Map::from_iter(attributes),
             unknown_attributes,
             source,
             span: span(step.task.origin()),
-            scope: self.scope,
             handlers: handlers.iter().filter_map(Value::as_str).map(str::to_owned).collect(),
             doubt: turn.doubt.clone(),
+            is_guess: turn.is_guess,
+            symbol: turn.symbol,
             inputs,
         });
     }
@@ -306,13 +294,13 @@ impl Walk<'_> {
         let mut next = 0;
         while let Some(name) = names.get(next).cloned() {
             next += 1;
-            for variable in turn.variables.iter().filter(|variable| variable.name == name) {
-                add_new(names, &variable.inputs);
+            for (_, inputs) in turn.inputs_of_loops.iter().filter(|(own, _)| *own == name) {
+                add_new(names, inputs);
             }
-            for level in self.step.variables.iter().flatten() {
+            for level in self.step().variables.iter().flatten() {
                 let written = Key::known(&name).and_then(|key| level.layer.values.get(key));
                 for (input, _) in
-                    written.into_iter().flat_map(|value| self.project.inputs_of(value))
+                    written.into_iter().flat_map(|value| self.tasks.project.inputs_of(value))
                 {
                     add_new(names, &[input]);
                 }

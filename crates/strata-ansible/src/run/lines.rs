@@ -25,8 +25,6 @@ pub struct Line {
     pub number: usize,
     /// The variables behind its text.
     pub names: Vec<String>,
-    /// Those of the names that unknown pieces read.
-    pub unknown_names: Vec<String>,
     /// The variables behind the conditions and the loops around it.
     pub conditions: Vec<String>,
 }
@@ -61,7 +59,6 @@ impl Line {
     fn add(&mut self, piece: &Piece, text: &str) {
         if let PieceKind::Unknown(fingerprint) = piece.kind {
             self.identity += &fingerprint.to_string();
-            add_new(&mut self.unknown_names, &piece.names);
         }
         self.identity += text;
         if piece.is_secret {

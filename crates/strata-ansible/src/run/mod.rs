@@ -1,45 +1,53 @@
-//! Follows the tasks of one host through their loops and conditions, for the files that they write and the ways they fail.
+//! Follows the tasks of one host through their loops and conditions.
 //!
-//! Each task is evaluated by itself, so what an earlier one sets stays unknown.
+//! A task's [`Trace`] has what it reads, and a hash of what it does. A diff needs that for every task, so hosts share
+//! it. Only for a task that differs does it also need the [`Details`]: the files, the arguments and the failures.
+//! Each task is evaluated by itself, so what an earlier one sets stays unknown, except with `include_vars`.
 
+mod causes;
 mod compare;
 mod context;
+mod facts;
 mod files;
 mod lines;
+mod targets;
 mod tasks;
+mod trace;
+mod walk;
+
+use std::sync::{Arc, OnceLock};
 
 use strata_diagnostics::Span;
-use strata_value::{Key, Value};
+use strata_value::Key;
 
-use crate::jinja::{Evaluator, Failure, is_template};
-use crate::plays::{Action, Play, ScopeId, Step, member};
+use crate::jinja::{Cache, Results, digest, digest_of_value};
+use crate::plays::{Action, Phase, Play, ScopeId, Step};
 use crate::project::Project;
-use crate::stack::Stack;
-use crate::store::span;
+use crate::stack::{Included, Mode, Stack, TaskPlace};
 use crate::values::Values;
-pub(crate) use compare::Summary;
-pub use compare::{RunChanges, RunInputs};
-pub(crate) use context::TaskContext;
-use context::{Item, LoopVariable};
+pub use causes::{Cause, Effect};
+pub use compare::{Comparison, RunChanges};
+pub(crate) use facts::ChangedFacts;
 pub use files::RenderedFile;
 pub use lines::Line;
 pub use tasks::EvaluatedTask;
+use trace::Trace;
+use walk::Walk;
 
-/// The most times that one task runs on a host. A longer loop is unknown.
-const MAX_TURNS: usize = 5_000;
+/// The traces so far, by [`Summary::place`].
+pub(crate) type Traces = Cache<u64, Arc<Results<Trace>>>;
 
-/// What the tasks of a host do.
+/// What one task does on a host.
 #[derive(Default)]
-pub struct Run {
-    /// In the order of the tasks.
-    pub files: Vec<RenderedFile>,
-    /// The other tasks that were asked for, in their order.
-    pub tasks: Vec<EvaluatedTask>,
-    /// The ways in which tasks fail.
-    pub failures: Vec<TaskFailure>,
+struct Details {
+    files: Vec<RenderedFile>,
+    /// The task, unless it writes a file.
+    task: Option<EvaluatedTask>,
+    failures: Vec<TaskFailure>,
 }
 
 /// One way in which a task fails.
+#[derive(Clone)]
 pub struct TaskFailure {
     /// It quotes no value but the name of a file.
     pub message: String,
@@ -53,297 +61,179 @@ pub struct TaskFailure {
     is_doubtful: bool,
     /// Whether a condition of the task asks for the undefined name, and so may guard against it.
     is_guarded: bool,
+}
+
+/// What a task is, whichever host runs it.
+pub(crate) struct Summary {
+    /// The same in two revisions if the task and all around it are written alike.
+    identity: u64,
+    /// The same for each such use of one task in one revision.
+    place: u64,
+    traces: OnceLock<Arc<Results<Trace>>>,
+}
+
+/// The tasks of one host in one revision.
+pub(crate) struct Tasks<'p> {
+    project: &'p Project,
+    steps: Vec<PlacedStep<'p>>,
+    /// The variables in each of its plays.
+    stacks: Vec<Stack<'p>>,
+    included: Vec<Included>,
+    /// The variables that only an older revision has.
+    removed: Vec<Key>,
+}
+
+struct PlacedStep<'p> {
+    step: &'p Step,
     scope: ScopeId,
+    /// A position in [`Tasks::stacks`].
+    stack: usize,
+    earlier_includes: usize,
 }
 
-/// What a run wants to know about a task.
-#[derive(Clone, Copy, PartialEq, Eq)]
-enum Interest {
-    Nothing,
-    /// Its files and failures.
-    Effects,
-    /// Its arguments too.
-    Arguments,
-}
+/// It rules out nothing that an unseen file may change, and takes no time for Vault.
+const CAUTIOUS: Mode = Mode { is_cautious: true, decrypts: false };
 
-/// One task on its way through the includes around it.
-struct Walk<'w> {
-    project: &'w Project,
-    play: &'w Play,
-    /// The variables of the host in that play.
-    stack: &'w Stack<'w>,
-    step: &'w Step,
-    scope: ScopeId,
-    /// The variables that only an older state has.
-    removed: &'w [Key],
-    turns: usize,
-    /// The turns so far, if the task's arguments are wanted.
-    evaluated: Option<Vec<EvaluatedTask>>,
-    run: &'w mut Run,
-}
-
-/// One turn of a task, with the items of its loop and of those around it.
-#[derive(Clone, Default)]
-struct Turn {
-    variables: Vec<LoopVariable>,
-    /// Why it may not happen.
-    doubt: Option<String>,
-    /// The variables that decide whether it does.
-    inputs: Vec<String>,
-}
+/// It assumes that the unseen files replace nothing.
+const USUAL: Mode = Mode { is_cautious: false, decrypts: true };
 
 impl Project {
-    /// Renders the files that the tasks `template` and `copy` give a host.
-    pub fn run(&self, values: &Values) -> Run {
-        self.run_steps(values, &[], &|_, step| match step.action {
-            Action::Template | Action::Copy => Interest::Effects,
-            _ => Interest::Nothing,
-        })
-    }
-
-    fn run_steps(
-        &self,
-        values: &Values,
-        removed: &[Key],
-        interest_in: &dyn Fn(&Play, &Step) -> Interest,
-    ) -> Run {
-        let mut run = Run::default();
-        let mut stack = None;
-        for (scope, step) in self.steps_of(values) {
-            let play = &self.plays.all[scope.play];
-            let interest = interest_in(play, step);
-            if interest == Interest::Nothing {
-                continue;
+    /// Renders the files that the tasks `template` and `copy` give a host, in the order of the tasks.
+    pub fn files_of(&self, values: &Values) -> Vec<(ScopeId, RenderedFile)> {
+        let tasks = Tasks::of_host(self, values);
+        let mut files = Vec::new();
+        for (position, placed) in tasks.steps.iter().enumerate() {
+            if matches!(placed.step.action, Action::Template | Action::Copy) {
+                let details = Walk::new(&tasks, position, USUAL).details();
+                files.extend(details.files.into_iter().map(|file| (placed.scope, file)));
             }
-            stack.take_if(|(position, _)| *position != scope.play);
-            let (_, stack) = stack.get_or_insert_with(|| {
-                (scope.play, Stack::of_play(self, &self.hosts()[values.host], scope.play))
-            });
-            let turn = Turn { doubt: step.keywords.doubt.map(str::to_owned), ..Turn::default() };
-            let evaluated = (interest == Interest::Arguments).then(Vec::new);
-            let mut walk = Walk {
-                project: self,
-                play,
-                stack,
-                step,
-                scope,
-                removed,
-                turns: 0,
-                evaluated,
-                run: &mut run,
-            };
-            walk.enter(&step.chain(), &turn);
-            let task = walk.evaluated.and_then(EvaluatedTask::of_turns);
-            run.tasks.extend(task);
         }
-        run
+        files
+    }
+}
+
+impl<'p> Tasks<'p> {
+    const fn new(project: &'p Project) -> Self {
+        Self {
+            project,
+            steps: Vec::new(),
+            stacks: Vec::new(),
+            included: Vec::new(),
+            removed: Vec::new(),
+        }
     }
 
-    /// Lists the tasks in the scopes of a host.
-    fn steps_of<'s>(&'s self, values: &Values) -> Vec<(ScopeId, &'s Step)> {
+    fn of_host(project: &'p Project, values: &Values) -> Self {
+        let mut tasks = Self::new(project);
         let scopes: Vec<_> = values.scopes().collect();
-        let mut steps = Vec::new();
         for of_play in scopes.chunk_by(|a, b| a.play == b.play) {
             let play = of_play[0].play;
-            for step in &self.plays.all[play].effects.steps {
-                let scope = ScopeId { play, scope: step.scope };
-                if of_play.binary_search(&scope).is_ok() {
-                    steps.push((scope, &**step));
+            let stack = Stack::of_play(project, &project.hosts()[values.host], play);
+            let steps = project.plays.all[play].effects.steps.iter().map(Arc::as_ref);
+            let is_used =
+                |step: &&Step| of_play.binary_search(&ScopeId { play, scope: step.scope }).is_ok();
+            tasks.add_play(play, stack, steps.filter(is_used));
+        }
+        tasks
+    }
+
+    /// Whether a host may come to the role that a computed name leads to.
+    pub(crate) fn may_choose(stack: &Stack<'p>, play: usize, choice: &'p Step) -> bool {
+        let mut tasks = Self::new(stack.project);
+        tasks.add_play(play, stack.clone(), [choice].into_iter());
+        !tasks.trace(0, CAUTIOUS).turns.is_empty()
+    }
+
+    fn add_play(&mut self, play: usize, stack: Stack<'p>, steps: impl Iterator<Item = &'p Step>) {
+        self.stacks.push(stack);
+        for step in steps {
+            // A handler may run between any two tasks.
+            let is_handler = step.keywords.phase == Phase::Handlers;
+            self.steps.push(PlacedStep {
+                step,
+                scope: ScopeId { play, scope: step.scope },
+                stack: self.stacks.len() - 1,
+                earlier_includes: if is_handler { 0 } else { self.included.len() },
+            });
+            if matches!(step.action, Action::Load { .. }) {
+                for (layer, is_certain) in &self.trace(self.steps.len() - 1, CAUTIOUS).loaded {
+                    let certain_play = is_certain.then_some(play);
+                    self.included.push(Included { layer: Arc::clone(layer), certain_play });
                 }
             }
         }
-        steps
-    }
-}
-
-impl Walk<'_> {
-    /// Runs the first of some nested tasks, and in each of its turns the others.
-    fn enter(&mut self, chain: &[&Step], outer: &Turn) {
-        let Some((step, inner)) = chain.split_first() else { return self.perform(outer) };
-        for mut turn in self.turns_of(step, outer) {
-            if self.holds(step, &mut turn) && self.chooses(step, &mut turn) {
-                self.enter(inner, &turn);
-            }
-        }
     }
 
-    fn turns_of(&mut self, step: &Step, outer: &Turn) -> Vec<Turn> {
-        let mut entries = step.task.as_map().into_iter().flatten();
-        let is_loop = |name: &&str| *name == "loop" || name.starts_with("with_");
-        let Some((keyword, written)) =
-            entries.find_map(|it| Some((it.key.as_str().filter(is_loop)?, &it.value)))
-        else {
-            return vec![outer.clone()];
-        };
-        let control = |name| member(member(&step.task, "loop_control")?, name)?.as_str();
-        let inputs: Vec<_> =
-            self.project.inputs_of(written).into_iter().map(|(name, _)| name).collect();
-        let turn_with = |item: Item, index: Item| {
-            let mut turn = outer.clone();
-            let name = control("loop_var").unwrap_or("item").to_owned();
-            turn.variables.push(LoopVariable { name, item, inputs: inputs.clone() });
-            if let Some(name) = control("index_var") {
-                turn.variables.push(LoopVariable {
-                    name: name.to_owned(),
-                    item: index,
-                    inputs: Vec::new(),
-                });
-            }
-            turn.inputs.extend(inputs.iter().cloned());
-            turn
-        };
-        let (items, is_secret) = self.with_evaluator(&self.context(step, outer), |it| {
-            it.watching(|| it.items(keyword, written))
+    fn play_of(&self, position: usize) -> &'p Play {
+        &self.project.plays.all[self.steps[position].scope.play]
+    }
+
+    /// Returns the variables of a task, or of one of the includes around it.
+    fn stack<'s>(&'s self, position: usize, link: &'s Step, mode: Mode) -> Stack<'s> {
+        let PlacedStep { stack, earlier_includes, .. } = self.steps[position];
+        let mut stack: Stack<'s> =
+            self.stacks[stack].within(&self.play_of(position).scopes[link.scope]);
+        stack.mode = mode;
+        stack.task = Some(TaskPlace {
+            step: link,
+            included: &self.included,
+            earlier_includes,
+            removed: &self.removed,
+            template_directory: None,
         });
-        let failure = match items {
-            Ok(items) if self.turns + items.len() <= MAX_TURNS => {
-                self.turns += items.len();
-                let known =
-                    |value| if is_secret { Item::Secret(value) } else { Item::Known(value) };
-                let turns = (0..)
-                    .zip(items)
-                    .map(|(at, item)| turn_with(known(item), Item::Known(Value::int(at))));
-                return turns.collect();
-            }
-            Ok(_) => Failure::Unknown(format!("the task runs more than {MAX_TURNS} times")),
-            Err(failure) if is_secret => failure.without_names(),
-            Err(failure) => failure,
+        stack
+    }
+
+    /// Traces a task, unless another host has the same answers for all that it reads.
+    fn trace(&self, position: usize, mode: Mode) -> Arc<Trace> {
+        let summary = self.summary(position);
+        let traces = summary
+            .traces
+            .get_or_init(|| self.project.traces.get_or_make(&summary.place, Arc::default));
+        let chain = self.steps[position].step.chain();
+        let holds = |trace: &Trace| {
+            let mut links = chain.iter().zip(&trace.records);
+            links.all(|(link, record)| {
+                record.is_constant() || record.holds_for(&self.stack(position, link, mode))
+            })
         };
-        let mut turn = turn_with(Item::Unknown(failure.reason()), Item::Unknown(failure.reason()));
-        // Ansible asks the condition before it reports an undefined loop.
-        if !self.holds(step, &mut turn) {
-            return Vec::new();
-        }
-        self.fail(&failure, span(written.origin()), &turn);
-        turn.doubt.get_or_insert_with(|| failure.reason());
-        vec![turn]
+        traces.find(holds).unwrap_or_else(|| traces.add(Walk::new(self, position, mode).trace()))
     }
 
-    /// Whether the conditions of a task may hold.
-    fn holds(&mut self, step: &Step, turn: &mut Turn) -> bool {
-        for condition in step.own_conditions() {
-            let result = match condition.as_str() {
-                None => Ok(condition.clone()),
-                Some(text) => {
-                    let mentions =
-                        self.project.layers.templates.mentions(&format!("{{{{ {text} }}}}"));
-                    turn.inputs.extend(mentions.variables.iter().cloned());
-                    self.evaluate(&self.context(step, turn), |it| {
-                        it.expression(text, condition.origin())
-                    })
-                }
-            };
-            match result.map(|value| value.as_bool()) {
-                Ok(Some(true)) => {}
-                Ok(Some(false)) => return false,
-                Ok(None) => turn.doubt = Some("its condition is not a boolean".to_owned()),
-                Err(failure) => {
-                    self.fail(&failure, span(condition.origin()), turn);
-                    turn.doubt.get_or_insert_with(|| failure.reason());
-                }
+    fn summary(&self, position: usize) -> &'p Summary {
+        let (step, play) = (self.steps[position].step, self.play_of(position));
+        step.summary.get_or_init(|| {
+            let mut text = Vec::new();
+            for link in step.chain() {
+                let scope = &play.scopes[link.scope];
+                let directory = strata_files::path::parent(&play.file);
+                text.push(digest(&(
+                    &link.action,
+                    &link.file,
+                    &scope.role,
+                    &scope.directories,
+                    directory,
+                )));
+                text.extend([&link.task, &link.arguments].map(digest_of_value));
+                text.extend(link.own_conditions().iter().map(digest_of_value));
+                let levels = link.variables.iter().flatten().chain(&scope.parameters.levels);
+                text.extend(levels.map(|level| digest(&level.layer.values)));
             }
-        }
-        true
-    }
-
-    /// Whether a computed name may lead to the file or the role that has the task.
-    fn chooses(&self, step: &Step, turn: &mut Turn) -> bool {
-        let Action::Choice(target) = &step.action else { return true };
-        match self.path(step, turn, &step.arguments) {
-            Ok(name) => {
-                let name = context::without_top(&name).trim_start_matches("./");
-                let name = name.rsplit("../").next().unwrap_or(name);
-                let target = format!("/{target}");
-                crate::store::EXTENSIONS
-                    .iter()
-                    .any(|end| target.ends_with(&format!("/{name}{end}")))
+            let keywords = &step.keywords;
+            let entries = keywords.inherited.iter().chain(&keywords.defaults);
+            text.extend(entries.map(|entry| digest(&(entry.key, digest_of_value(&entry.value)))));
+            text.push(digest(&(
+                &keywords.notify,
+                keywords.skip_reason,
+                keywords.ignores_errors,
+                keywords.phase,
+            )));
+            let identity = digest(&text);
+            Summary {
+                identity,
+                place: digest(&(identity, step.task.origin(), step.arguments.origin())),
+                traces: OnceLock::new(),
             }
-            Err(failure) => {
-                turn.doubt.get_or_insert_with(|| failure.reason());
-                true
-            }
-        }
+        })
     }
-
-    fn perform(&mut self, turn: &Turn) {
-        let step = self.step;
-        // Ansible evaluates all arguments before it starts a module.
-        let context = self.context(step, turn);
-        for entry in step.task.as_map().into_iter().flatten().filter(|it| has_arguments(it.key)) {
-            for (_, leaf) in
-                entry.value.leaves().filter(|(_, it)| it.as_str().is_some_and(is_template))
-            {
-                if let Err(failure) = self.evaluate(&context, |it| it.evaluate(leaf)) {
-                    self.fail(&failure, span(leaf.origin()), turn);
-                }
-            }
-        }
-        if matches!(step.action, Action::Template | Action::Copy) && !step.keywords.is_delegated {
-            self.write(turn);
-        } else if self.evaluated.is_some() {
-            let task = self.evaluate_task(turn);
-            self.evaluated.get_or_insert_default().push(task);
-        }
-    }
-
-    /// Keeps a failure, unless it only says that Strata cannot tell.
-    fn fail(&mut self, failure: &Failure, place: Span, turn: &Turn) {
-        let undefined = match failure {
-            Failure::Unknown(_) => return,
-            Failure::Undefined(name) => Some(name.clone()),
-            Failure::Error(..) => None,
-        };
-        let is_guarded = undefined.as_ref().is_some_and(|name| turn.inputs.contains(name));
-        self.add_failure(TaskFailure {
-            undefined,
-            is_guarded,
-            ..self.failure(failure.reason(), place, turn)
-        });
-    }
-
-    fn failure(&self, message: String, span: Span, turn: &Turn) -> TaskFailure {
-        let (is_doubtful, scope) = (turn.doubt.is_some(), self.scope);
-        TaskFailure {
-            message,
-            span,
-            places: Vec::new(),
-            undefined: None,
-            is_doubtful,
-            is_guarded: false,
-            scope,
-        }
-    }
-
-    fn add_failure(&mut self, failure: TaskFailure) {
-        let is_known = |known: &TaskFailure| {
-            known.message == failure.message && (!known.is_doubtful || failure.is_doubtful)
-        };
-        if !self.step.keywords.ignores_errors && !self.run.failures.iter().any(is_known) {
-            self.run.failures.push(failure);
-        }
-    }
-
-    /// Like [`Self::with_evaluator`], and keeps secrets out of a failure.
-    fn evaluate(
-        &self,
-        context: &TaskContext<'_>,
-        work: impl FnOnce(&Evaluator<'_>) -> Result<Value, Failure>,
-    ) -> Result<Value, Failure> {
-        let (result, is_secret) = self.with_evaluator(context, |it| it.watching(|| work(it)));
-        result.map_err(|failure| if is_secret { failure.without_names() } else { failure })
-    }
-}
-
-/// Whether a key of a task is its module, or `args`, and a failure in it stops the task.
-fn has_arguments(key: Key) -> bool {
-    let name = key.as_str().unwrap_or_default();
-    // `debug` and `assert` go on after some failures, and are often there to find them.
-    !is_keyword(name) && !["assert", "debug", "fail"].iter().any(|module| name.ends_with(module))
-}
-
-fn is_keyword(name: &str) -> bool {
-    const KEYWORDS: &str = "async become become_method become_user changed_when check_mode connection delay \
-        delegate_to environment failed_when ignore_errors listen loop loop_control name no_log notify poll register \
-        remote_user retries run_once tags until vars when";
-    name.starts_with("with_") || KEYWORDS.split(' ').any(|keyword| keyword == name)
 }

@@ -3,18 +3,20 @@
 use strata_diagnostics::Span;
 use strata_value::{Entry, Key, Map, Marks, Value};
 
-use super::{Turn, Walk, is_keyword};
-use crate::plays::{arguments_of, member};
+use super::lines::lines_of;
+use super::walk::{Turn, Walk};
+use crate::plays::{is_keyword, member};
 use crate::store::span;
 
 /// These keywords say nothing about a host that the arguments do not show.
-const WITHOUT_EFFECT: [&str; 4] = ["name", "no_log", "tags", "vars"];
+const WITHOUT_EFFECT: [&str; 6] = ["args", "module_defaults", "name", "no_log", "tags", "vars"];
 
 /// A task that a host runs, or may.
+#[derive(Clone)]
 pub struct EvaluatedTask {
     /// As it is written, or else that of its module.
     pub name: String,
-    /// Its module, arguments and keywords. An unknown one is as it is written.
+    /// Its module, arguments and keywords. An unknown part is as in a [line](super::Line::shown).
     pub attributes: Map,
     /// For each attribute, the variables that it reads.
     pub inputs: Vec<(Key, Vec<String>)>,
@@ -26,6 +28,12 @@ pub struct EvaluatedTask {
     pub span: Span,
     /// Why the host may not run it.
     pub doubt: Option<String>,
+    /// Whether that is a name with an unknown part, and not a condition.
+    pub is_guess: bool,
+    /// It is equal in two revisions if the known parts are.
+    pub digest: u64,
+    /// It is equal in two revisions if the unknown parts are.
+    pub symbol: u64,
 }
 
 impl EvaluatedTask {
@@ -40,40 +48,39 @@ impl EvaluatedTask {
                 Value::list(all)
             }
         });
-        Some(Self { attributes, ..turns.swap_remove(0) })
+        let symbol = turns.iter().fold(0_u64, |all, turn| all.wrapping_add(turn.symbol));
+        let digest = turns.iter().fold(0_u64, |all, turn| all.wrapping_add(turn.digest));
+        Some(Self { attributes, digest, symbol, ..turns.swap_remove(0) })
     }
 }
 
 impl Walk<'_> {
-    pub(super) fn evaluate_task(&self, turn: &Turn) -> EvaluatedTask {
-        let step = self.step;
-        let mut module = "";
-        let mut written = Vec::new();
+    pub(super) fn evaluate_task(&self, turn: &Turn, digest: u64) -> EvaluatedTask {
+        let step = self.step();
+        let module = &step.module;
+        let mut written: Vec<_> = step.arguments.as_map().into_iter().flatten().cloned().collect();
         for entry in step.task.as_map().into_iter().flatten() {
             let name = entry.key.as_str().unwrap_or_default();
-            if is_keyword(name) {
-                // A known condition or loop shows in the turns. An unknown one is all that tells when the task runs.
-                let decides_turns =
-                    ["loop", "loop_control", "when"].contains(&name) || name.starts_with("with_");
-                if !WITHOUT_EFFECT.contains(&name) && (!decides_turns || turn.doubt.is_some()) {
-                    written.push(entry.clone());
-                }
-            } else if module.is_empty() && name != "args" {
-                module = name.trim_start_matches("ansible.builtin.");
-                let arguments = arguments_of(&entry.value, member(&step.task, "args"));
-                written.splice(..0, arguments.as_map().into_iter().flatten().cloned());
+            // A known condition or loop shows in the turns. An unknown one is all that tells when the task runs.
+            let decides_turns =
+                ["loop", "loop_control", "when"].contains(&name) || name.starts_with("with_");
+            if is_keyword(name)
+                && !WITHOUT_EFFECT.contains(&name)
+                && (!decides_turns || turn.doubt.is_some())
+            {
+                written.push(entry.clone());
             }
         }
         let mut attributes = vec![(Key::new("module"), Value::string(module))];
         let mut inputs = Vec::new();
         for Entry { key, value, .. } in &written {
-            let shown = self.known(value, turn).unwrap_or_else(|| value.clone());
+            let shown = self.known(value, turn).unwrap_or_else(|| self.partly_known(value, turn));
             attributes.push((
                 *key,
                 if step.keywords.is_hidden { shown.marked(Marks::SENSITIVE) } else { shown },
             ));
             let mut names: Vec<_> =
-                self.project.inputs_of(value).into_iter().map(|(name, _)| name).collect();
+                self.tasks.project.inputs_of(value).into_iter().map(|(name, _)| name).collect();
             self.add_indirect_inputs(&mut names, turn);
             inputs.push((*key, names));
         }
@@ -82,9 +89,27 @@ impl Walk<'_> {
             attributes: Map::from_iter(attributes),
             inputs,
             conditions: turn.inputs.clone(),
-            file: self.project.layers.store.files.display(&step.file),
+            file: self.tasks.project.layers.store.files.display(&step.file),
             span: span(step.task.origin()),
             doubt: turn.doubt.clone(),
+            is_guess: turn.is_guess,
+            digest,
+            symbol: turn.symbol,
         }
+    }
+
+    fn partly_known(&self, written: &Value, turn: &Turn) -> Value {
+        let Ok(value) = written.replace_leaves::<std::convert::Infallible>(&mut |_, leaf| {
+            Ok(crate::tagged::as_data(leaf).or_else(|| self.known(leaf, turn)).or_else(|| {
+                let lines = lines_of(&self.page_of_string(leaf, turn).pieces, false);
+                let text = Value::string(lines.iter().map(|line| &*line.shown).collect::<String>());
+                Some(if lines.iter().any(|it| it.secret.is_some()) {
+                    text.marked(Marks::SENSITIVE)
+                } else {
+                    text
+                })
+            }))
+        });
+        value
     }
 }

@@ -80,6 +80,7 @@ fn hosts_join_and_leave() {
 fn each_changed_file_is_shown_or_named() {
     let script = format!(
         "{ENCRYPTED_FILE}; mkdir files; echo a >files/motd; echo 'motd: files/motd' >host_vars/web1.yml
+        echo '- {{hosts: web1, tasks: [copy: {{src: \"{{{{ motd }}}}\", dest: /etc/motd}}]}}' >motd.yml
         echo '- {{hosts: \"{{{{ target }}}}\", tasks: [ping: ]}}' >adhoc.yml; echo '[]' >requirements.yml"
     );
     let Some(site) = ansible(&[], &script) else { return };
@@ -120,7 +121,7 @@ fn a_variable_in_a_pattern_takes_each_group_that_fits() {
     site.says(0, "strata lookup size --node web1", "9");
     site.diff_of("echo 'size: 8' >vars/live.yml", 4, "1 host  web1");
     site.says(0, "strata diff --to-plan", "app.yml -e 'stage=live' --check --diff --limit web1");
-    site.diff_of("echo 'size: 6' >vars/Debian.yml", 4, "`vars_files` may name it");
+    site.diff_of("echo 'size: 6' >vars/Debian.yml", 1, "`vars/Debian.yml` was not compared");
 }
 
 #[test]
@@ -137,7 +138,7 @@ fn a_play_on_localhost_has_that_host() {
     let script = "echo '- {hosts: localhost, tasks: [debug: {var: domain}]}' >dns.yml";
     let Some(site) = ansible(&[], script) else { return };
     assert!(!site.run("strata hosts").contains("localhost"));
-    site.diff_of("sed -i s/test.example/qa.example/ group_vars/all.yml", 4, "test2, localhost");
+    site.diff_of("sed -i s/test.example/qa.example/ group_vars/all.yml", 4, "1 host  localhost");
     site.says(0, "strata diff --to-plan", "dns.yml --check --diff --limit localhost");
 }
 
@@ -145,7 +146,7 @@ fn a_play_on_localhost_has_that_host() {
 fn a_template_may_read_a_group_by_a_computed_name() {
     let script = "echo '{{ groups[proxy_peers] }}' >>roles/proxy/templates/site.conf.j2";
     let Some(site) = ansible(&[], script) else { return };
-    site.diff_of("sed -i 's/^test2$/test2\\ndb2/' hosts.ini", 4, "it reads `groups`");
+    site.diff_of("sed -i 's/^test2$/test2\\ndb2/' hosts.ini", 4, "? groups");
 }
 
 #[test]

@@ -11,7 +11,7 @@ fn reaches_db(change: &str, file: &str, text: &str) -> Option<bool> {
         r#"put group_vars/web.yml 'port: 80' 'url: "{{{{ ansible_fqdn }}}}:{{{{ port }}}}"'
         put site.yml '- hosts: db' '  roles: [a]'
         put roles/a/tasks/main.yml '- include_vars: more.yml' '- template: src=conf dest=/etc/a'
-        put roles/a/vars/more.yml 'a: 1'; put roles/a/templates/conf a; mkdir roles/a/defaults
+        put roles/a/vars/more.yml 'a: 1'; put roles/a/templates/conf '{{{{ peers | default(0) }}}}'; mkdir roles/a/defaults
         cat >roles/a/{file} <<'END'
 {text}
 END"#
@@ -24,11 +24,12 @@ fn a_template_is_reached_by_what_it_reads() {
     let cases = [
         (NEW_HOST, true, "{{ groups[ 'web' ] }}"),
         (NEW_HOST, true, "{{ groups['w' + rest] }}"),
-        (NEW_HOST, true, "{% for name in groups %}{{ name }}{% endfor %}"),
+        (NEW_HOST, false, "{% for name in groups %}{{ name }}{% endfor %}"),
         (NEW_HOST, true, "{{ groups | dict2items }}"),
         (NEW_HOST, true, "{% for name in hostvars %}{{ name }}{% endfor %}"),
         (NEW_HOST, true, "{{ hostvars.values() | length }}"),
-        (NEW_HOST, true, "{{ hostvars.web1.group_names }}"),
+        (NEW_HOST, false, "{{ hostvars.web1.group_names }}"),
+        (NEW_HOST, true, "{{ hostvars.web2.group_names | default(0) }}"),
         (
             NEW_HOST,
             false,
@@ -39,7 +40,6 @@ fn a_template_is_reached_by_what_it_reads() {
         (NEW_PORT, true, "{{ hostvars.web1.url }}"),
         (NEW_PORT, false, "port = {{ hostvars.web1.other }}"),
     ];
-    // Strata has no syntax tree for a template with such a first line.
     for start in ["", "#jinja2: lstrip_blocks: True\n"] {
         for (change, is_reached, text) in cases {
             let text = format!("{start}{text}");
@@ -59,12 +59,12 @@ fn tasks_and_variables_are_reached_by_what_they_read() {
         (NEW_HOST, false, tasks, "- {name: groups, user: {name: a, groups: b}}"),
         (NEW_HOST, false, tasks, "- debug: {msg: \"{{ groups.get('db') }}\"}"),
         (NEW_HOST, true, "vars/more.yml", "peers: '{{ groups.web }}'"),
-        (NEW_PORT, true, "defaults/main.yml", "peer: '{{ hostvars.web1 }}'"),
+        (NEW_PORT, true, "defaults/main.yml", "peers: '{{ hostvars.web1 }}'"),
         (
             NEW_PORT,
             true,
             tasks,
-            "- {ping: {}, loop: \"{{ groups.web | map('extract', hostvars) }}\"}",
+            "- {debug: {var: item}, loop: \"{{ groups.web | map('extract', hostvars) }}\"}",
         ),
         (NEW_PORT, false, tasks, "- debug: {var: 'hostvars[inventory_hostname].port'}"),
     ];

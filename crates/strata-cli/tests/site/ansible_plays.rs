@@ -225,7 +225,7 @@ fn a_file_outside_of_a_role_reaches_the_hosts_of_its_task() {
         )) else {
             return;
         };
-        site.says(4, "echo two >conf/a.ini; strata diff", "1 host  db1");
+        site.says(4, "echo two >conf/a.ini; strata diff", "  db1\n");
     }
 }
 
@@ -235,10 +235,8 @@ fn a_file_that_a_run_may_find_is_no_all_clear() {
         put roles/app_one/meta/main.yml 'dependencies: [base]'
         put site.yml '- hosts: db' '  tasks: [include_role: {name: "app_{{ name }}"}]'"#;
     let Some(site) = project(files) else { return };
-    for file in ["manifests/a.j2", "roles/base/tasks/main.yml"] {
-        let script = format!("git checkout -q .; echo '- debug: {{}}' >>{file}; strata diff");
-        site.says(1, &script, "not compared");
-    }
+    site.says(1, "echo two >manifests/a.j2; strata diff", "not compared");
+    site.says(4, "echo '- debug: {}' >>roles/base/tasks/main.yml; strata diff", "may change  db1");
 }
 
 #[test]

@@ -6,6 +6,7 @@ mod ansible;
 mod ansible_files;
 mod ansible_peers;
 mod ansible_plays;
+mod ansible_reach;
 mod backends;
 mod between_stacks;
 mod consumers;

@@ -169,6 +169,51 @@ fn a_long_list_that_hosts_share_changes_for_each() {
 }
 
 #[test]
+fn hosts_that_read_the_same_share_a_task() {
+    let tasks_for = |hosts| {
+        let scratch = repository(&format!(
+            r#"put ansible.cfg [defaults] 'inventory = hosts'
+            put hosts [web]; for n in $(seq {hosts}); do echo "web$n ip=$n" >>hosts; done
+            put hosts.j2 '{{% for h in groups.all %}}{{{{ hostvars[h].ip }}}} {{{{ hostvars[h].ansible_fqdn }}}}' '{{% endfor %}}'
+            put site.yml '- hosts: all' '  tasks: [template: {{src: hosts.j2, dest: /etc/hosts}}]'
+            commit; sed -i 's/ip=7$/ip=777/' hosts"#
+        ))?;
+        Some(count(&scratch, "diff", "tasks evaluated"))
+    };
+    // Each thread may evaluate a task before another has shared it.
+    let threads = std::thread::available_parallelism().map_or(1, usize::from);
+    assert!(tasks_for(300).is_none_or(|tasks| tasks <= 4 * threads));
+}
+
+#[test]
+fn a_value_of_vault_is_decrypted_once_and_only_if_it_is_needed() {
+    let Some(scratch) = repository(
+        r#"put ansible.cfg [defaults] 'inventory = hosts'; put hosts [web] 'web[1:9]'
+        put first one; put second two; put group_vars/web.yml 'port: 80' 'url: "pg://{{ two_b }}"'
+        cp "$PROJECT/crates/strata-cli/tests/site/vault.yml" group_vars/all.yml
+        put site.yml '- hosts: all' '  tasks: [debug: {var: port}, debug: {var: one_a}]'
+        commit; sed -i s/80/81/ group_vars/web.yml"#,
+    ) else {
+        return;
+    };
+    let passwords = "--vault-password-file first --vault-id live@second";
+    for command in ["hosts", "lookup port --hosts", "diff"] {
+        let text =
+            scratch.run(&format!("strata {command} {passwords} --verbose 2>&1 | grep work-done"));
+        assert!(!text.contains("Vault"), "{command}: {text}");
+    }
+    let keys = |key| {
+        count(&scratch, &format!("lookup {key} --hosts {passwords}"), "keys of Vault derived")
+    };
+    assert_eq!([keys("one_a"), keys("url")], [1, 2]);
+    scratch.says(
+        0,
+        &format!("strata lookup url --node web1 --reveal {passwords}"),
+        "pg://two-b-plain",
+    );
+}
+
+#[test]
 fn an_installed_module_of_one_site_is_no_change() {
     let Some(scratch) = teams(1) else { return };
     scratch.run("git checkout -q .; put 1/puppet/modules/ntp/manifests/init.pp 'class ntp {}'");

@@ -2,7 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use strata_ansible::{Answer, Flaw, KeyChange, Project, ScopeId, SharedChanges, Values};
+use strata_ansible::{Answer, Flaw, KeyChange, Project, ScopeId, Values};
 use strata_files::{DiffSide, OldAndNew};
 use strata_site::AnyFleet;
 use strata_site::diff::{Change, DiffPaths, Edit, Kind, WHOLE_HOST};
@@ -24,7 +24,7 @@ pub(super) struct HostComparison<'f> {
 type Uses<'p> = BTreeMap<(Option<&'p str>, &'p str), Vec<ScopeId>>;
 
 impl HostComparison<'_> {
-    pub(super) fn compare(&self, shared: &SharedChanges) -> HostChanges {
+    pub(super) fn compare(&self) -> HostChanges {
         let mut found = HostChanges::default();
         let (Some(old), Some(new)) =
             (self.forms.old.values_of(self.hosts.old), self.forms.new.values_of(self.hosts.new))
@@ -34,31 +34,19 @@ impl HostComparison<'_> {
             return found;
         };
         let values = OldAndNew { old, new };
-        let mut changed_names = BTreeSet::new();
         if self.compare_groups(&mut found) {
-            changed_names.insert("group_names".to_owned());
             found.keys.push(Key::new("group_names"));
         }
         self.compare_roles(values, &mut found);
         let has_other_roles = found.changes.iter().any(|change| !change.scopes.is_empty());
 
         let project = &self.forms.new.project;
-        for change in self.forms.old.project.changed_keys(old, (project, new)) {
-            changed_names.insert(change.key.to_string());
-            found.keys.push(change.key);
-            if !(has_other_roles && comes_with_role(&change, values)) {
-                found.changes.extend(self.changes_of(&change));
+        let changes = self.forms.old.project.changed_keys(old, (project, new));
+        found.keys.extend(changes.iter().map(|change| change.key));
+        for change in &changes {
+            if !(has_other_roles && comes_with_role(change, values)) {
+                found.changes.extend(self.changes_of(change, &found.keys));
             }
-        }
-        for (key, input, written) in project.keys_in_doubt(new, changed_names, shared) {
-            let (name, reason) = (key.to_string(), format!("it is unknown, and reads `{input}`"));
-            found.keys.push(key);
-            found.changes.push(Change::doubtful(
-                &name,
-                &name,
-                &reason,
-                self.fleets.new.place(written.origin()),
-            ));
         }
         found
     }
@@ -127,11 +115,11 @@ impl HostComparison<'_> {
             let name = role.map_or_else(|| "tasks".to_owned(), |role| format!("role {role}"));
             let scopes = BTreeSet::from([format!("in {playbook}")]);
             found.changes.push(Change { scopes, ..named_change(&name, kind) });
-            found.scopes.extend(new.get(entry).into_iter().flatten());
         }
     }
 
-    fn changes_of(&self, change: &KeyChange) -> Vec<Change> {
+    /// `keys` are all variables that differ.
+    fn changes_of(&self, change: &KeyChange, keys: &[Key]) -> Vec<Change> {
         let name = change.key.to_string();
         let old = self.state(DiffSide::Old, change.key, change.old.as_ref());
         let new = self.state(DiffSide::New, change.key, change.new.as_ref());
@@ -140,12 +128,14 @@ impl HostComparison<'_> {
             edits.extend(edits_of_secrets(&name, before, after));
             if edits.is_empty() && old == new {
                 let location = self.fleets.new.place(after.definition);
-                let reason = if before.is_like(after) {
-                    "its keys are in another order"
+                let reason = if !before.is_like(after) {
+                    "one side is unknown".to_owned()
+                } else if before.has_symbols_of(after) {
+                    "its keys are in another order".to_owned()
                 } else {
-                    "one side is unknown"
+                    format!("it is unknown, and reads {}", self.changed_input(&after.value, keys))
                 };
-                return vec![Change::doubtful(&name, &name, reason, location)];
+                return vec![Change::doubtful(&name, &name, &reason, location)];
             }
         }
         let mut changes = Change::located(
@@ -158,6 +148,14 @@ impl HostComparison<'_> {
             );
         }
         changes
+    }
+
+    /// Names what makes an unknown value differ.
+    fn changed_input(&self, written: &Value, keys: &[Key]) -> String {
+        let inputs = self.forms.new.project.inputs_of(written);
+        let own = inputs.iter().find(|(name, _)| keys.contains(&Key::new(name)));
+        let of_peers = || inputs.iter().find(|(name, _)| name == "groups" || name == "hostvars");
+        own.or_else(of_peers).map_or("what changes".to_owned(), |(name, _)| format!("`{name}`"))
     }
 
     fn state(&self, side: DiffSide, key: Key, answer: Option<&Answer>) -> State {

@@ -1,27 +1,27 @@
 //! Compares two revisions of an Ansible project.
 //!
-//! `revisions` reads both sides and pairs their hosts. A host changes if one of its values does, if it joins or leaves a group or a role, or if a changed file reaches it.
-//! `hosts` finds the first two, and `files` the third. Both evaluate all hosts, because one may read another's values.
-//! `rendered` then shows what those changes do to the files of each host, and `tasks` what its other tasks get.
+//! `revisions` reads both sides and pairs their hosts. `hosts` compares their values, groups and roles, and `reach` what
+//! their tasks read and do. `rendered` and `tasks` show the differences, and `files` accounts for each changed file.
 
 mod files;
 mod hosts;
+mod reach;
 mod rendered;
 mod revisions;
 mod runs;
 mod tasks;
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeSet;
 
 use hashbrown::HashMap;
-use strata_ansible::{Reach, ScopeId, SharedChanges, Values};
+use strata_ansible::{ChangedFiles, Comparison, RunChanges, ScopeId, Values};
 use strata_files::gitignore::is_ignored_and_absent;
 use strata_files::{OldAndNew, path};
 use strata_repository::DiffRequest;
 use strata_site::diff::hiding::moved_in_layers;
 use strata_site::diff::tally::{ChangeOfHosts, Tally};
 use strata_site::diff::{
-    Change, Diff, DiffPaths, Edit, GroupCollector, Kind, Ledger, WHOLE_HOST, fold,
+    Change, Diff, DiffPaths, Edit, Gap, GroupCollector, Kind, Ledger, WHOLE_HOST, fold,
     groups_of_resources,
 };
 use strata_site::layers::LayeredFleet;
@@ -30,8 +30,8 @@ use strata_site::layers::diff::{WantedKeys, diff_data_files};
 use strata_site::model::{HostId, State, parallel};
 use strata_value::Key;
 
+use crate::ABOUT;
 use crate::fleet::AnsibleForm;
-use crate::{ABOUT, hosts_of, position_of};
 use hosts::HostComparison;
 use rendered::RunComparison;
 use runs::PlaybookRun;
@@ -42,7 +42,7 @@ struct HostChanges {
     changes: Vec<Change>,
     /// The variables that differ, or may.
     keys: Vec<Key>,
-    /// The scopes of the new side that a changed file reaches, or that the host joins.
+    /// The scopes of the new side whose tasks differ, or may.
     scopes: BTreeSet<ScopeId>,
     /// Whether any of its scopes may do something else now.
     is_of_all_scopes: bool,
@@ -52,7 +52,6 @@ struct HostChanges {
 struct Side<'f> {
     fleet: &'f LayeredFleet,
     form: &'f AnsibleForm,
-    reach: Reach<'f>,
     /// For each position in the project, its host in the diff.
     hosts: HashMap<usize, HostId>,
 }
@@ -62,6 +61,7 @@ struct Side<'f> {
 /// If the request wants plans, it also returns the runs that show the changes on the hosts.
 fn diff(
     fleets: OldAndNew<&LayeredFleet>,
+    files: &ChangedFiles,
     mut ledger: Ledger<'_>,
     request: &DiffRequest<'_>,
 ) -> (Diff, Vec<PlaybookRun>) {
@@ -72,39 +72,47 @@ fn diff(
     };
     let sides = OldAndNew { old, new };
     let paths = ledger.value_paths;
-    let shared = shared_changes(&sides);
-    let mut of_hosts = parallel::map_deep(&fleets.old.all_hosts(), |host| {
+    let all_hosts = fleets.new.all_hosts();
+    let mut of_hosts = parallel::map_deep(&all_hosts, |host| {
         let forms = OldAndNew { old: sides.old.form, new: sides.new.form };
-        let inventory = sides.new.inventory_of(*host);
-        HostComparison { fleets, forms, hosts: OldAndNew { old: *host, new: *host }, paths }
-            .compare(
-                inventory.and_then(|name| shared.get(name)).unwrap_or(&SharedChanges::default()),
-            )
+        HostComparison { fleets, forms, hosts: OldAndNew::same(*host), paths }.compare()
     });
     keep_wanted(&mut of_hosts, is_wanted);
 
+    let comparison = Comparison::new(sides.as_ref().map(|side| &side.form.project));
+    let of_tasks = reach::compare_tasks(&sides, &comparison, &of_hosts);
+    let none = RunChanges::default();
+    let tasks_of =
+        |host: HostId| sides.new.form.positions[host as usize].map_or(&none, |at| &of_tasks[at]);
+    let (unplaced, read_by_unplaced) = comparison.of_unplaced_plays();
     let shows_files = is_wanted.is_none() && !sides.new.form.selection.is_given();
-    let mut account = files::Account {
-        sides: &sides,
-        of_hosts: &mut of_hosts,
-        shows_files,
-        errors: Vec::new(),
-        sources: BTreeSet::new(),
-    };
-    account.add_changed_files(&mut ledger);
-    let root = ledger.changes().map_or("", |changes| &changes.root);
-    account.add_broken_references(root);
-    for (inventory, shared) in &shared {
-        account.add_readers(inventory, shared, &mut ledger);
+
+    // The account takes only the paths that are still open.
+    let mut remainders = Vec::new();
+    if let Some(changes) = ledger.changes() {
+        let mut account = files::Account {
+            sides: &sides,
+            comparison: &comparison,
+            of_hosts: &of_hosts,
+            changes,
+            errors: Vec::new(),
+        };
+        account.close_files(files, &mut ledger);
+        remainders = account.errors;
+        add_untracked(fleets.new, changes, &mut ledger);
     }
-    let files::Account { errors: remainders, sources, .. } = account;
-    let comparison =
-        RunComparison { sides: &sides, files: &sources, root, audience: request.audience };
+    for cause in unplaced.causes.keys() {
+        ledger.leave_open(cause.identity.as_ref().unwrap_or(&cause.name), Gap::UnplacedPlay);
+    }
+    let reach = reach::Reach { sides: &sides, files, read_by_unplaced, shows_files };
+    for (host, found) in (0..).zip(&mut of_hosts) {
+        reach.add(host, tasks_of(host), found, &mut ledger);
+    }
     let resources = shows_files.then(|| {
-        let none = SharedChanges::default();
-        let changes = parallel::map_deep(&fleets.new.all_hosts(), |&host| {
-            let shared = sides.new.inventory_of(host).and_then(|name| shared.get(name));
-            comparison.changes_of(host, &of_hosts[host as usize], shared.unwrap_or(&none))
+        let root = ledger.changes().map_or("", |changes| &changes.root);
+        let shown = RunComparison::new(&sides, root, request.audience);
+        let changes = parallel::map_deep(&all_hosts, |&host| {
+            shown.changes_of(tasks_of(host), &of_hosts[host as usize])
         });
         let tally = fold::fold(tally_of(changes), 2, |host| name_variables(&sides.new, host));
         groups_of_resources(
@@ -112,9 +120,6 @@ fn diff(
             Some(&fleets.new.hosts.iter().map(strata_site::host_name).collect::<Vec<_>>()),
         )
     });
-    if let Some(changes) = ledger.changes() {
-        add_untracked(fleets.new, changes, &mut ledger);
-    }
     let runs = if request.wants_plans { runs::runs_for(&sides.new, &of_hosts) } else { Vec::new() };
 
     let groups = GroupCollector::default();
@@ -124,9 +129,6 @@ fn diff(
     found.remainders = remainders;
     found.resources = resources;
     found.written_secrets = moved_in_layers(fleets);
-    for host in ledger.host_ids() {
-        ledger.close_host(host);
-    }
     (Diff { about: ABOUT, ..ledger.settle(found) }, runs)
 }
 
@@ -141,7 +143,7 @@ pub(crate) fn diff_hosts(
     let fleets = OldAndNew { old: fleet, new: fleet };
     let comparison =
         HostComparison { fleets, forms: OldAndNew { old: form, new: form }, hosts, paths };
-    let mut found = comparison.compare(&SharedChanges::default());
+    let mut found = comparison.compare();
     comparison.add_unknown_values(&mut found);
     let mut of_hosts = vec![found];
     keep_wanted(&mut of_hosts, is_wanted);
@@ -157,22 +159,17 @@ impl<'f> Side<'f> {
     fn of(fleet: &'f LayeredFleet) -> Option<Self> {
         let form: &AnsibleForm = fleet.form()?;
         let positions: Vec<_> = (0..form.project.hosts().len()).collect();
-        let values =
-            parallel::map_deep(&positions, |position| form.values_at(*position).as_ref().ok());
+        parallel::map_deep(&positions, |position| form.values_at(*position).is_ok());
         let mut hosts = HashMap::new();
         for (host, position) in (0..).zip(&form.positions) {
             hosts.extend(position.map(|position| (position, host)));
         }
-        Some(Self {
-            fleet,
-            form,
-            reach: Reach::new(&form.project, values.into_iter().flatten().collect()),
-            hosts,
-        })
+        Some(Self { fleet, form, hosts })
     }
 
-    fn inventory_of(&self, host: HostId) -> Option<&'f str> {
-        Some(&self.form.project.hosts()[self.form.positions[host as usize]?].inventory)
+    /// Writes the identity of a file as locations have it.
+    fn path_of(&self, identity: &str) -> String {
+        path::from_directory(&self.fleet.files.identity("."), identity)
     }
 
     /// Whether the machine of a run may have a file at one of some places, since git ignores it or has it elsewhere.
@@ -191,35 +188,6 @@ impl<'f> Side<'f> {
     fn values_at(&self, position: usize) -> Option<&'f Values> {
         self.form.values_at(position).as_ref().ok()
     }
-}
-
-/// Finds what differs, or may, for any host of each inventory, also for one that the diff leaves out.
-fn shared_changes<'f>(sides: &OldAndNew<Side<'f>>) -> BTreeMap<&'f str, SharedChanges> {
-    let (old, new) = (&sides.old.form.project, &sides.new.form.project);
-    let of_hosts = parallel::map(&hosts_of(new), |host| {
-        let before = sides.old.values_at(position_of(old, host)?)?;
-        let after = sides.new.values_at(position_of(new, host)?)?;
-        let mut keys = BTreeSet::new();
-        for change in old.changed_keys(before, (new, after)) {
-            keys.insert(change.key.to_string());
-        }
-        if !keys.is_empty() {
-            for (key, ..) in new.keys_in_doubt(after, keys.clone(), &SharedChanges::default()) {
-                keys.insert(key.to_string());
-            }
-        }
-        Some(keys)
-    });
-    let mut keys_by_inventory: BTreeMap<_, BTreeSet<String>> = BTreeMap::new();
-    for (host, keys) in new.hosts().iter().zip(of_hosts) {
-        let of_inventory = keys_by_inventory.entry(host.inventory.as_str()).or_default();
-        of_inventory.extend(keys.into_iter().flatten());
-    }
-    let mut by_inventory = BTreeMap::new();
-    for (inventory, keys) in keys_by_inventory {
-        by_inventory.insert(inventory, old.shared_changes(new, inventory, keys));
-    }
-    by_inventory
 }
 
 /// Keeps the changes of some variables, and those of whole hosts.

@@ -1,66 +1,91 @@
 //! Compares the files that the tasks of each host write, and finds the tasks that start failing.
 
 use std::collections::{BTreeMap, BTreeSet};
+use std::sync::{Arc, Mutex, PoisonError};
 
-use strata_ansible::{Line, RenderedFile, RunChanges, RunInputs, SharedChanges, TaskFailure};
+use hashbrown::HashMap;
+use strata_ansible::{Line, RenderedFile, RunChanges, TaskFailure};
 use strata_diagnostics::Diagnostic;
 use strata_files::{DiffSide, OldAndNew};
 use strata_site::diff::attributes::{self, Forms, attribute_path};
 use strata_site::diff::change::{edit_without_values, host_fails};
 use strata_site::diff::excerpt::compare::TextLine;
 use strata_site::diff::{Change, Edit, Excerpt, Kind};
-use strata_site::model::{HostId, Location};
+use strata_site::model::Location;
 use strata_site::secrets::{Audience, Names, suggests_secret};
 use strata_value::{Key, Value};
 
 use super::{HostChanges, Side};
-use crate::fleet::distinct_files;
+use crate::fleet::{distinct_files, hide_secrets_by_content};
 
 pub(super) const FORMS: Forms = Forms { has_secret: Value::contains_marks, plain: Value::clone };
 
+/// The doubt about a file or a task whose known parts stay as they are.
+pub(super) const UNKNOWN_PART: &str = "an unknown part of it may change";
+
 pub(super) struct RunComparison<'c, 'f> {
     pub sides: &'c OldAndNew<Side<'f>>,
-    /// The changed files that may be templates or sources.
-    pub files: &'c BTreeSet<String>,
     /// The top of the repository.
-    pub root: &'c str,
+    root: &'c str,
     pub audience: Audience,
+    /// By the addresses of the old and the new lines, which hosts share. The lines outlive this.
+    contents: Mutex<HashMap<[usize; 2], Arc<ContentChange>>>,
+}
+
+/// How the lines of a file differ.
+struct ContentChange {
+    excerpt: Excerpt,
+    doubt: Option<String>,
+    /// The lines that only one side has, with the new ones first.
+    lines: Vec<Line>,
 }
 
 /// The files of one host, while they are compared.
 struct FileComparison<'c, 'f> {
     all: &'c RunComparison<'c, 'f>,
-    /// The variables that differ for the host, or may.
-    keys: &'c BTreeSet<String>,
     /// The changes of its variables, roles and source files.
     causes: &'c [Change],
 }
 
-impl RunComparison<'_, '_> {
-    pub(super) fn changes_of(
-        &self,
-        host: HostId,
-        found: &HostChanges,
-        shared: &SharedChanges,
-    ) -> Vec<Change> {
-        let Some(new) = self.sides.new.form.values_of(host) else { return Vec::new() };
-        if found.changes.is_empty() && found.keys.is_empty() {
-            return Vec::new();
-        }
-        let keys = found.keys.iter().map(Key::to_string).collect();
-        let inputs = RunInputs { keys: &keys, files: self.files, shared };
-        let reaches = self.sides.as_ref().map(|side| &side.reach);
-        let run = RunChanges::of(reaches, self.sides.old.form.values_of(host), new, inputs);
+impl<'c, 'f> RunComparison<'c, 'f> {
+    pub(super) fn new(sides: &'c OldAndNew<Side<'f>>, root: &'c str, audience: Audience) -> Self {
+        Self { sides, root, audience, contents: Mutex::default() }
+    }
 
-        let comparison = FileComparison { all: self, keys: &keys, causes: &found.changes };
-        let mut changes = comparison.compare(run.files.map(distinct_files));
-        changes.extend(self.compare_tasks(run.tasks, &found.changes));
+    pub(super) fn changes_of(&self, run: &RunChanges, found: &HostChanges) -> Vec<Change> {
+        let comparison = FileComparison { all: self, causes: &found.changes };
+        let files =
+            run.files.as_ref().map(|files| distinct_files(files.iter().collect(), |file| *file));
+        let mut changes = comparison.compare(files);
+        changes.extend(self.compare_tasks(run.tasks.clone(), &found.changes));
         // An error in a value is among the changes of the variables.
         if !found.changes.iter().any(Change::fails) {
             changes
                 .extend(run.failures.iter().filter_map(|failure| self.change_of_failure(failure)));
         }
         changes
+    }
+
+    fn compare_lines(&self, lines: OldAndNew<&Arc<[Line]>>) -> Arc<ContentChange> {
+        let key = [lines.old.as_ptr().addr(), lines.new.as_ptr().addr()];
+        let known = || self.contents.lock().unwrap_or_else(PoisonError::into_inner);
+        if let Some(content) = known().get(&key) {
+            return Arc::clone(content);
+        }
+        let content = Arc::new(ContentChange::between(&lines.map(|lines| self.showable(lines))));
+        Arc::clone(known().entry(key).or_insert(content))
+    }
+
+    /// Hides the secrets by their content, and what a publication must not have.
+    fn showable(&self, lines: &[Line]) -> Vec<Line> {
+        let mut lines = lines.to_vec();
+        hide_secrets_by_content(&mut lines);
+        for line in lines.iter_mut().filter(|_| self.audience == Audience::Published) {
+            if line.names.iter().any(|name| Names::default().is_secret(name)) {
+                line.hide();
+            }
+        }
+        lines
     }
 
     fn change_of_failure(&self, failure: &TaskFailure) -> Option<Change> {
@@ -72,7 +97,7 @@ impl RunComparison<'_, '_> {
 }
 
 impl FileComparison<'_, '_> {
-    fn compare(&self, mut files: OldAndNew<BTreeMap<String, Vec<RenderedFile>>>) -> Vec<Change> {
+    fn compare(&self, mut files: OldAndNew<BTreeMap<String, Vec<&RenderedFile>>>) -> Vec<Change> {
         let destinations: BTreeSet<_> = files.old.keys().chain(files.new.keys()).cloned().collect();
         let mut changes = Vec::new();
         for destination in destinations {
@@ -90,9 +115,9 @@ impl FileComparison<'_, '_> {
             for (position, file) in new.iter().enumerate() {
                 // If several tasks write the file, each is compared with its own earlier version.
                 let is_same =
-                    |other: &&RenderedFile| other.source == file.source && old.len() != new.len();
+                    |other: &&&RenderedFile| other.source == file.source && old.len() != new.len();
                 if let Some(old) = old.iter().find(is_same).or(old.get(position)).or(old.last()) {
-                    changes.extend(self.compare_file(&key, OldAndNew { old, new: file }));
+                    changes.extend(self.compare_file(&key, OldAndNew { old: *old, new: *file }));
                 } else {
                     let edit = attributes::of_new(&key, &file.attributes, FORMS);
                     changes.push(self.change(edit, DiffSide::New, file, &[]));
@@ -113,48 +138,20 @@ impl FileComparison<'_, '_> {
                 }
             }
         }
-        let lines = OldAndNew::from_fn(|side| self.comparable(&files[side].lines, side));
-        let texts = lines.as_ref().map(|lines| lines.iter().map(text_line).collect::<Vec<_>>());
-        let (mut excerpt, doubt) = Excerpt::between(texts.as_ref().map(Vec::as_slice));
-        if excerpt.hunks.is_empty() {
-            return changes;
-        }
-        // A file without any variable may be anything, such as a list of keys.
-        let is_static = lines.iter().flatten().all(|line| line.names.is_empty());
-        excerpt.has_untraced_lines =
-            is_static && lines.iter().flatten().any(|line| suggests_secret(&line.shown));
-        let mut differing = Vec::new();
-        for side in [DiffSide::New, DiffSide::Old] {
-            let others: BTreeSet<_> =
-                lines[side.other()].iter().map(|line| &line.identity).collect();
-            differing.extend(lines[side].iter().filter(|line| !others.contains(&line.identity)));
-        }
-        // A known line that comes or goes is a change, whatever the others are.
-        let doubt = doubt.filter(|_| {
-            differing.iter().all(|line| line.doubt.is_some() && !is_visibly_new(line, &lines))
-        });
+        let content = self.all.compare_lines(files.map(|file| &file.lines));
         let path = attribute_path(key, Key::new("content"));
-        let edit = Edit { path, doubt, ..attributes::of_excerpt(key, excerpt) };
-        changes.push(self.change(edit, DiffSide::New, files.new, &differing));
-        changes
-    }
-
-    /// Lets an unknown piece differ if it reads a changed variable, and hides what a publication must not have.
-    fn comparable(&self, lines: &[Line], side: DiffSide) -> Vec<Line> {
-        let mut lines = lines.to_vec();
-        for line in &mut lines {
-            if self.all.audience == Audience::Published
-                && line.names.iter().any(|name| Names::default().is_secret(name))
-            {
-                line.hide();
-            }
-            if side == DiffSide::New
-                && line.unknown_names.iter().any(|name| self.keys.contains(name))
-            {
-                line.identity.push('?');
-            }
+        if !content.excerpt.hunks.is_empty() {
+            let edit = attributes::of_excerpt(key, content.excerpt.clone());
+            let edit = Edit { path, doubt: content.doubt.clone(), ..edit };
+            changes.push(self.change(edit, DiffSide::New, files.new, &content.lines));
+        } else if changes.is_empty() && files.old.symbol != files.new.symbol {
+            let edit = Edit {
+                doubt: Some(UNKNOWN_PART.to_owned()),
+                ..edit_without_values(key, Kind::Changed)
+            };
+            changes.push(self.change(edit, DiffSide::New, files.new, &[]));
         }
-        lines
+        changes
     }
 
     /// `lines` are those that only one side has.
@@ -163,18 +160,24 @@ impl FileComparison<'_, '_> {
         mut edit: Edit,
         side: DiffSide,
         file: &RenderedFile,
-        lines: &[&Line],
+        lines: &[Line],
     ) -> Change {
         let names = lines.iter().flat_map(|line| &line.names);
         let conditions = lines.iter().flat_map(|line| &line.conditions);
         let sources = lines.iter().map(|line| &*line.file);
-        let mut inputs =
-            names.chain(conditions).chain(&file.inputs).map(String::as_str).chain(sources);
+        // Without a differing line, any line may read the cause.
+        let others = file.lines.iter().filter(|_| lines.is_empty()).flat_map(|line| &line.names);
+        let mut inputs = names
+            .chain(conditions)
+            .map(String::as_str)
+            .chain(sources)
+            .chain(file.inputs.iter().chain(others).map(String::as_str));
         let cause = inputs.find(|input| self.causes.iter().any(|change| change.edit.key == *input));
         edit.cause = cause.map(str::to_owned);
         edit.is_of_resource = true;
-        edit.doubt = edit.doubt.or(file.doubt.clone());
-        let mut change = Change::new(edit);
+        edit.doubt = file.doubt.clone().filter(|_| file.is_guess).or(edit.doubt);
+        let is_conditional = file.doubt.is_some() && edit.doubt.is_none();
+        let mut change = Change { is_conditional, ..Change::new(edit) };
         let location = match lines.first() {
             Some(line) => Some(Location { file: line.file.to_string(), line: line.number }),
             None => Location::at(file.span.start, &self.all.sides[side].fleet.sources),
@@ -189,6 +192,30 @@ impl FileComparison<'_, '_> {
                 .extend(file.handlers.iter().map(|name| format!("Handler[{name}]")));
         }
         change
+    }
+}
+
+impl ContentChange {
+    fn between(lines: &OldAndNew<Vec<Line>>) -> Self {
+        let texts = lines.as_ref().map(|lines| lines.iter().map(text_line).collect::<Vec<_>>());
+        let (mut excerpt, doubt) = Excerpt::between(texts.as_ref().map(Vec::as_slice));
+        // A file without any variable may be anything, such as a list of keys.
+        let is_static = lines.iter().flatten().all(|line| line.names.is_empty());
+        excerpt.has_untraced_lines =
+            is_static && lines.iter().flatten().any(|line| suggests_secret(&line.shown));
+        let mut differing = Vec::new();
+        for side in [DiffSide::New, DiffSide::Old] {
+            let others: BTreeSet<_> =
+                lines[side.other()].iter().map(|line| &line.identity).collect();
+            differing.extend(
+                lines[side].iter().filter(|line| !others.contains(&line.identity)).cloned(),
+            );
+        }
+        // A known line that comes or goes is a change, whatever the others are.
+        let doubt = doubt.filter(|_| {
+            differing.iter().all(|line| line.doubt.is_some() && !is_visibly_new(line, lines))
+        });
+        Self { excerpt, doubt, lines: differing }
     }
 }
 

@@ -3,7 +3,7 @@
 use std::collections::BTreeSet;
 use std::sync::Arc;
 
-use strata_ansible::Project;
+use strata_ansible::{Layout, Project};
 use strata_diagnostics::Diagnostics;
 use strata_files::{DiffSide, OldAndNew};
 use strata_lookup::Facts;
@@ -14,6 +14,7 @@ use strata_site::layers::Reading;
 use strata_site::model::State;
 use strata_site::{host_name, parallel};
 
+use super::files::changed_files;
 use crate::fleet::AnsibleForm;
 use crate::settings::AnsibleSettings;
 use crate::site::{AnsibleSite, in_inventory, note_of_guess};
@@ -27,10 +28,12 @@ impl AnsibleSite {
         request: &DiffRequest<'_>,
     ) -> Result<SiteDiff, Diagnostics> {
         let readings = sides.files().map(|files| Reading::new(files, Arc::default()));
+        let files = Arc::new(changed_files(&sides.changes, &readings.new.files.identity(".")));
         // A revision follows its own site file, if that has the table.
         let [old_layout, new_layout] = DiffSide::BOTH.map(|side| {
             let own = sides.settings[side].as_ref().and_then(AnsibleSettings::layout_in);
-            self.completed(own.as_ref().unwrap_or(&self.layout), site)
+            let layout = self.completed(own.as_ref().unwrap_or(&self.layout), site);
+            layout.map(|layout| Layout { changes: Some(Arc::clone(&files)), ..layout })
         });
         let layouts = [(old_layout?, &readings.old), (new_layout?, &readings.new)];
         let mut projects =
@@ -62,7 +65,7 @@ impl AnsibleSite {
             old: Arc::new(fleet_of(old, &self.selection, &readings.old, &hosts)),
             new: Arc::new(fleet_of(new, &self.selection, &readings.new, &hosts)),
         };
-        let (diff, runs) = super::diff(fleets.as_ref().map(Arc::as_ref), ledger, request);
+        let (diff, runs) = super::diff(fleets.as_ref().map(Arc::as_ref), &files, ledger, request);
         // The assumptions matter only to a result that rests on them.
         let mut notes = Vec::new();
         if !diff.is_empty() {

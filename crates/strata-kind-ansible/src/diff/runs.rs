@@ -3,8 +3,6 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::fmt::Write as _;
 
-use hashbrown::HashMap;
-use strata_ansible::ScopeId;
 use strata_diagnostics::shell;
 use strata_files::path::from_directory;
 use strata_repository::diff::PlanCommand;
@@ -31,10 +29,8 @@ pub(super) struct PlaybookRun {
 /// Linux takes 128 KiB for one argument, and a whole line may be the argument of `sh -c`.
 const MAX_LIMIT_BYTES: usize = 30_000;
 
-/// A changed variable needs the playbooks whose tasks or templates name it.
 pub(super) fn runs_for(side: &Side<'_>, of_hosts: &[HostChanges]) -> Vec<PlaybookRun> {
     let project = &side.form.project;
-    let mut readers = HashMap::new();
     let mut limits: BTreeMap<_, BTreeSet<String>> = BTreeMap::new();
     for (of_host, position) in of_hosts.iter().zip(&side.form.positions) {
         let Some((position, values)) =
@@ -42,25 +38,12 @@ pub(super) fn runs_for(side: &Side<'_>, of_hosts: &[HostChanges]) -> Vec<Playboo
         else {
             continue;
         };
-        let mut scopes: BTreeSet<ScopeId> = BTreeSet::new();
-        for scope in values.scopes() {
-            for &key in &of_host.keys {
-                if *readers
-                    .entry((scope, key))
-                    .or_insert_with(|| side.reach.may_read(scope, &key.to_string()))
-                {
-                    scopes.insert(scope);
-                }
-            }
-        }
-        if of_host.is_of_all_scopes {
-            scopes.extend(values.scopes());
-        }
-        for scope in scopes.union(&of_host.scopes) {
+        let all_scopes = values.scopes().filter(|_| of_host.is_of_all_scopes);
+        for scope in all_scopes.chain(of_host.scopes.iter().copied()) {
             let run = (
                 project.sources_of(position),
-                project.playbook_of(*scope),
-                project.extra_variable(position, *scope),
+                project.playbook_of(scope),
+                project.extra_variable(position, scope),
             );
             limits.entry(run).or_default().insert(project.hosts()[position].limit.clone());
         }

@@ -1,6 +1,6 @@
 //! Compares the tasks of one host by their arguments there. Tasks that write a file show that instead.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeSet;
 
 use strata_ansible::EvaluatedTask;
 use strata_files::{DiffSide, OldAndNew};
@@ -13,7 +13,7 @@ use strata_site::model::marks::hidden_if;
 use strata_site::secrets::{Audience, Names};
 use strata_value::Map;
 
-use super::rendered::{FORMS, RunComparison};
+use super::rendered::{FORMS, RunComparison, UNKNOWN_PART};
 
 impl RunComparison<'_, '_> {
     /// `causes` are the host's changes of variables, roles and source files.
@@ -23,18 +23,13 @@ impl RunComparison<'_, '_> {
         causes: &[Change],
     ) -> Vec<Change> {
         drop_unchanged(&mut tasks);
-        let mut old_by_name: BTreeMap<_, Vec<_>> = BTreeMap::new();
-        for old in tasks.old.iter().rev() {
-            old_by_name.entry(&old.name).or_default().push(old);
-        }
         let mut changes = Vec::new();
-        for new in &tasks.new {
-            let old = old_by_name.get_mut(&new.name).and_then(Vec::pop);
-            for edit in self.edits_of(old, new) {
+        for (new, old) in tasks.new.iter().zip(earlier_selves(&mut tasks.old, &tasks.new)) {
+            for edit in self.edits_of(old.as_ref(), new) {
                 changes.push(self.change_of_task(edit, DiffSide::New, new, causes));
             }
         }
-        for old in old_by_name.into_values().flatten() {
+        for old in &tasks.old {
             let edit = edit_without_values(&key_of(old), Kind::Removed);
             changes.push(self.change_of_task(edit, DiffSide::Old, old, causes));
         }
@@ -44,15 +39,23 @@ impl RunComparison<'_, '_> {
     fn edits_of(&self, old: Option<&EvaluatedTask>, new: &EvaluatedTask) -> Vec<Edit> {
         let key = key_of(new);
         let after = self.attributes_of(new);
-        let Some(before) = old.map(|old| self.attributes_of(old)) else {
+        let Some(old) = old else {
             return vec![attributes::of_new(&key, &after, FORMS)];
         };
+        let before = self.attributes_of(old);
         let mut edits = Vec::new();
         for name in keys_of_both(&before, &after) {
             let values = OldAndNew { old: before.get(name), new: after.get(name) };
             if values.old != values.new {
                 edits.extend(attributes::edits(&key, name, values, FORMS));
             }
+        }
+        if edits.is_empty() {
+            edits.push(edit_without_values(&key, Kind::Changed));
+        }
+        // With the same known parts, both may do the same, however the rest is written.
+        if old.digest == new.digest {
+            edits.iter_mut().for_each(|edit| edit.doubt = Some(UNKNOWN_PART.to_owned()));
         }
         edits
     }
@@ -85,8 +88,9 @@ impl RunComparison<'_, '_> {
         edit.cause =
             inputs.find(|input| causes.iter().any(|cause| cause.edit.key == **input)).cloned();
         edit.is_of_resource = true;
-        edit.doubt.clone_from(&task.doubt);
-        let mut change = Change::new(edit);
+        edit.doubt = task.doubt.clone().filter(|_| task.is_guess).or(edit.doubt);
+        let is_conditional = task.doubt.is_some() && edit.doubt.is_none();
+        let mut change = Change { is_conditional, ..Change::new(edit) };
         let location = Location::at(task.span.start, &self.sides[side].fleet.sources);
         if side == DiffSide::Old {
             change.old_locations.extend(location);
@@ -95,6 +99,45 @@ impl RunComparison<'_, '_> {
         }
         change
     }
+}
+
+/// For each new task, takes the old one that it continues, if there is one.
+///
+/// A renamed task has the same file and module, and the most equal arguments. Without any, it must be the only candidate.
+fn earlier_selves(
+    old: &mut Vec<EvaluatedTask>,
+    new: &[EvaluatedTask],
+) -> Vec<Option<EvaluatedTask>> {
+    let with_name =
+        |task: &EvaluatedTask| Some(old.remove(old.iter().position(|it| it.name == task.name)?));
+    let mut selves: Vec<_> = new.iter().map(with_name).collect();
+    for (at, task) in new.iter().enumerate() {
+        let is_similar = |other: &EvaluatedTask| {
+            other.file == task.file
+                && other.attributes.iter().next() == task.attributes.iter().next()
+        };
+        let rivals =
+            new.iter().zip(&selves).filter(|(other, known)| known.is_none() && is_similar(other));
+        let is_alone =
+            rivals.count() == 1 && old.iter().filter(|other| is_similar(other)).count() == 1;
+        let equal_arguments = |other: &EvaluatedTask| {
+            task.attributes
+                .iter()
+                .skip(1)
+                .filter(|it| other.attributes.get(it.key) == Some(&it.value))
+                .count()
+        };
+        let candidates = old.iter().enumerate().rev().filter(|(_, other)| is_similar(other));
+        let best = candidates
+            .map(|(position, other)| (position, equal_arguments(other)))
+            .max_by_key(|it| it.1);
+        if let Some((position, _)) =
+            best.filter(|(_, equal)| selves[at].is_none() && (*equal > 0 || is_alone))
+        {
+            selves[at] = Some(old.remove(position));
+        }
+    }
+    selves
 }
 
 /// Removes the pairs of an old and a new task that do the same, starting with the likeliest pairs.
@@ -127,7 +170,7 @@ fn drop_pairs(
 }
 
 fn does_the_same(old: &EvaluatedTask, new: &EvaluatedTask) -> bool {
-    old.attributes == new.attributes && old.doubt == new.doubt
+    old.attributes == new.attributes && old.symbol == new.symbol
 }
 
 fn key_of(task: &EvaluatedTask) -> String {

@@ -26,7 +26,11 @@ impl Evaluated for AnsibleForm {
 
     fn find(&self, host: HostId, key: &LookupKey) -> Result<Found, Diagnostics> {
         let Some(values) = self.values_of(host) else { return Ok(Found::default()) };
-        let mut parts = parts_at(values, key);
+        let decrypted = self
+            .project
+            .is_sealed(values, key.root())
+            .then(|| self.project.decrypted(values, &[key.root()]));
+        let mut parts = parts_at(decrypted.as_ref().unwrap_or(values), key);
         let mut found = Found::default();
         for flaw in parts.iter().flat_map(|part| &part.flaws) {
             if flaw.is_error {

@@ -9,7 +9,7 @@ mod files;
 use std::sync::{Arc, OnceLock};
 
 use hashbrown::{HashMap, HashSet};
-use strata_ansible::{Layout, Project, Reach, Selection, Values};
+use strata_ansible::{Layout, Project, Selection, Values};
 use strata_codec::yaml::Flavor;
 use strata_diagnostics::{Diagnostic, Diagnostics, Span};
 use strata_files::OldAndNew;
@@ -23,7 +23,7 @@ use strata_site::model::{About, HostId, Location, WrittenFile, host_name, parall
 use strata_value::{Entry, Key, Map, Value};
 
 pub(crate) use answers::error_of;
-pub(crate) use files::distinct_files;
+pub(crate) use files::{distinct_files, hide_secrets_by_content};
 
 /// Describes Ansible.
 pub(crate) const ABOUT: &About = &About {
@@ -222,11 +222,11 @@ impl Form for AnsibleForm {
     }
 
     fn readers_of<'k>(&self, keys: &[&'k str]) -> Vec<(&'k str, Location)> {
-        let hosts = (0..self.positions.len() as HostId).filter_map(|host| self.values_of(host));
-        let reach = Reach::new(&self.project, hosts.collect());
+        let hosts: Vec<_> =
+            (0..self.positions.len() as HostId).filter_map(|host| self.values_of(host)).collect();
         let mut readers = Vec::new();
         for key in keys {
-            let lines = reach.lines_that_read(key).into_iter();
+            let lines = self.project.lines_that_read(key, &hosts).into_iter();
             readers.extend(lines.map(|(file, line)| (*key, Location { file, line })));
         }
         readers

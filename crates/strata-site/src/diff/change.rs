@@ -31,6 +31,8 @@ pub struct Change {
     pub templates: BTreeSet<String>,
     /// For Ansible, the plays and roles through which the change reaches any of its hosts.
     pub scopes: BTreeSet<String>,
+    /// For Ansible, whether only a run can tell if its task runs. The edit itself is certain.
+    pub is_conditional: bool,
     /// The cause of the edit's doubt, if a fetch would remove it.
     pub missing_input: Option<MissingInput>,
     /// How the change acts on a host by itself.
@@ -104,6 +106,7 @@ impl Change {
             refreshes: Refreshes::default(),
             templates: BTreeSet::new(),
             scopes: BTreeSet::new(),
+            is_conditional: false,
             missing_input: None,
             assumes: BTreeSet::new(),
             is_of_blind_spot: false,

@@ -49,6 +49,7 @@ impl ChangeOfHosts {
         known.old_locations.extend(added.old_locations);
         known.new_locations.extend(added.new_locations);
         known.scopes.extend(added.scopes);
+        known.is_conditional |= added.is_conditional;
         known.refreshes.merge(added.refreshes);
         known.effect = known.effect.max(added.effect);
         known.may_break |= added.may_break;

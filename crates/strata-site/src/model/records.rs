@@ -117,6 +117,9 @@ pub fn change(change: &Change) -> Vec<Field> {
     }
     fields.extend(unless_empty("templates", &change.templates));
     fields.extend(unless_empty("scopes", &change.scopes));
+    if change.is_conditional {
+        fields.push(flag("conditional"));
+    }
     fields.extend(unless_empty("refreshes", &change.refreshes.certain));
     fields.extend(unless_empty("may_refresh", &change.refreshes.possible));
     if let Some(field) = assumes(&change.assumes) {

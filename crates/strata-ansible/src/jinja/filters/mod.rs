@@ -87,6 +87,8 @@ impl Rendering<'_> {
             }
             "mandatory" => return Ok(arguments.bind(["msg"]).map(|_| subject.clone())),
             "type_debug" => return Ok(None),
+            // The last part of a path in the repository is the same on any machine.
+            "basename" if let Some(name) = special::file_name(subject) => return Ok(Some(name)),
             _ => {}
         }
         special::raise(subject)?;

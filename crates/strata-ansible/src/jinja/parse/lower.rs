@@ -6,7 +6,7 @@ use minijinja::machinery::ast::{self, BinOpKind, CallArg, CompareOpKind, Stmt, U
 use strata_value::Value;
 
 use super::{Body, Call, Callee, Expr, Macro, Mutations, Template, skim};
-use crate::jinja::{Mentions, PeerUse, filters, functions, is_template, methods, special};
+use crate::jinja::{Mentions, filters, functions, is_template, methods, special};
 
 pub(super) const RARE_SYNTAX: &str = "Strata does not evaluate this form of Jinja";
 pub(super) const TOO_DEEP: &str = "it is nested too deeply";
@@ -64,7 +64,7 @@ impl<'s> Lowering<'s> {
         }
         let expr = match node {
             ast::Expr::Var(variable) => self.name(variable.id),
-            ast::Expr::Const(constant) => self.constant(&constant.value),
+            ast::Expr::Const(constant) => constant_of(&constant.value),
             ast::Expr::List(list) => self.all(&list.items).map(Expr::List),
             ast::Expr::Tuple(tuple) => self.all(&tuple.items).map(Expr::Tuple),
             ast::Expr::Map(map) => self.map(map),
@@ -129,23 +129,6 @@ impl<'s> Lowering<'s> {
         Ok(Expr::Name(name.to_owned()))
     }
 
-    fn constant(&mut self, constant: &minijinja::Value) -> Lowered<Expr> {
-        let value = if let Some(text) = constant.as_str() {
-            self.mentions.add_string(text);
-            Value::string(text)
-        } else if constant.is_none() {
-            Value::NULL
-        } else if constant.is_integer() {
-            Value::int(constant.as_i64().ok_or(RARE_SYNTAX)?)
-        } else if constant.is_number() {
-            let number = f64::try_from(constant.clone()).ok().filter(|number| number.is_finite());
-            Value::float(number.ok_or(RARE_SYNTAX)?)
-        } else {
-            Value::bool(constant.is_true())
-        };
-        Ok(Expr::Constant(value))
-    }
-
     fn map(&mut self, map: &ast::Map<'s>) -> Lowered<Expr> {
         let mut parts = Vec::new();
         for (key, value) in map.keys.iter().zip(&map.values) {
@@ -159,35 +142,11 @@ impl<'s> Lowering<'s> {
         if is_name(&get.expr, "loop") && self.bound.contains(&"loop") {
             return Ok(Expr::Loop(get.name.to_owned()));
         }
-        self.mentions.words.insert(get.name.to_owned());
-        Ok(Expr::Attribute(Box::new(self.owner(&get.expr, Some(get.name))?), get.name.to_owned()))
+        Ok(Expr::Attribute(Box::new(self.expr(&get.expr)?), get.name.to_owned()))
     }
 
     fn item(&mut self, get: &ast::GetItem<'s>) -> Lowered<Expr> {
-        let is_own_host =
-            is_name(&get.expr, "hostvars") && is_name(&get.subscript_expr, "inventory_hostname");
-        let owner = if is_own_host {
-            self.mentions.add_peer_use(PeerUse::Nothing);
-            Expr::Name("hostvars".to_owned())
-        } else {
-            self.owner(&get.expr, string_of(&get.subscript_expr))?
-        };
-        Ok(Expr::Item(Box::new([owner, self.expr(&get.subscript_expr)?])))
-    }
-
-    /// Converts the `a` of `a.key`. For `groups` it mentions only that group, and for `hostvars` none.
-    fn owner(&mut self, node: &ast::Expr<'s>, key: Option<&str>) -> Lowered<Expr> {
-        match key {
-            Some(group) if is_name(node, "groups") && !self.bound.contains(&"groups") => {
-                self.mentions.groups.insert(group.to_owned());
-                Ok(Expr::Name("groups".to_owned()))
-            }
-            _ if is_name(node, "hostvars") && !self.bound.contains(&"hostvars") => {
-                self.mentions.add_peer_use(PeerUse::Named);
-                Ok(Expr::Name("hostvars".to_owned()))
-            }
-            _ => self.expr(node),
-        }
+        Ok(Expr::Item(Box::new([self.expr(&get.expr)?, self.expr(&get.subscript_expr)?])))
     }
 
     fn slice(&mut self, slice: &ast::Slice<'s>) -> Lowered<Expr> {
@@ -271,17 +230,11 @@ impl<'s> Lowering<'s> {
         let mut call =
             Call { callee, name: name.to_owned(), positional: Vec::new(), named: Vec::new() };
         if let Some(subject) = subject {
-            call.positional.push(match (callee, name, arguments) {
-                (Callee::Method, "get", [CallArg::Pos(key), ..]) => {
-                    self.owner(subject, string_of(key))?
-                }
-                _ => self.expr(subject)?,
-            });
+            call.positional.push(self.expr(subject)?);
         }
         for argument in arguments {
             match argument {
-                // The filter `extract` takes an item of its argument.
-                CallArg::Pos(value) => call.positional.push(self.owner(value, None)?),
+                CallArg::Pos(value) => call.positional.push(self.expr(value)?),
                 CallArg::Kwarg(name, value)
                     if !call.named.iter().any(|(other, _)| other == name) =>
                 {
@@ -310,17 +263,11 @@ impl<'s> Lowering<'s> {
     }
 
     fn mention_lookup(&mut self, arguments: &[Expr]) {
-        let plugin = arguments.first().and_then(Expr::as_str).map(filters::short_name);
-        self.mentions.has_lookup = true;
-        self.mentions.reads_by_name |=
-            matches!(plugin, None | Some("vars" | "varnames" | "template"));
+        self.mentions.is_open = true;
         for term in arguments.iter().filter_map(Expr::as_str) {
             if is_template(term) {
                 skim::skim(term, &mut self.mentions);
             }
-        }
-        if let (Some("file" | "template"), [_, terms @ ..]) = (plugin, arguments) {
-            self.mentions.paths.extend(terms.iter().filter_map(Expr::as_str).map(str::to_owned));
         }
     }
 }
@@ -330,33 +277,24 @@ impl Expr {
     pub(in crate::jinja) fn as_str(&self) -> Option<&str> {
         if let Self::Constant(value) = self { value.as_str() } else { None }
     }
+}
 
-    /// Whether its result may have all variables of another host.
-    pub(super) fn has_whole_peers(&self) -> bool {
-        match self {
-            Self::Attribute(owner, _) => owner.is_name("hostvars"),
-            Self::Item(parts) => {
-                parts[0].is_name("hostvars") && !parts[1].is_name("inventory_hostname")
-            }
-            Self::Call(call) if call.callee == Callee::Filter => match &call.positional[..] {
-                // As in `map('extract', hostvars)`. Any other `map` picks a part.
-                [.., last] if filters::short_name(&call.name) == "map" => last.is_name("hostvars"),
-                [subject, ..] => subject.has_whole_peers(),
-                [] => false,
-            },
-            _ => self.is_name("hostvars"),
-        }
-    }
-
-    fn is_name(&self, name: &str) -> bool {
-        matches!(self, Self::Name(own) if own == name)
-    }
+fn constant_of(constant: &minijinja::Value) -> Lowered<Expr> {
+    let value = if let Some(text) = constant.as_str() {
+        Value::string(text)
+    } else if constant.is_none() {
+        Value::NULL
+    } else if constant.is_integer() {
+        Value::int(constant.as_i64().ok_or(RARE_SYNTAX)?)
+    } else if constant.is_number() {
+        let number = f64::try_from(constant.clone()).ok().filter(|number| number.is_finite());
+        Value::float(number.ok_or(RARE_SYNTAX)?)
+    } else {
+        Value::bool(constant.is_true())
+    };
+    Ok(Expr::Constant(value))
 }
 
 fn is_name(node: &ast::Expr<'_>, name: &str) -> bool {
     matches!(node, ast::Expr::Var(variable) if variable.id == name)
-}
-
-fn string_of<'n>(node: &'n ast::Expr<'_>) -> Option<&'n str> {
-    if let ast::Expr::Const(constant) = node { constant.value.as_str() } else { None }
 }

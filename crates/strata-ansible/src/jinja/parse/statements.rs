@@ -5,7 +5,6 @@ use strata_value::Value;
 
 use super::lower::{Lowered, Lowering, RARE_SYNTAX, TOO_DEEP};
 use super::{Action, Expr, Loop, Macro, Statement, Target};
-use crate::jinja::PeerUse;
 
 /// Python compiles at most 20 nested loops.
 const MAX_FRAMES: usize = 12;
@@ -30,7 +29,7 @@ impl<'s> Lowering<'s> {
                 let action = Action::Print(Expr::Constant(Value::string(data.raw)));
                 return Ok(Statement { action, line: self.line_at(offset), tag: String::new() });
             }
-            Stmt::EmitExpr(print) => (print.span(), self.print(&print.expr)?),
+            Stmt::EmitExpr(print) => (print.span(), Action::Print(self.expr(&print.expr)?)),
             Stmt::IfCond(branch) => (branch.span(), self.branch(branch)?),
             Stmt::ForLoop(node) if !node.recursive => {
                 (node.span(), Action::For(Box::new(self.for_loop(node)?)))
@@ -46,7 +45,7 @@ impl<'s> Lowering<'s> {
             Stmt::Include(node)
                 if !self.tag_at(node.span().start_offset).ends_with("without context") =>
             {
-                self.mentions.reads_by_name = true;
+                self.mentions.is_open = true;
                 let name = self.expr(&node.name)?;
                 (node.span(), Action::Include { name, is_optional: node.ignore_missing })
             }
@@ -81,14 +80,6 @@ impl<'s> Lowering<'s> {
         let end = ends.find(|at| rest[..*at].ends_with(['}', '%'])).map_or(0, |at| at - 1);
         let words: Vec<_> = rest[..end].trim_matches(['-', '+']).split_whitespace().collect();
         if words.is_empty() { "…".to_owned() } else { words.join(" ") }
-    }
-
-    fn print(&mut self, node: &ast::Expr<'s>) -> Lowered<Action> {
-        let printed = self.expr(node)?;
-        if printed.has_whole_peers() {
-            self.mentions.add_peer_use(PeerUse::All);
-        }
-        Ok(Action::Print(printed))
     }
 
     fn branch(&mut self, branch: &ast::IfCond<'s>) -> Lowered<Action> {
@@ -139,7 +130,7 @@ impl<'s> Lowering<'s> {
         targets: Vec<(Target, Option<String>)>,
         offset: u32,
     ) -> Lowered<Action> {
-        self.mentions.reads_by_name = true;
+        self.mentions.is_open = true;
         let has_context = self.tag_at(offset).ends_with(" with context");
         Ok(Action::Import { name: self.expr(name)?, targets, has_context })
     }

@@ -51,6 +51,9 @@ impl LayoutOptions<'_> {
             pieces.extend(old_pieces);
         }
         self.push_scopes(&mut pieces, &change.scopes);
+        if change.is_conditional {
+            push_separated(&mut pieces, Style::Plain.on("when it runs"));
+        }
         pieces
     }
 

@@ -61,7 +61,9 @@ impl Ledger<'_> {
                         raise(&mut certainties, host, certainty);
                     }
                     // A key changes, and nothing shows what the host makes of it.
-                    None => raise(&mut certainties, host, Certainty::MayChange),
+                    None | Some(HostEvidence::UnknownEffect) => {
+                        raise(&mut certainties, host, Certainty::MayChange)
+                    }
                 }
             }
         }

@@ -104,6 +104,8 @@ pub enum HostEvidence {
     Unreached,
     /// Its values were compared, and it has no catalog to compare.
     Values,
+    /// Its values were compared, and only a run can tell whether their changes have an effect.
+    UnknownEffect,
     /// Both of its catalogs were compared.
     Catalogs {
         /// The *idle* keys: changed root keys that the catalogs show to have no effect.

@@ -1,0 +1,196 @@
+//! A change of Ansible reaches what reads it. `tools/laws/reach.py` compares many forms of names with Ansible.
+
+use crate::Scratch;
+use crate::ansible_plays::project;
+
+/// Returns the plans for one change to the last commit.
+#[track_caller]
+fn plans(site: &Scratch, change: &str) -> String {
+    site.run(&format!(
+        "git reset -q --hard; git clean -fdq; {change}; strata diff --to-plan --quiet"
+    ))
+}
+
+#[test]
+fn an_edit_spares_the_hosts_that_skip_it() {
+    let files = r#"put site.yml '- hosts: all' '  roles: [a]'
+        put roles/a/tasks/main.yml '- {name: One, command: old, when: "inventory_hostname == \"db1\""}' \
+            '- template: {src: a.j2, dest: /a}'
+        put roles/a/templates/a.j2 '{{ ansible_fqdn }} {# note #}' '{% if "web" in group_names %}old{% endif %}'"#;
+    let Some(site) = project(files) else { return };
+    assert!(plans(&site, "sed -i s/old/new/ roles/a/tasks/main.yml").ends_with("--limit db1\n"));
+    assert!(plans(&site, "sed -i s/old/new/ roles/a/templates/a.j2").ends_with("--limit web1\n"));
+    assert_eq!(plans(&site, "sed -i s/note/hint/ roles/a/templates/a.j2"), "");
+    assert_eq!(plans(&site, "sed -i s/One/Two/ roles/a/tasks/main.yml"), "");
+}
+
+#[test]
+fn a_keyword_around_a_task_and_the_order_of_tasks_count() {
+    let files = "put site.yml '- hosts: db' '  become: false' '  tasks:' '  - command: a b' '  - command: c'";
+    let Some(site) = project(files) else { return };
+    for edit in ["s/false/true/", "s/a b/a d/", "4{h;d};5G"] {
+        assert!(plans(&site, &format!("sed -i '{edit}' site.yml")).contains("db1"), "{edit}");
+    }
+}
+
+#[test]
+fn a_value_that_no_task_reads_has_no_effect() {
+    let files = "put group_vars/all.yml 'port: 80'
+        put site.yml '- hosts: web' '  tasks: [debug: {var: port}]' '- hosts: db' '  tasks: [ping: {}]'";
+    let Some(site) = project(files) else { return };
+    let text = site.expect(4, "sed -i s/80/81/ group_vars/all.yml; strata diff");
+    assert!(
+        text.starts_with("1 of 2 hosts changes\n") && text.contains("no effect: `port`"),
+        "{text}"
+    );
+    let text = site.expect(4, "commit; echo 'ansible_user: ops' >>group_vars/all.yml; strata diff");
+    assert!(text.starts_with("2 hosts change") || text.contains("2 of 2"), "{text}");
+}
+
+#[test]
+fn what_strata_cannot_read_spares_no_host() {
+    let readers = [
+        "roles: [acme.nginx]",
+        "tasks: [include_role: {name: \"{{ chosen }}\"}]",
+        "tasks: [copy: {src: \"{{ chosen }}\", dest: /a}]",
+        "tasks: [copy: \"{{ arguments }}\"]",
+        "tasks: [template: {src: child.j2, dest: /a}]",
+        "tasks: [{command: cat files/a.conf, delegate_to: localhost}]",
+        "tasks: [debug: {msg: \"{{ lookup(\\\"ini\\\", \\\"a file=a.conf\\\") }}\"}]",
+    ];
+    for reader in readers {
+        let Some(site) = project(&format!(
+            r#"put files/a.conf one; put templates/child.j2 '{{% extends "base.j2" %}}'
+            put templates/base.j2 '{{{{ lookup("file", "a.conf") }}}}'
+            put site.yml '- hosts: web' '  tasks: [copy: {{src: a.conf, dest: /a}}]' '- hosts: db' '  {reader}'"#
+        )) else {
+            return;
+        };
+        assert!(plans(&site, "echo two >files/a.conf").contains("db1,web1"), "{reader}");
+    }
+}
+
+#[test]
+fn an_encrypted_file_may_replace_the_name_of_a_file() {
+    let files = r#"put files/a one; put files/b one; put group_vars/all.yml 'name: a'
+        put host_vars/db1.yml '$ANSIBLE_VAULT;1.1;AES256' 6162
+        put site.yml '- hosts: all' '  tasks: [copy: {src: "{{ name }}", dest: /a}]'"#;
+    let Some(site) = project(files) else { return };
+    assert!(plans(&site, "echo two >files/b").ends_with("--limit db1\n"));
+}
+
+#[test]
+fn the_name_of_a_system_fits_no_other_file() {
+    let files = r#"put roles/a/tasks/main.yml '- include_vars: "{{ ansible_os_family }}.yml"' '- debug: {var: x}'
+        put roles/a/vars/Debian.yml 'x: 1'; put vars/users.yml 'x: 2'
+        put site.yml '- hosts: db' '  roles: [a]' '- hosts: web' '  vars_files: [users.yml]' '  tasks: [debug: {var: x}]'"#;
+    let Some(site) = project(files) else { return };
+    assert!(plans(&site, "echo 'x: 3' >roles/a/vars/Debian.yml").ends_with("--limit db1\n"));
+    assert!(plans(&site, "echo 'x: 3' >vars/users.yml").ends_with("--limit web1\n"));
+}
+
+#[test]
+fn a_computed_role_reaches_the_hosts_that_name_it() {
+    let files = r#"put host_vars/db1.yml 'own: [a]'; put host_vars/web1.yml 'own: [b]'
+        put roles/a/tasks/main.yml '- command: a'; put roles/b/tasks/main.yml '- command: b'
+        put roles/a/defaults/main.yml 'port: 80'
+        put site.yml '- hosts: all' '  tasks: [{include_role: {name: "{{ item }}"}, loop: "{{ own }}"}]'"#;
+    let Some(site) = project(files) else { return };
+    site.says(0, "strata lookup port --node db1 --role a", "80");
+    site.expect(3, "strata lookup port --node web1");
+    assert!(plans(&site, "sed -i s/a$/c/ roles/a/tasks/main.yml").ends_with("--limit db1\n"));
+}
+
+#[test]
+fn later_tasks_have_the_variables_of_an_include() {
+    let files = r#"put group_vars/all.yml 'port: 80'; put vars/db1.yml 'port: 81' 'spare: 1'
+        put site.yml '- hosts: db' '  tasks:' '  - copy: {content: "a{{ port }}", dest: /before}' \
+            '  - include_vars: "{{ inventory_hostname }}.yml"' '  - copy: {content: "a{{ port }}", dest: /after}'"#;
+    let Some(site) = project(files) else { return };
+    site.says(0, "strata catalog --node db1 --file /after", "a81");
+    site.says(1, "strata catalog --node db1 --file /before", "«port»");
+    assert_eq!(plans(&site, "sed -i 's/spare: 1/spare: 2/' vars/db1.yml"), "");
+    site.says(4, "sed -i s/81/82/ vars/db1.yml; strata diff", "+a82");
+    site.says(4, "rm vars/db1.yml; strata diff --fail-on errors", "`db1.yml` does not exist");
+}
+
+#[test]
+fn absolute_paths_lead_into_the_project() {
+    let files = r#"put vars/paths.yml 'steps: /srv/infra/steps'; put steps/a.yml '- command: a'
+        put plays/db.yml '- hosts: db' '  vars_files: [/srv/infra/vars/paths.yml]' \
+            '  tasks: [import_tasks: "{{ steps }}/a.yml"]'
+        put site.yml '- import_playbook: /srv/infra/plays/db.yml'"#;
+    let Some(site) = project(files) else { return };
+    let text = site.expect(4, "sed -i s/a$/b/ steps/a.yml; strata diff");
+    assert!(text.starts_with("1 of 2 hosts changes\n"), "{text}");
+    site.says(0, "strata lint", "`/srv/infra`");
+}
+
+#[test]
+fn a_given_fact_beats_the_inventory_unless_it_is_not_injected() {
+    let files = r#"put group_vars/all.yml 'ansible_os_family: Debian' 'family: "{{ ansible_os_family }}"'
+        put facts.json '{"ansible_os_family": "RedHat"}'; put site.yml '- hosts: db' '  tasks: [ping: {}]'"#;
+    let Some(site) = project(files) else { return };
+    let lookup = "strata lookup family --node db1 --facts facts.json";
+    site.says(0, lookup, "RedHat");
+    site.says(0, &format!("echo 'inject_facts_as_vars = false' >>ansible.cfg; {lookup}"), "Debian");
+    site.says(
+        1,
+        &format!("sed -i 1d group_vars/all.yml; {lookup}"),
+        "`ansible_os_family` is not defined",
+    );
+}
+
+#[test]
+fn the_defaults_of_a_module_are_among_its_arguments() {
+    let files = r#"put site.yml '- hosts: db' '  module_defaults: {ansible.builtin.copy: {mode: "0600"}}' \
+        '  tasks: [copy: {content: a, dest: /a}]' '- hosts: web' '  module_defaults: {copy: {mode: "0600"}}' \
+        '  tasks: [copy: {content: a, dest: /a, mode: "0640"}]'"#;
+    let Some(site) = project(files) else { return };
+    let text = site.expect(4, "sed -i s/0600/0644/ site.yml; strata diff");
+    assert!(text.contains(r#""0600" → "0644""#) && !text.contains("web1"), "{text}");
+}
+
+#[test]
+fn a_folder_of_inventories_may_have_other_files() {
+    let Some(site) = project("rm hosts; put hosts/main '[db]' db1") else { return };
+    for file in [
+        r"printf 'all:\n  hosts:\n    old1:\n' >hosts/old.yml.disabled",
+        r"printf 'plugin: constructed\ngroups:\n  a: true\n' >hosts/groups.config",
+        r"printf 'a: [\n' >hosts/notes.yml",
+        r"printf '\211PNG\r\n\032\n\377' >hosts/racks.png",
+    ] {
+        assert_eq!(
+            site.run(&format!("{file}; strata hosts --quiet")).trim(),
+            "db1  groups=db",
+            "{file}"
+        );
+    }
+}
+
+#[test]
+fn a_new_role_shows_its_tasks_and_files() {
+    let Some(site) = project("put site.yml '- hosts: db' '  roles: []'") else { return };
+    site.run(
+        "put roles/a/tasks/main.yml '- {name: Install, apt: {name: ntp}}' '- copy: {content: a, dest: /a}'
+        put site.yml '- hosts: db' '  roles: [a]'",
+    );
+    let text = site.expect(4, "strata diff");
+    for wanted in ["+ role a", "+ Task[Install]", "+ File[/a]"] {
+        assert!(text.contains(wanted), "{text}");
+    }
+}
+
+#[test]
+fn a_renamed_task_shows_its_edit_and_an_unknown_condition_is_no_doubt() {
+    let files = "put site.yml '- hosts: db' '  tasks:' '  - {name: A, apt: {name: a}}' \
+        '  - {name: Old, apt: {name: b, state: present}, when: ansible_processor_vcpus > 1}'";
+    let Some(site) = project(files) else { return };
+    let text = site.expect(4, "sed -i 's/Old/New/; s/present/latest/' site.yml; strata diff");
+    for wanted in ["1 of 2 hosts changes", "~ Task[New]", r#""present" → "latest""#, "when it runs"]
+    {
+        assert!(text.contains(wanted), "{text}");
+    }
+    assert!(!text.contains("Task[Old]"), "{text}");
+    site.says(4, "commit; sed -i 's/> 1/> 2/' site.yml; strata diff", "1 of 2 hosts may change");
+}
