@@ -121,7 +121,13 @@ class Project:
         return f"t{self.rng.randrange(10**9)}"
 
     def files_of(self, name: str) -> list[str]:
-        paths = ["files/keys/_.pub", "../shared/_.pub", "templates/parts/_.j2", "steps/_.yml", "roles/for__/tasks/main.yml"]
+        paths = [
+            "files/keys/_.pub",
+            "../shared/_.pub",
+            "templates/parts/_.j2",
+            "steps/_.yml",
+            "roles/for__/tasks/main.yml",
+        ]
         return [name.join(path.rsplit("_", 1)) for path in paths]
 
     def renew(self, path: str) -> None:
@@ -177,8 +183,9 @@ class Project:
         teams = "".join(f"[team_{name}]\n" + "\n".join(sorted(hosts)) + "\n" for name, hosts in self.teams.items())
         self.files["hosts"] = "[web]\nweb1\nweb2\n[db]\ndb1\n" + teams
         for path, data in self.files.items():
-            is_playbook = path in PLAYBOOKS
-            text = "".join(f"- {json.dumps(play)}\n".replace('"hosts"', "hosts") for play in data) if is_playbook else data
+            text = data
+            if path in PLAYBOOKS:
+                text = "".join(f"- {json.dumps(play)}\n".replace('"hosts"', "hosts") for play in data)
             write(self.home / path, text if isinstance(text, str) else json.dumps(text) + "\n")
         shutil.rmtree(self.out, ignore_errors=True)
         self.out.mkdir()
@@ -190,7 +197,7 @@ def check_diff(project: Project, old: dict[str, str], new: dict[str, str]) -> li
     result = attempt(project.home, "strata", "diff", "--format=json")
     require(result.stdout, f"`diff` failed:\n{result.stderr}")
     diff = json.loads(result.stdout)
-    plans = json.loads(attempt(project.home, "strata", "diff", "--to-plan", "--format=json").stdout)
+    plans = json.loads(run(project.home, "strata", "diff", "--to-plan", "--format=json"))
     named = {host for group in diff["groups"] + diff["resources"] for host in group["hosts"]}
     certain = {
         host

@@ -13,9 +13,9 @@ use crate::store::Content;
 pub enum FileRole {
     /// Nothing is known about it.
     Other,
-    /// It belongs to a role, or is among variables, but no host needs to have it.
+    /// It is in a role or in a folder of Ansible, but no host reads it.
     Optional,
-    /// It is in a folder of Ansible, and Strata has found no reader.
+    /// It has the variables of a group or a host that only a run may have.
     Unfollowed,
     /// The hosts, the values and the tasks show all that it does.
     Compared,
@@ -53,12 +53,11 @@ impl Project {
             FileRole::Other
         } else if let Some(role) = self.role_of_variables(file) {
             role
-        } else if self.role_around(file).is_some() {
-            FileRole::Optional
-        } else if is_jinja(file)
+        } else if self.role_around(file).is_some()
+            || is_jinja(file)
             || file.split('/').any(|part| ["files", "templates", "tasks", "vars"].contains(&part))
         {
-            FileRole::Unfollowed
+            FileRole::Optional
         } else {
             FileRole::Other
         }

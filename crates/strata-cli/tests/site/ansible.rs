@@ -121,7 +121,7 @@ fn a_variable_in_a_pattern_takes_each_group_that_fits() {
     site.says(0, "strata lookup size --node web1", "9");
     site.diff_of("echo 'size: 8' >vars/live.yml", 4, "1 host  web1");
     site.says(0, "strata diff --to-plan", "app.yml -e 'stage=live' --check --diff --limit web1");
-    site.diff_of("echo 'size: 6' >vars/Debian.yml", 1, "`vars/Debian.yml` was not compared");
+    site.diff_of("echo 'size: 6' >vars/Debian.yml", 0, "no host reads 1 changed file");
 }
 
 #[test]

@@ -230,12 +230,11 @@ fn a_file_outside_of_a_role_reaches_the_hosts_of_its_task() {
 }
 
 #[test]
-fn a_file_that_a_run_may_find_is_no_all_clear() {
-    let files = r#"put manifests/a.j2 one; put roles/base/tasks/main.yml '- ping: {}'
+fn a_role_that_a_run_may_choose_reaches_the_hosts_with_its_dependencies() {
+    let files = r#"put roles/base/tasks/main.yml '- ping: {}'
         put roles/app_one/meta/main.yml 'dependencies: [base]'
         put site.yml '- hosts: db' '  tasks: [include_role: {name: "app_{{ name }}"}]'"#;
     let Some(site) = project(files) else { return };
-    site.says(1, "echo two >manifests/a.j2; strata diff", "not compared");
     site.says(4, "echo '- debug: {}' >>roles/base/tasks/main.yml; strata diff", "may change  db1");
 }
 
