@@ -93,12 +93,12 @@ impl Project {
     /// Lists the templates outside of roles that read other hosts, and that no task names. An absent role may render them.
     pub(crate) fn spare_templates_of_peers(&self) -> &[String] {
         self.sources_of_tasks.spare_templates.get_or_init(|| {
-            let named = self.named_templates();
+            let of_tasks = self.named_templates();
             let mut files = loose_templates(&self.layers.store, &self.directory);
             files.retain(|file| {
                 let names =
                     &self.layers.templates.mentions_in_file(&self.text_to_sketch(file)).variables;
-                !named.contains(file) && (names.contains("groups") || names.contains("hostvars"))
+                !of_tasks.contains(file) && (names.contains("groups") || names.contains("hostvars"))
             });
             files
         })

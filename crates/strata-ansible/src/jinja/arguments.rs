@@ -4,6 +4,7 @@ use strata_value::Value;
 
 use super::{Evaluator, Outcome, python, special};
 
+#[derive(Clone, Copy)]
 pub(super) struct Arguments<'a, 'n> {
     pub positional: &'a [Value],
     pub named: &'a [(&'n str, Value)],

@@ -1,7 +1,5 @@
 //! Evaluates a written template when it is first used, and remembers the result.
 
-use std::sync::Arc;
-
 use hashbrown::HashMap;
 use strata_value::{Entry, Key, Kind, Origin, Value};
 
@@ -29,8 +27,8 @@ pub(super) struct Memory {
     pub(super) modules: Vec<super::modules::Module>,
     /// Each with its symbol, and whether it is a secret.
     pub(super) sketches: HashMap<(Value, Origin, Extent), (Value, u64, bool)>,
-    /// The texts of the included templates that are being sketched.
-    pub(super) included: Vec<Arc<str>>,
+    /// The included templates and the macros that are being sketched.
+    pub(super) open: Vec<Value>,
 }
 
 /// How much of a template's result is evaluated.

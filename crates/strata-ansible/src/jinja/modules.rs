@@ -39,6 +39,20 @@ impl<'r> Rendering<'r> {
         callee: &Value,
         arguments: &Arguments<'_, '_>,
     ) -> Option<Outcome> {
+        self.with_macro(callee, |inner, definition| {
+            let mut printed = Vec::new();
+            inner.take_arguments(definition, arguments, Rendering::evaluate)?;
+            inner.run(&definition.body, &mut Output::Values(&mut printed))?;
+            inner.join(printed)
+        })
+    }
+
+    /// Gives `work` the definition of a macro, and the state in which its body starts.
+    pub(super) fn with_macro<T>(
+        &mut self,
+        callee: &Value,
+        work: impl for<'m> FnOnce(&mut Rendering<'m>, &'m Macro) -> T,
+    ) -> Option<T> {
         let (module, position) = tagged::text_of(special::MACRO, callee)?.split_once(' ')?;
         self.publish_names();
         let module =
@@ -49,12 +63,17 @@ impl<'r> Rendering<'r> {
         for (name, value, inputs) in &module.names {
             inner.locals.push(Local { name, value: value.clone(), inputs: inputs.clone() });
         }
-        let result = inner.run_macro(definition, arguments);
+        let result = work(&mut inner, definition);
         self.add_inputs(inner.trace);
         Some(result)
     }
 
-    fn run_macro(&mut self, definition: &'r Macro, arguments: &Arguments<'_, '_>) -> Outcome {
+    pub(super) fn take_arguments(
+        &mut self,
+        definition: &'r Macro,
+        arguments: &Arguments<'_, '_>,
+        evaluate: fn(&mut Self, &'r Expr) -> Outcome,
+    ) -> Outcome<()> {
         let mut used = 0;
         for (position, (name, default)) in definition.parameters.iter().enumerate() {
             let named = arguments.named.iter().find(|(own, _)| own == name).map(|(_, value)| value);
@@ -62,7 +81,7 @@ impl<'r> Rendering<'r> {
             used += usize::from(given.is_some());
             let value = match (given, default) {
                 (Some(value), _) => value.clone(),
-                (None, Some(default)) => self.evaluate(default)?,
+                (None, Some(default)) => evaluate(self, default)?,
                 (None, None) => special::new(special::UNDEFINED, name.as_str()),
             };
             self.locals.push(Local { name, value, inputs: None });
@@ -70,9 +89,7 @@ impl<'r> Rendering<'r> {
         if used != arguments.positional.len() + arguments.named.len() {
             return Err(Failure::error("a macro gets an argument that it does not take"));
         }
-        let mut printed = Vec::new();
-        self.run(&definition.body, &mut Output::Values(&mut printed))?;
-        self.join(printed)
+        Ok(())
     }
 
     pub(super) fn include(

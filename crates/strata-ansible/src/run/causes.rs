@@ -119,10 +119,10 @@ impl<'p> Comparison<'p> {
             let written_in = [own_files, changed_files_with(answer, other.project)].concat();
             match &question.host {
                 Some(_) if question.name == "inventory_hostname" => {
-                    names.push("hostvars".to_owned())
+                    names.push("hostvars".to_owned());
                 }
                 Some(_) => {
-                    names.push(format!("hostvars[…].{}", crate::shape::shown(&question.name)))
+                    names.push(format!("hostvars[…].{}", crate::shape::shown(&question.name)));
                 }
                 None if keys.contains(&question.name) => {}
                 None if written_in.is_empty() => names.push(crate::shape::shown(&question.name)),

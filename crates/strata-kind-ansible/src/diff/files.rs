@@ -75,10 +75,10 @@ impl Account<'_, '_> {
                 FileRole::Compared => ledger.close(identity, Evidence::Compared),
                 FileRole::Requirements => ledger.leave_open(identity, Gap::Requirements),
                 _ if own.iter().any(|(_, file)| file.is_incidental) => {
-                    ledger.close(identity, Evidence::NoInput)
+                    ledger.close(identity, Evidence::NoInput);
                 }
                 FileRole::Settings | FileRole::Unfollowed => {
-                    ledger.leave_open(identity, Gap::OtherFile)
+                    ledger.leave_open(identity, Gap::OtherFile);
                 }
                 FileRole::Optional => ledger.close(identity, Evidence::Unread),
                 FileRole::Other => ledger.close(identity, Evidence::NoInput),

@@ -55,7 +55,9 @@ impl RunComparison<'_, '_> {
         }
         // With the same known parts, both may do the same, however the rest is written.
         if old.digest == new.digest {
-            edits.iter_mut().for_each(|edit| edit.doubt = Some(UNKNOWN_PART.to_owned()));
+            for edit in &mut edits {
+                edit.doubt = Some(UNKNOWN_PART.to_owned());
+            }
         }
         edits
     }

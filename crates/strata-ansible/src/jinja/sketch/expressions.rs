@@ -1,6 +1,6 @@
 //! Sketches the expressions that have no exact value.
 
-use strata_value::{Entry, Kind, Value};
+use strata_value::{Entry, Key, Kind, Value};
 
 use super::{better, is_settled, unknown};
 use crate::jinja::arguments::Arguments;
@@ -106,7 +106,7 @@ impl<'r> Rendering<'r> {
             ("%", _) => {
                 let right = evaluator.as_text(right);
                 let right = right.as_seq().map_or(right.clone(), |it| Value::tuple(it.to_vec()));
-                return as_shape(self.binary("%", &evaluator.as_text(left), &right).ok());
+                return as_shape(self.binary("%", &evaluator.as_text(left), &right).ok().as_ref());
             }
             _ => drop(evaluator.consume(&Value::list(vec![left.clone(), right.clone()]))),
         }
@@ -120,8 +120,20 @@ impl<'r> Rendering<'r> {
         let named: Vec<_> =
             call.named.iter().map(|(key, it)| (key.as_str(), self.sketch(it))).collect();
         evaluator.note(name);
-        named.iter().for_each(|(key, _)| evaluator.note(key));
+        for (key, _) in &named {
+            evaluator.note(key);
+        }
         let arguments = Arguments { positional: &positional, named: &named };
+        let of_macro = match (call.callee, arguments.split_first()) {
+            (Callee::Function, _) => self.local(name).map(|it| (it.value.clone(), arguments)),
+            (Callee::Method, Some((module, rest))) => {
+                module.as_map().and_then(|it| Some((it.get(Key::new(name))?.clone(), rest)))
+            }
+            _ => None,
+        };
+        if let Some(value) = of_macro.and_then(|(it, given)| self.sketch_macro(&it, Some(&given))) {
+            return value;
+        }
         let Some((subject, rest)) =
             arguments.split_first().filter(|_| call.callee != Callee::Function)
         else {
@@ -159,7 +171,7 @@ impl<'r> Rendering<'r> {
                 let is_list_unknown =
                     name == "join" && texts.iter().all(|it| it.as_seq().is_none());
                 let result = self.dispatch(call, &Arguments { positional: &texts, named: &[] });
-                as_shape(result.ok().filter(|_| !is_list_unknown))
+                as_shape(result.as_ref().ok().filter(|_| !is_list_unknown))
             }
             _ => evaluator.read_arguments(&arguments),
         }
@@ -167,8 +179,8 @@ impl<'r> Rendering<'r> {
 }
 
 /// Returns the value for a string that has the marks of a shape.
-fn as_shape(text: Option<Value>) -> Value {
-    text.as_ref().and_then(Value::as_str).map_or_else(unknown, special::partial)
+fn as_shape(text: Option<&Value>) -> Value {
+    text.and_then(Value::as_str).map_or_else(unknown, special::partial)
 }
 
 impl Evaluator<'_> {
@@ -313,7 +325,7 @@ impl Evaluator<'_> {
                 (hosts, key)
             }
         };
-        hosts.iter().for_each(|host| self.note(host));
+        self.note(&hosts);
         if let Some(key) = key {
             // The key may be a path, as a list or with dots.
             let path = self.consume(key);

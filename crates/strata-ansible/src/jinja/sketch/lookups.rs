@@ -137,8 +137,8 @@ fn names_to_try(terms: &[Value], options: &Value) -> String {
         }
         let is_map = term.as_map().is_some();
         let files = if is_map { option(term, "files") } else { vec![special::shape(term)] };
-        let mut directories = option(if is_map { term } else { options }, "paths");
-        directories.iter_mut().for_each(|directory| directory.push('/'));
+        let paths = option(if is_map { term } else { options }, "paths");
+        let mut directories: Vec<_> = paths.into_iter().map(|path| path + "/").collect();
         directories.resize(directories.len().max(1), String::new());
         for directory in &directories {
             for file in &files {

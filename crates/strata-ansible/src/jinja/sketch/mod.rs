@@ -10,16 +10,17 @@
 
 mod expressions;
 mod lookups;
+mod statements;
 
 use std::hash::{DefaultHasher, Hash, Hasher as _};
 
-use strata_value::{Kind, Origin, Value};
+use strata_value::{Kind, Value};
 
 use super::lazy::Extent;
-use super::parse::{self, Action, Body, Expr, Statement, Syntax, Target};
-use super::render::{Local, Rendering, newlines};
+use super::parse::Syntax;
+use super::render::{Rendering, newlines};
 use super::special::{self, HOST, HOSTVARS, VARS};
-use super::{Binding, Evaluator, is_template};
+use super::{Binding, Evaluator};
 use crate::shape::{self, HOLE};
 use crate::tagged;
 
@@ -167,6 +168,12 @@ impl Evaluator<'_> {
                     self.note(name);
                     unknown()
                 }
+                // Anything may call it.
+                (_, Some((special::MACRO, _))) => {
+                    let nothing = self.templates.parsed("", Syntax::OF_FILES);
+                    Rendering::new(self, &nothing, Syntax::OF_FILES).sketch_macro(&value, None);
+                    unknown()
+                }
                 _ => value.clone(),
             }
         })
@@ -264,230 +271,5 @@ impl Evaluator<'_> {
         }
         let is_known = shape::is_exact(&text) && !text.contains(shape::TOP);
         if is_known { Value::string(text) } else { special::partial(&text) }
-    }
-
-    fn sketch_text(&self, text: &str, syntax: Syntax, host: Option<&str>) -> Value {
-        self.sketch_with(text, syntax, host, Vec::new())
-    }
-
-    fn sketch_with(
-        &self,
-        text: &str,
-        syntax: Syntax,
-        host: Option<&str>,
-        locals: Vec<Local<'_>>,
-    ) -> Value {
-        let Some(_nesting) = self.budget.nest() else { return self.give_up() };
-        if !is_template(text) {
-            return Value::string(text);
-        }
-        let (text, syntax) = parse::without_header(text, syntax);
-        let template = self.templates.parsed(text, syntax);
-        let Body::Statements(statements) = &template.body else {
-            let names = template.mentions.variables.iter().map(String::as_str);
-            locals.iter().for_each(|local| drop(self.consume(&local.value)));
-            return self.sketch_unparsed(text, names, host);
-        };
-        let mut rendering = Rendering { host, locals, ..Rendering::new(self, &template, syntax) };
-        let mut printed = Vec::new();
-        rendering.sketch_statements(statements, &mut printed);
-        if let [only] = &printed[..] { only.clone() } else { self.joined(&printed) }
-    }
-}
-
-impl<'r> Rendering<'r> {
-    fn sketch_statements(&mut self, statements: &'r [Statement], printed: &mut Vec<Value>) {
-        let evaluator = self.evaluator;
-        let Some(_nesting) = evaluator.budget.nest() else {
-            return printed.push(evaluator.give_up());
-        };
-        for statement in statements {
-            match &statement.action {
-                Action::Print(expr) => {
-                    printed.extend(Some(self.sketch(expr)).filter(|value| !value.is_null()));
-                }
-                Action::If { condition, then, otherwise } => match self.decision(condition) {
-                    Some(true) => self.sketch_statements(then, printed),
-                    Some(false) => self.sketch_statements(otherwise, printed),
-                    None => {
-                        printed.extend([self.sketch_branch(then), self.sketch_branch(otherwise)])
-                    }
-                },
-                Action::For(node) => self.sketch_loop(node, printed),
-                Action::Set(target, expr) => {
-                    let value = self.sketch(expr);
-                    self.assign_sketch(target, value);
-                }
-                Action::SetBlock(target, body) => {
-                    let mut inner = Vec::new();
-                    self.in_frame(|own| own.sketch_statements(body, &mut inner));
-                    self.assign_sketch(target, evaluator.joined(&inner));
-                }
-                Action::Macro(target, position) => self.sketch_macro(target, *position),
-                Action::Include { name, .. } => printed.push(self.sketch_include(name)),
-                Action::Import { name, targets, has_context } => {
-                    evaluator.consume(&self.sketch_include(name));
-                    if self.import(name, targets, *has_context).is_err() {
-                        targets
-                            .iter()
-                            .for_each(|(target, _)| self.assign_sketch(target, unknown()));
-                    }
-                }
-            }
-        }
-    }
-
-    /// Returns whether a condition holds, if that is known.
-    fn decision(&mut self, condition: &'r Expr) -> Option<bool> {
-        let value = self.sketch(condition);
-        let holds = super::expression::truth(&value).ok();
-        if holds.is_none() {
-            self.evaluator.consume(&value);
-        }
-        holds
-    }
-
-    /// Sketches statements that may or may not run. All that they print or set is unknown.
-    fn sketch_branch(&mut self, statements: &'r [Statement]) -> Value {
-        let outer_locals = self.locals.len();
-        let mut printed = Vec::new();
-        self.forget_namespaces();
-        self.sketch_statements(statements, &mut printed);
-        self.evaluator.consume(&self.evaluator.joined(&printed));
-        for position in outer_locals..self.locals.len() {
-            let name = self.locals[position].name;
-            // Without the branch, the name keeps its earlier value.
-            let earlier = self.locals[..outer_locals].iter().rfind(|local| local.name == name);
-            let earlier = earlier.map_or_else(|| self.sketch_global(name), |it| it.value.clone());
-            self.evaluator.consume(&earlier);
-            self.evaluator.consume(&std::mem::replace(&mut self.locals[position].value, unknown()));
-        }
-        unknown()
-    }
-
-    fn sketch_loop(&mut self, node: &'r parse::Loop, printed: &mut Vec<Value>) {
-        let source = self.sketch(&node.source);
-        let Ok(elements) = self.elements("for", &source) else {
-            let element = self.evaluator.any_element_of(&source);
-            return self.in_frame(|own| {
-                own.position = None;
-                own.assign_sketch(&node.target, element);
-                node.condition.iter().for_each(|condition| _ = own.decision(condition));
-                own.in_frame(|own| printed.push(own.sketch_branch(&node.body)));
-                printed.push(own.sketch_branch(&node.otherwise));
-            });
-        };
-        let mut turns = Vec::new();
-        for element in elements {
-            let holds = self.in_frame(|own| {
-                own.assign_sketch(&node.target, own.evaluator.open(&element));
-                node.condition.as_ref().map_or(Some(true), |condition| own.decision(condition))
-            });
-            if holds != Some(false) {
-                turns.push((element, holds.is_some()));
-            }
-        }
-        let are_certain = turns.iter().all(|(_, is_certain)| *is_certain);
-        for (index, (element, _)) in turns.iter().enumerate() {
-            self.in_frame(|own| {
-                own.position = are_certain.then_some((index, turns.len()));
-                own.assign_sketch(&node.target, own.evaluator.open(element));
-                if are_certain {
-                    own.sketch_statements(&node.body, printed);
-                } else {
-                    printed.push(own.sketch_branch(&node.body));
-                }
-            });
-        }
-        if turns.is_empty() {
-            self.in_frame(|own| own.sketch_statements(&node.otherwise, printed));
-        } else if !are_certain {
-            self.in_frame(|own| printed.push(own.sketch_branch(&node.otherwise)));
-        }
-    }
-
-    fn assign_sketch(&mut self, target: &'r Target, value: Value) {
-        if let Target::Several(targets) = target {
-            let parts = self.elements("set", &value).ok().filter(|it| it.len() == targets.len());
-            for (position, target) in targets.iter().enumerate() {
-                let part = match &parts {
-                    Some(parts) => self.evaluator.open(&parts[position]),
-                    None => self.evaluator.any_element_of(&value),
-                };
-                self.assign_sketch(target, part);
-            }
-            return;
-        }
-        // A namespace may be forgotten later, and with it what its attributes are made of.
-        if matches!(target, Target::Attribute { .. }) {
-            self.evaluator.consume(&value);
-        }
-        if let Target::Name(name) = target
-            && self.template.mutations.names.contains(name)
-        {
-            self.evaluator.consume(&value);
-            return self.locals.push(Local { name, value: unknown(), inputs: None });
-        }
-        if self.assign(target, value, None).is_err() {
-            self.forget_namespaces();
-        }
-    }
-
-    /// An exact call reads for itself. For any other one, the body counts here, with unknown arguments.
-    fn sketch_macro(&mut self, target: &'r Target, position: usize) {
-        let value = self.define(position);
-        self.assign_sketch(target, value);
-        let definition = &self.template.macros[position];
-        let namespaces = std::mem::take(&mut self.namespaces);
-        self.in_frame(|own| {
-            for (name, default) in &definition.parameters {
-                default.iter().for_each(|default| own.read_all(default));
-                own.locals.push(Local { name, value: unknown(), inputs: None });
-            }
-            own.sketch_branch(&definition.body);
-        });
-        self.namespaces = namespaces;
-    }
-
-    fn sketch_include(&mut self, name: &'r Expr) -> Value {
-        let name = self.sketch(name);
-        let evaluator = self.evaluator;
-        self.publish_names();
-        self.namespaces.clear();
-        let sketch =
-            |text: &str| evaluator.sketch_with(text, self.syntax, self.host, self.locals.clone());
-        if let Some(Ok(Some(file))) = name.as_str().map(|name| evaluator.variables.include(name)) {
-            return evaluator.once_for(&file.text, || sketch(&file.text));
-        }
-        // It may be a list of names, and Ansible also looks beside the template.
-        for (_, name) in evaluator.consume(&name).leaves() {
-            let name = special::shape(name);
-            evaluator.may_render(&name, &sketch);
-            evaluator.may_render(&format!("{HOLE}/{name}"), &sketch);
-        }
-        unknown()
-    }
-}
-
-impl Evaluator<'_> {
-    /// Reads each template that a name may lead to.
-    fn may_render(&self, name: &str, sketch: &dyn Fn(&str) -> Value) {
-        for text in self.variables.templates_at(name) {
-            let key = special::new(special::TEMPLATE, &*text).at(Origin::NONE);
-            // Templates with unknown includes all reach each other, so each counts once.
-            self.consume(&self.memoized(&key, Extent::File, || self.settle(&sketch(&text))));
-        }
-    }
-
-    /// Sketches an included template, unless that includes itself.
-    fn once_for(&self, text: &std::sync::Arc<str>, sketch: impl FnOnce() -> Value) -> Value {
-        if self.memory.borrow().included.contains(text) {
-            self.may_render(HOLE, &|text| self.sketch_text(text, Syntax::OF_FILES, None));
-            return unknown();
-        }
-        self.memory.borrow_mut().included.push(text.clone());
-        let value = sketch();
-        self.memory.borrow_mut().included.pop();
-        value
     }
 }

@@ -62,7 +62,7 @@ impl Ledger<'_> {
                     }
                     // A key changes, and nothing shows what the host makes of it.
                     None | Some(HostEvidence::UnknownEffect) => {
-                        raise(&mut certainties, host, Certainty::MayChange)
+                        raise(&mut certainties, host, Certainty::MayChange);
                     }
                 }
             }
