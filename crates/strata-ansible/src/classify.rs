@@ -1,11 +1,15 @@
 //! Says what a file is to Ansible, whichever hosts it reaches, and which errors it has.
 
 use strata_diagnostics::Diagnostics;
+use strata_files::path;
 use strata_value::Value;
 
 use crate::discover::{file_name, is_inside, is_jinja, is_yaml};
 use crate::layers::owner_of;
+use crate::plays::Action;
 use crate::project::Project;
+use crate::search::Search;
+use crate::shape;
 use crate::store::Content;
 
 /// What a file is to Ansible.
@@ -55,6 +59,7 @@ impl Project {
             role
         } else if self.role_around(file).is_some()
             || is_jinja(file)
+            || self.may_load_by_name(file)
             || file.split('/').any(|part| ["files", "templates", "tasks", "vars"].contains(&part))
         {
             FileRole::Optional
@@ -63,11 +68,28 @@ impl Project {
         }
     }
 
+    /// Whether a file fits a name in `vars_files` or in an include, whatever the host.
+    pub(crate) fn may_load_by_name(&self, file: &str) -> bool {
+        let fits = |search: &Search, name: &Value| {
+            let name = shape::of_written(name.as_str().unwrap_or_default());
+            !shape::is_blank(&name) && self.find(search, &name).files.iter().any(|it| it == file)
+        };
+        self.plays.all.iter().any(|play| {
+            let of_play = Search::new("vars", &[path::parent(&play.file).to_owned()]);
+            play.effects.loaded_files.contains(file)
+                || play.variable_files.iter().flatten().any(|name| fits(&of_play, name))
+                || play.effects.steps.iter().any(|step| match &step.action {
+                    Action::Choice { search, .. } => fits(search, &step.arguments),
+                    _ => false,
+                })
+        })
+    }
+
     /// Whether a file is in the project's directory, or among its roles.
     pub fn is_at_home(&self, file: &str) -> bool {
         let is_below = |top: &String| {
-            let inside = strata_files::path::from_directory(top, file);
-            !inside.starts_with("../") && !strata_files::path::is_absolute(&inside)
+            let inside = path::from_directory(top, file);
+            !inside.starts_with("../") && !path::is_absolute(&inside)
         };
         [&self.directory].into_iter().chain(&self.config.roles_path).any(is_below)
     }
@@ -88,7 +110,7 @@ impl Project {
         let file = format!("./{file}");
         let (top, inside) =
             file.split_once("/group_vars/").or_else(|| file.split_once("/host_vars/"))?;
-        let top = strata_files::path::clean(top);
+        let top = path::clean(top);
         let name = owner_of(inside.split('/').next().unwrap_or(inside));
         let mut role = FileRole::Other;
         for fleet in

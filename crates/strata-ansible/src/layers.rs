@@ -108,6 +108,12 @@ pub(crate) struct Layers {
     of_sections: Mutex<HashMap<(Origin, Value), Arc<Layer>>>,
 }
 
+impl Layer {
+    pub(crate) fn definition(&self, name: Key) -> Option<&Arc<Definition>> {
+        self.definitions.get(self.values.position(name)?)
+    }
+}
+
 impl Level {
     /// The names of [the steps](Self::step), weakest first.
     pub const STEPS: [&str; 14] = [

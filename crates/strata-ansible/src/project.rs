@@ -389,23 +389,6 @@ impl Project {
         patterns.any(|pattern| shape::fits(&shape::of_written(pattern), name))
     }
 
-    /// Whether the `vars_files` or a task of any play may load a file, whatever the host.
-    pub(crate) fn may_load_by_name(&self, file: &str) -> bool {
-        self.plays.all.iter().any(|play| {
-            let search = crate::search::Search::new("vars", &[path::parent(&play.file).to_owned()]);
-            let names = play
-                .variable_files
-                .iter()
-                .flatten()
-                .filter_map(Value::as_str)
-                .map(shape::of_written);
-            let mut found =
-                names.filter(|name| !shape::is_blank(name)).map(|name| self.find(&search, &name));
-            play.effects.loaded_files.contains(file)
-                || found.any(|it| it.files.iter().any(|own| own == file))
-        })
-    }
-
     /// Lists the directories that have the `group_vars` and `host_vars` of an inventory.
     pub(crate) fn variable_directories<'p>(
         &'p self,

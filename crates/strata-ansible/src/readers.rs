@@ -96,9 +96,8 @@ impl Project {
             let of_tasks = self.named_templates();
             let mut files = loose_templates(&self.layers.store, &self.directory);
             files.retain(|file| {
-                let names =
-                    &self.layers.templates.mentions_in_file(&self.text_to_sketch(file)).variables;
-                !of_tasks.contains(file) && (names.contains("groups") || names.contains("hostvars"))
+                let mentions = self.layers.templates.mentions_in_file(&self.text_to_sketch(file));
+                !of_tasks.contains(file) && mentions.has_peers()
             });
             files
         })

@@ -77,6 +77,8 @@ pub(crate) struct Searches {
 struct Pattern {
     directory: String,
     shape: String,
+    /// The text after its last hole.
+    end: String,
     /// Whether a hole may stand for several levels.
     is_deep: bool,
 }
@@ -105,10 +107,14 @@ impl Search {
 }
 
 impl Pattern {
+    fn new(directory: String, shape: String, is_deep: bool) -> Self {
+        Self { directory, end: shape::known_end(&shape).to_owned(), shape, is_deep }
+    }
+
     /// A pattern that fits a directory also has the files in it.
     fn has(&self, file: &str) -> bool {
         let inside = path::below(&self.directory, file);
-        let Some(inside) = inside.filter(|it| it.contains(shape::known_end(&self.shape))) else {
+        let Some(inside) = inside.filter(|it| it.contains(&self.end)) else {
             return false;
         };
         let has_depth = |text: &str| text.matches('/').count() == self.shape.matches('/').count();
@@ -238,8 +244,7 @@ impl Project {
         };
         if let Some(end) = after_directory {
             let shapes = [end.to_owned(), format!("{HOLE}/{end}")];
-            let anywhere = |shape| Pattern { directory: self.top.clone(), shape, is_deep: true };
-            return shapes.map(anywhere).into();
+            return shapes.map(|shape| Pattern::new(self.top.clone(), shape, true)).into();
         }
         let mut patterns = Vec::new();
         for directory in search.places(start, &self.layers.store) {
@@ -247,7 +252,7 @@ impl Project {
             let is_general =
                 search.is_for_include() && search.directories.last() == Some(&directory);
             let is_deep = !is_general && !rest.contains(SYSTEM);
-            patterns.push(Pattern { directory, shape: rest.to_owned(), is_deep });
+            patterns.push(Pattern::new(directory, rest.to_owned(), is_deep));
         }
         patterns
     }

@@ -120,7 +120,7 @@ impl Evaluator<'_> {
             |it: &Evaluator<'_>| it.render(text, Escapes::OnlyInBlocks, host, value.origin());
         self.once(value, Extent::Top, &|| match host {
             Some(_) => render(self),
-            None => self.shared((text, value.origin(), Extent::Top), &render),
+            None => self.shared_value((text, value.origin(), Extent::Top), &render),
         })
     }
 

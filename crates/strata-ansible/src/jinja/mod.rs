@@ -207,6 +207,11 @@ pub(crate) struct Mentions {
 }
 
 impl Mentions {
+    /// Whether it may read other hosts.
+    pub(crate) fn has_peers(&self) -> bool {
+        self.variables.contains("groups") || self.variables.contains("hostvars")
+    }
+
     fn add_variable(&mut self, name: &str) {
         self.variables.insert(name.to_owned());
         self.is_open |= matches!(name, "lookup" | "q" | "query" | "vars");
@@ -220,7 +225,7 @@ pub(crate) struct Templates {
     regexes: Cache<String, Option<Arc<fancy_regex::Regex>>>,
     /// Large written collections by address, each with its lazy form. Keeping the collection reserves the address.
     collections: Cache<usize, (Value, Value)>,
-    shared: record::SharedValues,
+    shared: record::SharedResults,
 }
 
 /// Whether a string has Jinja. Any other string is its own value.

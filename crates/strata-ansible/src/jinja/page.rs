@@ -39,7 +39,7 @@ pub(crate) struct Page {
 }
 
 /// What one statement writes.
-#[derive(Default)]
+#[derive(Clone, Default)]
 pub(crate) struct Piece {
     pub text: String,
     pub file: Arc<str>,
@@ -264,11 +264,35 @@ impl<'r> Rendering<'r> {
         statement: &'r Statement,
         page: &mut Page,
     ) -> Outcome<()> {
+        if let Some(pieces) = self.shared_pieces(statement, page) {
+            page.bytes += pieces.iter().map(|piece| piece.text.len()).sum::<usize>();
+            page.pieces.extend(pieces);
+            page.ends_with_data = false;
+            return Ok(());
+        }
         self.trace = Some(RefCell::new(self.new_inputs()));
         match self.perform(statement, &mut Output::Page(page)) {
             Ok(()) => Ok(()),
             Err(failure) => self.stand_in(statement, failure, page),
         }
+    }
+
+    /// Returns `None` unless a statement is a loop that many hosts may have, and that does not fail.
+    fn shared_pieces(&self, statement: &Statement, page: &Page) -> Option<Vec<Piece>> {
+        let is_loop = matches!(statement.action, Action::For(_));
+        if !is_loop || page.doubt.is_some() || !page.starts_line(page.pieces.len()) {
+            return None;
+        }
+        let conditions: Vec<_> = page.conditions.iter().map(|inputs| &inputs.names).collect();
+        let context = format!("{:?} {conditions:?}", page.file);
+        let (is_whole, pieces) = self.shared_loop(statement, &context, &|own, statement| {
+            let (file, conditions) = (page.file.clone(), page.conditions.clone());
+            let mut part = Page { file, conditions, ..Page::default() };
+            let has_ended = own.perform_on_page(statement, &mut part).is_ok();
+            let is_whole = has_ended && part.failure.is_none() && !part.ends_with_data;
+            (Value::bool(is_whole), part.pieces)
+        })?;
+        (is_whole == Value::bool(true)).then_some(pieces)
     }
 
     pub(super) fn print_on_page(

@@ -17,7 +17,9 @@ use strata_value::{Origin, Value};
 
 use super::cache::Cache;
 use super::lazy::Extent;
-use super::{Binding, Evaluator, TemplateFile, Variables, special};
+use super::parse::{Statement, Syntax};
+use super::render::Rendering;
+use super::{Binding, Evaluator, Piece, TemplateFile, Variables};
 use crate::search::Touched;
 use crate::shape::HOLE;
 
@@ -69,13 +71,16 @@ pub(crate) struct Recorder<'r> {
 /// The latest results of one evaluation.
 pub(crate) struct Results<T>(RwLock<Vec<Arc<T>>>);
 
-/// By the text of a template, its origin, and how much of it is evaluated.
+/// By the text of a template or the place of a loop, its origin, and how much of it is evaluated.
 #[derive(Default)]
-pub(super) struct SharedValues(Cache<(String, Origin, Extent), Arc<Results<SharedValue>>>);
+pub(super) struct SharedResults(Cache<(String, Origin, Extent), Arc<Results<Shared>>>);
 
-struct SharedValue {
+/// A value, and for a part of a file its pieces.
+pub(super) type Printed = (Value, Vec<Piece>);
+
+struct Shared {
     record: Record,
-    value: Value,
+    printed: Printed,
     is_secret: bool,
     steps: u64,
 }
@@ -125,46 +130,73 @@ impl Record {
 
 impl Evaluator<'_> {
     /// Runs `work` on a template of the own host. If that goes through the inventory, other hosts get the result too.
-    pub(super) fn shared(
+    pub(super) fn shared_value(
         &self,
         (text, origin, extent): (&str, Origin, Extent),
         work: &dyn Fn(&Evaluator<'_>) -> Value,
     ) -> Value {
-        let names = &self.templates.mentions(text).variables;
-        if !names.contains("hostvars") && !names.contains("groups") || self.is_shared {
+        if !self.templates.mentions(text).has_peers() {
             return work(self);
         }
-        let key = (text.to_owned(), origin, extent);
-        let results = self.templates.shared.0.get_or_make(&key, Arc::default);
+        let shared = self.shared(&(text.to_owned(), origin, extent), &|it| (work(it), Vec::new()));
+        shared.map_or_else(|| work(self), |(value, _)| value)
+    }
+
+    /// Returns `None` if the result means something only to the evaluator that makes it.
+    pub(super) fn shared(
+        &self,
+        key: &(String, Origin, Extent),
+        work: &dyn Fn(&Evaluator<'_>) -> Printed,
+    ) -> Option<Printed> {
+        if self.is_shared {
+            return None;
+        }
+        let results = self.templates.shared.0.get_or_make(key, Arc::default);
         let known = results.find(|result| result.record.holds_for(self.variables));
-        let Some(shared) = known.or_else(|| Some(results.add(self.record(work)?))) else {
-            return work(self);
-        };
+        let shared = known.or_else(|| Some(results.add(self.record(work)?)))?;
         if shared.is_secret {
             self.count_secret();
         }
         // Each host pays, so that a limit does not depend on which one came first.
-        match self.budget.spend(shared.steps) {
-            Err(failure) if extent != Extent::Sketch => special::failed(failure),
-            _ => shared.value.clone(),
-        }
+        self.budget.spend(shared.steps).ok().map(|()| shared.printed.clone())
     }
 
-    /// Returns `None` if the result means something only to the evaluator that has made it.
-    fn record(&self, work: &dyn Fn(&Evaluator<'_>) -> Value) -> Option<SharedValue> {
+    fn record(&self, work: &dyn Fn(&Evaluator<'_>) -> Printed) -> Option<Shared> {
         let record = RefCell::default();
         let recorder = Recorder::new(self.variables, &record);
         // This evaluator would not ask again for what it remembers.
         let fresh = Evaluator { is_shared: true, ..Evaluator::new(&recorder, self.templates) };
-        let (value, is_secret) = fresh.watching(|| work(&fresh));
+        let (printed, is_secret) = fresh.watching(|| work(&fresh));
         let memory = fresh.memory.borrow();
-        let has_own_objects =
-            value.contains_capsule() && (memory.namespaces_made > 0 || !memory.modules.is_empty());
+        let has_own_objects = printed.0.contains_capsule()
+            && (memory.namespaces_made > 0 || !memory.modules.is_empty());
         let record = record.take();
         // The search for a file depends on the play and the role.
         let is_general =
             !has_own_objects && !record.has_read_file && fresh.budget.interruptions() == 0;
-        is_general.then(|| SharedValue { record, value, is_secret, steps: fresh.budget.steps() })
+        is_general.then(|| Shared { record, printed, is_secret, steps: fresh.budget.steps() })
+    }
+}
+
+impl Rendering<'_> {
+    /// Shares a loop of a file, although the lines around it differ for each host. `context` is all else that `work` uses.
+    pub(super) fn shared_loop(
+        &self,
+        statement: &Statement,
+        context: &str,
+        work: &dyn for<'w> Fn(&mut Rendering<'w>, &'w Statement) -> Printed,
+    ) -> Option<Printed> {
+        let stands_alone = self.locals.is_empty() && self.host.is_none() && self.sees_variables;
+        let is_long = self.template.mentions.has_peers();
+        // In a value, a loop may print something else than text.
+        if !stands_alone || !is_long || self.syntax.escapes != Syntax::OF_FILES.escapes {
+            return None;
+        }
+        // The cache of templates keeps each statement at its address.
+        let key = (format!("{statement:p} {context}"), Origin::NONE, Extent::File);
+        self.evaluator.shared(&key, &|it| {
+            work(&mut Rendering::new(it, self.template, self.syntax), statement)
+        })
     }
 }
 

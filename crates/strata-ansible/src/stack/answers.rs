@@ -89,9 +89,8 @@ impl Stack<'_> {
             if layer.hides.covers(name) {
                 let change = self.project.change_of(&layer.file);
                 values.extend(change.map(|digest| Value::int(digest.cast_signed())));
-            } else if key.is_some_and(|key| layer.values.get(key).is_some()) {
-                let definition = layer.definitions.iter().find(|it| Some(it.entry.key) == key);
-                values.extend(definition.map(|definition| definition.entry.value.clone()));
+            } else if let Some(definition) = key.and_then(|key| layer.definition(key)) {
+                values.push(definition.entry.value.clone());
             }
         }
         values

@@ -258,7 +258,7 @@ impl<'p> Stack<'p> {
             && !self.project.plays.all[self.play?].effects.set_names.contains(&name)
             && !self.is_parameter(name)
             && self.extra_definition(name).is_none();
-        last.layer.definitions.iter().find(|definition| wins && definition.entry.key == name)
+        last.layer.definition(name).filter(|_| wins)
     }
 
     /// Lists its levels, strongest first.

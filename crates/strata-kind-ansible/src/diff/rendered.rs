@@ -3,7 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::{Arc, Mutex, PoisonError};
 
-use hashbrown::HashMap;
+use hashbrown::{HashMap, HashSet};
 use strata_ansible::{Line, RenderedFile, RunChanges, TaskFailure};
 use strata_diagnostics::Diagnostic;
 use strata_files::{DiffSide, OldAndNew};
@@ -80,9 +80,14 @@ impl<'c, 'f> RunComparison<'c, 'f> {
     fn showable(&self, lines: &[Line]) -> Vec<Line> {
         let mut lines = lines.to_vec();
         hide_secrets_by_content(&mut lines);
-        for line in lines.iter_mut().filter(|_| self.audience == Audience::Published) {
-            if line.names.iter().any(|name| Names::default().is_secret(name)) {
-                line.hide();
+        if self.audience == Audience::Published {
+            let mut names: HashSet<_> = lines.iter().flat_map(|line| &line.names).collect();
+            names.retain(|name| Names::default().is_secret(name));
+            let names: Vec<_> = names.into_iter().cloned().collect();
+            for line in &mut lines {
+                if line.names.iter().any(|name| names.contains(name)) {
+                    line.hide();
+                }
             }
         }
         lines
@@ -205,7 +210,7 @@ impl ContentChange {
             is_static && lines.iter().flatten().any(|line| suggests_secret(&line.shown));
         let mut differing = Vec::new();
         for side in [DiffSide::New, DiffSide::Old] {
-            let others: BTreeSet<_> =
+            let others: HashSet<_> =
                 lines[side.other()].iter().map(|line| &line.identity).collect();
             differing.extend(
                 lines[side].iter().filter(|line| !others.contains(&line.identity)).cloned(),

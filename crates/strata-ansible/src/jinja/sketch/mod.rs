@@ -189,20 +189,26 @@ impl Evaluator<'_> {
             self.note(ciphertext);
         }
         let Some((host, text)) = super::lazy::template_in(lazy) else { return value };
-        let work = |evaluator: &Evaluator<'_>| {
-            let value = evaluator.sketch_text(text, Syntax::OF_VALUES, host);
-            Value::tuple(vec![value, Value::string(evaluator.symbol.take().to_string())])
-        };
+        let work =
+            |it: &Evaluator<'_>| it.with_symbol(&it.sketch_text(text, Syntax::OF_VALUES, host));
         let sketch = self.memoized(lazy, Extent::Sketch, || {
-            let both = match host {
+            self.without_symbol(&match host {
                 Some(_) => work(self),
-                None => self.shared((text, lazy.origin(), Extent::Sketch), &work),
-            };
-            let Some([value, symbol]) = both.as_seq().map(|it| &it[..]) else { return unknown() };
-            self.note(symbol);
-            value.clone()
+                None => self.shared_value((text, lazy.origin(), Extent::Sketch), &work),
+            })
         });
         better(Some(value), sketch)
+    }
+
+    /// Moves the symbol so far into a value, which another evaluator may get.
+    fn with_symbol(&self, value: &Value) -> Value {
+        Value::tuple(vec![value.clone(), Value::int(self.symbol.take().cast_signed())])
+    }
+
+    fn without_symbol(&self, both: &Value) -> Value {
+        let Some([value, symbol]) = both.as_seq().map(|it| &it[..]) else { return unknown() };
+        self.note(symbol);
+        value.clone()
     }
 
     /// Runs `work` once for a template, with a symbol of its own. A cycle gives an unknown value.

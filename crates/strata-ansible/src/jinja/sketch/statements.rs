@@ -6,6 +6,7 @@ use super::unknown;
 use crate::jinja::arguments::Arguments;
 use crate::jinja::lazy::Extent;
 use crate::jinja::parse::{self, Action, Body, Expr, Statement, Syntax, Target};
+use crate::jinja::record::Printed;
 use crate::jinja::render::{Local, Rendering};
 use crate::jinja::{Evaluator, expression, is_template, special};
 use crate::shape::HOLE;
@@ -31,7 +32,10 @@ impl<'r> Rendering<'r> {
                         printed.extend([self.sketch_branch(then), self.sketch_branch(otherwise)]);
                     }
                 },
-                Action::For(node) => self.sketch_loop(node, printed),
+                Action::For(node) => match self.shared_loop(statement, "", &sketch_alone) {
+                    Some((both, _)) => printed.push(evaluator.without_symbol(&both)),
+                    None => self.sketch_loop(node, printed),
+                },
                 Action::Set(target, expr) => {
                     let value = self.sketch(expr);
                     self.assign_sketch(target, value);
@@ -212,6 +216,12 @@ impl<'r> Rendering<'r> {
         }
         unknown()
     }
+}
+
+fn sketch_alone<'r>(rendering: &mut Rendering<'r>, statement: &'r Statement) -> Printed {
+    let mut printed = Vec::new();
+    rendering.sketch_statements(std::slice::from_ref(statement), &mut printed);
+    (rendering.evaluator.with_symbol(&rendering.evaluator.joined(&printed)), Vec::new())
 }
 
 impl Evaluator<'_> {
