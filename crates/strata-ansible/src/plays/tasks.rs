@@ -130,9 +130,13 @@ impl PlayReader<'_, '_> {
 
     fn task(&mut self, task: &Value, mut position: Position) {
         let key = entry_of_module(task).and_then(|entry| entry.key.as_str());
-        let is_dynamic =
-            matches!(key.map(super::short_name), Some("include_tasks" | "include_role"));
+        let key = key.map(super::short_name);
+        let is_dynamic = matches!(key, Some("include" | "include_tasks" | "include_role"));
         self.inherit(task, is_dynamic, &mut position);
+        if key == Some("include") {
+            // Ansible refuses it since 2.16, so its tasks may start to run when it is replaced.
+            position.keywords.add("include", Vec::new());
+        }
         if position.keywords.phase == Phase::Handlers {
             self.add_handler(task, &position);
         }

@@ -9,7 +9,7 @@ use std::sync::Arc;
 
 use hashbrown::{HashMap, HashSet};
 use strata_files::{DiffSide, OldAndNew};
-use strata_value::Key;
+use strata_value::{Key, Value};
 
 use super::causes::{Cause, Effect};
 use super::trace::{Trace, TracedTurn};
@@ -115,10 +115,16 @@ impl<'p> Comparison<'p> {
         let tasks = self.projects.map(|project| {
             let mut tasks = Tasks::new(project);
             for (position, play) in project.plays.all.iter().enumerate() {
-                if let Some(fleet) =
-                    project.fleets.iter().find(|it| it.placements[position].is_incomplete())
+                let fleet =
+                    project.fleets.iter().find(|it| it.placements[position].is_incomplete());
+                let steps = play.effects.steps.iter().map(Arc::as_ref);
+                // Without the import of an absent playbook, there is nothing left to run.
+                let imports = &self.projects.new.plays.unread_imports;
+                let is_gone =
+                    |step: &Step| step.task.as_str().is_some_and(|it| !imports.contains(it));
+                if let Some(fleet) = fleet
+                    && !(play.pattern.is_null() && steps.clone().any(is_gone))
                 {
-                    let steps = play.effects.steps.iter().map(Arc::as_ref);
                     tasks.add_play(position, Stack::of_any_host(project, fleet, position), steps);
                 }
             }
@@ -146,14 +152,15 @@ impl<'p> Comparison<'p> {
         }
         let mut old_failures = HashSet::new();
         for positions in playbooks.values() {
+            let mut shown = HashMap::<_, Vec<String>>::new();
             let suspects = self.suspects(tasks, positions);
             let mut found = differences(tasks, &suspects, USUAL);
-            let shown = found.len();
+            let usual = found.len();
             if tasks.new.stacks.iter().chain(&tasks.old.stacks).any(Stack::has_unseen_files) {
                 let doubt =
                     Some("a file that Strata cannot read may set what leads to it".to_owned());
                 for more in differences(tasks, &suspects, Mode { is_cautious: true, ..USUAL }) {
-                    if !found[..shown]
+                    if !found[..usual]
                         .iter()
                         .any(|it| it.side == more.side && it.position == more.position)
                     {
@@ -171,11 +178,19 @@ impl<'p> Comparison<'p> {
                 if !matches!(step.action, Action::Load { .. }) {
                     let causes =
                         self.add_difference(tasks, difference, &suspects, keys, &mut changes);
-                    if number < shown {
+                    if number < usual {
+                        shown.entry(label_of(step)).or_default().extend(causes);
+                    }
+                }
+            }
+            // If a loop gains an item, only the new task differs. The old one is needed to show that.
+            for side in DiffSide::BOTH {
+                for &position in &suspects[side] {
+                    if let Some(causes) = shown.get(&label_of(tasks[side].steps[position].step)) {
                         self.add_details(
                             tasks,
-                            difference,
-                            &causes,
+                            (side, position),
+                            causes,
                             &mut old_failures,
                             &mut changes,
                         );
@@ -227,31 +242,32 @@ impl<'p> Comparison<'p> {
     fn add_details(
         &self,
         tasks: BothTasks<'_, 'p>,
-        Difference { side, position, trace, .. }: &Difference,
+        (side, position): (DiffSide, usize),
         causes: &[String],
         old_failures: &mut HashSet<String>,
         changes: &mut RunChanges,
     ) {
-        let own = tasks[*side];
-        let details = trace.details.get_or_init(|| Walk::new(own, *position, USUAL).details());
+        let own = tasks[side];
+        let trace = own.trace(position, USUAL);
+        let details = trace.details.get_or_init(|| Walk::new(own, position, USUAL).details());
         for file in &details.files {
-            changes.files[*side]
+            changes.files[side]
                 .push(RenderedFile { inputs: [&file.inputs[..], causes].concat(), ..file.clone() });
         }
-        let role = own.project.role_of(own.steps[*position].scope);
+        let role = own.project.role_of(own.steps[position].scope);
         let has_role =
             || tasks.new.steps.iter().any(|it| tasks.new.project.role_of(it.scope) == role);
-        if let Some(task) = details.task.as_ref().filter(|_| *side == DiffSide::New || has_role()) {
-            changes.tasks[*side].push(EvaluatedTask {
+        if let Some(task) = details.task.as_ref().filter(|_| side == DiffSide::New || has_role()) {
+            changes.tasks[side].push(EvaluatedTask {
                 conditions: [&task.conditions[..], causes].concat(),
                 ..task.clone()
             });
         }
         for failure in &details.failures {
-            if *side == DiffSide::Old {
+            if side == DiffSide::Old {
                 old_failures.insert(failure.message.clone());
             } else if !old_failures.contains(&failure.message) {
-                self.add_failure(failure, own, *position, changes);
+                self.add_failure(failure, own, position, changes);
             }
         }
     }
@@ -283,6 +299,11 @@ impl<'p> Comparison<'p> {
             changes.failures.push(failure.clone());
         }
     }
+}
+
+/// Returns what stays the same when a task is edited.
+fn label_of(step: &Step) -> (&str, &str) {
+    (&step.file, member(&step.task, "name").and_then(Value::as_str).unwrap_or(&step.module))
 }
 
 /// Lists the suspects with a turn that the other side lacks, or has at another place. Those of the old side come first.

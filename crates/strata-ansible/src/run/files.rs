@@ -39,6 +39,8 @@ pub struct RenderedFile {
     pub doubt: Option<String>,
     /// Whether that is a name with an unknown part, and not a condition.
     pub is_guess: bool,
+    /// It is equal in two revisions if the known parts are.
+    pub digest: u64,
     /// It is equal in two revisions if the unknown parts are.
     pub symbol: u64,
     /// The variables that decide whether it does, and where.
@@ -284,6 +286,7 @@ impl Walk<'_> {
             handlers: handlers.iter().filter_map(Value::as_str).map(str::to_owned).collect(),
             doubt: turn.doubt.clone(),
             is_guess: turn.is_guess,
+            digest: turn.digest,
             symbol: turn.symbol,
             inputs,
         });

@@ -55,7 +55,7 @@ impl EvaluatedTask {
 }
 
 impl Walk<'_> {
-    pub(super) fn evaluate_task(&self, turn: &Turn, digest: u64) -> EvaluatedTask {
+    pub(super) fn evaluate_task(&self, turn: &Turn) -> EvaluatedTask {
         let step = self.step();
         let module = &step.module;
         let mut written: Vec<_> = step.arguments.as_map().into_iter().flatten().cloned().collect();
@@ -93,7 +93,7 @@ impl Walk<'_> {
             span: span(step.task.origin()),
             doubt: turn.doubt.clone(),
             is_guess: turn.is_guess,
-            digest,
+            digest: turn.digest,
             symbol: turn.symbol,
         }
     }

@@ -46,7 +46,9 @@ pub(super) struct Turn {
     pub doubt: Option<String>,
     /// Whether that is a name with an unknown part, which may lead elsewhere.
     pub is_guess: bool,
-    /// The symbol of all that decides whether it happens.
+    /// Once it is traced, its digest.
+    pub digest: u64,
+    /// The symbol of all that decides whether it happens, and once it is traced of all that it does.
     pub symbol: u64,
     /// The variables that decide that.
     pub inputs: Vec<String>,
@@ -261,11 +263,11 @@ impl<'w> Walk<'w> {
                 }
             }
         }
-        let turn = &Turn { symbol: traced.symbol, ..turn.clone() };
+        let turn = &Turn { digest: traced.digest, symbol: traced.symbol, ..turn.clone() };
         if matches!(step.action, Action::Template | Action::Copy) && !step.keywords.is_delegated {
             self.write(turn);
         } else {
-            self.evaluated.push(self.evaluate_task(turn, traced.digest));
+            self.evaluated.push(self.evaluate_task(turn));
         }
     }
 

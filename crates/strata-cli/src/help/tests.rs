@@ -172,7 +172,7 @@ const SHARED: &str = "\
 --to FORMAT | URL
 --var NAME=EXPR
 --var-file FILE
---vault-password-file FILE
+--vault-password-file [ID@]FILE
 --verbose -v
 --wait SECONDS
 --where EXPR

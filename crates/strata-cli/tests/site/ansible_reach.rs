@@ -194,3 +194,78 @@ fn a_renamed_task_shows_its_edit_and_an_unknown_condition_is_no_doubt() {
     assert!(!text.contains("Task[Old]"), "{text}");
     site.says(4, "commit; sed -i 's/> 1/> 2/' site.yml; strata diff", "1 of 2 hosts may change");
 }
+
+#[test]
+fn a_macro_reads_what_its_calls_name() {
+    let files = r#"put templates/a.j2 a; put templates/b.j2 b; put group_vars/all.yml 'leaf: 1'
+        load='{% macro load(name) %}{% include name %}{% endmacro %}{{ ansible_fqdn }}'
+        put templates/web1.j2 "$load" '{{ load("a.j2") }}'
+        put templates/db1.j2 "$load" '{% macro down(n) %}{% if n > 0 %}{{ down(n - 1) }}{{ down(n - 2) }}' \
+            '{% else %}{{ load("b.j2") }}{{ leaf }}{% endif %}{% endmacro %}{{ down(ansible_processor_vcpus) }}'
+        put site.yml '- hosts: all' '  tasks: [template: {src: "{{ inventory_hostname }}.j2", dest: /a}]'"#;
+    let Some(site) = project(files) else { return };
+    assert!(plans(&site, "echo c >templates/a.j2").ends_with("--limit web1\n"));
+    assert!(plans(&site, "echo c >templates/b.j2").ends_with("--limit db1\n"));
+    assert!(plans(&site, "echo 'leaf: 2' >group_vars/all.yml").ends_with("--limit db1\n"));
+}
+
+#[test]
+fn an_unknown_host_has_only_the_variables_that_are_read() {
+    let files = r#"put host_vars/db1.yml 'ip: 1' 'other: 1'
+        put a.j2 '{% set all = [] %}{% do all.append(hostvars[ansible_domain].ip) %}{{ all }}'
+        put site.yml '- hosts: web1' '  tasks: [template: {src: a.j2, dest: /a}]'"#;
+    let Some(site) = project(files) else { return };
+    assert!(plans(&site, "sed -i 's/ip: 1/ip: 2/' host_vars/db1.yml").ends_with("--limit web1\n"));
+    assert_eq!(plans(&site, "sed -i 's/other: 1/other: 2/' host_vars/db1.yml"), "");
+    assert_eq!(plans(&site, "echo web2 >>hosts"), "");
+}
+
+#[test]
+fn a_fact_reaches_the_other_hosts_of_its_run() {
+    let files = r#"put set.yml '- hosts: db' '  tasks: [set_fact: {port: 80}]'
+        put read.yml '- hosts: web' '  tasks: [debug: {var: hostvars.db1.port}]'"#;
+    let Some(site) = project(files) else { return };
+    assert!(!plans(&site, "sed -i s/80/81/ set.yml").contains("web1"));
+    site.run("put site.yml '- import_playbook: set.yml' '- import_playbook: read.yml'; commit");
+    assert!(plans(&site, "sed -i s/81/82/ set.yml").contains("web1"));
+}
+
+#[test]
+fn a_loop_that_gains_or_loses_an_item_keeps_its_task() {
+    let files = r#"put group_vars/db.yml 'users: [ann, bob]'
+        put site.yml '- hosts: db' '  tasks:' '  - {name: Add, user: {name: "{{ item }}"}, loop: "{{ users }}"}' \
+            '  - {copy: {content: a, dest: "/{{ item }}"}, loop: "{{ users }}"}'"#;
+    let Some(site) = project(files) else { return };
+    let text = site.expect(4, "sed -i 's/bob/bob, eve/' group_vars/db.yml; strata diff");
+    assert!(text.contains("~ Task[Add]") && text.contains("+ File[/eve]"), "{text}");
+    assert!(!text.contains("/ann"), "{text}");
+    let text = site.expect(4, "commit; sed -i 's/ann, //' group_vars/db.yml; strata diff");
+    assert!(text.contains("loses ann") && !text.contains("/bob"), "{text}");
+}
+
+#[test]
+fn another_spelling_of_an_unknown_value_may_change_a_file() {
+    let files = "put a.j2 'name {{ ansible_fqdn }}'
+        put site.yml '- hosts: db' '  tasks: [template: {src: a.j2, dest: /a}]'";
+    let Some(site) = project(files) else { return };
+    site.says(4, "sed -i s/_fqdn/_facts.fqdn/ a.j2; strata diff", "1 of 2 hosts may change");
+}
+
+#[test]
+fn the_repair_of_an_import_needs_no_plan() {
+    let files = "put site.yml '- import_playbook: gone.yml' '- hosts: db' '  tasks: [ping: {}]'";
+    let Some(site) = project(files) else { return };
+    assert_eq!(plans(&site, "sed -i 1d site.yml"), "");
+}
+
+#[test]
+fn hosts_share_a_loop_but_not_what_is_their_own() {
+    let files = r#"put host_vars/db1.yml 'ip: 1' 'port: 5'; put host_vars/web1.yml 'ip: 2' 'port: 6'
+        put a.j2 '{{ inventory_hostname }}' '{% for h in groups.all %}' '{{ hostvars[h].ip }}' '{% endfor %}' \
+            '{% for h in groups.all %}' '{{ h }}:{{ port }}' '{% endfor %}'
+        put site.yml '- hosts: all' '  tasks: [template: {src: a.j2, dest: /a}]'"#;
+    let Some(site) = project(files) else { return };
+    assert!(plans(&site, "sed -i s/6/7/ host_vars/web1.yml").ends_with("--limit web1\n"));
+    let text = site.expect(4, "sed -i s/1/3/ host_vars/db1.yml; strata diff");
+    assert!(text.contains("+db1:7") && text.contains("2 of 2 hosts change"), "{text}");
+}

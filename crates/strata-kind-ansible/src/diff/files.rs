@@ -80,6 +80,9 @@ impl Account<'_, '_> {
                 FileRole::Settings | FileRole::Unfollowed => {
                     ledger.leave_open(identity, Gap::OtherFile);
                 }
+                FileRole::Optional if !self.sides.new.fleet.files.exists(identity) => {
+                    ledger.close(identity, Evidence::Compared);
+                }
                 FileRole::Optional => ledger.close(identity, Evidence::Unread),
                 FileRole::Other => ledger.close(identity, Evidence::NoInput),
             }

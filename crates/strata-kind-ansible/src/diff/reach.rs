@@ -64,14 +64,19 @@ impl Reach<'_, '_> {
                 .extend(effect.scopes.iter().filter(|scope| **scope != cause.name).cloned());
             lines.push((cause.identity.as_deref(), change));
         }
-        // An encrypted file, and a variable such as `ansible_user`, may change how any task runs.
+        // A variable such as `ansible_user` changes how any task runs, and an encrypted file may.
         found.is_of_all_scopes |=
             found.keys.iter().any(|key| key.to_string().starts_with("ansible_"));
+        let mut evidence = self.evidence(run, found);
         for identity in self.encrypted_files_of(host) {
-            let change = self.change_of(&self.sides.new.path_of(identity), Some(identity));
+            let mut change = self.change_of(&self.sides.new.path_of(identity), Some(identity));
+            change.edit.doubt = Some("it is encrypted".to_owned());
             lines.retain(|(other, _)| *other != Some(identity));
             lines.push((Some(identity), change));
             found.is_of_all_scopes = true;
+            if !matches!(evidence, HostEvidence::Values) {
+                evidence = HostEvidence::UnknownEffect;
+            }
         }
         found.scopes.extend(&run.scopes);
         if !self.shows_files {
@@ -81,7 +86,7 @@ impl Reach<'_, '_> {
             return ledger.close_host(host);
         }
         found.changes.extend(lines.into_iter().map(|(_, change)| change));
-        ledger.close_host_with(host, self.evidence(run, found));
+        ledger.close_host_with(host, evidence);
     }
 
     fn evidence(&self, run: &RunChanges, found: &HostChanges) -> HostEvidence {

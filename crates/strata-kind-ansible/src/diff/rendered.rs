@@ -147,7 +147,8 @@ impl FileComparison<'_, '_> {
         let path = attribute_path(key, Key::new("content"));
         if !content.excerpt.hunks.is_empty() {
             let edit = attributes::of_excerpt(key, content.excerpt.clone());
-            let edit = Edit { path, doubt: content.doubt.clone(), ..edit };
+            let doubt = content.doubt.clone().filter(|_| files.old.digest == files.new.digest);
+            let edit = Edit { path, doubt, ..edit };
             changes.push(self.change(edit, DiffSide::New, files.new, &content.lines));
         } else if changes.is_empty() && files.old.symbol != files.new.symbol {
             let edit = Edit {
@@ -216,10 +217,6 @@ impl ContentChange {
                 lines[side].iter().filter(|line| !others.contains(&line.identity)).cloned(),
             );
         }
-        // A known line that comes or goes is a change, whatever the others are.
-        let doubt = doubt.filter(|_| {
-            differing.iter().all(|line| line.doubt.is_some() && !is_visibly_new(line, lines))
-        });
         Self { excerpt, doubt, lines: differing }
     }
 }
@@ -231,11 +228,4 @@ fn text_line(line: &Line) -> TextLine<'_> {
         secret: line.secret.as_deref(),
         doubt: line.doubt.as_deref(),
     }
-}
-
-/// Whether a line is certainly in its file, and its known pieces tell it from all lines of the other side.
-fn is_visibly_new(line: &Line, lines: &OldAndNew<Vec<Line>>) -> bool {
-    let is_in = |side: &Vec<Line>| side.iter().any(|other| other.shown == line.shown);
-    let has_known_text = !line.shown.starts_with('«') || !line.shown.trim_end().ends_with('»');
-    !line.is_optional && has_known_text && !(is_in(&lines.old) && is_in(&lines.new))
 }

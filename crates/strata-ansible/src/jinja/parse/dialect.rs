@@ -189,7 +189,7 @@ pub(super) fn survey(
                     block_depth += 1;
                 } else if *name == "elif"
                     || RARE_STATEMENTS.contains(name)
-                        && !matches!(*name, "from" | "import" | "include")
+                        && !matches!(*name, "do" | "from" | "import" | "include")
                 {
                     block_depth += 1;
                 }

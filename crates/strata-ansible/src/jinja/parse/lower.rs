@@ -220,7 +220,7 @@ impl<'s> Lowering<'s> {
         Ok(Expr::If(Box::new(parts)))
     }
 
-    fn call(
+    pub(super) fn call(
         &mut self,
         callee: Callee,
         name: &'s str,

@@ -4,7 +4,8 @@ use minijinja::machinery::ast::{self, Stmt};
 use strata_value::Value;
 
 use super::lower::{Lowered, Lowering, RARE_SYNTAX, TOO_DEEP};
-use super::{Action, Expr, Loop, Macro, Statement, Target};
+use super::{Action, Callee, Expr, Loop, Macro, Statement, Target};
+use crate::jinja::methods;
 
 /// Python compiles at most 20 nested loops.
 const MAX_FRAMES: usize = 12;
@@ -35,6 +36,14 @@ impl<'s> Lowering<'s> {
                 (node.span(), Action::For(Box::new(self.for_loop(node)?)))
             }
             Stmt::Set(set) => (set.span(), self.set(set)?),
+            // Ansible may lack the extension, but the result of a mutation is unknown anyway.
+            Stmt::Do(node)
+                if let ast::Expr::GetAttr(get) = &node.call.expr
+                    && methods::is_mutation(get.name) =>
+            {
+                let call = self.call(Callee::Method, get.name, Some(&get.expr), &node.call.args)?;
+                (node.span(), Action::Set(Target::Name(String::new()), call))
+            }
             Stmt::SetBlock(set) if set.filter.is_none() => {
                 let was_conditional = self.enter_frame()?;
                 let body = self.statements(&set.body)?;

@@ -251,12 +251,16 @@ impl Evaluator<'_> {
             return self.sketch_variable(host.as_deref(), name);
         }
         for host in hosts.iter().map(Option::as_deref) {
-            self.note(&host);
-            for name in self.names_like(host, name) {
-                self.note(&name);
-                self.consume(&self.sketch_variable(host, name.as_str().unwrap_or_default()));
+            for name in self.names_like(host, name).iter().filter_map(Value::as_str) {
+                // A new host that has only facts changes nothing, unless a list of hosts has it.
+                if host.is_none_or(|it| !self.variables.find_of_host(it, name).values().is_empty())
+                {
+                    self.note(&(host, name));
+                    self.consume(&self.sketch_variable(host, name));
+                }
             }
         }
+        self.note(name);
         unknown()
     }
 
@@ -311,6 +315,7 @@ impl Evaluator<'_> {
                     None if special::has_any_host(subject)
                         && (filter == "values" || is_host(subject)) =>
                     {
+                        self.any_element_of(subject);
                         vec![any_host.clone()]
                     }
                     _ => return None,

@@ -160,8 +160,9 @@ impl Evaluator<'_> {
                     Value::list(members.iter().map(|it| self.settle(it)).collect::<Vec<_>>())
                 }
                 (Kind::Map(map), _) => Value::map(map.map_values(|_, it| self.settle(&it.value))),
-                (_, Some((HOST | HOSTVARS | VARS, _))) => {
-                    self.note(special::shape(&self.variables_of(&value, HOLE)).as_str());
+                (_, Some((kind @ (HOST | HOSTVARS | VARS), _))) => {
+                    self.note(&(kind == HOSTVARS).then(|| self.variables.hosts()));
+                    self.variables_of(&value, HOLE);
                     unknown()
                 }
                 (_, Some((special::UNDEFINED, name))) => {
