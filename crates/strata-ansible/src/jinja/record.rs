@@ -33,8 +33,8 @@ pub(crate) struct Peers {
     pub directory: Option<usize>,
     pub is_in_play: bool,
     pub decrypts: bool,
-    /// Stands for the names that the tasks of its run may now set differently.
-    pub changed_facts: u64,
+    /// The number of names that tasks may now set differently.
+    pub changed_facts: usize,
 }
 
 /// What an evaluation has read.

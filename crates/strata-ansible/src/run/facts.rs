@@ -5,8 +5,6 @@ use std::sync::{PoisonError, RwLock};
 use hashbrown::HashSet;
 use strata_value::Key;
 
-use crate::jinja::digest;
-
 /// It knows only the names, so any host may have the changed value.
 #[derive(Default)]
 pub(crate) struct ChangedFacts {
@@ -25,21 +23,18 @@ impl ChangedFacts {
         self.changed.read().unwrap_or_else(PoisonError::into_inner).contains(&name)
     }
 
-    /// Returns a number that stands for some of the changed names.
-    pub(crate) fn digest(&self, is_wanted: impl Fn(Key) -> bool) -> u64 {
-        let changed = self.changed.read().unwrap_or_else(PoisonError::into_inner);
-        let wanted = changed.iter().filter(|name| is_wanted(**name));
-        wanted.fold(0, |all, name| all.wrapping_add(digest(name)))
+    pub(crate) fn count(&self) -> usize {
+        self.changed.read().unwrap_or_else(PoisonError::into_inner).len()
     }
 
     /// Returns whether any earlier answer is out of date now.
     pub(super) fn add(&self, names: impl Iterator<Item = Key>) -> bool {
-        let before = self.digest(|_| true);
+        let before = self.count();
         let asked = self.asked.read().unwrap_or_else(PoisonError::into_inner);
         self.changed
             .write()
             .unwrap_or_else(PoisonError::into_inner)
             .extend(names.filter(|it| asked.contains(it)));
-        self.digest(|_| true) != before
+        self.count() > before
     }
 }

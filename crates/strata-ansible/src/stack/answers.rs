@@ -187,11 +187,6 @@ impl Stack<'_> {
             .collect()
     }
 
-    /// Whether a task of its play or of an earlier one may set a name.
-    fn is_set_in_run(&self, name: Key) -> bool {
-        self.play.is_some_and(|play| self.project.plays.all[play].effects.may_set(name))
-    }
-
     fn text_of(&self, file: &str) -> Result<Arc<str>, String> {
         let text = self.project.plain_text(file);
         text.ok_or_else(|| "it reads a file that is encrypted, hidden or no text".to_owned())
@@ -248,8 +243,8 @@ impl Variables for Stack<'_> {
         };
         if let Binding::Unknown(unknown) = &mut binding {
             self.base.causes.borrow_mut().extend(peer.base.causes.take());
-            let is_changed = Key::known(name)
-                .is_some_and(|key| self.is_set_in_run(key) && self.project.facts.ask(key));
+            let is_changed =
+                Key::known(name).filter(is_set).is_some_and(|it| self.project.facts.ask(it));
             unknown.candidates.extend(is_changed.then_some(Value::bool(true)));
         }
         binding
@@ -278,7 +273,7 @@ impl Variables for Stack<'_> {
             directory: self.directory,
             is_in_play: self.is_in_play(),
             decrypts: self.mode.decrypts && self.project.layers.store.given.vault.is_some(),
-            changed_facts: self.project.facts.digest(|name| self.is_set_in_run(name)),
+            changed_facts: self.project.facts.count(),
         })
     }
 

@@ -66,13 +66,14 @@ fn every_code_has_a_page() -> Result<(), Failed> {
     for known in ["usage", "hcl-single-quote", "expr-type"] {
         assert!(found.contains(known), "`{known}` not found in the sources: {found:?}");
     }
-    // A package state of dpkg, two git commands, two directories and an option, which only look like codes.
+    // A package state of dpkg, two git commands, two directories and two options, which only look like codes.
     found.remove("merge-base");
     found.remove("diff-tree");
     found.remove("config-files");
     found.remove("site-modules");
     found.remove("site-packages");
     found.remove("vars-file");
+    found.remove("vault-id");
     let missing: Vec<&String> = found.difference(&codes).collect();
     if missing.is_empty() { Ok(()) } else { Err(format!("no page for {missing:?}").into()) }
 }

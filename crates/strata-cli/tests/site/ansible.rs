@@ -91,7 +91,7 @@ fn each_changed_file_is_shown_or_named() {
     }
     site.diff_of("echo 'Read me' >roles/proxy/README.md", 0, "no host changes");
     site.diff_of("echo b >files/motd", 4, "1 host  web1");
-    site.diff_of("echo 63 >>group_vars/test.yml", 4, "2 hosts  test1, test2");
+    site.diff_of("echo 63 >>group_vars/test.yml", 4, "may change  test1, test2");
     site.diff_of(
         "sed -i s/3331/3332/ host_vars/db1.yml",
         4,
@@ -157,7 +157,7 @@ sops: {mac: 'ENC[AES256_GCM,data:AA==]', version: 3.9.0}";
         return;
     };
     site.says(0, "strata lint", "no findings");
-    site.diff_of("sed -i s/AAAA/BBBB/ group_vars/test.sops.yaml", 4, "2 hosts  test1, test2");
+    site.diff_of("sed -i s/AAAA/BBBB/ group_vars/test.sops.yaml", 4, "may change  test1, test2");
 }
 
 #[test]

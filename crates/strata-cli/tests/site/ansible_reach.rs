@@ -211,23 +211,13 @@ fn a_macro_reads_what_its_calls_name() {
 
 #[test]
 fn an_unknown_host_has_only_the_variables_that_are_read() {
-    let files = r#"put host_vars/db1.yml 'ip: 1' 'other: 1'
+    let files = "put host_vars/db1.yml 'ip: 1' 'other: 1'
         put a.j2 '{% set all = [] %}{% do all.append(hostvars[ansible_domain].ip) %}{{ all }}'
-        put site.yml '- hosts: web1' '  tasks: [template: {src: a.j2, dest: /a}]'"#;
+        put site.yml '- hosts: web1' '  tasks: [template: {src: a.j2, dest: /a}]'";
     let Some(site) = project(files) else { return };
     assert!(plans(&site, "sed -i 's/ip: 1/ip: 2/' host_vars/db1.yml").ends_with("--limit web1\n"));
     assert_eq!(plans(&site, "sed -i 's/other: 1/other: 2/' host_vars/db1.yml"), "");
     assert_eq!(plans(&site, "echo web2 >>hosts"), "");
-}
-
-#[test]
-fn a_fact_reaches_the_other_hosts_of_its_run() {
-    let files = r#"put set.yml '- hosts: db' '  tasks: [set_fact: {port: 80}]'
-        put read.yml '- hosts: web' '  tasks: [debug: {var: hostvars.db1.port}]'"#;
-    let Some(site) = project(files) else { return };
-    assert!(!plans(&site, "sed -i s/80/81/ set.yml").contains("web1"));
-    site.run("put site.yml '- import_playbook: set.yml' '- import_playbook: read.yml'; commit");
-    assert!(plans(&site, "sed -i s/81/82/ set.yml").contains("web1"));
 }
 
 #[test]
@@ -260,10 +250,10 @@ fn the_repair_of_an_import_needs_no_plan() {
 
 #[test]
 fn hosts_share_a_loop_but_not_what_is_their_own() {
-    let files = r#"put host_vars/db1.yml 'ip: 1' 'port: 5'; put host_vars/web1.yml 'ip: 2' 'port: 6'
+    let files = r"put host_vars/db1.yml 'ip: 1' 'port: 5'; put host_vars/web1.yml 'ip: 2' 'port: 6'
         put a.j2 '{{ inventory_hostname }}' '{% for h in groups.all %}' '{{ hostvars[h].ip }}' '{% endfor %}' \
             '{% for h in groups.all %}' '{{ h }}:{{ port }}' '{% endfor %}'
-        put site.yml '- hosts: all' '  tasks: [template: {src: a.j2, dest: /a}]'"#;
+        put site.yml '- hosts: all' '  tasks: [template: {src: a.j2, dest: /a}]'";
     let Some(site) = project(files) else { return };
     assert!(plans(&site, "sed -i s/6/7/ host_vars/web1.yml").ends_with("--limit web1\n"));
     let text = site.expect(4, "sed -i s/1/3/ host_vars/db1.yml; strata diff");

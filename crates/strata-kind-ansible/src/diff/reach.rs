@@ -68,15 +68,20 @@ impl Reach<'_, '_> {
         found.is_of_all_scopes |=
             found.keys.iter().any(|key| key.to_string().starts_with("ansible_"));
         let mut evidence = self.evidence(run, found);
-        for identity in self.encrypted_files_of(host) {
-            let mut change = self.change_of(&self.sides.new.path_of(identity), Some(identity));
-            change.edit.doubt = Some("it is encrypted".to_owned());
-            lines.retain(|(other, _)| *other != Some(identity));
-            lines.push((Some(identity), change));
+        let encrypted = self.encrypted_files_of(host);
+        if !encrypted.is_empty() {
+            // Its own doubt covers all others.
+            lines.retain(|(_, change)| change.edit.doubt.is_none());
+            found.changes.retain(|change| change.edit.doubt.is_none());
             found.is_of_all_scopes = true;
             if !matches!(evidence, HostEvidence::Values) {
                 evidence = HostEvidence::UnknownEffect;
             }
+        }
+        for identity in encrypted {
+            let mut change = self.change_of(&self.sides.new.path_of(identity), Some(identity));
+            change.edit.doubt = Some("it is encrypted".to_owned());
+            lines.push((Some(identity), change));
         }
         found.scopes.extend(&run.scopes);
         if !self.shows_files {
