@@ -84,6 +84,12 @@ TASK_FORMS: list[Task] = [
     {"include_tasks": "{{playbook_dir}}/steps/{{ NAME }}.yml", "vars": {"target": "DEST"}},
     {"include_role": {"name": "for_{{ NAME }}"}, "vars": {"target": "DEST"}},
 ]
+CONDITIONS = [
+    "inventory_hostname != 'web2'",
+    "ansible_version.major > 1",
+    "ansible_version.major > 1 and inventory_hostname != 'web1'",
+    "not (ansible_version.major < 1 or inventory_hostname == 'db1')",
+]
 RENDER: Task = {"template": {"src": "own.j2", "dest": "DEST"}}
 
 
@@ -156,7 +162,7 @@ class Project:
 
         task = rng.choice([RENDER, rng.choice(TASK_FORMS)])
         if rng.random() < 0.3:
-            task = task | {"when": rng.choice(["inventory_hostname != 'web2'", "ansible_version.major > 1"])}
+            task = task | {"when": rng.choice(CONDITIONS)}
         # A task that only prepares a name would differ on a host that the condition spares.
         steps = [step | {key: task[key] for key in ["when"] if key in task} for step in needed]
         self.files[f"roles/{role}/tasks/main.yml"] = [*steps, json.loads(filled(json.dumps(task)))]
@@ -198,7 +204,8 @@ def check_diff(project: Project, old: dict[str, str], new: dict[str, str]) -> li
     result = attempt(project.home, "strata", "diff", "--format=json")
     require(result.stdout, f"`diff` failed:\n{result.stderr}")
     diff = json.loads(result.stdout)
-    plans = json.loads(run(project.home, "strata", "diff", "--to-plan", "--format=json"))
+    # There are no plans for a file of YAML that no task names.
+    plans = json.loads(run(project.home, "strata", "diff", "--to-plan", "--format=json")) if old != new else []
     named = {host for group in diff["groups"] + diff["resources"] for host in group["hosts"]}
     certain = {
         host

@@ -188,10 +188,13 @@ impl Project {
             for &position in &host.plays {
                 let stack = Stack::of_play(self, host, position);
                 for (expression, scope) in &self.plays.all[position].effects.conditions {
+                    let stack = stack.for_condition(*scope);
+                    let result = || match expression.as_str() {
+                        Some(text) => stack.evaluator().expression(text, expression.origin()).ok(),
+                        None => Some(expression.clone()),
+                    };
                     if !reported.contains(&expression.origin())
-                        && stack
-                            .condition(expression, *scope)
-                            .is_some_and(|result| result.as_bool().is_none())
+                        && result().is_some_and(|result| result.as_bool().is_none())
                     {
                         reported.insert(expression.origin());
                         let message = format!("the condition is not a boolean for `{}`", host.name);

@@ -205,6 +205,12 @@ impl<'w> Walk<'w> {
             let reason = match result.map(|value| value.as_bool()) {
                 Ok(Some(true)) => continue,
                 Ok(Some(false)) => return false,
+                Err(Failure::Unknown(_))
+                    if let Some(text) = condition.as_str()
+                        && self.with_evaluator(link, turn, |it| it.is_false(text)) =>
+                {
+                    return false;
+                }
                 Ok(None) => "its condition is not a boolean".to_owned(),
                 Err(failure) => {
                     self.fail(&failure, span(condition.origin()), turn);

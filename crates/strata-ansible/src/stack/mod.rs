@@ -303,22 +303,18 @@ impl<'p> Stack<'p> {
 
     /// Whether one of some conditions is certainly false. `scope` is that of the task which has inherited them.
     pub(crate) fn rules_out(&self, conditions: &[Condition], scope: usize) -> bool {
-        if conditions.is_empty() {
-            return false;
-        }
         let stack = Self { mode: Mode { is_cautious: true, decrypts: true }, ..self.clone() };
-        conditions.iter().any(|condition| {
-            stack.condition(&condition.expression, condition.scope.unwrap_or(scope))
-                == Some(Value::bool(false))
+        conditions.iter().any(|Condition { expression, scope: own }| {
+            let stack = stack.for_condition(own.unwrap_or(scope));
+            *expression == Value::bool(false)
+                || expression.as_str().is_some_and(|text| stack.evaluator().is_false(text))
         })
     }
 
-    /// Evaluates one expression of a `when` in a scope of its play. Returns `None` if it is unknown or fails.
-    pub(crate) fn condition(&self, expression: &Value, scope: usize) -> Option<Value> {
-        let Some(text) = expression.as_str() else { return Some(expression.clone()) };
-        let scope = &self.project.plays.all[self.play?].scopes[scope];
-        let stack = Self { lacks_task: true, ..self.within(scope) };
-        stack.evaluator().expression(text, expression.origin()).ok()
+    /// Returns the variables that a `when` in a scope of its play has, whichever task inherits it.
+    pub(crate) fn for_condition(&self, scope: usize) -> Self {
+        let scope = self.play.map(|play| &self.project.plays.all[play].scopes[scope]);
+        Self { lacks_task: true, scope, ..self.clone() }
     }
 
     fn new(project: &'p Project, fleet: &'p Fleet, base: Base) -> Self {

@@ -259,3 +259,21 @@ fn hosts_share_a_loop_but_not_what_is_their_own() {
     let text = site.expect(4, "sed -i s/1/3/ host_vars/db1.yml; strata diff");
     assert!(text.contains("+db1:7") && text.contains("2 of 2 hosts change"), "{text}");
 }
+
+#[test]
+fn a_known_part_of_a_condition_may_decide_it() {
+    for (condition, hosts) in [
+        ("ansible_domain == 1 and is_db", "db1"),
+        ("not (ansible_domain == 1 or is_db)", "web1"),
+        ("ansible_domain == 1 or is_db", "db1,web1"),
+    ] {
+        let Some(site) = project(&format!(
+            "put group_vars/all.yml 'is_db: false'; put group_vars/db.yml 'is_db: true'
+            put site.yml '- hosts: all' '  tasks: [{{command: old, when: {condition}}}]'"
+        )) else {
+            return;
+        };
+        let plans = plans(&site, "sed -i s/old/new/ site.yml");
+        assert!(plans.ends_with(&format!("--limit {hosts}\n")), "{condition}: {plans}");
+    }
+}

@@ -111,6 +111,14 @@ impl Evaluator<'_> {
         })
     }
 
+    /// Whether a condition is false, whatever its unknown parts are.
+    pub(crate) fn is_false(&self, condition: &str) -> bool {
+        let text = format!("{{{{ true if ({condition}) else false }}}}");
+        let sketch = || self.start(|| self.sketch_text(&text, Syntax::OF_FILES, None));
+        let is_plain = !super::is_template(condition) && !condition.trim().is_empty();
+        is_plain && sketch().value == Value::bool(false)
+    }
+
     /// Sketches the template of a task. Without a syntax, its delimiters are unknown.
     pub(crate) fn sketch_file(&self, text: &str, syntax: Option<Syntax>) -> Sketch {
         self.start(|| {

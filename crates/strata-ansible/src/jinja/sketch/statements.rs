@@ -64,12 +64,28 @@ impl<'r> Rendering<'r> {
 
     /// Returns whether a condition holds, if that is known.
     pub(super) fn decision(&mut self, condition: &'r Expr) -> Option<bool> {
-        let value = self.sketch(condition);
-        let holds = expression::truth(&value).ok();
-        if holds.is_none() {
-            self.evaluator.consume(&value);
+        match condition {
+            Expr::Not(operand) => {
+                self.evaluator.note("not");
+                self.decision(operand).map(|holds| !holds)
+            }
+            // One known operand may decide, whatever the other is.
+            Expr::And(operands) | Expr::Or(operands) => {
+                let decisive = Some(matches!(condition, Expr::Or(_)));
+                self.evaluator.note(&decisive);
+                let left = self.decision(&operands[0]);
+                let right = if left == decisive { left } else { self.decision(&operands[1]) };
+                right.filter(|_| right == decisive || left.is_some())
+            }
+            _ => {
+                let value = self.sketch(condition);
+                let holds = expression::truth(&value).ok();
+                if holds.is_none() {
+                    self.evaluator.consume(&value);
+                }
+                holds
+            }
         }
-        holds
     }
 
     /// Sketches statements that may or may not run. All that they print or set is unknown.
