@@ -49,7 +49,7 @@ PATH_FORMS = [
     "(role_path | dirname | dirname) ~ '/files/keys/' ~ NAME ~ '.pub'",
     "key_directory ~ '/' ~ NAME ~ '.pub'",
     "'../shared/' ~ NAME ~ '.pub'",
-    "lookup('first_found', ['keys/none.pub', 'keys/' ~ NAME ~ '.pub'])",
+    "lookup('first_found', ['files/none.pub', 'files/keys/' ~ NAME ~ '.pub'])",
 ]
 
 # Templates. PATH stands for one of the above.
@@ -112,7 +112,7 @@ class Project:
                 "team": {"members": ["{{ who }}"]},
                 "key_directory": "{{ playbook_dir }}/files/keys",
                 "key_of_who": "{{ lookup('file', key_directory ~ '/' ~ who ~ '.pub') }}",
-                "port": self.token(),
+                "level": self.token(),
             },
         }
         for host in HOSTS:
@@ -139,9 +139,9 @@ class Project:
 
     def renew(self, path: str) -> None:
         if path.endswith(".yml"):
-            self.files[path] = [{"copy": {"content": self.token() + " {{ port }}", "dest": "{{ target }}"}}]
+            self.files[path] = [{"copy": {"content": self.token() + " {{ level }}", "dest": "{{ target }}"}}]
         else:
-            self.files[path] = self.token() + (" {{ port }}\n" if path.endswith(".j2") else "\n")
+            self.files[path] = self.token() + (" {{ level }}\n" if path.endswith(".j2") else "\n")
 
     def add_playbooks(self) -> None:
         for number in range(ROLES):
@@ -177,7 +177,7 @@ class Project:
             "file": lambda: self.renew(rng.choice(self.files_of(name))),
             "name": lambda: host.update(who=name),
             "address": lambda: host.update({f"{name}_ip": self.token()}),
-            "port": lambda: host.update(port=self.token()),
+            "level": lambda: host.update(level=self.token()),
             "loaded name": lambda: self.files[f"more/{name}.yml"].update(loaded=rng.choice(NAMES)),
             "group": lambda: self.teams[name].add(rng.choice(HOSTS)),
         }

@@ -38,7 +38,7 @@ impl Layers {
         }
         let directory = path::parent(encrypted_file);
         let follows_convention =
-            self.conventions.get(directory, || self.follows_convention(directory));
+            self.conventions.get_or_make(directory, || self.follows_convention(directory));
         if follows_convention { Hides::VaultNames } else { Hides::Anything }
     }
 

@@ -3,15 +3,16 @@
 //! A *layer* is one set as it is written: a file, a line of an inventory, or the `vars` of a play. A *level* is a layer
 //! at its place in the order of precedence. A *segment* joins neighboring levels once, for all hosts that have them.
 
-use std::sync::{Arc, Mutex, PoisonError};
+use std::sync::Arc;
 
 use hashbrown::HashMap;
 use strata_diagnostics::{Diagnostic, Diagnostics, SourceFile};
 use strata_value::{Entry, Key, Kind, Map, Origin, Value};
 
+use crate::cache::Cache;
 use crate::hidden::Hides;
 use crate::jinja::{Templates, is_template};
-use crate::store::{Cache, Content, EXTENSIONS, Store, span};
+use crate::store::{Content, EXTENSIONS, Store, span};
 use crate::tagged;
 
 /// In the name of a file of variables, this may come before the extension.
@@ -101,11 +102,11 @@ pub(crate) struct Layers {
     /// `hash_behaviour = merge`
     pub merges_maps: bool,
     /// For a directory, whether its encrypted files have only names with `vault_`.
-    pub conventions: Cache<bool>,
-    of_files: Mutex<HashMap<String, Option<Arc<Layer>>>>,
-    of_lists: Cache<Option<Arc<Layer>>>,
-    segments_of_files: Cache<Arc<Segment>>,
-    of_sections: Mutex<HashMap<(Origin, Value), Arc<Layer>>>,
+    pub conventions: Cache<String, bool>,
+    of_files: Cache<String, Option<Arc<Layer>>>,
+    of_lists: Cache<String, Option<Arc<Layer>>>,
+    segments_of_files: Cache<String, Arc<Segment>>,
+    of_sections: Cache<(Origin, Value), Arc<Layer>>,
 }
 
 impl Layer {
@@ -169,22 +170,16 @@ impl Layers {
             templates: Templates::default(),
             merges_maps,
             conventions: Cache::default(),
-            of_files: Mutex::default(),
+            of_files: Cache::default(),
             of_lists: Cache::default(),
             segments_of_files: Cache::default(),
-            of_sections: Mutex::default(),
+            of_sections: Cache::default(),
         }
     }
 
     /// Returns `None` if there is no such file.
     pub(crate) fn of_file(&self, path: &str) -> Option<Arc<Layer>> {
-        let known = || self.of_files.lock().unwrap_or_else(PoisonError::into_inner);
-        if let Some(layer) = known().get(path) {
-            return layer.clone();
-        }
-        // Other threads need not wait for the file.
-        let layer = self.read(path).map(Arc::new);
-        known().entry_ref(path).or_insert(layer).clone()
+        self.of_files.get_or_make(path, || self.read(path).map(Arc::new))
     }
 
     /// Like [`Self::of_file`], for an entry of `vars_files`. Only such a file may have a list of maps.
@@ -195,7 +190,7 @@ impl Layers {
                 if let Some(values) = variables_in(value).filter(|_| value.as_seq().is_some()) =>
             {
                 let layer = || Some(Arc::new(self.layer(file, document.source.clone(), &values)));
-                self.of_lists.get(file, layer)
+                self.of_lists.get_or_make(file, layer)
             }
             _ => self.of_file(file),
         }
@@ -203,7 +198,7 @@ impl Layers {
 
     /// Returns the segment for one of the `vars_files` in a playbook.
     pub(crate) fn segment_of_vars_files(&self, playbook: &str, layer: Arc<Layer>) -> Arc<Segment> {
-        self.segments_of_files.get(&format!("{playbook}\n{}", layer.file), || {
+        self.segments_of_files.get_or_make(&format!("{playbook}\n{}", layer.file), || {
             self.segment(vec![Level::new(
                 Rank::PlayFile,
                 &format!("play in {playbook}").into(),
@@ -223,24 +218,20 @@ impl Layers {
     /// Returns the layer for a part of a file, unless that has no variables.
     pub(crate) fn of_section(&self, file: &str, values: &Map) -> Option<Arc<Layer>> {
         let start = values.iter().next()?.key_origin;
-        let mut known = self.of_sections.lock().unwrap_or_else(PoisonError::into_inner);
-        let layer = known.entry((start, Value::map(values.clone()))).or_insert_with(|| {
+        Some(self.of_sections.get_or_make(&(start, Value::map(values.clone())), || {
             let source = start.address().and_then(|address| self.store.sources.file_at(address));
             Arc::new(Layer { is_whole_file: false, ..self.layer(file, source, values) })
-        });
-        Some(Arc::clone(layer))
+        }))
     }
 
     /// Whether a file has been read as variables so far.
     pub(crate) fn has_read(&self, file: &str) -> bool {
-        let known = self.of_files.lock().unwrap_or_else(PoisonError::into_inner);
-        known.get(file).is_some_and(Option::is_some) || self.of_lists.has(file)
+        self.of_files.get(file).or_else(|| self.of_lists.get(file)).flatten().is_some()
     }
 
     /// Lists the layers so far that are whole files, by path.
     pub(crate) fn files(&self) -> Vec<Arc<Layer>> {
-        let known = self.of_files.lock().unwrap_or_else(PoisonError::into_inner);
-        let mut layers: Vec<_> = known.values().flatten().cloned().collect();
+        let mut layers: Vec<_> = self.of_files.values().into_iter().flatten().collect();
         layers.sort_by(|a, b| a.file.cmp(&b.file));
         layers
     }

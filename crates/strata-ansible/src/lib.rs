@@ -19,6 +19,7 @@
 //! ```
 
 // From the files to the hosts.
+mod cache;
 mod config;
 mod discover;
 mod given;

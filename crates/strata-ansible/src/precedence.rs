@@ -3,7 +3,7 @@
 //! At each step, the files beside the playbook are above those beside the inventory. So a parent group there beats a
 //! child group here.
 
-use std::sync::{Arc, PoisonError};
+use std::sync::Arc;
 
 use strata_files::path;
 
@@ -26,13 +26,8 @@ impl Project {
             let beside_play = beside_play.filter(|own| inventory.directories.last() != Some(own));
 
             let (name, groups, sections) = fleet.entry_of(host.id);
-            let known = || fleet.segments.lock().unwrap_or_else(PoisonError::into_inner);
-            let key = (groups.to_vec(), directory);
-            let shared = known().get(&key).cloned();
-            let of_groups = shared.unwrap_or_else(|| {
-                let segment =
-                    self.layers.segment(self.levels_of_groups(inventory, groups, beside_play));
-                Arc::clone(known().entry(key).or_insert(segment))
+            let of_groups = fleet.segments.get_or_make(&(groups.to_vec(), directory), || {
+                self.layers.segment(self.levels_of_groups(inventory, groups, beside_play))
             });
 
             let owner = format!("host {name}").into();

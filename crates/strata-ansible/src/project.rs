@@ -1,13 +1,14 @@
 //! [`Project`]: the inventories and the plays of one directory, and which hosts each play has.
 
 use std::collections::BTreeSet;
-use std::sync::{Arc, Mutex, OnceLock};
+use std::sync::{Arc, OnceLock};
 
 use hashbrown::{HashMap, HashSet};
 use strata_diagnostics::{Diagnostic, Diagnostics, SourceMap, first_of};
 use strata_files::{Entries, Files, path};
 use strata_value::{Key, Value};
 
+use crate::cache::Cache;
 use crate::config::Config;
 use crate::discover::{Candidates, Inputs, deployed_at, is_inside, name_of};
 use crate::given::Given;
@@ -87,7 +88,7 @@ pub(crate) struct Fleet {
     /// The value of `groups`.
     pub groups: OnceLock<Value>,
     /// The levels of some groups, with those in one of the play directories.
-    pub segments: Mutex<HashMap<GroupsAndDirectory, Arc<Segment>>>,
+    pub segments: Cache<GroupsAndDirectory, Arc<Segment>>,
 }
 
 /// With its name and its sources.
@@ -488,7 +489,7 @@ impl Project {
             is_dynamic,
             placements: Vec::new(),
             groups: OnceLock::new(),
-            segments: Mutex::default(),
+            segments: Cache::default(),
         });
     }
 

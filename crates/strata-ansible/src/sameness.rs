@@ -3,11 +3,9 @@
 //! If each host lists the addresses of all, a comparison for each would cost the square of the number of hosts. But the
 //! hosts share that list in memory, so the two addresses in memory stand for the answer.
 
-use std::sync::{PoisonError, RwLock};
-
-use hashbrown::HashMap;
 use strata_value::{Kind, Value};
 
+use crate::cache::Cache;
 use crate::values::Answer;
 
 /// A smaller list or map is compared faster than it is looked up.
@@ -18,8 +16,9 @@ const MIN_BYTES: usize = 2048;
 
 /// The comparisons so far, by the addresses of both values.
 #[derive(Default)]
-pub(crate) struct Sameness(RwLock<HashMap<[usize; 2], Comparison>>);
+pub(crate) struct Sameness(Cache<[usize; 2], Comparison>);
 
+#[derive(Clone)]
 struct Comparison {
     is_same: bool,
     /// While they exist, no other value gets their addresses.
@@ -40,14 +39,11 @@ impl Sameness {
         let (Some(first), Some(second)) = (address_if_large(one), address_if_large(other)) else {
             return self.compare(one, other);
         };
-        let key = [first, second];
-        if let Some(known) = self.0.read().unwrap_or_else(PoisonError::into_inner).get(&key) {
-            return known.is_same;
-        }
-        let is_same = first == second || self.compare(one, other);
-        let comparison = Comparison { is_same, _values: [one.clone(), other.clone()] };
-        self.0.write().unwrap_or_else(PoisonError::into_inner).insert(key, comparison);
-        is_same
+        let compare = || Comparison {
+            is_same: first == second || self.compare(one, other),
+            _values: [one.clone(), other.clone()],
+        };
+        self.0.get_or_make(&[first, second], compare).is_same
     }
 
     /// The limit on the depth of values bounds the recursion.

@@ -9,8 +9,9 @@ use std::sync::Arc;
 
 use strata_files::path;
 
+use crate::cache::Cache;
 use crate::discover::{NOT_LOOSE, file_name, files_below, is_inside, is_jinja, is_yaml, text_of};
-use crate::jinja::{Cache, digest};
+use crate::jinja::digest;
 use crate::project::Project;
 use crate::shape::{self, HOLE, OR, SYSTEM, TOP};
 use crate::store::Store;
@@ -224,7 +225,7 @@ impl Project {
 
     /// Whether a name so far has led to a changed file, or may.
     pub(crate) fn has_read(&self, identity: &str) -> bool {
-        self.searches.touched.any(|touched| touched.identities.iter().any(|own| own == identity))
+        self.searches.touched.values().iter().flat_map(|it| &it.identities).any(|it| it == identity)
     }
 
     /// Lists the files of the lookup `fileglob`, which takes the first directory that has any.

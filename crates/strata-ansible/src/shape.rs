@@ -28,7 +28,7 @@ const fn is_hole(c: char) -> bool {
 
 /// Whether all of the text is known.
 pub(crate) fn is_exact(shape: &str) -> bool {
-    !shape.contains(is_hole)
+    shape.is_ascii() || !shape.contains(is_hole)
 }
 
 /// Whether a shape has no known text but separators.

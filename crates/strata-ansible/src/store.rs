@@ -2,14 +2,15 @@
 
 mod data;
 
-use std::sync::{Arc, Mutex, OnceLock, PoisonError};
+use std::sync::Arc;
 
-use hashbrown::{HashMap, HashSet};
+use hashbrown::HashSet;
 use strata_codec::Limits;
 use strata_diagnostics::{Diagnostic, Diagnostics, SourceFile, SourceMap, Span};
 use strata_files::{Entries, FileError, Files, path};
 use strata_value::{Origin, Value};
 
+use crate::cache::Cache;
 use crate::given::Given;
 use crate::vault::with_all_secret;
 pub(crate) use data::{loses_digits, parse, tagged};
@@ -28,10 +29,10 @@ pub(crate) struct Store {
     /// Where the machine of a run has the project, and the directory of the project.
     pub deployed_at: Option<(String, String)>,
     working_directory: String,
-    existence: Cache<bool>,
-    texts: Cache<Result<Option<Text>, Diagnostics>>,
-    documents: Cache<Option<Arc<Document>>>,
-    listings: Cache<Result<Option<Arc<[String]>>, FileError>>,
+    existence: Cache<String, bool>,
+    texts: Cache<String, Result<Option<Text>, Diagnostics>>,
+    documents: Cache<String, Option<Arc<Document>>>,
+    listings: Cache<String, Listing>,
 }
 
 /// A file of YAML or JSON.
@@ -64,27 +65,8 @@ pub(crate) enum Text {
     Encrypted,
 }
 
-/// Computes the value of each path once, and holds no lock for the other paths meanwhile.
-pub(crate) struct Cache<T>(Mutex<HashMap<String, Arc<OnceLock<T>>>>);
-
-impl<T> Default for Cache<T> {
-    fn default() -> Self {
-        Self(Mutex::default())
-    }
-}
-
-impl<T: Clone> Cache<T> {
-    pub(crate) fn has(&self, path: &str) -> bool {
-        self.0.lock().unwrap_or_else(PoisonError::into_inner).contains_key(path)
-    }
-
-    pub(crate) fn get(&self, path: &str, compute: impl FnOnce() -> T) -> T {
-        let mut cells = self.0.lock().unwrap_or_else(PoisonError::into_inner);
-        let cell = Arc::clone(cells.entry_ref(path).or_default());
-        drop(cells);
-        cell.get_or_init(compute).clone()
-    }
-}
+/// The names in a directory, if there is one.
+type Listing = Result<Option<Arc<[String]>>, FileError>;
 
 impl Store {
     pub(crate) fn new(files: Arc<dyn Files>, sources: Arc<SourceMap>, given: Given) -> Self {
@@ -103,7 +85,7 @@ impl Store {
 
     /// Returns `None` if there is no such file. Any thread may call it.
     pub(crate) fn document(&self, path: &str) -> Option<Arc<Document>> {
-        self.documents.get(path, || self.read_document(path).map(Arc::new))
+        self.documents.get_or_make(path, || self.read_document(path).map(Arc::new))
     }
 
     fn read_document(&self, path: &str) -> Option<Document> {
@@ -152,7 +134,7 @@ impl Store {
 
     /// Returns `None` if there is no such file.
     pub(crate) fn text(&self, path: &str) -> Result<Option<Text>, Diagnostics> {
-        self.texts.get(path, || self.read_text(path))
+        self.texts.get_or_make(path, || self.read_text(path))
     }
 
     fn read_text(&self, path: &str) -> Result<Option<Text>, Diagnostics> {
@@ -249,7 +231,7 @@ impl Store {
     }
 
     fn listing(&self, path: &str) -> Result<Option<Arc<[String]>>, FileError> {
-        self.listings.get(path, || Ok(self.files.list(path, Entries::All)?.map(Arc::from)))
+        self.listings.get_or_make(path, || Ok(self.files.list(path, Entries::All)?.map(Arc::from)))
     }
 
     /// Whether a listed name is a symbolic link to nothing.
@@ -280,7 +262,7 @@ impl Store {
     }
 
     pub(crate) fn exists(&self, path: &str) -> bool {
-        self.existence.get(path, || self.files.exists(path))
+        self.existence.get_or_make(path, || self.files.exists(path))
     }
 
     pub(crate) fn is_file(&self, path: &str) -> bool {

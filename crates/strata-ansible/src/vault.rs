@@ -11,8 +11,9 @@ use strata_diagnostics::Work;
 use strata_value::{Kind, Origin, Value, json};
 use zeroize::Zeroizing;
 
+use crate::cache::Cache;
 use crate::jinja::is_template;
-use crate::store::{Cache, tagged};
+use crate::store::tagged;
 use crate::tagged::{SECRET, SECRET_TEMPLATE, VAULT, as_data, text_of};
 
 const ITERATIONS: u32 = 10_000;
@@ -23,7 +24,7 @@ type Plaintext = Zeroizing<String>;
 pub struct Vault {
     passwords: Vec<Zeroizing<Vec<u8>>>,
     /// By ciphertext. Deriving a key is slow on purpose, and two revisions share most texts.
-    known: Cache<Option<Plaintext>>,
+    known: Cache<String, Option<Plaintext>>,
 }
 
 impl fmt::Debug for Vault {
@@ -41,8 +42,9 @@ impl Vault {
 
     /// Returns `None` if no password fits, or if the text is damaged or hides something other than UTF-8.
     pub(crate) fn decrypt(&self, text: &str) -> Option<Plaintext> {
-        self.known
-            .get(text, || self.passwords.iter().find_map(|password| Self::open(text, password)))
+        self.known.get_or_make(text, || {
+            self.passwords.iter().find_map(|password| Self::open(text, password))
+        })
     }
 
     fn open(text: &str, password: &[u8]) -> Option<Plaintext> {

@@ -6,7 +6,6 @@
 
 mod access;
 mod arguments;
-mod cache;
 mod expression;
 mod filters;
 mod format;
@@ -35,9 +34,9 @@ use std::sync::Arc;
 
 use strata_value::{Origin, Value};
 
+use crate::cache::Cache;
 use crate::search::Touched;
 use crate::shape::HOLE;
-pub(crate) use cache::Cache;
 pub(crate) use page::{Page, Piece, PieceKind};
 pub(crate) use parse::Syntax;
 use parse::{Body, Escapes, Template};

@@ -15,11 +15,11 @@ use std::sync::{Arc, PoisonError, RwLock};
 
 use strata_value::{Origin, Value};
 
-use super::cache::Cache;
 use super::lazy::Extent;
 use super::parse::{Statement, Syntax};
 use super::render::Rendering;
 use super::{Binding, Evaluator, Piece, TemplateFile, Variables};
+use crate::cache::Cache;
 use crate::search::Touched;
 use crate::shape::HOLE;
 

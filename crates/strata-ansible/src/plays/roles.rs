@@ -285,13 +285,11 @@ impl<'r, 'l> PlayReader<'r, 'l> {
         let user = users.last().or(position.roles.last().map(|role| &role.directory));
         let places = self.places_of(name, user);
         let Some(directory) = places.iter().find(|place| self.is_role(place)).cloned() else {
-            self.add_missing(
-                "role",
-                &Value::string(name).at(written.origin()),
-                places,
-                true,
-                position,
-            );
+            // Without its files, a submodule is an empty directory.
+            if !places.iter().any(|place| self.loader.layers.store.files.exists(place)) {
+                let name = Value::string(name).at(written.origin());
+                self.add_missing("role", &name, places, true, position);
+            }
             self.effects.absent_roles.insert(name.to_owned());
             return None;
         };
@@ -410,7 +408,6 @@ impl<'r, 'l> PlayReader<'r, 'l> {
         parents
     }
 
-    /// The directory of a submodule exists even without its files.
     fn is_role(&self, directory: &str) -> bool {
         let folders =
             ["tasks", "defaults", "vars", "meta", "handlers", "templates", "files", "library"];

@@ -29,6 +29,9 @@ pub struct Effect {
     pub doubt: Option<String>,
 }
 
+/// The doubt about a task that gets an unknown value in one revision.
+pub(super) const ONE_SIDE_UNKNOWN: &str = "an unknown value may be another";
+
 /// A task at its position among those of a host.
 type TaskOf<'t, 'p> = (&'t Tasks<'p>, usize);
 
@@ -95,7 +98,7 @@ impl<'p> Comparison<'p> {
         })
     }
 
-    /// Adds the causes of a difference, and returns their names.
+    /// Adds the causes of a difference. Returns their names, and whether one side only knows more than the other.
     pub(super) fn add_difference(
         &self,
         tasks: BothTasks<'_, 'p>,
@@ -103,7 +106,7 @@ impl<'p> Comparison<'p> {
         suspects: &OldAndNew<Vec<usize>>,
         keys: &BTreeSet<String>,
         changes: &mut RunChanges,
-    ) -> Vec<String> {
+    ) -> (Vec<String>, bool) {
         let (own, other) = (tasks[*side], tasks[side.other()]);
         let placed = &own.steps[*position];
         let mut files: Vec<_> =
@@ -129,6 +132,13 @@ impl<'p> Comparison<'p> {
                 None => files.extend(written_in),
             }
         }
+        let is_vague = |(question, answer): &(&Question, Binding)| {
+            [&question.answer, answer].iter().any(|it| matches!(it, Binding::Unknown(_)))
+                && !keys.contains(&question.name)
+        };
+        let is_vague = files.is_empty()
+            && answers.as_ref().is_some_and(|all| !all.is_empty() && all.iter().all(is_vague));
+        let doubt = doubt.clone().or(is_vague.then(|| ONE_SIDE_UNKNOWN.to_owned()));
         if answers.is_none_or(|answers| answers.is_empty() && files.is_empty()) {
             let edited = placed.step.keywords.sources.iter().filter(|file| self.is_edited(file));
             files.extend(
@@ -158,7 +168,7 @@ impl<'p> Comparison<'p> {
             DiffSide::New => Some(placed.scope),
             DiffSide::Old => tasks.new.steps.iter().map(|it| it.scope).find(in_playbook),
         });
-        causes.into_iter().map(|cause| cause.name).collect()
+        (causes.into_iter().map(|cause| cause.name).collect(), is_vague)
     }
 
     fn cause_of_file(&self, identity: String) -> Cause {
@@ -194,13 +204,17 @@ impl<'p> Comparison<'p> {
             if !is_unread && !is_last_of_play {
                 continue;
             }
+            let scope = || tasks.project.describe(placed.scope, false);
             let mut is_reached = is_unread && !keys.is_empty();
+            if is_reached && !changes.is_certain {
+                let cause = Cause { name: placed.step.module.replace('`', ""), identity: None };
+                changes.add_cause(cause, scope(), Some("Strata cannot read it".to_owned()));
+            }
             let stack = tasks.stack(position, placed.step, CAUTIOUS);
             for layer in stack.possible_layers().filter(|layer| is_unread || layer.is_encrypted) {
                 let Some(file) = tasks.project.changed(&layer.file) else { continue };
                 let doubt = Some("the host may load it".to_owned());
-                let scope = tasks.project.describe(placed.scope, false);
-                changes.add_cause(self.cause_of_file(file.identity.clone()), scope, doubt);
+                changes.add_cause(self.cause_of_file(file.identity.clone()), scope(), doubt);
                 is_reached = true;
             }
             changes.has_differences |= is_reached;

@@ -11,11 +11,12 @@ use hashbrown::{HashMap, HashSet};
 use strata_files::{DiffSide, OldAndNew};
 use strata_value::{Key, Value};
 
-use super::causes::{Cause, Effect};
+use super::causes::{Cause, Effect, ONE_SIDE_UNKNOWN};
 use super::trace::{Trace, TracedTurn};
 use super::walk::Walk;
 use super::{CAUTIOUS, EvaluatedTask, RenderedFile, TaskFailure, Tasks, USUAL};
-use crate::jinja::{Cache, Peers};
+use crate::cache::Cache;
+use crate::jinja::Peers;
 use crate::plays::{Action, ScopeId, Step, member};
 use crate::project::Project;
 use crate::stack::{Mode, Stack};
@@ -61,6 +62,13 @@ pub(super) struct Difference {
     pub mode: Mode,
     /// `None` if it is certain.
     pub doubt: Option<String>,
+}
+
+/// What the differences of one task have in common.
+struct Shown {
+    causes: Vec<String>,
+    /// Whether one side only knows more than the other.
+    is_vague: bool,
 }
 
 /// One turn of a suspect.
@@ -152,7 +160,7 @@ impl<'p> Comparison<'p> {
         }
         let mut old_failures = HashSet::new();
         for positions in playbooks.values() {
-            let mut shown = HashMap::<_, Vec<String>>::new();
+            let mut shown = HashMap::new();
             let suspects = self.suspects(tasks, positions);
             let mut found = differences(tasks, &suspects, USUAL);
             let usual = found.len();
@@ -176,21 +184,24 @@ impl<'p> Comparison<'p> {
                 );
                 // The tasks that read its variables show what `include_vars` changes.
                 if !matches!(step.action, Action::Load { .. }) {
-                    let causes =
+                    let (causes, is_vague) =
                         self.add_difference(tasks, difference, &suspects, keys, &mut changes);
                     if number < usual {
-                        shown.entry(label_of(step)).or_default().extend(causes);
+                        let first = || Shown { causes: Vec::new(), is_vague: true };
+                        let own = shown.entry(label_of(step)).or_insert_with(first);
+                        own.causes.extend(causes);
+                        own.is_vague &= is_vague;
                     }
                 }
             }
-            // If a loop gains an item, only the new task differs. The old one is needed to show that.
+            // A loop may gain an item, or a role may run once less. Only all uses of the task can show that.
             for side in DiffSide::BOTH {
-                for &position in &suspects[side] {
-                    if let Some(causes) = shown.get(&label_of(tasks[side].steps[position].step)) {
+                for &position in &positions[side] {
+                    if let Some(shown) = shown.get(&label_of(tasks[side].steps[position].step)) {
                         self.add_details(
                             tasks,
                             (side, position),
-                            causes,
+                            shown,
                             &mut old_failures,
                             &mut changes,
                         );
@@ -243,16 +254,20 @@ impl<'p> Comparison<'p> {
         &self,
         tasks: BothTasks<'_, 'p>,
         (side, position): (DiffSide, usize),
-        causes: &[String],
+        Shown { causes, is_vague }: &Shown,
         old_failures: &mut HashSet<String>,
         changes: &mut RunChanges,
     ) {
         let own = tasks[side];
         let trace = own.trace(position, USUAL);
         let details = trace.details.get_or_init(|| Walk::new(own, position, USUAL).details());
+        let doubt = is_vague.then(|| ONE_SIDE_UNKNOWN.to_owned());
         for file in &details.files {
-            changes.files[side]
-                .push(RenderedFile { inputs: [&file.inputs[..], causes].concat(), ..file.clone() });
+            changes.files[side].push(RenderedFile {
+                inputs: [&file.inputs[..], causes].concat(),
+                guess: file.guess.clone().or(doubt.clone()),
+                ..file.clone()
+            });
         }
         let role = own.project.role_of(own.steps[position].scope);
         let has_role =
@@ -260,6 +275,7 @@ impl<'p> Comparison<'p> {
         if let Some(task) = details.task.as_ref().filter(|_| side == DiffSide::New || has_role()) {
             changes.tasks[side].push(EvaluatedTask {
                 conditions: [&task.conditions[..], causes].concat(),
+                guess: task.guess.clone().or(doubt),
                 ..task.clone()
             });
         }

@@ -37,8 +37,8 @@ pub struct RenderedFile {
     pub handlers: Vec<String>,
     /// Why the host may not get it.
     pub doubt: Option<String>,
-    /// Whether that is a name with an unknown part, and not a condition.
-    pub is_guess: bool,
+    /// Why a change of it may be none, as behind a name with an unknown part.
+    pub guess: Option<String>,
     /// It is equal in two revisions if the known parts are.
     pub digest: u64,
     /// It is equal in two revisions if the unknown parts are.
@@ -285,7 +285,7 @@ impl Walk<'_> {
             span: span(step.task.origin()),
             handlers: handlers.iter().filter_map(Value::as_str).map(str::to_owned).collect(),
             doubt: turn.doubt.clone(),
-            is_guess: turn.is_guess,
+            guess: turn.doubt.clone().filter(|_| turn.is_guess),
             digest: turn.digest,
             symbol: turn.symbol,
             inputs,

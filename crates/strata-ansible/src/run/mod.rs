@@ -20,7 +20,8 @@ use std::sync::{Arc, OnceLock};
 use strata_diagnostics::Span;
 use strata_value::Key;
 
-use crate::jinja::{Cache, Results, digest, digest_of_value};
+use crate::cache::Cache;
+use crate::jinja::{Results, digest, digest_of_value};
 use crate::plays::{Action, Phase, Play, ScopeId, Step};
 use crate::project::Project;
 use crate::stack::{Included, Mode, Stack, TaskPlace};

@@ -28,8 +28,8 @@ pub struct EvaluatedTask {
     pub span: Span,
     /// Why the host may not run it.
     pub doubt: Option<String>,
-    /// Whether that is a name with an unknown part, and not a condition.
-    pub is_guess: bool,
+    /// Why a change of it may be none, as behind a name with an unknown part.
+    pub guess: Option<String>,
     /// It is equal in two revisions if the known parts are.
     pub digest: u64,
     /// It is equal in two revisions if the unknown parts are.
@@ -92,7 +92,7 @@ impl Walk<'_> {
             file: self.tasks.project.layers.store.files.display(&step.file),
             span: span(step.task.origin()),
             doubt: turn.doubt.clone(),
-            is_guess: turn.is_guess,
+            guess: turn.doubt.clone().filter(|_| turn.is_guess),
             digest: turn.digest,
             symbol: turn.symbol,
         }

@@ -103,8 +103,15 @@ impl Stack<'_> {
     }
 
     fn groups(&self) -> Value {
+        // A stand-in comes and goes with a play, which changes no group.
+        let stand_ins = self.fleet.real_hosts..;
         let groups = self.fleet.inventory.groups.iter();
-        let entries = groups.map(|group| (Key::new(&group.name), self.names_of(&group.hosts)));
+        let entries = groups.filter_map(|group| {
+            let mut hosts = group.hosts.clone();
+            hosts.retain(|id| !stand_ins.contains(id));
+            let is_real = !hosts.is_empty() || group.hosts.is_empty();
+            is_real.then(|| (Key::new(&group.name), self.names_of(&hosts)))
+        });
         self.fleet.groups.get_or_init(|| Value::map(entries.collect::<Map>())).clone()
     }
 

@@ -277,3 +277,32 @@ fn a_known_part_of_a_condition_may_decide_it() {
         assert!(plans.ends_with(&format!("--limit {hosts}\n")), "{condition}: {plans}");
     }
 }
+
+#[test]
+fn a_role_in_an_empty_submodule_is_absent_and_no_error() {
+    let files = "put group_vars/all.yml 'port: 80'; put site.yml '- hosts: db' '  roles: [ufw]'";
+    let Some(site) = project(files) else { return };
+    site.run(
+        "mkdir -p roles/ufw; git update-index --add --cacheinfo 160000,$(git rev-parse HEAD),roles/ufw
+        commit; sed -i s/80/81/ group_vars/all.yml",
+    );
+    site.expect(0, "strata diff --fail-on errors");
+    site.says(4, "strata diff", "role ufw  Strata cannot read it");
+}
+
+#[test]
+fn a_role_that_runs_once_less_still_manages_its_things() {
+    let files = "put roles/a/tasks/main.yml '- copy: {content: a, dest: /a}' '- apt: {name: a}'
+        put site.yml '- hosts: db' '  roles: [a]' '- hosts: all' '  roles: [a]'";
+    let Some(site) = project(files) else { return };
+    let text = site.expect(4, "sed -i 1,2d site.yml; strata diff");
+    assert!(text.contains("db1") && !text.contains("no longer managed"), "{text}");
+}
+
+#[test]
+fn a_deleted_file_of_vault_is_no_certain_change() {
+    let files = r#"put group_vars/db.yml '$ANSIBLE_VAULT;1.1;AES256' 6162
+        put site.yml '- hosts: db' '  tasks: [copy: {content: "{{ port | default(80) }}", dest: /a}]'"#;
+    let Some(site) = project(files) else { return };
+    site.says(4, "rm group_vars/db.yml; strata diff", "1 of 2 hosts may change");
+}

@@ -181,7 +181,7 @@ impl FileComparison<'_, '_> {
         let cause = inputs.find(|input| self.causes.iter().any(|change| change.edit.key == *input));
         edit.cause = cause.map(str::to_owned);
         edit.is_of_resource = true;
-        edit.doubt = file.doubt.clone().filter(|_| file.is_guess).or(edit.doubt);
+        edit.doubt = file.guess.clone().or(edit.doubt);
         let is_conditional = file.doubt.is_some() && edit.doubt.is_none();
         let mut change = Change { is_conditional, ..Change::new(edit) };
         let location = match lines.first() {

@@ -90,7 +90,7 @@ impl RunComparison<'_, '_> {
         edit.cause =
             inputs.find(|input| causes.iter().any(|cause| cause.edit.key == **input)).cloned();
         edit.is_of_resource = true;
-        edit.doubt = task.doubt.clone().filter(|_| task.is_guess).or(edit.doubt);
+        edit.doubt = task.guess.clone().or(edit.doubt);
         let is_conditional = task.doubt.is_some() && edit.doubt.is_none();
         let mut change = Change { is_conditional, ..Change::new(edit) };
         let location = Location::at(task.span.start, &self.sides[side].fleet.sources);
@@ -142,33 +142,19 @@ fn earlier_selves(
     selves
 }
 
-/// Removes the pairs of an old and a new task that do the same, starting with the likeliest pairs.
+/// Removes each task that the other side also runs, however often.
 fn drop_unchanged(tasks: &mut OldAndNew<Vec<EvaluatedTask>>) {
-    for position in (0..tasks.old.len().min(tasks.new.len())).rev() {
-        let (old, new) = (&tasks.old[position], &tasks.new[position]);
-        if old.name == new.name && does_the_same(old, new) {
-            tasks.old.remove(position);
-            tasks.new.remove(position);
-        }
-    }
-    drop_pairs(tasks, |old, new| old.name == new.name);
-
+    let names = tasks.as_ref().map(|all| all.iter().map(|it| &it.name).collect::<BTreeSet<_>>());
     // A task that is only renamed does the same. But if both names stay, one task has taken the arguments of another.
-    let old_names: BTreeSet<_> = tasks.old.iter().map(|task| task.name.clone()).collect();
-    let new_names: BTreeSet<_> = tasks.new.iter().map(|task| task.name.clone()).collect();
-    drop_pairs(tasks, |old, new| !new_names.contains(&old.name) || !old_names.contains(&new.name));
-}
-
-fn drop_pairs(
-    tasks: &mut OldAndNew<Vec<EvaluatedTask>>,
-    may_pair: impl Fn(&EvaluatedTask, &EvaluatedTask) -> bool,
-) {
-    for new in std::mem::take(&mut tasks.new) {
-        match tasks.old.iter().position(|old| may_pair(old, &new) && does_the_same(old, &new)) {
-            Some(position) => drop(tasks.old.remove(position)),
-            None => tasks.new.push(new),
-        }
-    }
+    let is_unchanged = |old: &EvaluatedTask, new: &EvaluatedTask| {
+        (old.name == new.name || !names.new.contains(&old.name) || !names.old.contains(&new.name))
+            && does_the_same(old, new)
+    };
+    let mut old = tasks.old.clone();
+    old.retain(|old| !tasks.new.iter().any(|new| is_unchanged(old, new)));
+    let mut new = tasks.new.clone();
+    new.retain(|new| !tasks.old.iter().any(|old| is_unchanged(old, new)));
+    *tasks = OldAndNew { old, new };
 }
 
 fn does_the_same(old: &EvaluatedTask, new: &EvaluatedTask) -> bool {
