@@ -4,7 +4,8 @@ use std::collections::BTreeSet;
 
 use strata_files::{DiffSide, OldAndNew};
 
-use super::compare::{BothTasks, Comparison, Difference, RunChanges};
+use super::compare::{BothTasks, Comparison, RunChanges};
+use super::differences::Difference;
 use super::trace::Trace;
 use super::{CAUTIOUS, Tasks};
 use crate::jinja::{Binding, Question, Variables as _};

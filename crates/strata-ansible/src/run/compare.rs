@@ -1,8 +1,7 @@
 //! Compares the tasks of one host in two revisions.
 //!
 //! A task that is written alike in both, and that gets the same answers for all that it reads, does the same. So only
-//! the new revision is traced for those. The others are *suspects*, and are traced in both. Their turns cancel each other
-//! if they are equal, whichever task has them, and the rest is what the host does differently.
+//! the new revision is traced for those. The others are *suspects*, and are traced in both.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
@@ -12,7 +11,7 @@ use strata_files::{DiffSide, OldAndNew};
 use strata_value::{Key, Value};
 
 use super::causes::{Cause, Effect, ONE_SIDE_UNKNOWN};
-use super::trace::{Trace, TracedTurn};
+use super::differences::{Difference, differences};
 use super::walk::Walk;
 use super::{CAUTIOUS, EvaluatedTask, RenderedFile, TaskFailure, Tasks, USUAL};
 use crate::cache::Cache;
@@ -54,29 +53,13 @@ pub struct RunChanges {
     facts: HashSet<Key>,
 }
 
-/// A task that does something else, or may.
-pub(super) struct Difference {
-    pub side: DiffSide,
-    pub position: usize,
-    pub trace: Arc<Trace>,
-    pub mode: Mode,
-    /// `None` if it is certain.
-    pub doubt: Option<String>,
-}
-
 /// What the differences of one task have in common.
 struct Shown {
+    /// As they are written.
+    tasks: Vec<Value>,
     causes: Vec<String>,
     /// Whether one side only knows more than the other.
     is_vague: bool,
-}
-
-/// One turn of a suspect.
-struct SuspectTurn<'p> {
-    step: &'p Step,
-    turn: TracedTurn,
-    position: usize,
-    trace: Arc<Trace>,
 }
 
 pub(super) type BothTasks<'t, 'p> = OldAndNew<&'t Tasks<'p>>;
@@ -160,51 +143,16 @@ impl<'p> Comparison<'p> {
         }
         let mut old_failures = HashSet::new();
         for positions in playbooks.values() {
-            let mut shown = HashMap::new();
             let suspects = self.suspects(tasks, positions);
-            let mut found = differences(tasks, &suspects, USUAL);
-            let usual = found.len();
-            if tasks.new.stacks.iter().chain(&tasks.old.stacks).any(Stack::has_unseen_files) {
-                let doubt =
-                    Some("a file that Strata cannot read may set what leads to it".to_owned());
-                for more in differences(tasks, &suspects, Mode { is_cautious: true, ..USUAL }) {
-                    if !found[..usual]
-                        .iter()
-                        .any(|it| it.side == more.side && it.position == more.position)
-                    {
-                        found.push(Difference { doubt: doubt.clone(), ..more });
-                    }
-                }
-            }
-            for (number, difference) in found.iter().enumerate() {
-                let step = tasks[difference.side].steps[difference.position].step;
-                changes.facts.extend(&step.sets);
-                changes.facts.extend(
-                    difference.trace.loaded.iter().flat_map(|(it, _)| &it.values).map(|it| it.key),
-                );
-                // The tasks that read its variables show what `include_vars` changes.
-                if !matches!(step.action, Action::Load { .. }) {
-                    let (causes, is_vague) =
-                        self.add_difference(tasks, difference, &suspects, keys, &mut changes);
-                    if number < usual {
-                        let first = || Shown { causes: Vec::new(), is_vague: true };
-                        let own = shown.entry(label_of(step)).or_insert_with(first);
-                        own.causes.extend(causes);
-                        own.is_vague &= is_vague;
-                    }
-                }
-            }
+            let shown = self.add_differences(tasks, &suspects, keys, &mut changes);
             // A loop may gain an item, or a role may run once less. Only all uses of the task can show that.
             for side in DiffSide::BOTH {
                 for &position in &positions[side] {
-                    if let Some(shown) = shown.get(&label_of(tasks[side].steps[position].step)) {
-                        self.add_details(
-                            tasks,
-                            (side, position),
-                            shown,
-                            &mut old_failures,
-                            &mut changes,
-                        );
+                    let step = tasks[side].steps[position].step;
+                    let Some(shown) = shown.get(&label_of(step)) else { continue };
+                    if suspects[side].contains(&position) || shown.tasks.contains(&step.task) {
+                        let task = (side, position);
+                        self.add_details(tasks, task, shown, &mut old_failures, &mut changes);
                     }
                 }
             }
@@ -212,6 +160,46 @@ impl<'p> Comparison<'p> {
         self.add_unread_roles(tasks.new, keys, &mut changes);
         add_derived_facts(tasks.new, &mut changes.facts);
         changes
+    }
+
+    /// Adds the causes of all suspects that differ. Returns those to show, by their [labels](label_of).
+    fn add_differences(
+        &self,
+        tasks: BothTasks<'_, 'p>,
+        suspects: &OldAndNew<Vec<usize>>,
+        keys: &BTreeSet<String>,
+        changes: &mut RunChanges,
+    ) -> HashMap<(&'p str, &'p str), Shown> {
+        let mut found = differences(tasks, suspects, USUAL);
+        let usual = found.len();
+        if tasks.new.stacks.iter().chain(&tasks.old.stacks).any(Stack::has_unseen_files) {
+            let doubt = "a file that Strata cannot read may set what leads to it";
+            for more in differences(tasks, suspects, Mode { is_cautious: true, ..USUAL }) {
+                if !found.iter().any(|it| it.side == more.side && it.position == more.position) {
+                    found.push(Difference { doubt: Some(doubt.to_owned()), ..more });
+                }
+            }
+        }
+        let mut shown = HashMap::new();
+        for (number, difference) in found.iter().enumerate() {
+            let step = tasks[difference.side].steps[difference.position].step;
+            let loaded = difference.trace.loaded.iter().flat_map(|(layer, _)| &layer.values);
+            changes.facts.extend(loaded.map(|entry| entry.key).chain(step.sets.iter().copied()));
+            // The tasks that read its variables show what `include_vars` changes.
+            if matches!(step.action, Action::Load { .. }) {
+                continue;
+            }
+            let (causes, is_vague) =
+                self.add_difference(tasks, difference, suspects, keys, changes);
+            if number < usual {
+                let first = || Shown { tasks: Vec::new(), causes: Vec::new(), is_vague: true };
+                let own = shown.entry(label_of(step)).or_insert_with(first);
+                own.tasks.push(step.task.clone());
+                own.causes.extend(causes);
+                own.is_vague &= is_vague;
+            }
+        }
+        shown
     }
 
     /// Lists the tasks of one playbook that may differ: those from the first edit to the last, and those that read a change.
@@ -254,7 +242,7 @@ impl<'p> Comparison<'p> {
         &self,
         tasks: BothTasks<'_, 'p>,
         (side, position): (DiffSide, usize),
-        Shown { causes, is_vague }: &Shown,
+        Shown { causes, is_vague, .. }: &Shown,
         old_failures: &mut HashSet<String>,
         changes: &mut RunChanges,
     ) {
@@ -320,79 +308,6 @@ impl<'p> Comparison<'p> {
 /// Returns what stays the same when a task is edited.
 fn label_of(step: &Step) -> (&str, &str) {
     (&step.file, member(&step.task, "name").and_then(Value::as_str).unwrap_or(&step.module))
-}
-
-/// Lists the suspects with a turn that the other side lacks, or has at another place. Those of the old side come first.
-fn differences(
-    tasks: BothTasks<'_, '_>,
-    suspects: &OldAndNew<Vec<usize>>,
-    mode: Mode,
-) -> Vec<Difference> {
-    let turns = OldAndNew::from_fn(|side| {
-        let mut turns = Vec::new();
-        for &position in &suspects[side] {
-            let trace = tasks[side].trace(position, mode);
-            turns.extend(trace.turns.iter().map(|turn| SuspectTurn {
-                step: tasks[side].steps[position].step,
-                turn: *turn,
-                position,
-                trace: Arc::clone(&trace),
-            }));
-        }
-        turns
-    });
-    let effect = |it: &SuspectTurn| (it.turn.digest, it.turn.symbol);
-    if unmatched(&turns, effect).iter().all(Vec::is_empty) {
-        let moved = turns.old.iter().zip(&turns.new).find(|(old, new)| effect(old) != effect(new));
-        let doubt = || Some("tasks run in another order".to_owned());
-        return Vec::from_iter(moved.map(|(_, new)| new.difference(DiffSide::New, mode, doubt())));
-    }
-    // One task may take the arguments of another, and then both differ.
-    let others = unmatched(&turns, |it| (effect(it), member(&it.step.task, "name").cloned()));
-    let mut found: Vec<Difference> = Vec::new();
-    for side in DiffSide::BOTH {
-        let digests: HashSet<_> = others[side.other()].iter().map(|it| it.turn.digest).collect();
-        for own in &others[side] {
-            let doubt =
-                (own.turn.is_guess || digests.contains(&own.turn.digest)).then(|| {
-                    match own.step.action {
-                        Action::Unread => format!("Strata cannot read the {}", own.step.module),
-                        _ => "a task may read it, but only a run can tell".to_owned(),
-                    }
-                });
-            match found.last_mut().filter(|last| last.side == side && last.position == own.position)
-            {
-                Some(last) => last.doubt = last.doubt.take().and(doubt),
-                None => found.push(own.difference(side, mode, doubt)),
-            }
-        }
-    }
-    found
-}
-
-/// Lists the turns of each side that are left after each has cancelled one with the same key.
-fn unmatched<'t, 'p, K: Eq + std::hash::Hash>(
-    turns: &'t OldAndNew<Vec<SuspectTurn<'p>>>,
-    key: impl Fn(&SuspectTurn<'p>) -> K,
-) -> OldAndNew<Vec<&'t SuspectTurn<'p>>> {
-    OldAndNew::from_fn(|side| {
-        let mut counts: HashMap<K, isize> = HashMap::new();
-        for turn in &turns[side.other()] {
-            *counts.entry(key(turn)).or_default() += 1;
-        }
-        let is_left = |turn: &&SuspectTurn<'p>| {
-            let count = counts.entry(key(turn)).or_default();
-            *count -= 1;
-            *count < 0
-        };
-        turns[side].iter().filter(is_left).collect()
-    })
-}
-
-impl SuspectTurn<'_> {
-    fn difference(&self, side: DiffSide, mode: Mode, doubt: Option<String>) -> Difference {
-        Difference { side, position: self.position, trace: Arc::clone(&self.trace), mode, doubt }
-    }
 }
 
 /// One name may be made of another: a new `port` changes `address`, and so `url`.

@@ -7,6 +7,7 @@
 mod causes;
 mod compare;
 mod context;
+mod differences;
 mod facts;
 mod files;
 mod lines;

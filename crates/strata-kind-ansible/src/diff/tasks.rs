@@ -22,14 +22,20 @@ impl RunComparison<'_, '_> {
         mut tasks: OldAndNew<Vec<EvaluatedTask>>,
         causes: &[Change],
     ) -> Vec<Change> {
+        let all = tasks.clone();
+        // A task that runs once more or once less is neither new nor gone.
+        let has = |side: DiffSide, task| all[side].iter().any(|other| does_the_same(other, task));
         drop_unchanged(&mut tasks);
         let mut changes = Vec::new();
         for (new, old) in tasks.new.iter().zip(earlier_selves(&mut tasks.old, &tasks.new)) {
+            if old.is_none() && has(DiffSide::Old, new) {
+                continue;
+            }
             for edit in self.edits_of(old.as_ref(), new) {
                 changes.push(self.change_of_task(edit, DiffSide::New, new, causes));
             }
         }
-        for old in &tasks.old {
+        for old in tasks.old.iter().filter(|old| !has(DiffSide::New, old)) {
             let edit = edit_without_values(&key_of(old), Kind::Removed);
             changes.push(self.change_of_task(edit, DiffSide::Old, old, causes));
         }
@@ -142,19 +148,33 @@ fn earlier_selves(
     selves
 }
 
-/// Removes each task that the other side also runs, however often.
+/// Removes the pairs of an old and a new task that do the same, starting with the likeliest pairs.
 fn drop_unchanged(tasks: &mut OldAndNew<Vec<EvaluatedTask>>) {
-    let names = tasks.as_ref().map(|all| all.iter().map(|it| &it.name).collect::<BTreeSet<_>>());
+    for position in (0..tasks.old.len().min(tasks.new.len())).rev() {
+        let (old, new) = (&tasks.old[position], &tasks.new[position]);
+        if old.name == new.name && does_the_same(old, new) {
+            tasks.old.remove(position);
+            tasks.new.remove(position);
+        }
+    }
+    drop_pairs(tasks, |old, new| old.name == new.name);
+
     // A task that is only renamed does the same. But if both names stay, one task has taken the arguments of another.
-    let is_unchanged = |old: &EvaluatedTask, new: &EvaluatedTask| {
-        (old.name == new.name || !names.new.contains(&old.name) || !names.old.contains(&new.name))
-            && does_the_same(old, new)
-    };
-    let mut old = tasks.old.clone();
-    old.retain(|old| !tasks.new.iter().any(|new| is_unchanged(old, new)));
-    let mut new = tasks.new.clone();
-    new.retain(|new| !tasks.old.iter().any(|old| is_unchanged(old, new)));
-    *tasks = OldAndNew { old, new };
+    let old_names: BTreeSet<_> = tasks.old.iter().map(|task| task.name.clone()).collect();
+    let new_names: BTreeSet<_> = tasks.new.iter().map(|task| task.name.clone()).collect();
+    drop_pairs(tasks, |old, new| !new_names.contains(&old.name) || !old_names.contains(&new.name));
+}
+
+fn drop_pairs(
+    tasks: &mut OldAndNew<Vec<EvaluatedTask>>,
+    may_pair: impl Fn(&EvaluatedTask, &EvaluatedTask) -> bool,
+) {
+    for new in std::mem::take(&mut tasks.new) {
+        match tasks.old.iter().position(|old| may_pair(old, &new) && does_the_same(old, &new)) {
+            Some(position) => drop(tasks.old.remove(position)),
+            None => tasks.new.push(new),
+        }
+    }
 }
 
 fn does_the_same(old: &EvaluatedTask, new: &EvaluatedTask) -> bool {
