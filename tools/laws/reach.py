@@ -59,6 +59,7 @@ TEMPLATE_FORMS = [
     "{% if ansible_version.major > 1 %}{{ lookup('file', PATH) }}{% endif %}",
     "{% macro key(path) %}{{ lookup('file', path) }}{% endmacro %}{{ key(PATH) }}",
     "{% macro part(name) %}{% include 'parts/' ~ name ~ '.j2' %}{% endmacro %}{{ part(NAME) }}",
+    "{% if ansible_version.major > 1 %}{% macro ip() %}{{ vars[NAME ~ '_ip'] }}{% endmacro %}{% endif %}{{ ip() }}",
     "{% set all = [] %}{{ all.append(PATH) }}{% for path in all %}{{ lookup('file', path) }}{% endfor %}",
     "{% filter upper %}{{ lookup('file', PATH) }}{% endfilter %}",
     "{% include 'parts/' ~ NAME ~ '.j2' %}",

@@ -11,10 +11,10 @@ use strata_files::path;
 
 use crate::cache::Cache;
 use crate::discover::{NOT_LOOSE, file_name, files_below, is_inside, is_jinja, is_yaml, text_of};
-use crate::jinja::digest;
+use crate::jinja::{digest, is_template};
 use crate::project::Project;
 use crate::shape::{self, HOLE, OR, SYSTEM, TOP};
-use crate::store::Store;
+use crate::store::{Store, extension};
 
 /// A larger file has no known text.
 const MAX_TEXT_BYTES: u64 = 4 << 20;
@@ -157,18 +157,24 @@ impl Project {
                     .collect()
             });
             for file in fitting.iter() {
-                let has_format = match search.folder {
-                    "templates" => is_jinja(file) || file.contains("templates/"),
-                    "tasks" | "vars" => {
-                        is_yaml(file) || ["", ".json"].contains(&crate::store::extension(file))
-                    }
+                let has_format = || match search.folder {
+                    "templates" => is_jinja(file) || self.may_be_template(file, name),
+                    "tasks" | "vars" => is_yaml(file) || ["", ".json"].contains(&extension(file)),
                     _ => true,
                 };
-                if has_format && self.is_in_reach(search, name, file) && !files.contains(file) {
+                if self.is_in_reach(search, name, file) && has_format() && !files.contains(file) {
                     files.push(file.clone());
                 }
             }
         }
+    }
+
+    /// Manuals and spare tasks have Jinja too, so those count only if the name has their extension.
+    fn may_be_template(&self, file: &str, name: &str) -> bool {
+        let is_other = is_yaml(file) || [".md", ".rst"].contains(&extension(file));
+        file.contains("templates/")
+            || (!is_other || name.ends_with(extension(file)))
+                && self.plain_text(file).is_some_and(|text| is_template(&text))
     }
 
     /// Finds the changed files that a name may lead to, in this revision or in the other.

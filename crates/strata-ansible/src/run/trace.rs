@@ -198,6 +198,11 @@ impl Walk<'_> {
                 None => break,
             }
         }
+        // Git also has the mode of a file, but Strata does not. The address tells the revisions apart.
+        let mode = member(&self.step().arguments, "mode").and_then(Value::as_str);
+        if mode == Some("preserve") && !changes.identities.is_empty() {
+            traced.add_symbol("mode", digest(&std::ptr::from_ref(project)));
+        }
         // A directory as `dest` gets a file with the name of the source.
         if member(&self.step().arguments, "dest")
             .and_then(Value::as_str)

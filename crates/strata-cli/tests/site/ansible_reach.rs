@@ -306,3 +306,25 @@ fn a_deleted_file_of_vault_is_no_certain_change() {
     let Some(site) = project(files) else { return };
     site.says(4, "rm group_vars/db.yml; strata diff", "1 of 2 hosts may change");
 }
+
+#[test]
+fn a_variable_counts_behind_an_unknown_file_or_statement() {
+    for reader in [
+        r#"{template: {src: "{{ item.src }}", dest: /a}, with_filetree: conf}"#,
+        r#"copy: {content: "{% if ansible_fqdn %}{% macro f() %}{{ v }}{% endmacro %}{% endif %}{{ f() }}", dest: /a}"#,
+        r#"copy: {content: "{% set n = namespace(a=v) %}{% for m in ansible_mounts %}{% set n.a = n.a + 1 %}{% endfor %}{{ n.a }}", dest: /a}"#,
+        "template: {src: user.j2, dest: /a}",
+        r#"debug: {msg: "{{ lookup(\"community.general.merge_variables\", \"^v\") }}"}"#,
+    ] {
+        let Some(site) = project(&format!(
+            r#"put group_vars/all.yml 'v: 1'; put conf/a.conf '{{{{ v }}}}'
+            put user.j2 '{{% from "macros.j2" import f with context %}}{{{{ f() }}}}'
+            put macros.j2 '{{% if ansible_fqdn %}}{{% endif %}}{{% macro f() %}}{{{{ v }}}}{{% endmacro %}}'
+            put site.yml '- hosts: web' '  tasks: [ping: {{}}]' '- hosts: db' '  tasks: [{reader}]'"#
+        )) else {
+            return;
+        };
+        let plans = plans(&site, "echo 'v: 2' >group_vars/all.yml");
+        assert!(plans.ends_with("--limit db1\n"), "{reader}: {plans}");
+    }
+}

@@ -77,6 +77,7 @@ impl Evaluator<'_> {
                     self.consume(&self.variables_of(&special::new(VARS, ""), name));
                 }
             }
+            "community.general.merge_variables" => drop(self.consume(&special::new(VARS, ""))),
             "varnames" => self.note(&self.names_like(host, HOLE)),
             "inventory_hostnames" => drop(self.consume(&self.sketch_variable(None, "groups"))),
             // Any other plug-in may take a word for a file, as `pipe` and `ini` do.

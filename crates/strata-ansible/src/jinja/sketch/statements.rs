@@ -1,5 +1,7 @@
 //! Sketches statements: both branches of an unknown condition, and each template that an unknown name may be.
 
+use std::collections::BTreeMap;
+
 use strata_value::Value;
 
 use super::unknown;
@@ -163,6 +165,13 @@ impl<'r> Rendering<'r> {
         if matches!(target, Target::Attribute { .. }) {
             self.evaluator.consume(&value);
         }
+        if let Some((special::NAMESPACE, number)) = special::parts(&value) {
+            let attributes = self.namespaces.get(number).into_iter().flatten();
+            for (name, attribute) in attributes.collect::<BTreeMap<_, _>>() {
+                self.evaluator.note(name);
+                self.evaluator.consume(attribute);
+            }
+        }
         if let Target::Name(name) = target
             && self.template.mutations.names.contains(name)
         {
@@ -198,7 +207,12 @@ impl<'r> Rendering<'r> {
                 }
                 let mut printed = Vec::new();
                 inner.sketch_statements(&definition.body, &mut printed);
-                evaluator.result_of(&printed)
+                let result = evaluator.result_of(&printed);
+                if arguments.is_some() {
+                    return result;
+                }
+                evaluator.consume(&result);
+                unknown()
             })
         })?;
         // One more call with any arguments stands for all of a recursion.
