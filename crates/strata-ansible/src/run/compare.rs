@@ -16,7 +16,7 @@ use super::walk::Walk;
 use super::{CAUTIOUS, EvaluatedTask, RenderedFile, TaskFailure, Tasks, USUAL};
 use crate::cache::Cache;
 use crate::jinja::Peers;
-use crate::plays::{Action, ScopeId, Step, member};
+use crate::plays::{Action, Play, ScopeId, Step, member};
 use crate::project::Project;
 use crate::stack::{Mode, Stack};
 use crate::values::Values;
@@ -108,14 +108,8 @@ impl<'p> Comparison<'p> {
             for (position, play) in project.plays.all.iter().enumerate() {
                 let fleet =
                     project.fleets.iter().find(|it| it.placements[position].is_incomplete());
-                let steps = play.effects.steps.iter().map(Arc::as_ref);
-                // Without the import of an absent playbook, there is nothing left to run.
-                let imports = &self.projects.new.plays.unread_imports;
-                let is_gone =
-                    |step: &Step| step.task.as_str().is_some_and(|it| !imports.contains(it));
-                if let Some(fleet) = fleet
-                    && !(play.pattern.is_null() && steps.clone().any(is_gone))
-                {
+                if let Some(fleet) = fleet.filter(|_| !self.is_repaired_import(play)) {
+                    let steps = play.effects.steps.iter().map(Arc::as_ref);
                     tasks.add_play(position, Stack::of_any_host(project, fleet, position), steps);
                 }
             }
@@ -129,6 +123,13 @@ impl<'p> Comparison<'p> {
             );
         }
         (self.compare(tasks.as_ref(), &BTreeSet::new()), Vec::from_iter(names))
+    }
+
+    /// Whether a play stands for a playbook that does not exist, and the new revision no longer imports it.
+    fn is_repaired_import(&self, play: &Play) -> bool {
+        let imports = &self.projects.new.plays.unread_imports;
+        let mut names = play.effects.missing.iter().filter_map(|missing| missing.name.as_str());
+        play.pattern.is_null() && names.any(|name| !imports.contains(name))
     }
 
     fn compare(&self, tasks: BothTasks<'_, 'p>, keys: &BTreeSet<String>) -> RunChanges {

@@ -249,6 +249,17 @@ fn the_repair_of_an_import_needs_no_plan() {
 }
 
 #[test]
+fn the_removal_of_an_unread_playbook_is_not_compared() {
+    for name in [r#""{{ stage }}.yml""#, "acme.web.deploy"] {
+        let files = format!(
+            "put site.yml '- import_playbook: {name}' '- hosts: db' '  tasks: [ping: {{}}]'"
+        );
+        let Some(site) = project(&files) else { return };
+        site.says(1, "sed -i 1d site.yml; strata diff", "not compared");
+    }
+}
+
+#[test]
 fn hosts_share_a_loop_but_not_what_is_their_own() {
     let files = r"put host_vars/db1.yml 'ip: 1' 'port: 5'; put host_vars/web1.yml 'ip: 2' 'port: 6'
         put a.j2 '{{ inventory_hostname }}' '{% for h in groups.all %}' '{{ hostvars[h].ip }}' '{% endfor %}' \
