@@ -158,7 +158,7 @@ impl Project {
             });
             for file in fitting.iter() {
                 let has_format = || match search.folder {
-                    "templates" => is_jinja(file) || self.may_be_template(file, name),
+                    "templates" => self.may_be_template(file),
                     "tasks" | "vars" => is_yaml(file) || ["", ".json"].contains(&extension(file)),
                     _ => true,
                 };
@@ -169,12 +169,10 @@ impl Project {
         }
     }
 
-    /// Manuals and spare tasks have Jinja too, so those count only if the name has their extension.
-    fn may_be_template(&self, file: &str, name: &str) -> bool {
-        let is_other = is_yaml(file) || [".md", ".rst"].contains(&extension(file));
-        file.contains("templates/")
-            || (!is_other || name.ends_with(extension(file)))
-                && self.plain_text(file).is_some_and(|text| is_template(&text))
+    fn may_be_template(&self, file: &str) -> bool {
+        is_jinja(file)
+            || file.contains("templates/")
+            || self.plain_text(file).is_some_and(|text| is_template(&text))
     }
 
     /// Finds the changed files that a name may lead to, in this revision or in the other.

@@ -328,7 +328,7 @@ fn a_variable_counts_behind_an_unknown_file_or_statement() {
         r#"debug: {msg: "{{ lookup(\"community.general.merge_variables\", \"^v\") }}"}"#,
     ] {
         let Some(site) = project(&format!(
-            r#"put group_vars/all.yml 'v: 1'; put conf/a.conf '{{{{ v }}}}'
+            r#"put group_vars/all.yml 'v: 1'; put conf/a.yml 'a: {{{{ v }}}}'
             put user.j2 '{{% from "macros.j2" import f with context %}}{{{{ f() }}}}'
             put macros.j2 '{{% if ansible_fqdn %}}{{% endif %}}{{% macro f() %}}{{{{ v }}}}{{% endmacro %}}'
             put site.yml '- hosts: web' '  tasks: [ping: {{}}]' '- hosts: db' '  tasks: [{reader}]'"#
