@@ -211,21 +211,24 @@ fn the_code_of_modules_is_not_compared() {
 
 #[test]
 fn a_file_outside_of_a_role_reaches_the_hosts_of_its_task() {
-    let tasks = [
+    let certain = [
         "copy: {src: \"{{ playbook_dir }}/conf/a.ini\"}",
-        "copy: {src: \"{{ playbook_dir }}/conf/{{ name }}\"}",
         "{copy: {src: \"{{ item.src }}\"}, loop: [{src: conf/a.ini}]}",
         "{copy: {src: \"{{ file }}\"}, vars: {file: conf/a.ini}}",
+    ];
+    let possible = [
+        "copy: {src: \"{{ playbook_dir }}/conf/{{ name }}\"}",
         "{debug: {var: item}, with_community.general.filetree: conf/}",
     ];
-    for task in tasks {
+    for task in certain.iter().chain(&possible) {
         let Some(site) = project(&format!(
             "put conf/a.ini one; put roles/a/tasks/main.yml '- {task}'
             put site.yml '- hosts: db' '  roles: [a]'"
         )) else {
             return;
         };
-        site.says(4, "echo two >conf/a.ini; strata diff", "  db1\n");
+        let group = if certain.contains(task) { "1 host  db1" } else { "1 host may change  db1" };
+        site.says(4, "echo two >conf/a.ini; strata diff", group);
     }
 }
 
