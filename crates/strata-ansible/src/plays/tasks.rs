@@ -56,7 +56,7 @@ impl PlayReader<'_, '_> {
             return;
         }
         self.files_read += 1;
-        // A name with an unknown part may also fit a file that has no tasks, which is no error.
+        // A name with an unknown part may also fit a file without tasks. That is not an error.
         let content = self.loader.layers.store.document(file);
         let content = content.as_ref().map(|document| &document.content);
         let is_list = matches!(content, Some(Content::Plain(value)) if value.as_seq().is_some());

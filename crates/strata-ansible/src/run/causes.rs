@@ -99,7 +99,7 @@ impl<'p> Comparison<'p> {
         })
     }
 
-    /// Adds the causes of a difference. Returns their names, and whether one side only knows more than the other.
+    /// Adds the causes of a difference. Returns their names, and whether they are [vague](are_vague).
     pub(super) fn add_difference(
         &self,
         tasks: BothTasks<'_, 'p>,
@@ -133,12 +133,7 @@ impl<'p> Comparison<'p> {
                 None => files.extend(written_in),
             }
         }
-        let is_vague = |(question, answer): &(&Question, Binding)| {
-            [&question.answer, answer].iter().any(|it| matches!(it, Binding::Unknown(_)))
-                && !keys.contains(&question.name)
-        };
-        let is_vague = files.is_empty()
-            && answers.as_ref().is_some_and(|all| !all.is_empty() && all.iter().all(is_vague));
+        let is_vague = files.is_empty() && are_vague(answers.as_deref().unwrap_or_default(), keys);
         let doubt = doubt.clone().or(is_vague.then(|| ONE_SIDE_UNKNOWN.to_owned()));
         if answers.is_none_or(|answers| answers.is_empty() && files.is_empty()) {
             let edited = placed.step.keywords.sources.iter().filter(|file| self.is_edited(file));
@@ -222,6 +217,20 @@ impl<'p> Comparison<'p> {
             changes.scopes.extend(is_reached.then_some(placed.scope));
         }
     }
+}
+
+/// Whether some answers differ, and each is unknown in one revision without being among the changed variables.
+///
+/// For example, an encrypted file may define `port`. After its removal, `port | default(80)` is known, but may be the same.
+fn are_vague(answers: &[(&Question, Binding)], keys: &BTreeSet<String>) -> bool {
+    for (question, other) in answers {
+        let is_unknown =
+            matches!(question.answer, Binding::Unknown(_)) || matches!(other, Binding::Unknown(_));
+        if !is_unknown || keys.contains(&question.name) {
+            return false;
+        }
+    }
+    !answers.is_empty()
 }
 
 /// Lists the identities of the changed files in which the values of an answer are written.

@@ -277,7 +277,7 @@ impl<'p> Comparison<'p> {
         }
     }
 
-    /// Keeps a failure that is no matter of what a run gets with `-e`, or of a condition.
+    /// Keeps a failure, unless `-e` or an unknown condition may prevent it.
     fn add_failure(
         &self,
         failure: &TaskFailure,

@@ -277,7 +277,7 @@ impl Evaluator<'_> {
         }
     }
 
-    /// Stands for each element of a value that is no known list. The variables of a host count only where they are read.
+    /// Stands for each element of a value that is not a known list. The variables of a host count only where they are read.
     pub(super) fn any_element_of(&self, source: &Value) -> Value {
         match special::parts(source) {
             Some((HOST, HOLE)) => return source.clone(),
