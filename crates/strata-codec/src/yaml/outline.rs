@@ -33,7 +33,7 @@ pub struct WrittenEntry {
     pub name: Option<Key>,
     /// The key, including its quotes.
     pub key: Range<usize>,
-    /// The end of the value, or of the key if the value is omitted.
+    /// The end of the value. If that is omitted, the end of its tag or anchor, or else of the key.
     pub end: usize,
     /// Whether the map is written in brackets.
     pub is_flow: bool,
@@ -122,6 +122,10 @@ impl Reader<'_> {
                 let is_plain = style.is_plain() && tag.is_none() && !at.is_empty();
                 self.outline.plain.extend(is_plain.then(|| at.clone()));
                 self.begin_node(&at, *anchor, || name(text, is_plain));
+                if at.is_empty() && (tag.is_some() || *anchor != 0) {
+                    // The parser puts an omitted value at the end of its tag or anchor.
+                    self.end = at.end;
+                }
                 self.end_node(self.lone_dash(&at).unwrap_or(at));
             }
             Event::Alias { anchor_id: anchor, .. } => {
