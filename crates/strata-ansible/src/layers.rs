@@ -306,6 +306,9 @@ impl Layers {
     }
 
     fn definition(&self, entry: Entry) -> Arc<Definition> {
+        if let Some(trail) = &self.templates.trail {
+            trail.add_named(&entry.key.to_string(), &entry.value);
+        }
         let mut reads: Option<Reads> = None;
         for (_, leaf) in entry.value.leaves() {
             let plain = leaf.as_str().filter(|text| is_template(text));

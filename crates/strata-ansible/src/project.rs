@@ -43,6 +43,8 @@ pub struct Layout {
     pub top: Option<String>,
     /// For a diff, the files that differ.
     pub changes: Option<Arc<ChangedFiles>>,
+    /// Follows the guessed secrets into values, tasks and files.
+    pub trail: Option<strata_value::SecretTrail>,
 }
 
 /// One state of a repository with Ansible's files.
@@ -166,6 +168,7 @@ impl Project {
             Config::default()
         });
         let mut layers = Layers::new(store, config.merges_maps);
+        layers.templates.trail.clone_from(&layout.trail);
         let candidates = Candidates::new(&layers.store, directory, &config.roles_path);
         let playbooks = match &layout.playbooks {
             Some(globs) => matches_of(globs, &layers.store, &mut errors),
@@ -250,6 +253,11 @@ impl Project {
     /// Whether `hash_behaviour` is `merge`.
     pub const fn merges_maps(&self) -> bool {
         self.config.merges_maps
+    }
+
+    /// The [trail](Layout::trail) of its layout.
+    pub const fn trail(&self) -> Option<&strata_value::SecretTrail> {
+        self.layers.templates.trail.as_ref()
     }
 
     /// Returns a layout that names the inventories which were read.

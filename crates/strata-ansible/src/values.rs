@@ -645,6 +645,9 @@ fn answer_of(name: Key, stack: &Stack<'_>, evaluator: &Evaluator<'_>) -> Option<
                 }
             })
         });
+        if let Some(trail) = stack.project.trail() {
+            trail.record(name.as_str().unwrap_or_default(), &value);
+        }
         answer.value = value;
     }
     if stack.has_unclear_merge(name) {

@@ -9,19 +9,48 @@ use similar::TextDiff;
 const MAX_TEXT_BYTES: usize = 1 << 20;
 
 /// Returns a unified diff without context for text, and sizes and digests for anything else.
-pub(crate) fn describe(mut old: impl Read, new: &[u8]) -> io::Result<String> {
+///
+/// `shown_lines` takes the secrets out of a text. If it refuses one, there is no diff.
+pub(crate) fn describe(
+    mut old: impl Read,
+    new: &[u8],
+    shown_lines: &dyn Fn(&str) -> Option<Vec<String>>,
+) -> io::Result<Option<String>> {
     let mut start = Vec::new();
     old.by_ref().take(MAX_TEXT_BYTES as u64 + 1).read_to_end(&mut start)?;
     if let (Some(old), Some(new)) = (text(&start), text(new)) {
-        let diff = TextDiff::from_lines(old, new);
-        return Ok(diff.unified_diff().context_radius(0).to_string());
+        let shown = shown_lines(old).zip(shown_lines(new));
+        return Ok(
+            shown.map(|(shown_old, shown_new)| unified([old, new], [&shown_old, &shown_new]))
+        );
     }
     let sides = [('-', sha256(start.chain(old))?), ('+', sha256(new)?)];
     let line = |(sign, (digest, size))| match size {
         0 => String::new(),
         _ => format!("{sign}{size} bytes, sha256:{digest}\n"),
     };
-    Ok(sides.map(line).concat())
+    Ok(Some(sides.map(line).concat()))
+}
+
+/// Compares the real lines, and prints the shown ones.
+fn unified(texts: [&str; 2], [shown_old, shown_new]: [&[String]; 2]) -> String {
+    let [old, new] = texts.map(|text| text.split_inclusive('\n').collect::<Vec<_>>());
+    let diff = TextDiff::from_slices(&old, &new);
+    let mut out = String::new();
+    for hunk in diff.unified_diff().context_radius(0).iter_hunks() {
+        out += &format!("{}\n", hunk.header());
+        for change in hunk.iter_changes() {
+            let line = match (change.old_index(), change.new_index()) {
+                (Some(at), _) => format!("-{}", shown_old[at]),
+                (None, at) => format!("+{}", shown_new[at.unwrap_or_default()]),
+            };
+            out += &line;
+            if !line.ends_with('\n') {
+                out += "\n\\ No newline at end of file\n";
+            }
+        }
+    }
+    out
 }
 
 /// Returns the hexadecimal digest and the number of bytes.

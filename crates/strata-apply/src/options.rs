@@ -15,6 +15,8 @@ pub struct Options {
     pub only: Vec<String>,
     /// Which file contents events show.
     pub diffs: Diffs,
+    /// The judge of the site. Diffs hide the lines in which it guesses a secret.
+    pub secrets: Option<strata_guess::Secrets>,
     /// Whether a plan runs `onlyif` and `unless`. Applying always does.
     pub guards: bool,
     /// Whether a warning fails its resource.
@@ -35,6 +37,7 @@ impl Options {
             root: None,
             only: Vec::new(),
             diffs: if mode == Mode::Plan { Diffs::Public } else { Diffs::None },
+            secrets: None,
             guards: true,
             is_strict: false,
             wait: Duration::ZERO,

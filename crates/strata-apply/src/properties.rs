@@ -17,7 +17,7 @@ use strata_manifest::Catalog;
 use strata_value::{Entry, Key, Kind, Map, Marks, Value};
 
 use crate::schema::path::Content;
-use crate::secret::{Secrets, Text};
+use crate::secret::{KnownSecrets, Text};
 
 const UNKNOWN: Code = "resource-property";
 const INVALID: Code = "resource-value";
@@ -39,7 +39,7 @@ pub(crate) struct Properties<'a> {
     /// The default for `name`.
     pub(crate) label: &'a str,
     /// The marked values that were read as plain strings or numbers.
-    pub(crate) secrets: Secrets,
+    pub(crate) secrets: KnownSecrets,
     pub(crate) ty: &'a str,
     /// The location of the resource.
     pub(crate) span: Span,

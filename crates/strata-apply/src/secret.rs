@@ -2,7 +2,7 @@
 //!
 //! Properties that usually hold secrets are read as [`Text`], and their types leave them out of
 //! every message. Any other property may be marked too, and any program may print a secret that it
-//! finds on the host. [`Secrets`] covers those two cases by replacing known secrets in finished text.
+//! finds on the host. [`KnownSecrets`] covers those two cases by replacing known secrets in finished text.
 //!
 //! That replacement misses short or encoded secrets. Sensitive content also hides its size and its
 //! digest. A new file at a sensitive `path` keeps the `SELinux` label that the kernel gives it,
@@ -48,9 +48,9 @@ impl fmt::Display for Text {
 
 /// Strings that must not be shown.
 #[derive(Clone, Default)]
-pub(crate) struct Secrets(BTreeSet<String>);
+pub(crate) struct KnownSecrets(BTreeSet<String>);
 
-impl Secrets {
+impl KnownSecrets {
     pub(crate) fn add(&mut self, secret: &str) {
         let secret = secret.trim();
         let lines = secret.lines().map(str::trim).filter(|line| line.len() >= MIN_LINE_BYTES);
@@ -83,15 +83,6 @@ impl Secrets {
 
     pub(crate) fn extend(&mut self, other: &Self) {
         self.0.extend(other.0.iter().cloned());
-    }
-
-    /// Replaces the secrets in the removed lines of a diff. Old content carries no marks.
-    pub(crate) fn hide_in_diff(&self, diff: &str) -> String {
-        let mut lines: Vec<_> = diff.split_inclusive('\n').map(str::to_owned).collect();
-        for line in lines.iter_mut().filter(|line| line.starts_with('-')) {
-            self.hide(line);
-        }
-        lines.concat()
     }
 
     /// Replaces every secret in `text`. Secrets that overlap become one replacement.
@@ -136,11 +127,11 @@ fn tokens(text: &str) -> impl Iterator<Item = &str> {
 
 #[cfg(test)]
 mod tests {
-    use super::Secrets;
+    use super::KnownSecrets;
 
     #[test]
     fn overlapping_secrets_leave_no_part() {
-        let mut secrets = Secrets::default();
+        let mut secrets = KnownSecrets::default();
         for secret in ["abcd", "abcda", "abcdeb", "ä", "cdef", "bc", "", "{\n  token = 12345\n}\n"]
         {
             secrets.add(secret);

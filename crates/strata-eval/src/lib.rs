@@ -39,6 +39,7 @@ pub mod limits;
 mod message;
 mod program;
 mod scope;
+pub mod secrets;
 #[cfg(feature = "serde")]
 pub mod serde;
 pub mod static_analysis;

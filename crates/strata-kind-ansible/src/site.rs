@@ -12,6 +12,7 @@ use strata_repository::{
 };
 use strata_site::About;
 use strata_site::layers::{LayeredFleet, Reading};
+use strata_site::secrets::trail_of;
 
 use crate::settings::draft;
 use crate::{ABOUT, fleet_of, listed_hosts_of, read_project};
@@ -36,7 +37,8 @@ impl AnsibleSite {
     ) -> Result<Layout, Diagnostics> {
         let given = self.given.get_or_init(|| crate::given::read(site, &self.layout)).clone()?;
         let top = site.repository().ok().map(|repository| repository.root.slashed().into_owned());
-        Ok(Layout { given, top, ..layout.clone() })
+        let trail = Some(trail_of(Some(site.settings.secrets()), &[]));
+        Ok(Layout { given, top, trail, ..layout.clone() })
     }
 
     /// Reads the working tree. It fails if an inventory is broken, or if the options name nothing.

@@ -13,21 +13,19 @@ use strata_manifest::layers::{Inspector, LayerRule};
 use strata_manifest::{Configuration, Resolved};
 use strata_site::HostId;
 use strata_site::diff::tally::Tally;
-use strata_site::diff::{Diff, DiffPaths, Group, Ledger};
+use strata_site::diff::{DiffPaths, Group, Ledger};
 use strata_site::layers::diff::{LayerComparison, WantedKeys};
 use strata_site::layers::values::located;
 use strata_site::layers::{
-    Choice, Evaluation, Form, Layer, LayerId, LayeredFleet, Level, NamedValue, Reading, RootKey,
-    Table, of_hcl,
+    Choice, Form, Layer, LayerId, LayeredFleet, Level, NamedValue, Reading, RootKey, Table, of_hcl,
 };
 use strata_site::model::hosts::Column;
 use strata_site::model::{About, SecretInputs, parallel};
-use strata_site::secrets::PublishingFilter;
 use strata_site::test::catalog::TestedCatalog;
 use strata_value::{Key, Map, Origin, Value};
 
 use crate::catalog::catalog_column;
-use crate::catalog::follow::{add_computed_secrets, add_used_secrets, evaluate_name};
+use crate::catalog::follow::{add_used_secrets, evaluate_name};
 use crate::diff::{add_untracked_inputs, compare_catalogs};
 use crate::directory::Directory;
 use crate::{OpenProject, ProjectReading};
@@ -75,7 +73,7 @@ impl Form for ManifestForm {
         of_hcl(value)
     }
 
-    fn evaluate_name(&self, name: &NamedValue<'_>) -> Evaluation {
+    fn evaluate_name(&self, name: &NamedValue<'_>) -> Vec<strata_site::State> {
         evaluate_name(name)
     }
 
@@ -121,15 +119,6 @@ impl Form for ManifestForm {
         add_used_secrets(&self.configuration, fleets, used);
     }
 
-    fn add_computed_secrets(
-        &self,
-        fleet: &LayeredFleet,
-        filter: &mut PublishingFilter<'_>,
-        diff: &Diff,
-    ) {
-        add_computed_secrets(filter, fleet, diff);
-    }
-
     fn compare_catalogs(
         &self,
         comparison: &LayerComparison<'_>,
@@ -151,13 +140,14 @@ pub(super) fn read(
     hosts: &[Facts],
 ) -> Result<Table, Diagnostics> {
     let reading = &project_reading.site;
-    let OpenProject { configuration, mut inputs, manifest: file } = OpenProject::read(
+    let OpenProject { mut configuration, mut inputs, manifest: file } = OpenProject::read(
         project_reading,
         root_module.as_ref(),
         manifest.map(Path::new),
         None,
         &reading.sources,
     )?;
+    configuration.set_secrets(reading.secrets.clone());
     let (directory, own_name) = match manifest {
         Some(path) => path.rsplit_once('/').unwrap_or((".", path)),
         None => (root_module, ""),

@@ -9,20 +9,19 @@ use std::sync::Arc;
 use hashbrown::{HashMap, HashSet};
 use strata_codec::yaml::Flavor;
 use strata_diagnostics::{Diagnostic, Diagnostics, Span, Work, first_of};
-use strata_eval::{Functions, Scope};
+use strata_eval::Scope;
+use strata_eval::secrets::follow;
 use strata_lookup::{Facts, LookupKey};
 use strata_site::AnyFleet;
 use strata_site::layers::{
-    Choice, Doubt, Evaluation, Form, Layer, LayeredFleet, Level, NamedValue, Reading, RootKey,
-    Table, of_hcl,
+    Choice, Doubt, Form, Layer, LayeredFleet, Level, NamedValue, Reading, RootKey, Table, of_hcl,
 };
 use strata_site::model::{About, HostId, State, host_name, parallel};
-use strata_site::secrets::{EncryptedKeys, InputMarker};
+use strata_site::secrets::{EncryptedKeys, scalar_text, trail_of};
 use strata_site::test::catalog::TestedCatalog;
 use strata_terraform::stacks::{Checkout, OpenStack, Repository, StackDefinition};
 use strata_terraform::{
-    Cause, Data, DroppedMember, Module, VariableFile, altered_functions, placeholder,
-    replace_unknown,
+    Cause, Data, DroppedMember, Module, VariableFile, functions, placeholder, replace_unknown,
 };
 use strata_value::{Key, Map, Path, Value};
 
@@ -212,7 +211,19 @@ impl Stacks {
         host: &Facts,
         ask: impl FnOnce(&mut Module, &Scope<'_>) -> T,
     ) -> Result<T, Diagnostics> {
-        self.evaluate_altered(host, |_| {}, ask)
+        let checkout = self.checkout.clone();
+        let stack = stack_of_host(host, &self.checkout.repository);
+        if !checkout.has(&stack) {
+            let directory = self.checkout.repository.locate(&stack.directory);
+            let message = format!("there is no Terraform module in `{directory}`");
+            let error = Diagnostic::error("site-setting", message);
+            return Err(error.hint("correct the `directory` of the stack in `strata.toml`").into());
+        }
+        let OpenStack { host, directory, inputs, .. } = checkout.open(&stack)?;
+        Work::Evaluation.add();
+        let mut module = Module::load(&*host, &directory, &inputs, &checkout.sources)?;
+        let functions = functions(host, &directory, checkout.sources);
+        Ok(ask(&mut module, &Scope::new().with_functions(&functions).keeping_marks()))
     }
 
     /// Lists the paths into locals and arguments that a stack computes from the plain value of an encrypted key, or copies into one.
@@ -227,44 +238,19 @@ impl Stacks {
         if secrets.is_empty() {
             return Vec::new();
         }
-        let marker = InputMarker::new(HashSet::new()).with_marked(&secrets);
-        let mark = |value: &Value| marker.mark(value);
-        let evaluate =
-            |module: &mut Module, scope: &Scope<'_>| module.settings_in_code(scope, Some(&mark));
-        let mut settings = self.evaluate(&fleet.hosts[host as usize], evaluate).unwrap_or_default();
-        // Terragrunt has evaluated the locals of a unit before, without the marks.
-        for entry in &mut settings {
-            entry.value = mark(&entry.value);
-        }
+        let trail = trail_of(None, &secrets);
+        let evaluate = || self.evaluate(&fleet.hosts[host as usize], Module::settings_in_code);
+        let settings = follow(&trail, evaluate).unwrap_or_default();
+        // The settings have new origins, so only their texts tell.
+        let lines: HashSet<_> = trail.lines().into_iter().filter_map(|found| found.line).collect();
         let mut paths = Vec::new();
         for (path, leaf) in Value::map(settings).leaves() {
-            if leaf.contains_marks() {
+            let text = scalar_text(leaf).unwrap_or_default();
+            if leaf.contains_marks() || text.lines().any(|line| lines.contains(line.trim())) {
                 paths.push(path);
             }
         }
         paths
-    }
-
-    /// Like [`Self::evaluate`], but `alter` may replace functions.
-    fn evaluate_altered<T>(
-        &self,
-        host: &Facts,
-        alter: impl FnOnce(&mut Functions),
-        ask: impl FnOnce(&mut Module, &Scope<'_>) -> T,
-    ) -> Result<T, Diagnostics> {
-        let checkout = self.checkout.clone();
-        let stack = stack_of_host(host, &self.checkout.repository);
-        if !checkout.has(&stack) {
-            let directory = self.checkout.repository.locate(&stack.directory);
-            let message = format!("there is no Terraform module in `{directory}`");
-            let error = Diagnostic::error("site-setting", message);
-            return Err(error.hint("correct the `directory` of the stack in `strata.toml`").into());
-        }
-        let OpenStack { host, directory, inputs, .. } = checkout.open(&stack)?;
-        Work::Evaluation.add();
-        let mut module = Module::load(&*host, &directory, &inputs, &checkout.sources)?;
-        let functions = altered_functions(host, &directory, checkout.sources, alter);
-        Ok(ask(&mut module, &Scope::new().with_functions(&functions).keeping_marks()))
     }
 }
 
@@ -325,25 +311,19 @@ impl Form for Stacks {
     }
 
     /// The result is empty if the stack does not load, or does not call the module.
-    fn evaluate_name(&self, name: &NamedValue<'_>) -> Evaluation {
-        let known =
-            |value| of_hcl(&replace_unknown(&value, &mut |_, _| Value::string(placeholder(&[]))));
+    fn evaluate_name(&self, name: &NamedValue<'_>) -> Vec<State> {
         let evaluate = |module: &mut Module, scope: &Scope<'_>| {
-            let mut evaluation = Evaluation::default();
-            for result in
-                module.values_in(|module| name.is_in(module), name.address, scope, name.mark)
-            {
-                evaluation.results.push(result.map(known).map_or(State::Unknown, State::Value));
-            }
-            module.visit_known_values(|_, address, value| evaluation.add_input(&address, value));
-            evaluation
+            module.values_in(|module| name.is_in(module), name.address, scope)
         };
         let facts = &name.fleet.hosts[name.host as usize];
-        let evaluation = match name.mark {
-            Some(_) => self.evaluate_altered(facts, InputMarker::mark_files, evaluate),
-            None => self.evaluate(facts, evaluate),
-        };
-        evaluation.unwrap_or_default()
+        let mut states = Vec::new();
+        for result in follow(name.trail, || self.evaluate(facts, evaluate)).unwrap_or_default() {
+            states.push(result.map_or(State::Unknown, |value| {
+                let known = replace_unknown(&value, &mut |_, _| Value::string(placeholder(&[])));
+                NamedValue::state_of(&known, name.trail)
+            }));
+        }
+        states
     }
 
     fn is_unknown_in_code(&self, host: HostId, key: Key) -> bool {

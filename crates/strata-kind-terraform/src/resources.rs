@@ -26,8 +26,9 @@ impl StackSite {
         let files = &site.working_tree();
         let sources = site.sources();
         let checkout = self.checkout(files, &Arc::default(), sources);
-        let recipes = OldAndNew { old: None, new: Some(LoadRecipe::of_stack(stack, &checkout)) };
-        let sides = crate::diff::both_ok(EvaluatedSide::evaluate_both(recipes, None))?;
+        let recipes = || OldAndNew { old: None, new: Some(LoadRecipe::of_stack(stack, &checkout)) };
+        let sides =
+            crate::diff::both_ok(EvaluatedSide::evaluate_both(recipes, None, &site.settings))?;
 
         let mut changes = Vec::new();
         for item in sides.new.plan.items.iter().filter(|item| item.has_objects) {

@@ -126,7 +126,7 @@ impl Stack {
                 )
             }
         });
-        let sides = both_ok(EvaluatedSide::evaluate_both(recipes, Some(revisions)))?;
+        let sides = both_ok(EvaluatedSide::evaluate_both(|| recipes, Some(revisions), settings))?;
 
         let account = FileAccount::new(&sides, revisions);
         let changed_reads = account.changed_reads();
@@ -235,7 +235,7 @@ fn compare_recipes(
     settings: &Settings,
     secret_inputs: &SecretInputs<'_>,
 ) -> Result<StackComparison, Diagnostics> {
-    let sides = both_ok(EvaluatedSide::evaluate_both(recipes.map(Some), None))?;
+    let sides = both_ok(EvaluatedSide::evaluate_both(|| recipes.map(Some), None, settings))?;
     let found = comparer.compare(&sides);
     let ledger = Ledger::of_hosts(&[names.new]);
     Ok(finish_comparison(ledger, found, &sides, names.map(str::to_owned), settings, secret_inputs))

@@ -1,8 +1,9 @@
 //! The desired state of a host.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
+use strata_guess::has_credential;
 use strata_value::{Key, Map, Marks, Value, secret_content};
 
 /// The desired state of a host, as stored in a bundle.
@@ -14,6 +15,10 @@ pub struct Catalog {
     pub resources: Vec<Resource>,
     /// The files added by `asset(…)`, keyed by SHA-256.
     pub assets: BTreeMap<[u8; 32], Asset>,
+    /// The attributes that are computed from a likely secret, although nothing declares one, such as `file.env.content`.
+    ///
+    /// An output is `output.NAME`. A guess changes nothing on a host, so the digest does not cover these.
+    pub guessed: BTreeSet<String>,
 }
 
 impl Catalog {
@@ -46,12 +51,21 @@ impl Catalog {
         marked
     }
 
-    /// Whether any output, attribute or asset has a secret.
+    /// Whether an attribute is among those that are [guessed](Self::guessed).
+    pub fn is_guessed(&self, resource: &Resource, attribute: Key) -> bool {
+        !self.guessed.is_empty() && self.guessed.contains(&format!("{}.{attribute}", resource.id))
+    }
+
+    /// Whether any output, attribute or asset has a declared or a likely secret.
     pub fn has_secrets(&self) -> bool {
-        let is_secret = |value: &Value| value.contains_marks() || secret_content::is_in(value);
-        self.outputs.iter().any(|output| is_secret(&output.value))
+        let is_secret = |value: &Value| {
+            let mut texts = value.leaves().filter_map(|(_, leaf)| leaf.as_str());
+            value.contains_marks() || secret_content::is_in(value) || texts.any(has_credential)
+        };
+        !self.guessed.is_empty()
+            || self.outputs.iter().any(|output| is_secret(&output.value))
             || self.resources.iter().any(|it| is_secret(&Value::map(it.attributes_to_show())))
-            || self.assets.values().any(Asset::is_secret)
+            || self.assets.values().any(|asset| asset.is_secret() || asset.has_credential())
     }
 
     /// Marks the result of `asset(…)`, or the members of that of `assets(…)`.
@@ -123,5 +137,9 @@ pub struct Asset {
 impl Asset {
     fn is_secret(&self) -> bool {
         secret_content::is_in_file(&self.content)
+    }
+
+    pub(crate) fn has_credential(&self) -> bool {
+        has_credential(&secret_content::searched_text(&self.content))
     }
 }

@@ -1,11 +1,12 @@
 //! Loads a configuration and compiles it for hosts.
 
 use std::collections::BTreeMap;
-use std::sync::Arc;
 use std::sync::atomic::AtomicBool;
+use std::sync::{Arc, Mutex, PoisonError};
 
 use strata_diagnostics::{Diagnostic, SourceMap, Span};
 use strata_eval::Functions;
+use strata_guess::Secrets;
 use strata_value::{Key, Map, Path, Step, Value};
 
 use crate::declaration::{DeclaredNames, Module};
@@ -16,8 +17,8 @@ use crate::limits::MAX_ERRORS;
 use crate::module::{self, Alone, Loaded, NOT_FETCHED, Tree};
 use crate::reference::{Resolver, Target, message};
 use crate::{
-    Catalog, Draft, Failure, Files, GitSource, Inventory, Lock, Resource, SharedModules, Variables,
-    evaluate, inventory,
+    Asset, Catalog, Draft, Failure, Files, GitSource, Inventory, Lock, Resource, SharedModules,
+    Variables, evaluate, inventory,
 };
 
 /// A root module and the modules it calls. Load it once, then compile it for any number of hosts.
@@ -30,6 +31,9 @@ pub struct Configuration {
     /// Each module's host-independent functions.
     pub(crate) functions: Vec<Arc<Functions>>,
     pub(crate) inventory: Option<Arc<Inventory>>,
+    pub(crate) secrets: Option<Secrets>,
+    /// By the address of the content, which each entry keeps alive.
+    assets_with_credentials: Mutex<BTreeMap<usize, (Asset, bool)>>,
     variables: Arc<Variables>,
     usage: Usage,
 }
@@ -78,7 +82,18 @@ impl Configuration {
         let functions = modules.iter().map(shared).collect();
         let variables = modules[0].variables.iter().map(|variable| variable.declared.clone());
         let variables = Arc::new(Variables::new(variables.collect()));
-        Ok(Self { modules, tree, order, cache, functions, inventory: None, variables, usage })
+        Ok(Self {
+            modules,
+            tree,
+            order,
+            cache,
+            functions,
+            inventory: None,
+            secrets: None,
+            assets_with_credentials: Mutex::default(),
+            variables,
+            usage,
+        })
     }
 
     /// Lists the repositories that a root module needs, each with the first `source` that names it.
@@ -104,6 +119,23 @@ impl Configuration {
     /// Sets the hosts that `hosts` lists.
     pub fn set_inventory(&mut self, inventory: Arc<Inventory>) {
         self.inventory = Some(inventory);
+    }
+
+    /// Sets the judge whose guesses each catalog [lists](Catalog::guessed).
+    pub fn set_secrets(&mut self, secrets: Option<Secrets>) {
+        self.secrets = secrets;
+    }
+
+    /// Whether a file of the project has a password in a URL, or a token of a known form. Hosts share the answer.
+    pub fn has_credential(&self, asset: &Asset) -> bool {
+        let address = asset.content.as_ptr().addr();
+        let known = || self.assets_with_credentials.lock().unwrap_or_else(PoisonError::into_inner);
+        if let Some((_, answer)) = known().get(&address) {
+            return *answer;
+        }
+        let answer = asset.has_credential();
+        known().insert(address, (asset.clone(), answer));
+        answer
     }
 
     /// The argument of [`Self::set_inventory`].

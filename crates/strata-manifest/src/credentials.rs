@@ -2,7 +2,7 @@
 //!
 //! Plans, runs and the commands that show bundles all hide them.
 
-use strata_value::{Entry, Key, Map, Marks, Value};
+use strata_value::{Entry, Key, Map, Marks, Value, secret_content};
 
 use crate::Resource;
 
@@ -64,7 +64,7 @@ fn is_credential(resource_type: &str, attributes: &Map, attribute: &Entry) -> bo
         ("file" | "archive", _) => {
             OF_REQUEST.contains(&name) && attributes.get(Key::new("url")).is_some()
         }
-        ("git", "url") => value.as_str().is_some_and(is_in_git_url),
+        ("git", "url") => value.as_str().is_some_and(secret_content::has_secret_url),
         ("repository", "url") => value.as_str().is_some_and(is_in_repository_url),
         // The user's name is one of the other options.
         ("repository", "options") => {

@@ -68,6 +68,11 @@ pub trait Host {
         false
     }
 
+    /// Whether the name of a parameter or a variable suggests that its value is a secret. The answer is the same for all hosts.
+    fn is_guessed(&self, _name: Key, _value: &Value) -> bool {
+        false
+    }
+
     /// Whether a text has a name whose value may be a secret.
     fn may_name_secret(&self, _text: &str) -> bool {
         false

@@ -55,6 +55,7 @@ impl OpenSite {
     /// Reads the working tree into [`Self::sources`].
     pub fn reading(&self) -> Reading {
         let mut reading = reading(&self.working_tree(), self.sources());
+        reading.secrets = Some(self.settings.secrets().clone());
         // A site with facts has no rule for `sops`, and may need this reading to find its hosts.
         if !self.about().has_facts {
             reading.site_hosts = self.site_hosts().unwrap_or_default();

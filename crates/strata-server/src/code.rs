@@ -38,7 +38,7 @@ impl Snapshot {
                 has_extension(path, &PROGRAMS) || has_extension(path, &["epp", "hcl"])
             };
             let paths = self.read_files().iter().filter(declares_secrets);
-            let names = self.checkout.site.settings.secret_names();
+            let names = self.checkout.site.settings.secrets();
             CodeSecrets::new(&*self.fleet, names, paths.filter_map(|path| self.text_of(path)))
         })
     }

@@ -9,9 +9,12 @@ use strata_hiera::{Facts, Layer, LookupKey, Terms};
 use strata_kind_puppet::Fleet;
 use strata_repository::{OpenSite, reading, real};
 use strata_site::layers::{LayeredFleet, Table};
+use strata_site::records::SENSITIVE;
 use strata_site::search::similar_key;
 use strata_site::secrets::CodeSecrets;
-use strata_site::{AnyFile, AnyFleet, Call, DEFAULT_ENVIRONMENT, HostId, host_label, host_name};
+use strata_site::{
+    AnyFile, AnyFleet, Call, DEFAULT_ENVIRONMENT, HostId, Parameter, host_label, host_name,
+};
 use strata_sources::History;
 use strata_value::written_path::{WrittenPath, WrittenStep};
 use strata_value::{Key, Value};
@@ -193,6 +196,17 @@ impl Snapshot {
             name,
             similar.map(|it| (it, Route::Host(it.to_owned()))),
         ))
+    }
+
+    /// Finds the class parameter of a root key. Its default is code, so it loses a guessed secret too.
+    pub(crate) fn parameter(&self, host: HostId, key: &str) -> Option<Parameter> {
+        let mut parameter = self.fleet.parameter(host, key)?;
+        if let Some(default) = &mut parameter.default
+            && self.checkout.site.settings.secrets().is_in_code(key, default)
+        {
+            SENSITIVE.clone_into(default);
+        }
+        Some(parameter)
     }
 
     /// Reads a root key, or a path into one.

@@ -3,7 +3,7 @@
 use std::collections::BTreeSet;
 
 use strata_diagnostics::{Diagnostic, Diagnostics, Span};
-use strata_eval::Scope;
+use strata_eval::{Scope, secrets};
 use strata_value::{Key, Kind as ValueKind, Map, Marks, Step, Value};
 
 use crate::blocks::{Block, Body, Nested};
@@ -105,20 +105,10 @@ impl Module {
     ///
     /// An error fails only the items that need it.
     pub fn items(&mut self, scope: &Scope<'_>) -> Vec<Item> {
-        self.altered_items(scope, None)
-    }
-
-    /// Like [`Self::items`], with `alter` as in [`Self::values_in`]. Altered items have no [causes](Item::causes).
-    pub fn altered_items(
-        &mut self,
-        scope: &Scope<'_>,
-        alter: Option<&dyn Fn(&Value) -> Value>,
-    ) -> Vec<Item> {
         self.state.failures.clear();
         let configuration = &self.configuration;
         let declared = &configuration.modules[0].declarations;
         let mut run = Run::new(configuration, &mut self.state, scope);
-        run.alter = alter;
         let mut items = Vec::new();
         items.extend(configuration.variables.keys().map(|name| run.named(Kind::Variable, name)));
         if let Some(unit) = &configuration.unit {
@@ -131,15 +121,11 @@ impl Module {
     }
 
     /// Evaluates `var.NAME` or `local.NAME` in all instances of the modules whose directories fit.
-    ///
-    /// `alter` changes each named value before anything reads it, and turns validations off. It needs a module that has
-    /// evaluated nothing yet.
     pub fn values_in(
         &mut self,
         is_wanted: impl Fn(&str) -> bool,
         address: &str,
         scope: &Scope<'_>,
-        alter: Option<&dyn Fn(&Value) -> Value>,
     ) -> Vec<Result<Value, Diagnostics>> {
         let (kind, name) = match address.split_once('.') {
             Some(("var", name)) => (Kind::Variable, name),
@@ -156,7 +142,6 @@ impl Module {
         }
         let leading = self.configuration.leading_to(&wanted);
         let mut run = Run::new(&self.configuration, &mut self.state, scope);
-        run.alter = alter;
         let mut values = Vec::new();
         // Each call adds its instances to the frames.
         let mut frame = 0;
@@ -173,22 +158,6 @@ impl Module {
             frame += 1;
         }
         values
-    }
-
-    /// Visits the variables and the locals that have been evaluated so far, in any order.
-    ///
-    /// `visit` gets the [directory](Self::directories) of the module, an address such as `var.zone`, and the value.
-    pub fn visit_known_values(&self, mut visit: impl FnMut(&str, String, &Value)) {
-        let directories = self.directories();
-        for (node, value) in &self.state.values {
-            let kind = match node.kind {
-                Kind::Variable => "var",
-                Kind::Local => "local",
-                Kind::Output | Kind::Instances | Kind::Call => continue,
-            };
-            let module = self.state.frames[node.frame].module;
-            visit(&directories[module], format!("{kind}.{}", node.name), value);
-        }
     }
 }
 
@@ -265,7 +234,7 @@ impl<'c> Run<'c, '_> {
             None => located(&value, &|path| span_in(&written, path, span)),
         });
         let mut item = Item::new(self.state.address(node), ItemKind::Value, span, value);
-        for path in self.paths_to_trace(&item) {
+        for path in item.value.as_ref().map_or_default(unknown_paths) {
             let origins = match definition.clone() {
                 Some((place, expression)) => Origins::of(view, [(place, expression, path.clone())]),
                 None => Origins::of_variable(view, node, &path, span),
@@ -383,19 +352,11 @@ impl<'c> Run<'c, '_> {
 
         let mut item = Item::new(self.state.address(node), ItemKind::Block, block.span, value);
         item.address = format!("{}{}", item.block, instance.key);
-        for path in self.paths_to_trace(&item) {
+        for path in item.value.as_ref().map_or_default(unknown_paths) {
             let origins = Origins::of(self.view(), arguments.starts(&path));
             item.unknowns.push((path, origins));
         }
         (item, arguments.written)
-    }
-
-    /// Lists the unknown values of an item that need their origins.
-    fn paths_to_trace(&self, item: &Item) -> Vec<Vec<Step>> {
-        match &item.value {
-            Ok(value) if self.alter.is_none() => unknown_paths(value),
-            _ => Vec::new(),
-        }
     }
 
     fn is_in_uncertain_frame(&self, frame: usize) -> bool {
@@ -413,6 +374,7 @@ impl<'c> Run<'c, '_> {
         for (name, expression) in &body.arguments {
             let value = self.argument_value(place, expression, arguments.is_uncertain)?;
             let (expression, value) = self.opened(place, expression).unwrap_or((expression, value));
+            secrets::visit(name.as_str().unwrap_or_default(), &value);
             let path = [&arguments.path[..], &[Step::Key(*name)]].concat();
             arguments.written.push(Written {
                 path,

@@ -94,7 +94,7 @@ pub use digest::{is_same_code, without_comments};
 pub use doubts::{DoubtedValue, doubts};
 pub use explain::{Assignment, Dependency};
 pub use expression::Expression;
-pub use functions::{altered_functions, functions};
+pub use functions::functions;
 pub use host::Host;
 pub use ignored::is_ignored_and_absent;
 pub use inputs::{Input, Inputs, Purpose};

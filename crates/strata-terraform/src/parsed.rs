@@ -54,6 +54,13 @@ impl ParsedModules {
         Self { newer: Some(NewerVersion::new(newer, changed)), ..Self::default() }
     }
 
+    /// Lets the units of Terragrunt follow the secrets that a trail finds. Whoever opens one continues its trail.
+    #[must_use]
+    pub fn following(mut self, trail: &strata_value::SecretTrail) -> Self {
+        self.terragrunt.trail = Some(trail.clone());
+        self
+    }
+
     /// Returns the cache for one file, which is that of the newer version if the file is the same there.
     ///
     /// The path is absolute, or starts at the top of the repository.

@@ -11,7 +11,7 @@
 
 use hashbrown::HashSet;
 use strata_diagnostics::{Diagnostic, Diagnostics, Span};
-use strata_eval::Scope;
+use strata_eval::{Scope, secrets};
 use strata_value::{Marks, Type, Value, convert, secret_content};
 
 use crate::configuration::Configuration;
@@ -28,8 +28,6 @@ pub(crate) struct Run<'c, 's> {
     pub(crate) state: &'s mut State,
     /// Only its functions are used.
     pub(crate) scope: &'s Scope<'s>,
-    /// Changes the value of each node. Then no validation runs.
-    pub(crate) alter: Option<&'s dyn Fn(&Value) -> Value>,
     /// The nodes that were computed since the last validation.
     fresh: Vec<Node>,
 }
@@ -40,7 +38,7 @@ impl<'c, 's> Run<'c, 's> {
         state: &'s mut State,
         scope: &'s Scope<'s>,
     ) -> Self {
-        Self { configuration, state, scope, alter: None, fresh: Vec::new() }
+        Self { configuration, state, scope, fresh: Vec::new() }
     }
 
     pub(crate) fn view(&self) -> View<'_> {
@@ -68,8 +66,7 @@ impl<'c, 's> Run<'c, 's> {
         work: impl FnOnce(&mut Self) -> Result<(), Diagnostics>,
     ) -> Result<(), Diagnostics> {
         let result = work(self);
-        let validation =
-            if self.is_sketch() || self.alter.is_some() { Ok(()) } else { self.validate() };
+        let validation = if self.is_sketch() { Ok(()) } else { self.validate() };
         for node in std::mem::take(&mut self.fresh) {
             if validation.is_err() {
                 self.state.forget(node);
@@ -126,9 +123,9 @@ impl<'c, 's> Run<'c, 's> {
             is_open.remove(&node);
             open.pop();
             match result {
-                Ok(mut value) => {
-                    if let Some(alter) = self.alter {
-                        value = alter(&value);
+                Ok(value) => {
+                    if !matches!(node.kind, Kind::Instances | Kind::Call) {
+                        secrets::visit(node.text(), &value);
                     }
                     self.state.values.insert(node, value);
                     self.fresh.push(node);
@@ -236,10 +233,6 @@ impl<'c, 's> Run<'c, 's> {
         let span = block.map_or(Span::NONE, |it| it.span);
         let switch = block.and_then(|it| it.switch.as_ref());
         let mut all = match switch.zip(value) {
-            // A mark from `alter` must not change which instances there are.
-            Some((switch, value)) if self.alter.is_some() => {
-                instances(switch, &with_marks_inside(value))?
-            }
             Some((switch, value)) => instances(switch, &value)?,
             None => vec![Instance::only()],
         };
@@ -318,15 +311,6 @@ impl<'c, 's> Run<'c, 's> {
             }
         }
         Ok(())
-    }
-}
-
-/// Moves the marks of a map to its values.
-fn with_marks_inside(value: Value) -> Value {
-    let (plain, marks) = value.unmark();
-    match plain.as_map() {
-        Some(map) => Value::object(map.map_values(|_, it| it.value.clone().marked(marks))),
-        None => value,
     }
 }
 

@@ -22,7 +22,7 @@ impl Module {
         let mut data = self.data(scope);
         let Ok(variables) = &data.values else { return data };
         let (mut settings, unknown): (Vec<_>, Vec<_>) = self
-            .settings_in_code(scope, None)
+            .settings_in_code(scope)
             .into_iter()
             .partition(|entry| entry.value.unmark().0.is_known());
         data.unknown_in_code.extend(unknown.iter().map(|entry| entry.key));
@@ -58,16 +58,11 @@ impl Module {
         data
     }
 
-    /// Evaluates the locals and the arguments of calls, with `alter` as in [`Self::values_in`].
-    pub fn settings_in_code(
-        &mut self,
-        scope: &Scope<'_>,
-        alter: Option<&dyn Fn(&Value) -> Value>,
-    ) -> Vec<Entry> {
+    /// Evaluates the locals and the arguments of calls.
+    pub fn settings_in_code(&mut self, scope: &Scope<'_>) -> Vec<Entry> {
         let configuration = &self.configuration;
         let root = &configuration.modules[0];
         let mut run = Run::new(configuration, &mut self.state, scope);
-        run.alter = alter;
         let mut all = Vec::new();
         let mut add = |name: String, span: Span, value: Value| {
             all.push(Entry { key: Key::new(&name), key_origin: origin(span), value });

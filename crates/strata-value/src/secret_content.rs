@@ -1,17 +1,16 @@
 //! Recognizes secrets by their content: a block of eyaml, a private key, or a URL with a password or a token.
 
+use std::borrow::Cow;
+
 use crate::{Entry, Kind, Marks, Value};
 
 /// The start of a block that hiera-eyaml or `sops` has encrypted.
 pub const ENCRYPTED: &str = "ENC[";
 
-/// A longer user in a URL is a token whatever the scheme is. Logins on Linux end at this length.
-const MAX_USER_BYTES: usize = 32;
-
 /// A larger file is a program or an archive, not a key or a list of passwords.
 const MAX_SEARCHED_BYTES: usize = 1 << 20;
 
-/// Marks each string that has a secret.
+/// Marks each string that has a secret in plain text.
 ///
 /// A key cannot be marked, so a map that has such a key is marked as a whole. So is a list with the lines of a private key.
 pub fn marked(value: &Value, marks: Marks) -> Value {
@@ -37,20 +36,40 @@ pub fn is_secret_collection(value: &Value) -> bool {
     value.as_map().is_some_and(|map| map.iter().any(is_secret_key)) || is_key_in_lines(value)
 }
 
-/// Whether the content of a file has a secret.
-pub fn is_in_file(bytes: &[u8]) -> bool {
-    bytes.len() <= MAX_SEARCHED_BYTES && is_secret(&String::from_utf8_lossy(bytes))
+/// Returns the text of a file, or nothing if it is too large to search.
+pub fn searched_text(bytes: &[u8]) -> Cow<'_, str> {
+    String::from_utf8_lossy(if bytes.len() <= MAX_SEARCHED_BYTES { bytes } else { &[] })
 }
 
-/// Whether any string or key in a value has a secret. Marked parts are not searched.
+/// Whether the content of a file has a secret in plain text.
+pub fn is_in_file(bytes: &[u8]) -> bool {
+    has_plain_secret(&searched_text(bytes))
+}
+
+/// Whether a text has a private key, or a URL with a password or a token.
+pub fn has_plain_secret(text: &str) -> bool {
+    has_private_key(text) || has_secret_url(text)
+}
+
+/// Whether a text has a private key with its body.
+pub fn has_private_key(text: &str) -> bool {
+    may_have_key(text) && !private_keys(text).is_empty()
+}
+
+/// Whether a text has a URL with a password or a token.
+pub fn has_secret_url(text: &str) -> bool {
+    text.contains("://") && url_passwords(text).next().is_some()
+}
+
+/// Whether any string or key in a value has a secret in plain text. Marked parts are not searched.
 pub fn is_in(value: &Value) -> bool {
     if let Some(map) = value.as_map() {
         return map.iter().any(|entry| is_secret_key(entry) || is_in(&entry.value));
     }
     if let Some(list) = value.as_seq() {
-        return list.iter().any(is_in);
+        return list.iter().any(is_in) || is_key_in_lines(value);
     }
-    value.as_str().is_some_and(is_secret)
+    value.as_str().is_some_and(has_plain_secret)
 }
 
 /// Whether the key of an entry has a secret.
@@ -60,12 +79,10 @@ pub fn is_secret_key(entry: &Entry) -> bool {
 
 /// Whether a value is a list in which one member starts a private key, and others go on with it.
 pub fn is_key_in_lines(value: &Value) -> bool {
-    let leaves_key_open = |text: &str| {
-        may_have_key(text)
-            && private_keys(text).last().is_some_and(|at| !text[*at..].contains("-----END "))
-    };
-    let Some([lines @ .., _]) = value.as_seq().map(|list| &list[..]) else { return false };
-    lines.iter().filter_map(Value::as_str).any(leaves_key_open)
+    let Some(list) = value.as_seq() else { return false };
+    let lines = list.iter().filter_map(Value::as_str);
+    let leaves_key_open = |line: &str| may_have_key(line) && !line.contains("-----END ");
+    lines.clone().any(leaves_key_open) && has_private_key(&lines.collect::<Vec<_>>().join("\n"))
 }
 
 /// Whether a text has a block that hiera-eyaml or `sops` has encrypted, or is a value of Ansible Vault.
@@ -108,8 +125,7 @@ pub fn secrets_in(text: &str) -> Vec<usize> {
     }
     if text.contains("://") {
         for (at, _) in text.match_indices("://") {
-            let (scheme, url) = url_at(text, at);
-            if password_in(url).is_some() || has_token_as_user(scheme, url) {
+            if secret_of_url(text, at).is_some() {
                 starts.push(at);
             }
         }
@@ -124,24 +140,40 @@ fn private_keys(text: &str) -> Vec<usize> {
         let label = text[at + begin.len()..].split(['-', '\n']).next().unwrap_or_default();
         let is_private = label.contains("PRIVATE KEY") || label.starts_with("OpenVPN");
         let rest = text[at + begin.len() + label.len()..].trim_start_matches('-');
-        if is_private && !is_only_named(rest) {
+        if is_private && starts_with_body(rest) {
             starts.push(at);
         }
     }
     starts
 }
 
-/// Whether code only names the first line of a key, as a library for PEM does. `rest` follows that line.
-fn is_only_named(rest: &str) -> bool {
-    const NEAR_BYTES: usize = 160;
-    const MIN_BODY_BYTES: usize = 32;
-    // A short text may be the start of a key, unless the last line is named too.
-    let up_to_end = rest.find("-----END ").filter(|at| *at < NEAR_BYTES);
-    let Some(near) = rest.as_bytes().get(..up_to_end.unwrap_or(NEAR_BYTES)) else { return false };
-    let mut runs = near.split(|byte| !byte.is_ascii_alphanumeric() && !b"+/".contains(byte));
-    let is_in_one_line = !near.contains(&b'\n');
-    let is_quoted = rest.starts_with(['"', '\'', '`', '/']);
-    is_quoted && is_in_one_line && runs.all(|run| run.len() < MIN_BODY_BYTES)
+/// Whether the body of a key follows its first line. Code, manuals and templates only name that line.
+fn starts_with_body(rest: &str) -> bool {
+    const NEAR_BYTES: usize = 400;
+    const MIN_RUN_BYTES: usize = 40;
+    let near = &rest[..rest.floor_char_boundary(NEAR_BYTES)];
+    let near = near.split("-----END ").next().unwrap_or(near);
+    let is_base64 = |c: char| c.is_ascii_alphanumeric() || "+/=".contains(c);
+
+    // Code and comments put quotes or signs around each line, so one long run is enough.
+    let is_encoded = |run: &str| {
+        run.len() >= MIN_RUN_BYTES
+            && run.contains(|c: char| c.is_ascii_digit())
+            && run.contains(|c: char| c.is_ascii_uppercase())
+    };
+    if near.split(|c| !is_base64(c)).any(is_encoded) {
+        return true;
+    }
+    // Otherwise, the next line must have nothing else. JSON escapes the line breaks, and headers come first.
+    let near = near.replace("\\n", "\n").replace("\\r", "");
+    let mut lines = near.lines().map(str::trim);
+    let first_line = lines.find(|line| !line.is_empty() && !line.contains(": "));
+    first_line.is_some_and(|line| {
+        near.starts_with(char::is_whitespace)
+            && line.contains(char::is_alphanumeric)
+            && line.chars().all(|c| is_base64(c) || c == '-')
+            && !is_stand_in(line)
+    })
 }
 
 /// Returns the offsets of hiera-eyaml's marks for plaintext: `DEC::PKCS7[…]!` and `DEC(1)::GPG[…]!`.
@@ -158,17 +190,18 @@ pub fn plaintext_blocks(text: &str) -> impl Iterator<Item = usize> {
         .map(|(at, _)| at)
 }
 
-/// Returns the passwords and tokens of the URLs in a text. A user of only letters is too likely a name to be listed.
+/// Returns the passwords and tokens of the URLs in a text.
 pub fn url_passwords(text: &str) -> impl Iterator<Item = &str> {
-    text.match_indices("://").filter_map(|(at, _)| {
-        let (scheme, url) = url_at(text, at);
-        if let Some(password) = password_in(url) {
-            return Some(password);
-        }
-        let user = user_of(url)?;
-        let is_name = user.bytes().all(|byte| byte.is_ascii_lowercase());
-        (has_token_as_user(scheme, url) && !is_name).then_some(user)
-    })
+    text.match_indices("://").filter_map(|(at, _)| secret_of_url(text, at))
+}
+
+/// Returns the password or the token of the URL that has its `://` at an offset.
+fn secret_of_url(text: &str, at: usize) -> Option<&str> {
+    let (scheme, url) = url_at(text, at);
+    let secret = password_of_user(url)
+        .or_else(|| password_in_parameters(url))
+        .or_else(|| user_of(url).filter(|user| is_token(scheme, user)))?;
+    (!is_stand_in(secret)).then_some(secret)
 }
 
 /// Returns the parts of a URL before and after the `://` at an offset. The scheme of `git+https` is `https`.
@@ -178,29 +211,31 @@ fn url_at(text: &str, at: usize) -> (&str, &str) {
     (scheme.unwrap_or_default(), rest.unwrap_or_default())
 }
 
-fn password_in(url: &str) -> Option<&str> {
-    let password = password_of_user(url).or_else(|| password_in_parameters(url))?;
-    (!is_variable(password)).then_some(password)
-}
-
-/// Whether a part of a URL only stands for a credential, as in a script or a manual.
-fn is_variable(part: &str) -> bool {
+/// Whether a text only stands for a credential, as in a script or a manual.
+pub fn is_stand_in(text: &str) -> bool {
+    const STARTS: [&str; 9] = ["${", "$(", "{", "<", "[", "«", "'+", "%s", "(sensitive)"];
+    const SAMPLES: [&str; 4] = ["password", "passwd", "pass", "pwd"];
     let is_name = |name: &str| name.bytes().all(|byte| byte.is_ascii_uppercase() || byte == b'_');
-    ["${", "{{", "<", "'+", "%s"].iter().any(|start| part.starts_with(start))
-        || part.strip_prefix('$').is_some_and(is_name)
-        || ["password", "passwd", "pass"].iter().any(|sample| sample.eq_ignore_ascii_case(part))
-        || part.len() >= "xxx".len() && part.bytes().all(|byte| b"xX*".contains(&byte))
+    STARTS.iter().any(|start| text.starts_with(start))
+        || text.strip_prefix('$').is_some_and(is_name)
+        || text.contains('_') && is_name(text)
+        || SAMPLES.iter().any(|sample| sample.eq_ignore_ascii_case(text))
+        || text.len() >= "xxx".len() && text.bytes().all(|byte| b"xX*.".contains(&byte))
 }
 
-/// SSH and databases take a user and find the password elsewhere. For HTTP and NATS, a user alone is the credential.
-fn has_token_as_user(scheme: &str, url: &str) -> bool {
-    const SCHEMES: [&str; 6] = ["http", "https", "ws", "wss", "nats", "tls"];
-    let Some(user) = user_of(url) else { return false };
-    if user.split(':').any(is_variable) {
-        return false;
-    }
-    let takes_tokens = SCHEMES.iter().any(|known| known.eq_ignore_ascii_case(scheme));
-    takes_tokens && user != "git" || user.len() > MAX_USER_BYTES
+/// Whether the user of a URL is a token rather than a name. NATS has no login with only a user.
+fn is_token(scheme: &str, user: &str) -> bool {
+    const MIN_HEX_BYTES: usize = 16;
+    const MIN_MIXED_BYTES: usize = 8;
+    let looks_random = |run: &str| {
+        let has_inner_digit =
+            run.trim_end_matches(char::is_numeric).contains(|c: char| c.is_ascii_digit());
+        let has_both_cases = run.contains(char::is_uppercase) && run.contains(char::is_lowercase);
+        let min_bytes = if has_both_cases { MIN_MIXED_BYTES } else { MIN_HEX_BYTES };
+        has_inner_digit && run.len() >= min_bytes || run.len() >= 2 * MIN_HEX_BYTES
+    };
+    let is_of_nats = scheme.eq_ignore_ascii_case("nats") || scheme.eq_ignore_ascii_case("tls");
+    !user.contains(':') && (is_of_nats || user.split(['-', '_', '.', '%']).any(looks_random))
 }
 
 /// Returns the user of a URL without a password.
@@ -264,16 +299,18 @@ mod tests {
         for text in [
             "x DEC(12)::PKCS7[a]!",
             "-----BEGIN OPENSSH PRIVATE KEY-----\nb3Bl",
-            "-----BEGIN PGP PRIVATE KEY BLOCK-----",
+            "-----BEGIN PGP PRIVATE KEY BLOCK-----\nVersion: 1\n\nlQOY",
+            r#"{"key": "-----BEGIN PRIVATE KEY-----\nMIIE\n-----END PRIVATE KEY-----"}"#,
+            "'-----BEGIN EC PRIVATE KEY-----' + 'MHcCAQEEIBkg4LVWM9nuwNSk3yByxZpYRTBnVJk5oQ7bJ3m2'",
             "redis://:p@ss@db:6379/0",
             "--url=https://ann:a@example.com",
             "mysql://app:s3cr/et#Pw@db/x",
-            "-----BEGIN OpenVPN Static key V1-----",
+            "-----BEGIN OpenVPN Static key V1-----\n6acef03f",
             "jdbc:postgresql://db/x?user=app&password=a",
             "jdbc:sqlserver://db;user=app;Password=a",
             "a://b?pwd=c",
-            "https://orchid@example.com/a.git",
-            "git+HTTPS://orchid:@example.com",
+            "https://Zq7vR2mXk4@example.com/a.git",
+            "git+HTTPS://glpat-Zq7vR2mXk4:@example.com",
             "nats://orchid@example.com:4222",
             "redis://0123456789abcdef0123456789abcdef01234567@db",
         ] {
@@ -282,6 +319,14 @@ mod tests {
         for text in [
             "DECIMAL [1]",
             "https://git@example.com/a.git",
+            "https://docs@bitbucket.org/acme/app.git",
+            "https://AnnSmith1984@dev.example.com/a",
+            "https://ann:YOUR_TOKEN@example.com",
+            "-----BEGIN PRIVATE KEY-----",
+            "-----BEGIN PRIVATE KEY-----\n{{ body }}\n-----END PRIVATE KEY-----",
+            "-----BEGIN PRIVATE KEY-----\n...\n-----END PRIVATE KEY-----",
+            "It starts with -----BEGIN PRIVATE KEY----- and has 28 lines.\nKeep it safe.",
+            "return \"-----BEGIN RSA PRIVATE KEY-----\\n\" + body + \"\\n-----END RSA",
             "postgres://app@db/x",
             "https://example.com,ann@example.com",
             "https://example.com/password=a?user=b&token=",

@@ -127,6 +127,23 @@ fn exactly_the_libraries_with_tests_are_built_for_them() {
     }
 }
 
+/// A second judge would lack the names of the site file.
+#[test]
+fn only_the_site_file_makes_a_judge_of_secrets() {
+    let crates = Path::new(env!("CARGO_MANIFEST_DIR")).join("../crates");
+    let mut makers = BTreeSet::new();
+    for entry in fs::read_dir(&crates).unwrap() {
+        for (path, text) in sources_in(&entry.unwrap().path().join("src")) {
+            let code = text.split("#[cfg(test)]").next().unwrap();
+            let mut lines = code.lines().filter(|line| !line.trim_start().starts_with("//"));
+            if lines.any(|line| line.contains("Secrets::of_site_file")) {
+                makers.insert(path.parent().unwrap().to_owned());
+            }
+        }
+    }
+    assert_eq!(makers, BTreeSet::from([crates.join("strata-repository/src/settings")]));
+}
+
 /// Lists the files of Rust at or below a path, each with its text.
 fn sources_in(path: &Path) -> Vec<(PathBuf, String)> {
     if path.extension().is_some_and(|it| it == "rs") {

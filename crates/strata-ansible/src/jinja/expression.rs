@@ -21,8 +21,15 @@ const SET_FOR_FILES: [&str; 9] = [
 ];
 
 impl<'r> Rendering<'r> {
-    // This function is on the stack once for each level of nesting, so its arms only call others.
     pub(super) fn evaluate(&mut self, expr: &'r Expr) -> Outcome {
+        let start = self.evaluator.start_operands();
+        let result = self.compute(expr)?;
+        self.evaluator.follow_expression(start, expr, &result);
+        Ok(result)
+    }
+
+    // This function is on the stack once for each level of nesting, so its arms only call others.
+    fn compute(&mut self, expr: &'r Expr) -> Outcome {
         let _nesting = self.evaluator.budget.enter()?;
         match expr {
             Expr::Constant(value) => Ok(value.clone()),

@@ -118,10 +118,12 @@ impl Evaluator<'_> {
         let Some((host, text)) = template_in(value) else { return value.clone() };
         let render =
             |it: &Evaluator<'_>| it.render(text, Escapes::OnlyInBlocks, host, value.origin());
-        self.once(value, Extent::Top, &|| match host {
+        let result = self.once(value, Extent::Top, &|| match host {
             Some(_) => render(self),
             None => self.shared_value((text, value.origin(), Extent::Top), &render),
-        })
+        });
+        self.push_operand(&result);
+        result
     }
 
     /// Evaluates all templates in a value, and raises the first failure.
@@ -143,7 +145,12 @@ impl Evaluator<'_> {
             }
             _ if special::parts(value).is_some_and(|(type_name, _)| LAZY.contains(&type_name)) => {
                 let whole = || self.resolve(&self.force(value)).unwrap_or_else(special::failed);
-                self.once(value, Extent::Whole, &whole)
+                let result = self.once(value, Extent::Whole, &whole);
+                self.push_operand(&result);
+                if let Some(trail) = self.trail() {
+                    trail.add_copy(&result, value.origin());
+                }
+                result
             }
             _ => value.clone(),
         };

@@ -10,6 +10,7 @@ mod expression;
 mod filters;
 mod format;
 mod functions;
+mod guesses;
 mod lazy;
 mod limits;
 mod loops;
@@ -37,6 +38,7 @@ use strata_value::{Origin, Value};
 use crate::cache::Cache;
 use crate::search::Touched;
 use crate::shape::HOLE;
+pub(crate) use guesses::record_pieces;
 pub(crate) use page::{Page, Piece, PieceKind};
 pub(crate) use parse::Syntax;
 use parse::{Body, Escapes, Template};
@@ -225,6 +227,8 @@ pub(crate) struct Templates {
     /// Large written collections by address, each with its lazy form. Keeping the collection reserves the address.
     collections: Cache<usize, (Value, Value)>,
     shared: record::SharedResults,
+    /// Follows the guessed secrets.
+    pub trail: Option<strata_value::SecretTrail>,
 }
 
 /// Whether a string has Jinja. Any other string is its own value.
@@ -272,6 +276,8 @@ pub(crate) struct Evaluator<'e> {
     budget: limits::Budget,
     /// Counts each use of a decrypted value, or of something that is computed from one.
     secrets_read: Cell<u64>,
+    /// See [`guesses`].
+    operands: RefCell<Vec<Value>>,
     /// The symbol of the present [sketch], so far.
     symbol: Cell<u64>,
     /// Whether its whole result is for other hosts too.
@@ -286,6 +292,7 @@ impl<'e> Evaluator<'e> {
             memory: RefCell::default(),
             budget: limits::Budget::default(),
             secrets_read: Cell::new(0),
+            operands: RefCell::default(),
             symbol: Cell::new(0),
             is_shared: false,
         }
@@ -305,6 +312,7 @@ impl<'e> Evaluator<'e> {
     /// Evaluates all templates in a written value. The result has only plain data, with the origin of its template.
     pub(crate) fn evaluate(&self, written: &Value) -> Result<Value, Failure> {
         self.budget.restart();
+        self.operands.take();
         let lazy = self.defer(written, None);
         if !lazy.contains_capsule() {
             return Ok(lazy);

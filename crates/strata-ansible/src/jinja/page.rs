@@ -12,6 +12,7 @@
 
 use std::cell::RefCell;
 use std::hash::{DefaultHasher, Hash as _, Hasher as _};
+use std::ops::Range;
 use std::rc::Rc;
 use std::sync::Arc;
 
@@ -49,6 +50,8 @@ pub(crate) struct Piece {
     pub doubt: Option<String>,
     pub is_optional: bool,
     pub is_secret: bool,
+    /// The ranges of the text that are computed from a guessed secret.
+    pub guessed: Vec<Range<usize>>,
     /// The variables behind its text.
     pub names: Vec<String>,
     /// Those behind the conditions and the loops around it.
@@ -121,6 +124,7 @@ impl Page {
             doubt: self.doubt.clone(),
             is_optional: self.doubt.is_some(),
             is_secret: inputs.is_secret && kind == PieceKind::Computed,
+            guessed: Vec::new(),
             names: inputs.names.clone(),
             conditions: conditions.names,
         });
@@ -302,10 +306,14 @@ impl<'r> Rendering<'r> {
         page: &mut Page,
     ) -> Outcome<()> {
         let mut text = String::new();
-        self.append_printed(&mut text, value)?;
+        let guessed = self.append_printed(&mut text, value)?;
         page.ends_with_data = value.as_seq().is_some() || value.as_map().is_some();
         let kind = if statement.tag.is_empty() { PieceKind::Verbatim } else { PieceKind::Computed };
-        page.add(text, statement.line, kind, &self.inputs().unwrap_or_default())
+        page.add(text, statement.line, kind, &self.inputs().unwrap_or_default())?;
+        if let Some(piece) = page.pieces.last_mut().filter(|_| kind == PieceKind::Computed) {
+            piece.guessed = guessed;
+        }
+        Ok(())
     }
 
     /// Writes what is known of a statement that has failed.

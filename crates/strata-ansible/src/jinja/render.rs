@@ -1,6 +1,7 @@
 //! Runs the statements of a template, and joins what they print.
 
 use std::cell::RefCell;
+use std::ops::Range;
 use std::rc::Rc;
 use std::sync::Arc;
 
@@ -125,7 +126,11 @@ impl<'r> Rendering<'r> {
         let result = self.join(printed)?;
         match result.as_str().or(tagged::text_of(special::MARKUP, &result)) {
             Some(text) if newlines(text) < newlines(source) => {
-                Ok(Value::string(text.to_owned() + &"\n".repeat(newlines(source) - newlines(text))))
+                let whole = text.to_owned() + &"\n".repeat(newlines(source) - newlines(text));
+                if let Some(trail) = self.evaluator.trail() {
+                    trail.add_computed(&whole, trail.pieces_of(text, result.origin()));
+                }
+                Ok(Value::string(whole))
             }
             _ => Ok(result),
         }
@@ -137,14 +142,31 @@ impl<'r> Rendering<'r> {
             return Ok(printed.pop().unwrap_or(Value::NULL));
         }
         let mut text = String::new();
+        let mut guessed = Vec::new();
         for value in &printed {
-            self.append_printed(&mut text, value)?;
+            guessed.extend(self.append_printed(&mut text, value)?);
+        }
+        if let Some(trail) = self.evaluator.trail() {
+            trail.add_computed(&text, guessed);
         }
         Ok(Value::string(text))
     }
 
-    pub(super) fn append_printed(&self, text: &mut String, value: &Value) -> Outcome<()> {
-        self.append(text, &special::printable(&self.evaluator.resolve(value)?)?)
+    /// Returns the ranges of the guessed secrets that it has appended.
+    pub(super) fn append_printed(
+        &self,
+        text: &mut String,
+        value: &Value,
+    ) -> Outcome<Vec<Range<usize>>> {
+        let start = text.len();
+        let resolved = self.evaluator.resolve(value)?;
+        self.append(text, &special::printable(&resolved)?)?;
+        let Some(trail) = self.evaluator.trail() else { return Ok(Vec::new()) };
+        if resolved.depth() > 0 {
+            trail.add_call(std::slice::from_ref(&resolved), &Value::string(&text[start..]));
+        }
+        let pieces = trail.pieces_of(&text[start..], resolved.origin());
+        Ok(pieces.into_iter().map(|piece| start + piece.start..start + piece.end).collect())
     }
 
     /// Appends Python's form of a resolved value.
@@ -157,10 +179,12 @@ impl<'r> Rendering<'r> {
     pub(super) fn run(&mut self, statements: &'r [Statement], out: &mut Output<'_>) -> Outcome<()> {
         let _nesting = self.evaluator.budget.enter()?;
         for statement in statements {
+            let start = self.evaluator.start_operands();
             match out {
                 Output::Values(_) => self.perform(statement, out)?,
                 Output::Page(page) => self.perform_on_page(statement, page)?,
             }
+            self.evaluator.drop_operands(start);
         }
         Ok(())
     }

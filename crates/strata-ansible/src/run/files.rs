@@ -10,6 +10,7 @@ use super::TaskFailure;
 use super::lines::{Line, add_new, lines_of};
 use super::walk::{Turn, Walk};
 use crate::discover::{file_name, files_below, is_jinja};
+use crate::jinja::record_pieces;
 use crate::jinja::{Page, Piece, Syntax, TemplateFile, is_template};
 use crate::plays::{Action, member};
 use crate::shape::{self, OR};
@@ -251,6 +252,7 @@ impl Walk<'_> {
 
     fn add_file(&mut self, destination: String, source: Option<String>, page: &Page, turn: &Turn) {
         let step = self.step();
+        record_pieces(self.tasks.project.trail(), "content", &page.pieces);
         let mut lines = lines_of(&page.pieces, step.keywords.is_hidden);
         for line in &mut lines {
             self.add_indirect_inputs(&mut line.names, turn);

@@ -5,6 +5,7 @@ use strata_value::{Entry, Key, Map, Marks, Value};
 
 use super::lines::lines_of;
 use super::walk::{Turn, Walk};
+use crate::jinja::record_pieces;
 use crate::plays::{is_keyword, member};
 use crate::store::span;
 
@@ -74,7 +75,12 @@ impl Walk<'_> {
         let mut attributes = vec![(Key::new("module"), Value::string(module))];
         let mut inputs = Vec::new();
         for Entry { key, value, .. } in &written {
-            let shown = self.known(value, turn).unwrap_or_else(|| self.partly_known(value, turn));
+            let name = key.as_str().unwrap_or_default();
+            let shown =
+                self.known(value, turn).unwrap_or_else(|| self.partly_known(name, value, turn));
+            if let Some(trail) = self.tasks.project.trail() {
+                trail.record(name, &shown);
+            }
             attributes.push((
                 *key,
                 if step.keywords.is_hidden { shown.marked(Marks::SENSITIVE) } else { shown },
@@ -98,10 +104,12 @@ impl Walk<'_> {
         }
     }
 
-    fn partly_known(&self, written: &Value, turn: &Turn) -> Value {
+    fn partly_known(&self, name: &str, written: &Value, turn: &Turn) -> Value {
         let Ok(value) = written.replace_leaves::<std::convert::Infallible>(&mut |_, leaf| {
             Ok(crate::tagged::as_data(leaf).or_else(|| self.known(leaf, turn)).or_else(|| {
-                let lines = lines_of(&self.page_of_string(leaf, turn).pieces, false);
+                let pieces = self.page_of_string(leaf, turn).pieces;
+                record_pieces(self.tasks.project.trail(), name, &pieces);
+                let lines = lines_of(&pieces, false);
                 let text = Value::string(lines.iter().map(|line| &*line.shown).collect::<String>());
                 Some(if lines.iter().any(|it| it.secret.is_some()) {
                     text.marked(Marks::SENSITIVE)

@@ -20,7 +20,7 @@ use std::path::{Path, PathBuf};
 use std::rc::Rc;
 
 use crate::problem::{Problem, Result};
-use crate::secret::Secrets;
+use crate::secret::KnownSecrets;
 use crate::source::OwnerName;
 use crate::{Mode, Options};
 
@@ -54,11 +54,13 @@ pub(crate) struct Host {
     /// A resource whose paths are missing from `managed`.
     pub(crate) unlisted: Option<Rc<str>>,
     /// The secrets of all resources, to hide in the output of programs.
-    pub(crate) secrets: Secrets,
+    pub(crate) secrets: KnownSecrets,
     /// The marked names and paths of the current resource.
-    pub(crate) secret_names: Secrets,
+    pub(crate) secret_names: KnownSecrets,
     /// The resolved paths that earlier resources gave sensitive content.
     pub(crate) secret_files: HashSet<PathBuf>,
+    /// The files with a likely secret, whose diffs are hidden too.
+    pub(crate) guessed_files: HashSet<PathBuf>,
     /// The resolved paths that any resource, even a later one, closes to some users.
     private: HashSet<PathBuf>,
     /// The files for which a resource declares a mode that lets every user read them.
@@ -93,9 +95,10 @@ impl Host {
             journal: None,
             generation: 0,
             managed: HashMap::new(),
-            secrets: Secrets::default(),
-            secret_names: Secrets::default(),
+            secrets: KnownSecrets::default(),
+            secret_names: KnownSecrets::default(),
             secret_files: HashSet::new(),
+            guessed_files: HashSet::new(),
             private: HashSet::new(),
             public: HashSet::new(),
             writers: HashMap::new(),

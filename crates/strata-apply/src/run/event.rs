@@ -5,7 +5,6 @@ use std::time::Duration;
 use strata_value::Value;
 
 use crate::Reboot;
-use crate::secret::Secrets;
 use crate::source::Resource;
 use crate::types::Desired;
 
@@ -114,11 +113,12 @@ impl Event {
         (self.outcome, self.reason) = (outcome, Some(reason.into()));
     }
 
-    pub(super) fn hide(&mut self, secrets: &Secrets) {
+    pub(super) fn hide(&mut self, resource: &Resource<'_>) {
         let texts = self.actions.iter_mut().chain(&mut self.messages);
         let texts = texts.chain(self.health.iter_mut().map(|check| &mut check.name));
         for text in texts.chain(&mut self.subject).chain(&mut self.reason) {
-            secrets.hide(text);
+            resource.secrets.hide(text);
+            resource.guessed.hide(text);
         }
     }
 

@@ -43,7 +43,7 @@ impl Run<'_> {
             event.end(Outcome::Failed, problem.message);
         }
         event.messages = host.take_notes();
-        event.hide(&resource.secrets);
+        event.hide(resource);
         (event.outcome == Outcome::Failed || !event.messages.is_empty()).then_some(event)
     }
 

@@ -343,6 +343,12 @@ fn prepare<'a>(
     let mut errors = Diagnostics::new();
     for resource in resources {
         host.pending.current = resource.id.clone();
+        if resource.has_guessed_content {
+            // The resource's own check reports a path that cannot be read.
+            let targets =
+                resource.paths().into_iter().filter_map(|path| host.files.target(&path).ok());
+            host.guessed_files.extend(targets.map(|target| target.path));
+        }
         let desired = resource.desired().filter(|_| host.options.mode != Mode::Monitor);
         let prepared = (desired.map_or(Ok(()), |desired| desired.prepare(host)))
             .and_then(|()| desired.map_or(Ok(()), |desired| desired.admit(&mut host.caches)))

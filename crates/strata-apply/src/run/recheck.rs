@@ -41,7 +41,7 @@ impl Run<'_> {
         );
         let mut event = Event { messages, ..Event::second(resource) };
         event.end(Outcome::Failed, "a later change of this run undoes it");
-        event.hide(&resource.secrets);
+        event.hide(resource);
         Some(event)
     }
 

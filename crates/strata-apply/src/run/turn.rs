@@ -80,7 +80,7 @@ impl<'r> Turn<'r> {
         }
         let Self { host, mut event, mut record, .. } = self;
         event.messages = host.take_notes();
-        event.hide(&resource.secrets);
+        event.hide(resource);
         event.duration = start.elapsed();
         if host.pending.package.take().is_some_and(|id| id == resource.id) {
             record.packages.insert(resource.id.clone());

@@ -68,6 +68,15 @@ pub(super) fn read_file(p: &mut Properties<'_>) -> Box<dyn Desired> {
         let help = "write `%` for its path, for example `visudo -cf %`";
         p.invalid("validate", "`validate` does not name the new file", help);
     }
+    if let Some(Source::Given(content)) = &file.source
+        && p.is_manifest()
+        && file.access.mode.is_none()
+        && !content.is_secret
+        && strata_guess::has_credential(&secret_content::searched_text(&content.bytes))
+    {
+        let help = "set `mode`: \"0600\" to hide it, or \"0644\" if every user may read it";
+        p.invalid("content", "`content` has a likely secret, but its file has no mode", help);
+    }
     if p.value("ensure").is_some_and(|ensure| matches!(ensure.as_str(), Some("directory" | "link")))
         && !p.is_manifest()
     {
@@ -97,8 +106,8 @@ fn read_source(p: &mut Properties<'_>) -> Option<Source> {
         });
     let given = |bytes: Arc<[u8]>| {
         // A bundle has marked such content already.
-        let is_secret =
-            p.is_secret("content") || p.is_manifest() && secret_content::is_in_file(&bytes);
+        let has_key = || secret_content::has_private_key(&secret_content::searched_text(&bytes));
+        let is_secret = p.is_secret("content") || p.is_manifest() && has_key();
         Source::Given(Content { bytes, is_secret })
     };
     bytes.map(given).or(source)

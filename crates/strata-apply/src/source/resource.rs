@@ -13,7 +13,7 @@ use crate::properties::{Properties, one_of, suggestion};
 use crate::schema::claims::{Claims, Declared, DeclaredPaths, Thing};
 use crate::schema::command::HealthCheck;
 use crate::schema::{Desired, Reader};
-use crate::secret::Secrets;
+use crate::secret::KnownSecrets;
 #[cfg(unix)]
 use crate::{
     host::{Caches, Host},
@@ -27,7 +27,7 @@ pub struct Resources<'a> {
     pub owner: Option<Owner>,
     pub(crate) list: Vec<Resource<'a>>,
     /// Every secret of the source.
-    pub(crate) secrets: Secrets,
+    pub(crate) secrets: KnownSecrets,
     /// A host has one bundle, but may apply many manifests that reuse each other's names.
     pub(crate) is_whole_host: bool,
 }
@@ -62,7 +62,10 @@ pub(crate) struct Resource<'a> {
     /// Whether `--skip-unknown` has left it out. Nobody knows what it manages then.
     pub(crate) is_of_unknown_type: bool,
     /// Marked values that its messages may quote.
-    pub(crate) secrets: Secrets,
+    pub(crate) secrets: KnownSecrets,
+    /// The attributes that are computed from a likely secret. Only the output hides them, because a guess changes nothing.
+    pub(crate) guessed: KnownSecrets,
+    pub(crate) has_guessed_content: bool,
     /// What it manages besides paths.
     pub(crate) things: Vec<NamedThing>,
 }
@@ -93,7 +96,9 @@ impl<'a> Resource<'a> {
             is_part: false,
             is_piece: false,
             is_of_unknown_type: false,
-            secrets: Secrets::default(),
+            secrets: KnownSecrets::default(),
+            guessed: KnownSecrets::default(),
+            has_guessed_content: false,
             things: Vec::new(),
         }
     }

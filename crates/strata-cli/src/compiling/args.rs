@@ -42,6 +42,8 @@ pub(crate) struct ProjectArgs {
     unused_layers: Vec<UnusedLayers>,
     #[arg(skip)]
     site_facts: Option<PathBuf>,
+    #[arg(skip)]
+    secrets: Option<strata_site::secrets::Secrets>,
 }
 
 impl ProjectArgs {
@@ -49,6 +51,7 @@ impl ProjectArgs {
     pub(crate) fn find_in(&mut self, site: &Settings, hosts: &HostArgs) -> Settings {
         self.found = find_project(site, self.directory.as_deref(), self.data_hierarchy.as_deref());
         let with_layers = with_layers_of(site.clone(), &self.found);
+        self.secrets = Some(site.secrets().clone());
         // If they are missing, the command says so when it needs them.
         self.site_facts = find_facts(&with_layers).ok().flatten();
         // Only a site file lets a command without a selection or facts take all hosts.
@@ -116,6 +119,7 @@ impl ProjectArgs {
         options.asset_cache = directories::cache().map(|cache| cache.join("assets"));
         options.module_cache = directories::cache().map(strata_fetch::Cache::new);
         options.given_facts = given_facts;
+        options.secrets.clone_from(&self.secrets);
         options.site_facts.clone_from(&self.site_facts);
         ProjectCompiler::open(options, sources, interrupt::flag())
     }

@@ -77,6 +77,16 @@ impl<'e> Evaluation<'e> {
         }
         match result {
             Ok(result) => {
+                if let Some(trail) = &self.trail {
+                    let name = site.name.as_str().unwrap_or_default();
+                    crate::secrets::add_call(
+                        trail,
+                        name,
+                        function,
+                        &self.arguments[base..],
+                        &result,
+                    );
+                }
                 let effort = effort.for_result(function, &result);
                 let is_paid = self.spend_on_result(effort, &result, site.name_span);
                 if is_paid { result } else { Value::dynamic() }

@@ -60,6 +60,7 @@ pub(crate) struct Evaluation<'e> {
     trace: Option<&'e TemplateTrace>,
     /// With a trace, the arguments of the calls since the innermost part of a template began.
     traced_arguments: Vec<Value>,
+    trail: Option<strata_value::SecretTrail>,
 }
 
 impl<'e> Evaluation<'e> {
@@ -75,6 +76,7 @@ impl<'e> Evaluation<'e> {
             depth: 0,
             trace: scope.trace(),
             traced_arguments: Vec::new(),
+            trail: crate::secrets::followed(),
         }
     }
 

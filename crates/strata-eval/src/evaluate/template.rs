@@ -1,5 +1,7 @@
 //! Templates (HCL spec, "Templates").
 
+use std::ops::Range;
+
 use strata_value::{ConvertError, Kind, Marks, Refinements, Type, Unknown, Value, convert};
 
 use super::Evaluation;
@@ -18,6 +20,7 @@ impl Evaluation<'_> {
         let start = self.buffer.len();
         let (mut marks, mut known) = (Marks::NONE, true);
         let mut pieces = Vec::new();
+        let mut secrets = Vec::new();
         for part in code.list(parts) {
             let earlier_arguments = self.traced_arguments.len();
             let value = self.value(*part);
@@ -58,6 +61,7 @@ impl Evaluation<'_> {
                     Err(error) => self.not_text(&value, part_marks, &error, *part),
                 },
             }
+            secrets.extend(self.secrets_of_part(&value, start, part_start));
             if let Some(trace) = self.trace {
                 pieces.extend(self.trace_part(trace, *part, &value, part_start, earlier_arguments));
             }
@@ -78,7 +82,7 @@ impl Evaluation<'_> {
         if let Some(trace) = self.trace.filter(|_| known) {
             trace.record(&self.buffer[start..], pieces);
         }
-        self.buffer.truncate(start);
+        self.finish_text(start, secrets);
         value.marked(marks)
     }
 
@@ -94,6 +98,7 @@ impl Evaluation<'_> {
         let start = self.buffer.len();
         let outer = marks;
         let mut pieces = Vec::new();
+        let mut secrets = Vec::new();
         for element in elements {
             let (element, element_marks) = element.unmark();
             let Kind::String(part) = element.kind() else {
@@ -101,7 +106,9 @@ impl Evaluation<'_> {
                 self.buffer.truncate(start);
                 return Value::unknown_of(Type::String).marked(outer);
             };
+            let part_start = self.buffer.len();
             self.buffer.push_str(part);
+            secrets.extend(self.secrets_of_part(&element, start, part_start));
             marks |= element_marks;
             if let Some(trace) = self.trace {
                 pieces.extend(trace.part(part, self.code.span(id), vec![Value::clone(&element)]));
@@ -119,8 +126,27 @@ impl Evaluation<'_> {
         if let Some(trace) = self.trace {
             trace.record(&self.buffer[start..], pieces);
         }
-        self.buffer.truncate(start);
+        self.finish_text(start, secrets);
         value
+    }
+
+    /// Locates the secrets of the part that ends the buffer, from the `start` of its template.
+    fn secrets_of_part(&self, part: &Value, start: usize, part_start: usize) -> Vec<Range<usize>> {
+        let Some(trail) = &self.trail else { return Vec::new() };
+        let offset = part_start - start;
+        let mut pieces = trail.pieces_of(&self.buffer[part_start..], part.origin());
+        for piece in &mut pieces {
+            *piece = piece.start + offset..piece.end + offset;
+        }
+        pieces
+    }
+
+    /// Takes the text of a template out of the buffer.
+    fn finish_text(&mut self, start: usize, secrets: Vec<Range<usize>>) {
+        if let Some(trail) = &self.trail {
+            trail.add_computed(&self.buffer[start..], secrets);
+        }
+        self.buffer.truncate(start);
     }
 
     fn not_text(&mut self, value: &Value, marks: Marks, error: &ConvertError, part: InstructionId) {

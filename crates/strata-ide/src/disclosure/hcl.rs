@@ -62,7 +62,7 @@ impl Disclosure<'_> {
             return shown;
         }
         let is_declared = self.workspace.is_some_and(|it| is_sensitive(it, directory, name));
-        let is_hidden = |code: &&str| is_declared || self.names().hides_code(name, code);
+        let is_hidden = |code: &&str| is_declared || self.judge().is_in_code(name, code);
         let mut secrets = Vec::new();
         // `optional(string, "…")` has a default too.
         if let Some(ty) = ty.filter(is_hidden).filter(|it| !literals(it).is_empty()) {
@@ -96,7 +96,7 @@ impl Disclosure<'_> {
         };
         let may_be_secret = values.has_secret()
             || code.contains("sensitive")
-            || self.names().hides_code(name, code);
+            || self.judge().is_in_code(name, code);
         let is_wanted = shown.rows.is_empty() || shown.rows.iter().any(is_unknown);
         (is_wanted && !may_be_secret).then_some(code)
     }
@@ -110,7 +110,7 @@ impl Disclosure<'_> {
         if modules.has_only_variables(site) {
             return ShownValues::InvalidCode;
         }
-        match layered.rows_of_name(directory, &format!("{kind}.{name}"), self.names()) {
+        match layered.rows_of_name(directory, &format!("{kind}.{name}"), self.judge()) {
             Some(rows) => {
                 ShownValues::Rows(ShownRows::new(fleet, self.without_guesses(name, rows)))
             }

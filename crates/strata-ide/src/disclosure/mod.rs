@@ -12,7 +12,8 @@ mod values;
 
 use std::sync::LazyLock;
 
-use strata_site::secrets::Names;
+use strata_repository::Settings;
+use strata_site::secrets::Secrets;
 pub(crate) use strata_site::secrets::without_values as shown_puppet_type;
 use strata_workspace::Workspace;
 
@@ -55,8 +56,9 @@ impl<'w> Disclosure<'w> {
             || self.workspace.is_some_and(|it| it.files().identity(path) == self.open_file)
     }
 
-    fn names(&self) -> &Names {
-        static USUAL: LazyLock<Names> = LazyLock::new(Names::default);
-        self.workspace.map_or(&USUAL, |it| it.settings.secret_names())
+    /// Outside of a site, the judge is that of a missing site file.
+    fn judge(&self) -> &Secrets {
+        static WITHOUT_FILE: LazyLock<Settings> = LazyLock::new(Settings::default);
+        self.workspace.map_or(&*WITHOUT_FILE, |workspace| &workspace.settings).secrets()
     }
 }

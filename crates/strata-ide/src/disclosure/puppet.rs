@@ -113,7 +113,7 @@ impl Disclosure<'_> {
         let ty = of_parameter.or_else(|| index.type_of(key)).unwrap_or_default();
         let mut choices = index.choices(ty);
         if choices.is_empty()
-            || self.names().hides_code(key, ty)
+            || self.judge().is_in_code(key, ty)
             || index.declares_secret(key, ty, ty)
         {
             return Vec::new();
@@ -134,7 +134,7 @@ impl Disclosure<'_> {
         let key = scope.key_of(variable);
         let parameter = scope.scope().parameters.iter().find(|it| it.name == variable);
         let ty = scope.text_of(parameter.and_then(|it| it.ty.as_ref()));
-        let is_secret = self.names().hides_code(&key, code)
+        let is_secret = self.judge().is_in_code(&key, code)
             || self.site().is_some_and(|it| it.code_index().declares_secret(&key, ty, code));
         if is_secret && !self.is_open(scope.path) { SENSITIVE } else { code }
     }

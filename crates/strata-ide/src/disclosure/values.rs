@@ -110,7 +110,7 @@ impl Disclosure<'_> {
         // A half-typed token may take the value into a declared secret.
         let may_be_copied = self.set_aside.iter().any(|it| it.may_look_up(key));
         for row in rows.iter_mut().take(MAX_LINES) {
-            row.state = self.names().hidden_in(key, row);
+            row.state = strata_site::secrets::hidden_in_row(self.judge(), key, row);
             if may_be_copied {
                 row.hide();
             }

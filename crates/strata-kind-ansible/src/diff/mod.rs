@@ -110,7 +110,7 @@ fn diff(
     }
     let resources = shows_files.then(|| {
         let root = ledger.changes().map_or("", |changes| &changes.root);
-        let shown = RunComparison::new(&sides, root, request.audience);
+        let shown = RunComparison::new(&sides, root);
         let changes = parallel::map_deep(&all_hosts, |&host| {
             shown.changes_of(tasks_of(host), &of_hosts[host as usize])
         });

@@ -12,7 +12,6 @@ use strata_site::diff::change::{edit_without_values, host_fails};
 use strata_site::diff::excerpt::compare::TextLine;
 use strata_site::diff::{Change, Edit, Excerpt, Kind};
 use strata_site::model::Location;
-use strata_site::secrets::{Audience, Names, suggests_secret};
 use strata_value::{Key, Value};
 
 use super::{HostChanges, Side};
@@ -27,7 +26,6 @@ pub(super) struct RunComparison<'c, 'f> {
     pub sides: &'c OldAndNew<Side<'f>>,
     /// The top of the repository.
     root: &'c str,
-    pub audience: Audience,
     /// By the addresses of the old and the new lines, which hosts share. The lines outlive this.
     contents: Mutex<HashMap<[usize; 2], Arc<ContentChange>>>,
 }
@@ -48,8 +46,8 @@ struct FileComparison<'c, 'f> {
 }
 
 impl<'c, 'f> RunComparison<'c, 'f> {
-    pub(super) fn new(sides: &'c OldAndNew<Side<'f>>, root: &'c str, audience: Audience) -> Self {
-        Self { sides, root, audience, contents: Mutex::default() }
+    pub(super) fn new(sides: &'c OldAndNew<Side<'f>>, root: &'c str) -> Self {
+        Self { sides, root, contents: Mutex::default() }
     }
 
     pub(super) fn changes_of(&self, run: &RunChanges, found: &HostChanges) -> Vec<Change> {
@@ -72,25 +70,8 @@ impl<'c, 'f> RunComparison<'c, 'f> {
         if let Some(content) = known().get(&key) {
             return Arc::clone(content);
         }
-        let content = Arc::new(ContentChange::between(&lines.map(|lines| self.showable(lines))));
+        let content = Arc::new(ContentChange::between(&lines.map(|lines| showable(lines))));
         Arc::clone(known().entry(key).or_insert(content))
-    }
-
-    /// Hides the secrets by their content, and what a publication must not have.
-    fn showable(&self, lines: &[Line]) -> Vec<Line> {
-        let mut lines = lines.to_vec();
-        hide_secrets_by_content(&mut lines);
-        if self.audience == Audience::Published {
-            let mut names: HashSet<_> = lines.iter().flat_map(|line| &line.names).collect();
-            names.retain(|name| Names::default().is_secret(name));
-            let names: Vec<_> = names.into_iter().cloned().collect();
-            for line in &mut lines {
-                if line.names.iter().any(|name| names.contains(name)) {
-                    line.hide();
-                }
-            }
-        }
-        lines
     }
 
     fn change_of_failure(&self, failure: &TaskFailure) -> Option<Change> {
@@ -204,11 +185,7 @@ impl FileComparison<'_, '_> {
 impl ContentChange {
     fn between(lines: &OldAndNew<Vec<Line>>) -> Self {
         let texts = lines.as_ref().map(|lines| lines.iter().map(text_line).collect::<Vec<_>>());
-        let (mut excerpt, doubt) = Excerpt::between(texts.as_ref().map(Vec::as_slice));
-        // A file without any variable may be anything, such as a list of keys.
-        let is_static = lines.iter().flatten().all(|line| line.names.is_empty());
-        excerpt.has_untraced_lines =
-            is_static && lines.iter().flatten().any(|line| suggests_secret(&line.shown));
+        let (excerpt, doubt) = Excerpt::between(texts.as_ref().map(Vec::as_slice));
         let mut differing = Vec::new();
         for side in [DiffSide::New, DiffSide::Old] {
             let others: HashSet<_> =
@@ -219,6 +196,12 @@ impl ContentChange {
         }
         Self { excerpt, doubt, lines: differing }
     }
+}
+
+fn showable(lines: &[Line]) -> Vec<Line> {
+    let mut lines = lines.to_vec();
+    hide_secrets_by_content(&mut lines);
+    lines
 }
 
 fn text_line(line: &Line) -> TextLine<'_> {

@@ -9,9 +9,6 @@ use strata_site::diff::change::edit_without_values;
 use strata_site::diff::compare::keys_of_both;
 use strata_site::diff::{Change, Edit, Kind};
 use strata_site::model::Location;
-use strata_site::model::marks::hidden_if;
-use strata_site::secrets::{Audience, Names};
-use strata_value::Map;
 
 use super::rendered::{FORMS, RunComparison, UNKNOWN_PART};
 
@@ -44,13 +41,13 @@ impl RunComparison<'_, '_> {
 
     fn edits_of(&self, old: Option<&EvaluatedTask>, new: &EvaluatedTask) -> Vec<Edit> {
         let key = key_of(new);
-        let after = self.attributes_of(new);
+        let after = &new.attributes;
         let Some(old) = old else {
-            return vec![attributes::of_new(&key, &after, FORMS)];
+            return vec![attributes::of_new(&key, after, FORMS)];
         };
-        let before = self.attributes_of(old);
+        let before = &old.attributes;
         let mut edits = Vec::new();
-        for name in keys_of_both(&before, &after) {
+        for name in keys_of_both(before, after) {
             let values = OldAndNew { old: before.get(name), new: after.get(name) };
             if values.old != values.new {
                 edits.extend(attributes::edits(&key, name, values, FORMS));
@@ -66,22 +63,6 @@ impl RunComparison<'_, '_> {
             }
         }
         edits
-    }
-
-    /// A publication must not have what is computed from a name for a secret.
-    fn attributes_of(&self, task: &EvaluatedTask) -> Map {
-        task.attributes.map_values(|_, entry| {
-            let mut inputs = task
-                .inputs
-                .iter()
-                .filter(|(key, _)| *key == entry.key)
-                .flat_map(|(_, names)| names);
-            hidden_if(
-                self.audience == Audience::Published
-                    && inputs.any(|name| Names::default().is_secret(name)),
-                &entry.value,
-            )
-        })
     }
 
     fn change_of_task(

@@ -6,6 +6,7 @@ mod answers;
 mod explain;
 mod files;
 
+use std::collections::BTreeSet;
 use std::sync::{Arc, OnceLock};
 
 use hashbrown::{HashMap, HashSet};
@@ -20,7 +21,7 @@ use strata_site::layers::{
     Choice, Evaluated, Form, Layer, LayerId, LayeredFleet, Level, Reading, RootKey, Table,
 };
 use strata_site::model::{About, HostId, Location, WrittenFile, host_name, parallel};
-use strata_value::{Entry, Key, Map, Value};
+use strata_value::{Entry, Key, Map, SecretLine, SecretTrail, Value};
 
 pub(crate) use answers::error_of;
 pub(crate) use files::{distinct_files, hide_secrets_by_content};
@@ -234,6 +235,10 @@ impl Form for AnsibleForm {
 
     fn written_files(&self, fleet: &LayeredFleet, host: HostId) -> Option<Vec<WrittenFile>> {
         Some(self.values_of(host).map_or_default(|values| self.files_of(fleet, values)))
+    }
+
+    fn guessed_lines(&self) -> BTreeSet<SecretLine> {
+        self.project.trail().map_or_default(SecretTrail::lines)
     }
 
     fn notes(&self) -> Vec<Diagnostic> {

@@ -55,6 +55,7 @@ impl Compiled<'_> {
         };
         let variables =
             self.inspection.values().iter().map(|entry| (entry.key.as_str(), &entry.value));
-        concealed.sources(variables, |origin| origin, is_shown)
+        let used = concealed.sources(variables, |origin| origin, is_shown);
+        SecretInputs { guessed: self.inspection.trail().lines(), ..used }
     }
 }

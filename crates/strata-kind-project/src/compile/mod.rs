@@ -72,6 +72,8 @@ pub struct CompileOptions {
     pub given_facts: Option<PathBuf>,
     /// Otherwise it lists these; see [`find_facts`](crate::find_facts).
     pub site_facts: Option<PathBuf>,
+    /// The judge of the site. A file with one of its guesses needs a mode.
+    pub secrets: Option<strata_site::secrets::Secrets>,
 }
 
 /// Returns the manifest that the site file names, if it is for the root module in `directory`.
@@ -109,7 +111,8 @@ impl<'s> ProjectCompiler<'s> {
                 OpenProject::read(&files, &options.directory, manifest, vars_file, sources)?;
             Ok::<_, Failure>((configuration, inputs.with_sops(Arc::new(sops(interrupt)))))
         };
-        let (configuration, inputs) = read(options.manifest.as_deref())?;
+        let (mut configuration, inputs) = read(options.manifest.as_deref())?;
+        configuration.set_secrets(options.secrets);
         configuration.check_inventory()?;
         let mut unused_layers = Vec::new();
         for layers in options.unused_layers {

@@ -14,6 +14,7 @@ use strata_repository::{
 use strata_site::AnyFleet;
 use strata_site::diff::{Gap, Ledger};
 use strata_site::layers::LayeredFleet;
+use strata_site::layers::Reading;
 
 use crate::compile::changed_identity;
 use crate::outside::Outside;
@@ -71,7 +72,10 @@ impl ProjectSite {
     ) -> Result<Arc<LayeredFleet>, Diagnostics> {
         let project = self.project_of_revision(opened, sides.settings[side].as_ref());
         let reading = ProjectReading {
-            site: reading(&sides.files()[side], &Arc::default()),
+            site: Reading {
+                secrets: Some(opened.settings.secrets().clone()),
+                ..reading(&sides.files()[side], &Arc::default())
+            },
             outside: Some(outside.clone()),
         };
         let fleet = project.fleet(&reading, hosts);

@@ -24,8 +24,9 @@ pub fn lint(fleet: &LayeredFleet, settings: &Settings, depth: Depth<'_>) -> Repo
         Depth::Catalogs | Depth::CatalogsWithoutValues => fleet.has_catalogs(),
         Depth::Run(_) => fleet.has_catalogs() || has_ccm_resources(fleet),
     };
-    let check: ResourceCheck<'_> =
-        &|hosts, messages| resources::check(fleet, hosts, depth, &settings.secret_names, messages);
+    let check: ResourceCheck<'_> = &|hosts, messages| {
+        resources::check(fleet, hosts, depth, settings.secrets.as_ref(), messages)
+    };
     let mut lint = LayerLint::of_hosts(fleet, settings, evaluates.then_some(check));
     for warning in fleet.warnings() {
         let is_skipped_check =

@@ -6,9 +6,8 @@ use strata_site::layers::LayeredFleet;
 use strata_site::layers::lint::hosts::HostMessages;
 use strata_site::lint::{Rule, location};
 use strata_site::secrets::messages::without_values;
-use strata_site::secrets::{Names, is_distinctive};
+use strata_site::secrets::{Secrets, texts_in};
 use strata_site::{HostId, parallel};
-use strata_value::Value;
 
 use super::refusals;
 use crate::catalog::{compile, configuration_of};
@@ -30,11 +29,11 @@ pub(super) fn check<'h>(
     fleet: &LayeredFleet,
     hosts: &'h [HostId],
     depth: Depth<'_>,
-    names: &Names,
+    guesses: Option<&Secrets>,
     messages: &mut HostMessages<'h>,
 ) {
     if let Some(configuration) = configuration_of(fleet) {
-        check_catalog(fleet, hosts, configuration, depth, names, messages);
+        check_catalog(fleet, hosts, configuration, depth, guesses, messages);
     } else if matches!(depth, Depth::Run(_)) {
         // No two hosts of a document share their values.
         add_checked(messages, check::of_ccm_manifest(fleet, hosts[0]), hosts, |_| false);
@@ -46,14 +45,12 @@ fn check_catalog<'h>(
     hosts: &'h [HostId],
     configuration: &Configuration,
     depth: Depth<'_>,
-    names: &Names,
+    guesses: Option<&Secrets>,
     messages: &mut HostMessages<'h>,
 ) {
     let quotes_password = |message: &Diagnostic| {
-        let values: Vec<_> = fleet.result(hosts[0]).iter().cloned().map(Value::map).collect();
-        let secrets = names.secret_texts_in(&values);
-        let mut passwords = secrets.iter().filter(|secret| is_distinctive(secret));
-        passwords.any(|password| texts_of(message).any(|text| text.contains(password)))
+        let passwords = texts_in(guesses, fleet.result(hosts[0]).iter().cloned());
+        passwords.iter().any(|password| texts_of(message).any(|text| text.contains(password)))
     };
     let compiled = match compile(fleet, hosts[0]) {
         Ok(compiled) => compiled,

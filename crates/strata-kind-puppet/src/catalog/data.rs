@@ -64,6 +64,8 @@ pub(super) struct HostData<'d> {
     large_results: HashMap<Key, (Value, Value)>,
     /// The leaves that an earlier evaluation has shown to be secrets.
     pub secret_inputs: SecretInputs,
+    /// See [`Fleet::guesses`](crate::Fleet).
+    pub guesses: Option<strata_site::secrets::Secrets>,
     /// Whether a file that a sample only may read could have changed a result.
     pub is_in_doubt: bool,
     /// See [`super::HostCatalog::has_unknown_level`].
@@ -178,6 +180,7 @@ impl<'d> HostData<'d> {
             found_values: Vec::new(),
             large_results: HashMap::new(),
             secret_inputs: SecretInputs::default(),
+            guesses: None,
             is_in_doubt: false,
             has_unknown_level: false,
             has_failed_lookup: false,
@@ -405,14 +408,17 @@ impl<'d> HostData<'d> {
     }
 
     pub(super) fn with_secrets_marked(&self, key: Key, value: Value) -> Value {
-        let Some(secrets) = self.indexed.map(|indexed| indexed.site.secrets()) else {
-            return value;
-        };
+        let Some(site) = self.indexed.map(|indexed| indexed.site) else { return value };
+        let secrets = site.secrets();
+        let guessed = self.guesses.as_ref().map(|judge| site.guessed_leaves(judge));
         if secrets.of_key(key) || content::has_secret_key(&value) {
             return value.marked(SECRET);
         }
-        let is_secret =
-            |leaf: &Value| secrets.is_secret_leaf(leaf) || self.secret_inputs.has_leaf(leaf);
+        let is_secret = |leaf: &Value| {
+            secrets.is_secret_leaf(leaf)
+                || self.secret_inputs.has_leaf(leaf)
+                || guessed.is_some_and(|leaves| leaves.contains_key(&leaf.origin()))
+        };
         if !has_leaf(&value, &is_secret) {
             return value;
         }

@@ -1,7 +1,7 @@
 //! Keeps a few explained catalogs for the later steps of a diff.
 //!
-//! A diff may need the same one three times: for the causes of a change, for the templates of its lines, and for
-//! the secrets to hide. The last two steps ask only for the first host of each change, so the lowest ids stay.
+//! A diff may need the same one twice: for the causes of a change, and for the templates of its lines. The second
+//! step asks only for the first host of each change, so the lowest ids stay.
 
 use std::collections::BTreeMap;
 use std::sync::{Mutex, PoisonError};

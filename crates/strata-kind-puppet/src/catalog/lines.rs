@@ -47,11 +47,6 @@ impl WrittenKeys {
 }
 
 impl HostCatalog {
-    /// Lists the results of all lookups, each with its key.
-    pub(crate) fn found_values(&self) -> &[(Key, Value)] {
-        &self.written_keys.found
-    }
-
     /// Returns the lines of a string that shows several.
     pub fn lines_of(&self, value: &Value) -> Option<Content> {
         if !has_lines(value) {

@@ -190,6 +190,7 @@ impl Fleet {
             ..Target::new(data.scope(facts), HostData::new(data, Some(indexed)))
         };
         target.data.secret_inputs = secret_inputs;
+        target.data.guesses.clone_from(&self.guesses);
         let environment = site.code.environment();
         let result = if parallel::is_worker() {
             run(environment, &mut target)
@@ -348,6 +349,11 @@ impl strata_puppet::Host for Target<'_> {
 
     fn is_secret(&self, content: &str) -> bool {
         content::is_secret(content)
+    }
+
+    fn is_guessed(&self, name: Key, value: &Value) -> bool {
+        let name = name.as_str().unwrap_or_default();
+        self.data.guesses.as_ref().is_some_and(|judge| judge.is_secret_variable(name, value))
     }
 
     fn may_name_secret(&self, text: &str) -> bool {

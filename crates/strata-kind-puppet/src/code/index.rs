@@ -8,7 +8,7 @@ use strata_puppet::symbols::Name;
 use strata_puppet::{Environment, Language, ParsedFile};
 use strata_site::model::records::SENSITIVE;
 use strata_site::model::source::span;
-use strata_site::secrets::{content, shown_code};
+use strata_site::secrets::content;
 use strata_value::Key;
 
 use super::class_names;
@@ -206,14 +206,13 @@ impl<'s> CodeIndex<'s> {
         !self.site.paths_of(identity).is_empty()
     }
 
-    /// Like [`shown_code`], and also hides code that names a sensitive type.
-    pub fn shown<'t>(self, name: &str, code: &'t str) -> &'t str {
-        if self.site.code.names_sensitive_type(code) { SENSITIVE } else { shown_code(name, code) }
-    }
-
-    /// Like [`Self::shown`], for a variable of a class or a defined type. Code elsewhere may make that secret.
+    /// Returns the code of a variable of a class or a defined type, or a placeholder if that is a declared secret.
     pub fn shown_member<'t>(self, key: &str, ty: &str, code: &'t str) -> &'t str {
-        if self.declares_secret(key, ty, code) { SENSITIVE } else { shown_code(key, code) }
+        if self.declares_secret(key, ty, code) || content::is_secret(code) {
+            SENSITIVE
+        } else {
+            code
+        }
     }
 
     /// Whether the code that sets such a variable may have a declared secret.

@@ -313,7 +313,7 @@ fn add_lines(
 ) {
     edit.excerpt = Excerpt::of_strings(texts);
     edit.excerpt.retain(|hunk| is_wanted(hunk.start));
-    edit.excerpt.hide(|line, _| hidden.contains(line.trim()));
+    edit.excerpt.hide(|line| hidden.contains(line.trim()));
     edit.is_excerpt = !edit.excerpt.hunks.is_empty();
     edit.take_lines();
 }
@@ -326,7 +326,7 @@ pub(super) fn with_texts_filtered(mut diff: Diff, fleets: OldAndNew<&Fleet>) -> 
         return diff;
     }
     written.secret_inputs.extend(&diff.secret_inputs);
-    let mut filter = PublishingFilter::without_guesses();
+    let mut filter = PublishingFilter::new(None);
     for fleet in fleets {
         add_written(&mut filter, fleet);
     }

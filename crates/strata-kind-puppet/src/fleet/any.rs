@@ -8,7 +8,6 @@ use strata_diagnostics::{Diagnostic, Diagnostics, Report, SourceMap};
 use strata_hiera::index::Level;
 use strata_hiera::{Explanation, Facts, LookupKey, Query, Terms};
 use strata_lookup::Dialect;
-use strata_site::diff::Diff;
 use strata_site::fleet::asked::{Asked, Merging};
 use strata_site::fleet::listing::Contents;
 use strata_site::fleet::variable::Variable;
@@ -24,7 +23,7 @@ use strata_value::{Origin, Value};
 use super::{File, Fleet, HostLevel};
 use crate::missing_modules_warning;
 use crate::question::{FleetQuestion, Merge};
-use crate::secrets::published::{add_contents, add_fleet};
+use crate::secrets::published::add_fleet;
 
 impl Fleet {
     /// Describes a Hiera tree.
@@ -162,12 +161,8 @@ impl AnyFleet for Fleet {
         self.depends_on(host, key, merge)
     }
 
-    fn add_secrets(&self, filter: &mut PublishingFilter<'_>) {
+    fn add_secrets(&self, filter: &mut PublishingFilter) {
         add_fleet(filter, self);
-    }
-
-    fn add_computed_secrets(&self, filter: &mut PublishingFilter<'_>, diff: &Diff) {
-        add_contents(filter, self, diff);
     }
 
     fn variables_of(&self, host: HostId) -> Vec<Variable> {

@@ -18,6 +18,7 @@ use strata_hiera::index::{Level, Section};
 use strata_hiera::{Facts, LookupKey, Store, Tree};
 use strata_site::host_name;
 use strata_site::model::HostId;
+use strata_site::secrets::Secrets;
 
 use super::catalog::KeptCatalogs;
 use super::question::Question;
@@ -63,6 +64,8 @@ pub struct Fleet {
     /// It is empty unless this is such a twin.
     pub(crate) typical_hosts: Arc<[TypicalHost]>,
     pub(crate) explained: KeptCatalogs,
+    /// For a published diff, the judge whose guesses the catalogs carry like secrets.
+    pub(crate) guesses: Option<Secrets>,
 }
 
 /// The hosts that read one tree, usually those of one environment. Its site numbers them from 0.
@@ -220,6 +223,7 @@ impl Fleet {
             trials: OnceLock::new(),
             typical_hosts: Arc::default(),
             explained: KeptCatalogs::default(),
+            guesses: None,
         }
     }
 }

@@ -116,7 +116,7 @@ impl Site {
         });
         self.hide_passwords(
             findings.iter_mut().filter(|finding| is_about_hosts(finding)).collect(),
-            &settings.secret_names,
+            settings.secrets.as_ref(),
         );
         report.findings = allow::apply(self, focus, settings, overlap::join(self, findings));
         fix::doubt::check(self, settings, &mut report.findings);

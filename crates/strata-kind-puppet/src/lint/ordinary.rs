@@ -7,8 +7,7 @@
 use strata_codec::yaml::{Outline, WrittenEntry};
 use strata_diagnostics::{Diagnostic, SourceFile};
 use strata_site::lint::Rule;
-use strata_site::secrets::{Names, content, hide_in_message, is_distinctive, suggests_secret};
-use strata_value::Value;
+use strata_site::secrets::{Secrets, content, hide_in_message, suggests_secret, texts_in};
 
 use crate::Site;
 use crate::secrets::is_suspect_file;
@@ -18,21 +17,19 @@ const RULES_ABOUT_VALUES: [Rule; 5] =
 
 impl Site {
     /// Hides the guessed secrets of the data in errors of code, which may quote a title or an attribute.
-    pub(crate) fn hide_passwords(&self, errors: Vec<&mut Diagnostic>, names: &Names) {
+    pub(crate) fn hide_passwords(&self, errors: Vec<&mut Diagnostic>, guesses: Option<&Secrets>) {
         if errors.is_empty() {
             return;
         }
-        let files: Vec<_> =
-            self.hierarchy.files_in_use().map(|file| Value::map(file.map.clone())).collect();
-        let mut passwords = Vec::from_iter(names.secret_texts_in(&files));
-        passwords.retain(|password| is_distinctive(password));
+        let passwords =
+            texts_in(guesses, self.hierarchy.files_in_use().map(|file| file.map.clone()));
         for error in errors {
             hide_in_message(error, &passwords);
         }
     }
 
     /// Whether the excerpts of one of its findings need no mask. `names` are those of the site file.
-    pub(crate) fn has_ordinary_values(&self, finding: &Diagnostic, names: &Names) -> bool {
+    pub(crate) fn has_ordinary_values(&self, finding: &Diagnostic, names: &Secrets) -> bool {
         if !RULES_ABOUT_VALUES.iter().any(|rule| rule.code() == finding.code) {
             return false;
         }
@@ -49,7 +46,7 @@ impl Site {
         })
     }
 
-    fn is_ordinary(&self, file: &SourceFile, number: usize, names: &Names) -> bool {
+    fn is_ordinary(&self, file: &SourceFile, number: usize, names: &Secrets) -> bool {
         if !file.hides_values() {
             return true;
         }
@@ -61,8 +58,7 @@ impl Site {
         let Some((start, line)) = file.line_start(number).zip(file.line(number)) else {
             return false;
         };
-        let has_hint =
-            suggests_secret(line) || content::is_secret(line) || names.is_guessed_in(line);
+        let has_hint = suggests_secret(line) || content::is_secret(line) || names.is_in_text(line);
         if has_hint || data.document().is_none() || is_suspect_file(data) {
             return false;
         }
@@ -82,9 +78,7 @@ impl Site {
                 let is_secret_root = entry.parent.is_none()
                     && (secrets.of_key_in(data, key) || data.map.get(key).is_none_or(has_secret));
                 let path = path_of(outline, entry);
-                !is_secret_root
-                    && !suggests_secret(&name)
-                    && names.verdict(&name, &path) != Some(true)
+                !is_secret_root && !suggests_secret(&name) && !names.at_path(&path).is_suspect()
             })
     }
 }

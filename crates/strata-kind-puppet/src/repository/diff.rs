@@ -43,7 +43,8 @@ impl PuppetSite<'_> {
             Ok(OldAndNew {
                 old: versions.old.fleet(&versions.old.adapted_setup(self.setup), &hosts.old)?,
                 new: versions.new.fleet(&versions.new.adapted_setup(self.setup), &hosts.new)?,
-            })
+            }
+            .map(|fleet| self.with_guesses(fleet)))
         };
         let mut fleets = fleets_of(&hosts)?;
         if lists.is_some() && !self.options.selects_hosts() {
@@ -109,7 +110,8 @@ impl PuppetSite<'_> {
             let OldAndNew { old, new } =
                 names.map(|name| self.in_environment(name, &hosts, &selected));
             if old.is_ok() || new.is_ok() {
-                let fleets = OldAndNew { old: old?, new: new? };
+                let fleets =
+                    OldAndNew { old: old?, new: new? }.map(|fleet| self.with_guesses(fleet));
                 let ledger = Ledger::of_hosts(&fleets.new.names()).only_at(request.paths);
                 let diff = fleets.old.compare(&fleets.new, ledger, request.wanted_keys(), None);
                 self.check_sides(fleets.as_ref())?;
@@ -125,11 +127,15 @@ impl PuppetSite<'_> {
         names: OldAndNew<&str>,
         request: &DiffRequest<'_>,
     ) -> Result<SiteDiff, Diagnostics> {
-        let fleet = self.version.fleet(self.setup, pair)?;
+        let fleet = self.with_guesses(self.version.fleet(self.setup, pair)?);
         let ids = OldAndNew { old: 0, new: 1 };
         let diff = fleet.diff_hosts(ids, request.wanted_keys(), request.paths);
         self.check_sides(OldAndNew::same(&fleet))?;
         Ok(SiteDiff::of_pair(diff, Arc::new(fleet), names))
+    }
+
+    fn with_guesses(&self, fleet: Fleet) -> Fleet {
+        Fleet { guesses: self.settings.guesses().cloned(), ..fleet }
     }
 
     fn pair_hosts(

@@ -16,7 +16,7 @@ use strata_puppet::Tie;
 use strata_site::secrets::{dig, is_harmless_part};
 use strata_value::{Key, Origin, Step, Value};
 
-use super::{Secrets, is_declared_by};
+use super::{DeclaredSecrets, is_declared_by};
 use crate::code::SecretMember;
 use crate::data_file::DataFile;
 
@@ -32,13 +32,13 @@ pub(super) struct Copies {
 }
 
 struct Search<'s> {
-    secrets: Secrets<'s>,
+    secrets: DeclaredSecrets<'s>,
     copies: Copies,
     is_declared: HashMap<Key, bool>,
 }
 
 impl Copies {
-    pub(super) fn find(secrets: Secrets<'_>) -> Self {
+    pub(super) fn find(secrets: DeclaredSecrets<'_>) -> Self {
         let files = &secrets.site.hierarchy.files;
         let has_keys_in_tokens =
             |file: &&DataFile| file.tokens.iter().any(|tokens| !tokens.keys.is_empty());

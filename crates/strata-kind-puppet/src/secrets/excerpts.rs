@@ -4,10 +4,10 @@ use strata_diagnostics::{Diagnostic, SourceFile};
 use strata_site::secrets::{content, suggests_secret};
 use strata_value::Key;
 
-use super::Secrets;
+use super::DeclaredSecrets;
 use crate::data_file::DataFile;
 
-impl Secrets<'_> {
+impl DeclaredSecrets<'_> {
     /// Hides the excerpts that masking one line at a time does not make safe.
     pub(crate) fn hide_excerpts(self, findings: &mut [Diagnostic]) {
         for finding in findings {

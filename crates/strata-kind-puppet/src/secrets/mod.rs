@@ -33,32 +33,37 @@ use copies::Copies;
 use strata_site::model::marks::{hidden_if, replace_leaves};
 use strata_site::secrets::{content, is_suspect_path};
 
-/// The judge of one site.
+/// Knows the declared secrets of one site.
 #[derive(Clone, Copy)]
-pub struct Secrets<'s> {
+pub struct DeclaredSecrets<'s> {
     site: &'s Site,
 }
 
-/// What the judge of a site has found out so far.
+/// What is known so far about the secrets of a site.
 pub(crate) struct Verdicts {
-    /// For each key of the index, the result of [`Secrets::of_key`].
+    /// For each key of the index, the result of [`DeclaredSecrets::of_key`].
     of_keys: Vec<OnceLock<bool>>,
     copies: OnceLock<Copies>,
+    guessed: OnceLock<published::GuessedLeaves>,
 }
 
 impl Verdicts {
     pub(crate) fn new(keys: &Keys) -> Self {
-        Self { of_keys: vec![OnceLock::new(); keys.all.len()], copies: OnceLock::new() }
+        Self {
+            of_keys: vec![OnceLock::new(); keys.all.len()],
+            copies: OnceLock::new(),
+            guessed: OnceLock::new(),
+        }
     }
 }
 
 impl Site {
-    pub(crate) const fn secrets(&self) -> Secrets<'_> {
-        Secrets { site: self }
+    pub(crate) const fn secrets(&self) -> DeclaredSecrets<'_> {
+        DeclaredSecrets { site: self }
     }
 }
 
-impl<'s> Secrets<'s> {
+impl<'s> DeclaredSecrets<'s> {
     /// Whether a root key's whole value is a secret, for any host. Other keys may have secret leaves.
     pub(crate) fn of_key(self, key: Key) -> bool {
         let judge = || {

@@ -7,12 +7,12 @@ use strata_diagnostics::{Diagnostic, Diagnostics};
 use strata_hiera::{Kind, code};
 use strata_value::Entry;
 
-use super::Secrets;
+use super::DeclaredSecrets;
 
 /// The messages of these kinds quote a token.
 const QUOTING: [Kind; 3] = [Kind::Interpolation, Kind::UndefinedVariable, Kind::Dig];
 
-impl<'s> Secrets<'s> {
+impl<'s> DeclaredSecrets<'s> {
     /// Whether the text of a token in an entry may be part of a secret.
     pub(crate) fn has_token(self, entry: &Entry) -> bool {
         if self.of_key(entry.key) {

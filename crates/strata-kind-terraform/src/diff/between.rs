@@ -130,12 +130,12 @@ impl<'b> BetweenStacks<'b> {
     ///
     /// Whoever runs Terraform may pass any variable. So a sibling counts only if it lacks what the stack has lacked all along.
     fn unset_variables(&self, old: Option<&StackBoundary>, new: &StackBoundary) -> Vec<Finding> {
-        let secret_names = self.context.site.settings.secret_names();
+        let secret_names = self.context.site.settings.secrets();
         let mut newly_unset = Vec::new();
         let mut unset_before = Vec::new();
         for (name, variable) in &new.variables {
             // Secrets usually come from the environment, except in a stack for tests.
-            if !variable.is_unset || variable.is_secret || secret_names.is_secret(name) {
+            if !variable.is_unset || variable.is_secret || secret_names.is_secret_name(name) {
                 continue;
             }
             match old.and_then(|old| old.variables.get(name)) {

@@ -57,13 +57,15 @@ impl StackPair<'_> {
         if plan.unit.is_some() || plan.loaded.iter().any(|file| is_variable_file(&file.slashed())) {
             return None;
         }
-        let secret_names = self.context.site.settings.secret_names();
+        let secret_names = self.context.site.settings.secrets();
         for item in &plan.items {
             let (Some(name), Ok(value)) = (item.address.strip_prefix("var."), &item.value) else {
                 continue;
             };
             // A secret comes from the environment even if the repository has all other values.
-            if value.contains_unknown() && !value.contains_marks() && !secret_names.is_secret(name)
+            if value.contains_unknown()
+                && !value.contains_marks()
+                && !secret_names.is_secret_name(name)
             {
                 return Some(&item.address);
             }
@@ -75,14 +77,16 @@ impl StackPair<'_> {
         &self,
         sides: &OldAndNew<EvaluatedSide>,
     ) -> Option<OldAndNew<EvaluatedSide>> {
-        let recipes = OldAndNew::from_fn(|side| {
-            let mut stack = self.stacks[side]?.clone();
-            for item in &sides[side].plan.items {
-                stack.vars.extend(item.address.strip_prefix("var.").map(str::to_owned));
-            }
-            Some(LoadRecipe::of_stack(&stack, &self.context.checkouts[side]))
-        });
-        let evaluated = EvaluatedSide::evaluate_both(recipes, Some(self.context.revisions));
+        let recipes = || {
+            OldAndNew::from_fn(|side| {
+                let mut stack = self.stacks[side]?.clone();
+                for item in &sides[side].plan.items {
+                    stack.vars.extend(item.address.strip_prefix("var.").map(str::to_owned));
+                }
+                Some(LoadRecipe::of_stack(&stack, &self.context.checkouts[side]))
+            })
+        };
+        let evaluated = self.evaluate(recipes);
         Some(OldAndNew { old: evaluated.old.ok()?, new: evaluated.new.ok()? })
     }
 }

@@ -13,7 +13,6 @@ use super::outcome::StackOutcome;
 use super::pair::StackPair;
 use super::paths::has_extension;
 use super::plan::LoadRecipe;
-use super::side::EvaluatedSide;
 
 impl StackPair<'_> {
     /// Returns the outcome of a stack that loads on neither side, or `None` if it reads a changed file.
@@ -22,11 +21,13 @@ impl StackPair<'_> {
         if self.stacks.old != Some(stack) {
             return None;
         }
-        let recipes = self.context.checkouts.as_ref().map(|checkout| {
-            let open = checkout.open_despite_errors(stack);
-            Some(open.map(|open| LoadRecipe::of_open_stack(open, checkout)))
-        });
-        let sides = EvaluatedSide::evaluate_both(recipes, Some(self.context.revisions));
+        let recipes = || {
+            self.context.checkouts.as_ref().map(|checkout| {
+                let open = checkout.open_despite_errors(stack);
+                Some(open.map(|open| LoadRecipe::of_open_stack(open, checkout)))
+            })
+        };
+        let sides = self.evaluate(recipes);
         let OldAndNew { old: Ok(old), new: Ok(new) } = sides else {
             // A file that does not parse may name any other.
             return self.changes_only_prose().then(StackOutcome::default);

@@ -2,26 +2,22 @@
 //!
 //! Only a provider knows which arguments are secrets. So here, names such as `password` count for any audience.
 //!
-//! 1. Show a filter all values of both sides, so that it learns which are secrets.
-//! 2. Let the filter hide these wherever they appear in the diff.
-//! 3. Hide the secret numbers, for which the filter does not search.
-//! 4. If the stacks still show something that may be a secret, hide the secrets of each stack in all others.
+//! The evaluation of a side has followed the guessed secrets on its trail. This adds the secrets that the code declares
+//! or uses. If a stack still shows something that may be a secret, the secrets of all other stacks are hidden in it too.
 
 use std::collections::{BTreeSet, HashSet};
-use std::convert::Infallible;
 use std::sync::OnceLock;
 
 use strata_files::{DiffSide, OldAndNew};
 use strata_repository::Settings;
-use strata_site::State;
-use strata_site::diff::{Change, Diff, Edit};
+use strata_site::diff::{Change, Diff};
 use strata_site::secrets::{
-    EncryptedKeys, PublishingFilter, has_kubernetes_data, is_harmless_part, may_be_secret,
-    secrets_with_sources,
+    EncryptedKeys, PublishingFilter, SecretTexts, Secrets, is_distinctive,
+    lines_of_kubernetes_secrets, looks_random, may_be_secret, scalar_text, secrets_with_sources,
 };
 use strata_terraform::Item;
 use strata_terraform::stacks::{Checkout, StackDefinition};
-use strata_value::{Key, Map, Marks, Path, Step, Value};
+use strata_value::{Origin, SecretLine, SecretTrail, Step, Value};
 
 use super::addresses::{is_module_call, without_keys};
 use super::illustrate::is_literal_or_reference;
@@ -73,36 +69,200 @@ impl<'s> SecretInputs<'s> {
     }
 }
 
-/// Collects the secrets of both sides of a stack. Also returns the plain values of those that `sops` sets elsewhere.
-fn filter_for<'s>(
-    sides: &OldAndNew<EvaluatedSide>,
-    settings: &'s Settings,
-    secret_inputs: &SecretInputs<'_>,
-) -> (PublishingFilter<'s>, OldAndNew<Vec<Value>>) {
-    let mut filter = settings.publishing_filter();
-    let mut secret_variables = &sides.old.secret_variables | &sides.new.secret_variables;
-    if has_unread_code(sides) {
-        secret_variables.extend(secret_inputs.sensitive_variables().iter().cloned());
-    }
-    add_secrets(&mut filter, sides, &secret_variables);
-    let of_sops = plain_values_of_sops(sides, secret_inputs.encrypted_keys());
-    for values in &of_sops {
-        add_value(&mut filter, "sensitive", &Value::tuple(values.clone()).marked(Marks::SENSITIVE));
-    }
-    let marker = filter.marker().with_marked(&of_sops.old).with_marked(&of_sops.new);
-    for side in sides {
-        filter.add_computed(&side.marked_values(&marker));
-    }
-    (filter, of_sops)
+/// The secrets of one stack.
+struct StackSecrets {
+    filter: PublishingFilter,
+    /// The values that the stack declares or uses as secrets. An equal input is one too.
+    used: Vec<Value>,
 }
 
-/// Lists the secrets of a stack, which the others must hide too.
+impl StackSecrets {
+    fn find(
+        sides: &OldAndNew<EvaluatedSide>,
+        settings: &Settings,
+        secret_inputs: &SecretInputs<'_>,
+    ) -> Self {
+        let mut secret_variables = &sides.old.secret_variables | &sides.new.secret_variables;
+        if has_unread_code(sides) {
+            secret_variables.extend(secret_inputs.sensitive_variables().iter().cloned());
+        }
+        let mut found =
+            Self { filter: PublishingFilter::new(settings.guesses()), used: Vec::new() };
+        found.filter.has_resources = true;
+        // The plans have most of their values in common, so skip repetitions.
+        let mut seen = HashSet::new();
+        for plan in all_plans(sides) {
+            for item in &plan.items {
+                if seen.insert((&item.address, &item.written, item.value.as_ref().ok())) {
+                    found.add_item(item, &secret_variables, settings.secrets());
+                }
+            }
+            for secret in &plan.review.secrets {
+                found.add_used("", secret, settings.secrets());
+            }
+        }
+        for side in sides {
+            found.add_sketch(side, settings.secrets());
+        }
+        // Many counts equal a small number. But one that changes together with a secret is that secret.
+        let numbers = sides.as_ref().map(sensitive_numbers);
+        found.used.extend(numbers.old.symmetric_difference(&numbers.new).map(|it| Value::text(it)));
+        for value in
+            plain_values_of_sops(sides, secret_inputs.encrypted_keys()).into_iter().flatten()
+        {
+            found.filter.texts.add_declared("", &value);
+            found.used.push(value);
+        }
+        found.follow(sides);
+        found
+    }
+
+    fn add_item(&mut self, item: &Item, secret_variables: &BTreeSet<String>, judge: &Secrets) {
+        if let Some(written) = &item.written {
+            self.filter.add("", written);
+        }
+        let Ok(value) = &item.value else { return };
+        // Any other mark comes from one of these, or from a secret of the review.
+        if let Some(name) = item.address.strip_prefix("var.") {
+            for (_, part) in value.leaves().filter(|(_, part)| part.contains_marks()) {
+                self.add_used(name, part, judge);
+            }
+        }
+        self.add_secret_arguments(&item.address, value, judge);
+        // Another copy of a module that was not read, or another module, may declare a sensitive variable of this name.
+        if item.address == "inputs" || is_module_call(&without_keys(&item.address)) {
+            for argument in value.as_map().into_iter().flatten() {
+                let name = argument.key.to_string();
+                if secret_variables.contains(&name) {
+                    self.add_in_place(&name, &argument.value, judge);
+                }
+            }
+        }
+    }
+
+    /// Adds the arguments that providers take as secrets, and each string with a secret of Kubernetes.
+    fn add_secret_arguments(&mut self, address: &str, value: &Value, judge: &Secrets) {
+        let label = without_keys(address);
+        let label = label.rsplit('.').next().unwrap_or_default();
+        for secret in secrets_with_sources(address, value) {
+            self.add_in_place(label, &secret, judge);
+        }
+        for text in value.leaves().filter_map(|(_, leaf)| leaf.as_str()) {
+            for line in lines_of_kubernetes_secrets(text).into_iter().flat_map(str::lines) {
+                let secret = line.trim().to_owned();
+                if !secret.is_empty() {
+                    self.filter.add_line(SecretLine { name: label.into(), line: None, secret });
+                }
+            }
+        }
+    }
+
+    /// A sketch shows the known parts of a string that is unknown as a whole.
+    fn add_sketch(&mut self, side: &EvaluatedSide, judge: &Secrets) {
+        for item in side.sketch_if_made() {
+            if let Ok(value) = &item.value {
+                self.add_secret_arguments(&item.address, value, judge);
+            }
+        }
+        for secret in side.sketched_secrets() {
+            for (_, leaf) in secret.unmark_deep().0.leaves() {
+                // The plan has the literals, and a stand-in alone is no secret.
+                if leaf.as_str().is_some_and(|text| !is_literal_or_reference(text)) {
+                    self.filter.texts.add_declared("", leaf);
+                }
+            }
+        }
+    }
+
+    /// Like [`Self::add_used`], for a value without a mark. All of it is hidden under that name.
+    fn add_in_place(&mut self, name: &str, secret: &Value, judge: &Secrets) {
+        self.add_used(name, secret, judge);
+        for text in secret.leaves().filter_map(|(_, leaf)| scalar_text(leaf)) {
+            for secret in text.lines().map(|line| line.trim().to_owned()) {
+                let line = Some(secret.clone());
+                self.filter.add_line(SecretLine { name: name.into(), line, secret });
+            }
+        }
+    }
+
+    /// Adds a declared or a used secret. The public values in it, such as a user or a region, are no secrets elsewhere.
+    fn add_used(&mut self, name: &str, secret: &Value, judge: &Secrets) {
+        let (secret, _) = secret.unmark_deep();
+        self.filter.texts.add_declared(name, &secret);
+        self.used.extend(judge.leaves_in(name, &secret));
+        for (path, leaf) in secret.leaves() {
+            for part in judge.in_text(leaf.as_str().unwrap_or_default()) {
+                self.filter.texts.add_guessed(part);
+            }
+            let is_rare = leaf.as_str().is_some_and(is_distinctive);
+            if (path.is_empty() || is_rare) && may_be_secret(&format!("{name}.{path}"), leaf) {
+                self.used.push(leaf.clone());
+            }
+        }
+    }
+
+    /// Adds the random inputs that a secret is made of, as in `password = "${var.seed}-1"`.
+    fn add_inputs_inside_secrets(&mut self, plan: &Plan) {
+        for item in plan.items.iter().filter(|item| item.address.starts_with("var.")) {
+            for (path, leaf) in item.value.iter().flat_map(Value::leaves) {
+                let Some(text) = leaf.as_str().filter(|text| looks_random(text)) else { continue };
+                let is_part = |secret: &str| {
+                    secret != text && secret.contains(text) && !secret.contains('\n')
+                };
+                if may_be_secret(&format!("{}.{path}", item.address), leaf)
+                    && self.filter.texts.iter().any(is_part)
+                {
+                    self.used.push(leaf.clone());
+                }
+            }
+        }
+    }
+
+    /// Adds what the sides have computed from their secrets.
+    ///
+    /// Only a finished plan shows which inputs are used as secrets. If there are any, a second evaluation follows them.
+    fn follow(&mut self, sides: &OldAndNew<EvaluatedSide>) {
+        for side in sides {
+            self.filter.add_lines(side.lines_with_secrets());
+            self.add_inputs_inside_secrets(&side.plan);
+        }
+        let of_inputs = trail_of_inputs(&self.used);
+        for side in sides {
+            let trail = of_inputs.restarted();
+            if side.has_input_on(&trail) {
+                side.evaluate_again(&trail);
+                self.filter.add_lines(trail.lines());
+            }
+        }
+    }
+}
+
+/// Follows each value that equals a used secret. A word may do that by chance, so it must also have the secret's origin.
+fn trail_of_inputs(used: &[Value]) -> SecretTrail {
+    let mut secrets = HashSet::new();
+    for secret in used {
+        for (_, leaf) in secret.unmark_deep().0.leaves() {
+            let Some(text) = scalar_text(leaf) else { continue };
+            let origin = if is_distinctive(&text) { Origin::NONE } else { leaf.origin() };
+            secrets.insert((text.into_owned(), origin));
+        }
+    }
+    let is_used = move |leaf: &Value| {
+        let Some(text) = scalar_text(leaf) else { return false };
+        [Origin::NONE, leaf.origin()].iter().any(|at| secrets.contains(&(text.to_string(), *at)))
+    };
+    SecretTrail::new(move |_, value| {
+        value.leaves().map(|(_, leaf)| leaf).filter(|leaf| is_used(leaf)).cloned().collect()
+    })
+}
+
+/// Collects the secrets of a stack, which the others must hide too.
 pub(super) fn secrets_of(
     sides: &OldAndNew<EvaluatedSide>,
     settings: &Settings,
     secret_inputs: &SecretInputs<'_>,
-) -> Vec<Value> {
-    filter_for(sides, settings, secret_inputs).0.secrets()
+) -> SecretTexts {
+    StackSecrets::find(sides, settings, secret_inputs).filter.texts
 }
 
 /// Whether some changes show a value that another stack may use as a secret.
@@ -116,15 +276,13 @@ pub(super) fn may_show_secret(changes: &StackChanges) -> bool {
 }
 
 /// Hides the secrets of other stacks in the changes of one.
-pub(super) fn hide_of_others(changes: &mut StackChanges, secrets: &Value, settings: &Settings) {
+pub(super) fn hide_of_others(changes: &mut StackChanges, secrets: &SecretTexts) {
     for list in [&mut changes.inputs, &mut changes.planned] {
         if list.is_empty() {
             continue;
         }
-        let mut filter = settings.publishing_filter();
-        add_value(&mut filter, "sensitive", secrets);
         let mut diff = Diff::of_changes(std::mem::take(list));
-        filter.hide(&mut diff);
+        secrets.hide_in(&mut diff);
         list.extend(diff.groups.into_iter().flat_map(|group| group.changes));
     }
 }
@@ -135,135 +293,14 @@ pub(crate) fn hide(
     sides: &OldAndNew<EvaluatedSide>,
     settings: &Settings,
     secret_inputs: &SecretInputs<'_>,
-) -> Option<Vec<Value>> {
+) -> Option<SecretTexts> {
     if diff.is_empty() {
         return None;
     }
-    let (filter, of_sops) = filter_for(sides, settings, secret_inputs);
-    let secrets = filter.secrets();
-    let numbers_before: Vec<_> = edits(diff).map(|edit| numbers_in(edit)).collect();
+    let filter = StackSecrets::find(sides, settings, secret_inputs).filter;
+    let texts = filter.texts.clone();
     filter.hide(diff);
-
-    // The filter does not search for small numbers, because they equal too many counts.
-    // But a number that changes together with a secret is that secret.
-    let sensitive = sides.as_ref().map(sensitive_numbers);
-    let mut secret_numbers = &sensitive.old ^ &sensitive.new;
-    secret_numbers.extend(&numbers(of_sops.old.iter()) ^ &numbers(of_sops.new.iter()));
-    // A number that the filter has hidden in one edit is a secret in the others too.
-    for (edit, before) in edits(diff).zip(numbers_before) {
-        secret_numbers.extend(&before - &numbers_in(edit));
-    }
-    for edit in edits(diff) {
-        hide_numbers(&mut edit.old, &secret_numbers);
-        hide_numbers(&mut edit.new, &secret_numbers);
-    }
-    Some(secrets)
-}
-
-/// Shows the filter the values of both sides, and then the parts of them that are known to be secrets.
-fn add_secrets(
-    filter: &mut PublishingFilter<'_>,
-    sides: &OldAndNew<EvaluatedSide>,
-    secret_variables: &BTreeSet<String>,
-) {
-    // The plans have most of their values in common, so skip repetitions.
-    let mut seen_items = HashSet::new();
-    let mut seen_arguments = HashSet::new();
-    let mut secrets = Vec::new();
-    for plan in all_plans(sides) {
-        let unmarked = unmarked_strings(plan);
-        for Item { address, written, value, .. } in &plan.items {
-            if !seen_items.insert((address, written, value.as_ref().ok())) {
-                continue;
-            }
-            if let Some(written) = written {
-                add_value(filter, address, written);
-            }
-            if let Ok(value) = value {
-                if address.starts_with("var.") {
-                    add_value(filter, address, &without_harmless_parts(value));
-                } else {
-                    add_value(filter, address, &without_borrowed_marks(value, &unmarked));
-                }
-                secrets.push(secrets_in(address, value));
-                secrets.push(secret_arguments(address, value, secret_variables));
-            }
-        }
-        for (name, value) in &plan.review.arguments {
-            // The `key` of a backend is not a secret, but the path of the state.
-            let is_state_path = name.as_str() == Some("key") && is_in_backend(plan, value);
-            if !is_state_path && seen_arguments.insert((name, value)) {
-                add_value(
-                    filter,
-                    &format!("var.{name}"),
-                    &without_borrowed_marks(value, &unmarked),
-                );
-            }
-        }
-        secrets.extend(plan.review.secrets.iter().map(without_harmless_parts));
-    }
-    // A sketch shows the known parts of a string that is unknown as a whole.
-    for side in sides {
-        for item in side.sketch_if_made() {
-            if let Ok(value) = &item.value {
-                secrets.push(secrets_in(&item.address, value));
-            }
-        }
-        for secret in side.sketched_secrets() {
-            for (_, leaf) in secret.unmark_deep().0.leaves() {
-                // The plan has the literals, and a stand-in alone is no secret.
-                if leaf.as_str().is_some_and(|text| !is_literal_or_reference(text)) {
-                    secrets.push(leaf.clone().marked(Marks::SENSITIVE));
-                }
-            }
-        }
-    }
-    add_value(filter, "sensitive", &Value::tuple(secrets));
-}
-
-/// Drops the versions, ports and addresses from each map or list that is sensitive as a whole.
-///
-/// They stay hidden there. But a version does not become a secret elsewhere by going into such an output.
-fn without_harmless_parts(value: &Value) -> Value {
-    let Ok(rest) = value.replace_leaves::<Infallible>(&mut |_: &Path, part| {
-        let (whole, marks) = part.unmark();
-        if marks.is_empty() || whole.depth() == 0 {
-            return Ok(None);
-        }
-        let secrets = whole
-            .leaves()
-            .map(|(_, leaf)| leaf)
-            .filter(|leaf| leaf.contains_marks() || !is_harmless_part(leaf));
-        Ok(Some(Value::tuple(secrets.cloned().collect::<Vec<_>>()).marked(marks)))
-    });
-    rest
-}
-
-/// Moves each mark to the leaves below it, except to the strings that are `unmarked` elsewhere.
-///
-/// `lookup` in a map with one password marks its result, and so all that a `for` selects by it. Its other strings are
-/// no secrets for that. What the code itself declares is in a variable, or in the secrets of the review.
-fn without_borrowed_marks(value: &Value, unmarked: &HashSet<&str>) -> Value {
-    let Ok(rest) = value.replace_leaves::<Infallible>(&mut |_: &Path, part| {
-        if part.marks().is_empty() {
-            return Ok(None);
-        }
-        let (plain, marks) = part.unmark_deep();
-        let is_whole = plain.depth() > 0;
-        let marked = plain.replace_leaves(&mut |_: &Path, leaf| {
-            let is_shown = leaf.as_str().is_some_and(|text| unmarked.contains(text));
-            let is_harmless = is_shown || is_whole && is_harmless_part(leaf);
-            Ok((!is_harmless).then(|| leaf.clone().marked(marks)))
-        });
-        marked.map(Some)
-    });
-    rest
-}
-
-/// Lists the strings that a plan has somewhere without a mark.
-fn unmarked_strings(plan: &Plan) -> HashSet<&str> {
-    let values = plan.items.iter().filter_map(|item| item.value.as_ref().ok());
-    values.flat_map(Value::leaves).filter_map(|(_, leaf)| leaf.as_str()).collect()
+    Some(texts)
 }
 
 /// Lists the values that each side has in plain text, although `sops` sets them on the other side or for another stack.
@@ -286,7 +323,7 @@ fn add_encrypted_variables(plan: &Plan, keys: &EncryptedKeys, found: &mut Vec<Va
         if let Some(name) = item.address.strip_prefix("var.")
             && let Ok(value) = &item.value
         {
-            for (_, leaf) in keys.mark(name, value).leaves() {
+            for (_, leaf) in keys.mark(name, &value.unmark_deep().0).leaves() {
                 if leaf.contains_marks() {
                     found.push(leaf.clone());
                 }
@@ -317,95 +354,11 @@ fn part_at<'v>(whole: &'v Value, path: &[Step]) -> Option<&'v Value> {
     path.iter().try_fold(whole, |value, step| value.step(*step))
 }
 
-fn add_value(filter: &mut PublishingFilter<'_>, key: &str, value: &Value) {
-    filter.add_resources(&Map::from_iter([(Key::new(key), value.clone())]));
-}
-
-/// Lists the secret arguments of a module that was not read, as a sensitive tuple.
-///
-/// An argument is secret if another copy of the module, or another module, declares a sensitive variable of its name.
-fn secret_arguments(
-    address: &str,
-    arguments: &Value,
-    secret_variables: &BTreeSet<String>,
-) -> Value {
-    let is_call = address == "inputs" || is_module_call(&without_keys(address));
-    let mut secrets = Vec::new();
-    if is_call && let Some(arguments) = arguments.as_map() {
-        for argument in arguments {
-            if let Some(name) = argument.key.as_str()
-                && secret_variables.contains(name)
-            {
-                secrets.push(argument.value.clone());
-            }
-        }
-    }
-    Value::tuple(secrets).marked(Marks::SENSITIVE)
-}
-
-/// Whether a `backend` block of a plan contains a value.
-fn is_in_backend(plan: &Plan, value: &Value) -> bool {
-    for item in &plan.items {
-        if let Some(block) = item.written.as_ref().and_then(Value::as_map)
-            && let Some(backend) = block.get(Key::new("backend"))
-            && backend.leaves().any(|(_, leaf)| leaf == value)
-        {
-            return true;
-        }
-    }
-    false
-}
-
-/// Lists the secrets of providers in a value, and each whole string with a secret of Kubernetes, as a sensitive tuple.
-fn secrets_in(address: &str, value: &Value) -> Value {
-    let mut secrets = secrets_with_sources(address, value);
-    for (_, leaf) in value.leaves() {
-        if leaf.as_str().is_some_and(has_kubernetes_data) {
-            secrets.push(leaf.clone());
-        }
-    }
-    Value::tuple(secrets).marked(Marks::SENSITIVE)
-}
-
-fn edits(diff: &mut Diff) -> impl Iterator<Item = &mut Edit> {
-    diff.groups.iter_mut().flat_map(|group| &mut group.changes).map(|change| &mut change.edit)
-}
-
 /// Lists the numbers in the values that the code of a side declares sensitive.
 fn sensitive_numbers(side: &EvaluatedSide) -> BTreeSet<String> {
     let secrets = side.plans().flat_map(|plan| &plan.review.secrets);
-    numbers(secrets.map(without_harmless_parts).collect::<Vec<_>>().iter())
-}
-
-fn numbers_in(edit: &Edit) -> BTreeSet<String> {
-    numbers(edit.old.value().into_iter().chain(edit.new.value()))
-}
-
-/// Lists the numbers in some values, as text. Strings count too, because a variable's type can turn a number into one.
-fn numbers<'v>(values: impl Iterator<Item = &'v Value>) -> BTreeSet<String> {
-    let mut texts = BTreeSet::new();
-    for value in values {
-        let (plain, _) = value.unmark_deep();
-        for (_, leaf) in plain.leaves() {
-            if let Some(number) = leaf.number_text() {
-                texts.insert(number);
-            } else if let Some(string) = leaf.as_str() {
-                texts.insert(string.to_owned());
-            }
-        }
-    }
-    texts
-}
-
-fn hide_numbers(state: &mut State, secret_numbers: &BTreeSet<String>) {
-    let State::Value(value) = state else { return };
-    let Ok(hidden) = value.replace_leaves::<Infallible>(&mut |_: &Path, leaf| {
-        Ok(match leaf.number_text() {
-            Some(number) if secret_numbers.contains(&number) => {
-                Some(Value::NULL.marked(Marks::SENSITIVE))
-            }
-            _ => None,
-        })
-    });
-    *value = hidden;
+    let scalars = secrets.map(|secret| secret.unmark_deep().0);
+    // The type of a variable can turn a number into a string.
+    let texts = scalars.filter_map(|secret| scalar_text(&secret).map(String::from));
+    texts.filter(|text| text.parse::<i64>().is_ok()).collect()
 }

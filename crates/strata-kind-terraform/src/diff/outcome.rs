@@ -7,7 +7,7 @@ use std::collections::BTreeSet;
 
 use strata_site::State;
 use strata_site::diff::{Change, Kind, Ledger, WHOLE_HOST};
-use strata_value::Value;
+use strata_site::secrets::SecretTexts;
 
 use super::verdicts::FileVerdicts;
 use crate::StackChanges;
@@ -28,7 +28,7 @@ pub(super) struct StackOutcome {
     /// The changed files that fit a path of the unit, but that are taken to be for another environment.
     pub files_of_twins: BTreeSet<String>,
     /// The values that the stack uses as secrets, if the comparison has needed them.
-    pub secrets: Option<Vec<Value>>,
+    pub secrets: Option<SecretTexts>,
 }
 
 impl StackOutcome {

@@ -14,6 +14,7 @@ use strata_files::{Contents, DiffSide, Files, OldAndNew};
 use strata_repository::Sides;
 use strata_site::State;
 use strata_site::diff::{Change, Diff, DiffPaths, Evidence, Gap, Kind, Role, WHOLE_HOST};
+use strata_site::secrets::SecretTexts;
 use strata_terraform::stacks::{Checkout, StackDefinition};
 use strata_terraform::{Footprint, is_same_code, locked_versions};
 use strata_value::Value;
@@ -74,11 +75,23 @@ pub(super) struct StackPair<'p> {
 }
 
 impl StackPair<'_> {
+    pub(super) fn evaluate(
+        &self,
+        recipes: impl FnOnce() -> OldAndNew<super::side::SideRecipe>,
+    ) -> OldAndNew<Result<EvaluatedSide, Diagnostics>> {
+        let context = self.context;
+        EvaluatedSide::evaluate_both(recipes, Some(context.revisions), &context.site.settings)
+    }
+
     pub(super) fn compare(&self) -> StackOutcome {
-        let recipes = self.recipes();
-        let exists = recipes.as_ref().map(Option::is_some);
+        let mut exists = OldAndNew::default();
+        let recipes = || {
+            let recipes = self.recipes();
+            exists = recipes.as_ref().map(Option::is_some);
+            recipes
+        };
         let failed = |errors: &Diagnostics| State::failed(errors, self.context.sources);
-        let evaluated = EvaluatedSide::evaluate_both(recipes, Some(self.context.revisions));
+        let evaluated = self.evaluate(recipes);
         let sides = match (evaluated.old, evaluated.new) {
             (Ok(_), Ok(_)) if exists.old && !exists.new => {
                 return StackOutcome::of_whole_stack(Kind::Removed, State::Missing, State::Missing);
@@ -139,17 +152,17 @@ impl StackPair<'_> {
             return false;
         }
         let stacks = OldAndNew { old: self.stacks.new, new: None };
-        let recipes = StackPair { context: self.context, stacks }.recipes();
-        let sides = EvaluatedSide::evaluate_both(recipes, Some(self.context.revisions));
+        let recipes = || StackPair { context: self.context, stacks }.recipes();
+        let sides = self.evaluate(recipes);
         sides.old.is_ok_and(|old| has_error(&old))
     }
 
     /// Lists the values that the stack uses as secrets. One that does not load on both sides has those of the other.
-    pub(super) fn secrets(&self) -> Vec<Value> {
+    pub(super) fn secrets(&self) -> SecretTexts {
         let context = self.context;
         let of = |stacks| {
-            let recipes = StackPair { context, stacks }.recipes();
-            let sides = EvaluatedSide::evaluate_both(recipes, Some(context.revisions));
+            let recipes = || StackPair { context, stacks }.recipes();
+            let sides = self.evaluate(recipes);
             let sides = OldAndNew { old: sides.old.ok()?, new: sides.new.ok()? };
             Some(hiding::secrets_of(&sides, &context.site.settings, context.secret_inputs))
         };
@@ -164,7 +177,7 @@ impl StackPair<'_> {
     ///
     /// This lets a caller check that the keys which it asks for exist.
     pub(super) fn offer_addresses(&self) {
-        let sides = EvaluatedSide::evaluate_both(self.recipes(), Some(self.context.revisions));
+        let sides = self.evaluate(|| self.recipes());
         for side in sides.into_iter().flatten() {
             for item in &side.plan.items {
                 (self.context.is_wanted)(&item.address);

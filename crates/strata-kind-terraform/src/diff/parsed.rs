@@ -5,6 +5,7 @@ use std::sync::Arc;
 use strata_diagnostics::{Diagnostics, SourceMap};
 use strata_files::OldAndNew;
 use strata_repository::Sides;
+use strata_site::secrets::{Secrets, trail_of};
 use strata_terraform::ParsedModules;
 use strata_terraform::stacks::Listing;
 
@@ -19,6 +20,8 @@ pub(super) struct ParsedRevisions {
     pub parsed: OldAndNew<Arc<ParsedModules>>,
     /// The map of the first site that has asked.
     pub sources: Arc<SourceMap>,
+    /// The judge of that site. The units have followed only its guesses.
+    pub secrets: Secrets,
 }
 
 impl ParsedRevisions {
@@ -31,14 +34,17 @@ impl ParsedRevisions {
         let files = revisions.files();
         let listings =
             both_ok(files.as_ref().map(|files| Listing::read(&**files, &site.repository)))?;
-        let new = Arc::default();
-        let old = ParsedModules::before(site.checkout(&files.new, &new, sources), changed.all());
+        let trail = trail_of(site.settings.guesses(), &[]);
+        let new = Arc::new(ParsedModules::default().following(&trail));
+        let old = ParsedModules::before(site.checkout(&files.new, &new, sources), changed.all())
+            .following(&trail);
         for directory in &listings.new.modules {
             if !changed.has_file_in(directory) {
                 old.share(&site.repository.locate(directory), &new);
             }
         }
         let parsed = OldAndNew { old: Arc::new(old), new };
-        Ok(Self { listings, parsed, sources: Arc::clone(sources) })
+        let secrets = site.settings.secrets().clone();
+        Ok(Self { listings, parsed, sources: Arc::clone(sources), secrets })
     }
 }

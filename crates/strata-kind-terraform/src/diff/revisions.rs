@@ -9,7 +9,7 @@
 //!
 //! A *unit* is a stack that Terragrunt defines. Its *footprint* lists what Terragrunt has read for it.
 
-use std::collections::{BTreeMap, BTreeSet, HashSet};
+use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
 use strata_diagnostics::{Diagnostic, Diagnostics, SourceMap, first_of};
@@ -18,9 +18,9 @@ use strata_repository::diff::Plans;
 use strata_repository::{DiffRequest, Select, Sides, SiteDiff, with_notes};
 use strata_site::diff::{Ledger, Verdict};
 use strata_site::parallel;
+use strata_site::secrets::SecretTexts;
 use strata_terraform::Footprint;
 use strata_terraform::stacks::{Listing, Survey};
-use strata_value::Value;
 
 use super::ASSUMED;
 use super::account::StackPaths;
@@ -74,9 +74,11 @@ impl StackSite {
             }
         }
         let changed = ChangedPaths::of(revisions);
-        let shared = revisions
-            .shared
-            .get_or_make(|| ParsedRevisions::new(self, revisions, &changed, sources))?;
+        let parse = || ParsedRevisions::new(self, revisions, &changed, sources);
+        let mut shared = revisions.shared.get_or_make(parse)?;
+        if shared.secrets != *self.settings.secrets() {
+            shared = Arc::new(parse()?);
+        }
         let result = self.compare_parsed(revisions, &shared, &changed, select, request);
         if Arc::ptr_eq(sources, &shared.sources) {
             return result;
@@ -94,7 +96,7 @@ impl StackSite {
         select: &Select,
         request: &DiffRequest<'_>,
     ) -> Result<SiteDiff, Diagnostics> {
-        let ParsedRevisions { listings, parsed, sources } = shared;
+        let ParsedRevisions { listings, parsed, sources, .. } = shared;
         let files = revisions.files();
         let surveys = OldAndNew {
             old: self.survey(&files.old, &listings.old, &parsed.old, sources),
@@ -284,23 +286,25 @@ impl SurveyedRevisions<'_> {
             }
         }
         let has_new_stack = showing.iter().any(|(paired, _)| paired.stacks.old.is_none());
-        let secrets = parallel::map_deep(&known_secrets, |(paired, known)| {
+        let of_stacks = parallel::map_deep(&known_secrets, |(paired, known)| {
             let has_reader = showing.iter().any(|(other, _)| other.name != paired.name);
             if !has_reader || !(has_new_stack || affected.contains(paired.name)) {
-                return Vec::new();
+                return SecretTexts::default();
             }
             match known {
                 Some(secrets) => secrets.clone(),
                 None => StackPair { context: self.context, stacks: paired.stacks }.secrets(),
             }
         });
-        let secrets: HashSet<_> = secrets.into_iter().flatten().collect();
+        let mut secrets = SecretTexts::default();
+        for texts in of_stacks {
+            secrets.extend(texts);
+        }
         if secrets.is_empty() {
             return;
         }
-        let secrets = Value::tuple(Vec::from_iter(secrets));
         for (_, outcome) in showing {
-            hiding::hide_of_others(&mut outcome.changes, &secrets, &self.context.site.settings);
+            hiding::hide_of_others(&mut outcome.changes, &secrets);
         }
     }
 

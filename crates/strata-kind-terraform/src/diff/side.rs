@@ -8,19 +8,19 @@
 
 use std::collections::BTreeSet;
 use std::path::Path;
-use std::sync::{Arc, OnceLock};
+use std::sync::OnceLock;
 
 use strata_diagnostics::Diagnostics;
-use strata_eval::Scope;
+use strata_eval::secrets::follow;
 use strata_files::OldAndNew;
-use strata_repository::Sides;
-use strata_site::secrets::InputMarker;
+use strata_repository::{Settings, Sides};
+use strata_site::secrets::trail_of;
 use strata_terraform::stacks::OpenStack;
-use strata_terraform::{Footprint, Item, ItemKind, Purpose, Unreached, altered_functions};
-use strata_value::Value;
+use strata_terraform::{Footprint, Item, Purpose, Unreached};
+use strata_value::{SecretLine, SecretTrail, Value};
 
 use super::paths::aliases;
-use super::plan::{LoadRecipe, LoadedModule, Plan};
+use super::plan::{LoadRecipe, Plan};
 
 /// The recipe for one side, or the errors from making it. It is `None` if that side lacks the stack.
 pub(super) type SideRecipe = Option<Result<LoadRecipe, Diagnostics>>;
@@ -37,6 +37,8 @@ pub(crate) struct EvaluatedSide {
     /// They are listed only if a module is left out because one of the sides cannot enter it.
     pub secret_variables: BTreeSet<String>,
     recipe: Option<LoadRecipe>,
+    /// Follows the guessed secrets of both sides.
+    trail: Option<SecretTrail>,
     /// The [sketch](Self::sketch), once a comparison has needed it.
     sketched: OnceLock<Sketch>,
 }
@@ -51,7 +53,19 @@ struct Sketch {
 
 impl EvaluatedSide {
     /// Evaluates both sides. Without `revisions`, they have the same files.
+    ///
+    /// Making the recipe for a unit of Terragrunt already computes its inputs, so the trail starts before that.
     pub(crate) fn evaluate_both(
+        recipes: impl FnOnce() -> OldAndNew<SideRecipe>,
+        revisions: Option<&Sides>,
+        settings: &Settings,
+    ) -> OldAndNew<Result<Self, Diagnostics>> {
+        let trail = trail_of(settings.guesses(), &[]);
+        let sides = follow(&trail, || Self::of_recipes(recipes(), revisions));
+        sides.map(|side| Ok(Self { trail: Some(trail.clone()), ..side? }))
+    }
+
+    fn of_recipes(
         mut recipes: OldAndNew<SideRecipe>,
         revisions: Option<&Sides>,
     ) -> OldAndNew<Result<Self, Diagnostics>> {
@@ -189,41 +203,35 @@ impl EvaluatedSide {
         self.in_any_workspace.as_ref().unwrap_or(&self.plan)
     }
 
-    /// Evaluates the items again, with the secret inputs marked. Returns no values if there can be no such input.
-    pub(super) fn marked_values(&self, marker: &InputMarker) -> Vec<Value> {
-        // Any file that a function reads may have a secret.
-        if self.plan.looked_at.is_empty() && !self.has_input_to_mark(marker) {
-            return Vec::new();
+    /// Lists the lines that have a guessed secret, a private key or the password of a URL.
+    pub(super) fn lines_with_secrets(&self) -> BTreeSet<SecretLine> {
+        let Some(trail) = &self.trail else { return BTreeSet::new() };
+        // An input may have turned out to be a secret only later, as in `password = var.stage`.
+        for (name, value) in &self.plan.review.arguments {
+            trail.add_named(name.as_str().unwrap_or_default(), value);
         }
-        let Some(mut recipe) = self.recipe.clone() else { return Vec::new() };
-        recipe.inputs.skipped = Unreached::default();
-        let Ok(LoadedModule { mut module, host, .. }) = recipe.load() else { return Vec::new() };
-        let functions = altered_functions(
-            host,
-            &recipe.directory,
-            Arc::clone(&recipe.sources),
-            InputMarker::mark_files,
-        );
-        let scope = Scope::new().with_functions(&functions).keeping_marks();
-        let items = module.altered_items(&scope, Some(&|value| marker.mark(value)));
-        let mut values = Vec::new();
-        for item in items {
-            if let Ok(value) = item.value {
-                values.push(value);
+        for item in &self.plan.items {
+            if let (Some(name), Ok(value)) = (item.address.strip_prefix("var."), &item.value) {
+                trail.record(name, value);
             }
         }
-        values
+        trail.lines()
     }
 
-    /// Whether `marker` finds an unmarked secret in a variable, a local, an output or an argument.
-    fn has_input_to_mark(&self, marker: &InputMarker) -> bool {
-        let gains_mark = |value: &Value| marker.mark(value).all_marks() != value.all_marks();
-        for item in &self.plan.items {
-            if item.kind == ItemKind::Value && item.value.as_ref().is_ok_and(gains_mark) {
-                return true;
-            }
+    /// Whether a new trail finds a secret without a mark in an item, or in the argument of a call.
+    pub(super) fn has_input_on(&self, trail: &SecretTrail) -> bool {
+        let items = self.plan.items.iter().filter_map(|item| item.value.as_ref().ok());
+        let mut values = items.chain(self.plan.review.arguments.iter().map(|(_, value)| value));
+        values.any(|value| trail.finds_secret_in(value))
+    }
+
+    /// Evaluates the items again, only to follow a trail.
+    pub(super) fn evaluate_again(&self, trail: &SecretTrail) {
+        let Some(mut recipe) = self.recipe.clone() else { return };
+        recipe.inputs.skipped = Unreached::default();
+        if let Ok(mut loaded) = recipe.load() {
+            follow(trail, || loaded.items());
         }
-        self.plan.review.arguments.iter().any(|(_, value)| gains_mark(value))
     }
 
     /// Evaluates the items again, with stand-ins for the unknown values. Later calls reuse the result.
@@ -232,7 +240,11 @@ impl EvaluatedSide {
             let Some(mut recipe) = self.recipe.clone() else { return Sketch::default() };
             recipe.inputs.purpose = Purpose::Sketch;
             let Ok(mut loaded) = recipe.load() else { return Sketch::default() };
-            let mut sketch = Sketch { items: loaded.items(), secrets: Vec::new() };
+            let items = match &self.trail {
+                Some(trail) => follow(trail, || loaded.items()),
+                None => loaded.items(),
+            };
+            let mut sketch = Sketch { items, secrets: Vec::new() };
             if !self.plan.review.secrets.is_empty() {
                 sketch.secrets = loaded.declared_secrets();
             }

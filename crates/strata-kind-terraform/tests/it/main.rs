@@ -114,6 +114,8 @@ fn the_input_of_a_secret_is_hidden() {
         return;
     }
     let strings = [r#"stage = "orchid-one""#, r#"stage = "orchid-two""#];
+    // A name such as `orchid-one` may be the public part of a secret.
+    let random = [r#"stage = "orchid7Kq1""#, r#"stage = "orchid7Kq2""#];
     let numbers = ["stage = 731", "stage = 842"];
     let encoded = r#"resource a_b c {
         a = yamlencode({ kind = "Secret", data = { b = base64encode(var.stage) } })
@@ -144,7 +146,8 @@ fn the_input_of_a_secret_is_hidden() {
         (&encoded.replace("yamlencode", "jsonencode"), strings),
         (encoded, strings),
         (partly_unknown, strings),
-        (with_address, strings),
+        (with_address, random),
+        (r#"resource a_b c { password = "${var.stage}-1" }"#, random),
         ("resource a_b c { a = { \"Password [Required]\" = var.stage } }", strings),
         ("resource a_b c { command = \"mysql --password ${var.stage} -v\" }", strings),
         ("resource a_b c { values = [\"auth:\\n  password: ${var.stage}\"] }", strings),

@@ -23,11 +23,14 @@ pub(super) struct Decoded {
 
 pub(super) fn catalog(value: &Value) -> Result<Decoded, Damage> {
     let outputs = member(value, "outputs")?.as_map().ok_or_else(|| malformed("outputs"))?;
-    let catalog = Catalog {
+    let mut catalog = Catalog {
         outputs: outputs.iter().map(output).collect::<Result<_, _>>()?,
         resources: list(value, "resources", resource)?,
         ..Catalog::default()
     };
+    if let Ok(guessed) = member(value, "guessed") {
+        catalog.guessed = string(guessed)?.split(' ').map(|it| with_id(it, &catalog)).collect();
+    }
     let host = member(value, "host").ok().map(string).transpose()?;
     let says = |name, word| member(value, name).is_ok_and(|found| found.as_str() == Some(word));
     let name = member(value, "project").ok().map(string).transpose()?;
@@ -37,6 +40,17 @@ pub(super) fn catalog(value: &Value) -> Result<Decoded, Damage> {
         prunes: says("leftovers", text::PRUNE),
     });
     Ok(Decoded { catalog, host, project, assets: list(value, "assets", asset)? })
+}
+
+/// Turns a word of [`text::guessed`] back into an address.
+fn with_id(word: &str, catalog: &Catalog) -> String {
+    if let Some((position, attribute)) = word.split_once('.')
+        && let Ok(position) = position.parse::<usize>()
+        && let Some(resource) = catalog.resources.get(position)
+    {
+        return format!("{}.{attribute}", resource.id);
+    }
+    word.to_owned()
 }
 
 fn output(entry: &Entry) -> Result<Output, Damage> {

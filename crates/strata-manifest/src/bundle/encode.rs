@@ -96,18 +96,27 @@ pub fn encode(catalog: &Catalog) -> Result<Encoded, EncodeError> {
 
 /// Like [`encode`], but also records the name of the host. The name does not affect the digest.
 pub fn encode_for(catalog: &Catalog, host: Option<&str>) -> Result<Encoded, EncodeError> {
-    encode_in(catalog, host, None)
+    encode_with(catalog, host, None, "")
 }
 
-/// Like [`encode_for`], but also records the project, which does not affect the digest either.
+/// Like [`encode_for`], but also records the project and the [guesses](Catalog::guessed). Neither affects the digest.
 pub fn encode_in(
     catalog: &Catalog,
     host: Option<&str>,
     project: Option<&Project>,
 ) -> Result<Encoded, EncodeError> {
+    encode_with(catalog, host, project, &text::guessed(catalog))
+}
+
+fn encode_with(
+    catalog: &Catalog,
+    host: Option<&str>,
+    project: Option<&Project>,
+    guessed: &str,
+) -> Result<Encoded, EncodeError> {
     let state = text::state(catalog, true)?;
     let digest = text::digest(&state);
-    let document = text::document(digest, host, project, &state);
+    let document = text::document(digest, host, project, guessed, &state);
 
     let assets = catalog.assets.values().map(|asset| asset.content.len());
     let mut bytes = Vec::with_capacity(tar::size(assets.chain([document.len()])));

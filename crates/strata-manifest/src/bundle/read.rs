@@ -76,7 +76,8 @@ impl Bundle {
     pub fn catalog_json(&self, reveal: bool) -> String {
         let state = text::state(&self.catalog, reveal);
         let state = state.ok().expect("`read` already encoded this catalog");
-        text::document(self.digest, self.host(), self.project(), &state)
+        let guessed = text::guessed(&self.catalog);
+        text::document(self.digest, self.host(), self.project(), &guessed, &state)
     }
 
     /// Like [`Self::catalog_json`], but returns a value. Preserves member order and exact numbers.
@@ -139,7 +140,7 @@ fn check_canonical(
     let state = text::state(catalog, true)
         .map_err(|error| Damage::catalog(format!("{} has an invalid value", error.of)))?;
     let digest = text::digest(&state);
-    if text::document(digest, host, project, &state) == document {
+    if text::document(digest, host, project, &text::guessed(catalog), &state) == document {
         return Ok(digest);
     }
     if document.ends_with(&state) {

@@ -62,6 +62,7 @@ fn web() -> Catalog {
         depends_on: vec!["package.web".into()],
     };
     Catalog {
+        guessed: std::collections::BTreeSet::new(),
         outputs: vec![
             output("url", value("\"http://w\"")),
             output("pass", Value::list(vec![secret("\"hunter2\"")])),
@@ -162,7 +163,7 @@ fn damage_names_the_part() {
 
 /// Wraps an arbitrary state in a bundle with a matching digest.
 fn forged(state: &str) -> Vec<u8> {
-    let document = super::text::document(super::text::digest(state), None, None, state);
+    let document = super::text::document(super::text::digest(state), None, None, "", state);
     let mut bytes = Vec::new();
     assert!(super::tar::add(&mut bytes, "catalog.json", document.as_bytes()));
     super::tar::end(&mut bytes);

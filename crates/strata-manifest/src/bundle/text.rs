@@ -1,6 +1,6 @@
 //! Serializes `catalog.json`, as specified under "Format" in `docs/bundles.md`.
 //!
-//! It is one line without whitespace: `format`, `digest`, any names and their `checksum`,
+//! It is one line without whitespace: `format`, `digest`, any names and guesses with their `checksum`,
 //! `outputs` by name, `resources` in dependency order, `assets` by SHA-256. Keys inside values are
 //! sorted by code point.
 
@@ -41,6 +41,7 @@ pub(super) fn document(
     digest: Digest,
     host: Option<&str>,
     project: Option<&Project>,
+    guessed: &str,
     state: &str,
 ) -> String {
     let mut names = Vec::from_iter(host.map(|host| ("host", host)));
@@ -51,7 +52,11 @@ pub(super) fn document(
             names.push(("naming", GUESSED));
         }
     }
+    if !guessed.is_empty() {
+        names.push(("guessed", guessed));
+    }
     let version = match (project, host) {
+        _ if !guessed.is_empty() => 5,
         (Some(project), _) if project.is_name_guessed => 4,
         (Some(_), _) => 3,
         (None, Some(_)) => 2,
@@ -70,6 +75,23 @@ pub(super) fn document(
         head.push(',');
     }
     format!(r#"{head}"checksum":"{}",{state}"#, Digest::of(&covered))
+}
+
+/// Writes [`Catalog::guessed`], with each resource's position in place of its id: `output.url 3.content`.
+///
+/// An id can have quotes, which the manual's script for the digest does not expect before `outputs`.
+pub(super) fn guessed(catalog: &Catalog) -> String {
+    let outputs = catalog.guessed.iter().filter(|name| name.starts_with("output."));
+    let mut words: Vec<_> = outputs.cloned().collect();
+    for (position, resource) in catalog.resources.iter().enumerate() {
+        for entry in resource.attributes.iter().filter(|it| catalog.is_guessed(resource, it.key)) {
+            words.push(format!("{position}.{}", entry.key));
+        }
+    }
+    // Only JSON can write such a name, and no type has it.
+    words.retain(|word| !word.contains(' '));
+    words.sort_unstable();
+    words.join(" ")
 }
 
 pub(super) fn digest(state: &str) -> Digest {

@@ -1,12 +1,11 @@
 //! A catalog together with the state of its evaluation.
 
-use std::sync::Arc;
 use std::sync::atomic::AtomicBool;
 
 use strata_diagnostics::Span;
-use strata_eval::{Functions, TemplateTrace};
+use strata_eval::TemplateTrace;
 use strata_files::Files as _;
-use strata_value::{Key, Map, Value};
+use strata_value::{Key, Map, SecretTrail, Value};
 
 use super::instance::{Instance, Slot};
 use super::listed::Listed;
@@ -31,6 +30,7 @@ pub struct Inspection<'c> {
     catalog: Catalog,
     has_remote_assets: bool,
     concealed: Vec<Value>,
+    trail: SecretTrail,
     has_undecided_validation: bool,
 }
 
@@ -50,7 +50,7 @@ impl Configuration {
         let interrupt = AtomicBool::new(false);
         let mut run = Run::new(self, facts, &interrupt, Some(Listed::default()));
         let values_of_run = run.with_unknown_ciphertext(values);
-        let run = run.all_tasks(&values_of_run).map_err(failure)?;
+        let mut run = run.all_tasks(&values_of_run).map_err(failure)?;
 
         let mut resources = Vec::with_capacity(run.resources.len());
         for evaluated in &run.resources {
@@ -62,7 +62,8 @@ impl Configuration {
         }
         let outputs = run.outputs();
         let Collected { assets, remote } = run.collected.take();
-        let catalog = Catalog { outputs, resources: in_order(run.resources), assets };
+        let catalog =
+            Catalog { outputs, resources: in_order(run.resources), assets, guessed: run.guessed };
         Ok(Inspection {
             configuration: self,
             facts: facts.clone(),
@@ -73,46 +74,9 @@ impl Configuration {
             catalog,
             has_remote_assets: !remote.is_empty(),
             concealed: run.concealed.take(),
+            trail: run.trail,
             has_undecided_validation: run.has_undecided_validation,
         })
-    }
-
-    /// Like [`Inspection::visit_values`], but `alter` changes each variable and each local before anything reads it.
-    ///
-    /// `alter_functions` may replace the functions that belong to a module, such as `file`.
-    /// No validation runs, and the values that fail are left out.
-    pub fn visit_altered_values(
-        &self,
-        facts: &Value,
-        values: &Map,
-        alter: &dyn Fn(&Value) -> Value,
-        alter_functions: impl Fn(&mut Functions),
-        visit: impl FnMut(&str, String, &Value),
-    ) {
-        let interrupt = AtomicBool::new(false);
-        let mut run = Run::new(self, facts, &interrupt, None);
-        run.alter = Some(alter);
-        run.alter_functions(alter_functions);
-        let values = run.with_unknown_ciphertext(values);
-        run.possible_tasks(&values.map_values(|_, entry| alter(&entry.value)));
-        self.visit_values(&run.instances, visit);
-    }
-
-    fn visit_values(&self, instances: &[Instance], mut visit: impl FnMut(&str, String, &Value)) {
-        for instance in instances {
-            let module = &self.modules[self.tree.paths[instance.path].module];
-            let directory = self.cache.files.display(&module.directory);
-            for (variable, slot) in module.variables.iter().zip(&instance.variables) {
-                if let Slot::Known(value, _) = slot {
-                    visit(&directory, format!("var.{}", variable.declared.name), value);
-                }
-            }
-            for (local, slot) in module.locals.iter().zip(&instance.locals) {
-                if let Slot::Known(value, _) = slot {
-                    visit(&directory, format!("local.{}", local.name), value);
-                }
-            }
-        }
     }
 }
 
@@ -123,7 +87,7 @@ impl Inspection<'_> {
         let trace = TemplateTrace::default();
         let mut run = Run::new(self.configuration, &self.facts, &interrupt, None);
         run.trace = Some(trace.clone());
-        run.alter_functions(|_| {});
+        run.trace_template_files();
         let values = run.with_unknown_ciphertext(&self.values);
         run.possible_tasks(&values);
         trace
@@ -131,27 +95,20 @@ impl Inspection<'_> {
 }
 
 impl Run<'_> {
-    /// Overrides the functions of each module. `templatefile` is built again, so that templates call the replacements too.
-    fn alter_functions(&mut self, alter: impl Fn(&mut Functions)) {
+    /// Builds `templatefile` again for each module, so that it has the trace.
+    fn trace_template_files(&mut self) {
         let configuration = self.configuration;
         for (at, module) in configuration.modules.iter().enumerate() {
-            let mut shared = Functions::clone(&configuration.functions[at]);
-            alter(&mut shared);
-            let shared = Arc::new(shared);
-            let cache = &configuration.cache;
-            let mut per_host = functions::per_host(
-                cache,
+            let per_host = functions::per_host(
+                &configuration.cache,
                 &module.directory,
-                &shared,
+                &configuration.functions[at],
                 &self.collected,
                 self.trace.as_ref(),
             );
-            alter(&mut per_host);
-            for table in [&*shared, &per_host] {
-                for name in table.names() {
-                    if let Some(function) = table.get(Key::new(name)) {
-                        self.functions[at].insert(name, function.clone());
-                    }
+            for name in per_host.names() {
+                if let Some(function) = per_host.get(Key::new(name)) {
+                    self.functions[at].insert(name, function.clone());
                 }
             }
         }
@@ -197,8 +154,26 @@ impl<'c> Inspection<'c> {
     /// Visits the variables and the locals of all instances of all modules.
     ///
     /// `visit` gets the directory of the module as messages name it, an address such as `var.zone`, and the value.
-    pub fn visit_values(&self, visit: impl FnMut(&str, String, &Value)) {
-        self.configuration.visit_values(&self.instances, visit);
+    pub fn visit_values(&self, mut visit: impl FnMut(&str, String, &Value)) {
+        for (at, instance) in self.instances.iter().enumerate() {
+            let module = self.module(at);
+            let directory = self.configuration.cache.files.display(&module.directory);
+            for (variable, slot) in module.variables.iter().zip(&instance.variables) {
+                if let Slot::Known(value, _) = slot {
+                    visit(&directory, format!("var.{}", variable.declared.name), value);
+                }
+            }
+            for (local, slot) in module.locals.iter().zip(&instance.locals) {
+                if let Slot::Known(value, _) = slot {
+                    visit(&directory, format!("local.{}", local.name), value);
+                }
+            }
+        }
+    }
+
+    /// The guessed secrets, and all that is computed from them.
+    pub const fn trail(&self) -> &SecretTrail {
+        &self.trail
     }
 
     /// Whether a validation depends on an encrypted value, so that the host may fail after all.

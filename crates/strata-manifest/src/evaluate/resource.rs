@@ -198,6 +198,7 @@ impl Run<'_> {
         self.by_id.insert(Arc::clone(&id), self.resources.len());
         let (module, depends_on) = (Arc::clone(&of.steps), Vec::new());
         let attributes = self.with_subscribed_ids(attributes, dependencies);
+        self.note_guesses(&id, &attributes);
         let has_marks = attributes.iter().any(|entry| entry.value.contains_marks());
         let attributes =
             if has_marks { self.with_secrets_settled(&attributes) } else { attributes };

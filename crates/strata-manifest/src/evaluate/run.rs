@@ -1,12 +1,12 @@
 //! Runs a configuration's tasks in order.
 
-use std::collections::{HashMap, HashSet};
+use std::collections::{BTreeSet, HashMap, HashSet};
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
 
 use strata_diagnostics::{Diagnostic, Span, Work};
-use strata_eval::{Functions, TemplateTrace};
-use strata_value::{Key, Map, Value};
+use strata_eval::{Functions, TemplateTrace, secrets};
+use strata_value::{Key, Map, SecretTrail, Value};
 
 use super::concealed::{Concealed, nonsensitive};
 use super::instance::Instance;
@@ -14,7 +14,7 @@ use super::keys::KEYS;
 use super::listed::Listed;
 use super::notify::LateEdges;
 use super::resource::Evaluated;
-use super::secrets::with_content_marked;
+use super::secrets::{trail_of, with_content_marked};
 use crate::failure::noting_limit;
 use crate::functions::{self, Assets, Collected, hosts};
 use crate::graph::Task;
@@ -26,8 +26,10 @@ pub(super) struct Run<'r> {
     pub(super) configuration: &'r Configuration,
     pub(super) interrupt: &'r AtomicBool,
     pub(super) facts: &'r Value,
-    /// Changes each local and each variable of a called module. Then no validation runs.
-    pub(super) alter: Option<&'r dyn Fn(&Value) -> Value>,
+    /// Follows the guessed secrets.
+    pub(super) trail: SecretTrail,
+    /// See [`Catalog::guessed`].
+    pub(super) guessed: BTreeSet<String>,
     pub(super) errors: Errors,
     /// Whether some variables have unknown parts, which stand for encrypted values.
     pub(super) has_opaque_values: bool,
@@ -102,7 +104,8 @@ impl<'r> Run<'r> {
             configuration,
             interrupt,
             facts,
-            alter: None,
+            trail: trail_of(configuration),
+            guessed: BTreeSet::new(),
             errors: Errors::default(),
             has_opaque_values: false,
             has_undecided_validation: false,
@@ -123,7 +126,7 @@ impl<'r> Run<'r> {
     }
 
     pub(super) fn all_tasks(mut self, values: &Map) -> Result<Self, Vec<Diagnostic>> {
-        self.possible_tasks(values);
+        secrets::follow(&self.trail.clone(), || self.possible_tasks(values));
         if self.errors.is_empty() && self.connect_notified().is_ok() {
             Ok(self)
         } else {
@@ -172,7 +175,6 @@ impl<'r> Run<'r> {
             Task::Instances(at) => self.calls(instance, at),
             Task::Whole(at) => self.whole(instance, at),
             Task::Everything(_) => {}
-            Task::Validation(..) if self.alter.is_some() => {}
             Task::Resource(at) => self.resource(instance, at),
             Task::Output(at) => self.output(instance, at),
             Task::Validation(at, nth) => self.validation(instance, at, nth),
@@ -196,13 +198,6 @@ impl<'r> Run<'r> {
         }
     }
 
-    pub(super) fn altered(&self, value: Value) -> Value {
-        match self.alter {
-            Some(alter) => alter(&value),
-            None => value,
-        }
-    }
-
     pub(super) fn should_stop(&mut self) -> bool {
         if self.interrupt.load(Ordering::Relaxed) {
             let message = "the evaluation was interrupted";
@@ -218,11 +213,11 @@ impl<'r> Run<'r> {
         &configuration.modules[path.module]
     }
 
-    fn draft(self) -> Draft {
+    fn draft(mut self) -> Draft {
         let outputs = self.outputs();
         let Collected { assets, remote } = self.collected.take();
         let resources = super::resource::in_order(self.resources);
-        Draft { catalog: Catalog { outputs, resources, assets }, remote }
+        Draft { catalog: Catalog { outputs, resources, assets, guessed: self.guessed }, remote }
     }
 }
 

@@ -2,16 +2,25 @@
 //!
 //! A secret by its [content](secret_content) gets its own mark where it is read. Unlike `sensitive`, that
 //! mark stops no condition and no `for_each`, because nobody has asked for it. In the catalog, both are the same.
+//! A guessed secret gets no mark at all. A [`SecretTrail`] follows it.
 
 use std::convert::Infallible;
 
-use strata_value::{Key, Map, Marks, Value, secret_content};
+use strata_value::{Key, Map, Marks, SecretTrail, Value, secret_content};
 
 use super::run::Run;
-use crate::{BY_CONTENT, IN_ARGUMENTS};
+use crate::{BY_CONTENT, Configuration, IN_ARGUMENTS};
 
 /// The properties that hold a command line.
 const COMMANDS: [&str; 4] = ["command", "onlyif", "unless", "validate"];
+
+/// Starts a trail for the guesses of a configuration's judge.
+pub(super) fn trail_of(configuration: &Configuration) -> SecretTrail {
+    let secrets = configuration.secrets.clone();
+    SecretTrail::new(move |name, value| {
+        secrets.as_ref().map_or_default(|secrets| secrets.leaves_in(name, value))
+    })
+}
 
 /// Marks the secrets by content in the values of the root module.
 pub(super) fn with_content_marked(values: &Map) -> Map {
@@ -31,6 +40,18 @@ pub(super) fn as_sensitive(value: &Value) -> Value {
 }
 
 impl Run<'_> {
+    /// Notes the attributes of a resource that have a secret, and no declared one.
+    pub(super) fn note_guesses(&mut self, id: &str, attributes: &Map) {
+        for entry in attributes {
+            let marks = entry.value.all_marks();
+            let is_on_trail =
+                self.trail.record(entry.key.as_str().unwrap_or_default(), &entry.value);
+            if !marks.contains(Marks::SENSITIVE) && (is_on_trail || marks.contains(BY_CONTENT)) {
+                self.guessed.insert(format!("{id}.{}", entry.key));
+            }
+        }
+    }
+
     /// Returns the attributes of a resource as a catalog has them.
     pub(super) fn with_secrets_settled(&self, attributes: &Map) -> Map {
         attributes.map_values(|_, entry| {

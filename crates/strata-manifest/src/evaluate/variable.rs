@@ -1,7 +1,8 @@
 //! Evaluates variables, validations, local values and outputs.
 
 use strata_diagnostics::{Diagnostic, Span};
-use strata_value::{Map, Marks};
+use strata_eval::secrets;
+use strata_value::{Key, Map, Marks, Value};
 
 use super::dependencies::{Dependencies, ReferencedHandles};
 use super::instance::Slot;
@@ -16,7 +17,7 @@ impl<'r> Run<'r> {
         for (at, variable) in self.module(0).variables.iter().enumerate() {
             let declared = &variable.declared;
             if let Some(value) = values.get(declared.name) {
-                let slot = Slot::Known(value.clone(), Dependencies::NONE);
+                let slot = named_slot(declared.name, value.clone(), Dependencies::NONE);
                 self.instances[0].variables[at] = slot;
             } else {
                 let message = format!("the variable `{}` has no value", declared.name);
@@ -41,7 +42,7 @@ impl<'r> Run<'r> {
         let variable = &self.module(instance).variables[at].declared;
         let Some((parent, argument)) = self.given(instance, variable) else {
             let default = variable.default.as_ref().ok_or(Blocked)?.complete.clone();
-            return Ok(Slot::Known(variable.marked(self.altered(default)), Dependencies::NONE));
+            return Ok(named_slot(variable.name, variable.marked(default), Dependencies::NONE));
         };
         let each = self.instances[instance].each.clone();
         let (each, from) = each.map_or((None, Dependencies::NONE), |(e, c)| (Some(e), c));
@@ -56,7 +57,7 @@ impl<'r> Run<'r> {
             let (name, code) = (variable.name.to_string(), "config-module-argument");
             self.report_mismatches(&found, code, &name, span, variable.sensitive)
         })?;
-        Ok(Slot::Known(self.altered(value), dependencies))
+        Ok(named_slot(variable.name, value, dependencies))
     }
 
     /// Finds the calling instance and its argument for `variable`.
@@ -131,7 +132,7 @@ impl<'r> Run<'r> {
         if let Ok(value) = self.value(instance, &local.uses, None, &local.value)
             && let Ok(dependencies) = self.dependencies(instance, &local.uses, &Dependencies::NONE)
         {
-            self.instances[instance].locals[at] = Slot::Known(self.altered(value), dependencies);
+            self.instances[instance].locals[at] = named_slot(local.name, value, dependencies);
         }
     }
 
@@ -160,12 +161,21 @@ impl<'r> Run<'r> {
         Ok(Slot::Known(value, dependencies))
     }
 
-    pub(super) fn outputs(&self) -> Vec<Output> {
-        let declared = self.module(0).outputs.iter().zip(&self.instances[0].outputs);
-        let output = |(output, slot): (&crate::declaration::Output, &Slot)| match slot {
-            Slot::Known(value, _) => Some(Output { name: output.name, value: as_sensitive(value) }),
-            Slot::Failed => None,
-        };
-        declared.filter_map(output).collect()
+    pub(super) fn outputs(&mut self) -> Vec<Output> {
+        let mut outputs = Vec::new();
+        for (declared, slot) in self.module(0).outputs.iter().zip(&self.instances[0].outputs) {
+            let Slot::Known(value, _) = slot else { continue };
+            if self.trail.record(&declared.name.to_string(), value) {
+                self.guessed.insert(format!("output.{}", declared.name));
+            }
+            outputs.push(Output { name: declared.name, value: as_sensitive(value) });
+        }
+        outputs
     }
+}
+
+/// Settles a variable or a local, whose name may suggest a secret.
+fn named_slot(name: Key, value: Value, dependencies: Dependencies) -> Slot {
+    secrets::visit(name.as_str().unwrap_or_default(), &value);
+    Slot::Known(value, dependencies)
 }

@@ -185,6 +185,10 @@ impl Host for Witness<'_> {
         self.for_other().is_secret(content)
     }
 
+    fn is_guessed(&self, name: Key, value: &Value) -> bool {
+        self.host.is_guessed(name, value)
+    }
+
     fn may_name_secret(&self, text: &str) -> bool {
         self.for_other().may_name_secret(text)
     }

@@ -95,6 +95,7 @@ impl Evaluator<'_> {
             self.log.concealed.push(value.clone());
             value = value.marked(SECRET);
         }
+        let value = as_guessed(self.host, parameter.name, value);
         if !value::is_undef(&value) {
             let store = if is_new { Resource::add_value } else { Resource::set_value };
             store(&mut self.resources[id], parameter.name, value.clone());
@@ -193,7 +194,8 @@ impl Evaluator<'_> {
         for attribute in
             resource.attributes.iter().filter(|it| it.name != NAMES.name && it.name != NAMES.title)
         {
-            scope.bind(attribute.name, value::reference::as_passed(&attribute.value), true);
+            let value = value::reference::as_passed(&attribute.value);
+            scope.bind(attribute.name, as_guessed(self.host, attribute.name, value), true);
         }
         let Some(others) = &resource.others else { return };
         for (at, parameter) in definition.code.parameters().iter().enumerate() {
@@ -247,6 +249,11 @@ impl Evaluator<'_> {
     fn about(&self, id: ResourceId, stop: Stop) -> Stop {
         stop.with(|error| error.note(format!("while declaring {}", self.resources[id].shown())))
     }
+}
+
+/// Marks the value of a parameter or a variable, if its name suggests a secret.
+pub(super) fn as_guessed(host: &dyn crate::Host, name: Key, value: Value) -> Value {
+    if host.is_guessed(name, &value) { value.marked(SECRET) } else { value }
 }
 
 /// Whether a parameter may be `Sensitive`, and its default is more than a word such as `UNSET`.

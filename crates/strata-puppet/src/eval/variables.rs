@@ -175,7 +175,10 @@ impl Evaluator<'_> {
 
     pub(super) fn assign(&mut self, target: &Expr, value: &Value, span: Span) -> Outcome<()> {
         match &target.kind {
-            Form::Variable(variable) => self.set_variable(variable.name, value.clone(), span),
+            Form::Variable(variable) => {
+                let value = super::parameters::as_guessed(self.host, variable.name, value.clone());
+                self.set_variable(variable.name, value, span)
+            }
             Form::Array(targets) => {
                 for (at, inner) in targets.iter().enumerate() {
                     let part = self.part_for(inner, at, targets.len(), value, span)?;

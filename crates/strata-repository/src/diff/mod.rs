@@ -18,7 +18,7 @@ use strata_files::OldAndNew;
 use strata_site::AnyFleet;
 use strata_site::diff::Diff;
 use strata_site::diff::layout::LayoutOptions;
-use strata_site::secrets::Audience;
+use strata_site::secrets::{Audience, PublishingFilter};
 use strata_value::Value;
 
 use crate::{OpenSite, Settings};
@@ -132,13 +132,9 @@ impl SiteDiff {
         if self.diff.is_empty() && self.diff.remainders.is_empty() {
             return;
         }
-        let mut filter = settings.publishing_filter();
+        let mut filter = PublishingFilter::new(settings.guesses());
         for fleet in fleets {
             fleet.add_secrets(&mut filter);
-            fleet.add_computed_secrets(&mut filter, &self.diff);
-        }
-        if settings.reveals_suspected_secrets {
-            filter.forget_common_texts();
         }
         filter.hide(&mut self.diff);
     }

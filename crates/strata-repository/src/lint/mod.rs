@@ -14,7 +14,7 @@ use strata_files::Files;
 use strata_lookup::Facts;
 use strata_site::About;
 use strata_site::lint::{self, Rule};
-use strata_site::secrets::Names;
+use strata_site::secrets::Secrets;
 use strata_sources::{Revision, Version as GitVersion};
 
 use crate::{OpenSite, Repository, revision_error};
@@ -41,7 +41,7 @@ pub struct LintOptions {
 }
 
 /// Says whether the values in a finding look like no secret, so that a report may quote them.
-pub type IsOrdinary = Box<dyn Fn(&Diagnostic, &Names) -> bool + Send>;
+pub type IsOrdinary = Box<dyn Fn(&Diagnostic, &Secrets) -> bool + Send>;
 
 /// The result of [`OpenSite::lint`].
 pub struct Linted {

@@ -14,8 +14,8 @@ use globset::GlobMatcher;
 use strata_diagnostics::{Diagnostic, Diagnostics, SourceFile, SourceMap};
 use strata_files::Files;
 use strata_files::path::PathExt as _;
-use strata_site::secrets::PublishingFilter;
-use strata_site::{lint, secrets};
+use strata_site::lint;
+use strata_site::secrets::Secrets;
 
 use crate::{Kinds, input};
 pub use draft::{common_settings, facts_in, quoted, setting, site_table};
@@ -41,9 +41,19 @@ pub struct Settings {
     pub reveals_suspected_secrets: bool,
     /// `ignore` under `[diff]`. The globs start at the site file.
     ignored: Vec<GlobMatcher>,
-    secret_names: secrets::Names,
+    secrets: SiteSecrets,
     of_kinds: Vec<Arc<dyn KindSettings>>,
     pub(crate) file: Option<PathBuf>,
+}
+
+/// The judge of a site. Without a table `[secrets]`, it knows only the usual names.
+#[derive(Clone, Debug)]
+struct SiteSecrets(Secrets);
+
+impl Default for SiteSecrets {
+    fn default() -> Self {
+        Self(Secrets::of_site_file(Vec::new(), Vec::new()))
+    }
 }
 
 /// What a site file says to one kind.
@@ -110,7 +120,9 @@ impl Settings {
     }
 
     pub fn without_file(kinds: Kinds, directory: &Path) -> Self {
-        Self { kinds, directory: directory.to_owned(), ..Self::default() }
+        let mut settings = Self { kinds, directory: directory.to_owned(), ..Self::default() };
+        settings.lint.secrets = Some(settings.secrets().clone());
+        settings
     }
 
     /// Returns what it says to one kind, if there is a site file.
@@ -147,18 +159,14 @@ impl Settings {
         if self.lint_errors.is_empty() { Ok(self) } else { Err(self.lint_errors) }
     }
 
-    /// The settings of `[secrets]`, for output that is published.
-    pub fn secret_names(&self) -> &secrets::Names {
-        &self.secret_names
+    /// The one judge of guessed secrets, with the names under `[secrets]`.
+    pub const fn secrets(&self) -> &Secrets {
+        &self.secrets.0
     }
 
-    /// Returns a filter that knows no hidden value yet.
-    pub fn publishing_filter(&self) -> PublishingFilter<'_> {
-        if self.reveals_suspected_secrets {
-            PublishingFilter::without_guesses()
-        } else {
-            PublishingFilter::new(self.secret_names())
-        }
+    /// Returns the judge for a diff, unless the user has asked to reveal its guesses.
+    pub const fn guesses(&self) -> Option<&Secrets> {
+        if self.reveals_suspected_secrets { None } else { Some(self.secrets()) }
     }
 
     /// Reads the site file in another version of the files, if it is valid there.

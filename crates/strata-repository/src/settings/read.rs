@@ -6,7 +6,7 @@ use globset::{Glob, GlobBuilder, GlobMatcher};
 use strata_diagnostics::{Diagnostic, Diagnostics, SourceFile, did_you_mean};
 use strata_files::path::PathExt as _;
 use strata_site::lint::{self, Rule};
-use strata_site::secrets::Names;
+use strata_site::secrets::Secrets;
 use toml_span::value::Key;
 use toml_span::{ErrorKind, Span, Value};
 
@@ -48,7 +48,7 @@ pub(super) fn read(
         return Err(reader.errors);
     }
     reader.lint.directory = directory.slashed().into_owned();
-    reader.lint.secret_names = settings.secret_names.clone();
+    reader.lint.secrets = Some(settings.secrets().clone());
     Ok(Settings { lint: reader.lint, lint_errors: reader.lint_errors, ..settings })
 }
 
@@ -86,7 +86,7 @@ impl<'a> SettingsReader<'a> {
                 "site" => self.site(value, &mut settings),
                 "lint" => self.lint(value),
                 "diff" => settings.ignored = self.ignored_files(value),
-                "secrets" => settings.secret_names = self.secrets(value),
+                "secrets" => settings.secrets = super::SiteSecrets(self.secrets(value)),
                 name if tables.contains(&name) => {}
                 _ => self.unknown_setting(key, &tables),
             }
@@ -112,16 +112,17 @@ impl<'a> SettingsReader<'a> {
         self.strings(value).into_iter().map(|(text, _)| text.to_owned()).collect()
     }
 
-    fn secrets(&mut self, table: &Value<'_>) -> Names {
-        let mut names = Names::default();
+    fn secrets(&mut self, table: &Value<'_>) -> Secrets {
+        let mut secret = Vec::new();
+        let mut plain = Vec::new();
         for (key, value) in self.entries(table) {
             match &*key.name {
-                "names" => names.secret = self.name_globs(value),
-                "plain" => names.plain = self.name_globs(value),
+                "names" => secret = self.name_globs(value),
+                "plain" => plain = self.name_globs(value),
                 _ => self.unknown_setting(key, &["names", "plain"]),
             }
         }
-        names
+        Secrets::of_site_file(secret, plain)
     }
 
     /// An invalid glob stops every command, because skipping it could publish a secret.

@@ -77,7 +77,7 @@ impl<'c> KeyView<'c> {
         let root = site.root_of(&key);
         let merge = context.merge(&key)?;
         let hiera = fleet.downcast::<Fleet>();
-        let parameter = hiera.and_then(|it| it.parameter(host, &root));
+        let parameter = site.parameter(host, &root);
 
         let (state, locations) = fleet.lookup(host, &key, merge.as_ref())?;
         // The key of a file that has just been broken is in no file, but its page should say why.

@@ -42,7 +42,7 @@ impl<'c> ValueList<'c> {
         let hosts = by_name_and_facts(context)?;
         let total = hosts.len();
         let rows = listed_once(context, site.rows(&key, context.merge(&key)?, hosts)?);
-        let parameter = site.fleet.parameter(0, &root);
+        let parameter = site.parameter(0, &root);
         // If every lookup fails, the key may be in a broken file, and the page should say why.
         if !site.has_key(&root)
             && parameter.is_none()

@@ -10,7 +10,6 @@ use super::subject::is_metaparameter;
 use super::{Edit, Excerpt, Kind};
 use crate::model::State;
 use crate::model::marks::{hidden_if, redacted};
-use crate::secrets::suggests_secret;
 
 /// How the values of a kind's catalogs become data for people.
 #[derive(Clone, Copy)]
@@ -56,9 +55,7 @@ pub fn edits(
     if let (Some(old), Some(new)) = (old.as_str(), new.as_str())
         && (has_several_lines(old) || has_several_lines(new))
     {
-        let mut edit = Edit { path, ..of_lines(resource, OldAndNew { old, new }) };
-        edit.excerpt.has_untraced_lines = suggests_secret(old) || suggests_secret(new);
-        return vec![edit];
+        return vec![Edit { path, ..of_lines(resource, OldAndNew { old, new }) }];
     }
     // With each value in a map of its own, the paths of the edits start with the attribute.
     compare(resource, OldAndNew { old: &in_map(name, old), new: &in_map(name, new) })

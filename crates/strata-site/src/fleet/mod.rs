@@ -103,10 +103,7 @@ pub trait AnyFleet: Any + Send + Sync {
     fn depends_on(&self, host: HostId, key: &LookupKey, merge: Option<&Value>) -> BTreeSet<String>;
 
     /// Shows a filter all values, so that it learns which are secrets.
-    fn add_secrets(&self, filter: &mut PublishingFilter<'_>);
-
-    /// Shows a filter what the changed hosts compute from the secrets that it knows.
-    fn add_computed_secrets(&self, filter: &mut PublishingFilter<'_>, diff: &Diff);
+    fn add_secrets(&self, filter: &mut PublishingFilter);
 
     /// Lists the [variables](Self::variables) that choose files, as one host has them.
     fn variables_of(&self, host: HostId) -> Vec<Variable> {

@@ -10,7 +10,6 @@ use strata_value::{Key, Origin, Value};
 
 use super::file::File;
 use super::{Choice, LayeredFleet, Variant};
-use crate::diff::Diff;
 use crate::fleet::asked::{Asked, Merging};
 use crate::model::{About, Error, HostId, Location, State, WrittenFile};
 use crate::secrets::PublishingFilter;
@@ -235,12 +234,8 @@ impl AnyFleet for LayeredFleet {
         self.causes_of_doubts(host, key)
     }
 
-    fn add_secrets(&self, filter: &mut PublishingFilter<'_>) {
+    fn add_secrets(&self, filter: &mut PublishingFilter) {
         filter.add_layers(self);
-    }
-
-    fn add_computed_secrets(&self, filter: &mut PublishingFilter<'_>, diff: &Diff) {
-        self.table.form.add_computed_secrets(self, filter, diff);
     }
 
     fn own_key(&self, key: &LookupKey) -> LookupKey {

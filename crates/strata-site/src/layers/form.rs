@@ -1,23 +1,24 @@
 //! [`Form`]: what only one kind of site has, and the rules in which the kinds differ.
 
 use std::any::Any;
+use std::collections::BTreeSet;
 use std::sync::Arc;
 
 use strata_diagnostics::{Diagnostic, Diagnostics, SourceFile};
 use strata_files::{Changes, OldAndNew};
 use strata_lookup::{LevelReport, LookupKey};
 use strata_merge::Lists;
-use strata_value::{Key, Map, Value};
+use strata_value::{Key, Map, SecretLine, Value};
 
 use super::diff::{LayerComparison, WantedKeys};
 use super::lint::fix::LayerEntry;
 use super::lint::fix::doubt::Doubts;
-use super::{Evaluated, Evaluation, Layer, LayerId, LayeredFleet, Level, NamedValue, Uncertain};
+use super::{Evaluated, Layer, LayerId, LayeredFleet, Level, NamedValue, Uncertain};
 use crate::diff::tally::Tally;
 use crate::diff::{Diff, DiffPaths, Edit, Group, Ledger};
 use crate::model::hosts::Column;
-use crate::model::{HostId, Location, SecretInputs, WrittenFile};
-use crate::secrets::{EncryptedKeys, PublishingFilter};
+use crate::model::{HostId, Location, SecretInputs, State, WrittenFile};
+use crate::secrets::EncryptedKeys;
 use crate::test::catalog::{BlankCatalog, TestedCatalog};
 
 /// The part of a [`LayeredFleet`] that its kind provides. The defaults fit files that merge with nothing to declare.
@@ -85,9 +86,9 @@ pub trait Form: Any + Send + Sync {
         None
     }
 
-    /// Evaluates a variable or a local of a module.
-    fn evaluate_name(&self, _name: &NamedValue<'_>) -> Evaluation {
-        Evaluation::default()
+    /// Evaluates a variable or a local, for each instance of its module.
+    fn evaluate_name(&self, _name: &NamedValue<'_>) -> Vec<State> {
+        Vec::new()
     }
 
     /// Whether a host has a value for a root key, but only a run can tell it.
@@ -198,13 +199,9 @@ pub trait Form: Any + Send + Sync {
     /// Adds the values of both sides that the code of this side uses as secrets.
     fn add_used_secrets(&self, _fleets: OldAndNew<&LayeredFleet>, _used: &mut SecretInputs) {}
 
-    /// Shows a filter what the changed hosts compute from the secrets that it knows.
-    fn add_computed_secrets(
-        &self,
-        _fleet: &LayeredFleet,
-        _filter: &mut PublishingFilter<'_>,
-        _diff: &Diff,
-    ) {
+    /// Lists the lines that its evaluations so far have computed from guessed secrets.
+    fn guessed_lines(&self) -> BTreeSet<SecretLine> {
+        BTreeSet::new()
     }
 
     // Diffs.

@@ -38,11 +38,11 @@ use strata_value::{Entry, Key, Map, Origin, Value};
 use crate::model::hosts::Column;
 use crate::model::marks::has_leaf;
 use crate::model::{About, HostId};
-use crate::secrets::{EncryptedKeys, scalar_text};
+use crate::secrets::{EncryptedKeys, Secrets, scalar_text};
 pub use evaluated::{Doubt, Evaluated, Found, Variant};
 pub use explain::level_report;
 pub use form::Form;
-pub use module_values::{Evaluation, NamedValue};
+pub use module_values::NamedValue;
 pub use uncertain::{Alternative, Uncertain};
 pub use values::{Link, of_hcl};
 
@@ -62,6 +62,8 @@ pub struct Reading {
     pub now: Option<i128>,
     /// All environments or stacks, if the fleet may have only some. A key that `sops` encrypts for any of them is a secret.
     pub site_hosts: Arc<[Facts]>,
+    /// The judge of the site. Without it, evaluations guess no secret.
+    pub secrets: Option<Secrets>,
 }
 
 impl Reading {
@@ -75,6 +77,7 @@ impl Reading {
             sops: None,
             now: None,
             site_hosts: Arc::default(),
+            secrets: None,
         }
     }
 }

@@ -1,18 +1,17 @@
 //! The values of a local, or of a variable of any module, for each host or stack.
-//!
-//! A first evaluation finds the secret inputs, and a second one has them [marked](InputMarker).
 
 use std::cmp::Reverse;
 use std::collections::BTreeSet;
 
-use strata_value::{Key, Map, Marks, Value};
+use strata_guess::Secrets;
+use strata_value::{Marks, SecretTrail, Value};
 
-use super::{LayeredFleet, of_hcl};
+use super::LayeredFleet;
 use crate::fleet::AnyFleet as _;
 use crate::model::hosts::by_columns;
 use crate::model::marks::{hidden_if, replace_leaves};
 use crate::model::{HostId, Row, State, parallel};
-use crate::secrets::{InputMarker, Names, content};
+use crate::secrets::{content, trail_of};
 
 /// The most catalogs to evaluate for one question.
 const MAX_EVALUATIONS: usize = 200;
@@ -25,30 +24,32 @@ pub struct NamedValue<'n> {
     /// The identity of its module's directory.
     directory: &'n str,
     pub address: &'n str,
-    /// Marks the secret inputs, in the second evaluation.
-    pub mark: Option<&'n dyn Fn(&Value) -> Value>,
-}
-
-#[derive(Default)]
-pub struct Evaluation {
-    /// One for each instance of the module.
-    pub results: Vec<State>,
-    /// The variables and the locals, each in a map under its name.
-    inputs: Vec<Value>,
+    /// For a kind whose evaluation starts no trail by itself.
+    pub trail: &'n SecretTrail,
 }
 
 impl LayeredFleet {
     /// Evaluates `var.NAME` or `local.NAME` in the module whose directory has this [identity](strata_files::Files::identity).
     ///
     /// A host is in one row for each value that its instances of the module have. All that is computed from a declared
-    /// secret is hidden, or from one that `names` guess. Returns `None` if too many hosts differ.
-    pub fn rows_of_name(&self, directory: &str, address: &str, names: &Names) -> Option<Vec<Row>> {
+    /// or a guessed secret is hidden. Returns `None` if too many hosts differ.
+    pub fn rows_of_name(
+        &self,
+        directory: &str,
+        address: &str,
+        secrets: &Secrets,
+    ) -> Option<Vec<Row>> {
         let groups = by_columns(&self.all_hosts(), [self.table.form.catalog_column(self)]);
         if groups.len() > MAX_EVALUATIONS && self.has_catalogs() {
             return None;
         }
         let results = parallel::map_deep(&groups, |hosts| {
-            NamedValue { fleet: self, host: hosts[0], directory, address, mark: None }.states(names)
+            let host = hosts[0];
+            let trail = &trail_of(Some(secrets), &self.encrypted_values(host));
+            let name = NamedValue { fleet: self, host, directory, address, trail };
+            let states = self.table.form.evaluate_name(&name);
+            let hides_all = self.has_unmarked_secrets(host);
+            states.iter().map(|state| state.map(|it| hidden_if(hides_all, it))).collect::<Vec<_>>()
         });
 
         let mut rows: Vec<Row> = Vec::new();
@@ -76,42 +77,16 @@ impl LayeredFleet {
 }
 
 impl NamedValue<'_> {
-    fn states(&self, names: &Names) -> Vec<State> {
-        let Evaluation { results, inputs } = self.evaluate();
-        let marker = InputMarker::new(names.secret_texts_in(&inputs))
-            .with_marked(&self.fleet.encrypted_values(self.host));
-        let mark = |value: &Value| marker.mark(value);
-        let with_marks = NamedValue { mark: Some(&mark), ..*self }.evaluate().results;
-        // A mark can make `for_each` fail.
-        if with_marks.len() != results.len() || self.fleet.has_unmarked_secrets(self.host) {
-            return results.iter().map(|state| state.map(|it| hidden_if(true, it))).collect();
-        }
-        let placeholder =
-            |leaf: &Value| leaf.contains_marks().then(|| Value::NULL.marked(Marks::SENSITIVE));
-        let mut states = Vec::new();
-        for (result, second) in results.iter().zip(&with_marks) {
-            // The second evaluation runs no validations, so the first one says what fails.
-            states.push(result.map(|plain| match second.value() {
-                Some(value) => replace_leaves(value, placeholder),
-                None => hidden_if(true, plain),
-            }));
-        }
-        states
-    }
-
-    fn evaluate(&self) -> Evaluation {
-        self.fleet.table.form.evaluate_name(self)
-    }
-
     pub fn is_in(&self, directory: &str) -> bool {
         self.fleet.files.identity(directory) == self.directory
     }
-}
 
-impl Evaluation {
-    pub fn add_input(&mut self, address: &str, value: &Value) {
-        let (_, name) = address.split_once('.').unwrap_or_default();
-        let value = content::mark(&of_hcl(value));
-        self.inputs.push(Value::map(Map::from_iter([(Key::new(name), value)])));
+    /// Returns the state of a result, with a placeholder for each secret.
+    pub fn state_of(value: &Value, trail: &SecretTrail) -> State {
+        let placeholder = |leaf: &Value| {
+            let is_secret = leaf.contains_marks() || trail.has(leaf);
+            is_secret.then(|| Value::NULL.marked(Marks::SENSITIVE))
+        };
+        State::Value(replace_leaves(&content::mark(&super::of_hcl(value)), placeholder))
     }
 }

@@ -238,20 +238,19 @@ pub fn of_hcl(value: &Value) -> Value {
     data.at(value.origin())
 }
 
-impl PublishingFilter<'_> {
+impl PublishingFilter {
     pub(crate) fn add_layers(&mut self, fleet: &LayeredFleet) {
-        let mut texts = Vec::new();
         let written = fleet.table.layers.iter().flat_map(|layer| &layer.values);
         let written = written.filter_map(|entry| Some((fleet.key(entry.key)?, &entry.value)));
         let defaults = fleet.keys.values().filter_map(|key| Some((key, key.default.as_ref()?)));
         for (key, value) in written.chain(defaults) {
             let value = fleet.with_secrets_marked(&key.name, value);
-            self.collect_once(key.name.as_str(), &value, &mut texts);
+            self.add(key.name.as_str(), &value);
         }
         for (name, value) in fleet.table.form.uncertain().map_or_default(Uncertain::copied_values) {
-            self.filter.collect(&self.filter.root(name), value, &mut texts);
+            self.add(name, value);
         }
-        self.hidden_texts.extend(texts);
+        self.add_guessed_lines(fleet.table.form.guessed_lines());
     }
 }
 

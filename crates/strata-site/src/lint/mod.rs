@@ -35,8 +35,8 @@ pub struct Settings {
     pub is_sparse: bool,
     /// Whether the caller applies all fixes, and has let the tree decrypt values to search them for tokens.
     pub is_fixing: bool,
-    /// No finding quotes a value that has one of these names.
-    pub secret_names: crate::secrets::Names,
+    /// The judge of the site. No finding quotes a value that it guesses.
+    pub secrets: Option<crate::secrets::Secrets>,
 }
 
 /// The result of checking a site. Locations refer to its sources.

@@ -5,7 +5,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::fmt;
 
-use strata_value::Origin;
+use strata_value::{Origin, SecretLine};
 
 /// Values that are not marked as secrets, but end up in one. They are in plain text, which `Debug` leaves out.
 #[derive(Default)]
@@ -16,6 +16,8 @@ pub struct SecretInputs {
     pub places: BTreeSet<String>,
     /// The secret strings of one line that come from no input, such as literals in code.
     pub literals: BTreeSet<String>,
+    /// The lines that are computed from guessed secrets. Only a publication hides them.
+    pub guessed: BTreeSet<SecretLine>,
 }
 
 impl fmt::Debug for SecretInputs {

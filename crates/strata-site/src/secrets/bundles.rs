@@ -6,20 +6,15 @@
 use strata_files::OldAndNew;
 use strata_value::{Map, Value};
 
-use super::filter::Filter;
-use super::texts::{TextSearch, distinctive_among};
+use super::texts::{SecretTexts, TextSearch};
 use crate::model::marks::{hidden_if, replace_leaves};
 
 /// Marks each copy of a secret in the old and the new map. A secret of either map counts for both.
 pub(crate) fn with_copies_marked(maps: OldAndNew<Map>) -> OldAndNew<Map> {
-    let mut texts = Vec::new();
-    let filter = Filter::default();
+    let mut texts = SecretTexts::default();
     for entry in maps.iter().flatten() {
-        if entry.value.contains_marks() {
-            filter.collect(&filter.root(""), &entry.value, &mut texts);
-        }
+        texts.add_named(None, "", &entry.value);
     }
-    let texts = distinctive_among(texts);
     if texts.is_empty() {
         return maps;
     }

@@ -21,10 +21,9 @@ use super::declarations::{
     sensitive_parameters, sensitive_variables, unlogged_arguments, variables_in, wrapped_at,
     wrapped_expressions,
 };
-use super::lines::{has_named_value, has_text, with_their_lines};
 use super::statements::{indentation, members, statement_length};
 use super::texts::TextSearch;
-use super::{Names, PublishingFilter, comments, content};
+use super::{PublishingFilter, SecretTexts, Secrets, comments, content};
 use crate::fleet::listing::{Contents, HIDDEN_COMMENT, line_in};
 use crate::model::records::SENSITIVE;
 use crate::{AnyFleet, Line};
@@ -35,10 +34,10 @@ const ANY_VALUE: &str = "\"k7-q2\"";
 /// What a site declares secret, in the forms that show in a text.
 pub struct CodeSecrets {
     /// The values.
-    texts: HashSet<String>,
+    texts: SecretTexts,
     /// The names that a statement may give such a value, without their class or module.
     names: HashSet<String>,
-    guesses: Names,
+    guesses: Secrets,
 }
 
 /// The search for the secrets of one file.
@@ -55,8 +54,12 @@ struct FileSearch<'s> {
 
 impl CodeSecrets {
     /// `code` has the text of each file of code that the fleet has read.
-    pub fn new(fleet: &dyn AnyFleet, guesses: &Names, code: impl Iterator<Item = String>) -> Self {
-        let mut filter = PublishingFilter::without_guesses();
+    pub fn new(
+        fleet: &dyn AnyFleet,
+        guesses: &Secrets,
+        code: impl Iterator<Item = String>,
+    ) -> Self {
+        let mut filter = PublishingFilter::new(None);
         fleet.add_secrets(&mut filter);
         let mut names = HashSet::new();
         for text in code {
@@ -67,7 +70,7 @@ impl CodeSecrets {
             let wrapped = wrapped_expressions(&lines);
             names.extend(wrapped.iter().filter_map(|code| only_variable(code)).map(str::to_owned));
         }
-        Self { texts: with_their_lines(&filter.hidden_texts), names, guesses: guesses.clone() }
+        Self { texts: filter.texts, names, guesses: guesses.clone() }
     }
 
     /// Returns the lines of a file that is not one of the fleet's data files.
@@ -116,7 +119,7 @@ impl<'s> FileSearch<'s> {
             variable = block_name(line).or(variable.filter(|_| !line.starts_with('}')));
             let has_secret = self.starts.contains_key(&position)
                 || self.unlogged.contains(&position)
-                || has_text(line, &search)
+                || search.finds(line)
                 || self.sets_secret(&self.lines[position..], variable);
             if !has_secret || is_comment(line) && !self.starts.contains_key(&position) {
                 is_hidden[position] |= has_secret;
@@ -161,7 +164,7 @@ impl<'s> FileSearch<'s> {
             let is_known = known_names.iter().any(|known| Some(known.as_str()) == name);
             // A member that opens an object has its value in the next ones.
             let statement = if separator == "{" { &format!("{member}{ANY_VALUE}") } else { member };
-            if is_known || has_text(member, search) || self.sets_secret(&[statement], variable) {
+            if is_known || search.finds(member) || self.sets_secret(&[statement], variable) {
                 if separator == "{" {
                     return None;
                 }
@@ -174,7 +177,7 @@ impl<'s> FileSearch<'s> {
             shown += separator;
         }
         let is_complete = known_names.iter().all(|name| hidden_names.contains(&name.as_str()));
-        (is_complete && !hidden_names.is_empty() && !has_text(&shown, search)).then_some(shown)
+        (is_complete && !hidden_names.is_empty() && !search.finds(&shown)).then_some(shown)
     }
 
     /// Whether the statement on the first of `lines` gives a secret its value. `variable` names the block of HCL around it.
@@ -190,7 +193,7 @@ impl<'s> FileSearch<'s> {
         for (name, value) in assignments(line) {
             let is_secret = match (name, variable) {
                 ("default" | "value", Some(variable)) => {
-                    is_declared(variable) || self.secrets.guesses.is_secret(variable)
+                    is_declared(variable) || self.secrets.guesses.is_secret_name(variable)
                 }
                 _ => is_declared(name),
             };
@@ -200,7 +203,12 @@ impl<'s> FileSearch<'s> {
         }
         let passes_reference =
             assignments(line).next().is_some_and(|(_, value)| is_reference(value));
-        !passes_reference && has_named_value(line, "", &self.secrets.guesses)
+        // The value of a secret name may start on the next line.
+        let opens_secret =
+            assignments(line).any(|(name, _)| self.secrets.guesses.is_secret_name(name));
+        let statement = lines[..statement_length(lines)].join("\n");
+        let statement = if opens_secret { &statement } else { line };
+        !passes_reference && self.secrets.guesses.is_in_text(statement)
     }
 
     /// Comments often keep an old value. In a file with a declared secret, any of them may.
@@ -237,7 +245,7 @@ fn without_value(line: &str, search: &TextSearch<'_>) -> String {
     if !has_value
         || rest.starts_with("://")
         || name.split_whitespace().count() > 2
-        || has_text(name, search)
+        || search.finds(name)
     {
         return format!("{}{SENSITIVE}", indentation(line));
     }
@@ -252,14 +260,16 @@ fn is_comment(line: &str) -> bool {
 
 #[cfg(test)]
 mod tests {
-    use super::{CodeSecrets, HashSet, Names};
+    use super::{CodeSecrets, HashSet, SecretTexts, Secrets};
 
     #[track_caller]
     fn assert_listing(text: &str, expected: &str) {
+        let mut texts = SecretTexts::default();
+        texts.add_certain("declared-orchid");
         let secrets = CodeSecrets {
-            texts: HashSet::from(["declared-orchid".to_owned()]),
+            texts,
             names: HashSet::from(["pin".to_owned()]),
-            guesses: Names::default(),
+            guesses: Secrets::of_site_file(Vec::new(), Vec::new()),
         };
         let lines: Vec<_> = secrets.listing(text).into_iter().map(|line| line.text).collect();
         assert_eq!(lines.join("\n"), expected);

@@ -1,7 +1,8 @@
 //! Reads from the lines of code which names get a value, and which of them the code declares secret.
 
+use strata_guess::{is_computed, is_harmless};
+
 use super::statements::{indent, indentation, statement_length};
-use super::words::{is_computed, is_exempt};
 
 /// Lists each name before a `=`, a `=>` or a `:`, with the rest of the line.
 pub(super) fn assignments(line: &str) -> impl Iterator<Item = (&str, &str)> {
@@ -29,7 +30,7 @@ pub(super) fn is_reference(code: &str) -> bool {
         || is_attribute
         || code == "null"
         || is_computed(code)
-        || is_exempt(code.trim_matches(['"', '\'']))
+        || is_harmless(code.trim_matches(['"', '\'']))
 }
 
 /// Names the variables of HCL that are `sensitive` or `ephemeral`, and such outputs.

@@ -1,358 +1,293 @@
-//! Hides values in a finished diff that have no mark.
+//! Hides the values that have no mark, in a finished diff or in the state of a key.
 //!
-//! A value is hidden for its *place*, which is its path from the root key, or because it has the text of a secret.
-//! For `db: {password: orchid-one, url: "app:orchid-one@db"}`, [`Filter::collect`] finds the text in the secret place
-//! `db.password`. `Filter::hide` then hides that place, and the URL for its text.
+//! A value is hidden for its [`Place`], because an evaluation has computed it from a secret, or because it has the text
+//! of one. A text with several lines loses only the lines with a secret.
 
-use std::borrow::Cow;
-use std::cell::LazyCell;
+use std::collections::BTreeSet;
 use std::sync::Arc;
 
 use hashbrown::HashSet;
-use strata_value::{Entry, Key, Map, Value, json};
+use strata_files::OldAndNew;
+use strata_guess::{LineJudge, Place, Secrets, describes_setting};
+use strata_value::{Origin, SecretLine, Value, json, secret_content};
 
-use super::names::naming_entries;
-use super::texts::{TextSearch, distinctive_among, is_plain_word, text_of};
-use super::words::{has_hash_or_token, is_exempt_at};
-use super::{Names, content, is_suspect_path, lines};
+use super::texts::TextSearch;
+use super::{SecretTexts, content, scalar_text};
 use crate::diff::{self, Diff, Edit, Excerpt, MissingInput};
 use crate::model::marks::{hidden_if, redacted};
 use crate::model::records::SENSITIVE;
-use crate::model::{Error, Row, SecretInputs, State};
+use crate::model::{Error, SecretInputs, State};
 
-/// Says which places are secret, and hides the values there.
-#[derive(Default)]
-pub struct Filter<'f> {
-    /// The names that suggest a secret. Without them, nothing is guessed.
-    pub names: Option<&'f Names>,
+/// Says which values are secrets.
+pub(crate) struct Filter<'f> {
+    /// Without a judge, nothing is guessed.
+    pub guesses: Option<&'f Secrets>,
     /// The inputs that code uses as secrets.
     pub inputs: Option<&'f SecretInputs>,
-    /// Whether root keys are the ids of resources and `output.NAME`, as in a bundle.
+    pub lines: Option<&'f BTreeSet<SecretLine>>,
+    pub origins: Option<&'f HashSet<Origin>>,
     pub has_resources: bool,
+    pub search: TextSearch<'f>,
 }
 
-/// A place in a value, and what the names on the way to it say.
-#[derive(Clone)]
-pub struct Place {
-    /// The names from the root key on, joined with dots. Positions in lists are left out.
-    path: String,
-    is_secret: bool,
-    /// Whether this is a resource with a name such as `file.db_password`. That describes its `content`,
-    /// but not its owner or mode.
-    has_secret_content: bool,
-}
-
-impl Place {
-    fn hides(&self, leaf: &Value) -> bool {
-        self.is_secret && !leaf.as_str().is_some_and(|text| is_exempt_at(&self.path, text))
-    }
-}
-
-impl Names {
-    /// Hides what these names, or the names of its files, suggest to be a secret in a row of a key.
-    pub fn hidden_in(&self, key: &str, row: &Row) -> State {
-        let filter = Filter { names: Some(self), ..Filter::default() };
-        let mut place = filter.place_at(key);
-        place.is_secret |= row.locations.iter().any(|location| is_suspect_path(&location.file));
-        // Another part of the value may repeat its password.
-        let mut texts = Vec::new();
-        if let Some(value) = row.state.value() {
-            filter.collect(&place, value, &mut texts);
+impl<'f> Filter<'f> {
+    /// Hides only the copies of some texts.
+    pub(crate) fn new(texts: &'f SecretTexts) -> Self {
+        Self {
+            guesses: None,
+            inputs: None,
+            lines: None,
+            origins: None,
+            has_resources: false,
+            search: TextSearch::new(texts),
         }
-        let texts = distinctive_among(texts);
-        filter.hidden_state(&place, &row.state, &TextSearch::new(&texts))
     }
 
-    /// Lists the texts that some values have with a mark, or under a secret name.
-    pub fn secret_texts_in(&self, values: &[Value]) -> HashSet<String> {
-        let filter = Filter { names: Some(self), ..Filter::default() };
-        let mut texts = Vec::new();
-        for value in values {
-            filter.collect(&filter.root(""), value, &mut texts);
-        }
-        texts.into_iter().collect()
-    }
-}
-
-impl Filter<'_> {
-    /// Hides the values in secret places, and all that has one of the texts.
-    pub(crate) fn hide(&self, diff: &mut Diff, texts: &HashSet<String>) {
-        let search = TextSearch::new(texts);
-        let with_lines = LazyCell::new(|| lines::with_their_lines(texts));
-        let search_in_lines = LazyCell::new(|| TextSearch::new(&with_lines));
+    pub(crate) fn hide(&self, diff: &mut Diff) {
         for edit in diff.edits_mut() {
-            let place = self.place_of(edit);
-            let is_untraced = self.names.is_some() && edit.excerpt.has_untraced_lines;
-            if place.is_secret || is_untraced || edit.excerpt.hunks.is_empty() {
-                self.hide_values(edit, &place, &search);
-            } else {
-                edit.excerpt.hide(|line, above| self.hides_line(line, above, &search_in_lines));
-                edit.take_lines();
-            }
+            let place = place_of_edit(self.guesses, edit, self.has_resources);
+            self.hide_edit(edit, &place);
             if let Some(attributes) = &mut edit.declared.attributes {
-                *attributes = self.hidden_value(&place, attributes, &search);
+                *attributes = redacted(&self.marked(&place, attributes));
             }
             edit.member_names
-                .retain(|member| !place.is_secret && !self.has_secret(&member.name, &search));
-            Self::hide_path(edit, &search);
+                .retain(|member| !self.marked(&place.member(), &member.name).contains_marks());
+            self.hide_path(edit);
         }
-        for remainder in &mut diff.remainders {
-            if search.finds(&remainder.subject) {
-                SENSITIVE.clone_into(&mut remainder.subject);
-            }
+        let has_secret = |name: &str| self.search.finds_in_name(name);
+        for remainder in diff.remainders.iter_mut().filter(|it| has_secret(&it.subject)) {
+            SENSITIVE.clone_into(&mut remainder.subject);
         }
         for change in diff.changes_mut() {
-            change.refreshes.hide(|name| search.finds(name) || self.guesses_secret_in(name));
-            change.templates.retain(|path| !search.finds(path));
-            change.scopes.retain(|scope| !search.finds(scope));
+            change.refreshes.hide(|name| has_secret(name) || self.is_guessed_in(name));
+            change.templates.retain(|path| !has_secret(path));
+            change.scopes.retain(|scope| !has_secret(scope));
             if let Some(MissingInput::Module(name) | MissingInput::Fact(name)) =
                 &change.missing_input
-                && search.finds(name)
+                && has_secret(name)
             {
                 change.missing_input = None;
             }
         }
     }
 
-    fn hides_line(&self, line: &str, above: &str, search: &TextSearch<'_>) -> bool {
-        lines::has_text(line, search)
-            || self.names.is_some_and(|names| lines::has_named_value(line, above, names))
-    }
-
-    fn guesses_secret_in(&self, text: &str) -> bool {
-        self.names.is_some_and(|names| names.is_guessed_in(text))
-    }
-
-    /// Whether any part of a value would be hidden, apart from its place.
-    fn has_secret(&self, value: &Value, search: &TextSearch<'_>) -> bool {
-        self.hidden_value(&self.root(""), value, search).contains_marks()
-    }
-
-    /// Adds the texts of the leaves that are marked, or are under a secret name.
-    pub fn collect(&self, place: &Place, value: &Value, texts: &mut Vec<String>) {
-        // The names in there are those of other keys, and `convert_to: Sensitive` is no password.
-        if place.path == "lookup_options" {
-            return;
+    fn hide_edit(&self, edit: &mut Edit, place: &Place) {
+        let marked =
+            OldAndNew { old: &edit.old, new: &edit.new }.map(|it| self.marked_state(place, it));
+        let has_secret =
+            marked.iter().any(|state| state.value().is_some_and(Value::contains_marks));
+        if has_secret && edit.excerpt.hunks.is_empty() && self.is_judged_by_lines(edit, place) {
+            edit.excerpt = edit.texts().map_or_default(Excerpt::of_strings);
+            edit.is_excerpt = true;
         }
-        if !value.marks().is_empty() {
-            let (plain, _) = value.unmark_deep();
-            for (_, leaf) in plain.leaves() {
-                let Some(text) = text_of(leaf) else { continue };
-                texts.extend(content::url_passwords(&text).map(str::to_owned));
-                texts.push(text);
+        if !edit.excerpt.hunks.is_empty() {
+            self.hide_lines(&mut edit.excerpt, place);
+            if edit.is_excerpt {
+                return edit.take_lines();
             }
-        } else if let Some(map) = value.as_map() {
-            for entry in map {
-                self.collect(&self.of_entry(place, map, entry), &entry.value, texts);
-            }
-        } else if let Some(list) = value.as_seq() {
-            for (place, member) in self.of_members(place, list) {
-                self.collect(&place, member, texts);
-            }
-        } else if place.hides(value) {
-            // With `repmgr_password: repmgr`, hiding each line about that program would give the password away.
-            let is_in_own_name = |text: &String| is_plain_word(text) && place.path.contains(text);
-            texts.extend(text_of(value).filter(|text| !is_in_own_name(text)));
-        } else if self.names.is_some() && value.as_str().is_some_and(has_hash_or_token) {
-            texts.extend(text_of(value));
         }
-    }
-
-    fn hide_values(&self, edit: &mut Edit, place: &Place, search: &TextSearch<'_>) {
-        edit.excerpt = Excerpt::default();
-        edit.old = self.hidden_state(place, &edit.old, search);
-        edit.new = self.hidden_state(place, &edit.new, search);
-
         // The other side of a hidden value is often nearly the same, or is the secret that it replaces.
-        if edit.kind == diff::Kind::Changed && (is_hidden(&edit.old) || is_hidden(&edit.new)) {
-            edit.old = edit.old.map(placeholder);
-            edit.new = edit.new.map(placeholder);
+        let is_hidden = |state: &State| state.value().is_some_and(|it| !it.marks().is_empty());
+        let hides_both = edit.kind == diff::Kind::Changed && marked.iter().any(is_hidden);
+        let shown = marked.map(|state| state.map(|value| redacted(&hidden_if(hides_both, value))));
+        edit.old = shown.old;
+        edit.new = shown.new;
+    }
+
+    /// Whether an edit has two texts, of which neither is a secret as a whole. In JSON, one line may name the next.
+    fn is_judged_by_lines(&self, edit: &Edit, place: &Place) -> bool {
+        let is_whole = |text: &str| text.starts_with(['[', '{']) && json::parse(text).is_ok();
+        let has_several_lines = |text: &str| text.trim_end().contains('\n');
+        edit.kind == diff::Kind::Changed
+            && !place.is_suspect()
+            && !self.inputs.is_some_and(|inputs| inputs.has_place(&place.path))
+            && edit.texts().is_some_and(|texts| {
+                texts.into_iter().any(has_several_lines) && !texts.into_iter().any(is_whole)
+            })
+    }
+
+    fn hide_lines(&self, excerpt: &mut Excerpt, place: &Place) {
+        excerpt.hide(|line| self.search.finds(line) && self.secret_start(place, line).is_none());
+        excerpt.cut(self.guesses.map(|judge| LineJudge::new(judge, place)), |line| {
+            self.secret_start(place, line)
+        });
+    }
+
+    /// Locates the first secret that an evaluation has put into a line.
+    fn secret_start(&self, place: &Place, line: &str) -> Option<usize> {
+        // A diff may have replaced other parts of the line, such as the name of the host.
+        let is_altered = ["%{", "{{", SENSITIVE].iter().any(|token| line.contains(token));
+        let mut first = None;
+        for name in place.path.split(['.', '[']) {
+            let lowest = SecretLine { name: name.to_owned(), line: None, secret: String::new() };
+            for known in self.lines?.range(lowest..).take_while(|known| known.name == name) {
+                let is_same = known.line.as_ref().is_none_or(|known| known == line.trim());
+                if let Some(start) = line.find(&known.secret)
+                    && (is_same || is_altered)
+                {
+                    first = Some(start.min(first.unwrap_or(start)));
+                }
+            }
         }
+        first
     }
 
     /// Hides the title of a resource, the steps of a path and the reason of a doubt, if they come from a secret.
-    fn hide_path(edit: &mut Edit, search: &TextSearch<'_>) {
+    fn hide_path(&self, edit: &mut Edit) {
         let mut key = edit.key.clone();
         // `for_each` may have made a URL the key of an instance.
         for password in content::url_passwords(&edit.key) {
             key = key.replace(password, SENSITIVE);
         }
         let has_title = edit.is_of_resource() && key != diff::WHOLE_HOST;
-        if has_title && search.finds(&key) || has_plain_secret(&key) {
+        if has_title && self.search.finds_in_name(&key) || secret_content::has_plain_secret(&key) {
             key = format!("{}[{SENSITIVE}]", key.split('[').next().unwrap_or_default());
         }
-        if let Some(doubt) = &edit.doubt
-            && (search.finds_in_prose(doubt) || has_plain_secret(doubt))
-        {
+        if edit.doubt.as_deref().is_some_and(|doubt| self.is_quoted_in(doubt)) {
             edit.doubt = Some(SENSITIVE.to_owned());
         }
         let mut path = key.clone();
         for step in edit.steps() {
             path.push('.');
-            path.push_str(if search.finds(unquoted(step)) { SENSITIVE } else { step });
+            path.push_str(if self.search.finds_in_name(unquoted(step)) { SENSITIVE } else { step });
         }
         edit.key = key;
         edit.path = path;
     }
 
-    pub(crate) fn hidden_state(
-        &self,
-        place: &Place,
-        state: &State,
-        search: &TextSearch<'_>,
-    ) -> State {
+    /// Marks the secrets in a value. An error that may quote one loses its message.
+    pub(crate) fn marked_state(&self, place: &Place, state: &State) -> State {
         let Some(error) = state.error() else {
-            return state.map(|value| self.hidden_value(place, value, search));
+            return state.map(|value| self.marked(place, value));
         };
-        // An error may quote the value that it is about.
-        let quotes_secret = has_plain_secret(&error.message)
-            || search.finds(&error.message)
-            || self.names.is_some() && has_hash_or_token(&error.message)
-            || error.hint.as_deref().is_some_and(|hint| search.finds(hint));
-        if !place.is_secret && !quotes_secret {
+        let mut texts = [&error.message].into_iter().chain(&error.hint);
+        if !place.is_suspect() && !texts.any(|text| self.is_quoted_in(text)) {
             return state.clone();
         }
-        let message = match self.names {
-            Some(_) => "the message may quote a secret, so it is left out",
-            None => "the message quotes a secret",
-        };
         State::Failed(Arc::new(Error {
             code: error.code,
-            message: message.to_owned(),
+            message: "the message may quote a secret, so it is left out".to_owned(),
             hint: None,
             location: error.location.clone(),
         }))
     }
 
-    fn hidden_value(&self, place: &Place, value: &Value, search: &TextSearch<'_>) -> Value {
+    /// Whether a message has a secret. It may well speak of `ENC[…]`, or of a `password: …`.
+    fn is_quoted_in(&self, message: &str) -> bool {
+        let has_word = |line: &SecretLine| {
+            ['"', '\'', '`']
+                .iter()
+                .any(|quote| message.contains(&format!("{quote}{}{quote}", line.secret)))
+        };
+        secret_content::has_plain_secret(message)
+            || self.search.finds(message)
+            || self.lines.is_some_and(|lines| lines.iter().any(has_word))
+            || self.guesses.is_some() && strata_guess::has_credential(message)
+    }
+
+    /// Marks the secrets in a value. They keep their content, so they can still be compared.
+    fn marked(&self, place: &Place, value: &Value) -> Value {
         if let Some(map) = value.as_map() {
-            if map.iter().any(|entry| search.finds_in_key(&entry.key.to_string())) {
-                return placeholder(value);
+            if map.iter().any(|entry| self.search.finds_in_name(&entry.key.to_string())) {
+                return hidden_if(true, value);
             }
-            return Value::map(map.map_values(|_, entry| {
-                self.hidden_value(&self.of_entry(place, map, entry), &entry.value, search)
-            }));
+            let marked = map.map_values(|_, entry| {
+                let below = match self.guesses {
+                    Some(judge) => judge.of_entry(place, map, entry),
+                    None => Place::neutral(place.path_to(&entry.key.to_string())),
+                };
+                self.marked(&below, &entry.value)
+            });
+            return Value::map(marked).at(value.origin());
         }
         if let Some(list) = value.as_seq() {
             let mut members = Vec::new();
-            for (place, member) in self.of_members(place, list) {
-                members.push(self.hidden_value(&place, member, search));
+            for (at, member) in list.iter().enumerate() {
+                let before = list[..at].last();
+                let below =
+                    self.guesses.map_or_else(|| place.member(), |it| it.of_member(place, before));
+                members.push(self.marked(&below, member));
             }
-            return Value::list(members);
+            return Value::list(members).at(value.origin());
         }
+        hidden_if(self.is_secret(place, value), value)
+    }
+
+    fn is_secret(&self, place: &Place, leaf: &Value) -> bool {
         // A switch such as `manage_password: true` is not a secret.
-        if value.is_null() || value.as_bool().is_some() {
-            return value.clone();
+        if leaf.is_null() || leaf.as_bool().is_some() {
+            return false;
         }
-        if let Some(inputs) = self.inputs
-            && (inputs.has_place(&place.path) || inputs.has_leaf(value))
+        if self.inputs.is_some_and(|inputs| inputs.has_place(&place.path) || inputs.has_leaf(leaf))
         {
-            return placeholder(value);
+            return true;
         }
-        let has_secret = |text: String| search.finds(&text) || self.is_guessed_in(&text, search);
-        if place.hides(value) || text_of(value).is_some_and(has_secret) {
-            return placeholder(value);
-        }
-        value.clone()
+        let Some(text) = scalar_text(leaf) else { return place.hides(leaf) };
+        let is_name = describes_setting(place.path.rsplit('.').next().unwrap_or_default());
+        place.hides(leaf)
+            || self.origins.is_some_and(|origins| origins.contains(&leaf.origin()))
+            || if is_name { self.search.finds_in_name(&text) } else { self.search.finds(&text) }
+            || text.lines().any(|line| self.secret_start(place, line).is_some())
+            || self.is_guessed_in(&text)
     }
 
     /// Whether a string has a guessed secret. A string of JSON is judged as the data that it has.
-    fn is_guessed_in(&self, text: &str, search: &TextSearch<'_>) -> bool {
-        let Some(names) = self.names else { return false };
+    fn is_guessed_in(&self, text: &str) -> bool {
+        let Some(judge) = self.guesses else { return false };
         if text.starts_with(['[', '{'])
             && let Ok(data) = json::parse(text)
         {
-            return self.has_secret(&data, search);
+            return self.marked(&Place::default(), &data).contains_marks();
         }
-        names.is_guessed_in(text)
+        judge.is_in_text(text)
     }
 
     /// Returns the place of a dotted key, such as `db.password`.
     pub(crate) fn place_at(&self, key: &str) -> Place {
-        let mut names = key.split('.');
-        let mut place = self.root(names.next().unwrap_or_default());
-        for name in names {
-            place = self.below(&place, unquoted(name));
-        }
-        place
-    }
-
-    pub fn verdict(&self, name: &str, path: &str) -> Option<bool> {
-        self.names?.verdict(name, path)
-    }
-
-    /// Returns the place of a root key or of a resource.
-    pub fn root(&self, key: &str) -> Place {
-        let is_named = self.verdict(key, key) == Some(true);
-        let is_value = matches!(key.split_once('.'), Some(("output" | "var" | "local", _)));
-        let is_resource = self.has_resources && !is_value;
-        Place {
-            path: key.to_owned(),
-            is_secret: is_named && !is_resource,
-            has_secret_content: is_named && is_resource,
-        }
-    }
-
-    /// Returns the place of a member. It is secret like its parent, unless its own name decides.
-    fn below(&self, above: &Place, name: &str) -> Place {
-        let path =
-            if above.path.is_empty() { name.to_owned() } else { format!("{}.{name}", above.path) };
-        let inherited = above.is_secret || above.has_secret_content && name == "content";
-        let is_secret = self.verdict(name, &path).unwrap_or(inherited);
-        Place { path, is_secret, has_secret_content: false }
-    }
-
-    /// Returns the place of an entry. In `{name: DB_PASSWORD, value: orchid}`, the name beside the value counts.
-    fn of_entry(&self, above: &Place, map: &Map, entry: &Entry) -> Place {
-        let mut place = self.below(above, &entry.key.to_string());
-        for beside in naming_entries(entry.key.as_str().unwrap_or_default()) {
-            if let Some(name) = map.get(Key::new(beside)).and_then(Value::as_str) {
-                place.is_secret |= self.below(above, name).is_secret;
-            }
-        }
-        place
-    }
-
-    /// Yields each member of a list with its place. In `[--password, orchid]`, the option before a member counts.
-    fn of_members<'a>(
-        &'a self,
-        place: &'a Place,
-        list: &'a [Value],
-    ) -> impl Iterator<Item = (Cow<'a, Place>, &'a Value)> {
-        list.iter().enumerate().map(move |(at, member)| {
-            let before = list[..at].last().and_then(Value::as_str).unwrap_or_default();
-            if self.names.is_some_and(|names| names.is_secret_option(before)) {
-                (Cow::Owned(Place { is_secret: true, ..place.clone() }), member)
-            } else {
-                (Cow::Borrowed(place), member)
-            }
-        })
-    }
-
-    pub(crate) fn place_of(&self, edit: &Edit) -> Place {
-        let mut place = self.root(&edit.key);
-        for step in edit.steps() {
-            let is_position = step.bytes().all(|byte| byte.is_ascii_digit());
-            if !is_position {
-                place = self.below(&place, unquoted(step));
-            }
-        }
-        place
+        below_all(self.guesses, Place::default(), key.split('.'))
     }
 }
 
-/// Whether prose quotes a private key or the password of a URL. It may well speak of `ENC[…]`.
-fn has_plain_secret(text: &str) -> bool {
-    text.contains("PRIVATE KEY-----")
-        || content::url_passwords(text).any(|password| password != SENSITIVE)
+/// Returns the place of the values of an edit. The id of a resource says nothing about most of its attributes.
+pub(super) fn place_of_edit(guesses: Option<&Secrets>, edit: &Edit, has_resources: bool) -> Place {
+    let steps = edit.steps();
+    let is_value = ["var.", "local.", "output."].iter().any(|start| edit.key.starts_with(start));
+    let place = if is_value {
+        below_all(guesses, Place::default(), edit.key.splitn(2, '.').chain(steps))
+    } else if has_resources || edit.is_of_resource() {
+        below_all(guesses, of_resource(guesses, &edit.key), steps.into_iter())
+    } else {
+        below_all(guesses, Place::default(), [edit.key.as_str()].into_iter().chain(steps))
+    };
+    let is_member = matches!(edit.kind, diff::Kind::MemberAdded | diff::Kind::MemberRemoved);
+    if is_member { place.member() } else { place }
 }
 
-fn is_hidden(state: &State) -> bool {
-    state.value().is_some_and(|value| !value.marks().is_empty())
+fn of_resource(guesses: Option<&Secrets>, id: &str) -> Place {
+    let Some(judge) = guesses else { return Place::neutral(id.to_owned()) };
+    // The title is in brackets, or else it is the label after the type.
+    let title = match id.strip_suffix(']').and_then(|start| start.split_once('[')) {
+        Some((start, title)) if !start.contains('.') => title,
+        _ => id.split('[').next().and_then(|start| start.rsplit('.').next()).unwrap_or(id),
+    };
+    judge.of_resource(id, title)
 }
 
-fn placeholder(value: &Value) -> Value {
-    redacted(&hidden_if(true, value))
+fn below_all<'n>(
+    guesses: Option<&Secrets>,
+    start: Place,
+    steps: impl Iterator<Item = &'n str>,
+) -> Place {
+    let mut place = start;
+    for step in steps {
+        let is_position = step.bytes().all(|byte| byte.is_ascii_digit());
+        place = match guesses {
+            _ if is_position => place.member(),
+            Some(judge) => judge.below(&place, unquoted(step)),
+            None => Place::neutral(place.path_to(unquoted(step))),
+        };
+    }
+    place
 }
 
 fn unquoted(step: &str) -> &str {

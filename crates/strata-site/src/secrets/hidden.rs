@@ -9,14 +9,15 @@ use crate::diff::Diff;
 ///
 /// ```
 /// use strata_site::diff::Diff;
-/// use strata_site::secrets::{Audience, HiddenDiff, Names, PublishingFilter};
+/// use strata_site::secrets::{Audience, HiddenDiff, PublishingFilter, Secrets};
 /// use strata_value::{Key, Map, Value};
 ///
 /// let side = |text| Some((Map::from_iter([(Key::new("password"), Value::string(text))]), ()));
 /// let mut diff = Diff::of_maps(&["db"], |_| Ok::<_, ()>([side("orchid"), side("tulip")].into())).unwrap();
 /// assert!(HiddenDiff::new(&diff, Audience::Published).is_none());
 ///
-/// PublishingFilter::new(&Names::default()).hide(&mut diff);
+/// let secrets = Secrets::of_site_file(Vec::new(), Vec::new());
+/// PublishingFilter::new(Some(&secrets)).hide(&mut diff);
 /// assert!(HiddenDiff::new(&diff, Audience::Published).is_some());
 /// ```
 #[derive(Clone, Copy)]

@@ -27,7 +27,7 @@ use strata_value::{Kind, Origin, Path, Step, Value, opaque};
 
 use super::content;
 use super::filter::Filter;
-use super::texts::{distinctive_among, is_distinctive, may_be_password};
+use super::texts::{SecretTexts, is_distinctive, may_be_password};
 use crate::diff::Diff;
 use crate::model::SecretInputs;
 use crate::model::marks::has_leaf;
@@ -254,6 +254,7 @@ impl SecretInputs {
 
     pub fn extend(&mut self, more: &Self) {
         self.places.extend(more.places.iter().cloned());
+        self.guessed.extend(more.guessed.iter().cloned());
         self.literals.extend(more.literals.iter().cloned());
         for (text, origins) in &more.origins {
             self.origins.entry(text.clone()).or_default().extend(origins);
@@ -272,14 +273,21 @@ impl SecretInputs {
         self.origins.keys().map(String::as_str)
     }
 
-    /// Lists the texts that a publication hides wherever they are.
-    pub(super) fn likely_passwords(&self) -> impl Iterator<Item = &String> {
-        self.origins.keys().chain(&self.literals).filter(|text| may_be_password(text))
+    /// Returns the texts that a publication hides wherever they are. No mark follows a literal, so even a word counts.
+    pub(super) fn to_search(&self) -> SecretTexts {
+        let mut texts = SecretTexts::default();
+        let literals =
+            self.literals.iter().map(String::as_str).filter(|text| may_be_password(text));
+        for text in literals.chain(self.distinctive_texts()) {
+            texts.add_certain(text);
+        }
+        texts
     }
 
     /// Lists the texts that are hidden inside any content.
     pub fn distinctive_texts(&self) -> Vec<&str> {
-        self.likely_passwords().map(String::as_str).filter(|text| is_distinctive(text)).collect()
+        let texts = self.origins.keys().chain(&self.literals);
+        texts.map(String::as_str).filter(|text| is_distinctive(text)).collect()
     }
 
     /// Whether a leaf is one of the inputs itself, rather than equal to one.
@@ -304,8 +312,11 @@ impl SecretInputs {
     /// Hides the inputs, their copies, and what other hosts or the other side have in their places.
     pub(crate) fn hide_in(&self, diff: &mut Diff) {
         if !self.is_empty() || !self.places.is_empty() {
-            let texts = distinctive_among(self.texts().map(str::to_owned));
-            Filter { inputs: Some(self), ..Filter::default() }.hide(diff, &texts);
+            let mut texts = SecretTexts::default();
+            for text in self.texts().filter(|text| is_distinctive(text)) {
+                texts.add_certain(text);
+            }
+            Filter { inputs: Some(self), ..Filter::new(&texts) }.hide(diff);
         }
     }
 

@@ -1,11 +1,11 @@
 //! Tells which inputs of a secret text may be the secret. A wrapped file has a password, but also a port and a host.
 
+use strata_guess::{describes_setting, is_address, is_harmless};
 use strata_lookup::Segment;
 use strata_value::secret_content::Tie;
 use strata_value::{Kind, Value};
 
 use super::texts::{is_distinctive, may_be_password};
-use super::words::{describes_setting, is_exempt};
 use super::{place_of, scalar_text};
 use crate::model::SecretInputs;
 
@@ -13,7 +13,7 @@ use crate::model::SecretInputs;
 pub fn is_harmless_part(leaf: &Value) -> bool {
     match leaf.kind() {
         Kind::Int(number) => u16::try_from(number).is_ok(),
-        Kind::String(text) => is_exempt(text) || is_address(text),
+        Kind::String(text) => is_harmless(text) || is_address(text),
         _ => true,
     }
 }
@@ -32,19 +32,6 @@ fn looks_like_password(place: &str, leaf: &Value) -> bool {
     is_one_word && is_distinctive(text) && may_be_secret(place, leaf)
 }
 
-/// Recognizes the name of a host, a mail address, a URL, an IP address and a version.
-fn is_address(text: &str) -> bool {
-    let is_plain = |c: char| c.is_ascii_lowercase() || c.is_ascii_digit() || "._-@:/+".contains(c);
-    let Some((first, rest)) = text.split_once('.') else { return text == "localhost" };
-    let is_number = |text: &str| !text.is_empty() && text.bytes().all(|byte| byte.is_ascii_digit());
-    let is_numeric =
-        is_number(first.trim_start_matches('v')) && rest.starts_with(|c: char| c.is_ascii_digit());
-    let last_label = rest.split([':', '/']).next().and_then(|name| name.rsplit('.').next());
-    let is_name =
-        last_label.is_some_and(|label| label.bytes().all(|byte| byte.is_ascii_lowercase()));
-    text.chars().all(is_plain) && (is_numeric || is_name)
-}
-
 /// Adds the leaves of a key's value that go into a secret. `segments` lead to the part that does.
 pub fn add_used(
     key: &str,
@@ -58,7 +45,7 @@ pub fn add_used(
         let place = place_of(key, &path);
         let is_secret = match tie {
             Tie::Whole => true,
-            Tie::InString => !is_harmless_part(leaf),
+            Tie::InString => !is_harmless_part(leaf) && !describes_setting(&place),
             Tie::Part => looks_like_password(&place, leaf),
         };
         if is_secret && used.iter().any(|(_, other)| std::ptr::eq(*other, leaf)) {

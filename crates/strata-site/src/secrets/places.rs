@@ -7,6 +7,7 @@ use strata_value::{Key, Value};
 
 use super::documents::data_in;
 use super::kubernetes::{has_kubernetes_data, lines_of_kubernetes_secrets};
+use crate::model::marks::replace_leaves;
 
 /// The properties that their types in Puppet always redact.
 pub const PASSWORDS: [(&str, &str); 3] =
@@ -49,9 +50,8 @@ pub fn secrets_with_sources(address: &str, block: &Value) -> Vec<Value> {
     let mut secrets = Vec::new();
     for secret in secrets_below(&address.split('.').collect::<Vec<_>>(), block) {
         secrets.push(secret.clone());
-        for (_, leaf) in secret.leaves() {
-            secrets.extend(leaf.as_str().and_then(from_base64));
-        }
+        let decoded = |leaf: &Value| leaf.as_str().and_then(from_base64).or(Some(Value::NULL));
+        secrets.push(replace_leaves(secret, decoded));
     }
     for (_, leaf) in block.leaves() {
         let yaml = leaf.as_str().unwrap_or_default();
@@ -63,7 +63,8 @@ pub fn secrets_with_sources(address: &str, block: &Value) -> Vec<Value> {
         }
         // A manifest with an unknown part may not parse.
         for line in lines_of_kubernetes_secrets(yaml) {
-            secrets.extend(line.split([' ', '"', '\'', ',', '}']).filter_map(from_base64));
+            let words = line.split([' ', '"', '\'', ',', '}']);
+            secrets.push(Value::list(words.filter_map(from_base64).collect::<Vec<_>>()));
         }
     }
     secrets

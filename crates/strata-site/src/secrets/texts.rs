@@ -1,86 +1,162 @@
-//! Recognizes the text of a secret in other values.
+//! Collects the texts of secrets, and recognizes their copies in other values.
+//!
+//! Equal text is a copy only if it cannot be a coincidence. So a word, a region or an address is never searched for.
+//! A text such as `shop-backend` may be a password or a name. It is found in `dump -p shop-backend`, but not in a path,
+//! a title or the value of `user`.
 
 use aho_corasick::AhoCorasick;
 use hashbrown::HashSet;
-use strata_value::{Kind, Value};
+use strata_guess::{Rarity, Secrets, describes_setting};
+use strata_value::{Step, Value};
 
-use super::content;
+use super::filter::Filter;
+use super::{content, scalar_text};
+use crate::diff::Diff;
 
 /// A shorter secret would be found inside other strings by chance. It hides only equal strings.
 pub(crate) const MIN_CONTAINED_BYTES: usize = 6;
 
-/// A longer run of letters is hardly the start of another word.
-const MAX_WORD_BYTES: usize = 12;
-
-/// A smaller number equals too many counts and ports to tell anything about a secret.
-const MIN_SECRET_NUMBER: u64 = 1000;
-
 /// How much of a hidden text the automaton holds. It takes hundreds of bytes for each, and a text may be a whole file.
 const MAX_START_BYTES: usize = 128;
 
-/// Finds the hidden texts in other texts.
+/// The texts that are hidden wherever they appear. They are in plain text, so it has no `Debug`.
+#[derive(Clone, Default)]
+pub struct SecretTexts {
+    certain: HashSet<String>,
+    /// These may be names.
+    doubtful: HashSet<String>,
+}
+
+impl SecretTexts {
+    /// Adds the marked parts of a named value, and those that a judge guesses.
+    pub fn add_named(&mut self, guesses: Option<&Secrets>, name: &str, value: &Value) {
+        // The names in there are those of other keys, and `convert_to: Sensitive` is no password.
+        if name == "lookup_options" {
+            return;
+        }
+        if value.contains_marks() {
+            for (path, part) in value.leaves().filter(|(_, part)| part.contains_marks()) {
+                self.add_declared(&last_name(name, path.steps()), part);
+            }
+        }
+        for leaf in guesses.map_or_default(|judge| judge.leaves_in(name, value)) {
+            self.add_guessed(&scalar_text(&leaf).unwrap_or_default());
+        }
+    }
+
+    /// Adds a declared or a used secret. If that is a map or a list, it also has public values, such as a user.
+    pub fn add_declared(&mut self, name: &str, value: &Value) {
+        for (path, leaf) in value.unmark_deep().0.leaves() {
+            let Some(text) = scalar_text(leaf) else { continue };
+            self.certain.extend(content::url_passwords(&text).map(str::to_owned));
+            let is_short_code = text.len() < MIN_CONTAINED_BYTES
+                && text.contains(char::is_numeric)
+                && text.chars().any(char::is_alphabetic);
+            let is_setting = describes_setting(&last_name(name, path.steps()));
+            match Rarity::of(&text) {
+                Rarity::Unique => self.add_certain(&text),
+                Rarity::Name | Rarity::Common if is_setting => {}
+                Rarity::Name if path.is_empty() => self.add_certain(&text),
+                Rarity::Common if path.is_empty() && is_short_code => self.add_certain(&text),
+                Rarity::Name | Rarity::Common => self.add_guessed(&text),
+            }
+        }
+    }
+
+    pub fn add_guessed(&mut self, text: &str) {
+        match Rarity::of(text) {
+            Rarity::Common => {}
+            Rarity::Name => drop(self.doubtful.insert(text.to_owned())),
+            Rarity::Unique => self.add_certain(text),
+        }
+    }
+
+    /// Adds a text, however common it is. An excerpt may show only one of its lines, so those count too.
+    pub fn add_certain(&mut self, text: &str) {
+        if self.certain.insert(text.to_owned()) && text.contains('\n') {
+            let lines = text.lines().map(str::trim);
+            let rare_lines =
+                lines.filter(|line| !line.contains(' ') && Rarity::of(line) == Rarity::Unique);
+            self.certain.extend(rare_lines.map(str::to_owned));
+        }
+    }
+
+    pub fn extend(&mut self, more: Self) {
+        self.certain.extend(more.certain);
+        self.doubtful.extend(more.doubtful);
+    }
+
+    /// Hides their copies in a diff.
+    pub fn hide_in(&self, diff: &mut Diff) {
+        Filter::new(self).hide(diff);
+    }
+
+    pub fn is_empty(&self) -> bool {
+        self.certain.is_empty() && self.doubtful.is_empty()
+    }
+
+    pub fn iter(&self) -> impl Iterator<Item = &str> {
+        self.certain.iter().chain(&self.doubtful).map(String::as_str)
+    }
+}
+
+/// Returns the last key of a path into a named value.
+fn last_name(root: &str, steps: &[Step]) -> String {
+    let last_key = steps.iter().rfind(|step| matches!(step, Step::Key(_)));
+    last_key.map_or_else(|| root.to_owned(), ToString::to_string)
+}
+
+/// Finds some [`SecretTexts`] in other texts.
 pub(crate) struct TextSearch<'t> {
-    texts: &'t HashSet<String>,
+    texts: &'t SecretTexts,
     /// The texts that are long enough to count inside other texts too.
     searched: Vec<&'t str>,
     /// Finds the starts of the `searched` ones. `None` if there are too many. Then every text counts as hidden.
     starts: Option<AhoCorasick>,
-    /// Whether a key that is a plain word, such as `vault`, passes for a coincidence.
-    spares_plain_keys: bool,
 }
 
 impl<'t> TextSearch<'t> {
-    pub(crate) fn new(texts: &'t HashSet<String>) -> Self {
+    pub(crate) fn new(texts: &'t SecretTexts) -> Self {
         // A text that has ciphertext or a private key in it is already hidden for its content.
         let is_searched =
             |text: &&str| text.len() >= MIN_CONTAINED_BYTES && !content::is_secret(text);
-        let searched: Vec<_> = texts.iter().map(String::as_str).filter(is_searched).collect();
+        let searched: Vec<_> = texts.iter().filter(is_searched).collect();
         let starts =
             searched.iter().map(|text| &text.as_bytes()[..text.len().min(MAX_START_BYTES)]);
-        Self { texts, starts: AhoCorasick::new(starts).ok(), searched, spares_plain_keys: false }
+        Self { texts, starts: AhoCorasick::new(starts).ok(), searched }
     }
 
-    /// Makes a search for whole values, in which one such key would hide all the values beside it.
-    pub(crate) fn sparing_plain_keys(texts: &'t HashSet<String>) -> Self {
-        Self { spares_plain_keys: true, ..Self::new(texts) }
-    }
-
-    /// Like [`Self::finds`], for the key of a map.
-    pub(crate) fn finds_in_key(&self, key: &str) -> bool {
-        !(self.spares_plain_keys && is_plain_word(key)) && self.finds(key)
-    }
-
-    /// Like [`Self::finds`], for a sentence of Strata's own. A plain word counts only in quotes or brackets there.
-    pub(crate) fn finds_in_prose(&self, text: &str) -> bool {
-        let mut quoted = text.split(['`', '"', '\'', '[', ']', ':']).skip(1);
-        let has_distinctive =
-            || self.searched.iter().any(|secret| !is_plain_word(secret) && text.contains(secret));
-        self.finds(text) && (has_distinctive() || quoted.any(|piece| self.finds(piece)))
-    }
-
-    /// Whether a text is one of the hidden ones, or has one inside.
+    /// Whether a value or a line is one of the secrets, or has one inside.
     pub(crate) fn finds(&self, text: &str) -> bool {
-        self.texts.contains(text.trim()) || self.finds_inside(text) || self.finds_beside_token(text)
+        self.finds_with(text, true)
     }
 
-    /// Whether a text has a hidden one inside, other than as the start of a longer word.
-    ///
-    /// A password such as `postgres` is also the start of harmless words such as `postgresql`. Hiding
-    /// those would only give it away.
-    fn finds_inside(&self, text: &str) -> bool {
+    /// Like [`Self::finds`], for a key, a title or a message. Those have names, so a secret that may be one does not count.
+    pub(crate) fn finds_in_name(&self, text: &str) -> bool {
+        self.finds_with(text, false)
+    }
+
+    fn finds_with(&self, text: &str, counts_doubtful: bool) -> bool {
         let Some(starts) = &self.starts else { return true };
         for found in starts.find_overlapping_iter(text) {
             let secret = self.searched[found.pattern().as_usize()];
-            let Some(after) = text[found.start()..].strip_prefix(secret) else { continue };
-            let word_goes_on = after.starts_with(|c: char| c.is_alphanumeric() || c == '_');
-            if !(word_goes_on && is_plain_word(secret)) {
+            let (before, rest) = text.split_at(found.start());
+            let Some(after) = rest.strip_prefix(secret) else { continue };
+            let is_in_name = |c: char| c.is_alphanumeric() || "-_./".contains(c);
+            let stands_alone = !before.ends_with(is_in_name) && !after.starts_with(is_in_name);
+            let is_copy = if self.texts.certain.contains(secret) {
+                stands_alone || Rarity::of(secret) > Rarity::Common
+            } else {
+                stands_alone && counts_doubtful
+            };
+            if is_copy {
                 return true;
             }
         }
-        false
+        self.texts.certain.contains(text.trim()) || self.finds_beside_token(text)
     }
 
-    /// Whether the bytes beside a token are part of a hidden text.
+    /// Whether the bytes beside a token are part of a secret.
     ///
     /// A diff writes a host's own strings as tokens, also inside a secret. For the secret `web1-orchid`, a
     /// command reads `dump -p %{trusted.hostname}-orchid`.
@@ -90,7 +166,9 @@ impl<'t> TextSearch<'t> {
             let before = start.checked_sub(MIN_CONTAINED_BYTES).and_then(|at| text.get(at..start));
             let after = text.get(end..end + MIN_CONTAINED_BYTES);
             for edge in before.into_iter().chain(after) {
-                if self.searched.iter().any(|secret| secret.contains(edge)) {
+                let has_edge =
+                    |secret: &&str| !secret.contains(char::is_whitespace) && secret.contains(edge);
+                if self.searched.iter().any(has_edge) {
                     return true;
                 }
             }
@@ -99,48 +177,15 @@ impl<'t> TextSearch<'t> {
     }
 }
 
-/// Returns the text by which a leaf is recognized elsewhere. A block of YAML adds a line break to it.
-pub fn text_of(leaf: &Value) -> Option<String> {
-    match leaf.kind() {
-        Kind::Int(number) if number.unsigned_abs() >= MIN_SECRET_NUMBER => Some(number.to_string()),
-        Kind::String(text) if !text.trim().is_empty() => Some(text.trim().to_owned()),
-        _ => None,
-    }
-}
-
 /// Whether a text may be a password. A short one, a number, an address and a path hardly are.
-pub fn may_be_password(text: &str) -> bool {
-    // Base64 can start with a slash too, but has capitals.
-    let is_path = text.starts_with('/') && !text.contains(char::is_uppercase);
-    text.len() >= MIN_CONTAINED_BYTES && text.contains(char::is_alphabetic) && !is_path
+pub(super) fn may_be_password(text: &str) -> bool {
+    let is_word = text.len() >= MIN_CONTAINED_BYTES && text.chars().all(char::is_alphabetic);
+    is_word && !strata_guess::is_harmless(text) || is_distinctive(text)
 }
 
 /// Whether another value would hardly have this text by chance, as it may have `8080` or `postgres`.
 pub fn is_distinctive(text: &str) -> bool {
-    may_be_password(text) && !is_plain_word(text) && !is_region(text)
-}
-
-/// Whether a text names a region of a cloud, such as `eu-west-1` or `us-central1`. Paths often have one.
-fn is_region(text: &str) -> bool {
-    const DIRECTIONS: [&str; 5] = ["north", "south", "east", "west", "central"];
-    let Some((area, rest)) = text.split_once('-') else { return false };
-    let name = rest.trim_end_matches(|c: char| c.is_ascii_digit()).trim_end_matches('-');
-    let is_direction = DIRECTIONS
-        .iter()
-        .any(|direction| name.starts_with(direction) && name.len() <= "southeast".len());
-    is_plain_word(area)
-        && is_direction
-        && rest.len() <= name.len() + "-10".len()
-        && rest.len() > name.len()
-}
-
-/// Keeps the texts that are [distinctive](is_distinctive).
-pub(super) fn distinctive_among(texts: impl IntoIterator<Item = String>) -> HashSet<String> {
-    texts.into_iter().filter(|text| is_distinctive(text)).collect()
-}
-
-pub(crate) fn is_plain_word(text: &str) -> bool {
-    text.len() <= MAX_WORD_BYTES && text.bytes().all(|byte| byte.is_ascii_lowercase())
+    Rarity::of(text) > Rarity::Common
 }
 
 #[cfg(test)]
@@ -151,7 +196,9 @@ mod tests {
     fn long_secrets_with_one_start_are_found_only_as_a_whole() {
         // The limit falls inside a character.
         let start = format!("x{}", "é".repeat(MAX_START_BYTES));
-        let texts = HashSet::from([format!("{start}-orchid"), format!("{start}-tulip")]);
+        let mut texts = SecretTexts::default();
+        texts.add_certain(&format!("{start}-orchid"));
+        texts.add_certain(&format!("{start}-tulip"));
         let search = TextSearch::new(&texts);
         assert!(search.finds(&format!("a {start}-orchids")));
         assert!(search.finds(&format!("{start}-rose {start}-tulip")));
@@ -162,7 +209,8 @@ mod tests {
     #[test]
     fn the_search_for_a_whole_file_is_smaller_than_the_file() {
         let file = "line: 1\n".repeat(20_000);
-        let texts = HashSet::from([file.clone()]);
+        let mut texts = SecretTexts::default();
+        texts.add_certain(&file);
         assert!(TextSearch::new(&texts).starts.unwrap().memory_usage() < file.len());
     }
 }

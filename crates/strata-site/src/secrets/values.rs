@@ -1,58 +1,42 @@
-//! Marks the guessed secrets in values that are published outside of a diff.
+//! Hides the guessed secrets in values that are published outside of a diff.
 
-use strata_value::Value;
+use strata_guess::{Secrets, is_suspect_path};
+use strata_value::Map;
 
-use super::PublishingFilter;
 use super::filter::Filter;
-use super::texts::TextSearch;
-use super::words::is_placeholder;
-use crate::model::State;
+use super::{PublishingFilter, SecretTexts};
+use crate::model::marks::redacted;
+use crate::model::{Row, State};
 
-/// Marks what a published diff would hide. The values keep their content, so they can still be compared.
-pub(crate) struct ValueMarker<'m> {
-    filter: &'m Filter<'m>,
-    search: TextSearch<'m>,
+/// Hides the guessed secrets in a row of a key. In a file whose name suggests secrets, that is every value.
+pub fn hidden_in_row(secrets: &Secrets, key: &str, row: &Row) -> State {
+    let mut publishing = PublishingFilter::new(Some(secrets));
+    // Another part of the value may repeat its password.
+    if let Some(value) = row.state.value() {
+        publishing.add(key, value);
+    }
+    let filter = publishing.filter();
+    let mut place = filter.place_at(key);
+    if row.locations.iter().any(|location| is_suspect_path(&location.file)) {
+        place = place.in_secret_file();
+    }
+    filter.marked_state(&place, &row.state).map(redacted)
 }
 
-impl PublishingFilter<'_> {
-    /// Returns a marker for the names and the texts that it has collected.
-    pub(crate) fn value_marker(&mut self) -> ValueMarker<'_> {
-        self.hidden_texts.retain(|text| !is_placeholder(text));
-        ValueMarker {
-            filter: &self.filter,
-            search: TextSearch::sparing_plain_keys(&self.hidden_texts),
+/// Lists the texts of the marked and the guessed secrets in some maps of keys, to keep them out of messages.
+pub fn texts_in(guesses: Option<&Secrets>, maps: impl Iterator<Item = Map>) -> Vec<String> {
+    let mut texts = SecretTexts::default();
+    for map in maps {
+        for entry in &map {
+            texts.add_named(guesses, &entry.key.to_string(), &entry.value);
         }
     }
+    texts.iter().map(str::to_owned).collect()
 }
 
-impl ValueMarker<'_> {
-    /// Marks the result at a path.
-    pub(crate) fn mark(&self, path: &str, state: &State) -> State {
-        // The name of a member counts like a key.
-        let place = self.filter.place_at(&path.replace('[', ".").replace(']', ""));
-        match (state, self.filter.hidden_state(&place, state, &self.search)) {
-            (State::Value(plain), State::Value(hidden)) => {
-                State::Value(marked_like(plain, &hidden))
-            }
-            (_, hidden) => hidden,
-        }
+impl Filter<'_> {
+    /// Marks the secrets in the result at a path of a table. The name of a member counts like a key.
+    pub(crate) fn marked_at(&self, path: &str, state: &State) -> State {
+        self.marked_state(&self.place_at(&path.replace('[', ".").replace(']', "")), state)
     }
-}
-
-/// Gives a value the marks of a copy in which some parts are hidden.
-fn marked_like(plain: &Value, hidden: &Value) -> Value {
-    let marked = match (plain.as_map().zip(hidden.as_map()), plain.as_seq().zip(hidden.as_seq())) {
-        _ if !hidden.contains_marks() => plain.clone(),
-        (Some((plain, hidden)), _) => Value::map(plain.map_values(|position, entry| {
-            marked_like(&entry.value, &hidden.entries()[position].value)
-        })),
-        (_, Some((plain, hidden))) => {
-            let members = plain.iter().zip(hidden);
-            Value::list(
-                members.map(|(plain, hidden)| marked_like(plain, hidden)).collect::<Vec<_>>(),
-            )
-        }
-        _ => plain.clone().marked(hidden.all_marks()),
-    };
-    marked.at(plain.origin())
 }

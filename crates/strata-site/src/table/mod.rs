@@ -29,7 +29,8 @@ use crate::layers::LayeredFleet;
 use crate::model::hosts::{gather, numbered, numbered_by_sets, short_name};
 use crate::model::records::{self, Field};
 use crate::model::{HostId, Location, State, parallel};
-use crate::secrets::{Names, PublishingFilter, ValueMarker};
+use crate::secrets::filter::Filter;
+use crate::secrets::{PublishingFilter, Secrets};
 pub use families::HostFamilies;
 use rows::{HostGroup, KeyRows};
 
@@ -45,7 +46,7 @@ pub struct TableOptions<'o> {
     /// Whether sensitive values are shown. Encrypted ones never are.
     pub reveals: bool,
     /// For a table that is published, the names that suggest a secret.
-    pub secret_names: Option<&'o Names>,
+    pub guesses: Option<&'o Secrets>,
 }
 
 /// The values that differ between some hosts. It shows no secret: each is replaced with a marked null.
@@ -103,7 +104,7 @@ struct TableBuilder<'b> {
     tables_by_key: Option<HashMap<Key, Vec<usize>>>,
     /// For each table, the files that have the own values of one of its hosts.
     own_files: Vec<HashSet<&'b str>>,
-    marker: Option<ValueMarker<'b>>,
+    filter: Option<Filter<'b>>,
     /// The hosts of all cells. Most sets occur in many rows, and are stored once.
     host_sets: Mutex<HashSet<Arc<[HostId]>>>,
 }
@@ -117,7 +118,7 @@ impl ValueTable {
         host_sets: &[Vec<HostId>],
         options: TableOptions<'_>,
     ) -> Result<Vec<Self>, Diagnostics> {
-        let mut filter = options.secret_names.map(PublishingFilter::new);
+        let mut filter = options.guesses.map(|judge| PublishingFilter::new(Some(judge)));
         if let Some(filter) = &mut filter {
             fleet.add_secrets(filter);
         }
@@ -134,7 +135,7 @@ impl ValueTable {
             tables_by_key: tables_by_key(fleet, host_sets),
             own_files: own_files(fleet, &table_of, host_sets.len()),
             table_of,
-            marker: filter.as_mut().map(PublishingFilter::value_marker),
+            filter: filter.as_ref().map(PublishingFilter::filter),
             host_sets: Mutex::default(),
         };
         builder.build()
@@ -296,8 +297,8 @@ impl TableBuilder<'_> {
                 if self.fleet.is_unknown_in_code(hosts[0], key) {
                     state = State::Value(Value::string(format!("{AFTER_APPLY})")));
                 }
-                if let Some(marker) = &self.marker {
-                    state = marker.mark(path, &state);
+                if let Some(filter) = &self.filter {
+                    state = filter.marked_at(path, &state);
                 }
                 let doubts = question.doubts(hosts[0]).into_iter();
                 let depends_on = doubts.map(|name| short_name(&name).to_owned()).collect();

@@ -1,25 +1,24 @@
 //! Hides the guessed secrets in a report of tests.
 
 use super::{Observed, Problem, Verdict};
+use crate::model::State;
+use crate::model::marks::redacted;
 use crate::secrets::PublishingFilter;
-use crate::secrets::texts::TextSearch;
 
-impl PublishingFilter<'_> {
+impl PublishingFilter {
     /// Like [`Self::hide`], for the results of tests.
     pub fn hide_in_verdicts(&self, verdicts: &mut [Verdict]) {
-        let search = TextSearch::new(&self.hidden_texts);
-        let hide = |observed: &mut Observed| {
-            let place = self.filter.place_at(&observed.key);
-            observed.state = self.filter.hidden_state(&place, &observed.state, &search);
-        };
+        let filter = self.filter();
+        let hidden = |key: &str, state: &State| filter.marked_at(key, state).map(redacted);
+        let hide =
+            |observed: &mut Observed| observed.state = hidden(&observed.key, &observed.state);
         let failures = verdicts.iter_mut().flat_map(|it| &mut it.failures);
         for (problem, _) in failures.flat_map(|it| &mut it.problems) {
             match problem {
                 Problem::NoHost => {}
                 Problem::Value { expected, actual } => {
                     hide(actual);
-                    let place = self.filter.place_at(&actual.key);
-                    *expected = self.filter.hidden_state(&place, expected, &search);
+                    *expected = hidden(&actual.key, expected);
                 }
                 Problem::Condition { text, error, lookups, .. } => {
                     let plain = lookups.clone();

@@ -30,16 +30,6 @@ static PURE: LazyLock<Functions> = LazyLock::new(|| {
 ///
 /// Templates are added to `sources`, so that errors can point into them.
 pub fn functions(host: Arc<dyn Host>, directory: &str, sources: Arc<SourceMap>) -> Arc<Functions> {
-    altered_functions(host, directory, sources, |_| {})
-}
-
-/// Like [`functions`], but `alter` may replace some. Templates call the replacements too.
-pub fn altered_functions(
-    host: Arc<dyn Host>,
-    directory: &str,
-    sources: Arc<SourceMap>,
-    alter: impl FnOnce(&mut Functions),
-) -> Arc<Functions> {
     Arc::new_cyclic(|all| {
         let (directory, all) = (directory.to_owned(), Weak::clone(all));
         let context = Arc::new(Context {
@@ -60,7 +50,6 @@ pub fn altered_functions(
                 table.functions.insert(name, Function::Builtin(&pure::PROVIDED));
             }
         }
-        alter(&mut table.functions);
         table.functions
     })
 }

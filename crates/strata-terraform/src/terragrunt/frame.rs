@@ -100,7 +100,9 @@ impl Frame {
                     .into());
             }
             for (name, code) in ready {
-                done.push((*name, self.value(code)?));
+                let value = self.value(code)?;
+                strata_eval::secrets::visit(name.as_str().unwrap_or_default(), &value);
+                done.push((*name, value));
             }
             pending = waiting;
         }

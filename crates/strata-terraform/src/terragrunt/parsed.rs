@@ -9,8 +9,9 @@ use std::sync::{Arc, Mutex, OnceLock, PoisonError};
 use strata_codec::Limits;
 use strata_codec::yaml::{self, Flavor};
 use strata_diagnostics::{Diagnostics, SourceMap};
+use strata_eval::secrets;
 use strata_files::Files;
-use strata_value::Value;
+use strata_value::{SecretTrail, Value};
 
 use super::file::TerragruntFile;
 use super::tracer::DataFile;
@@ -55,9 +56,14 @@ pub(crate) struct ParsedUnits {
     files: OnceMap<String, Result<Arc<TerragruntFile>, Diagnostics>>,
     data: OnceMap<String, Option<Arc<DataFile>>>,
     variable_files: OnceMap<String, Result<Option<VariableFileValues>, Diagnostics>>,
-    units: OnceMap<UnitKey, Arc<Unit>>,
-    expansions: OnceMap<UnitKey, Option<Arc<Expansion>>>,
+    units: Evaluations<Arc<Unit>>,
+    expansions: Evaluations<Option<Arc<Expansion>>>,
+    /// Says which secrets the evaluations follow.
+    pub(crate) trail: Option<SecretTrail>,
 }
+
+/// Each result has a trail of its own, so that a reader gets the same secrets whoever has evaluated it first.
+type Evaluations<V> = OnceMap<UnitKey, (V, Option<SecretTrail>)>;
 
 /// The contents of a file for `read_tfvars_file`.
 #[derive(Clone)]
@@ -124,7 +130,7 @@ impl ParsedUnits {
     }
 
     pub(super) fn unit(&self, key: &UnitKey, evaluate: impl FnOnce() -> Arc<Unit>) -> Arc<Unit> {
-        self.units.get_or_init(key.clone(), evaluate)
+        self.evaluated(&self.units, key, evaluate)
     }
 
     pub(super) fn expansion(
@@ -132,7 +138,25 @@ impl ParsedUnits {
         key: &UnitKey,
         expand: impl FnOnce() -> Option<Expansion>,
     ) -> Option<Arc<Expansion>> {
-        self.expansions.get_or_init(key.clone(), || expand().map(Arc::new))
+        self.evaluated(&self.expansions, key, || expand().map(Arc::new))
+    }
+
+    fn evaluated<V: Clone>(
+        &self,
+        cache: &Evaluations<V>,
+        key: &UnitKey,
+        evaluate: impl FnOnce() -> V,
+    ) -> V {
+        let (result, trail) = cache.get_or_init(key.clone(), || {
+            match self.trail.as_ref().map(SecretTrail::restarted) {
+                Some(trail) => (secrets::follow(&trail, evaluate), Some(trail)),
+                None => (evaluate(), None),
+            }
+        });
+        if let Some(trail) = &trail {
+            secrets::resume(trail);
+        }
+        result
     }
 }
 

@@ -199,7 +199,7 @@ impl<'s> Run<'s> {
         if audience == Audience::Published
             && verdicts.iter().any(|verdict| !verdict.failures.is_empty())
         {
-            let mut filter = PublishingFilter::new(self.site.settings.secret_names());
+            let mut filter = PublishingFilter::new(Some(self.site.settings.secrets()));
             fleet.add_secrets(&mut filter);
             filter.hide_in_verdicts(verdicts);
         }

@@ -6,6 +6,7 @@ use strata_diagnostics::{Diagnostic, Diagnostics, Span};
 use strata_manifest::{Catalog, Configuration, IN_ARGUMENTS, InstanceKey, Resource};
 use strata_value::Key;
 
+use super::modes::ModeCheck;
 use super::{Loader, in_pieces};
 use crate::schema::TYPES;
 use crate::source::relations::Relations;
@@ -28,10 +29,13 @@ impl CatalogCheck {
     pub fn new(catalog: &Catalog, configuration: &Configuration) -> Self {
         let locate = |resource: &Resource| configuration.locate(resource).unwrap_or(Span::NONE);
         let loader = Loader::new(catalog);
+        let modes = ModeCheck::new(catalog, configuration);
         let mut valid = Vec::new();
         let mut refusals = Vec::new();
         for (at, declared) in catalog.resources.iter().enumerate() {
-            refusals.extend(secret_argument(declared).map(|error| error.at(locate(declared), "")));
+            for error in secret_argument(declared).into_iter().chain(modes.missing_mode(declared)) {
+                refusals.push(error.at(locate(declared), ""));
+            }
             match loader.read(at, locate(declared)) {
                 Some(Ok(_)) if has_unknown_claims(declared) => {}
                 Some(Ok(mut resource)) => {

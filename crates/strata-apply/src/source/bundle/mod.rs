@@ -3,6 +3,7 @@
 mod check;
 #[cfg(unix)]
 mod host;
+mod modes;
 mod order;
 
 use std::cell::OnceCell;
@@ -12,7 +13,7 @@ use std::ops::Range;
 use strata_diagnostics::{Diagnostic, Diagnostics, Span};
 use strata_manifest::Catalog;
 use strata_manifest::bundle::Bundle;
-use strata_value::{Key, Map, Value};
+use strata_value::{Key, Map, Marks, Value};
 
 use super::owner::Owner;
 use super::relations::Relations;
@@ -137,6 +138,12 @@ impl<'c> Loader<'c> {
             }
             None => return Err(unknown_type(ty, &TYPES.map(|(name, _)| name)).path(id).into()),
         };
+        for entry in
+            declared.attributes.iter().filter(|it| self.catalog.is_guessed(declared, it.key))
+        {
+            resource.guessed.add_marked(&entry.value.clone().marked(Marks::SENSITIVE));
+            resource.has_guessed_content = true;
+        }
         for other in &declared.depends_on {
             resource.requires.push(self.before(at, other).ok_or_else(|| {
                 let message = format!("`{other}` is not an earlier resource");

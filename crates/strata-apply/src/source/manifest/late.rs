@@ -7,7 +7,7 @@ use crate::change::{Change, Step};
 use crate::host::Host;
 use crate::problem::Result;
 use crate::schema::claims::{Claims, Declared};
-use crate::secret::Secrets;
+use crate::secret::KnownSecrets;
 use crate::source::{Body, Resource};
 use crate::types::{Desired, Refresh, Subscriber, WholePath};
 
@@ -85,7 +85,7 @@ impl<'a, F: Fn(&mut Host) -> Result<Resource<'a>>> Desired for Late<'a, F> {
 }
 
 /// A step with secrets that were not known before the run.
-struct Hiding(Box<dyn Step>, Secrets);
+struct Hiding(Box<dyn Step>, KnownSecrets);
 
 impl Step for Hiding {
     fn perform(&self, host: &mut Host) -> Result<()> {
@@ -98,7 +98,7 @@ impl Step for Hiding {
 }
 
 fn hiding<T>(
-    secrets: &Secrets,
+    secrets: &KnownSecrets,
     host: &mut Host,
     act: impl FnOnce(&mut Host) -> Result<T>,
 ) -> Result<T> {

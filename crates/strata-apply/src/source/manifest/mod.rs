@@ -18,6 +18,7 @@ use strata_ccm::Manifest;
 use strata_ccm::environment::World;
 use strata_ccm::manifest::{DataKeys, Inputs};
 use strata_diagnostics::{Diagnostics, SourceFile, SourceMap};
+use strata_guess::Rarity;
 use strata_value::Value;
 
 use crate::host::Files;
@@ -132,6 +133,11 @@ impl<'a> ManifestSource<'a> {
             return Ok(Default::default());
         }
         let declared = declared?;
+        for leaf in options.secrets.iter().flat_map(|judge| judge.leaves_in("", &declared.data)) {
+            if let Some(text) = leaf.as_str().filter(|text| Rarity::of(text) > Rarity::Common) {
+                loader.resources.secrets.add(text);
+            }
+        }
         let messages = [&declared.pre_message, &declared.post_message]
             .map(|text| text.as_str().unwrap_or(HIDDEN).to_owned());
         let mode = if options.mode == Mode::Monitor { Mode::Monitor } else { Mode::Apply };

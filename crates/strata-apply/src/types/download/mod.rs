@@ -17,7 +17,7 @@ use crate::diff;
 use crate::host::{Entry, FileKind, Host};
 use crate::problem::{Context as _, Problem, Result};
 use crate::schema::download::{DownloadedFile, Remote};
-use crate::secret::{Secrets, Text};
+use crate::secret::{KnownSecrets, Text};
 use crate::types::declared_edits::{self, Edit};
 
 pub(super) use receipt::Receipt;
@@ -87,7 +87,7 @@ impl Remote {
         Version::declared(Some(self), self.checksum.as_ref())
     }
 
-    pub(super) fn add_secrets(&self, secrets: &mut Secrets) {
+    pub(super) fn add_secrets(&self, secrets: &mut KnownSecrets) {
         for secret in self.request.secrets().filter(|secret| secret.len() >= MIN_SECRET_BYTES) {
             secrets.add(&secret);
         }

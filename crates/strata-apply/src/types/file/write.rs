@@ -5,6 +5,7 @@ use std::io::{self, Write as _};
 use std::path::{Path, PathBuf};
 
 use rustix::fs::OFlags;
+use strata_guess::LineJudge;
 use strata_value::secret_content;
 
 use crate::change::{Change, Step};
@@ -15,6 +16,7 @@ use crate::problem::{Context as _, Problem, Result};
 use crate::schema::command::Command;
 use crate::schema::download::Remote;
 use crate::schema::path::{Content, File};
+use crate::secret::HIDDEN;
 use crate::types::download::Receipt;
 use crate::types::path;
 use crate::{Diffs, Outcome, diff};
@@ -67,7 +69,8 @@ impl Write {
         is_public: bool,
     ) -> Result<Change> {
         let mut change = self.describe_entry(host, old)?;
-        let is_secret = host.secret_files.contains(&old.path);
+        let is_secret =
+            host.secret_files.contains(&old.path) || host.guessed_files.contains(&old.path);
         let is_shown = !is_secret && (is_public || host.options.diffs == Diffs::All);
         // Validators quote the lines that they reject.
         if let Some(validate) = &mut self.validate {
@@ -85,13 +88,13 @@ impl Write {
             _ => {
                 let before =
                     if old.exists() { host.files.open(old)? } else { Box::new(io::empty()) };
-                let diff = diff::describe(before, &self.content.bytes);
+                let diff = diff::describe(before, &self.content.bytes, &|text| {
+                    shown_lines(host, old, text)
+                });
                 let diff = diff.or_cannot("read", &old.path)?;
-                // The old content has no marks.
-                if secret_content::is_secret(&diff) {
-                    change = change.action("content (sensitive)");
-                } else {
-                    change.diff = Some(host.secrets.hide_in_diff(&diff));
+                match diff {
+                    Some(diff) => change.diff = Some(diff),
+                    None => change = change.action("content (sensitive)"),
                 }
             }
         }
@@ -173,6 +176,28 @@ impl Write {
             result => result,
         }
     }
+}
+
+/// Returns the lines of a file without its secrets, or `None` if it has a private key. Old content has no marks.
+fn shown_lines(host: &Host, file: &Entry, text: &str) -> Option<Vec<String>> {
+    if secret_content::has_private_key(text) {
+        return None;
+    }
+    let mut judge = host.options.secrets.as_ref().map(|secrets| {
+        let resource = secrets.of_resource("", &file.path.to_string_lossy());
+        LineJudge::new(secrets, &secrets.below(&resource, "content"))
+    });
+    let mut lines = Vec::new();
+    for line in text.split_inclusive('\n') {
+        let guessed = judge.as_mut().and_then(|judge| judge.secret_start(line));
+        let mut shown = match guessed.into_iter().chain(secret_content::secrets_in(line)).min() {
+            Some(start) => format!("{}{HIDDEN}\n", &line[..start]),
+            None => line.to_owned(),
+        };
+        host.secrets.hide(&mut shown);
+        lines.push(shown);
+    }
+    Some(lines)
 }
 
 impl Step for Write {

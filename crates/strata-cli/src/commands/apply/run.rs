@@ -46,6 +46,7 @@ impl PlanArgs {
         global: Global,
         report: &Report,
     ) -> Result<Status, Failure> {
+        options.secrets = Some(site.secrets().clone());
         options.only.clone_from(&self.only);
         options.root.clone_from(&self.root);
         options.is_strict = global.strict;

@@ -91,9 +91,15 @@ fn compare_for_publishing(hosts: &[(String, Paths)], sources: &SourceMap) -> Res
         let status = Status::of_errors(&errors, &["io"]);
         (errors, status)
     })?;
-    let filter = Mutex::new(PublishingFilter::new(settings.secret_names()));
+    let mut filter = PublishingFilter::new(Some(settings.secrets()));
+    filter.has_resources = true;
+    let filter = Mutex::new(filter);
     let mut diff = compare(hosts, sources, |entries| {
-        filter.lock().unwrap_or_else(PoisonError::into_inner).add_resources(entries);
+        let mut filter = filter.lock().unwrap_or_else(PoisonError::into_inner);
+        for entry in entries {
+            let id = entry.key.to_string();
+            filter.add(id.strip_prefix("output.").unwrap_or_default(), &entry.value);
+        }
     })?;
     filter.into_inner().unwrap_or_else(PoisonError::into_inner).hide(&mut diff);
     Ok(diff)

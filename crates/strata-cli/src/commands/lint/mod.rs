@@ -35,7 +35,7 @@ pub(crate) fn run(
         match lint(args, workspace, global, report) {
             Ok(linted) => {
                 results.push(linted);
-                secret_names.push(workspace.settings.secret_names());
+                secret_names.push(workspace.settings.secrets());
             }
             Err(errors) => {
                 report.show(&errors, workspace.sources());

@@ -10,6 +10,7 @@ data:
   secret_arn: "Plain1name"
   db_secret: "arn:aws:secretsmanager:Plain1arn"
   kms_key_id: "Plain1id"
+  a_code: Guessed1site
   a_login: Declared1credential
 ccm:
   resources:

@@ -194,19 +194,19 @@ locals {
 fn that_only_the_site_file_names() {
     needs!("git");
     let scratch = site("cluster");
-    scratch.run(&format!("echo 'pin: {SECRET}-Live' >>layers/common.yaml"));
+    scratch.run(&format!("echo 'code: {SECRET}-Live' >>layers/common.yaml"));
     let lint = |code: &str| {
         scratch.run(&format!(
-            "cat >new.hcl <<'END'\nvariable \"pin\" {{ type = string }}\n{code}\nEND
+            "cat >new.hcl <<'END'\nvariable \"code\" {{ type = string }}\n{code}\nEND
             strata lint --catalogs --format json 2>&1 || true"
         ))
     };
     let slips = [
-        "locals { a = 1 + var.pin }",
-        "resource \"file\" \"a\" {\n for_each = toset([var.pin])\n path = \"relative\"\n}",
+        "locals { a = 1 + var.code }",
+        "resource \"file\" \"a\" {\n for_each = toset([var.code])\n path = \"relative\"\n}",
     ];
     assert!(slips.iter().all(|slip| lint(slip).contains(SECRET)));
-    scratch.run(r#"printf '[secrets]\nnames = ["pin"]\n' >>strata.toml"#);
+    scratch.run(r#"printf '[secrets]\nnames = ["code"]\n' >>strata.toml"#);
     for output in slips.map(lint) {
         assert!(output.contains("failing-host") && !output.contains(SECRET), "{output}");
     }

@@ -74,6 +74,11 @@ fn terraform() {
     Site { name: "stacks", data: "app/live.tfvars", host: "app:live" }.check();
 }
 
+#[test]
+fn ansible() {
+    Site { name: "ansible", data: "group_vars/all.yml", host: "web" }.check();
+}
+
 impl Site {
     fn check(&self) {
         let Some(scratch) = Scratch::with(&["curl", "git"]) else { return };

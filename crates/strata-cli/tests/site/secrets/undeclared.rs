@@ -406,7 +406,7 @@ while read -r form; do
     check git@two catalog --node web1 --format json
     check git@two search two
 done <<'END'
-'https://orchid-one@example.com/a.git'
+'https://4f9Kq2orchid-one7Xw8Lm3Zr5@example.com/a.git'
 ['-----BEGIN RSA PRIVATE KEY-----', orchid-one, '-----END RSA PRIVATE KEY-----']
 END
 "#,

@@ -168,7 +168,8 @@ impl Fleet {
             sites.push((site, ids));
         }
         let systems = self.systems.clone();
-        Self { typical_hosts: Arc::clone(hosts), systems, ..Self::of_sites(&facts, sites) }
+        let guesses = self.guesses.clone();
+        Self { typical_hosts: Arc::clone(hosts), systems, guesses, ..Self::of_sites(&facts, sites) }
     }
 
     /// Lists what a typical host assumes if it reads these variables. A real host assumes nothing.

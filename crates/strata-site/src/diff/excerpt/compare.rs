@@ -91,6 +91,7 @@ impl<'c> LineDiff<'c> {
         let new_lines = self.lines.new;
         let mut hunks = Vec::new();
         let mut previous_end = 0;
+        let mut blocks = OpenBlocks::default();
         for (position, run) in self.runs.iter().enumerate() {
             let changed = run.new_range();
             let next_change = match self.runs.get(position + 1) {
@@ -105,6 +106,7 @@ impl<'c> LineDiff<'c> {
                 is_adjacent: context_start == previous_end,
                 start: changed.start,
                 is_vague: is_vague(lost, gained),
+                enclosing: blocks.above(&new_lines[..context_start.min(changed.start)]),
                 before: self.shown(new_lines.get(context_start..changed.start).unwrap_or_default()),
                 lost: self.shown(lost),
                 gained: self.shown(gained),
@@ -119,7 +121,7 @@ impl<'c> LineDiff<'c> {
             hunks.push(hunk);
             previous_end = context_end;
         }
-        Excerpt { hunks, has_untraced_lines: false }
+        Excerpt { hunks }
     }
 
     /// Returns the texts to show for some lines.
@@ -138,6 +140,28 @@ impl<'c> LineDiff<'c> {
     /// Returns the doubt of the first gained line that has one, or else of the first lost line.
     fn first_doubt(&self) -> Option<String> {
         self.gained.iter().chain(&self.lost).find_map(|line| line.doubt).map(str::to_owned)
+    }
+}
+
+/// The lines that no later one so far has closed, by their indentation.
+#[derive(Default)]
+struct OpenBlocks<'t> {
+    openers: Vec<&'t str>,
+    lines_read: usize,
+}
+
+impl<'t> OpenBlocks<'t> {
+    /// Reads on to the end of `lines`, which start at the top of the text.
+    fn above(&mut self, lines: &[TextLine<'t>]) -> Vec<String> {
+        // An element of a YAML list may have the indentation of its key.
+        let indentation = |line: &str| line.len() - line.trim_start_matches([' ', '\t', '-']).len();
+        for line in lines.iter().skip(self.lines_read).filter(|line| !line.shown.trim().is_empty())
+        {
+            self.openers.retain(|opener| indentation(opener) < indentation(line.shown));
+            self.openers.push(line.shown);
+        }
+        self.lines_read = lines.len();
+        self.openers.iter().map(|line| (*line).to_owned()).collect()
     }
 }
 

@@ -1,6 +1,8 @@
-//! Replaces the secret lines of an [`Excerpt`] with a placeholder.
+//! Replaces the secrets in the lines of an [`Excerpt`] with a placeholder.
 
 use std::cmp::Ordering;
+
+use strata_guess::LineJudge;
 
 use super::Excerpt;
 
@@ -13,41 +15,56 @@ impl Excerpt {
         self.texts().iter().any(|text| text.contains(HIDDEN_LINE.trim_end()))
     }
 
-    /// Hides each line that `is_secret` selects. It gets the line, and the line above it.
-    pub fn hide(&mut self, is_secret: impl Fn(&str, &str) -> bool) {
-        let mut line_above = String::new();
+    /// Hides each line that `is_secret` selects.
+    pub fn hide(&mut self, is_secret: impl Fn(&str) -> bool) {
         for hunk in &mut self.hunks {
-            hide_selected(&mut hunk.before, &mut line_above, &is_secret);
-            // The lost lines and the gained lines both follow the context, so the lost ones get a copy.
-            let hidden_lost = hide_selected(&mut hunk.lost, &mut line_above.clone(), &is_secret);
-            let hidden_gained = hide_selected(&mut hunk.gained, &mut line_above, &is_secret);
-            hide_selected(&mut hunk.after, &mut line_above, &is_secret);
+            hide_selected(&mut hunk.before, &is_secret);
+            hide_selected(&mut hunk.after, &is_secret);
+            let hidden_lost = hide_selected(&mut hunk.lost, &is_secret);
+            let hidden_gained = hide_selected(&mut hunk.gained, &is_secret);
             // The other side of a hidden line is often nearly the same, or is the secret that it replaces.
             match hidden_lost.cmp(&hidden_gained) {
-                Ordering::Less => hide_all(&mut hunk.lost),
-                Ordering::Greater => hide_all(&mut hunk.gained),
-                Ordering::Equal => {}
+                Ordering::Less if hunk.lost.len() == hunk.gained.len() => hide_all(&mut hunk.lost),
+                Ordering::Greater if hunk.lost.len() == hunk.gained.len() => {
+                    hide_all(&mut hunk.gained);
+                }
+                _ => {}
             }
+        }
+    }
+
+    /// Hides each line from its first secret on. That is one that the judge finds, or that `known_start` locates.
+    pub(crate) fn cut(
+        &mut self,
+        judge: Option<LineJudge<'_>>,
+        known_start: impl Fn(&str) -> Option<usize>,
+    ) {
+        let cut_all = |lines: &mut [String], judge: &mut Option<LineJudge<'_>>| {
+            for line in lines {
+                let guessed_start = judge.as_mut().and_then(|judge| judge.secret_start(line));
+                if let Some(start) = guessed_start.into_iter().chain(known_start(line)).min() {
+                    line.replace_range(start.., HIDDEN_LINE);
+                }
+            }
+        };
+        for hunk in &mut self.hunks {
+            let mut judge = judge.clone();
+            cut_all(&mut hunk.enclosing, &mut judge);
+            cut_all(&mut hunk.before, &mut judge);
+            // The lost lines and the gained lines both follow the context, so the lost ones get a copy.
+            cut_all(&mut hunk.lost, &mut judge.clone());
+            cut_all(&mut hunk.gained, &mut judge);
+            cut_all(&mut hunk.after, &mut judge);
         }
     }
 }
 
 /// Hides the lines that `is_secret` selects, and counts them.
-///
-/// `line_above` starts as the line before the first one, and ends as the original text of the last one.
-fn hide_selected(
-    lines: &mut [String],
-    line_above: &mut String,
-    is_secret: impl Fn(&str, &str) -> bool,
-) -> usize {
+fn hide_selected(lines: &mut [String], is_secret: impl Fn(&str) -> bool) -> usize {
     let mut count = 0;
-    for line in lines {
-        let is_hidden = is_secret(line, line_above);
-        line_above.clone_from(line);
-        if is_hidden {
-            HIDDEN_LINE.clone_into(line);
-            count += 1;
-        }
+    for line in lines.iter_mut().filter(|line| is_secret(line)) {
+        HIDDEN_LINE.clone_into(line);
+        count += 1;
     }
     count
 }

@@ -31,10 +31,6 @@ use super::{Edit, Kind};
 pub struct Excerpt {
     /// The hunks, in the order of the text.
     pub hunks: Vec<Hunk>,
-    /// Whether the text has a word for a secret, and the inputs of its lines are unknown.
-    ///
-    /// A publication then judges the changed lines together, and shows no others.
-    pub has_untraced_lines: bool,
 }
 
 /// One run of changed lines. Each line has its line break, and no secret.
@@ -42,6 +38,8 @@ pub struct Excerpt {
 pub struct Hunk {
     /// Whether no line is left out between the previous hunk and this one.
     pub is_adjacent: bool,
+    /// The lines further above that open the blocks around the change. They are not shown, but may name a secret.
+    pub(crate) enclosing: Vec<String>,
     /// The unchanged lines above.
     pub before: Vec<String>,
     /// The lines that only the old text has.
@@ -67,7 +65,7 @@ impl Edit {
             // The values are only the changed lines, so there is no context.
             let OldAndNew { old: lost, new: gained } = texts.map(split_lines);
             let hunk = Hunk { lost, gained, ..Hunk::default() };
-            return Some(Excerpt { hunks: vec![hunk], ..Excerpt::default() });
+            return Some(Excerpt { hunks: vec![hunk] });
         }
         Some(Excerpt::of_strings(texts).narrowed())
     }
@@ -175,7 +173,7 @@ impl Excerpt {
             is_previous_after_equal = own.after == other.after;
             own.is_vague &= other.is_vague;
             let shared_before = count_equal(own.before.iter().rev(), other.before.iter().rev());
-            keep_last(&mut own.before, shared_before);
+            own.enclosing.extend(own.before.drain(..own.before.len() - shared_before));
             let shared_after = count_equal(own.after.iter(), other.after.iter());
             own.after.truncate(shared_after);
         }
@@ -186,6 +184,7 @@ impl Excerpt {
         let start = self.hunks.first().map_or(0, |first| first.start);
         let mut joined = Hunk { start, ..Hunk::default() };
         for hunk in self.hunks.drain(..) {
+            joined.enclosing.extend(hunk.enclosing.into_iter().chain(hunk.before));
             joined.lost.extend(hunk.lost);
             joined.gained.extend(hunk.gained);
         }

@@ -10,6 +10,7 @@ use hashbrown::HashSet;
 
 use super::sign::Sign;
 use crate::diff::excerpt::Excerpt;
+use crate::model::records::SENSITIVE;
 
 /// The most changed lines of a text that is shown whole, even if some are redundant.
 const MAX_SHOWN_WHOLE: usize = 10;
@@ -146,7 +147,9 @@ fn find_redundant(rows: &[TextRow]) -> Vec<bool> {
             let opposite_sign = if sign == Sign::Removed { Sign::Added } else { Sign::Removed };
             let is_repeated = earlier_rows.contains(&(sign, text));
             let is_moved = all_rows.contains(&(opposite_sign, text));
-            is_redundant.push(row.is_visible_change() && (is_repeated || is_moved));
+            // Two lines with a secret look the same, whatever has changed in them.
+            let is_comparable = row.is_visible_change() && !text.contains(SENSITIVE);
+            is_redundant.push(is_comparable && (is_repeated || is_moved));
         }
         earlier_rows.extend(hunk.iter().map(without_indentation));
     }

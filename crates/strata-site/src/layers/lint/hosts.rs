@@ -3,14 +3,13 @@
 use std::collections::BTreeMap;
 
 use strata_diagnostics::{Diagnostic, Diagnostics};
-use strata_value::Value;
 
 use super::adopt;
 use crate::layers::{Choice, LayeredFleet};
 use crate::lint::{Report, location};
 use crate::model::hosts::{affected, by_columns};
 use crate::model::{HostId, parallel};
-use crate::secrets::{Names, content, hide_in_message};
+use crate::secrets::{Secrets, content, hide_in_message, texts_in};
 
 /// Checks the resources of some hosts that share them.
 pub type ResourceCheck<'c> = &'c (dyn for<'h> Fn(&'h [HostId], &mut HostMessages<'h>) + Sync);
@@ -28,7 +27,7 @@ impl LayeredFleet {
     pub(super) fn errors_of_hosts(
         &self,
         check_resources: Option<ResourceCheck<'_>>,
-        names: &Names,
+        secrets: Option<&Secrets>,
         report: &mut Report,
     ) -> Vec<Diagnostic> {
         if let Some(errors) = self.errors() {
@@ -45,7 +44,7 @@ impl LayeredFleet {
 
         let mut all: BTreeMap<_, (Diagnostic, Vec<HostId>)> = BTreeMap::new();
         for messages in
-            parallel::map_deep(&groups, |hosts| self.messages_of(hosts, check_resources, names))
+            parallel::map_deep(&groups, |hosts| self.messages_of(hosts, check_resources, secrets))
         {
             for notice in messages.notices {
                 report.notices.push_once(notice);
@@ -74,17 +73,18 @@ impl LayeredFleet {
         &self,
         hosts: &'h [HostId],
         check_resources: Option<ResourceCheck<'_>>,
-        names: &Names,
+        secrets: Option<&Secrets>,
     ) -> HostMessages<'h> {
         let mut messages = HostMessages::default();
         match (self.result(hosts[0]), check_resources) {
             (Err(errors), _) => {
                 let layers = self.table.choices[hosts[0] as usize].iter().filter_map(Choice::layer);
                 let written = |layer: usize| {
-                    content::mark(&Value::map(self.table.layers[layer].values.clone()))
+                    self.table.layers[layer]
+                        .values
+                        .map_values(|_, entry| content::mark(&entry.value))
                 };
-                let secrets =
-                    Vec::from_iter(names.secret_texts_in(&layers.map(written).collect::<Vec<_>>()));
+                let secrets = texts_in(secrets, layers.map(written));
                 for mut error in errors.clone() {
                     hide_in_message(&mut error, &secrets);
                     messages.findings.push((adopt(error), hosts));

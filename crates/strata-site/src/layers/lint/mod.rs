@@ -30,7 +30,7 @@ impl<'l> LayerLint<'l> {
     ) -> Self {
         let mut report = Report::default();
         report.findings =
-            fleet.errors_of_hosts(check_resources, &settings.secret_names, &mut report);
+            fleet.errors_of_hosts(check_resources, settings.secrets.as_ref(), &mut report);
         Self { fleet, settings, report }
     }
 

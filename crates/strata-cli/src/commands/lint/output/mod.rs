@@ -9,7 +9,7 @@ use std::io;
 use clap::ValueEnum;
 use strata_diagnostics::{Code, Diagnostic, Diagnostics, Label, Look, Severity, SourceMap};
 use strata_repository::lint::Linted;
-use strata_site::secrets::Names;
+use strata_site::secrets::Secrets;
 
 use super::Args;
 use crate::global::Global;
@@ -38,7 +38,12 @@ pub(super) enum Format {
 }
 
 /// Takes the result of each site.
-pub(super) fn render(args: &Args, results: &[Linted], names: &[&Names], global: Global) -> String {
+pub(super) fn render(
+    args: &Args,
+    results: &[Linted],
+    names: &[&Secrets],
+    global: Global,
+) -> String {
     use strata_diagnostics::Format::{Concise, Json};
     let mut sites = Vec::new();
     for linted in results {
@@ -167,7 +172,7 @@ struct Findings<'a> {
 }
 
 impl Findings<'_> {
-    fn text(&self, names: &Names, global: Global) -> String {
+    fn text(&self, names: &Secrets, global: Global) -> String {
         let mut parts = self.for_terminal(names, global);
         if !global.quiet {
             parts.push(
@@ -177,7 +182,7 @@ impl Findings<'_> {
         parts.join("\n")
     }
 
-    fn for_terminal(&self, names: &Names, global: Global) -> Vec<String> {
+    fn for_terminal(&self, names: &Secrets, global: Global) -> Vec<String> {
         let color = global.colors(&io::stdout());
         let mut look = Look { color, width: crate::terminal::columns(), ..Look::default() };
         let (shown, folded) = in_reading_order(self.all, global.verbose);

@@ -127,7 +127,7 @@ impl<'s> SiteTables<'s> {
             ..TableOptions::default()
         };
         if args.format == Some(LookupFormat::Markdown) {
-            options.secret_names = Some(site.settings.secret_names());
+            options.guesses = Some(site.settings.secrets());
         }
         let mut tables = ValueTable::of_hosts(fleet, &families.families, options)?;
         if !paths.is_empty() {

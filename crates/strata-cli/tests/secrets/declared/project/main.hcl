@@ -24,6 +24,7 @@ resource "file" "all" {
   for_each = facts.role == "web" ? toset(keys(local.contents)) : toset([])
   path     = "/srv/${each.key}"
   content  = local.contents[each.key]
+  mode     = "0600"
 }
 
 resource "file" "asset" {
@@ -34,6 +35,11 @@ resource "file" "asset" {
 resource "directory" "assets" {
   path   = "/srv/assets"
   source = assets("keys")
+}
+
+resource "file" "edited" {
+  path = "/srv/edited"
+  mode = "0600"
 }
 
 resource "line" "edit" {

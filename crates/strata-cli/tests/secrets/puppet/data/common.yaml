@@ -9,6 +9,7 @@ ssl_key: "/etc/ssl/Plain1path.pem"
 secret_arn: "Plain1name"
 db_secret: "arn:aws:secretsmanager:Plain1arn"
 kms_key_id: "Plain1id"
+a_code: Guessed1site
 a_typed: Declared1typed
 a_wrapped: &login Declared1wrapped
 a_converted: Declared1converted

@@ -10,6 +10,7 @@
   'secret_arn',
   'db_secret',
   'kms_key_id',
+  'a_code',
   'a_typed',
   'a_wrapped',
   'a_converted',
@@ -28,3 +29,4 @@ class unused (Sensitive $word = lookup('a_typed')) {
 user { 'ann': password => lookup('a_login') }
 file { '/etc/licence': content => lookup('a_licence'), show_diff => false }
 notify { 'computed': message => [lookup('a_url'), lookup('a_pem'), lookup('a_map.word')].map |$it| { upcase($it) } }
+notify { 'derived': message => ['db_password', 'a_code'].map |$key| { upcase("app:${lookup($key)}") } }

@@ -9,6 +9,7 @@ variable "ssl_key" { type = string }
 variable "secret_arn" { type = string }
 variable "db_secret" { type = string }
 variable "kms_key_id" { type = string }
+variable "a_code" { type = string }
 variable "a_login" { type = string }
 variable "a_licence" { type = string }
 variable "a_marked" {
@@ -35,6 +36,7 @@ output "licence" { value = sensitive(var.a_licence) }
 output "of_url" { value = upper(split("@", var.a_url)[0]) }
 output "of_pem" { value = upper(split("\n", var.a_pem)[1]) }
 output "of_name" { value = upper("app:${var.db_password}") }
+output "of_code" { value = upper("app:${var.a_code}") }
 output "in_list" { value = [for it in [var.a_url, var.a_login] : { text = upper(replace(it, ":", "-")) }] }
 output "of_login" { value = upper("app:${var.a_login}") }
 
