@@ -10,6 +10,8 @@ pub(crate) struct Change {
     /// Short phrases for the resource's line, such as `mode 0644 -> 0600`.
     pub(crate) actions: Vec<String>,
     pub(crate) diff: Option<String>,
+    /// Whether it writes a secret into a file.
+    pub(crate) writes_secret: bool,
     /// The [keys](crate::types::Desired::key) of other things that the steps change on the side.
     pub(crate) also: Vec<String>,
     /// Whether it changes only bookkeeping, so that subscribers need no refresh.
@@ -31,6 +33,7 @@ impl Change {
             outcome,
             actions: Vec::new(),
             diff: None,
+            writes_secret: false,
             also: Vec::new(),
             is_bookkeeping: false,
             is_upkeep: false,

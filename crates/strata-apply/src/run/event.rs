@@ -35,6 +35,8 @@ pub struct Event {
     pub owed: bool,
     /// A unified diff, or the sizes and digests of a binary file.
     pub diff: Option<String>,
+    /// Whether the change writes a secret into a file.
+    pub writes_secret: bool,
     /// Whether this is a resource's second event, because the check at the end of the run found it undone.
     pub is_recheck: bool,
     /// The time that the resource took.
@@ -151,6 +153,10 @@ impl Event {
     pub(super) fn absorb(&mut self, part: Self) {
         let name = part.subject.unwrap_or(part.resource);
         match part.outcome {
+            // Its mode may differ from that of the other files.
+            Outcome::Created if part.writes_secret => {
+                self.actions.push(format!("creates {name} ({})", part.actions.join(", ")));
+            }
             Outcome::Created => self.actions.push(format!("creates {name}")),
             Outcome::Removed => self.actions.push(format!("removes {name}")),
             Outcome::Changed if part.actions.is_empty() => {

@@ -213,6 +213,7 @@ impl<'r> Turn<'r> {
             }
             self.event.actions = mem::take(&mut change.actions);
             self.event.diff = change.diff.take();
+            self.event.writes_secret = change.writes_secret;
             self.make(&change)?;
             if !change.is_upkeep {
                 self.event.outcome = change.outcome;

@@ -96,6 +96,39 @@ fn an_earlier_bundle_applies() {
     }
 }
 
+/// This bundle is from before `compile` asked for the mode of such a file.
+#[test]
+fn an_earlier_bundle_keeps_the_password_of_a_url_private() {
+    let host = Host::folder();
+    host.write("/m/source", include_bytes!("url.bundle"));
+    host.apply().exits(0);
+    assert!(host.stat("/srv/t/a").starts_with("0600"));
+}
+
+#[test]
+fn a_plan_shows_the_mode_of_each_private_key() {
+    let host = Host::folder();
+    host.write("/m/keys/id", "-----BEGIN PRIVATE KEY-----\nb3JjaGlk\n-----END PRIVATE KEY-----\n");
+    host.hcl("resource \"directory\" \"k\" {\npath = \"/srv/t/k\"\nsource = assets(\"keys\")\n}");
+    host.plan().says("creates /srv/t/k/id (mode 0600");
+}
+
+#[test]
+fn a_plan_hides_what_is_computed_from_a_guess() {
+    let host = Host::folder();
+    host.hcl(
+        r#"locals { db_password = "orchid" }
+        resource "file" "a" {
+          path    = "/srv/t/a"
+          mode    = "0644"
+          content = upper(local.db_password)
+        }"#,
+    );
+    host.plan().says("content (sensitive)");
+    host.apply().exits(0);
+    assert_eq!(host.sh("cat srv/t/a"), "ORCHID");
+}
+
 #[test]
 fn compiling_again_replaces_only_bundles_that_differ() {
     let host = project();

@@ -144,6 +144,8 @@ struct EventForm {
     because: Vec<String>,
     owed: bool,
     diff: Option<String>,
+    #[serde(skip)]
+    writes_secret: bool,
     is_recheck: bool,
     duration: std::time::Duration,
     #[serde(skip)]

@@ -71,6 +71,7 @@ impl Write {
         let mut change = self.describe_entry(host, old)?;
         let is_secret =
             host.secret_files.contains(&old.path) || host.guessed_files.contains(&old.path);
+        change.writes_secret = is_secret;
         let is_shown = !is_secret && (is_public || host.options.diffs == Diffs::All);
         // Validators quote the lines that they reject.
         if let Some(validate) = &mut self.validate {
