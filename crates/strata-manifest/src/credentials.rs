@@ -14,15 +14,15 @@ pub fn is_in_repository_url(url: &str) -> bool {
     url.contains(['@', '?'])
 }
 
-/// Whether an address for git has more than the user of SSH before its server. On the web, a user may be a token.
+/// Whether an address for git has a password, even a sample, or a user that looks like a token.
 pub fn is_in_git_url(url: &str) -> bool {
-    let Some((scheme, rest)) = url.split_once("://") else { return false };
+    let Some((_, rest)) = url.split_once("://") else { return false };
     // A password with a `/` that is not escaped would look like a server and a port.
     let authority = rest.split('/').next().unwrap_or_default();
     let has_odd_port =
         authority.rsplit_once(':').is_some_and(|(_, port)| port.parse::<u16>().is_err());
     match authority.rsplit_once('@') {
-        Some((user, _)) => user.contains(':') || !scheme.ends_with("ssh"),
+        Some((user, _)) => user.contains(':') || secret_content::has_secret_url(url),
         None => has_odd_port && rest.contains('@'),
     }
 }

@@ -236,7 +236,7 @@ mod tests {
             "git::../a",
             "git::ext::sh -c x",
             "git::-oProxyCommand=x:y",
-            "git::https://token@example.com/a",
+            "git::https://Zq7vR2mXk4@example.com/a",
             "git::ssh://git:password@example.com/a",
             "git::https://example.com/a//../b",
             "git::https://example.com/a?ref=",
