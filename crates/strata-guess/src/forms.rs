@@ -34,9 +34,11 @@ const WEBHOOKS: [&str; 6] = [
 const SIGNATURES: [&str; 4] = ["x-amz-signature=", "x-goog-signature=", "signature=", "sig="];
 
 /// Whether a text has a token of a known form, or a password in a URL or in a DSN.
+///
+/// An API key of Google does not count. Web pages and Debian's `/etc/chromium.d` have public ones.
 pub fn has_credential(text: &str) -> bool {
-    secret_content::has_secret_url(text)
-        || text.split_whitespace().any(|word| credential_in(word).is_some())
+    let mut credentials = text.split_whitespace().filter_map(credential_in);
+    secret_content::has_secret_url(text) || credentials.any(|it| !it.starts_with("AIza"))
 }
 
 /// Whether a whole value is a credential or a hash.

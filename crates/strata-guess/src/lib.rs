@@ -4,9 +4,9 @@
 //! a level of suspicion. The higher that level is, the more ordinary a value may look and still be hidden:
 //!
 //! ```yaml
-//! passwords: {ann: orchid}                      # hidden: any value is a password here
-//! cookie: {domain: example.com, seed: k7Qz2xWp} # only `seed` is hidden: it looks random
-//! max_tokens: 4096                              # shown: a quantity
+//! passwords: {ann: orchid}                       # hidden: any value is a password here
+//! cookie: {domain: example.com, seed: k7Qz2xWp4} # only `seed` is hidden: it looks random
+//! max_tokens: 4096                               # shown: a quantity
 //! ```
 
 mod forms;
@@ -95,10 +95,17 @@ impl Secrets {
         if self.0.secret.iter().any(matches) {
             return Place { level: Level::Password, is_plural: true, ..Place::neutral(path) };
         }
-        let mut inherited = names::inherited_level(above.level, above.is_plural, own_name);
-        if names::CONTENT_ATTRIBUTES.contains(&name) {
-            inherited = inherited.max(above.content_level);
+        if name.starts_with('/') {
+            // A path is a title. Its value is the content, or else a map of attributes.
+            let file = self.of_resource(&path, name);
+            let inherited = names::inherited_level(above.level, above.is_plural, "");
+            return Place { level: file.content_level.max(inherited), ..file };
         }
+        let inherited = match above.content_level {
+            Level::Open => names::inherited_level(above.level, above.is_plural, own_name),
+            level if names::CONTENT_ATTRIBUTES.contains(&name) => level,
+            _ => Level::Open,
+        };
         match names::sign_of(name, &above.path) {
             Some(sign) if sign.level >= inherited => {
                 Place { level: sign.level, is_plural: sign.is_plural, ..Place::neutral(path) }
@@ -137,6 +144,10 @@ impl Secrets {
     ///
     /// A title such as `/etc/munge/munge.key` or `db_password` describes the content, but not the owner or the mode.
     pub fn of_resource(&self, id: &str, title: &str) -> Place {
+        // These are about passwords, but have none.
+        if title.contains("/pam.d/") || title.ends_with("/etc/passwd") {
+            return Place::neutral(id.to_owned());
+        }
         let file_name = title.rsplit('/').next().unwrap_or(title);
         Place { content_level: self.root(file_name).level, ..Place::neutral(id.to_owned()) }
     }
@@ -243,7 +254,8 @@ impl Place {
         const MIN_SENTENCE_WORDS: usize = 4;
         let text = text.trim();
         // `APP_CLIENT_SECRET: CLIENT_SECRET` says where a secret is kept.
-        let is_own_name = text.contains('_') && self.path.ends_with(text);
+        let normal = |name: &str| name.to_ascii_lowercase().replace('-', "_");
+        let is_own_name = text.contains('_') && normal(&self.path).ends_with(&normal(text));
         if !self.is_suspect() || is_harmless(text) || is_own_name {
             return false;
         }

@@ -19,8 +19,6 @@ const PUBLIC_STARTS: [&str; 7] = [
     "-----BEGIN PGP PUBLIC KEY",
 ];
 
-const SEPARATORS: [char; 7] = ['-', '_', '.', '/', ':', ',', ' '];
-
 /// How likely it is that two values have the same text by chance.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Rarity {
@@ -38,7 +36,7 @@ impl Rarity {
         const MIN_BYTES: usize = 6;
         const MIN_UNIQUE_DIGITS: usize = 10;
         const MAX_WORD_BYTES: usize = 14;
-        const MAX_CODE_BYTES: usize = 3;
+        const MAX_CODE_BYTES: usize = "k8s".len();
         let is_number = text.bytes().all(|byte| byte.is_ascii_digit());
         if text.len() < if is_number { MIN_UNIQUE_DIGITS } else { MIN_BYTES } {
             return Self::Common;
@@ -49,28 +47,27 @@ impl Rarity {
         if is_word(text) && text.len() <= MAX_WORD_BYTES {
             return Self::Common;
         }
-        let parts: Vec<_> = text.split(SEPARATORS).collect();
-        // The parts of a name may have small numbers, as in `web-01` and `k8s-db2`.
-        let is_numbered = |part: &str| {
-            let stem = part.trim_end_matches(|c: char| c.is_ascii_digit());
-            part.len() <= MAX_CODE_BYTES && part.chars().all(char::is_alphanumeric)
-                || part.len() - stem.len() <= 2 && is_words_in_camel_case(stem)
+        let parts: Vec<_> = text.split(['-', '_', '.', '/', ':', ',', ' ']).collect();
+        let Some((last, others)) = parts.split_last() else { return Self::Common };
+        // A name may end with a small number, as `web-01` and `shop-db2` do.
+        let stem = last.trim_end_matches(|c: char| c.is_ascii_digit());
+        let is_numbered = !others.is_empty() && last.len() - stem.len() <= 2;
+        let last = if is_numbered { stem } else { last };
+        let is_code = |part: &str| {
+            part.len() <= MAX_CODE_BYTES
+                && part.starts_with(char::is_alphabetic)
+                && part.chars().all(char::is_alphanumeric)
         };
         let is_name =
-            is_words_in_camel_case(text) || parts.len() > 1 && parts.into_iter().all(is_numbered);
+            others.iter().chain([&last]).all(|part| is_words_in_camel_case(part) || is_code(part));
         if is_name { Self::Name } else { Self::Unique }
     }
 }
 
-/// Whether a text has a long run of mixed characters. The id of a group, such as `G-820288`, has none.
+/// Whether a text is both rare and long. The id of a group, such as `G-820288`, is only rare.
 pub fn looks_random(text: &str) -> bool {
-    const MIN_RUN_BYTES: usize = 8;
-    let is_mixed = |run: &str| {
-        run.len() >= MIN_RUN_BYTES
-            && run.contains(char::is_alphabetic)
-            && !is_words_in_camel_case(run)
-    };
-    Rarity::of(text) == Rarity::Unique && text.split(SEPARATORS).any(is_mixed)
+    const MIN_BYTES: usize = 9;
+    text.len() >= MIN_BYTES && Rarity::of(text) == Rarity::Unique
 }
 
 /// Whether a text has only letters, in lower case, in upper case or with a capital.
@@ -213,7 +210,9 @@ fn is_reference(text: &str) -> bool {
     if text.starts_with("arn:") {
         return !text.contains(char::is_whitespace);
     }
-    let path = text.strip_prefix("puppet://").unwrap_or(text);
+    // Postfix writes the type of a table before its path.
+    let starts = ["puppet://", "file:", "hash:", "lmdb:", "btree:"];
+    let path = starts.iter().find_map(|start| text.strip_prefix(start)).unwrap_or(text);
     if !path.chars().all(|c| c.is_ascii_alphanumeric() || "/\\._-~:%${}@".contains(c)) {
         return false;
     }

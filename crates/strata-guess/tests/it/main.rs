@@ -26,6 +26,8 @@ fn a_guess_hides_only_its_own_value() {
         r#"{"ssl_key": "/etc/ssl/shop.pem", "deploy_key": "ssh-ed25519 AAAAC3Nza", "topologyKey": "zone"}"#,
         r#"{"munge::key": "orchid77", "Jwt": {"Key": "orchid"}, "profile::secrets::db": "orchid"}"#,
         r#"{"secret_string": {"username": "ann", "shop": "orchid"}, "cookie": {"seed": "k7orchid2x"}}"#,
+        r#"{"/etc/app/secrets": {"permission": ["group::---"], "content": "orchid"}, "/a/password": "orchid"}"#,
+        r#"{"DB_PASSWORD": "db_password", "api-key": "API_KEY", "password_maps": "hash:/etc/postfix/sasl"}"#,
         r#"{"snmp_community": "orchid", "community": "bremen", "password_min_length": 12}"#,
     ] {
         let value = json::parse(document).unwrap();
@@ -111,6 +113,7 @@ fn tokens_count_by_their_form() {
         assert!(!has_credential(&format!("{start}{}", "x".repeat(36))), "{start}");
     }
     assert!(has_credential(&["AKIA", "Q7VR2MXK4LP9TZW3"].concat()));
+    assert!(!has_credential(&format!("AIza{rest}")));
     for text in
         ["npm_config_registry_address_2", "https://docs@example.com", "user:password@tcp(db)/a"]
     {

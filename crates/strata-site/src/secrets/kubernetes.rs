@@ -36,7 +36,7 @@ impl<'t> Line<'t> {
 }
 
 /// Whether a text has any [lines of a secret's data](lines_of_kubernetes_secrets).
-pub fn has_kubernetes_data(yaml: &str) -> bool {
+pub(super) fn has_kubernetes_data(yaml: &str) -> bool {
     yaml.contains("Secret") && !lines_of_kubernetes_secrets(yaml).is_empty()
 }
 

@@ -37,7 +37,7 @@ pub use code::CodeSecrets;
 pub use hidden::HiddenDiff;
 pub(crate) use inputs::place_of;
 pub use inputs::{Concealed, scalar_text};
-pub use kubernetes::{has_kubernetes_data, lines_of_kubernetes_secrets};
+pub use kubernetes::lines_of_kubernetes_secrets;
 pub use mask::masked;
 pub use messages::{hide_in_message, without_texts};
 pub use parts::{add_used, dig, is_harmless_part, may_be_secret};

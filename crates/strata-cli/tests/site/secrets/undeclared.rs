@@ -26,7 +26,7 @@ mkdir ../site && cd ../site
 
 /// A script prints each output that is wrong, with the `form` that it has tried.
 #[track_caller]
-fn passes(script: &str) {
+pub(super) fn passes(script: &str) {
     let Some(site) = Scratch::with(&["git"]) else { return };
     let wrong = site.run(&format!("{TOOLS}{script}"));
     assert!(wrong.is_empty(), "{wrong}");
