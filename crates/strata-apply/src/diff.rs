@@ -38,7 +38,7 @@ fn unified(texts: [&str; 2], [shown_old, shown_new]: [&[String]; 2]) -> String {
     let diff = TextDiff::from_slices(&old, &new);
     let mut out = String::new();
     for hunk in diff.unified_diff().context_radius(0).iter_hunks() {
-        out += &format!("{}\n", hunk.header());
+        out.extend([&hunk.header().to_string(), "\n"]);
         for change in hunk.iter_changes() {
             let line = match (change.old_index(), change.new_index()) {
                 (Some(at), _) => format!("-{}", shown_old[at]),

@@ -28,7 +28,7 @@ impl RunComparison<'_, '_> {
             if old.is_none() && has(DiffSide::Old, new) {
                 continue;
             }
-            for edit in self.edits_of(old.as_ref(), new) {
+            for edit in Self::edits_of(old.as_ref(), new) {
                 changes.push(self.change_of_task(edit, DiffSide::New, new, causes));
             }
         }
@@ -39,7 +39,7 @@ impl RunComparison<'_, '_> {
         changes
     }
 
-    fn edits_of(&self, old: Option<&EvaluatedTask>, new: &EvaluatedTask) -> Vec<Edit> {
+    fn edits_of(old: Option<&EvaluatedTask>, new: &EvaluatedTask) -> Vec<Edit> {
         let key = key_of(new);
         let after = &new.attributes;
         let Some(old) = old else {

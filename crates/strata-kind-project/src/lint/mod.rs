@@ -25,7 +25,7 @@ pub fn lint(fleet: &LayeredFleet, settings: &Settings, depth: Depth<'_>) -> Repo
         Depth::Run(_) => fleet.has_catalogs() || has_ccm_resources(fleet),
     };
     let check: ResourceCheck<'_> = &|hosts, messages| {
-        resources::check(fleet, hosts, depth, settings.secrets.as_ref(), messages)
+        resources::check(fleet, hosts, depth, settings.secrets.as_ref(), messages);
     };
     let mut lint = LayerLint::of_hosts(fleet, settings, evaluates.then_some(check));
     for warning in fleet.warnings() {

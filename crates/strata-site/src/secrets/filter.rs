@@ -108,9 +108,8 @@ impl<'f> Filter<'f> {
 
     fn hide_lines(&self, excerpt: &mut Excerpt, place: &Place) {
         excerpt.hide(|line| self.search.finds(line) && self.secret_start(place, line).is_none());
-        excerpt.cut(self.guesses.map(|judge| LineJudge::new(judge, place)), |line| {
-            self.secret_start(place, line)
-        });
+        let judge = self.guesses.map(|judge| LineJudge::new(judge, place));
+        excerpt.cut(judge.as_ref(), |line| self.secret_start(place, line));
     }
 
     /// Locates the first secret that an evaluation has put into a line.

@@ -76,7 +76,7 @@ change app/terragrunt.hcl"#,
 #[test]
 fn in_ansible() {
     tells_the_password_from_the_user(
-        r#"
+        r"
 put ansible.cfg '[defaults]
 inventory = hosts'
 put hosts web1
@@ -86,7 +86,7 @@ put site.yml '- hosts: all
 put templates/a.j2 'user {{ user }}
 login {{ password }}
 code {{ app_licence | upper }}'
-change group_vars/all.yml"#,
+change group_vars/all.yml",
     );
 }
 

@@ -36,7 +36,7 @@ impl Excerpt {
     /// Hides each line from its first secret on. That is one that the judge finds, or that `known_start` locates.
     pub(crate) fn cut(
         &mut self,
-        judge: Option<LineJudge<'_>>,
+        judge: Option<&LineJudge<'_>>,
         known_start: impl Fn(&str) -> Option<usize>,
     ) {
         let cut_all = |lines: &mut [String], judge: &mut Option<LineJudge<'_>>| {
@@ -48,7 +48,7 @@ impl Excerpt {
             }
         };
         for hunk in &mut self.hunks {
-            let mut judge = judge.clone();
+            let mut judge = judge.cloned();
             cut_all(&mut hunk.enclosing, &mut judge);
             cut_all(&mut hunk.before, &mut judge);
             // The lost lines and the gained lines both follow the context, so the lost ones get a copy.
