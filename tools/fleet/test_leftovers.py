@@ -1,7 +1,10 @@
 """What has left a project, as `deploy`, `publish` and the agent see it."""
 
+from collections.abc import Iterator
+from contextlib import contextmanager
+
 from lab import Lab, soon
-from systemd import server
+from systemd import Systemd, server
 from test_deploy import fleet
 from upgrade import managed_agent
 
@@ -19,6 +22,36 @@ BAD_SITE = """
       content    = "no such directive;\\n"
       depends_on = [resource.package.nginx]
       notify     = [resource.service.nginx]
+    }
+"""
+INCLUDED = """
+    resource "file" "limits" {
+      path       = "/etc/nginx/limits.conf"
+      content    = "client_max_body_size 8m;\\n"
+      depends_on = [resource.package.nginx]
+      notify     = [resource.service.nginx]
+    }
+    resource "line" "include" {
+      path   = "/etc/nginx/nginx.conf"
+      line   = "include ${resource.file.limits.path};"
+      after  = "^http"
+      notify = [resource.service.nginx]
+    }
+"""
+POSTGRESQL = """
+    resource "package" "postgresql" {}
+    resource "service" "postgresql" {
+      name       = "postgresql@15-main"
+      depends_on = [resource.package.postgresql]
+    }
+"""
+BAD_SETTING = """
+    resource "ini_setting" "buffers" {
+      path       = "/etc/postgresql/15/main/postgresql.conf"
+      setting    = "shared_buffers"
+      value      = "plenty"
+      depends_on = [resource.package.postgresql]
+      notify     = [resource.service.postgresql]
     }
 """
 
@@ -46,7 +79,46 @@ def test_a_rollback_brings_a_broken_service_back(lab: Lab) -> None:
         (lab.site / "main.hcl").write_text("")
         (lab.site / "site.hcl").unlink()
         lab.publish(lab.store, "--prune").exits(0)
-        lab.strata("status", "--from", lab.store, "--wait", "120").exits(0).says("package.nginx, service.nginx")
+        lab.strata("status", "--from", lab.store, "--wait", "120").exits(0)
+        assert systemd.sh("systemctl is-active nginx || true") == "inactive"
+        assert not host.path("/usr/sbin/nginx").exists()
+
+
+@contextmanager
+def rolled_back(lab: Lab, layer: str, good: str, bad: str) -> Iterator[Systemd]:
+    """Releases `good`, adds `bad`, and rolls that back."""
+    host = managed_agent(lab, [layer, "systemd"])
+    host.write("/etc/strata/signers", lab.sh(f"cat {lab.key}.pub"))
+
+    def wait_for(sequence: int) -> None:
+        soon("the run", lambda: host.last_run()["release"]["sequence"] == sequence and host.last_run()["finished"])
+
+    with server(host) as systemd:
+        systemd.sh("apt-get update -qq")
+        (lab.site / "main.hcl").write_text(good)
+        lab.publish(lab.store).exits(0)
+        systemd.sh("systemctl start strata-agent")
+        lab.strata("status", "--from", lab.store, "--wait", "240").exits(0)
+        (lab.site / "bad.hcl").write_text(bad)
+        lab.publish(lab.store).exits(0)
+        wait_for(2)
+        assert any(it["outcome"] in ["created", "modified"] for it in host.last_run()["resources"])
+        lab.publish(lab.store, "--rollback").exits(0)
+        wait_for(3)
+        assert "rolled back" not in lab.strata("status", "--from", lab.store, "--wait", "120").exits(0).out
+        yield systemd
+
+
+def test_a_rollback_takes_an_include_with_its_file(lab: Lab) -> None:
+    with rolled_back(lab, "web", NGINX, INCLUDED) as systemd:
+        assert systemd.sh("systemctl is-active nginx; grep -c limits /etc/nginx/nginx.conf || true") == "active\n0"
+        assert systemd.host.read("/etc/nginx/limits.conf") is None
+
+
+def test_a_rollback_takes_back_a_setting_of_postgresql(lab: Lab) -> None:
+    with rolled_back(lab, "stack", POSTGRESQL, BAD_SETTING) as systemd:
+        assert "invalid value" in systemd.sh("cat /var/log/postgresql/*; journalctl -u postgresql@15-main")
+        assert systemd.sh("runuser -u postgres -- psql -Atc 'show shared_buffers'") == "128MB"
 
 
 def test_deploy_and_the_agent_share_one_record(lab: Lab) -> None:

@@ -1,6 +1,7 @@
 //! The result of checking a resource: the steps that remove the difference.
 
 use crate::host::Host;
+use crate::original::Original;
 use crate::problem::Result;
 use crate::{Outcome, Reboot};
 
@@ -21,6 +22,10 @@ pub(crate) struct Change {
     /// Set if the change is complete only after a reboot.
     pub(crate) reboot: Option<Reboot>,
     pub(crate) steps: Vec<Box<dyn Step>>,
+    /// What the steps replace, other than whole paths. The journal notes those by itself.
+    pub(crate) originals: Vec<Original>,
+    /// What the steps remove on the side, as `exclusive` does. Only a rollback brings that back.
+    pub(crate) removals: Vec<Original>,
 }
 
 impl Change {
@@ -39,11 +44,18 @@ impl Change {
             is_upkeep: false,
             reboot: None,
             steps: Vec::new(),
+            originals: Vec::new(),
+            removals: Vec::new(),
         }
     }
 
     pub(crate) fn action(mut self, action: impl Into<String>) -> Self {
         self.actions.push(action.into());
+        self
+    }
+
+    pub(crate) fn replacing(mut self, originals: impl IntoIterator<Item = Original>) -> Self {
+        self.originals.extend(originals);
         self
     }
 

@@ -47,6 +47,8 @@ mod host;
 mod memory;
 mod options;
 #[cfg(unix)]
+mod original;
+#[cfg(unix)]
 mod problem;
 mod properties;
 #[cfg(unix)]

@@ -45,6 +45,7 @@ pub(crate) struct Properties<'a> {
     pub(crate) span: Span,
     /// Reports unknown properties only by location, without a name or a suggestion.
     is_brief: bool,
+    pub(crate) map: &'a Map,
     entries: Vec<(&'a str, &'a Entry)>,
     known: Vec<&'static str>,
     replaced: Vec<(&'static str, &'static str)>,
@@ -70,6 +71,7 @@ impl<'a> Properties<'a> {
             ty,
             span,
             is_brief: false,
+            map,
             entries,
             known,
             replaced,

@@ -19,6 +19,8 @@ pub struct Catalog {
     ///
     /// An output is `output.NAME`. A guess changes nothing on a host, so the digest does not cover these.
     pub guessed: BTreeSet<String>,
+    /// The facts that it was compiled for, if those are known. A bundle does not have them.
+    pub facts: Option<crate::FactDigests>,
 }
 
 impl Catalog {

@@ -69,7 +69,9 @@ pub use evaluate::{Inspection, Step};
 pub use failure::Failure;
 pub use footprint::Footprint;
 pub use inventory::{Inventory, SavedHost};
-pub use layers::{ExplainedPath, Explanation, Inputs, Resolved, check_facts, read_facts};
+pub use layers::{
+    ExplainedPath, Explanation, FactDigests, Inputs, Resolved, check_facts, read_facts,
+};
 pub use module::{GitSource, Lock, SharedModules};
 pub use secret_uses::SecretUse;
 pub use strata_diagnostics::messages::CONFIGURATIONS as PAGES;

@@ -142,13 +142,20 @@ impl Host {
         Ok(command)
     }
 
-    /// Compares a user's password hash, which usually only root can read.
-    pub(crate) fn has_password(&self, user: &Account, hash: &str) -> Result<bool> {
-        if user.password != "x" {
-            return Ok(user.password == hash);
+    /// Returns a user's password hash, which usually only root can read.
+    pub(crate) fn password_of(&self, user: &Account) -> Result<String> {
+        if user.password == "x" {
+            self.shadow_field(&user.name, 1)
+        } else {
+            Ok(user.password.clone())
         }
-        let start = format!("{}:{hash}:", user.name);
-        Ok(self.files.read_or_empty("/etc/shadow")?.lines().any(|line| line.starts_with(&start)))
+    }
+
+    /// Returns a field of a user's line in `shadow(5)`, counted from zero. A missing one is empty.
+    pub(crate) fn shadow_field(&self, name: &str, position: usize) -> Result<String> {
+        let text = self.files.read_or_empty("/etc/shadow")?;
+        let line = text.lines().find(|line| line.split(':').next() == Some(name));
+        Ok(line.and_then(|line| line.split(':').nth(position)).unwrap_or_default().to_owned())
     }
 
     /// A static program cannot load the modules of the name service, but `getent(1)` can.

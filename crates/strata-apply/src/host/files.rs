@@ -136,6 +136,16 @@ impl Attributes {
         Self { uid: uid.as_raw(), gid: gid.as_raw(), mode }
     }
 
+    /// Takes from `new` only what differs between `old` and `new`.
+    pub(crate) fn with_changes(self, old: Self, new: Self) -> Self {
+        let pick = |own: u32, old: u32, new: u32| if old == new { own } else { new };
+        Self {
+            uid: pick(self.uid, old.uid, new.uid),
+            gid: pick(self.gid, old.gid, new.gid),
+            mode: pick(self.mode, old.mode, new.mode),
+        }
+    }
+
     pub(crate) fn of(metadata: &fs::Metadata) -> Self {
         Self { uid: metadata.uid(), gid: metadata.gid(), mode: metadata.mode() & 0o7777 }
     }

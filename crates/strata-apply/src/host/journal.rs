@@ -14,6 +14,8 @@ use serde::{Deserialize, Serialize};
 use super::disk::Temporary;
 use super::{Attributes, Entry, FileKind, Host};
 use crate::diff;
+use crate::memory::ItemKey;
+use crate::original::{Original, PathOriginal, Writing};
 use crate::problem::{Context as _, Result};
 use crate::source::Removal;
 
@@ -36,6 +38,20 @@ pub(crate) struct Author {
     pub(crate) subscribers: Vec<String>,
     /// Whether its paths are secrets.
     pub(crate) is_secret: bool,
+    /// Its place in the order of the run.
+    #[serde(default)]
+    pub(crate) position: usize,
+    /// A digest of its properties, which tells a new desired state from the repair of drift.
+    #[serde(default)]
+    pub(crate) declaration: String,
+    #[serde(default)]
+    pub(crate) writing: Writing,
+    /// Whether it writes all of the files that it needs, as a repository does.
+    #[serde(default)]
+    pub(crate) replaces_files: bool,
+    /// Whether it has left the configuration, and is being undone.
+    #[serde(default)]
+    pub(crate) is_undo: bool,
 }
 
 #[derive(Clone, Serialize, Deserialize)]
@@ -48,6 +64,25 @@ pub(crate) enum Note {
         key: String,
         removal: Option<Removal>,
         creates: bool,
+        #[serde(default)]
+        originals: Vec<Original>,
+    },
+    /// The author has written a [tree](crate::original::tree). These are its digests.
+    Tree {
+        author: Author,
+        path: PathBuf,
+        old: Option<String>,
+        new: String,
+    },
+    /// The author is about to make a change that only a rollback undoes.
+    Removal {
+        author: Author,
+        original: Original,
+    },
+    /// An item has been undone, but for so many of its snapshots.
+    Undone {
+        key: ItemKey,
+        snapshots: usize,
     },
     /// The change of the previous note has failed.
     Void,
@@ -60,6 +95,8 @@ pub(crate) struct PathChange {
     /// Whether the author only needs the path, or edits a part of it.
     pub(crate) is_implied: bool,
     pub(crate) action: PathAction,
+    #[serde(default)]
+    pub(crate) original: Option<PathOriginal>,
     /// The inode that is about to get the path.
     inode: Option<u64>,
 }
@@ -154,6 +191,10 @@ impl Journal {
         self.whole_path.replace(whole_path);
     }
 
+    pub(crate) fn author(&self) -> Author {
+        self.author.borrow().clone()
+    }
+
     pub(crate) fn add(&self, note: Note) {
         // A path that is not UTF-8 has no JSON, and is never pruned.
         let Ok(json) = serde_json::to_string(&note) else { return };
@@ -214,9 +255,16 @@ impl Host {
         let Some(journal) = self.journal.as_ref().filter(|_| !path.starts_with(&self.state)) else {
             return make();
         };
-        let author = journal.author.borrow().clone();
+        let author = journal.author();
         let is_implied = self.is_implied(path);
+        let has_original = match action {
+            _ if author.is_undo => false,
+            PathAction::Remove => author.release.is_some(),
+            _ => !is_implied || author.replaces_files,
+        };
+        let original = if has_original { PathOriginal::keep(self, path, &action) } else { None };
         journal.add(Note::Path(PathChange {
+            original,
             author,
             path: path.to_owned(),
             is_implied,

@@ -170,6 +170,9 @@ pub(super) fn without_declared<'t>(
 pub(super) fn fingerprint(list: &[Resource<'_>], owner: &Owner) -> u64 {
     let mut hasher = DefaultHasher::new();
     (owner.release, &owner.undone, &owner.earlier_decisions).hash(&mut hasher);
+    if owner.prunes {
+        owner.facts.hash(&mut hasher);
+    }
     for resource in list {
         (&resource.id, &resource.things, &resource.subscribes).hash(&mut hasher);
         // Hashing a `Path` would parse it.

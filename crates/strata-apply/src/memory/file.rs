@@ -13,6 +13,7 @@ use std::path::{Path, PathBuf};
 
 use rustix::fs::OFlags;
 use serde::{Deserialize, Serialize};
+use strata_manifest::FactDigests;
 
 use super::record::{Item, ItemKey, Record};
 use super::trace::Trace;
@@ -44,6 +45,9 @@ struct Header {
     /// See [`Record::other_labels`].
     #[serde(default, skip_serializing_if = "BTreeSet::is_empty")]
     other_labels: BTreeSet<String>,
+    /// See [`Record::facts`].
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    facts: Option<FactDigests>,
     /// Earlier releases wrote none.
     #[serde(default)]
     body: Option<Checksum>,
@@ -140,6 +144,7 @@ impl RecordFile {
         let Some(header) = &self.header else { return Ok(Parsed::default()) };
         let mut parsed = Parsed { owner: Some(header.owner.clone()), ..Parsed::default() };
         parsed.record.release = header.release;
+        parsed.record.facts.clone_from(&header.facts);
         parsed.record.other_labels.clone_from(&header.other_labels);
         let mut notes = Vec::new();
         for line in self.bytes.split_inclusive(|byte| *byte == b'\n').skip(1) {
@@ -177,6 +182,7 @@ impl RecordFile {
             format: FORMAT.to_owned(),
             owner: owner.clone(),
             release: record.release,
+            facts: record.facts.clone(),
             other_labels: record.other_labels.clone(),
             body: Some(Checksum::of(&body)),
         };

@@ -9,6 +9,7 @@ use strata_value::json;
 use super::record::{Item, ItemKey};
 use crate::host::journal::Filling;
 use crate::host::{Entry, FileKind, Host, disk};
+use crate::original::Original;
 use crate::problem::Result;
 use crate::properties::{Dialect, Properties};
 use crate::schema;
@@ -20,6 +21,17 @@ impl Item {
     ///
     /// `host` must be a copy in the mode of a plan, because a check leaves notes and caches in it.
     pub(super) fn is_there(&self, key: &ItemKey, host: &mut Host) -> bool {
+        // Neither has a declaration that would tell.
+        let has_replaced_lines = |original: &Original| match original {
+            Original::Lines(lines) => lines.has_replaced_lines(),
+            _ => false,
+        };
+        if self.is_removal || self.snapshots.originals().any(has_replaced_lines) {
+            let is_back = |original: &Original| {
+                original.check(host, &self.writing, None).is_ok_and(|it| it.steps.is_empty())
+            };
+            return !self.snapshots.back_to(0).iter().all(is_back);
+        }
         let exists = |path: &Path| host.files.entry(path).map_or(true, |entry| entry.exists());
         match (key, &self.removal) {
             (ItemKey::Path(path), _) => exists(path),
@@ -35,30 +47,33 @@ impl Item {
         }
     }
 
-    /// Says why a prune must leave it, if it must.
-    pub(super) fn reason_to_stay(&self, key: &ItemKey, host: &Host) -> Option<String> {
-        let Some(path) = key.path() else {
-            return Some("a prune takes only files, links and directories".to_owned());
-        };
-        match self.obstacle(path, host) {
+    /// Says why a prune must leave a path that Strata has created, if it must.
+    ///
+    /// `is_as_written` is from before the undo of the edits in it.
+    pub(super) fn reason_to_stay(
+        &self,
+        path: &Path,
+        is_as_written: bool,
+        host: &Host,
+    ) -> Option<String> {
+        match self.obstacle(path, is_as_written, host) {
             Ok(obstacle) => obstacle.map(str::to_owned),
             Err(_) if self.is_secret => Some("Strata cannot remove it".to_owned()),
             Err(problem) => Some(problem.message),
         }
     }
 
-    fn obstacle(&self, path: &Path, host: &Host) -> Result<Option<&'static str>> {
-        if self.serves_forgotten {
-            return Ok(Some("something that was forgotten needs it"));
-        }
-        if !self.is_created {
-            return Ok(Some("Strata did not create it"));
-        }
+    fn obstacle(
+        &self,
+        path: &Path,
+        is_as_written: bool,
+        host: &Host,
+    ) -> Result<Option<&'static str>> {
         let entry = host.files.entry(path)?;
-        if entry.path != path || !self.is_as_written(&entry, host)? {
+        if entry.path != path || !is_as_written {
             return Ok(Some("it has changed since Strata wrote it"));
         }
-        if entry.is_directory() && !host.files.list(path)?.is_empty() {
+        if entry.is_directory() && self.tree.is_none() && !host.files.list(path)?.is_empty() {
             return Ok(Some("it is not empty"));
         }
         if disk::is_mount_point(&host.files, path) {
@@ -79,6 +94,9 @@ impl Item {
     pub(super) fn subject(&self, key: &ItemKey) -> Option<String> {
         match key {
             ItemKey::Path(path) => Some(shown_path(path, self.is_secret)),
+            ItemKey::Thing(_) if self.is_removal => {
+                Some(shown_path(self.snapshots.originals().next()?.path()?, self.is_secret))
+            }
             ItemKey::Thing(_) => self.removal.as_ref()?.subject().map(str::to_owned),
         }
     }
@@ -98,6 +116,8 @@ impl Item {
             return None;
         }
         let ty = match host.files.entry(path).ok()?.kind()? {
+            // That is a `directory` with `force`.
+            FileKind::Directory if self.tree.is_some() => "git",
             FileKind::Directory => "directory",
             FileKind::Link(_) if matches!(owner, OwnerName::Project(_)) => "symlink",
             _ => "file",

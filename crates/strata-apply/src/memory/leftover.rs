@@ -27,6 +27,11 @@ impl Leftover {
         Self { resource: id.to_owned(), subject, ..Self::default() }
     }
 
+    /// Says why something stays that this one needs.
+    pub(crate) fn reason_to_keep(&self) -> String {
+        format!("{} stays, and needs it", self.resource)
+    }
+
     /// Names some leftovers in one line, and those of a rollback in another. `unlisted` counts further ones.
     pub fn summary(all: &[Self], unlisted: usize) -> Vec<String> {
         let (undone, others): (Vec<_>, Vec<_>) = all.iter().partition(|leftover| leftover.undone);
@@ -46,9 +51,9 @@ impl Leftover {
             let names = first_few(others.iter().map(ToString::to_string).collect(), unlisted, ", ");
             let advice = match others.iter().filter(|leftover| leftover.reason.is_none()).count() {
                 0 => String::new(),
-                1 if others.len() == 1 => "; `--prune` removes it".to_owned(),
-                count if count == others.len() => "; `--prune` removes them".to_owned(),
-                count => format!("; `--prune` removes {count} of them"),
+                1 if others.len() == 1 => "; `--prune` undoes it".to_owned(),
+                count if count == others.len() => "; `--prune` undoes them".to_owned(),
+                count => format!("; `--prune` undoes {count} of them"),
             };
             lines.push(format!("no longer managed: {names}{advice}"));
         }
@@ -58,7 +63,7 @@ impl Leftover {
     /// Says why it stays, and how to remove it. The lines after the first are indented.
     pub fn details(&self) -> Vec<String> {
         let Some(reason) = &self.reason else {
-            return vec![format!("{self} is no longer managed; `--prune` removes it")];
+            return vec![format!("{self} is no longer managed; `--prune` undoes it")];
         };
         let mut lines = vec![format!("{self} stays: {reason}")];
         if let Some(removal) = &self.removal {

@@ -3,40 +3,50 @@
 //! The *record* has an *item* for each path and each other thing that the owner has managed. An item that no
 //! resource declares any more is *dropped*. It is a leftover while it is on the host, unless another owner manages it.
 //!
-//! Suppose that release 2 adds `/etc/app/b.conf`, and release 3 is a rollback to release 1:
+//! Suppose that release 2 adds `/etc/app/b.conf` and changes a line of `/etc/app/app.conf`, and release 3 is a rollback:
 //!
-//! 1. Release 2 notes the file in the [journal](crate::host::journal) and creates it. At its end, it saves the item.
-//! 2. Release 3 finds that item dropped, and from an undone release. So it [prunes](crate::run) the file.
+//! 1. Release 2 notes each change in the [journal](crate::host::journal) before it makes it, with its
+//!    [original](crate::original). At its end, it saves the items.
+//! 2. Release 3 finds both items dropped, and from an undone release. The `survey` puts them in `order`, and tries
+//!    their undo against the `guards`. The run then [prunes](crate::run): it gives back the line, and removes the file.
 //! 3. If somebody has edited the file, its digest differs. It then stays, and each run reports it.
 
 mod declared;
 mod deployed;
 mod file;
 mod forget;
+mod guards;
 mod identity;
 mod inspect;
+mod judge;
 mod leftover;
+mod logins;
+mod order;
 mod others;
 mod record;
 mod reshape;
+mod snapshot;
 mod survey;
 mod trace;
 
+use std::collections::{HashMap, HashSet};
 use std::path::PathBuf;
 use std::rc::Rc;
 
 use crate::host::Host;
 use crate::host::journal::{Author, Journal};
+use crate::original::{Original, store};
 use crate::problem::Result;
 use crate::source::{EarlierDecisions, Owner, Resource};
-use crate::types::Desired;
+use crate::types::{Desired, Refresh};
 use declared::{Declared, Resolver};
 use file::RecordFile;
 use forget::Forgetting;
 pub(crate) use identity::Handover;
 pub use leftover::Leftover;
 pub(crate) use others::OtherOwners;
-use record::{ItemKey, Record};
+pub(crate) use record::ItemKey;
+use record::Record;
 pub(crate) use survey::leftovers_on;
 use survey::{Survey, inspector};
 
@@ -56,13 +66,32 @@ pub(crate) struct Memory<'a> {
     has_import: bool,
     /// The files of the projects that this one has replaced. They too go once the record is saved.
     taken_over: Vec<RecordFile>,
+    /// The doomed leftovers that the prune has left after all, with the reasons.
+    pub(crate) kept: HashMap<ItemKey, String>,
+    /// The files of the store that the finished record needs.
+    stored: Option<HashSet<String>>,
 }
 
-/// A leftover that a run is to remove.
+/// A leftover that a run is to undo.
 pub(crate) struct Doomed {
-    pub(crate) path: PathBuf,
+    pub(crate) key: ItemKey,
+    pub(crate) undo: Undo,
     pub(crate) leftover: Leftover,
     pub(crate) author: Author,
+    /// The leftovers that must stay if this one does.
+    pub(crate) needs: Vec<ItemKey>,
+}
+
+pub(crate) enum Undo {
+    /// Strata has created the path.
+    Remove { path: PathBuf, is_tree: bool },
+    Restore {
+        originals: Vec<Original>,
+        /// Set for a service that goes on running, if the undo changes what it subscribed to.
+        refresh: Option<Refresh>,
+        /// How many snapshots stay.
+        snapshots: usize,
+    },
 }
 
 /// A resource that has reached its state.
@@ -84,6 +113,8 @@ impl<'a> Memory<'a> {
             unsaved: None,
             has_import: false,
             taken_over: Vec::new(),
+            kept: HashMap::new(),
+            stored: None,
         };
         if !memory.file.is_settled(memory.fingerprint) {
             let mut parsed = memory.file.parse(host)?;
@@ -148,7 +179,7 @@ impl<'a> Memory<'a> {
         Ok(forgotten)
     }
 
-    /// Lists the leftovers that this run is to prune, as the host is now. A directory comes after its contents.
+    /// Lists the leftovers that this run is to prune, as the host is now. Each comes before all that it needs.
     pub(crate) fn doomed(&mut self, host: &Host) -> Result<Vec<Doomed>> {
         if self.record.is_none() || !self.owner.prunes && self.owner.undone.is_empty() {
             return Ok(Vec::new());
@@ -177,11 +208,17 @@ impl<'a> Memory<'a> {
         let declared = Declared::new(self.list, host)?;
         let mut record = self.take_record(&declared, host)?;
         adopt_all(&mut record, reached, host)?;
+        note_needs(&mut record, self.list, host);
         record.other_labels = identity::labels_without_items(self.list);
         record.release = record.release.max(self.owner.release);
         let survey = self.survey(&record, &declared, host)?;
         let is_settled = is_whole && !survey.has_dropped_items;
-        let leftovers = survey.enter(&mut record, self.owner, hold);
+        let leftovers = survey.enter(&mut record, self.owner, hold, &self.kept);
+        record.facts.clone_from(&self.owner.facts);
+        if !host.is_plan() {
+            record.note_packages(&mut inspector(host));
+        }
+        self.stored = Some(record.stored_names());
         let settled = (is_settled && leftovers.is_empty()).then_some(self.fingerprint);
         let text = RecordFile::text(&self.owner.name, &record, settled);
         self.unsaved = (has_notes || !self.file.has(&text)).then_some(text);
@@ -199,7 +236,34 @@ impl<'a> Memory<'a> {
         for file in self.taken_over.drain(..) {
             file.remove(host)?;
         }
+        self.clear_store(host)?;
         if std::mem::take(&mut self.has_import) { deployed::remove(host) } else { Ok(()) }
+    }
+
+    /// Removes the stored originals that no owner needs any more. They may be secrets.
+    fn clear_store(&self, host: &Host) -> Result<()> {
+        let Some(own) = &self.stored else { return Ok(()) };
+        let mut unused = &store::list(host) - own;
+        if unused.is_empty() {
+            return Ok(());
+        }
+        // A damaged record may need any of them, and its own runs report it.
+        let Ok(files) = RecordFile::all(host, std::slice::from_ref(&self.owner.name)) else {
+            return Ok(());
+        };
+        for file in files {
+            let Ok(parsed) = file.parse(host) else { return Ok(()) };
+            unused = &unused - &parsed.record.stored_names();
+        }
+        unused.iter().try_for_each(|name| store::remove(host, name))
+    }
+
+    /// Whether a resource has a whole path that the record lacks.
+    pub(crate) fn is_new(&self, resource: &Resource<'_>, host: &Host) -> bool {
+        let Some(record) = &self.record else { return false };
+        let whole = resource.desired().and_then(Desired::whole_path);
+        let entry = whole.and_then(|whole| host.files.entry(whole.path).ok());
+        entry.is_some_and(|entry| !record.items.contains_key(&ItemKey::Path(entry.path)))
     }
 
     /// Returns the record with the changes of this run so far.
@@ -231,7 +295,8 @@ fn adopt_all<'r>(
     for Reached { resource, author } in reached {
         let mut created_files = Vec::new();
         if let Some(whole) = resource.desired().and_then(Desired::whole_path) {
-            record.adopt(ItemKey::Path(resolver.resolve(whole.path, host)), &author, false);
+            let key = ItemKey::Path(resolver.resolve(whole.path, host));
+            record.adopt(key, &author, false).declaration = Some(author.declaration.clone());
         } else {
             // These keep other owners from removing a file that it edits or needs.
             for path in resource.paths_on(&mut inspector)? {
@@ -249,6 +314,7 @@ fn adopt_all<'r>(
             if thing.is_present {
                 let item = record.adopt(key, &author, false);
                 item.removal.clone_from(&thing.removal);
+                item.declaration = Some(author.declaration.clone());
                 item.files = Some(created_files.clone());
             } else {
                 record.items.remove(&key);
@@ -256,4 +322,38 @@ fn adopt_all<'r>(
         }
     }
     Ok(())
+}
+
+/// Gives each declared item the items that its resource depends on. A command has none, and passes on its own needs.
+fn note_needs(record: &mut Record, list: &[Resource<'_>], host: &Host) {
+    let mut resolver = Resolver::default();
+    let mut provided: Vec<Vec<ItemKey>> = Vec::with_capacity(list.len());
+    for resource in list {
+        let earlier = resource.dependencies().filter_map(|at| provided.get(at));
+        let mut needs: Vec<_> = earlier.flatten().cloned().collect();
+        needs.sort_unstable();
+        needs.dedup();
+
+        let mut keys: Vec<_> =
+            resource.things.iter().map(|it| ItemKey::Thing(it.key.clone())).collect();
+        if let Some(desired) = resource.desired() {
+            let whole = desired.whole_path().map(|whole| whole.path.to_owned());
+            let files = if desired.replaces_files() { desired.paths() } else { Vec::new() };
+            keys.extend(
+                whole.iter().chain(&files).map(|it| ItemKey::Path(resolver.resolve(it, host))),
+            );
+        }
+        keys.retain(|key| record.items.contains_key(key));
+        let files = keys.iter().filter_map(|key| record.items[key].files.as_ref()).flatten();
+        let mut trees: Vec<_> = files.cloned().map(ItemKey::Path).collect();
+        trees.retain(|key| record.items.get(key).is_some_and(|item| item.tree.is_some()));
+        keys.extend(trees);
+        for key in &keys {
+            // The `directory` of a checkout keeps its own needs.
+            if let Some(item) = record.items.get_mut(key).filter(|_| !needs.contains(key)) {
+                item.needs.clone_from(&needs);
+            }
+        }
+        provided.push(if keys.is_empty() { needs } else { keys });
+    }
 }

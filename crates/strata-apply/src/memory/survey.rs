@@ -1,33 +1,38 @@
 //! Sorts the dropped items of a record into those that are gone, those that a prune takes, and those that stay.
 
-use std::collections::{BTreeMap, HashSet};
-use std::path::{Path, PathBuf};
+use std::collections::{BTreeMap, HashMap, HashSet};
+use std::path::PathBuf;
 
 use super::declared::{Declared, without_declared};
 use super::file::RecordFile;
 use super::inspect::shown_path;
+use super::judge::{Judge, Verdict};
+use super::order::{self, Dropped};
 use super::others::OtherOwners;
 use super::record::{Item, ItemKey, Record};
 use super::{Doomed, Leftover};
 use crate::Mode;
-use crate::change::Step as _;
-use crate::host::journal::Author;
 use crate::host::{Host, Pending};
 use crate::problem::Result;
-use crate::schema::service::Name;
 use crate::source::{Owner, OwnerName, Resource};
-use crate::types::path::PathStep;
+
+/// A removal can be rolled back for so many releases. Its original may be a secret, and must not stay for ever.
+const RELEASES_FOR_REMOVALS: u64 = 10;
 
 #[derive(Default)]
 pub(super) struct Survey {
-    /// The leftovers that this run is to prune, with a directory after its contents.
+    /// The leftovers that this run is to undo, each before all that it needs.
     pub(super) doomed: Vec<Doomed>,
     /// Whether any dropped item is still on the host, even one that is not reported.
     pub(super) has_dropped_items: bool,
+    /// Whether the facts are those of the last run.
+    has_same_facts: bool,
     /// The dropped items. Those that are `None` are not reported.
     dropped: BTreeMap<ItemKey, Option<Leftover>>,
     /// The dropped items that the record no longer needs.
     obsolete: HashSet<ItemKey>,
+    /// The dropped lines whose file a declared resource sets.
+    overwritten: HashSet<ItemKey>,
     /// The traces of undone releases that still show, by their paths and aspects.
     traces: BTreeMap<(PathBuf, &'static str), Leftover>,
 }
@@ -50,86 +55,89 @@ impl Survey {
         declared: &Declared,
         host: &mut Host,
     ) -> Result<Self> {
-        let mut survey = Self::default();
+        let has_same_facts = owner.has_facts(record.facts.as_ref());
+        let mut survey = Self { has_same_facts, ..Self::default() };
         let mut present = Vec::new();
         for (key, item) in record.items.iter().filter(|(key, _)| !declared.has(key)) {
-            if (item.is_created || !item.is_implied) && item.is_there(key, host) {
+            let is_own = item.is_created || !item.is_implied || item.has_originals();
+            if item.is_removal && !owner.has_undone(item.since) {
+                let last_release = item.since.map(|since| since + RELEASES_FOR_REMOVALS);
+                if last_release.is_none() || last_release < owner.release {
+                    survey.obsolete.insert(key.clone());
+                } else {
+                    survey.dropped.insert(key.clone(), None);
+                }
+            } else if is_own && (item.has_originals() || item.is_there(key, host)) {
                 present.push((key, item));
             } else {
                 survey.obsolete.insert(key.clone());
             }
         }
+        if !present.is_empty() {
+            survey.add_items(present.clone(), owner, list, host)?;
+        }
+        present.retain(|(key, _)| !survey.obsolete.contains(key));
+        survey.has_dropped_items = !present.is_empty();
         survey.add_traces(record, owner, list, &present, host);
-        if present.is_empty() {
-            return Ok(survey);
-        }
-        survey.has_dropped_items = true;
-
-        let others = OtherOwners::of(host)?;
-        let services = present.iter().filter_map(|(_, item)| item.service());
-        let units_in_use: Vec<_> = services.flat_map(|name| name.definers()).collect();
-        // Paths sort before their contents, so this order empties each directory before its turn.
-        for (key, item) in present.into_iter().rev() {
-            let leftover = match others.needing(key) {
-                Some(other) => found_file_of(other, key, item, host),
-                None => survey.judge(key, item, owner, &units_in_use, host),
-            };
-            survey.dropped.insert(key.clone(), leftover);
-        }
         Ok(survey)
     }
 
-    /// Decides about one dropped item, and assumes its removal if a prune can take it.
-    fn judge(
+    fn add_items(
         &mut self,
-        key: &ItemKey,
-        item: &Item,
+        present: Vec<(&ItemKey, &Item)>,
         owner: &Owner,
-        units_in_use: &[Name],
+        list: &[Resource<'_>],
         host: &mut Host,
-    ) -> Option<Leftover> {
-        let mut reason = item.reason_to_stay(key, host);
-        // Without its unit file, systemd would not know how to stop the service.
-        if let Some(unit) = key.path().and_then(Name::of_file)
-            && units_in_use.contains(&unit)
-        {
-            reason.get_or_insert_with(|| format!("the service `{unit}` still runs or is enabled"));
-        }
-        let is_directory =
-            key.path().is_some_and(|path| host.files.entry(path).is_ok_and(|it| it.is_directory()));
-        let leftover = Leftover {
-            resource: item.resource.clone(),
-            subject: item.subject(key),
-            removal: item.declaration(key, &owner.name, host),
-            undone: owner.has_undone(item.since),
-            reason,
-        };
-        if let Some(path) = key.path().filter(|_| leftover.reason.is_none()) {
-            if (owner.prunes || leftover.undone) && self.is_emptied(path, is_directory, host) {
-                let author = Author {
-                    resource: item.resource.clone(),
-                    release: owner.release,
-                    subscribers: item.subscribers.clone(),
-                    is_secret: item.is_secret,
-                };
-                self.doomed.push(Doomed {
-                    path: path.to_owned(),
-                    leftover: leftover.clone(),
-                    author,
-                });
+    ) -> Result<()> {
+        let others = OtherOwners::of(host)?;
+        let mut judge = Judge::new(&present, owner, self.has_same_facts, list, host)?;
+        let host = &mut host.clone();
+        let mut staying = HashSet::new();
+        for dropped in order::sort(present) {
+            let Dropped { key, item, .. } = dropped;
+            if let Some(other) = others.needing(key) {
+                self.dropped.insert(key.clone(), found_file_of(other, key, item, host));
+                continue;
             }
-            PathStep::Remove { path: path.to_owned(), with_contents: false }.assume(host);
+            let leftover = Leftover {
+                resource: item.resource.clone(),
+                subject: item.subject(key),
+                removal: item.declaration(key, &owner.name, host),
+                undone: item.first_undone(owner).is_some(),
+                reason: None,
+            };
+            let is_unreported = is_incidental(key, item, &leftover, &staying, host);
+            let reason = match judge.verdict(key, item, host) {
+                Verdict::Obsolete => {
+                    self.obsolete.insert(key.clone());
+                    continue;
+                }
+                Verdict::Overwritten => {
+                    self.overwritten.insert(key.clone());
+                    self.dropped.insert(key.clone(), None);
+                    continue;
+                }
+                Verdict::Covered => {
+                    self.dropped.insert(key.clone(), None);
+                    continue;
+                }
+                Verdict::Found if key.path().is_some() => {
+                    Some("Strata did not create it".to_owned())
+                }
+                Verdict::Found => Some("Strata did not change it".to_owned()),
+                Verdict::Stays(reason) => {
+                    judge.keep(&dropped, &leftover);
+                    if key.path().is_none() {
+                        staying.insert(&*item.resource);
+                    }
+                    Some(reason)
+                }
+                Verdict::Goes(undo) => judge.doom(dropped, undo, &leftover, &mut self.doomed),
+            };
+            self.dropped
+                .insert(key.clone(), (!is_unreported).then_some(Leftover { reason, ..leftover }));
         }
-        // Nobody has declared a parent directory, so only a rollback has to name it.
-        let is_parent = item.is_implied && is_directory && !leftover.undone;
-        (!is_parent).then_some(leftover)
-    }
-
-    /// Whether this run removes all that a prune would remove from a directory. A rollback may take less.
-    fn is_emptied(&self, path: &Path, is_directory: bool, host: &Host) -> bool {
-        let is_doomed = |inner: &Path| self.doomed.iter().rev().any(|doomed| doomed.path == inner);
-        let is_dropped = |inner: &&Path| self.dropped.contains_key(&ItemKey::Path(inner.into()));
-        !is_directory || host.files.planned_in(path).filter(is_dropped).all(is_doomed)
+        Ok(())
     }
 
     /// Finds what undone releases have changed, and no resource changes back.
@@ -171,9 +179,13 @@ impl Survey {
         record: &mut Record,
         owner: &Owner,
         hold: Option<&str>,
+        kept: &HashMap<ItemKey, String>,
     ) -> Vec<Leftover> {
         for doomed in self.doomed {
-            if let Some(Some(leftover)) = self.dropped.get_mut(&ItemKey::Path(doomed.path)) {
+            let Some(Some(leftover)) = self.dropped.get_mut(&doomed.key) else { continue };
+            if let Some(reason) = kept.get(&doomed.key) {
+                leftover.reason = Some(reason.clone());
+            } else {
                 leftover.reason = hold.map(str::to_owned);
                 leftover.removal = None;
             }
@@ -182,9 +194,16 @@ impl Survey {
         for (key, item) in &mut record.items {
             let dropped = self.dropped.remove(key);
             // The present release has taken it over.
-            if dropped.is_none() && owner.has_undone(item.since) {
-                item.since = owner.release;
+            if dropped.is_none() {
+                item.snapshots.renumber(owner.release, |since| owner.has_undone(since));
+                if owner.has_undone(item.since) {
+                    item.since = owner.release;
+                }
             }
+            if !item.is_dropped {
+                item.is_dropped_by_edit = dropped.is_some() && self.has_same_facts;
+            }
+            item.is_overwritten |= self.overwritten.contains(key);
             item.is_dropped = dropped.is_some();
             item.left = dropped.flatten();
         }
@@ -196,6 +215,23 @@ impl Survey {
         let of_items = record.items.values().filter_map(|item| item.left.clone());
         of_items.chain(record.traces.iter().filter_map(|trace| trace.left.clone())).collect()
     }
+}
+
+/// Whether nobody has declared a path, so that it needs no line of its own.
+///
+/// That holds for the file of a line that stays, whose id is among `staying`. Only a rollback has to name a parent directory.
+fn is_incidental(
+    key: &ItemKey,
+    item: &Item,
+    leftover: &Leftover,
+    staying: &HashSet<&str>,
+    host: &Host,
+) -> bool {
+    let Some(path) = key.path().filter(|_| item.is_implied && item.tree.is_none()) else {
+        return false;
+    };
+    let is_directory = host.files.entry(path).is_ok_and(|entry| entry.is_directory());
+    if is_directory { !leftover.undone } else { staying.contains(&*item.resource) }
 }
 
 /// Names a file that was there before this owner, and that another owner manages.

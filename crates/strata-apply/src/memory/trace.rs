@@ -122,6 +122,16 @@ impl Traces {
         }
     }
 
+    /// An edit of some lines keeps the rest of a release's content.
+    pub(super) fn follow_edit(&mut self, path: &Path, old: &Filling, new: &Filling) {
+        let edited = Aspect::Content(new.clone());
+        if let Some(trace) = self.0.get_mut(&(path.to_owned(), edited.in_words()))
+            && matches!(&trace.aspect, Aspect::Content(written) if written == old)
+        {
+            trace.aspect = edited;
+        }
+    }
+
     pub(super) fn iter(&self) -> impl Iterator<Item = &Trace> {
         self.0.values()
     }

@@ -38,6 +38,7 @@ pub(crate) use owed::boot_id;
 use prune::PendingPrune;
 pub use select::selects;
 pub use state::RunLock;
+pub(crate) use state::create_directories;
 use subscriptions::Subscriptions;
 pub use tally::Tally;
 use turn::{Record, Turn};
@@ -237,6 +238,7 @@ impl<'a> Run<'a> {
             Some(memory) => memory.in_the_way_of(resource, &self.host),
             None => Vec::new(),
         };
+        let is_new = self.memory.as_ref().is_some_and(|memory| memory.is_new(resource, &self.host));
         let noop = resource.mode == Mode::Plan && self.host.options.mode != Mode::Monitor;
         let (host, owed) = if noop {
             let (host, owed) =
@@ -262,6 +264,7 @@ impl<'a> Run<'a> {
             subscriptions,
             records,
             in_the_way,
+            is_new,
             release: self.memory.as_ref().and_then(|memory| memory.owner.release),
             event,
             record: Record::default(),

@@ -1,4 +1,4 @@
-//! Removes leftovers in the middle of a run.
+//! Undoes leftovers in the middle of a run.
 //!
 //! A prune must come after the files, because it takes nothing if one fails. It must come before the
 //! services, because a leftover may be what breaks them. So the services *wait*: the run passes them over, prunes, and
@@ -9,14 +9,16 @@
 //! with a prune:  file.a, file.b, the prune, service.web, file.ready
 //! ```
 
-use std::collections::{HashSet, VecDeque};
+use std::collections::{HashMap, HashSet, VecDeque};
 
 use super::owed::Debt;
 use super::{Event, Outcome, Run};
 use crate::Mode;
-use crate::change::Step as _;
-use crate::memory::Doomed;
-use crate::problem::Result;
+use crate::change::Change;
+use crate::host::journal::Note;
+use crate::memory::{Doomed, Undo};
+use crate::original::Original;
+use crate::problem::{ProblemKind, Result};
 use crate::source::Resource;
 use crate::types::path::PathStep;
 use crate::types::{Desired, Subscriber};
@@ -106,7 +108,7 @@ impl Run<'_> {
         waits
     }
 
-    /// Removes the doomed leftovers, unless an earlier resource has failed. Returns an event for each.
+    /// Undoes the doomed leftovers, unless an earlier resource has failed. Returns an event for each.
     pub(super) fn prune(&mut self, pending: &PendingPrune) -> VecDeque<Event> {
         self.prune_hold = self.failure_before(pending);
         let Some(memory) = self.memory.as_mut().filter(|_| self.prune_hold.is_none()) else {
@@ -115,11 +117,24 @@ impl Run<'_> {
         // The end of the run reports a record that cannot be read.
         let doomed = memory.doomed(&self.host).unwrap_or_default();
         let mut events = VecDeque::new();
+        let mut kept = HashMap::new();
         for doomed in &doomed {
             if self.host.options.is_interrupted() {
                 break;
             }
-            events.push_back(self.prune_one(doomed));
+            if !kept.contains_key(&doomed.key) {
+                let (event, reason) = self.prune_one(doomed);
+                events.extend(event);
+                kept.extend(reason.map(|reason| (doomed.key.clone(), reason)));
+            }
+            if kept.contains_key(&doomed.key) {
+                for needed in &doomed.needs {
+                    kept.entry(needed.clone()).or_insert_with(|| doomed.leftover.reason_to_keep());
+                }
+            }
+        }
+        if let Some(memory) = &mut self.memory {
+            memory.kept = kept;
         }
         self.rehearsal = None;
         self.queue_second_turns();
@@ -140,43 +155,99 @@ impl Run<'_> {
         None
     }
 
-    fn prune_one(&mut self, doomed: &Doomed) -> Event {
+    /// Returns the event if there is anything to report, and the reason if the leftover stays.
+    fn prune_one(&mut self, doomed: &Doomed) -> (Option<Event>, Option<String>) {
         let mut event = Event {
             resource: doomed.leftover.resource.clone(),
             subject: doomed.leftover.subject.clone(),
+            actions: vec!["no longer managed".to_owned()],
             ..Event::default()
         };
-        match self.remove(doomed) {
-            Ok(()) => {
-                event.outcome = Outcome::Removed;
-                event.changed = true;
-                event.actions.push("no longer managed".to_owned());
-                self.to_recheck.end = self.list.len();
-            }
-            Err(_) if doomed.author.is_secret => event.end(Outcome::Failed, "cannot prune it"),
-            Err(problem) => event.end(Outcome::Failed, problem.message),
+        self.host.pending.current = doomed.author.resource.as_str().into();
+        let result = self.undo(doomed, &mut event);
+        event.messages = self.host.take_notes();
+        if doomed.author.is_secret {
+            event.actions.truncate(1);
+            event.messages.clear();
         }
-        event
+        let mut reason = None;
+        match result {
+            Ok(()) if !event.changed => return (None, None),
+            Ok(()) => self.to_recheck.end = self.list.len(),
+            Err(problem) if problem.kind == ProblemKind::Unknown && self.host.is_plan() => {
+                event.end(Outcome::Unknown, problem.message);
+            }
+            Err(problem) => {
+                let is_secret = doomed.author.is_secret;
+                let message =
+                    if is_secret { "cannot prune it".to_owned() } else { problem.message };
+                // Only a check has objected, as for a package that would take another along.
+                if event.outcome == Outcome::AsDesired {
+                    return (None, Some(message));
+                }
+                self.host.note_output(problem.output);
+                event.messages.extend(self.host.take_notes().into_iter().filter(|_| !is_secret));
+                event.end(Outcome::Failed, &message);
+                reason = Some(message);
+            }
+        }
+        (Some(event), reason)
+    }
+
+    fn undo(&mut self, doomed: &Doomed, event: &mut Event) -> Result<()> {
+        match &doomed.undo {
+            Undo::Remove { path, is_tree } => {
+                let step = PathStep::Remove { path: path.clone(), with_contents: *is_tree };
+                self.make_undo(doomed, Change::new(Outcome::Removed).step(step), event)
+            }
+            Undo::Restore { originals, refresh, snapshots } => {
+                for original in originals {
+                    let change =
+                        original.check(&mut self.host, &doomed.author.writing, *refresh)?;
+                    if !change.steps.is_empty() {
+                        self.make_undo(doomed, change, event)?;
+                    }
+                }
+                // A retired user is still there.
+                let is_over = !originals.iter().any(|it| matches!(it, Original::Account(_)));
+                if let Some(journal) =
+                    self.host.journal.as_ref().filter(|_| is_over || *snapshots > 0)
+                {
+                    journal.add(Note::Undone { key: doomed.key.clone(), snapshots: *snapshots });
+                }
+                Ok(())
+            }
+        }
     }
 
     /// As for any change, the refreshes are on disk first.
-    fn remove(&mut self, doomed: &Doomed) -> Result<()> {
+    fn make_undo(&mut self, doomed: &Doomed, change: Change, event: &mut Event) -> Result<()> {
+        let is_whole = matches!(change.outcome, Outcome::Removed | Outcome::Created);
+        event.outcome = if is_whole { change.outcome } else { Outcome::Changed };
+        event.actions.extend(change.actions);
+        if let Some(diff) = change.diff {
+            event.diff.get_or_insert_default().push_str(&diff);
+        }
         let cause = &doomed.author.resource;
         for name in doomed.author.subscribers.iter().filter(|name| self.subscriptions.has(name)) {
             self.owed.set(name, cause, Some(Debt { is_of_prune: true, ..Debt::default() }));
         }
         self.owed.save(&self.host)?;
-        let step = PathStep::Remove { path: doomed.path.clone(), with_contents: false };
-        if self.host.is_plan() {
-            step.assume(&mut self.host);
-            self.host.pending.change = Some(cause.as_str().into());
-            return Ok(());
-        }
         if let Some(journal) = &self.host.journal {
-            journal.set_author(doomed.author.clone(), Some(doomed.path.clone()));
+            journal.set_author(doomed.author.clone(), doomed.key.path().map(Into::into));
         }
-        self.host.generation += 1;
-        step.perform(&mut self.host)
+        for step in &change.steps {
+            if self.host.is_plan() {
+                step.assume(&mut self.host);
+                self.host.pending.change = Some(cause.as_str().into());
+            } else {
+                let result = step.perform(&mut self.host);
+                self.host.generation += 1;
+                result?;
+            }
+        }
+        event.changed = true;
+        Ok(())
     }
 
     /// In a manifest, a subscriber may have had its turn before the prune.

@@ -7,6 +7,7 @@ use crate::host::journal::Author;
 use crate::memory::{Handover, Memory, Reached};
 use crate::problem::Problem;
 use crate::source::{Owner, OwnerName, Resource};
+use crate::types::Desired;
 use crate::{Leftover, Mode};
 
 impl<'a> Run<'a> {
@@ -76,7 +77,12 @@ impl<'a> Run<'a> {
         let list = self.list;
         let reached = (0..list.len()).filter(has_reached).map(|index| Reached {
             resource: &list[index],
-            author: author_of(&list[index], self.subscriptions.subscribers_of(index), release),
+            author: author_of(
+                &list[index],
+                index,
+                self.subscriptions.subscribers_of(index),
+                release,
+            ),
         });
         let found = memory.finish(&self.host, reached, is_whole, self.prune_hold.as_deref());
         self.leftovers = Some(Vec::new());
@@ -136,10 +142,21 @@ fn events_of_record(things: Vec<Leftover>, action: &str) -> impl Iterator<Item =
 
 pub(super) fn author_of(
     resource: &Resource<'_>,
+    position: usize,
     subscribers: Vec<String>,
     release: Option<u64>,
 ) -> Author {
     let is_secret =
         resource.paths().iter().any(|path| resource.secrets.occur_in(&path.to_string_lossy()));
-    Author { resource: resource.id.to_string(), release, subscribers, is_secret }
+    Author {
+        resource: resource.id.to_string(),
+        release,
+        subscribers,
+        is_secret,
+        position,
+        declaration: resource.declaration(),
+        writing: resource.desired().map_or_default(Desired::writing),
+        replaces_files: resource.desired().is_some_and(Desired::replaces_files),
+        is_undo: false,
+    }
 }

@@ -77,7 +77,7 @@ fn open_lock(host: &Host, directory: &Path, path: &Path) -> Result<File> {
     disk::open(&host.files, path, OFlags::RDWR | OFlags::CREATE).or_cannot("open", path)
 }
 
-pub(super) fn create_directories(host: &Host, directory: &Path) -> Result<()> {
+pub(crate) fn create_directories(host: &Host, directory: &Path) -> Result<()> {
     for (missing, _) in missing_directories(host, directory)? {
         // Not through a temporary name: two first runs would replace each other's directory.
         fs::create_dir_all(host.files.on_disk(&missing))

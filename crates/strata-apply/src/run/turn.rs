@@ -15,10 +15,11 @@ use crate::Mode;
 use crate::change::{Change, Step as _};
 use crate::host::Host;
 use crate::host::journal::Note;
+use crate::original::{Original, store};
 use crate::problem::{Problem, ProblemKind, Result};
 use crate::source::{Body, Resource};
 use crate::types::path::PathStep;
-use crate::types::service::reload;
+use crate::types::service::{self, reload};
 use crate::types::{Desired, Refresh};
 
 /// What later resources need to know about a turn.
@@ -59,6 +60,8 @@ pub(super) struct Turn<'r> {
     pub(super) records: &'r [Option<Record>],
     /// What Strata has put at the resource's path while that was another kind of file.
     pub(super) in_the_way: Vec<PathBuf>,
+    /// Whether the host's record lacks the resource's path, so that a change replaces an original.
+    pub(super) is_new: bool,
     /// The release that the resource is from.
     pub(super) release: Option<u64>,
     pub(super) event: Event,
@@ -131,7 +134,7 @@ impl<'r> Turn<'r> {
     fn make_way(&mut self) -> Result<()> {
         for path in mem::take(&mut self.in_the_way) {
             if let Some(journal) = &self.host.journal {
-                let author = author_of(self.resource, Vec::new(), self.release);
+                let author = author_of(self.resource, self.index, Vec::new(), self.release);
                 journal.set_author(author, Some(path.clone()));
             }
             let step = PathStep::Remove { path, with_contents: false };
@@ -198,6 +201,10 @@ impl<'r> Turn<'r> {
         let mut change = desired.check(self.host, refresh(&debts))?;
         self.host.deny_warning()?;
         if change.steps.is_empty() {
+            // A package may have done the work of a service.
+            if !change.originals.is_empty() && !self.host.is_plan() {
+                self.note_author(&change);
+            }
             // There is nothing to do, unless a cause that the plan could not decide does change.
             if let Some(cause) = causes.iter().find(|cause| cause.outcome == Outcome::Unknown)
                 && self.would_change(desired, Some(Refresh { changed_at: None }))?.is_some()
@@ -214,6 +221,7 @@ impl<'r> Turn<'r> {
             self.event.actions = mem::take(&mut change.actions);
             self.event.diff = change.diff.take();
             self.event.writes_secret = change.writes_secret;
+            self.warn_of_lost_original(desired);
             self.make(&change)?;
             if !change.is_upkeep {
                 self.event.outcome = change.outcome;
@@ -242,6 +250,15 @@ impl<'r> Turn<'r> {
             }
         }
         self.owed.save(self.host)
+    }
+
+    fn warn_of_lost_original(&mut self, desired: &dyn Desired) {
+        if let Some(whole) = desired.whole_path().filter(|whole| self.is_new && whole.sets_content)
+            && let Ok(entry) = self.host.files.entry(whole.path)
+            && store::is_too_large(self.host, &entry)
+        {
+            self.host.note("the old content is larger than 16 MiB, so no undo can bring it back");
+        }
     }
 
     /// Checks again without repeating notes. Returns the actions if there is a difference.
@@ -285,6 +302,11 @@ impl<'r> Turn<'r> {
             lock.note_paths(&paths);
         }
         self.note_author(change);
+        if self.host.journal.is_some()
+            && change.originals.iter().any(|it| matches!(it, Original::Package(_)))
+        {
+            service::before_package(self.host);
+        }
         reload::before_change(self.host);
         let result = self.owed.save(self.host).map_err(Problem::harmless).and_then(|()| {
             steps.iter().enumerate().try_for_each(|(done, step)| {
@@ -310,15 +332,30 @@ impl<'r> Turn<'r> {
     /// Tells the journal whose steps follow, and notes the things among them that are not paths.
     fn note_author(&self, change: &Change) {
         let Some(journal) = &self.host.journal else { return };
-        let author =
-            author_of(self.resource, self.subscriptions.subscribers_of(self.index), self.release);
-        for thing in self.resource.things.iter().filter(|thing| thing.is_present) {
-            journal.add(Note::Thing {
-                author: author.clone(),
-                key: thing.key.clone(),
-                removal: thing.removal.clone(),
-                creates: change.outcome == Outcome::Created,
-            });
+        let subscribers = self.subscriptions.subscribers_of(self.index);
+        let author = author_of(self.resource, self.index, subscribers, self.release);
+        let things = &self.resource.things;
+        let mut removals = change.removals.clone();
+        for thing in things {
+            let is_own = |original: &&Original| match original {
+                Original::Lines(lines) if things.len() > 1 => thing.key.ends_with(&lines.label),
+                _ => true,
+            };
+            let originals = change.originals.iter().filter(is_own).cloned().collect();
+            if thing.is_present {
+                journal.add(Note::Thing {
+                    author: author.clone(),
+                    key: thing.key.clone(),
+                    removal: thing.removal.clone(),
+                    creates: change.outcome == Outcome::Created,
+                    originals,
+                });
+            } else {
+                removals.extend(originals);
+            }
+        }
+        for original in removals.into_iter().filter(|_| self.release.is_some()) {
+            journal.add(Note::Removal { author: author.clone(), original });
         }
         let whole = self.resource.desired().and_then(Desired::whole_path);
         let entry = whole.and_then(|whole| self.host.files.entry(whole.path).ok());

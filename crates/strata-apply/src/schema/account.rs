@@ -46,7 +46,8 @@ pub(crate) struct Identity {
     pub(crate) is_system: bool,
 }
 
-#[derive(Clone, Copy, PartialEq, Eq, Hash)]
+#[derive(Clone, Copy, PartialEq, Eq, Hash, serde::Serialize, serde::Deserialize)]
+#[serde(rename_all = "lowercase")]
 pub(crate) enum Database {
     Users,
     Groups,

@@ -26,7 +26,8 @@ pub(crate) enum Ensure {
     Version(String),
 }
 
-#[derive(Clone, Copy, PartialEq)]
+#[derive(Clone, Copy, PartialEq, serde::Serialize, serde::Deserialize)]
+#[serde(rename_all = "lowercase")]
 pub(crate) enum Provider {
     Apt,
     Dnf,

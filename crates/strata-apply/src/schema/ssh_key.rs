@@ -140,3 +140,8 @@ fn first_field(blob: &[u8]) -> Option<(&[u8], &[u8])> {
     let (length, rest) = blob.split_first_chunk()?;
     rest.split_at_checked(u32::from_be_bytes(*length) as usize)
 }
+
+/// Options and comments may change around the same key, which is the longest word of its line.
+pub(crate) fn encoded_key_in(line: &str) -> &str {
+    line.split_whitespace().max_by_key(|word| word.len()).unwrap_or_default()
+}

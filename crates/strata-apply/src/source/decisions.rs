@@ -18,6 +18,9 @@ pub struct Decisions {
     /// The names of the projects that this one replaces. It gets all that their records have.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub take_over: Vec<String>,
+    /// Whether a prune also takes down what a changed fact may have made leave. No later release repeats this.
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    pub prunes_all: bool,
 }
 
 /// The decisions of an earlier release.
@@ -46,7 +49,7 @@ pub struct StillDeclared {
 }
 
 impl Decisions {
-    /// Whether it decides nothing.
+    /// Whether it decides nothing about the record.
     pub const fn is_empty(&self) -> bool {
         self.forget.is_empty() && self.take_over.is_empty()
     }

@@ -23,6 +23,7 @@ pub(crate) use owner::OwnerName;
 pub(crate) use relations::Relations;
 #[cfg(unix)]
 pub(crate) use removal::Removal;
+pub use removal::{NamedThing, things_of};
 pub use resource::Resources;
 #[cfg(unix)]
 pub(crate) use resource::{Body, Resource, declared_paths};

@@ -6,6 +6,7 @@ use std::path::Path;
 
 use serde::{Deserialize, Serialize};
 use strata_diagnostics::{Code, Diagnostic, one_line, redact_url};
+use strata_manifest::FactDigests;
 use strata_manifest::bundle::Project;
 
 use super::decisions::{Decisions, EarlierDecisions};
@@ -16,8 +17,10 @@ pub struct Owner {
     pub(crate) name: OwnerName,
     /// Whether no site file has the name. Another project may then have the same one, so the run must not prune.
     pub(crate) is_name_guessed: bool,
-    /// Whether the run removes the leftovers that it safely can.
+    /// Whether the run undoes the leftovers that it safely can.
     pub prunes: bool,
+    /// The facts that the resources depend on. If they are unknown, any may have changed.
+    pub facts: Option<FactDigests>,
     /// What the user has decided for this run.
     pub decisions: Decisions,
     /// The decisions of earlier releases, oldest first. A host follows those that it has missed.
@@ -90,11 +93,18 @@ impl Owner {
             name,
             is_name_guessed: false,
             prunes: false,
+            facts: None,
             decisions: Decisions::default(),
             earlier_decisions: Vec::new(),
             release: None,
             undone: Vec::new(),
         }
+    }
+
+    /// Whether no fact has changed that both this run and an earlier one depend on.
+    pub(crate) fn has_facts(&self, earlier: Option<&FactDigests>) -> bool {
+        let Some((own, earlier)) = self.facts.as_ref().zip(earlier) else { return false };
+        own.iter().all(|(path, digest)| earlier.get(path).is_none_or(|old| old == digest))
     }
 
     pub(crate) fn has_undone(&self, release: Option<u64>) -> bool {

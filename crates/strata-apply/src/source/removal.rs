@@ -7,10 +7,13 @@ use std::fmt::Write as _;
 
 use serde::{Deserialize, Serialize};
 use serde_json::Value as Json;
-use strata_value::Value;
+use strata_diagnostics::Span;
+use strata_manifest::Catalog;
+use strata_value::{Map, Value};
 
 use super::owner::OwnerName;
-use crate::properties::{Properties, scalar};
+use crate::properties::{Dialect, Properties, scalar};
+use crate::schema::ssh_key::encoded_key_in;
 
 /// A resource without its label.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
@@ -22,13 +25,13 @@ pub(crate) struct Removal {
 
 /// Something that a resource manages, and that is not a path.
 #[derive(Clone, Hash)]
-pub(crate) struct NamedThing {
+pub struct NamedThing {
     /// The same for each declaration of the thing, such as `package nginx`.
-    pub(crate) key: String,
+    pub key: String,
     /// `None` if it would show a secret.
     pub(crate) removal: Option<Removal>,
     /// Whether the resource puts it on the host, rather than takes it off.
-    pub(crate) is_present: bool,
+    pub is_present: bool,
 }
 
 /// The properties that tell one thing of a type from another, and the further ones that its removal needs.
@@ -45,6 +48,20 @@ fn properties_of(ty: &str) -> Option<(&'static [&'static str], &'static [&'stati
         "user" => (&["name"], &["home"]),
         _ => return None,
     })
+}
+
+/// Lists the things of a resource of a project, and counts a whole path as one.
+pub fn things_of(id: &str, ty: &str, attributes: &Map) -> Vec<NamedThing> {
+    let in_module = id.rsplit_once(&format!("{ty}.")).map_or(id, |(_, label)| label);
+    let label = in_module.split('[').next().unwrap_or_default();
+    let dialect = Dialect::Bundle { catalog: &Catalog::default() };
+    let p = Properties::new(ty, label, attributes, Span::NONE, dialect);
+    if !matches!(ty, "directory" | "file" | "symlink") {
+        return NamedThing::all_of(id, &p);
+    }
+    let text = |name: &str| scalar(p.peek(name)?);
+    let key = text("path").unwrap_or_else(|| id.to_owned());
+    vec![NamedThing { key, removal: None, is_present: text("ensure").as_deref() != Some("absent") }]
 }
 
 impl NamedThing {
@@ -83,8 +100,7 @@ impl NamedThing {
 
         let mut things = Vec::new();
         for line in lines.iter().filter_map(Value::as_str) {
-            // Options and comments may change around the same key, which is the longest word.
-            let blob = line.split_whitespace().max_by_key(|word| word.len()).unwrap_or_default();
+            let blob = encoded_key_in(line);
             let mut removal = removal.clone();
             removal.attributes.insert("keys".to_owned(), vec![line.trim()].into());
             things.push(Self { key: format!("{key} {blob}"), removal: Some(removal), is_present });

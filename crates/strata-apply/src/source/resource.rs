@@ -4,12 +4,12 @@ use std::ops::Range;
 use std::rc::Rc;
 
 use strata_diagnostics::{Diagnostic, Diagnostics, Span};
-use strata_value::Value;
+use strata_value::{Map, Value};
 
 use super::owner::Owner;
 use super::removal::NamedThing;
 use crate::Mode;
-use crate::properties::{Properties, one_of, suggestion};
+use crate::properties::{Properties, one_of, scalar, suggestion};
 use crate::schema::claims::{Claims, Declared, DeclaredPaths, Thing};
 use crate::schema::command::HealthCheck;
 use crate::schema::{Desired, Reader};
@@ -37,6 +37,7 @@ pub struct Resources<'a> {
 pub(crate) type Gate<'a> = Rc<dyn Fn(&mut Host) -> Result<bool> + 'a>;
 
 /// Indices refer to earlier resources in the list.
+#[expect(clippy::struct_excessive_bools, reason = "they are independent")]
 pub(crate) struct Resource<'a> {
     pub(crate) id: Rc<str>,
     /// The id by name, if `id` is an alias.
@@ -68,6 +69,7 @@ pub(crate) struct Resource<'a> {
     pub(crate) has_guessed_content: bool,
     /// What it manages besides paths.
     pub(crate) things: Vec<NamedThing>,
+    pub(super) properties: Map,
 }
 
 pub(crate) enum Body<'a> {
@@ -100,6 +102,7 @@ impl<'a> Resource<'a> {
             guessed: KnownSecrets::default(),
             has_guessed_content: false,
             things: Vec::new(),
+            properties: Map::default(),
         }
     }
 
@@ -109,12 +112,13 @@ impl<'a> Resource<'a> {
         let health_checks = HealthCheck::read_all(&mut p);
         let things = NamedThing::all_of(id, &p);
         let (secrets, span) = (std::mem::take(&mut p.secrets), p.span);
+        let properties = p.map.clone();
         let mut errors = Diagnostics::new();
         errors.extend(p.finish().into_iter().map(|error| error.path(id)));
         if !errors.is_empty() {
             return Err(errors);
         }
-        Ok(Self { span, health_checks, secrets, things, ..Self::new(id, body) })
+        Ok(Self { span, health_checks, secrets, things, properties, ..Self::new(id, body) })
     }
 
     pub(crate) fn desired(&self) -> Option<&dyn Desired> {
@@ -122,6 +126,16 @@ impl<'a> Resource<'a> {
             Body::Single(desired) => Some(desired.as_ref()),
             Body::Group(_) | Body::LeftOut(..) => None,
         }
+    }
+
+    /// Returns a short digest of its properties.
+    pub(crate) fn declaration(&self) -> String {
+        const DIGITS: usize = 16;
+        let mut text = String::new();
+        for (path, leaf) in Value::map(self.properties.clone()).unmark_deep().0.leaves() {
+            text.extend([&path.to_string(), "\0", &scalar(leaf).unwrap_or_default(), "\0"]);
+        }
+        crate::diff::sha256_of(text.as_bytes())[..DIGITS].to_owned()
     }
 
     pub(crate) fn claims(&self) -> Claims {
@@ -135,11 +149,12 @@ impl<'a> Resource<'a> {
         self.is_piece = !later.is_empty();
         let mut pieces = vec![self];
         for desired in later {
-            let Self { id, span, secrets, .. } = &pieces[0];
+            let Self { id, span, secrets, properties, .. } = &pieces[0];
             let piece = Self::new(id, Body::Single(desired));
             pieces.push(Self {
                 span: *span,
                 secrets: secrets.clone(),
+                properties: properties.clone(),
                 requires: vec![at],
                 is_piece: true,
                 ..piece

@@ -8,6 +8,7 @@ use super::{Desired, Refresh, Subscriber};
 use crate::Outcome;
 use crate::change::{Change, Step};
 use crate::host::Host;
+use crate::original::Original;
 use crate::problem::{Problem, Result};
 use crate::schema::command::{Command, Exec};
 
@@ -36,6 +37,7 @@ impl Desired for Exec {
         if self.command.is_secret() {
             host.warn("other users can see a program's arguments; pass secrets in `environment`");
         }
+        change.removals.push(Original::Lasting("Strata cannot undo a command".to_owned()));
         Ok(change.step(Self { command, ..self.clone() }))
     }
 

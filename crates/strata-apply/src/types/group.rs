@@ -1,11 +1,12 @@
 //! The `group` type.
 
-use super::user::{Edit, require_local};
+use super::user::{AccountOriginal, Edit, require_local};
 use super::{Desired, Refresh};
 use crate::Outcome;
 use crate::change::Change;
 use crate::host::Host;
 use crate::host::accounts::Account;
+use crate::original::Original;
 use crate::problem::{Problem, Result};
 use crate::schema::account::Database::{Groups, Users};
 use crate::schema::account::Group;
@@ -63,6 +64,7 @@ impl Group {
             edit.writes(Users, Account { primary_group: new.id, ..user.clone() });
         }
         edit.writes(Groups, new.clone());
+        let change = change.replacing(AccountOriginal::of_fields(Groups, old, &new));
         Ok((new, change.action(action).step(edit.of(&old.name))))
     }
 }
@@ -78,5 +80,6 @@ fn remove(host: &mut Host, group: &Account) -> Result<Change> {
         ));
     }
     edit.removes(Groups, &group.name);
-    Ok(Change::new(Outcome::Removed).step(edit.of(&group.name)))
+    let original = Original::Lasting("it was removed".to_owned());
+    Ok(Change::new(Outcome::Removed).step(edit.of(&group.name)).replacing([original]))
 }

@@ -5,11 +5,11 @@ mod declared_edits;
 pub(crate) mod directory;
 mod download;
 mod exec;
-mod file;
+pub(crate) mod file;
 mod git;
 mod group;
-mod line;
-mod mount;
+pub(crate) mod line;
+pub(crate) mod mount;
 pub(crate) mod package;
 pub(crate) mod path;
 mod reboot;
@@ -18,14 +18,15 @@ pub(crate) mod service;
 mod ssh_key;
 mod sweep;
 mod symlink;
-mod sysctl;
-mod user;
+pub(crate) mod sysctl;
+pub(crate) mod user;
 
 use std::path::{Path, PathBuf};
 use std::time::Duration;
 
 use crate::change::Change;
 use crate::host::{Caches, Host};
+use crate::original::Writing;
 use crate::problem::Result;
 use crate::schema::claims::{Claims, Declared};
 use crate::schema::path::Access;
@@ -88,6 +89,21 @@ pub(crate) trait Desired: Declared {
 
     /// Whether [`Self::paths`] is complete. If not, no file is safe to purge.
     fn knows_paths(&self) -> bool {
+        true
+    }
+
+    /// How it writes its file.
+    fn writing(&self) -> Writing {
+        Writing::default()
+    }
+
+    /// Whether it writes all of its [paths](Self::paths), although it has no [whole one](Self::whole_path).
+    fn replaces_files(&self) -> bool {
+        false
+    }
+
+    /// Whether it may differ after a line has come into its file, or has left it.
+    fn may_mind(&self, _line: &[u8]) -> bool {
         true
     }
 

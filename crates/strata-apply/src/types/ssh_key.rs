@@ -5,16 +5,17 @@ use std::path::{Path, PathBuf};
 use base64ct::{Base64Unpadded, Encoding as _};
 use sha2::{Digest as _, Sha256};
 
-use super::line::{Lines, SaveOptions, TextFile, edited_paths, removes_others};
+use super::line::{Lines, OwnLines, SaveOptions, TextFile, edited_paths, removes_others};
 use super::{Desired, Refresh, path};
 use crate::Outcome;
 use crate::change::Change;
 use crate::host::accounts::Account;
 use crate::host::{Attributes, Caches, Host};
+use crate::original::Original;
 use crate::problem::{Problem, Result};
 use crate::schema::account::Database::Users;
 use crate::schema::path::Access;
-use crate::schema::ssh_key::{DEFAULT_FILE, Key, SshKeys};
+use crate::schema::ssh_key::{DEFAULT_FILE, Key, SshKeys, encoded_key_in};
 use crate::secret::HIDDEN;
 
 /// The resources that have been admitted so far.
@@ -31,9 +32,19 @@ impl Desired for SshKeys {
         let path = self.file(host)?;
         let mut file = TextFile::open(host, &path)?;
         let mut actions = self.remove_keys(&mut file.lines);
+        let removals =
+            Vec::from_iter(file.take_original(host, OwnLines::None).map(Original::Lines));
+        let mut originals = Vec::new();
         let mut options = SaveOptions { is_secret: self.is_secret, ..SaveOptions::default() };
         if adds_keys {
-            actions.extend(self.add_keys(&mut file.lines));
+            for key in &self.keys {
+                actions.extend(self.add_key(key, &mut file.lines));
+                if let Some(mut original) = file.take_original(host, OwnLines::With(&key.line)) {
+                    encoded_key_in(&key.line).clone_into(&mut original.label);
+                    original.is_secret |= self.is_secret;
+                    originals.push(Original::Lines(original));
+                }
+            }
             let user = host.require_account(Users, &self.user)?;
             let path = &file.target.path;
             if let Some(attributes) = file.target.attributes() {
@@ -55,7 +66,7 @@ impl Desired for SshKeys {
             return Ok(change);
         }
         let outcome = if self.is_present { change.outcome } else { Outcome::Removed };
-        Ok(Change { outcome, actions, ..change })
+        Ok(Change { outcome, actions, originals, removals, ..change })
     }
 
     fn admit(&self, caches: &mut Caches) -> Result<()> {
@@ -131,17 +142,15 @@ impl SshKeys {
     }
 
     /// Returns the actions.
-    fn add_keys(&self, lines: &mut Lines) -> Vec<String> {
+    fn add_key(&self, key: &Key, lines: &mut Lines) -> Vec<String> {
         let mut actions = Vec::new();
-        for key in &self.keys {
-            // A second line for the key could lift the restrictions in its options.
-            let found = lines.find(|line| parse(line).is_some_and(|old| old.blob == key.blob));
-            let before = lines.len();
-            if lines.replace(&found, |line| line.trim_ascii() == key.line.as_bytes(), &*key.line) {
-                let verb = if found.is_empty() { "adds" } else { "updates" };
-                actions.push(format!("{verb} {}", self.name(key)));
-                actions.extend(removes_others(before.saturating_sub(lines.len()), "with this key"));
-            }
+        // A second line for the key could lift the restrictions in its options.
+        let found = lines.find(|line| parse(line).is_some_and(|old| old.blob == key.blob));
+        let before = lines.len();
+        if lines.replace(&found, |line| line.trim_ascii() == key.line.as_bytes(), &*key.line) {
+            let verb = if found.is_empty() { "adds" } else { "updates" };
+            actions.push(format!("{verb} {}", self.name(key)));
+            actions.extend(removes_others(before.saturating_sub(lines.len()), "with this key"));
         }
         actions
     }

@@ -49,9 +49,11 @@ fn a_forgotten_part_keeps_its_file() {
     ];
     for [first, second] in &pairs {
         let second = (second.0, &*second.1);
-        let host =
-            after_change(Host::folder(), &[KEPT, (first.0, &first.1), second], &[KEPT, second]);
+        let first = (first.0, &*first.1);
+        let host = after_change(Host::folder(), &[KEPT, first], &[KEPT, first, second]);
         let content = host.read("/srv/t/f");
+        run(&host, "apply", &[]).exits(0);
+        declare(&host, &[KEPT, second]);
         run(&host, "apply", &["--forget", first.0]).exits(0).says("it stays on the host");
 
         declare(&host, &[KEPT]);

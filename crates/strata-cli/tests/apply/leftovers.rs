@@ -53,7 +53,7 @@ pub(crate) fn leftovers(run: &Run) -> Vec<String> {
 #[test]
 fn a_leftover_is_named_while_it_is_there() {
     let host = after_change(Host::folder(), &[KEPT, OLD], &[KEPT]);
-    let line = "no longer managed: file.old (/srv/t/old); `--prune` removes it";
+    let line = "no longer managed: file.old (/srv/t/old); `--prune` undoes it";
     for command in [&["plan", "shop"][..], &["apply", "shop"], &["apply", "shop"], &["status"]] {
         host.strata(command).exits(0).says(line);
     }
@@ -86,7 +86,7 @@ fn a_new_label_or_another_spelling_is_no_removal() {
 #[test]
 fn a_prune_takes_only_what_strata_has_made_and_nobody_has_changed() {
     let host = Host::folder();
-    host.write("/srv/t/found", "theirs");
+    host.write("/srv/t/found", "ours");
     let old = [
         KEPT,
         OLD,
@@ -94,7 +94,7 @@ fn a_prune_takes_only_what_strata_has_made_and_nobody_has_changed() {
         ("file.edited", r#"path = "/srv/t/edited"; content = "e""#),
         ("file.mode", r#"path = "/srv/t/mode"; content = "m""#),
         ("symlink.link", r#"path = "/srv/t/link"; target = "old""#),
-        ("symlink.moved", r#"path = "/srv/t/moved"; target = "old""#),
+        ("symlink.moved", r#"path = "/srv/t/moved"; target = "kept""#),
         ("directory.empty", r#"path = "/srv/t/a/b""#),
         ("directory.full", r#"path = "/srv/t/full""#),
         ("directory.tree", r#"path = "/srv/t/tree"; source = { "x/y" = "z" }"#),
@@ -124,20 +124,21 @@ fn a_prune_takes_only_what_strata_has_made_and_nobody_has_changed() {
 #[test]
 fn an_edit_of_a_line_does_not_hide_a_change_by_hand() {
     let line = |text: &str| format!(r#"path = "/srv/t/list"; line = "{text}"; create = true"#);
-    let host = after_change(Host::folder(), &[("line.a", &line("a"))], &[("line.b", &line("b"))]);
-    host.sh("echo mine >>srv/t/list");
-    assert_eq!(
-        leftovers(&run(&host, "apply", &[])),
-        ["line.a: a prune takes only files, links and directories"]
+    let host = after_change(
+        Host::folder(),
+        &[KEPT, ("line.a", &line("a"))],
+        &[KEPT, ("line.b", &line("b"))],
     );
+    host.sh("echo mine >>srv/t/list");
+    assert_eq!(leftovers(&run(&host, "apply", &[])), ["line.a: -"]);
 
-    declare(&host, &[]);
+    declare(&host, &[KEPT]);
     run(&host, "apply", &["--prune"]).exits(0);
-    assert_eq!(host.read("/srv/t/list"), "a\nmine\nb\n");
+    assert_eq!(host.read("/srv/t/list"), "mine\n");
 }
 
 #[test]
-fn the_printed_declarations_remove_the_other_leftovers() {
+fn the_printed_declarations_remove_the_leftovers() {
     let Some(host) = Host::system() else { return };
     host.write("/srv/t/conf", "");
     let keys = |keys: &str| format!(r#"user = "root"; path = "/srv/t/keys"; keys = [{keys}]"#);
@@ -152,7 +153,7 @@ fn the_printed_declarations_remove_the_other_leftovers() {
         ("ssh_key.k", &both),
     ];
     let host = after_change(host, &old, &[("ssh_key.k", &first)]);
-    let named = run(&host, "apply", &["--prune"]).exits(0).summary()["leftovers"].clone();
+    let named = run(&host, "apply", &[]).exits(0).summary()["leftovers"].clone();
     let removals: Vec<_> =
         named.as_array().unwrap().iter().map(|it| it["removal"].as_str().unwrap()).collect();
     assert_eq!(removals.len(), old.len(), "{named}");
@@ -282,13 +283,10 @@ fn a_secret_path_or_line_is_never_shown() {
     ] {
         let run = host.strata(command).exits(0).says("file.f").says("line.l");
         assert!(!run.stdout.contains("hunter2"), "{}", run.stdout);
-        assert_eq!(
-            host.try_sh("cd var/lib/strata; grep -rl hunter2-line . || grep -rl hunter2 runs")
-                .stdout,
-            ""
-        );
+        let elsewhere = "grep -rl --exclude-dir=managed hunter2 var/lib/strata";
+        assert_eq!(host.try_sh(elsewhere).stdout, "");
     }
-    assert_eq!(host.sh("ls srv/t"), "");
+    assert_eq!(host.try_sh("ls srv/t; grep -rl hunter2 var/lib/strata").stdout, "");
 }
 
 #[test]

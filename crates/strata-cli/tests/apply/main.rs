@@ -27,4 +27,5 @@ mod services;
 mod ssh_blocks;
 mod sysctl;
 mod trees;
+mod undo;
 mod web_host;

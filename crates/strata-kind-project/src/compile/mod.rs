@@ -163,7 +163,7 @@ impl<'s> ProjectCompiler<'s> {
             check::require_no_errors(check::of_catalog(&catalog, &self.configuration))
                 .map_err(Failure::of_configuration)?;
         }
-        Ok(catalog)
+        Ok(Catalog { facts: self.inputs.fact_digests(&self.configuration, facts), ..catalog })
     }
 
     /// Like [`Self::validate`], with an explanation if the inputs resolve.

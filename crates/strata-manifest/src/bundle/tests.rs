@@ -63,6 +63,7 @@ fn web() -> Catalog {
     };
     Catalog {
         guessed: std::collections::BTreeSet::new(),
+        facts: None,
         outputs: vec![
             output("url", value("\"http://w\"")),
             output("pass", Value::list(vec![secret("\"hunter2\"")])),

@@ -62,8 +62,13 @@ impl Configuration {
         }
         let outputs = run.outputs();
         let Collected { assets, remote } = run.collected.take();
-        let catalog =
-            Catalog { outputs, resources: in_order(run.resources), assets, guessed: run.guessed };
+        let catalog = Catalog {
+            outputs,
+            resources: in_order(run.resources),
+            assets,
+            guessed: run.guessed,
+            facts: None,
+        };
         Ok(Inspection {
             configuration: self,
             facts: facts.clone(),

@@ -217,7 +217,10 @@ impl<'r> Run<'r> {
         let outputs = self.outputs();
         let Collected { assets, remote } = self.collected.take();
         let resources = super::resource::in_order(self.resources);
-        Draft { catalog: Catalog { outputs, resources, assets, guessed: self.guessed }, remote }
+        Draft {
+            catalog: Catalog { outputs, resources, assets, guessed: self.guessed, facts: None },
+            remote,
+        }
     }
 }
 

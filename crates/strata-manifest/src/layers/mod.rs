@@ -7,6 +7,7 @@
 mod cache;
 mod data;
 mod explanation;
+mod fact_digests;
 mod finish;
 mod inputs;
 mod inspector;
@@ -22,6 +23,7 @@ mod usage;
 
 pub use data::{check_facts, read_facts};
 pub use explanation::{ExplainedPath, Explanation};
+pub use fact_digests::FactDigests;
 pub use inputs::{Inputs, Resolved};
 pub use inspector::{Inspector, LayerFile, LayerRule};
 pub use opaque::read_without_key;

@@ -39,6 +39,7 @@ pub(super) fn run(
     let mut resources = Resources::of_bundle(bundle, false)?;
     if let Some(owner) = &mut resources.owner {
         owner.decisions.clone_from(&request.decisions);
+        owner.facts.clone_from(&request.facts);
     }
     let resources = &resources;
     let host = HostRun { request, bundle, resources, options, state, answers };

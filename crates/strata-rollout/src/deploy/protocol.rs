@@ -61,6 +61,9 @@ pub(super) struct RunRequest {
     pub is_strict: bool,
     #[serde(flatten)]
     pub decisions: Decisions,
+    /// The facts that the bundle depends on.
+    #[serde(default)]
+    pub facts: Option<strata_manifest::FactDigests>,
     /// Whether a plan without changes saves the host's record, since no run may follow.
     #[serde(default)]
     pub saves_record: bool,

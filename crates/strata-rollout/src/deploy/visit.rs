@@ -211,6 +211,7 @@ impl Deployment<'_> {
             only,
             is_strict: self.options.is_strict,
             decisions: self.options.decisions.clone(),
+            facts: compiled.catalog.facts.clone(),
             saves_record: !self.options.only_plans,
         };
         session.send(&Request::Run(request), &encrypted).map_err(Failure::Unreachable)?;

@@ -7,6 +7,7 @@ use std::ops::RangeInclusive;
 
 use serde::{Deserialize, Serialize};
 use strata_apply::{Decisions, EarlierDecisions, Owner, StillDeclared};
+use strata_manifest::FactDigests;
 
 /// A host that has missed more rollbacks than these only names what the oldest have left.
 const MAX_ROLLBACKS: usize = 16;
@@ -18,6 +19,9 @@ pub(crate) struct Ownership {
     pub project: Option<String>,
     #[serde(skip_serializing_if = "std::ops::Not::not")]
     pub prune: bool,
+    /// The facts that the bundle depends on. Only a release that prunes has them.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub facts: Option<FactDigests>,
     #[serde(flatten)]
     pub decisions: Decisions,
     /// For the next release, which cannot decrypt this bundle. A rollback cannot either, and so has `None`.
@@ -35,6 +39,7 @@ impl Ownership {
     pub(crate) fn owner(&self, release: u64) -> Option<Owner> {
         let mut owner = Owner::project(self.project.as_deref()?);
         owner.prunes = self.prune;
+        owner.facts.clone_from(&self.facts);
         owner.decisions.clone_from(&self.decisions);
         owner.earlier_decisions.clone_from(&self.earlier_decisions);
         owner.release = Some(release);

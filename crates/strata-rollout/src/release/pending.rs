@@ -251,6 +251,7 @@ impl<'s> PendingRelease<'s> {
         let ownership = Ownership {
             project: project.cloned(),
             prune: project::prunes(project.map(String::as_str), &self.options),
+            facts: old.ownership.facts.clone(),
             ..self.ownership_after(current, undone)
         };
         Entry { ownership, ..old.clone() }
@@ -266,6 +267,9 @@ impl<'s> PendingRelease<'s> {
         if let Some(project) = &self.options.project {
             ownership.project = Some(project.name.clone());
             ownership.prune = project.prunes;
+            if project.prunes {
+                ownership.facts.clone_from(&catalog.facts);
+            }
         }
         if !ownership.decisions.forget.is_empty() {
             let resources = Resources::of_catalog(catalog, false)?;

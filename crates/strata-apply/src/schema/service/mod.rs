@@ -25,7 +25,8 @@ pub(crate) enum Ensure {
     Unmanaged,
 }
 
-#[derive(Clone, Copy)]
+#[derive(Clone, Copy, serde::Serialize, serde::Deserialize)]
+#[serde(rename_all = "lowercase")]
 pub(crate) enum Manager {
     Systemd,
     OpenRc,

@@ -7,12 +7,14 @@ use rustix::fs::OFlags;
 
 use super::merge::Merge;
 use super::obsolete;
-use super::record::Record;
+use super::record::{Kind, Record};
 use super::stage::{self, Owner, Stage};
 use super::{Archive, marker};
 use crate::change::Step;
 use crate::host::disk::{self, Temporary};
+use crate::host::journal::Note;
 use crate::host::{Attributes, Entry, FileKind, Host, Metadata};
+use crate::original::{Original, tree};
 use crate::problem::{Context as _, Problem, Result};
 use crate::schema::path::Content;
 use crate::types::Desired as _;
@@ -81,7 +83,15 @@ impl Step for Install {
         let prepared = self.prepare(host).map_err(Problem::harmless)?;
         let archive = &self.archive;
         let version = archive.source.version().with_content(prepared.sha256.clone());
-        let put_in_place = |host: &mut Host| self.put_in_place(host, prepared);
+        let mut tops = Vec::new();
+        // Without a record, the next run could not tell which files the resource still declares.
+        if archive.keeps_record {
+            tops = prepared.merge.as_ref().map_or_default(Merge::tops);
+            self.note_replaced_files(host, &tops);
+        }
+        tops.push(self.entry.path.clone());
+        let put_in_place =
+            |host: &mut Host| tree::writing(host, &tops, |host| self.put_in_place(host, prepared));
         Receipt::around(host, archive.evidence(), &archive.paths(), version, put_in_place)
     }
 
@@ -128,6 +138,21 @@ impl Install {
             .and_then(|()| file.sync_all())
             .or_cannot("write", path)?;
         Ok(Prepared { new: Some(new), sha256, merge })
+    }
+
+    /// Lets a rollback name an archive that overwrites the files of others.
+    fn note_replaced_files(&self, host: &Host, tops: &[PathBuf]) {
+        let previous = self.destination.as_ref().and_then(Destination::previous);
+        let is_foreign = |path: &PathBuf| {
+            host.files.entry(path).is_ok_and(|old| old.exists() && !old.is_directory())
+                && !previous.is_some_and(|it| it.entries.contains(&(path.clone(), Kind::File)))
+        };
+        if let Some(journal) = &host.journal
+            && tops.iter().any(is_foreign)
+        {
+            let original = Original::Lasting("it has replaced other files".to_owned());
+            journal.add(Note::Removal { author: journal.author(), original });
+        }
     }
 
     fn put_in_place(&self, host: &mut Host, prepared: Prepared) -> Result<()> {

@@ -92,6 +92,16 @@ impl Merge {
         Ok(Self { stage, top: top.to_owned(), moves, inherited, previous_owner, entries, obsolete })
     }
 
+    /// Lists the entries that are the archive's own, and are not in a directory of its own.
+    pub(super) fn tops(&self) -> Vec<PathBuf> {
+        let is_own = |path: &Path| self.entries.contains(&(path.to_owned(), Kind::OwnDirectory));
+        let own = self.entries.iter().filter(|(_, kind)| *kind != Kind::SharedDirectory);
+        own.map(|(path, _)| path)
+            .filter(|path| !path.parent().is_some_and(is_own))
+            .cloned()
+            .collect()
+    }
+
     /// Returns [`Self::entries`].
     pub(super) fn perform(self, files: &Files) -> Result<Entries> {
         for (path, kind) in self.obsolete.iter().rev() {

@@ -19,6 +19,7 @@ use crate::Outcome;
 use crate::change::Change;
 use crate::host::disk::Temporary;
 use crate::host::{Attributes, Entry, FileKind, Host};
+use crate::original::Original;
 use crate::problem::Result;
 use crate::schema::account::Database;
 use crate::schema::archive::{Archive, NoArchive};
@@ -62,7 +63,9 @@ impl Desired for Archive {
         }
         if matches == Some(false) || outdated.is_some() || !self.is_installed(host, &old)? {
             let is_verified = matches == Some(true);
-            return self.install(host, Found { entry, old, is_verified, record, outdated });
+            let change = self.install(host, Found { entry, old, is_verified, record, outdated })?;
+            let original = Original::Lasting("Strata did not create it".to_owned());
+            return Ok(change.replacing([original]));
         }
         let mut change = Change::none();
         if let Some(attributes) = old.attributes() {

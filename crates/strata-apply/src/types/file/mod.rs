@@ -9,8 +9,9 @@ use strata_value::secret_content;
 
 use super::path;
 use super::{Desired, Refresh, WholePath};
-use crate::change::Change;
+use crate::change::{Change, Step};
 use crate::host::{Attributes, Entry, FileKind, Host};
+use crate::original::Writing;
 use crate::problem::{Problem, Result};
 use crate::schema::path::{Content, File, Source};
 use crate::types::declared_edits::{self, Edit};
@@ -87,6 +88,10 @@ impl Desired for File {
             sets_content: self.source.is_some() && self.replaces,
             is_validated: self.validate.is_some(),
         })
+    }
+
+    fn writing(&self) -> Writing {
+        Writing::new(self.validate.as_ref(), self.in_place)
     }
 
     fn paths(&self) -> Vec<PathBuf> {
@@ -189,4 +194,24 @@ pub(super) fn require_private(host: &Host, entry: &Entry, attributes: Attributes
 
 fn is_public(host: &Host, entry: &Entry, new: Attributes) -> bool {
     new.mode & 0o444 == 0o444 && host.files.is_public(&entry.path)
+}
+
+/// Checks a file as if `steps` were done, and leaves no trace of that on the host.
+pub(crate) fn check_after(host: &mut Host, steps: &[Box<dyn Step>], file: &File) -> Result<Change> {
+    let files = (!steps.is_empty()).then(|| host.files.clone());
+    for step in steps {
+        step.assume(host);
+    }
+    // Editors do not count as writers, since they leave each other's lines alone.
+    let writer = host.writers.remove(&file.path);
+    let change = file.check(host, None);
+    host.writers.remove(&file.path);
+    if let Some(writer) = writer {
+        host.warn(format!("{} undoes this edit in every run", writer.0));
+        host.writers.insert(file.path.clone(), writer);
+    }
+    if let Some(files) = files {
+        host.files = files;
+    }
+    change
 }

@@ -16,6 +16,7 @@ use super::{Desired, Refresh};
 use crate::Outcome;
 use crate::change::Change;
 use crate::host::{Attributes, Entry, Host};
+use crate::original::Original;
 use crate::problem::{Problem, ProblemKind, Result};
 use crate::schema::account::Database;
 use crate::schema::git::Checkout;
@@ -42,10 +43,12 @@ impl Desired for Checkout {
             present.as_ref().is_some_and(|it| it.origin.as_ref() == Some(&self.url));
         let wanted =
             git.wanted(host, has_same_origin).map_err(|problem| unless_pending(host, problem))?;
-        match present {
-            Some(present) => self.check_present(host, git, &present, wanted),
-            None => self.check_new(host, git, &directory, wanted),
-        }
+        let change = match present {
+            Some(present) => self.check_present(host, git, &present, wanted)?,
+            None => self.check_new(host, git, &directory, wanted)?,
+        };
+        let original = Original::Lasting("Strata did not create it".to_owned());
+        Ok(if change.steps.is_empty() { change } else { change.replacing([original]) })
     }
 
     fn prepare(&self, host: &mut Host) -> Result<()> {

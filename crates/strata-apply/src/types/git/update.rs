@@ -9,6 +9,7 @@ use super::repository::{Git, PREVIOUS, WANTED, Wanted, literal};
 use super::submodules::Submodule;
 use crate::change::Step;
 use crate::host::Host;
+use crate::original::tree;
 use crate::problem::{Problem, Result};
 
 const ALL_BRANCHES: &str = "+refs/heads/*:refs/remotes/origin/*";
@@ -23,13 +24,8 @@ pub(super) struct Update {
 
 impl Step for Update {
     fn perform(&self, host: &mut Host) -> Result<()> {
-        // Until the checkout, the files are as they were.
-        self.prepare(host).map_err(Problem::harmless)?;
-        // A first checkout replaces the files of an earlier try.
-        let checked_out =
-            self.git.check_out(host, &self.wanted.commit, self.discards || self.is_new);
-        checked_out.map_err(|problem| self.failed(&self.wanted.to_string(), problem))?;
-        self.update_submodules(host, &self.git)
+        let top = host.files.target(&self.git.directory)?.path;
+        tree::writing(host, &[top], |host| self.update(host))
     }
 
     fn assume(&self, host: &mut Host) {
@@ -41,6 +37,16 @@ impl Step for Update {
 }
 
 impl Update {
+    fn update(&self, host: &mut Host) -> Result<()> {
+        // Until the checkout, the files are as they were.
+        self.prepare(host).map_err(Problem::harmless)?;
+        // A first checkout replaces the files of an earlier try.
+        let checked_out =
+            self.git.check_out(host, &self.wanted.commit, self.discards || self.is_new);
+        checked_out.map_err(|problem| self.failed(&self.wanted.to_string(), problem))?;
+        self.update_submodules(host, &self.git)
+    }
+
     /// The remote is set before any file is written, because Git LFS finds its server there.
     fn prepare(&self, host: &Host) -> Result<()> {
         let Self { git, wanted, .. } = self;

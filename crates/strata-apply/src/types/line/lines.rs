@@ -1,5 +1,7 @@
 //! The lines of a file. Those that no edit touches keep every byte.
 
+use std::ops::Range;
+
 const BYTE_ORDER_MARK: &[u8] = b"\xef\xbb\xbf";
 
 pub(crate) struct Lines {
@@ -108,6 +110,29 @@ impl Lines {
 
     pub(crate) fn push(&mut self, text: impl Into<Vec<u8>>) {
         self.insert(self.len(), text);
+    }
+
+    /// Replaces adjacent lines.
+    pub(super) fn splice(&mut self, range: Range<usize>, texts: impl IntoIterator<Item = Vec<u8>>) {
+        let lacks_ending = self.lines[range.clone()].last().is_some_and(|it| it.ending.is_empty());
+        // Inserting first lets the new lines end as the old ones do.
+        for (at, text) in (range.end..).zip(texts) {
+            self.insert(at, text);
+        }
+        self.lines.drain(range);
+        if lacks_ending {
+            self.remove_last_ending();
+        }
+    }
+
+    pub(super) fn remove_last_ending(&mut self) {
+        if let Some(last) = self.lines.last_mut() {
+            last.ending = b"";
+        }
+    }
+
+    pub(super) fn texts(&self) -> Vec<&[u8]> {
+        self.lines.iter().map(|line| &*line.text).collect()
     }
 
     /// Removes the lines at these ascending indices.

@@ -4,11 +4,13 @@
 //! package that will be installed. A missing file is `?` after any command or package.
 
 mod blocks;
+mod counts;
 mod dialect;
 mod includes;
 mod indented;
 mod lines;
 mod marked;
+mod original;
 mod setting;
 mod text_file;
 mod whole_line;
@@ -20,6 +22,7 @@ use super::declared_edits::{self, Edit};
 use super::{Desired, Refresh};
 use crate::change::Change;
 use crate::host::Host;
+use crate::original::{Original, Writing};
 use crate::problem::{Problem, Result};
 use crate::schema::line::{Editor, Line, Part};
 
@@ -28,6 +31,8 @@ use indented::Indentation;
 use whole_line::LineEdit;
 
 pub(super) use lines::Lines;
+pub(crate) use original::LinesOriginal;
+pub(super) use original::OwnLines;
 pub(super) use text_file::{SaveOptions, TextFile, declare_secret, edited_paths};
 
 /// What the plan says about an edit. The diff may be hidden, so these tell its reach, but quote no line.
@@ -43,6 +48,9 @@ struct DeclaredLines(HashMap<PathBuf, Vec<String>>);
 
 impl Desired for Editor {
     fn check(&self, host: &mut Host, _: Option<Refresh>) -> Result<Change> {
+        if self.plain_line().is_some_and(|line| counts::has_once(host, &self.path, line)) {
+            return Ok(Change::none());
+        }
         let mut file = TextFile::open(host, &self.path)?;
         if !file.target.exists() {
             host.pending.require_no_opaque("create the file")?;
@@ -58,13 +66,20 @@ impl Desired for Editor {
         for warning in &remarks.warnings {
             host.warn(warning);
         }
+        if self.plain_line().is_some() && !file.is_edited() {
+            counts::remember(host, &self.path, &file);
+        }
         let options = SaveOptions {
             is_secret: self.is_secret,
             validate: self.validate.clone(),
             in_place: self.in_place,
             ..SaveOptions::default()
         };
-        let mut change = file.save(host, options)?;
+        let mut original = file.take_original(host, self.own_lines());
+        if let Some(original) = &mut original {
+            original.is_scoped = matches!(self.part, Part::Setting(_));
+        }
+        let mut change = file.save(host, options)?.replacing(original.map(Original::Lines));
         if !change.steps.is_empty() {
             change.actions.extend(remarks.actions);
         }
@@ -86,6 +101,25 @@ impl Desired for Editor {
 
     fn paths(&self) -> Vec<PathBuf> {
         vec![self.path.clone()]
+    }
+
+    fn writing(&self) -> Writing {
+        Writing::new(self.validate.as_ref(), self.in_place)
+    }
+
+    fn may_mind(&self, line: &[u8]) -> bool {
+        let has = |text: &String| original::contains(line, text);
+        match &self.part {
+            Part::Line(Line { text, pattern, after, before }) => {
+                let mut patterns = [pattern, after, before].into_iter().flatten();
+                text.as_ref().is_some_and(|text| text.as_bytes() == line)
+                    || patterns.any(|pattern| whole_line::is_match(pattern, line))
+            }
+            Part::Setting(setting) => {
+                has(&setting.name) || setting.section.as_ref().is_some_and(has)
+            }
+            Part::Block(block) => block.markers.iter().chain(&block.lines).any(has),
+        }
     }
 
     fn owns(&self, _: &Path) -> bool {
@@ -134,6 +168,27 @@ impl Editor {
                 }
                 Ok(remarks)
             }
+        }
+    }
+
+    /// Returns its line if that replaces none, and may be anywhere.
+    fn plain_line(&self) -> Option<&str> {
+        match &self.part {
+            Part::Line(Line { text, pattern: None, after: None, before: None })
+                if self.is_present =>
+            {
+                text.as_deref()
+            }
+            _ => None,
+        }
+    }
+
+    fn own_lines(&self) -> OwnLines<'_> {
+        match &self.part {
+            _ if !self.is_present => OwnLines::None,
+            Part::Line(line) => OwnLines::With(line.text.as_deref().unwrap_or_default()),
+            Part::Setting(setting) => OwnLines::With(&setting.name),
+            Part::Block(block) => OwnLines::Between(&block.markers),
         }
     }
 

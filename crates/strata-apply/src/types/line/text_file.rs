@@ -7,13 +7,13 @@ use std::path::{Path, PathBuf};
 use rustix::fs::OFlags;
 
 use super::Lines;
+use super::original::{LinesOriginal, OwnLines};
 use crate::change::{Change, Step};
 use crate::host::{Attributes, Entry, FileKind, Host, disk};
 use crate::problem::{Context as _, Problem, Result};
 use crate::schema::command::Command;
 use crate::schema::path::{Access, Content, File};
-use crate::types::Desired as _;
-use crate::types::file::require_private;
+use crate::types::file::{check_after, require_private};
 use crate::types::path::PathStep;
 
 /// The size of a file that is edited. A larger one fails the resource.
@@ -24,6 +24,8 @@ pub(crate) struct TextFile {
     pub(crate) target: Entry,
     pub(crate) lines: Lines,
     old: Vec<u8>,
+    /// The content at the last call of [`Self::take_original`].
+    noted: Option<Vec<u8>>,
 }
 
 #[derive(Default)]
@@ -67,11 +69,30 @@ impl TextFile {
         if old.starts_with(b"\xff\xfe") || old.starts_with(b"\xfe\xff") {
             return refuse("it is in UTF-16");
         }
-        Ok(Self { target, lines: Lines::parse(&old), old })
+        Ok(Self { target, lines: Lines::parse(&old), old, noted: None })
     }
 
     pub(crate) fn is_edited(&self) -> bool {
         self.lines.to_bytes() != self.old
+    }
+
+    /// Returns what the edits so far replace, if the host keeps a record. Each call covers only those since the last one.
+    pub(crate) fn take_original(
+        &mut self,
+        host: &Host,
+        own: OwnLines<'_>,
+    ) -> Option<LinesOriginal> {
+        host.journal.as_ref().filter(|_| !host.is_plan())?;
+        let new = self.lines.to_bytes();
+        let old = self.noted.as_ref().unwrap_or(&self.old);
+        if new == *old {
+            return None;
+        }
+        let path = &self.target.path;
+        let mut original = LinesOriginal::between(path, old, &new, own);
+        original.is_secret = host.secret_files.contains(path) || host.guessed_files.contains(path);
+        self.noted = Some(new);
+        Some(original)
     }
 
     fn has_new_line(&self) -> bool {
@@ -97,11 +118,7 @@ impl TextFile {
         }
         let access = match self.target.attributes() {
             // Spelled out, so that the content keeps its readers even if the file is swapped now.
-            Some(Attributes { uid, gid, mode }) => Access {
-                owner: Some(uid.to_string()),
-                group: Some(gid.to_string()),
-                mode: Some(mode),
-            },
+            Some(attributes) => Access::of(attributes),
             // The secret may come from a later editor.
             None if host.secret_files.contains(path) => {
                 Access { mode: Some(0o600), ..options.access }
@@ -152,26 +169,6 @@ fn read(host: &Host, file: &Entry) -> Result<Vec<u8>> {
     let mut bytes = Vec::new();
     opened.take(MAX_BYTES + 1).read_to_end(&mut bytes).or_cannot("read", path)?;
     Ok(bytes)
-}
-
-/// Checks a file as if `steps` were done, and leaves no trace of that on the host.
-fn check_after(host: &mut Host, steps: &[Box<dyn Step>], file: &File) -> Result<Change> {
-    let files = (!steps.is_empty()).then(|| host.files.clone());
-    for step in steps {
-        step.assume(host);
-    }
-    // Editors do not count as writers, since they leave each other's lines alone.
-    let writer = host.writers.remove(&file.path);
-    let change = file.check(host, None);
-    host.writers.remove(&file.path);
-    if let Some(writer) = writer {
-        host.warn(format!("{} undoes this edit in every run", writer.0));
-        host.writers.insert(file.path.clone(), writer);
-    }
-    if let Some(files) = files {
-        host.files = files;
-    }
-    change
 }
 
 impl Step for Noted {

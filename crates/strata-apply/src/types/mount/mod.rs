@@ -8,17 +8,28 @@ mod table;
 
 use std::path::{Path, PathBuf};
 
-use super::line::{SaveOptions, TextFile, removes_others};
+use serde::{Deserialize, Serialize};
+
+use super::line::{OwnLines, SaveOptions, TextFile, removes_others};
 use super::path::{self, PathStep};
 use super::{Desired, Refresh};
 use crate::Outcome;
 use crate::change::Change;
 use crate::host::{Entry, Host};
+use crate::original::Original;
 use crate::problem::{Problem, Result};
 use crate::schema::mount::{FSTAB, Mount, MountState};
 
 use live::MountJob;
 use table::MountEntry;
+
+/// What was mounted at a path.
+#[derive(Clone, Serialize, Deserialize)]
+pub(crate) struct MountOriginal {
+    path: PathBuf,
+    /// Its line in `fstab`, or `None` if nothing was mounted.
+    line: Option<String>,
+}
 
 impl Desired for Mount {
     fn check(&self, host: &mut Host, _: Option<Refresh>) -> Result<Change> {
@@ -36,6 +47,9 @@ impl Desired for Mount {
         let new_line = new.to_line(old_line);
 
         let mut change = self.check_system(host, old.as_ref(), &new)?;
+        if !change.steps.is_empty() {
+            change.originals.push(self.original(host, old_line)?);
+        }
         let mut others = found.len().saturating_sub(1);
         let (outcome, action) = if self.state == MountState::Absent {
             fstab.lines.remove(&found);
@@ -55,6 +69,9 @@ impl Desired for Mount {
                 (Outcome::Changed, "updates fstab")
             }
         };
+        let own =
+            if self.state == MountState::Absent { OwnLines::None } else { OwnLines::With("") };
+        change.originals.extend(fstab.take_original(host, own).map(Original::Lines));
         let saved = fstab.save(host, SaveOptions::default())?;
         if !saved.steps.is_empty() {
             change = change.action(action);
@@ -78,7 +95,42 @@ impl Desired for Mount {
     }
 }
 
+impl MountOriginal {
+    pub(crate) fn check(&self, host: &mut Host) -> Result<Change> {
+        let fstab = TextFile::open(host, Path::new(FSTAB))?;
+        let mut entries =
+            (0..fstab.lines.len()).filter_map(|at| MountEntry::parse(fstab.lines.get(at)));
+        let present = entries.find(|entry| entry.path == self.path);
+        let old = self.line.as_ref().and_then(|line| MountEntry::parse(line.as_bytes()));
+        let state = if old.is_some() { MountState::Mounted } else { MountState::Unmounted };
+        // Without an entry, what is mounted there is no longer Strata's.
+        let Some(entry) = old.as_ref().or(present.as_ref()) else { return Ok(Change::none()) };
+        let mount = Mount {
+            path: self.path.clone(),
+            state,
+            device: entry.device.clone(),
+            fstype: entry.fstype.clone(),
+            options: None,
+            dump: None,
+            pass: None,
+        };
+        mount.check_system(host, present.as_ref(), entry)
+    }
+}
+
 impl Mount {
+    fn original(&self, host: &Host, old_line: &[u8]) -> Result<Original> {
+        let path = self.path.clone();
+        Ok(if live::mounts_at(&host.files.target(&path)?.path)?.is_empty() {
+            Original::Mount(MountOriginal { path, line: None })
+        } else if old_line.is_empty() {
+            Original::Lasting("it was mounted without an entry in fstab".to_owned())
+        } else {
+            let line = Some(String::from_utf8_lossy(old_line).into_owned());
+            Original::Mount(MountOriginal { path, line })
+        })
+    }
+
     fn entry(&self, old: Option<&MountEntry>) -> MountEntry {
         let options = self.options.as_deref().or(old.map(|old| &*old.options));
         MountEntry {

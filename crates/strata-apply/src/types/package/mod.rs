@@ -13,6 +13,7 @@ mod isolate;
 mod manager;
 mod marks;
 mod negotiate;
+mod original;
 mod policy;
 pub(crate) mod rehearsal;
 mod repository;
@@ -30,6 +31,7 @@ use crate::schema::package::{Ensure, PROVIDERS, Package, Provider};
 
 use manager::{ByName, Goal, Installed, Manager, Request};
 use negotiate::Verdict;
+pub(crate) use original::PackageOriginal;
 use state::Packages;
 
 const fn manager(provider: Provider) -> &'static dyn Manager {
@@ -184,6 +186,7 @@ impl Package {
         }
         change.actions.extend(transaction.actions());
         change.also.extend(transaction.keys());
+        change.originals.push(self.original(change.outcome));
         let effects = transaction.others.clone();
         Ok(marks::add_others(change.step(transaction), manager, &declared, &effects))
     }

@@ -67,6 +67,10 @@ impl Desired for Repository {
         Some(self.name.clone())
     }
 
+    fn replaces_files(&self) -> bool {
+        true
+    }
+
     fn paths(&self) -> Vec<PathBuf> {
         self.files()
     }

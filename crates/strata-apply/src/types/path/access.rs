@@ -9,6 +9,11 @@ use crate::schema::account::Database;
 use crate::schema::path::Access;
 
 impl Access {
+    /// Manages all attributes.
+    pub(crate) fn of(Attributes { uid, gid, mode }: Attributes) -> Self {
+        Self { owner: Some(uid.to_string()), group: Some(gid.to_string()), mode: Some(mode) }
+    }
+
     /// Lays the managed attributes over `base`.
     pub(crate) fn over(&self, base: Attributes, host: &mut Host) -> Result<Attributes> {
         let mut id = |database, name: &Option<String>, base| {

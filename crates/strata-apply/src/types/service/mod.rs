@@ -2,6 +2,7 @@
 
 mod journal;
 mod openrc;
+mod original;
 pub(crate) mod reload;
 mod systemctl;
 mod systemd;
@@ -16,6 +17,7 @@ use crate::host::Host;
 use crate::problem::{Problem, Result};
 use crate::schema::service::{Ensure, Manager, Name, Service, Verb};
 
+pub(crate) use original::{ServiceOriginal, before_package};
 use unit::{Activity, Install, Obstacle, Unit};
 use units::{Job, Units};
 
@@ -42,7 +44,9 @@ impl Desired for Service {
             Some(Verb::Restart | Verb::Reload) => Outcome::Refreshed,
             _ => Outcome::Changed,
         });
-        for verb in now.into_iter().chain(self.verb_for_boot(host, &unit)) {
+        let verbs: Vec<_> = now.into_iter().chain(self.verb_for_boot(host, &unit)).collect();
+        change.originals = self.originals(host, manager, &unit, &verbs);
+        for verb in verbs {
             unit.require_able_to(verb)?;
             change = change.action(verb.word()).step(Job { manager, verb, unit: unit.clone() });
         }

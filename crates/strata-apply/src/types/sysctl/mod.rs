@@ -7,12 +7,14 @@ use std::path::{Path, PathBuf};
 use std::rc::Rc;
 
 use rustix::fs::OFlags;
+use serde::{Deserialize, Serialize};
 
-use super::line::{SaveOptions, TextFile, declare_secret};
+use super::line::{OwnLines, SaveOptions, TextFile, declare_secret};
 use super::{Desired, Refresh, path};
 use crate::Outcome;
 use crate::change::{Change, Step};
 use crate::host::{Entry, FileKind, Host, disk};
+use crate::original::{Original, changed};
 use crate::problem::{Context as _, Problem, Result};
 use crate::schema::path::Content;
 use crate::schema::sysctl::{FILE, Sysctl, key_path, normalize};
@@ -21,6 +23,15 @@ use crate::secret::Text;
 /// The latest resource in a plan that may load a kernel module, besides commands and packages.
 #[derive(Clone, Default)]
 struct ModuleLoader(Option<Rc<str>>);
+
+/// The value that a key had in the running kernel.
+#[derive(Clone, Serialize, Deserialize)]
+pub(crate) struct KernelOriginal {
+    name: String,
+    old: String,
+    written: String,
+    is_secret: bool,
+}
 
 /// Gives a key of the running kernel a value.
 struct SetKey {
@@ -44,7 +55,8 @@ impl Desired for Sysctl {
             }
             file.lines.remove(&found);
             let actions = vec!["no longer set at boot".to_owned()];
-            let saved = file.save(host, SaveOptions::default())?;
+            let original = file.take_original(host, OwnLines::None).map(Original::Lines);
+            let saved = file.save(host, SaveOptions::default())?.replacing(original);
             return Ok(Change { outcome: Outcome::Removed, actions, ..saved });
         };
         if let Some(other) = boot::overriding_file(host, &key, value.reveal()) {
@@ -62,6 +74,8 @@ impl Desired for Sysctl {
                 directories: path::missing_directories(host, file.target.parent())?,
                 ..SaveOptions::default()
             };
+            let original = file.take_original(host, OwnLines::With(&self.name));
+            change.originals.extend(original.map(Original::Lines));
             let saved = file.save(host, options)?;
             change.outcome = Outcome::Changed;
             change.diff = saved.diff;
@@ -105,16 +119,50 @@ impl Sysctl {
                 None => Problem::new(message).help("check the name, or load its module first"),
             });
         }
-        let old = normalize(&String::from_utf8_lossy(&host.files.read(&key.path)?));
+        let old = value_of(host, &key.path)?;
         if old == value.reveal() {
             return Ok(Change::none());
         }
         host.files.require_writable(&key.path)?;
+        let original = KernelOriginal {
+            name: self.name.clone(),
+            old: old.clone(),
+            written: value.reveal().to_owned(),
+            is_secret: value.is_secret,
+        };
         let is_public = key.attributes().is_some_and(|it| it.mode & 0o004 != 0);
         let old = Text::new(old, value.is_secret || !is_public);
         let change = Change::new(Outcome::Changed).action(format!("{old} -> {value}"));
-        Ok(change.step(SetKey { key, value: value.clone() }))
+        Ok(change
+            .step(SetKey { key, value: value.clone() })
+            .replacing([Original::Kernel(original)]))
     }
+}
+
+impl KernelOriginal {
+    pub(crate) fn follow(&mut self, later: &Self) -> bool {
+        self.written.clone_from(&later.written);
+        self.is_secret |= later.is_secret;
+        true
+    }
+
+    pub(crate) fn check(&self, host: &mut Host) -> Result<Change> {
+        let key = key_path(&self.name);
+        let path = Path::new("/proc/sys").join(&key);
+        // Its module may have gone.
+        if host.is_image() || !host.files.entry(&path)?.exists() {
+            return Ok(Change::none());
+        }
+        if ![&self.old, &self.written].contains(&&value_of(host, &path)?) {
+            return Err(changed());
+        }
+        let value = Text::new(&*self.old, self.is_secret);
+        Sysctl { name: self.name.clone(), value: None }.check_kernel(host, &key, &value)
+    }
+}
+
+fn value_of(host: &Host, key: &Path) -> Result<String> {
+    Ok(normalize(&String::from_utf8_lossy(&host.files.read(key)?)))
 }
 
 impl Step for SetKey {

@@ -1,5 +1,6 @@
 //! The properties and checks that users and groups share.
 
+use super::AccountOriginal;
 use super::shadow::{self, Edit};
 use crate::Outcome;
 use crate::change::Change;
@@ -23,7 +24,7 @@ impl Identity {
     /// Starts the call of `useradd` or `groupadd`, and its description.
     pub(crate) fn create(&self, host: &mut Host) -> Result<(Account, Edit, Change)> {
         let mut edit = Edit::new(host, &format!("{}add", self.database))?;
-        let mut change = Change::new(Outcome::Created);
+        let mut change = Change::new(Outcome::Created).replacing([AccountOriginal::absent(self)]);
         let mut account = Account { name: self.name.clone(), ..Account::default() };
         if self.is_system {
             edit.args(["--system"]);

@@ -6,7 +6,7 @@
 
 use std::collections::BTreeSet;
 
-use super::{Edit, require_local};
+use super::{AccountOriginal, Edit, require_local};
 use crate::change::Change;
 use crate::host::Host;
 use crate::host::accounts::Account;
@@ -52,6 +52,7 @@ impl User {
         edit.args(["--groups", &kept.join(",")]);
         for mut group in left {
             change = change.action(format!("leaves {}", group.name));
+            change.removals.push(AccountOriginal::membership(&user.name, &group.name, true));
             group.members.retain(|member| *member != user.name);
             edit.writes(Groups, group);
         }
@@ -80,6 +81,7 @@ impl User {
             let mut edit = Edit::new(host, "usermod")?;
             edit.args(["--append", "--groups", &group.name]);
             change = change.action(format!("joins {}", group.name));
+            change.originals.push(AccountOriginal::membership(name, &group.name, false));
             if listing.contains(&group.name) {
                 change.also.push(group::key(&group.name));
             }
@@ -114,11 +116,15 @@ impl Group {
                 members.push(name.clone());
                 if !is_member {
                     change = change.action(format!("adds {name}"));
+                    change.originals.push(AccountOriginal::membership(name, &group.name, false));
                 }
             }
         }
         let removed: Vec<_> = group.members.iter().filter(|name| !listed.contains(name)).collect();
-        change.actions.extend(removed.iter().map(|name| format!("removes {name}")));
+        for name in &removed {
+            change.actions.push(format!("removes {name}"));
+            change.removals.push(AccountOriginal::membership(name, &group.name, true));
+        }
 
         let is_unlisted = |user: &&Account| user.name != group.name && !listed.contains(&user.name);
         let primary = host.local_accounts(Users)?.filter(|user| user.primary_group == gid);

@@ -6,6 +6,7 @@
 mod home;
 mod identity;
 mod membership;
+mod original;
 mod shadow;
 
 use std::path::{Path, PathBuf};
@@ -15,6 +16,7 @@ use crate::Outcome;
 use crate::change::Change;
 use crate::host::Host;
 use crate::host::accounts::Account;
+use crate::original::Original;
 use crate::problem::Result;
 use crate::schema::account::Database::{Groups, Users};
 use crate::schema::account::{LOCKS, User};
@@ -22,6 +24,7 @@ use crate::schema::claims::Claims;
 
 use home::NewHome;
 pub(super) use identity::require_local;
+pub(crate) use original::{AccountOriginal, is_retired};
 pub(super) use shadow::Edit;
 use shadow::Settings;
 
@@ -36,15 +39,22 @@ impl Desired for User {
             (None, false) => return Ok(Change::none()),
             (Some(old), false) => return self.remove(host, &unparked(&old)),
             (None, true) => self.create(host)?,
-            (Some(old), true) => self.modify(host, &old)?,
+            (Some(old), true) => {
+                let (new, change) = self.modify(host, &old)?;
+                let originals = AccountOriginal::of_fields(Users, &unparked(&old), &new);
+                (new, original::revive(host, &old.name, change.replacing(originals))?)
+            }
         };
         change = self.leave_groups(host, &user, change)?;
         change = self.join_groups(host, &user, change)?;
         if let Some(hash) = &self.password
-            && !host.has_password(&user, hash)?
+            && let old = (Account { password: host.password_of(&user)?, ..user.clone() })
+            && old.password != *hash
         {
             require_local(Users, &user)?;
-            let edit = Edit::password(host, Account { password: hash.clone(), ..user })?;
+            let new = Account { password: hash.clone(), ..user };
+            change.originals.extend(AccountOriginal::of_fields(Users, &old, &new));
+            let edit = Edit::password(host, new)?;
             change = change.action("password (sensitive)").step(edit);
         }
         Ok(if change.steps.is_empty() { Change::none() } else { change })
@@ -161,6 +171,7 @@ impl User {
         shadow::require_idle(host, user)?;
         let mut change = if self.removes_home { home::remove(host, user)? } else { Change::none() };
         change.outcome = Outcome::Removed;
+        change.originals.push(Original::Lasting("it was removed".to_owned()));
         edit.removes(Users, name);
         for mut group in
             host.local_accounts(Groups)?.filter(|it| it.members.contains(name)).cloned()

@@ -68,8 +68,7 @@ pub(crate) struct ApplyArgs {
 
 #[derive(clap::Args, Debug)]
 pub(super) struct LeftoverArgs {
-    /// Remove the files, links and empty directories that have left the configuration, if Strata created
-    /// them and nobody has changed them
+    /// Undo the resources that have left the configuration, unless somebody has changed them since
     #[arg(long)]
     pub(super) prune: bool,
     /// Leave a leftover on the host, and no longer name it: an id or a path, with `*` and `?` as wildcards
@@ -83,7 +82,11 @@ pub(super) struct LeftoverArgs {
 #[cfg(unix)]
 impl LeftoverArgs {
     pub(super) fn decisions(&self) -> strata_apply::Decisions {
-        strata_apply::Decisions { forget: self.forget.clone(), take_over: self.take_over.clone() }
+        strata_apply::Decisions {
+            forget: self.forget.clone(),
+            take_over: self.take_over.clone(),
+            prunes_all: self.prune,
+        }
     }
 }
 

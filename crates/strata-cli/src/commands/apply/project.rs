@@ -5,8 +5,8 @@ use std::sync::Arc;
 use strata_apply::{Options, is_same_host};
 use strata_diagnostics::{Diagnostic, Diagnostics, SourceMap};
 use strata_kind_project::compile::ProjectHost;
-use strata_manifest::Failure;
 use strata_manifest::bundle::{self, Bundle};
+use strata_manifest::{FactDigests, Failure};
 use strata_repository::Settings;
 
 use super::SourceArgs;
@@ -16,13 +16,15 @@ use crate::report::Report;
 
 impl SourceArgs {
     /// Returns the bundle that `deploy` would send to this host, or that `compile` would write for `--node` or `--facts`.
+    ///
+    /// It comes with the facts that it depends on.
     pub(super) fn compile(
         &self,
         options: &Options,
         site: &Settings,
         sources: &Arc<SourceMap>,
         report: &Report,
-    ) -> Result<Bundle, Failure> {
+    ) -> Result<(Bundle, Option<FactDigests>), Failure> {
         let HostOptions { node, facts, single } = self.context.of_host().map_err(|option| {
             usage(
                 format!("`{option}` only applies to manifests"),
@@ -59,8 +61,9 @@ impl SourceArgs {
             .map_err(|error| {
                 Failure::of_configuration(Diagnostic::error("bundle-value", error.to_string()))
             })?;
-        Bundle::read(&encoded.bytes)
-            .map_err(|damage| Failure::of_configuration(damage.diagnostic("the bundle")))
+        let bundle = Bundle::read(&encoded.bytes)
+            .map_err(|damage| Failure::of_configuration(damage.diagnostic("the bundle")))?;
+        Ok((bundle, catalog.facts))
     }
 }
 

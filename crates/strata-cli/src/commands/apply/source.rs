@@ -44,12 +44,13 @@ impl SourceArgs {
             let compiled = self.compile(&options, site, &sources, report);
             report.list_files(global.verbose, &sources);
             return match compiled {
-                Ok(bundle) => run(
-                    self.resources_of(&bundle, &options)?,
-                    bundle.digest().to_string(),
-                    &options,
-                    &sources,
-                ),
+                Ok((bundle, facts)) => {
+                    let mut resources = self.resources_of(&bundle, &options)?;
+                    if let Some(owner) = &mut resources.owner {
+                        owner.facts = facts;
+                    }
+                    run(resources, bundle.digest().to_string(), &options, &sources)
+                }
                 Err(failure) => Ok(compiling::show(failure, report, &sources)),
             };
         }

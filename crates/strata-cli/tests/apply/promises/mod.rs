@@ -8,6 +8,7 @@ mod random;
 mod rollbacks;
 mod secrets;
 mod true_plan;
+mod undone;
 
 /// Writes a resource in HCL. `; ` separates its attributes.
 pub(crate) fn resource(id: &str, attributes: &str) -> String {

@@ -1,0 +1,50 @@
+//! Counts the lines of a file once, so that a thousand `line`s with nothing to do do not each read it.
+
+use std::collections::HashMap;
+use std::path::{Path, PathBuf};
+use std::rc::Rc;
+
+use super::TextFile;
+use super::dialect::Dialect;
+use crate::host::Host;
+
+/// By declared path.
+#[derive(Clone, Default)]
+struct CountedFiles(HashMap<PathBuf, Rc<LineCounts>>);
+
+struct LineCounts {
+    generation: u64,
+    target: PathBuf,
+    counts: HashMap<Vec<u8>, usize>,
+}
+
+/// Remembers the lines of a file that needs no edit.
+pub(super) fn remember(host: &mut Host, path: &Path, file: &TextFile) {
+    // In a file with blocks, it also matters where a line is.
+    let has_blocks = matches!(Dialect::of(path, &file.lines, None), Dialect::Ssh(_));
+    if has_blocks || !host.files.is_on_disk(&file.target.path) || current(host, path).is_some() {
+        return;
+    }
+    let mut counts = HashMap::new();
+    for text in file.lines.texts() {
+        *counts.entry(text.to_vec()).or_default() += 1;
+    }
+    let counts =
+        LineCounts { generation: host.generation, target: file.target.path.clone(), counts };
+    host.caches.get::<CountedFiles>().0.insert(path.to_owned(), Rc::new(counts));
+}
+
+/// Whether a file is known to have a line exactly once.
+pub(super) fn has_once(host: &mut Host, path: &Path, line: &str) -> bool {
+    current(host, path).is_some_and(|file| file.counts.get(line.as_bytes()) == Some(&1))
+}
+
+fn current(host: &mut Host, path: &Path) -> Option<Rc<LineCounts>> {
+    let known = host.caches.get::<CountedFiles>().0.get(path)?.clone();
+    let is_current = known.generation == host.generation
+        && host.files.target(path).is_ok_and(|target| target.path == known.target)
+        && host.files.is_on_disk(&known.target)
+        && host.pending.package.is_none()
+        && host.pending.require_known(&known.target).is_ok();
+    is_current.then_some(known)
+}

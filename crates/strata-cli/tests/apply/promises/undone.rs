@@ -1,0 +1,194 @@
+//! Random releases of every type, with rollbacks, edits by hand and kills, on a system with its real programs.
+//!
+//! After a rollback without edits by hand, the host is as it was in the restored release. With edits, none is lost.
+//! [`rollbacks`](super::rollbacks) tries far more sequences, but only of paths.
+
+use std::collections::BTreeMap;
+
+use proptest::collection::{btree_map, vec};
+use proptest::prelude::*;
+use proptest::sample::{Index, select};
+use strata_testing::has;
+
+use super::{random, resource};
+use crate::harness::{Host, Run};
+use crate::leftovers::KEY;
+
+const AGENT: &[&str] =
+    &["agent", "--once", "--from", "store", "--signers", "key.pub", "--node", "web1"];
+
+/// Each resource has two forms, in which `N` is 1 or 2. `KEY` stands for a public key without its last character.
+const RESOURCES: [(&str, &str); 18] = [
+    (
+        "archive.a",
+        r#"path = "/srv/t/a.tgz"; source = asset("aN.tgz"); extract_parent = "/srv/t/opt""#,
+    ),
+    ("block.b", r#"path = "/srv/t/conf"; marker = "m"; content = "block N""#),
+    ("directory.d", r#"path = "/srv/t/new/d"; mode = "075N""#),
+    ("file.found", r#"path = "/srv/t/found"; content = "N"; mode = "060N""#),
+    ("file.gone", r#"path = "/srv/t/goneN"; ensure = "absent""#),
+    ("git.g", r#"path = "/srv/t/g"; url = "/origin"; ref = "vN""#),
+    ("group.ops", "gid = 50N"),
+    ("ini_setting.i", r#"path = "/srv/t/ini"; section = "a"; setting = "kN"; value = 9"#),
+    ("line.l", r#"path = "/srv/t/conf"; line = "Port 222N"; match = "^Port""#),
+    ("mount.m", r#"path = "/srv/t/m"; device = "tmpfs"; fstype = "tmpfs"; options = "size=Nm""#),
+    ("package.single", ""),
+    ("repository.r", r#"url = "file:/repo"; suites = ["./"]; trusted = true"#),
+    ("service.app", "enable = true"),
+    ("ssh_key.k", r#"user = "bob"; path = "/srv/t/keys"; keys = ["KEY${["", "A", "B"][N]}"]"#),
+    ("symlink.s", r#"path = "/srv/t/link"; target = "toN""#),
+    ("sysctl.ttl", r#"name = "net.ipv4.ip_default_ttl"; value = 7N"#),
+    ("user.ann", r#"uid = 1500; comment = "N"; create_home = false"#),
+    ("user.bob", r#"comment = "N"; groups = ["staff"]"#),
+];
+
+/// The kernel's key belongs to the test's own network namespace.
+const SETUP: &str = r"mount --bind proc/sys/net proc/sys/net; mount -o remount,rw proc/sys/net
+    echo 64 >proc/sys/net/ipv4/ip_default_ttl; useradd -u 2000 bob; echo inactive disabled >var/lib/standin/app
+    mkdir -p m/site src/app srv/t/m; git init -qb main origin
+    for n in 1 2; do
+        echo $n >src/app/file$n; tar -czf m/site/a$n.tgz -C src app; echo $n >srv/t/gone$n
+        git -C origin -c user.name=T -c user.email=t@example.com commit -qm $n --allow-empty; git -C origin tag v$n
+    done
+    cd srv/t; echo found >found; printf 'Port 22\nlast\n' >conf; printf '[a]\nk1 = 1\n' >ini; ln -s found link";
+
+/// Lines are sorted, because a line that a release has pruned comes back at the end.
+const STATE: &str = r"find srv/t etc/sysctl.d etc/apt/sources.list.d -name .git -prune -o -printf '%p %y %m %U %l\n' | sort
+    find srv/t etc/sysctl.d -name .git -prune -o -type f ! -name a.tgz -exec grep -H . {} + | sort
+    git -C srv/t/g describe --tags || true
+    sort etc/passwd etc/group etc/fstab; cat proc/sys/net/ipv4/ip_default_ttl var/lib/standin/app
+    grep ' /srv/t/' proc/self/mounts || true
+    dpkg --get-selections single | grep -w install || true";
+
+#[derive(Clone, Debug)]
+enum Step {
+    /// For each position in [`RESOURCES`], its form.
+    Release(BTreeMap<usize, u8>),
+    Rollback(Index),
+    /// Adds a line to a file.
+    Edit(&'static str),
+}
+
+/// The nth call of this name kills the first run after the step.
+type Kill = Option<(&'static str, u8)>;
+
+fn step() -> impl Strategy<Value = (Step, Kill)> {
+    let step = prop_oneof![
+        6 => btree_map(0..RESOURCES.len(), 1..3_u8, 0..12).prop_map(Step::Release),
+        4 => any::<Index>().prop_map(Step::Rollback),
+        1 => select(&["conf", "ini", "g/notes", "opt/app/data", "new/d/data"][..]).prop_map(Step::Edit),
+    ];
+    (step, prop::option::weighted(0.2, (select(&["renameat", "unlinkat"][..]), 1..12_u8)))
+}
+
+struct World {
+    host: Host,
+    prunes: bool,
+    /// The state of the host after each release.
+    states: Vec<String>,
+    edited: Vec<String>,
+    has_kills: bool,
+}
+
+impl World {
+    fn new(host: Host, prunes: bool) -> Self {
+        host.sh(SETUP);
+        host.write("/m/site/strata.toml", "[site]\nproject = \"site\"\nfacts = \"facts\"\n");
+        host.write("/m/site/facts/web1.json", "{}");
+        let arguments = ["-q", "-t", "ed25519", "-N", "", "-f"];
+        Run::of(strata_testing::command("ssh-keygen").args(arguments).arg(host.path("/m/key")))
+            .exits(0);
+        let mut world =
+            Self { host, prunes, states: Vec::new(), edited: Vec::new(), has_kills: false };
+        world.take(&Step::Release(BTreeMap::new()), None);
+        world
+    }
+
+    fn take(&mut self, step: &Step, kill: Kill) {
+        match step {
+            Step::Release(forms) => {
+                self.host.write("/m/site/main.hcl", hcl(forms, self.states.len()));
+                self.publish(if self.prunes { &["site", "--prune"] } else { &["site"] });
+                let state = self.run(kill);
+                self.states.push(state);
+            }
+            Step::Rollback(to) if self.states.len() > 1 => {
+                let to = to.index(self.states.len() - 1);
+                let published = self.publish(&["--rollback", &(to + 1).to_string()]);
+                let state = self.run(kill);
+                let status = self.host.strata(&["status"]).exits(0).stdout;
+                let is_named = status.contains("not rolled back");
+                // A kill can leave an archive or a checkout that Strata no longer knows as its own.
+                if self.edited.is_empty() && !(self.has_kills && is_named) {
+                    let lines = |own: &str, other: &str| {
+                        own.lines()
+                            .filter(|line| !other.lines().any(|it| it == *line))
+                            .collect::<Vec<_>>()
+                            .join("\n")
+                    };
+                    let [more, less] =
+                        [lines(&state, &self.states[to]), lines(&self.states[to], &state)];
+                    assert!(
+                        more.is_empty() && less.is_empty(),
+                        "{status}\nmore:\n{more}\nless:\n{less}"
+                    );
+                }
+                if published.stdout.starts_with("published") {
+                    self.states.push(state);
+                }
+            }
+            Step::Rollback(_) => {}
+            Step::Edit(name) => {
+                let path = format!("/srv/t/{name}");
+                if self.host.path(&path).parent().is_some_and(std::path::Path::exists) {
+                    self.host.sh(&format!("echo '# mine' >>{path}"));
+                    self.edited.push(path);
+                }
+            }
+        }
+    }
+
+    fn publish(&self, words: &[&str]) -> Run {
+        let start = ["publish", "--to", "store", "--signing-key", "key"];
+        self.host.strata(&[&start, words].concat()).exits(0)
+    }
+
+    /// Returns the state afterwards. A resource that lacks another one would fail the run.
+    fn run(&mut self, kill: Kill) -> String {
+        if let Some((call, number)) = kill {
+            let injection = format!("--inject={call}:signal=KILL:when={number}");
+            self.host.traced(&["--trace", call, &injection], AGENT);
+            self.has_kills = true;
+        }
+        self.host.strata(AGENT).exits(0);
+        for path in &self.edited {
+            assert!(self.host.read(path).contains("# mine"), "{path} has lost an edit");
+        }
+        self.host.sh(STATE)
+    }
+}
+
+/// The output gives each release its own bundle, and a prune stops if two releases have nothing in common.
+fn hcl(forms: &BTreeMap<usize, u8>, number: usize) -> String {
+    let mut text = format!("output \"n\" {{ value = {number} }}\n");
+    text += &resource("directory.common", r#"path = "/srv/common""#);
+    for (position, form) in forms {
+        let (id, attributes) = RESOURCES[*position];
+        text += &resource(id, &attributes.replace('N', &form.to_string()).replace("KEY", KEY));
+    }
+    text
+}
+
+proptest! {
+    #![proptest_config(ProptestConfig { cases: strata_testing::cases(60), max_shrink_iters: 12, ..random::config() })]
+
+    #[test]
+    fn a_rollback_restores_every_type(steps in vec(step(), 3..7), prunes: bool) {
+        if has(&["ssh-keygen", "strace"]) && let Some(host) = Host::system_with("git-lfs") {
+            let mut world = World::new(host, prunes);
+            for (step, kill) in &steps {
+                world.take(step, *kill);
+            }
+        }
+    }
+}
