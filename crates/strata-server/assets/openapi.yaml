@@ -545,6 +545,7 @@ components:
         absent: {type: boolean, description: The resource ensures that something does not exist.}
         destroyed: {type: boolean}
         purged_by: *string
+        undone_by_prune: {type: boolean}
         moved_from: *string
         moved_to: *string
         imported: {type: boolean}

@@ -20,6 +20,7 @@ use strata_site::model::source::span;
 use strata_site::model::{Location, State};
 use strata_value::{Key, Value};
 
+use super::prune::{DeclaredThings, renames_thing};
 use super::resources::only_cause;
 use super::{purge, subscriptions};
 use crate::catalog::{Compiled, CompiledResource, root_of};
@@ -59,6 +60,7 @@ pub(super) fn compare<'c>(
     let mut unmatched: HashMap<_, _> =
         old_resources.iter().map(|resource| (resource.id.as_str(), resource)).collect();
     let paths = LazyCell::new(|| purge::managed_paths(&new_resources));
+    let things = LazyCell::new(|| DeclaredThings::of(&new_resources));
     for new in &new_resources {
         let Some(old) = unmatched.remove(new.id.as_str()) else {
             pair.add_new_resource(new);
@@ -68,11 +70,15 @@ pub(super) fn compare<'c>(
         pair.compare_attributes(OldAndNew { old, new });
         for Change { edit, .. } in &mut pair.found.changes[first_change..] {
             edit.fate = purge::fate_of_edit(edit, old, &paths, &new_resources);
+            if edit.fate.is_none() && renames_thing(edit, old) {
+                edit.fate = things.fate(old);
+            }
         }
     }
     for old in &old_resources {
         if unmatched.contains_key(old.id.as_str()) {
-            pair.add_removed_resource(old, purge::fate(old, &paths, &new_resources));
+            let fate = purge::fate(old, &paths, &new_resources).or_else(|| things.fate(old));
+            pair.add_removed_resource(old, fate);
         }
     }
     subscriptions::add_refreshes(&new_resources, &mut pair.found.changes);

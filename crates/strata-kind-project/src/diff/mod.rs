@@ -6,6 +6,7 @@
 mod catalog_pair;
 pub(crate) mod ccm;
 mod files;
+mod prune;
 mod purge;
 mod resources;
 mod revisions;

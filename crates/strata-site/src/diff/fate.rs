@@ -2,13 +2,15 @@
 
 use super::Diff;
 
-/// What a run does to an object whose address is new or gone. All but a purge are actions of Terraform.
+/// What a run does to an object whose address is new or gone. All but a purge and a prune are actions of Terraform.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum ResourceFate {
     /// It is destroyed.
     Destroyed,
     /// The directory with this id deletes the file.
     Purged(String),
+    /// It stays on the host until a prune undoes it.
+    Pruned,
     /// It stays, and had this address.
     MovedFrom(String),
     /// It goes to this address, in a module that Strata has not read. With a doubt, that address may not exist.

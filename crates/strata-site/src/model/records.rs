@@ -170,6 +170,7 @@ pub fn fate_field(fate: &ResourceFate) -> Field {
         ResourceFate::Purged(directory) => ("purged_by", Value::string(directory)),
         ResourceFate::MovedFrom(from) => ("moved_from", Value::string(from)),
         ResourceFate::MovedTo(to) => ("moved_to", Value::string(to)),
+        ResourceFate::Pruned => flag("undone_by_prune"),
         ResourceFate::Imported => flag("imported"),
         ResourceFate::Forgotten => flag("forgotten"),
     }

@@ -125,6 +125,12 @@ impl LayoutOptions<'_> {
             let start = moved.unwrap_or_default();
             return Detail::words(&format!("{start}DELETED by the purge of {directory}"));
         }
+        if edit.fate == Some(ResourceFate::Pruned)
+            && let Some((old, new)) = edit.old.value().zip(edit.new.value())
+        {
+            let [old, new] = [old, new].map(|value| self.unquoted_text(value));
+            return Detail::words(&format!("{new}; a prune undoes {old}"));
+        }
         match edit.kind {
             Kind::Fails => self.failure_detail(edit),
             Kind::StillFails => {

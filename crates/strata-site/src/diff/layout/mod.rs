@@ -219,7 +219,7 @@ impl LayoutOptions<'_> {
             && !self.has_plans()
             && self.is_resource(edit)
             && edit.drops_resource()
-            && edit.fate.is_none()
+            && matches!(edit.fate, None | Some(super::ResourceFate::Pruned))
     }
 }
 

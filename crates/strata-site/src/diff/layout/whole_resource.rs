@@ -47,7 +47,11 @@ impl LayoutOptions<'_> {
     fn removed_resource_detail(&self, change: &Change) -> Detail {
         let edit = &change.edit;
         if self.unmanages(edit) {
-            let remark = if change.was_absent { "; it was absent" } else { "" };
+            let remark = match edit.fate {
+                Some(ResourceFate::Pruned) => "; a prune undoes it",
+                _ if change.was_absent => "; it was absent",
+                _ => "",
+            };
             return Detail::words(&format!("{UNMANAGED}{remark}"));
         }
         if edit.doubt.is_some() {

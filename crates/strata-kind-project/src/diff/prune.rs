@@ -1,0 +1,33 @@
+//! Tells whether a prune undoes what a change takes out of a project.
+
+use hashbrown::HashSet;
+use strata_apply::{NamedThing, things_of};
+use strata_site::diff::attributes::attribute_path;
+use strata_site::diff::{Edit, ResourceFate};
+use strata_value::Key;
+
+use crate::catalog::CompiledResource;
+
+/// The things that a catalog has on a host, or takes off it, whichever labels they have.
+pub(super) struct DeclaredThings(HashSet<String>);
+
+impl DeclaredThings {
+    pub(super) fn of(resources: &[CompiledResource]) -> Self {
+        Self(resources.iter().flat_map(things).map(|thing| thing.key).collect())
+    }
+
+    /// `old` is a resource of the other catalog.
+    pub(super) fn fate(&self, old: &CompiledResource) -> Option<ResourceFate> {
+        let has_left = |thing: &NamedThing| thing.is_present && !self.0.contains(&thing.key);
+        things(old).iter().any(has_left).then_some(ResourceFate::Pruned)
+    }
+}
+
+/// Whether an edit gives a resource another thing, and so may leave the old one behind.
+pub(super) fn renames_thing(edit: &Edit, old: &CompiledResource) -> bool {
+    ["path", "name"].iter().any(|name| edit.path == attribute_path(&old.id, Key::new(name)))
+}
+
+fn things(resource: &CompiledResource) -> Vec<NamedThing> {
+    things_of(&resource.id, resource.ty.as_str().unwrap_or_default(), &resource.attributes)
+}
