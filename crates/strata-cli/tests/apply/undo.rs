@@ -143,6 +143,25 @@ fn the_original_of_a_file_does_not_bring_back_an_earlier_edit() {
     }
 }
 
+#[test]
+fn no_undo_shows_a_guessed_secret() {
+    let host = Host::folder();
+    host.write("/srv/t/conf", "login old-orchid\n");
+    host.write("/m/shop/locals.hcl", r#"locals { db_password = "new-orchid" }"#);
+    let line = (
+        "line.l",
+        r#"path = "/srv/t/conf"; line = "login ${local.db_password}"; match = "^login""#,
+    );
+    let mode = ("file.mode", r#"path = "/srv/t/conf"; mode = "0644""#);
+    let host = after_change(host, &[line, mode], &[mode]);
+    for options in [&["-v"][..], &["--prune"], &["--format", "json"]] {
+        let plan = host.strata(&[&["plan", "shop"], options].concat()).says("line.l");
+        assert!(!plan.stdout.contains("orchid"), "{}", plan.stdout);
+    }
+    assert_eq!(prune(&host), NONE);
+    assert_eq!(host.read("/srv/t/conf"), "login old-orchid\n");
+}
+
 /// Gives a host two releases and a rollback. Returns its status.
 fn roll_back(host: &Host, good: &[(&str, &str)], bad: &[(&str, &str)]) -> String {
     host.sh("ssh-keygen -q -t ed25519 -N '' -f m/key");

@@ -143,6 +143,10 @@ impl<'c> Loader<'c> {
         {
             resource.guessed.add_marked(&entry.value.clone().marked(Marks::SENSITIVE));
             resource.has_guessed_content = true;
+            // A run prints the removal of a leftover, which would quote this line.
+            for thing in &mut resource.things {
+                thing.removal.take_if(|removal| removal.text(&entry.key.to_string()).is_some());
+            }
         }
         for other in &declared.depends_on {
             resource.requires.push(self.before(at, other).ok_or_else(|| {
