@@ -36,7 +36,11 @@ const SIGNATURES: [&str; 4] = ["x-amz-signature=", "x-goog-signature=", "signatu
 /// Whether a text has a token of a known form, or a password in a URL or in a DSN.
 ///
 /// An API key of Google does not count. Web pages and Debian's `/etc/chromium.d` have public ones.
+/// Neither does anything in binary data, which has a short form such as `a:b@/` by chance.
 pub fn has_credential(text: &str) -> bool {
+    if text.contains('\0') {
+        return false;
+    }
     let mut credentials = text.split_whitespace().filter_map(credential_in);
     secret_content::has_secret_url(text) || credentials.any(|it| !it.starts_with("AIza"))
 }

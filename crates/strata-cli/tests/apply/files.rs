@@ -254,3 +254,15 @@ fn purge_spares_the_path_of_a_skipped_type() {
     host.strata(&["apply", "source", "--skip-unknown"]).exits(0);
     assert!(host.exists("/srv/t/d/theirs"));
 }
+
+#[test]
+fn binary_data_has_no_likely_secret() {
+    let host = Host::folder();
+    host.write("/m/facts.json", "{}");
+    let file = r#"path = "/srv/t/a"; source = asset("a")"#;
+    host.write("/m/main.hcl", crate::promises::resource("file.a", file));
+    for (content, status) in [("app:Zq7vR2@tcp(db)/shop", 2), ("\0app:Zq7vR2@tcp(db)/shop", 0)] {
+        host.write("/m/a", content);
+        host.strata(&["validate", ".", "--facts", "facts.json"]).exits(status);
+    }
+}
