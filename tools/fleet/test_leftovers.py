@@ -78,7 +78,7 @@ def test_a_rollback_brings_a_broken_service_back(lab: Lab) -> None:
 
         (lab.site / "main.hcl").write_text("")
         (lab.site / "site.hcl").unlink()
-        lab.publish(lab.store, "--prune").exits(0)
+        lab.publish(lab.store, "--prune", "--take-over", "site").exits(0)
         lab.strata("status", "--from", lab.store, "--wait", "120").exits(0)
         assert systemd.sh("systemctl is-active nginx || true") == "inactive"
         assert not host.path("/usr/sbin/nginx").exists()

@@ -144,7 +144,10 @@ impl<'g> Guards<'g> {
             let of_path = self.by_path.get(path).into_iter().flatten().copied();
             match original {
                 Original::Lines(lines) => {
-                    let touched = lines.touched_lines();
+                    let Some(touched) = lines.touched_lines() else {
+                        rivals.extend(of_path);
+                        continue;
+                    };
                     rivals
                         .extend(of_path.filter(|it| touched.iter().any(|line| it.may_mind(line))));
                 }

@@ -41,7 +41,10 @@ impl Desired for SshKeys {
                 actions.extend(self.add_key(key, &mut file.lines));
                 if let Some(mut original) = file.take_original(host, OwnLines::With(&key.line)) {
                     encoded_key_in(&key.line).clone_into(&mut original.label);
-                    original.is_secret |= self.is_secret;
+                    if self.is_secret {
+                        original.label = crate::diff::sha256_of(original.label.as_bytes());
+                        original.make_secret();
+                    }
                     originals.push(Original::Lines(original));
                 }
             }

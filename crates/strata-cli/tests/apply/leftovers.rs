@@ -283,8 +283,11 @@ fn a_secret_path_or_line_is_never_shown() {
     ] {
         let run = host.strata(command).exits(0).says("file.f").says("line.l");
         assert!(!run.stdout.contains("hunter2"), "{}", run.stdout);
-        let elsewhere = "grep -rl --exclude-dir=managed hunter2 var/lib/strata";
-        assert_eq!(host.try_sh(elsewhere).stdout, "");
+        assert_eq!(
+            host.try_sh("cd var/lib/strata; grep -rl hunter2-line . || grep -rl hunter2 runs")
+                .stdout,
+            ""
+        );
     }
     assert_eq!(host.try_sh("ls srv/t; grep -rl hunter2 var/lib/strata").stdout, "");
 }

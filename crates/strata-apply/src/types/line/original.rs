@@ -28,7 +28,7 @@ pub(crate) struct LinesOriginal {
     pub(crate) path: PathBuf,
     /// Tells the things of one resource apart.
     pub(crate) label: String,
-    pub(crate) is_secret: bool,
+    is_secret: bool,
     /// Whether the same line means something else in another section.
     pub(super) is_scoped: bool,
     /// The lines that the resource has written. There are none if it has only removed some.
@@ -54,9 +54,12 @@ struct Passage {
     lines: Vec<StoredLine>,
 }
 
-/// A line in any encoding, with one character for each byte.
-#[derive(Clone, PartialEq, Eq, Serialize, Deserialize)]
+/// A line in any encoding, with one character for each byte. A secret that is only compared is [`DIGEST`] and its SHA-256.
+#[derive(Clone, Serialize, Deserialize)]
 struct StoredLine(String);
+
+/// No byte has this character.
+const DIGEST: char = '≡';
 
 /// Says which of the new lines are the resource's own.
 #[derive(Clone, Copy)]
@@ -112,6 +115,19 @@ impl LinesOriginal {
         original
     }
 
+    /// Keeps only digests of the lines that no undo writes. The record then has no secret that Strata has brought.
+    pub(crate) fn make_secret(&mut self) {
+        self.is_secret = true;
+        let mut compared: Vec<_> = self.written.lines.iter_mut().collect();
+        compared.extend(self.written.above.iter_mut().chain(&mut self.written.below));
+        for passage in &mut self.removed {
+            compared.extend(passage.above.iter_mut().chain(&mut passage.below));
+        }
+        for line in compared {
+            *line = StoredLine(line.digest());
+        }
+    }
+
     /// Whether something is to come back, so that the edit matters even if its own line is gone.
     pub(crate) const fn has_replaced_lines(&self) -> bool {
         !self.replaced.is_empty()
@@ -124,11 +140,11 @@ impl LinesOriginal {
             && (!self.is_scoped || self.written.section == later.written.section)
     }
 
-    /// Lists the lines that its undo may add or remove.
-    pub(crate) fn touched_lines(&self) -> Vec<Vec<u8>> {
+    /// Lists the lines that its undo may add or remove, unless it has only the digests of some.
+    pub(crate) fn touched_lines(&self) -> Option<Vec<Vec<u8>>> {
         let removed = self.removed.iter().flat_map(|passage| &passage.lines);
         let own = self.written.lines.iter().chain(&self.replaced).chain(&self.introduction);
-        own.chain(removed).map(StoredLine::bytes).collect()
+        (!self.is_secret).then(|| own.chain(removed).map(StoredLine::bytes).collect())
     }
 
     pub(crate) fn follow(&mut self, later: &Self, is_repair: bool) -> bool {
@@ -218,8 +234,9 @@ impl Passage {
         dialect: Dialect,
         is_scoped: bool,
     ) -> Option<Range<usize>> {
-        let first = wanted.first()?.bytes();
-        let mut starts = lines.find(|line| line == first);
+        let first = wanted.first()?;
+        let bytes = (!first.is_digest()).then(|| first.bytes());
+        let mut starts = lines.find(|line| bytes.as_ref().is_none_or(|bytes| bytes == line));
         starts.retain(|at| stored(lines, *at..at + wanted.len()) == wanted);
         let is_in_section = |at: &usize| section_of(lines, *at, dialect) == self.section;
         if is_scoped || starts.len() > 1 {
@@ -269,6 +286,27 @@ impl StoredLine {
 
     fn bytes(&self) -> Vec<u8> {
         self.0.chars().filter_map(|c| u8::try_from(c).ok()).collect()
+    }
+
+    fn is_digest(&self) -> bool {
+        self.0.starts_with(DIGEST)
+    }
+
+    fn digest(&self) -> String {
+        if self.is_digest() {
+            return self.0.clone();
+        }
+        format!("{DIGEST}{}", crate::diff::sha256_of(self.0.as_bytes()))
+    }
+}
+
+impl PartialEq for StoredLine {
+    fn eq(&self, other: &Self) -> bool {
+        if self.is_digest() == other.is_digest() {
+            self.0 == other.0
+        } else {
+            self.digest() == other.digest()
+        }
     }
 }
 

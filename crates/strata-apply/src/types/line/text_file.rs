@@ -90,7 +90,9 @@ impl TextFile {
         }
         let path = &self.target.path;
         let mut original = LinesOriginal::between(path, old, &new, own);
-        original.is_secret = host.secret_files.contains(path) || host.guessed_files.contains(path);
+        if host.secret_files.contains(path) || host.guessed_files.contains(path) {
+            original.make_secret();
+        }
         self.noted = Some(new);
         Some(original)
     }
