@@ -166,7 +166,7 @@ impl StackSecrets {
         }
         for secret in side.sketched_secrets() {
             for (_, leaf) in secret.unmark_deep().0.leaves() {
-                // The plan has the literals, and a stand-in alone is no secret.
+                // The plan has the literals, and a stand-in alone is not a secret.
                 if leaf.as_str().is_some_and(|text| !is_literal_or_reference(text)) {
                     self.filter.texts.add_declared("", leaf);
                 }

@@ -18,6 +18,7 @@ use strata_guess::Secrets;
 use strata_value::{Origin, SecretLine, Value, json};
 
 use super::filter::{Filter, place_of_edit};
+use super::texts::TextSearch;
 use super::{SecretTexts, scalar_text};
 use crate::diff::Diff;
 
@@ -85,12 +86,17 @@ impl PublishingFilter {
     }
 
     pub(crate) fn filter(&self) -> Filter<'_> {
+        let search = match self.guesses {
+            Some(_) => TextSearch::for_publishing(&self.texts),
+            None => TextSearch::new(&self.texts),
+        };
         Filter {
             guesses: self.guesses.as_ref(),
+            inputs: None,
             lines: Some(&self.lines),
             origins: Some(&self.origins),
             has_resources: self.has_resources,
-            ..Filter::new(&self.texts)
+            search,
         }
     }
 

@@ -1,6 +1,6 @@
 //! Collects the texts of secrets, and recognizes their copies in other values.
 //!
-//! Equal text is a copy only if it cannot be a coincidence. So a word, a region or an address is never searched for.
+//! Equal text is a copy only if it cannot be a coincidence. So a region, an address or a guessed word is never searched for.
 //! A text such as `shop-backend` may be a password or a name. It is found in `dump -p shop-backend`, but not in a path,
 //! a title or the value of `user`.
 
@@ -25,18 +25,27 @@ pub struct SecretTexts {
     certain: HashSet<String>,
     /// These may be names.
     doubtful: HashSet<String>,
+    /// The declared secrets that are words. Only a publication hides their copies, because those may be a coincidence.
+    words: HashSet<String>,
 }
 
 impl SecretTexts {
     /// Adds the marked parts of a named value, and those that a judge guesses.
     pub fn add_named(&mut self, guesses: Option<&Secrets>, name: &str, value: &Value) {
-        // The names in there are those of other keys, and `convert_to: Sensitive` is no password.
+        // The names in there are those of other keys, and `convert_to: Sensitive` is not a password.
         if name == "lookup_options" {
             return;
         }
         if value.contains_marks() {
             for (path, part) in value.leaves().filter(|(_, part)| part.contains_marks()) {
-                self.add_declared(&last_name(name, path.steps()), part);
+                let name = last_name(name, path.steps());
+                self.add_declared(&name, part);
+                if let Some(text) = part.unmark().0.as_str()
+                    && may_be_password(text)
+                    && !describes_setting(&name)
+                {
+                    self.words.insert(text.to_owned());
+                }
             }
         }
         for leaf in guesses.map_or_default(|judge| judge.leaves_in(name, value)) {
@@ -84,6 +93,7 @@ impl SecretTexts {
     pub fn extend(&mut self, more: Self) {
         self.certain.extend(more.certain);
         self.doubtful.extend(more.doubtful);
+        self.words.extend(more.words);
     }
 
     /// Hides their copies in a diff.
@@ -117,10 +127,19 @@ pub(crate) struct TextSearch<'t> {
 
 impl<'t> TextSearch<'t> {
     pub(crate) fn new(texts: &'t SecretTexts) -> Self {
+        Self::of(texts, texts.iter())
+    }
+
+    /// Also finds the declared words.
+    pub(crate) fn for_publishing(texts: &'t SecretTexts) -> Self {
+        Self::of(texts, texts.iter().chain(texts.words.iter().map(String::as_str)))
+    }
+
+    fn of(texts: &'t SecretTexts, wanted: impl Iterator<Item = &'t str>) -> Self {
         // A text that has ciphertext or a private key in it is already hidden for its content.
         let is_searched =
             |text: &&str| text.len() >= MIN_CONTAINED_BYTES && !content::is_secret(text);
-        let searched: Vec<_> = texts.iter().filter(is_searched).collect();
+        let searched: Vec<_> = wanted.filter(is_searched).collect();
         let starts =
             searched.iter().map(|text| &text.as_bytes()[..text.len().min(MAX_START_BYTES)]);
         Self { texts, starts: AhoCorasick::new(starts).ok(), searched }
@@ -144,7 +163,9 @@ impl<'t> TextSearch<'t> {
             let Some(after) = rest.strip_prefix(secret) else { continue };
             let is_in_name = |c: char| c.is_alphanumeric() || "-_./".contains(c);
             let stands_alone = !before.ends_with(is_in_name) && !after.starts_with(is_in_name);
-            let is_copy = if self.texts.certain.contains(secret) {
+            let is_certain =
+                self.texts.certain.contains(secret) || self.texts.words.contains(secret);
+            let is_copy = if is_certain {
                 stands_alone || Rarity::of(secret) > Rarity::Common
             } else {
                 stands_alone && counts_doubtful
