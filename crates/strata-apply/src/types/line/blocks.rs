@@ -63,7 +63,11 @@ impl Ssh {
         }
         let mut found = None;
         for at in 0..lines.len() {
-            match lines.get(at).split(u8::is_ascii_whitespace).collect::<Vec<_>>()[..] {
+            let line = lines.get(at);
+            if !line.starts_with(b"Host") && !line.starts_with(b"Match") {
+                continue;
+            }
+            match line.split(u8::is_ascii_whitespace).collect::<Vec<_>>()[..] {
                 [b"Host", name, ..] if name != b"=" && lines.is_indented(at + 1) => {
                     return Some(Self::Client);
                 }

@@ -4,6 +4,8 @@ use std::collections::HashMap;
 use std::path::{Path, PathBuf};
 use std::rc::Rc;
 
+use regex::Regex;
+
 use super::TextFile;
 use super::dialect::Dialect;
 use crate::host::Host;
@@ -16,6 +18,8 @@ struct LineCounts {
     generation: u64,
     target: PathBuf,
     counts: HashMap<Vec<u8>, usize>,
+    /// The lines as a pattern sees them.
+    decoded: Vec<String>,
 }
 
 /// Remembers the lines of a file that needs no edit.
@@ -26,17 +30,24 @@ pub(super) fn remember(host: &mut Host, path: &Path, file: &TextFile) {
         return;
     }
     let mut counts = HashMap::new();
+    let mut decoded = Vec::new();
     for text in file.lines.texts() {
         *counts.entry(text.to_vec()).or_default() += 1;
+        decoded.push(String::from_utf8_lossy(text).into_owned());
     }
-    let counts =
-        LineCounts { generation: host.generation, target: file.target.path.clone(), counts };
+    let target = file.target.path.clone();
+    let counts = LineCounts { generation: host.generation, target, counts, decoded };
     host.caches.get::<CountedFiles>().0.insert(path.to_owned(), Rc::new(counts));
 }
 
-/// Whether a file is known to have a line exactly once.
-pub(super) fn has_once(host: &mut Host, path: &Path, line: &str) -> bool {
-    current(host, path).is_some_and(|file| file.counts.get(line.as_bytes()) == Some(&1))
+/// Whether a file is known to have a line exactly once, and no other one that it would replace.
+pub(super) fn has_only(host: &mut Host, path: &Path, line: &str, pattern: Option<&Regex>) -> bool {
+    let Some(file) = current(host, path) else { return false };
+    if file.counts.get(line.as_bytes()) != Some(&1) {
+        return false;
+    }
+    let Some(pattern) = pattern else { return true };
+    !file.decoded.iter().any(|other| pattern.is_match(other) && other != line)
 }
 
 fn current(host: &mut Host, path: &Path) -> Option<Rc<LineCounts>> {

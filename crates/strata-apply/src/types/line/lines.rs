@@ -6,11 +6,14 @@ const BYTE_ORDER_MARK: &[u8] = b"\xef\xbb\xbf";
 
 pub(crate) struct Lines {
     has_mark: bool,
+    /// The content of the file, and after it the text of each line that an edit has made.
+    buffer: Vec<u8>,
     lines: Vec<Line>,
 }
 
 struct Line {
-    text: Vec<u8>,
+    /// In the buffer.
+    text: Range<usize>,
     /// Empty for a last line without a newline.
     ending: &'static [u8],
 }
@@ -18,32 +21,62 @@ struct Line {
 impl Lines {
     pub(super) fn parse(bytes: &[u8]) -> Self {
         let unmarked = bytes.strip_prefix(BYTE_ORDER_MARK);
+        let buffer = unmarked.unwrap_or(bytes).to_vec();
         let mut lines = Vec::new();
-        for line in unmarked.unwrap_or(bytes).split_inclusive(|byte| *byte == b'\n') {
-            let ending: &[u8] = match line {
-                [.., b'\r', b'\n'] => b"\r\n",
-                [.., b'\n'] => b"\n",
-                _ => b"",
-            };
-            lines.push(Line { text: line[..line.len() - ending.len()].to_vec(), ending });
+        let mut start = 0;
+        for newline in memchr::memchr_iter(b'\n', &buffer) {
+            let is_crlf = buffer[start..newline].last() == Some(&b'\r');
+            let ending: &[u8] = if is_crlf { b"\r\n" } else { b"\n" };
+            lines.push(Line { text: start..newline + 1 - ending.len(), ending });
+            start = newline + 1;
         }
-        Self { has_mark: unmarked.is_some(), lines }
+        if start < buffer.len() {
+            lines.push(Line { text: start..buffer.len(), ending: b"" });
+        }
+        Self { has_mark: unmarked.is_some(), buffer, lines }
     }
 
     pub(super) fn to_bytes(&self) -> Vec<u8> {
-        let mut bytes = if self.has_mark { BYTE_ORDER_MARK.to_vec() } else { Vec::new() };
+        let mut bytes = Vec::with_capacity(self.buffer.len());
+        if self.has_mark {
+            bytes.extend_from_slice(BYTE_ORDER_MARK);
+        }
         for line in &self.lines {
-            bytes.extend(&line.text);
-            bytes.extend(line.ending);
+            bytes.extend_from_slice(self.text(line));
+            bytes.extend_from_slice(line.ending);
         }
         bytes
+    }
+
+    fn text(&self, line: &Line) -> &[u8] {
+        &self.buffer[line.text.clone()]
+    }
+
+    fn store(&mut self, text: impl Into<Vec<u8>>) -> Range<usize> {
+        let start = self.buffer.len();
+        self.buffer.append(&mut text.into());
+        start..self.buffer.len()
+    }
+
+    /// Makes a line a part of the last one.
+    fn append_to_last(&mut self, next: Line) {
+        let Some(last) = self.lines.pop() else { return self.lines.push(next) };
+        let is_adjacent = self.buffer.get(last.text.end..next.text.start) == Some(last.ending);
+        let text = if is_adjacent {
+            last.text.start..next.text.end
+        } else {
+            self.store([self.text(&last), last.ending, self.text(&next)].concat())
+        };
+        self.lines.push(Line { text, ending: next.ending });
     }
 
     /// Treats a line and the next as one if `continues` holds for them.
     pub(super) fn join(&mut self, continues: impl Fn(&[u8], &[u8]) -> bool) {
         for line in std::mem::take(&mut self.lines) {
-            match self.lines.last_mut() {
-                Some(last) if continues(&last.text, &line.text) => last.append(line),
+            match self.lines.last() {
+                Some(last) if continues(self.text(last), self.text(&line)) => {
+                    self.append_to_last(line)
+                }
                 _ => self.lines.push(line),
             }
         }
@@ -60,9 +93,10 @@ impl Lines {
             }
         }
         for (line, continues) in std::mem::take(&mut self.lines).into_iter().zip(continues) {
-            match self.lines.last_mut() {
-                Some(last) if continues => last.append(line),
-                _ => self.lines.push(line),
+            if continues {
+                self.append_to_last(line);
+            } else {
+                self.lines.push(line);
             }
         }
     }
@@ -83,12 +117,12 @@ impl Lines {
 
     /// Returns a line without its ending.
     pub(crate) fn get(&self, at: usize) -> &[u8] {
-        &self.lines[at].text
+        self.text(&self.lines[at])
     }
 
     /// Whether a line exists, and starts with white space.
     pub(super) fn is_indented(&self, at: usize) -> bool {
-        self.lines.get(at).is_some_and(|line| indentation(&line.text) > 0)
+        self.lines.get(at).is_some_and(|line| indentation(self.text(line)) > 0)
     }
 
     /// Returns the indices of the wanted lines, in order.
@@ -105,7 +139,8 @@ impl Lines {
         {
             previous.ending = ending;
         }
-        self.lines.insert(at, Line { text: text.into(), ending });
+        let text = self.store(text);
+        self.lines.insert(at, Line { text, ending });
     }
 
     pub(crate) fn push(&mut self, text: impl Into<Vec<u8>>) {
@@ -132,7 +167,7 @@ impl Lines {
     }
 
     pub(super) fn texts(&self) -> Vec<&[u8]> {
-        self.lines.iter().map(|line| &*line.text).collect()
+        self.lines.iter().map(|line| self.text(line)).collect()
     }
 
     /// Removes the lines at these ascending indices.
@@ -157,20 +192,12 @@ impl Lines {
         }
         match stale.split_first() {
             Some((first, others)) => {
-                self.lines[*first].text = text.into();
+                self.lines[*first].text = self.store(text);
                 self.remove(others);
             }
             None => self.push(text),
         }
         true
-    }
-}
-
-impl Line {
-    fn append(&mut self, next: Self) {
-        self.text.extend(self.ending);
-        self.text.extend(next.text);
-        self.ending = next.ending;
     }
 }
 

@@ -18,6 +18,8 @@ mod whole_line;
 use std::collections::HashMap;
 use std::path::{Path, PathBuf};
 
+use regex::Regex;
+
 use super::declared_edits::{self, Edit};
 use super::{Desired, Refresh};
 use crate::change::Change;
@@ -48,7 +50,9 @@ struct DeclaredLines(HashMap<PathBuf, Vec<String>>);
 
 impl Desired for Editor {
     fn check(&self, host: &mut Host, _: Option<Refresh>) -> Result<Change> {
-        if self.plain_line().is_some_and(|line| counts::has_once(host, &self.path, line)) {
+        let unplaced = self.unplaced_line();
+        if unplaced.is_some_and(|(line, pattern)| counts::has_only(host, &self.path, line, pattern))
+        {
             return Ok(Change::none());
         }
         let mut file = TextFile::open(host, &self.path)?;
@@ -66,7 +70,7 @@ impl Desired for Editor {
         for warning in &remarks.warnings {
             host.warn(warning);
         }
-        if self.plain_line().is_some() && !file.is_edited() {
+        if unplaced.is_some() && !file.is_edited() {
             counts::remember(host, &self.path, &file);
         }
         let options = SaveOptions {
@@ -171,13 +175,13 @@ impl Editor {
         }
     }
 
-    /// Returns its line if that replaces none, and may be anywhere.
-    fn plain_line(&self) -> Option<&str> {
+    /// Returns its line and its `match`, if the line may be anywhere.
+    fn unplaced_line(&self) -> Option<(&str, Option<&Regex>)> {
         match &self.part {
-            Part::Line(Line { text, pattern: None, after: None, before: None })
+            Part::Line(Line { text: Some(text), pattern, after: None, before: None })
                 if self.is_present =>
             {
-                text.as_deref()
+                Some((text, pattern.as_ref()))
             }
             _ => None,
         }
