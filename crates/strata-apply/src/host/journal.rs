@@ -74,10 +74,22 @@ pub(crate) enum Note {
         old: Option<String>,
         new: String,
     },
+    /// The author is about to change something beside its own path, as `recurse` and an archive do.
+    Beside {
+        author: Author,
+        original: Original,
+        /// Whether it replaces its own earlier work, so that this can only continue an original.
+        is_sequel: bool,
+    },
     /// The author is about to make a change that only a rollback undoes.
     Removal {
         author: Author,
         original: Original,
+    },
+    /// The prune of a release is about to undo an item.
+    Pruned {
+        author: Author,
+        key: ItemKey,
     },
     /// An item has been undone, but for so many of its snapshots.
     Undone {
@@ -97,6 +109,9 @@ pub(crate) struct PathChange {
     pub(crate) action: PathAction,
     #[serde(default)]
     pub(crate) original: Option<PathOriginal>,
+    /// Whether the file has a secret of this run.
+    #[serde(default)]
+    pub(crate) has_secret: bool,
     /// The inode that is about to get the path.
     inode: Option<u64>,
 }
@@ -269,6 +284,7 @@ impl Host {
             path: path.to_owned(),
             is_implied,
             action,
+            has_secret: self.has_secret(path),
             inode,
         }));
         make().inspect_err(|_| journal.add(Note::Void))

@@ -154,6 +154,11 @@ impl Host {
         self.files.entry(path).is_ok_and(|entry| entry.path == resolved)
     }
 
+    /// Whether a resolved file has a declared or a likely secret.
+    pub(crate) fn has_secret(&self, path: &Path) -> bool {
+        self.secret_files.contains(path) || self.guessed_files.contains(path)
+    }
+
     pub(crate) fn declare_private(&mut self, path: &Path) {
         self.private
             .insert(self.files.target(path).map_or_else(|_| path.into(), |entry| entry.path));

@@ -6,7 +6,8 @@ use std::hash::{DefaultHasher, Hash as _, Hasher as _};
 use std::os::unix::fs::MetadataExt as _;
 use std::path::{Path, PathBuf};
 
-use super::record::{ItemKey, Record};
+use super::item::ItemKey;
+use super::record::Record;
 use super::survey::inspector;
 use super::trace::Trace;
 use crate::diff;

@@ -6,7 +6,8 @@ use std::path::PathBuf;
 
 use serde::Deserialize;
 
-use super::record::{ItemKey, Record};
+use super::item::ItemKey;
+use super::record::Record;
 use crate::host::journal::Author;
 use crate::host::{Host, disk};
 use crate::problem::{Context as _, Problem, Result};

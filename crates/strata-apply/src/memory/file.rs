@@ -15,7 +15,8 @@ use rustix::fs::OFlags;
 use serde::{Deserialize, Serialize};
 use strata_manifest::FactDigests;
 
-use super::record::{Item, ItemKey, Record};
+use super::item::{Item, ItemKey};
+use super::record::Record;
 use super::trace::Trace;
 use crate::diff;
 use crate::host::journal::Note;

@@ -4,8 +4,8 @@ use std::collections::{BTreeSet, HashMap, HashSet};
 use std::path::{Path, PathBuf};
 
 use super::declared::Resolver;
+use super::item::{Item, ItemKey};
 use super::logins::{Logins, concerns_logins};
-use super::record::{Item, ItemKey};
 use crate::host::{Host, Pending};
 use crate::original::Original;
 use crate::problem::{ProblemKind, Result};
@@ -151,13 +151,13 @@ impl<'g> Guards<'g> {
                     rivals
                         .extend(of_path.filter(|it| touched.iter().any(|line| it.may_mind(line))));
                 }
-                Original::Path(_) => {
+                Original::Path(_) | Original::Owners(_) => {
                     rivals.extend(of_path);
                     rivals
                         .extend(path.ancestors().filter_map(|top| self.by_tree.get(top)).flatten());
                 }
                 Original::Account(_) => rivals.extend(&self.of_accounts),
-                _ if item.is_removal => rivals.extend(self.by_id.get(&*item.resource)),
+                _ if item.one_off.is_some() => rivals.extend(self.by_id.get(&*item.resource)),
                 _ => {}
             }
         }

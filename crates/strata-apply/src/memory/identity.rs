@@ -11,7 +11,8 @@ use strata_diagnostics::{Diagnostic, one_line};
 use super::declared::{Declared, Resolver};
 use super::file::RecordFile;
 use super::inspect::shown_path;
-use super::record::{ItemKey, Record};
+use super::item::ItemKey;
+use super::record::Record;
 use super::{Leftover, Memory};
 use crate::host::Host;
 use crate::problem::Result;
@@ -136,6 +137,15 @@ impl Memory<'_> {
             return Ok(None);
         }
         let name = one_line(name);
+        if self.list.is_empty() {
+            let message = format!(
+                "this host has no resources any more, and a prune would undo {}",
+                first.leftover
+            );
+            let hint =
+                format!("check its facts; to undo all of `{name}`, pass `--take-over {name}` once");
+            return Ok(Some(Diagnostic::error(Owner::NAME_ERROR, message).hint(hint)));
+        }
         let message = format!(
             "this project shares nothing with the last run of `{name}` on this host, \
              and its prune would remove {}",

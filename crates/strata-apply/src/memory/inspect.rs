@@ -6,7 +6,7 @@ use strata_diagnostics::Span;
 use strata_manifest::Catalog;
 use strata_value::json;
 
-use super::record::{Item, ItemKey};
+use super::item::{Item, ItemKey};
 use crate::host::journal::Filling;
 use crate::host::{Entry, FileKind, Host, disk};
 use crate::original::Original;
@@ -26,7 +26,7 @@ impl Item {
             Original::Lines(lines) => lines.has_replaced_lines(),
             _ => false,
         };
-        if self.is_removal || self.snapshots.originals().any(has_replaced_lines) {
+        if self.one_off.is_some() || self.snapshots.originals().any(has_replaced_lines) {
             let is_back = |original: &Original| {
                 original.check(host, &self.writing, None).is_ok_and(|it| it.steps.is_empty())
             };
@@ -94,7 +94,7 @@ impl Item {
     pub(super) fn subject(&self, key: &ItemKey) -> Option<String> {
         match key {
             ItemKey::Path(path) => Some(shown_path(path, self.is_secret)),
-            ItemKey::Thing(_) if self.is_removal => {
+            ItemKey::Thing(_) if self.one_off.is_some() => {
                 Some(shown_path(self.snapshots.originals().next()?.path()?, self.is_secret))
             }
             ItemKey::Thing(_) => self.removal.as_ref()?.subject().map(str::to_owned),

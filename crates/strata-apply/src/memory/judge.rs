@@ -4,12 +4,11 @@ use std::collections::{HashMap, HashSet};
 use std::path::Path;
 
 use super::guards::{Guards, Trial};
+use super::item::{Item, ItemKey, OneOff};
 use super::order::Dropped;
-use super::record::{Item, ItemKey};
 use super::{Doomed, Leftover, Undo};
 use crate::change::Step as _;
 use crate::host::Host;
-use crate::host::journal::Author;
 use crate::original::{Original, tree};
 use crate::problem::Result;
 use crate::schema::service::Name;
@@ -159,7 +158,7 @@ impl<'j> Judge<'j> {
             _ => false,
         };
         let is_lasting = |original: &Original| matches!(original, Original::Lasting(_));
-        let is_declared_again = item.is_removal
+        let is_declared_again = item.one_off.is_some()
             && originals.iter().any(is_lasting)
             && self.guards.has_id(&item.resource);
         if is_declared_again {
@@ -167,8 +166,11 @@ impl<'j> Judge<'j> {
         }
         if originals.iter().any(is_overwritten) {
             // The file of a restored release has never had the lines of a later one.
-            let may_return = !item.is_removal && item.first_undone(self.owner).is_none();
+            let may_return = item.one_off.is_none() && item.first_undone(self.owner).is_none();
             return if may_return { Verdict::Overwritten } else { Verdict::Obsolete };
+        }
+        if key.path().is_some_and(|path| self.guards.may_have_extracted(path)) {
+            return Verdict::Covered;
         }
         let service = item.service().map(|name| format!("{UNIT}{name}"));
         let is_refreshed = service.is_some_and(|name| self.refreshed.contains(&*name));
@@ -187,8 +189,14 @@ impl<'j> Judge<'j> {
         };
         match (trial, reason) {
             (Trial::Needless, _) if item.snapshots.are_complete() => Verdict::Obsolete,
-            (Trial::Managed, _) if item.is_removal => Verdict::Obsolete,
+            (Trial::Managed, _) if item.one_off.is_some() => Verdict::Obsolete,
             (Trial::Managed, _) => Verdict::Covered,
+            // If the attribute still has the value of the undone release, its trace names it.
+            (Trial::Refused(_), _)
+                if matches!(item.one_off, Some(OneOff::Update(ItemKey::Path(_)))) =>
+            {
+                Verdict::Obsolete
+            }
             (Trial::Needless | Trial::Refused(_), _) if !item.is_there(key, host) => {
                 Verdict::Obsolete
             }
@@ -245,15 +253,7 @@ impl<'j> Judge<'j> {
             }
             return reason;
         }
-        let author = Author {
-            resource: item.resource.clone(),
-            release: self.owner.release,
-            subscribers: item.subscribers.clone(),
-            is_secret: item.is_secret,
-            writing: item.writing.clone(),
-            is_undo: true,
-            ..Author::default()
-        };
+        let author = item.author_of_undo(self.owner);
         doomed.push(Doomed { key: key.clone(), undo, leftover: leftover.clone(), author, needs });
         None
     }

@@ -4,7 +4,7 @@ use std::cmp::Reverse;
 use std::collections::HashMap;
 use std::path::Path;
 
-use super::record::{Item, ItemKey};
+use super::item::{Item, ItemKey};
 use crate::original::Original;
 
 /// A dropped item.
@@ -16,10 +16,10 @@ pub(super) struct Dropped<'r> {
 }
 
 pub(super) fn sort<'r>(mut items: Vec<(&'r ItemKey, &'r Item)>) -> Vec<Dropped<'r>> {
-    // Removals come back after the rest has gone, the latest first. Overwritten lines wait for their file.
+    // One-offs are undone after the rest has gone, the latest first. Overwritten lines wait for their file.
     items.sort_by_key(|(key, item)| {
-        let release = item.since.filter(|_| item.is_removal);
-        (item.is_removal, item.is_overwritten, Reverse((release, item.position, *key)))
+        let release = item.since.filter(|_| item.one_off.is_some());
+        (item.one_off.is_some(), item.is_overwritten, Reverse((release, item.position, *key)))
     });
     let positions: HashMap<&ItemKey, usize> = items.iter().map(|(key, _)| *key).zip(0..).collect();
     let needs: Vec<_> = items.iter().map(|(key, item)| needs_of(key, item, &positions)).collect();
@@ -53,7 +53,7 @@ pub(super) fn sort<'r>(mut items: Vec<(&'r ItemKey, &'r Item)>) -> Vec<Dropped<'
 }
 
 fn needs_of(key: &ItemKey, item: &Item, positions: &HashMap<&ItemKey, usize>) -> Vec<usize> {
-    if item.is_removal || item.is_overwritten {
+    if item.one_off.is_some() || item.is_overwritten {
         return Vec::new();
     }
     let mut needs: Vec<_> =

@@ -6,7 +6,7 @@ use std::rc::Rc;
 
 use super::declared::Resolver;
 use super::file::RecordFile;
-use super::record::ItemKey;
+use super::item::ItemKey;
 use crate::host::Host;
 use crate::problem::Result;
 use crate::source::OwnerName;

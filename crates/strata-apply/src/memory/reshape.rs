@@ -3,7 +3,8 @@
 use std::path::{Path, PathBuf};
 
 use super::Memory;
-use super::record::{ItemKey, Record};
+use super::item::ItemKey;
+use super::record::Record;
 use crate::host::{FileKind, Host};
 use crate::source::Resource;
 use crate::types::{Desired, Shape};

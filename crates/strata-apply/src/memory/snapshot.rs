@@ -10,7 +10,7 @@
 
 use serde::{Deserialize, Serialize};
 
-use super::record::is_default;
+use super::item::is_default;
 use crate::original::Original;
 use crate::source::Owner;
 

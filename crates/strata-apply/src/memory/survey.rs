@@ -6,18 +6,19 @@ use std::path::PathBuf;
 use super::declared::{Declared, without_declared};
 use super::file::RecordFile;
 use super::inspect::shown_path;
+use super::item::{Item, ItemKey, OneOff};
 use super::judge::{Judge, Verdict};
 use super::order::{self, Dropped};
 use super::others::OtherOwners;
-use super::record::{Item, ItemKey, Record};
+use super::record::Record;
 use super::{Doomed, Leftover};
 use crate::Mode;
 use crate::host::{Host, Pending};
 use crate::problem::Result;
 use crate::source::{Owner, OwnerName, Resource};
 
-/// A removal can be rolled back for so many releases. Its original may be a secret, and must not stay for ever.
-const RELEASES_FOR_REMOVALS: u64 = 10;
+/// A one-off can be rolled back for so many releases. Its original may be a secret, and must not stay for ever.
+const RELEASES_FOR_ONE_OFFS: u64 = 10;
 
 #[derive(Default)]
 pub(super) struct Survey {
@@ -60,13 +61,15 @@ impl Survey {
         let mut present = Vec::new();
         for (key, item) in record.items.iter().filter(|(key, _)| !declared.has(key)) {
             let is_own = item.is_created || !item.is_implied || item.has_originals();
-            if item.is_removal && !owner.has_undone(item.since) {
-                let last_release = item.since.map(|since| since + RELEASES_FOR_REMOVALS);
+            if item.one_off.is_some() && !owner.has_undone(item.since) {
+                let last_release = item.since.map(|since| since + RELEASES_FOR_ONE_OFFS);
                 if last_release.is_none() || last_release < owner.release {
                     survey.obsolete.insert(key.clone());
                 } else {
                     survey.dropped.insert(key.clone(), None);
                 }
+            } else if item.one_off.as_ref().is_some_and(|it| is_moot(it, record, owner, declared)) {
+                survey.obsolete.insert(key.clone());
             } else if is_own && (item.has_originals() || item.is_there(key, host)) {
                 present.push((key, item));
             } else {
@@ -214,6 +217,18 @@ impl Survey {
         record.traces.drop_oldest();
         let of_items = record.items.values().filter_map(|item| item.left.clone());
         of_items.chain(record.traces.iter().filter_map(|trace| trace.left.clone())).collect()
+    }
+}
+
+/// Whether a rollback has nothing to do about a one-off of an undone release.
+fn is_moot(one_off: &OneOff, record: &Record, owner: &Owner, declared: &Declared) -> bool {
+    match one_off {
+        OneOff::Removal => false,
+        // A leftover goes back to its own original.
+        OneOff::Update(key) => {
+            !declared.has(key) || record.items.get(key).is_some_and(|item| item.has_held_secret)
+        }
+        OneOff::Prune { key, since } => declared.has(key) || owner.has_undone(*since),
     }
 }
 

@@ -1,7 +1,7 @@
-//! A *trace* is a change that a rollback undoes only if the earlier release says how.
+//! A *trace* is the latest change of one aspect of a path. It lets `status` name what a rollback has left.
 //!
-//! Suppose that release 2 adds `mode = "0600"` to a file. Release 1 does not manage the mode, so after a
-//! rollback the file keeps it. The trace of that change lets `status` say so.
+//! Suppose that release 2 gives a file a secret and `mode = "0600"`, and release 1 does not manage the mode.
+//! A rollback opens up no file that has had a secret, so it keeps that mode.
 
 use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};

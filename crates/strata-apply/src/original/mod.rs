@@ -11,6 +11,7 @@
 //! A type's `check` returns them with its change, and the [record](crate::memory) keeps them. Their own check works
 //! like that of a resource. It fails if the aspect has neither of the two values, because somebody has changed it.
 
+mod owners;
 mod packaged;
 mod path;
 pub(crate) mod store;
@@ -32,12 +33,14 @@ use crate::types::package::PackageOriginal;
 use crate::types::service::ServiceOriginal;
 use crate::types::sysctl::KernelOriginal;
 use crate::types::user::AccountOriginal;
+pub(crate) use owners::OwnersOriginal;
 pub(crate) use path::PathOriginal;
 
 #[derive(Clone, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub(crate) enum Original {
     Path(PathOriginal),
+    Owners(OwnersOriginal),
     Lines(LinesOriginal),
     Kernel(KernelOriginal),
     Mount(MountOriginal),
@@ -67,6 +70,7 @@ impl Original {
     ) -> Result<Change> {
         match self {
             Self::Path(original) => original.check(host, writing),
+            Self::Owners(original) => original.check(host),
             Self::Lines(original) => original.check(host, writing),
             Self::Kernel(original) => original.check(host),
             Self::Mount(original) => original.check(host),
@@ -84,6 +88,7 @@ impl Original {
         match (self, later) {
             (Self::Path(own), Self::Path(later)) => own.follow(later, is_repair),
             (Self::Lines(own), Self::Lines(later)) => own.follow(later, is_repair),
+            (Self::Owners(own), Self::Owners(later)) => own.follow(later, is_repair),
             (Self::Kernel(own), Self::Kernel(later)) => own.follow(later),
             (Self::Service(own), Self::Service(later)) => own.has_aspect_of(later),
             (Self::Account(own), Self::Account(later)) => own.follow(later),
@@ -107,9 +112,15 @@ impl Original {
     pub(crate) fn path(&self) -> Option<&Path> {
         match self {
             Self::Path(original) => Some(&original.path),
+            Self::Owners(original) => Some(&original.top),
             Self::Lines(original) => Some(&original.path),
             _ => None,
         }
+    }
+
+    /// Whether it has all that was at a path.
+    pub(crate) const fn has_content(&self) -> bool {
+        matches!(self, Self::Path(original) if original.has_content())
     }
 
     /// Whether its undo can stop a program or lock a user out.

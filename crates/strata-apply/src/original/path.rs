@@ -43,24 +43,63 @@ enum OldContent {
 impl PathOriginal {
     /// Keeps what an action is about to replace at a resolved path.
     pub(crate) fn keep(host: &Host, path: &Path, action: &PathAction) -> Option<Self> {
+        let mut original = Self::without_content(host, path, action)?;
+        if !matches!(action, PathAction::SetAttributes { .. }) {
+            original.content = OldContent::keep(host, &host.files.entry(path).ok()?);
+        }
+        let is_whole = original.has_content() || !matches!(action, PathAction::Remove);
+        is_whole.then_some(original)
+    }
+
+    /// Like [`Self::keep`], for content that Strata has written.
+    pub(crate) fn without_content(host: &Host, path: &Path, action: &PathAction) -> Option<Self> {
         let entry = host.files.entry(path).ok()?;
-        let (content, written_content, written_attributes) = match action {
+        let (written_content, written_attributes) = match action {
             PathAction::Create(_) => return None,
-            PathAction::SetAttributes { new, .. } => (None, None, Some(*new)),
-            PathAction::Replace { new, .. } => {
-                (OldContent::keep(host, &entry), Some(new.filling.clone()), Some(new.attributes))
-            }
-            PathAction::Remove => (Some(OldContent::keep(host, &entry)?), None, None),
+            PathAction::SetAttributes { new, .. } => (None, Some(*new)),
+            PathAction::Replace { new, .. } => (Some(new.filling.clone()), Some(new.attributes)),
+            PathAction::Remove => (None, None),
         };
         Some(Self {
             path: path.to_owned(),
-            content,
+            content: None,
             attributes: entry.attributes()?,
             written_content,
             written_attributes,
-            is_secret: host.secret_files.contains(path) || host.guessed_files.contains(path),
+            is_secret: host.has_secret(path),
             package: None,
         })
+    }
+
+    pub(crate) const fn has_content(&self) -> bool {
+        self.content.is_some()
+    }
+
+    /// Returns an original for each of mode, owner and group that has changed, unless the path is now of another kind.
+    pub(crate) fn attribute_changes(&self) -> Vec<Self> {
+        let keeps_kind = matches!(
+            (&self.content, &self.written_content),
+            (None, None) | (Some(OldContent::File(_) | OldContent::Lost), Some(Filling::File(_)))
+        );
+        let Some(new) = self.written_attributes.filter(|_| keeps_kind) else { return Vec::new() };
+        let old = self.attributes;
+        let mut changes = Vec::new();
+        for written in [
+            Attributes { mode: new.mode, ..old },
+            Attributes { uid: new.uid, ..old },
+            Attributes { gid: new.gid, ..old },
+        ] {
+            if written != old {
+                let written_attributes = Some(written);
+                changes.push(Self {
+                    content: None,
+                    written_content: None,
+                    written_attributes,
+                    ..self.clone()
+                });
+            }
+        }
+        changes
     }
 
     /// Its name in the [store].
@@ -94,10 +133,11 @@ impl PathOriginal {
         if self.content.is_some() && later.written_content.is_some() {
             self.written_content.clone_from(&later.written_content);
         }
-        if let Some((written, new)) = self.written_attributes.zip(later.written_attributes)
-            && !is_repair
-        {
-            self.written_attributes = Some(written.with_changes(later.attributes, new));
+        if !is_repair {
+            self.written_attributes = match (self.written_attributes, later.written_attributes) {
+                (Some(written), Some(new)) => Some(written.with_changes(later.attributes, new)),
+                (_, new) => new,
+            };
         }
         true
     }
@@ -120,7 +160,12 @@ impl PathOriginal {
             _ => return Ok(Change::none()),
         };
         // Only the attributes that Strata has changed count.
-        let attributes = found.with_changes(written, self.attributes);
+        let mut attributes = found.with_changes(written, self.attributes);
+        // Another user may have replaced a program meanwhile, and it must not run as its old owner.
+        let was_given_away = written.uid != self.attributes.uid || written.mode & 0o022 != 0;
+        if was_given_away && self.content.is_none() && !entry.is_directory() {
+            attributes.mode &= found.mode | 0o1777;
+        }
         let filling = if self.content.is_some() { Filling::of_entry(host, &entry)? } else { None };
         let has_old_content = self.content.is_none() || filling == self.filling();
         if has_old_content && attributes == found {

@@ -35,15 +35,18 @@ impl Run<'_> {
     pub(super) fn prepare_prune(&mut self) -> Result<()> {
         let Some(memory) = &mut self.memory else { return Ok(()) };
         let doomed = memory.doomed(&self.host)?;
+        let overwritten = memory.overwritten_files(&self.host)?;
         // What a replaced link has led to is a leftover only afterwards.
         let replaces = |resource| !memory.in_the_way_of(resource, &self.host).is_empty();
         let may_prune = memory.owner.prunes || !memory.owner.undone.is_empty();
-        if doomed.is_empty() && !(may_prune && self.list.iter().any(replaces)) {
+        let has_work = !doomed.is_empty() || !overwritten.is_empty();
+        if !has_work && !(may_prune && self.list.iter().any(replaces)) {
             return Ok(());
         }
         self.prune_hold = self.gap_in_source();
         if self.prune_hold.is_none() {
             let is_rollback = doomed.iter().any(|doomed| doomed.leftover.undone);
+            self.overwritten = overwritten;
             self.pending_prune = Some(PendingPrune {
                 waits: self.waiting_resources(&doomed, is_rollback),
                 is_rollback,
@@ -106,6 +109,15 @@ impl Run<'_> {
             waits.push(uses_service || !resource.health_checks.is_empty() || follows_one);
         }
         waits
+    }
+
+    /// Gives back the content of the files that a rollback is about to edit. Their traces name any that stay.
+    pub(super) fn restore_overwritten_files(&mut self) {
+        for doomed in std::mem::take(&mut self.overwritten) {
+            crate::types::service::reload::before_change(&mut self.host);
+            let (event, _) = self.prune_one(&doomed);
+            self.queued.extend(event);
+        }
     }
 
     /// Undoes the doomed leftovers, unless an earlier resource has failed. Returns an event for each.
@@ -234,6 +246,12 @@ impl Run<'_> {
         }
         self.owed.save(&self.host)?;
         if let Some(journal) = &self.host.journal {
+            // A removed path leaves a trace, which names it after a rollback.
+            let is_restored = matches!(doomed.undo, Undo::Restore { .. });
+            if is_restored && !doomed.leftover.undone {
+                journal
+                    .add(Note::Pruned { author: doomed.author.clone(), key: doomed.key.clone() });
+            }
             journal.set_author(doomed.author.clone(), doomed.key.path().map(Into::into));
         }
         for step in &change.steps {

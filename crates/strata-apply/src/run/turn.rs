@@ -354,6 +354,12 @@ impl<'r> Turn<'r> {
                 removals.extend(originals);
             }
         }
+        for original in &change.originals {
+            if matches!(original, Original::Owners(_)) {
+                let original = original.clone();
+                journal.add(Note::Beside { author: author.clone(), original, is_sequel: false });
+            }
+        }
         for original in removals.into_iter().filter(|_| self.release.is_some()) {
             journal.add(Note::Removal { author: author.clone(), original });
         }

@@ -16,7 +16,7 @@ mod reboot;
 mod record;
 pub(crate) mod service;
 mod ssh_key;
-mod sweep;
+pub(crate) mod sweep;
 mod symlink;
 pub(crate) mod sysctl;
 pub(crate) mod user;

@@ -6,7 +6,8 @@ use super::path::{PathStep, require_allowed};
 use super::{Desired, Refresh, directory};
 use crate::Outcome;
 use crate::change::Change;
-use crate::host::{Entry, FileKind, Host, disk};
+use crate::host::{Attributes, Entry, FileKind, Host, disk};
+use crate::original::{Original, OwnersOriginal};
 use crate::problem::Result;
 use crate::schema::directory::Sweep;
 
@@ -18,6 +19,7 @@ struct Walk<'w> {
     change: Change,
     /// The number of entries that get another owner or group.
     adopted: usize,
+    original: OwnersOriginal,
 }
 
 impl Desired for Sweep {
@@ -44,7 +46,9 @@ impl Sweep {
         }
         let steps = change.steps.len();
         let change = if self.is_recursive {
-            let mut walk = Walk { sweep: self, top: top.path.clone(), change, adopted: 0 };
+            let original = OwnersOriginal::new(top.path.clone());
+            let mut walk =
+                Walk { sweep: self, top: top.path.clone(), change, adopted: 0, original };
             walk.directory(host, &top.path)?;
             walk.finish(host)?
         } else {
@@ -96,18 +100,13 @@ impl Walk<'_> {
     /// The owner of a link grants nothing, so links keep theirs.
     fn adopt(&mut self, host: &mut Host, entry: &Entry) -> Result<()> {
         let Some(old) = entry.attributes().filter(|_| !entry.is_link()) else { return Ok(()) };
-        let mut new = self.sweep.access.over(old, host)?;
+        let new = self.sweep.access.over(old, host)?;
         if new == old {
             return Ok(());
         }
-        if !entry.is_directory() {
-            // As `chown` does: a program must not start to run as its new owner.
-            new.mode &= 0o1777;
-        }
-        require_allowed(old, new)?;
-        host.files.require_changeable(entry)?;
+        self.change.steps.push(Box::new(give_away(host, entry, old, new)?));
         self.adopted += 1;
-        self.change.steps.push(Box::new(PathStep::SetAttributes(entry.path.clone(), new)));
+        self.original.add(entry.path.strip_prefix(&self.top).unwrap_or(&entry.path), old, new);
         Ok(())
     }
 
@@ -117,10 +116,31 @@ impl Walk<'_> {
         } else {
             self.change.outcome = Outcome::Changed;
         }
-        Ok(match self.adopted {
-            0 => self.change,
-            1 => self.change.action("owner or group of 1 path below it"),
-            count => self.change.action(format!("owner or group of {count} paths below it")),
-        })
+        if self.adopted == 0 {
+            return Ok(self.change);
+        }
+        let original = Original::Owners(self.original);
+        Ok(self.change.action(describe_owners(self.adopted)).replacing([original]))
     }
+}
+
+/// Returns the step that gives an entry another owner or group.
+pub(crate) fn give_away(
+    host: &Host,
+    entry: &Entry,
+    old: Attributes,
+    mut new: Attributes,
+) -> Result<PathStep> {
+    if !entry.is_directory() {
+        // As `chown` does: a program must not start to run as its new owner.
+        new.mode &= 0o1777;
+    }
+    require_allowed(old, new)?;
+    host.files.require_changeable(entry)?;
+    Ok(PathStep::SetAttributes(entry.path.clone(), new))
+}
+
+pub(crate) fn describe_owners(count: usize) -> String {
+    let noun = if count == 1 { "path" } else { "paths" };
+    format!("owner or group of {count} {noun} below it")
 }

@@ -289,7 +289,8 @@ fn a_secret_path_or_line_is_never_shown() {
             ""
         );
     }
-    assert_eq!(host.try_sh("ls srv/t; grep -rl hunter2 var/lib/strata").stdout, "");
+    assert_eq!(host.sh("ls srv/t"), "");
+    assert_eq!(host.try_sh("grep -rl hunter2 var/lib/strata").stdout, "");
 }
 
 #[test]

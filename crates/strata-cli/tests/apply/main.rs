@@ -28,4 +28,5 @@ mod ssh_blocks;
 mod sysctl;
 mod trees;
 mod undo;
+mod undo_releases;
 mod web_host;

@@ -1,8 +1,6 @@
 //! What a prune gives back for each type, and the guards that stop it.
 
-use strata_testing::has;
-
-use crate::harness::Host;
+use crate::harness::{Host, is_root};
 use crate::leftovers::{KEPT, KEY, after_change, declare, leftovers, run};
 
 const NONE: [&str; 0] = [];
@@ -162,70 +160,6 @@ fn no_undo_shows_a_guessed_secret() {
     assert_eq!(host.read("/srv/t/conf"), "login old-orchid\n");
 }
 
-/// Gives a host two releases and a rollback. Returns its status.
-fn roll_back(host: &Host, good: &[(&str, &str)], bad: &[(&str, &str)]) -> String {
-    host.sh("ssh-keygen -q -t ed25519 -N '' -f m/key");
-    host.write("/m/facts/web1.json", "{}");
-    let release = |words: &[&str]| {
-        let publish = ["publish", "--to", "store", "--signing-key", "key"];
-        host.strata(&[&publish, words].concat()).exits(0);
-        host.strata(&[
-            "agent",
-            "--once",
-            "--from",
-            "store",
-            "--signers",
-            "key.pub",
-            "--node",
-            "web1",
-        ])
-        .exits(0);
-    };
-    for resources in [good, bad] {
-        declare(host, resources);
-        release(&["shop", "--hosts", "facts"]);
-    }
-    release(&["--rollback"]);
-    host.strata(&["status"]).exits(0).stdout
-}
-
-#[test]
-fn a_removed_line_returns_to_its_place() {
-    if !has(&["ssh-keygen"]) {
-        return;
-    }
-    let bad = [
-        KEPT,
-        ("line.a", r#"path = "/srv/t/conf"; match = "^reject"; line = "reject all""#),
-        ("line.b", r#"path = "/srv/t/conf"; match = "^allow"; ensure = "absent""#),
-        (
-            "line.c",
-            r#"path = "/srv/t/conf"; match = "^log"; line = "log all"; depends_on = [resource.line.b]"#,
-        ),
-    ];
-    for text in
-        ["reject bad\nallow\n", "#\n\nreject bad\nallow\nlog\n", "\nreject bad\n\nallow\nlog\n"]
-    {
-        let host = Host::folder();
-        host.write("/srv/t/conf", text);
-        let status = roll_back(&host, &[KEPT], &bad);
-        assert_eq!(host.read("/srv/t/conf"), text, "{status}");
-    }
-}
-
-#[test]
-fn a_rollback_names_content_that_an_edit_keeps() {
-    if !has(&["ssh-keygen"]) {
-        return;
-    }
-    let host = Host::folder();
-    host.write("/srv/t/conf", "port = 1\n");
-    let good = [KEPT, ("ini_setting.i", r#"path = "/srv/t/conf"; setting = "port"; value = 2"#)];
-    let bad = [KEPT, ("file.f", r#"path = "/srv/t/conf"; content = "port = 3\nbad = 1\n""#)];
-    let status = roll_back(&host, &good, &bad);
-    assert!(status.contains("file.f (/srv/t/conf): it keeps its new content"), "{status}");
-}
-
 #[test]
 fn a_file_of_a_directory_comes_back() {
     let host = Host::folder();
@@ -282,6 +216,59 @@ fn an_archive_goes_unless_it_has_other_files() {
         let left = if by_hand.is_empty() { "" } else { "opt/app " };
         assert_eq!(host.sh("cd srv/t; echo * opt/*"), format!("kept opt {left}opt/theirs\n"));
     }
+}
+
+#[test]
+fn a_file_that_an_archive_has_overwritten_comes_back() {
+    let archive =
+        r#"path = "/srv/t/a.tgz"; source = asset("a.tgz"); extract_parent = "/srv/t/opt""#;
+    for last in ["bin/tool", "bin/other"] {
+        let host = Host::folder();
+        host.write("/srv/t/kept", "k");
+        host.script("/srv/t/opt/bin/tool", "theirs");
+        let before = host.snapshot("/srv/t");
+        for (version, name) in [("1", "bin/tool"), ("22", "bin/tool"), ("333", last)] {
+            host.write(&format!("/src/{version}/{name}"), version);
+            host.sh(&format!("mkdir -p m/shop; tar -czf m/shop/a.tgz -C src/{version} bin"));
+            apply(&host, &[KEPT, ("archive.a", archive)]);
+        }
+        declare(&host, &[KEPT]);
+        assert_eq!(prune(&host), NONE);
+        assert_eq!(host.snapshot("/srv/t"), before);
+    }
+}
+
+#[test]
+fn the_owners_below_a_directory_come_back() {
+    if !is_root() {
+        return;
+    }
+    let host = Host::folder();
+    host.sh("cd srv/t; mkdir -p d/sub; touch d/sub/f d/mine d/setuid own; chown 7:8 d/sub/f; chmod 4755 d/setuid own");
+    let directory = ("directory.d", r#"path = "/srv/t/d"; owner = "app"; recurse = true"#);
+    let program = ("file.own", r#"path = "/srv/t/own"; owner = "app""#);
+    apply(&host, &[KEPT, directory, program]);
+    host.sh("touch srv/t/d/later");
+    apply(&host, &[KEPT, directory, program]);
+    host.sh("chown 9 srv/t/d/mine");
+
+    declare(&host, &[KEPT]);
+    assert_eq!(prune(&host), NONE);
+    let owners =
+        host.sh("cd srv/t; stat -c '%u:%g %a' d d/sub d/sub/f d/mine d/later d/setuid own");
+    // Their owner could have replaced the programs, so they do not get setuid back.
+    assert_eq!(owners, "0:0 755\n0:0 755\n7:8 644\n9:0 644\n1000:0 644\n0:0 755\n0:0 755\n");
+}
+
+#[test]
+fn one_of_two_keys_goes() {
+    let keys = |list: &str| format!(r#"user = "root"; path = "/srv/t/keys"; keys = [{list}]"#);
+    let both = keys(&format!(r#""{KEY}A ann", "{KEY}B bob""#));
+    let one = keys(&format!(r#""{KEY}B bob""#));
+    let host = after_change(Host::folder(), &[("ssh_key.k", &both)], &[("ssh_key.k", &one)]);
+    assert_eq!(leftovers(&run(&host, "apply", &[])), ["ssh_key.k: -"]);
+    assert_eq!(prune(&host), NONE);
+    assert_eq!(host.read("/srv/t/keys"), format!("{KEY}B bob\n"));
 }
 
 #[test]

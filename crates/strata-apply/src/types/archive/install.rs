@@ -12,9 +12,9 @@ use super::stage::{self, Owner, Stage};
 use super::{Archive, marker};
 use crate::change::Step;
 use crate::host::disk::{self, Temporary};
-use crate::host::journal::Note;
+use crate::host::journal::{Filling, Note, PathAction, Stamp};
 use crate::host::{Attributes, Entry, FileKind, Host, Metadata};
-use crate::original::{Original, tree};
+use crate::original::{Original, PathOriginal, tree};
 use crate::problem::{Context as _, Problem, Result};
 use crate::schema::path::Content;
 use crate::types::Desired as _;
@@ -85,9 +85,9 @@ impl Step for Install {
         let version = archive.source.version().with_content(prepared.sha256.clone());
         let mut tops = Vec::new();
         // Without a record, the next run could not tell which files the resource still declares.
-        if archive.keeps_record {
-            tops = prepared.merge.as_ref().map_or_default(Merge::tops);
-            self.note_replaced_files(host, &tops);
+        if let Some(merge) = prepared.merge.as_ref().filter(|_| archive.keeps_record) {
+            tops = merge.tops();
+            self.note_replaced_files(host, merge).map_err(Problem::harmless)?;
         }
         tops.push(self.entry.path.clone());
         let put_in_place =
@@ -140,19 +140,38 @@ impl Install {
         Ok(Prepared { new: Some(new), sha256, merge })
     }
 
-    /// Lets a rollback name an archive that overwrites the files of others.
-    fn note_replaced_files(&self, host: &Host, tops: &[PathBuf]) {
+    /// Keeps the originals of the files that it overwrites in the directories of others.
+    fn note_replaced_files(&self, host: &Host, merge: &Merge) -> Result<()> {
+        let Some(journal) = &host.journal else { return Ok(()) };
         let previous = self.destination.as_ref().and_then(Destination::previous);
-        let is_foreign = |path: &PathBuf| {
-            host.files.entry(path).is_ok_and(|old| old.exists() && !old.is_directory())
-                && !previous.is_some_and(|it| it.entries.contains(&(path.clone(), Kind::File)))
+        let was = |path: &Path, kind| {
+            previous.is_some_and(|record| record.entries.contains(&(path.to_owned(), kind)))
         };
-        if let Some(journal) = &host.journal
-            && tops.iter().any(is_foreign)
-        {
-            let original = Original::Lasting("it has replaced other files".to_owned());
-            journal.add(Note::Removal { author: journal.author(), original });
+        let is_shared =
+            |path: &Path| !path.parent().is_some_and(|parent| was(parent, Kind::OwnDirectory));
+
+        let mut actions = Vec::new();
+        for (path, kind) in &merge.obsolete {
+            if *kind == Kind::File && is_shared(path) {
+                actions.push((&**path, PathAction::Remove));
+            }
         }
+        for (path, staged) in merge.staged_files().filter(|(path, _)| is_shared(path)) {
+            let Some(old) = host.files.entry(path)?.attributes() else { continue };
+            let staged = host.files.entry(&staged)?;
+            let found = Filling::of_entry(host, &staged)?.zip(staged.attributes());
+            let Some((filling, attributes)) = found else { continue };
+            let new = Stamp { filling, attributes };
+            actions.push((path, PathAction::Replace { old, new, edited: None }));
+        }
+        for (path, action) in actions {
+            let is_sequel = was(path, Kind::File);
+            let keep = if is_sequel { PathOriginal::without_content } else { PathOriginal::keep };
+            if let Some(original) = keep(host, path, &action).map(Original::Path) {
+                journal.add(Note::Beside { author: journal.author(), original, is_sequel });
+            }
+        }
+        Ok(())
     }
 
     fn put_in_place(&self, host: &mut Host, prepared: Prepared) -> Result<()> {

@@ -92,6 +92,12 @@ impl Merge {
         Ok(Self { stage, top: top.to_owned(), moves, inherited, previous_owner, entries, obsolete })
     }
 
+    /// Lists the files and links to move, each with its path in the stage.
+    pub(super) fn staged_files(&self) -> impl Iterator<Item = (&Path, PathBuf)> {
+        let files = self.moves.iter().filter(|(_, node)| !node.is_directory);
+        files.map(|(path, node)| (&**path, self.stage.path_of(node)))
+    }
+
     /// Lists the entries that are the archive's own, and are not in a directory of its own.
     pub(super) fn tops(&self) -> Vec<PathBuf> {
         let is_own = |path: &Path| self.entries.contains(&(path.to_owned(), Kind::OwnDirectory));

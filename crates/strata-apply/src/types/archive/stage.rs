@@ -38,7 +38,7 @@ const MAX_NAME_BYTES: usize = 255;
 const BUFFER_BYTES: usize = 1 << 16;
 
 pub(super) struct Stage {
-    _temporary: Temporary,
+    temporary: Temporary,
     pub(super) directory: File,
     /// By relative path. Every ancestor of a path is in it too, as a directory.
     pub(super) tree: BTreeMap<PathBuf, Node>,
@@ -83,7 +83,12 @@ impl Stage {
     pub(super) fn beside(files: &Files, path: &Path, owner: Owner) -> io::Result<Self> {
         let (temporary, directory) = Temporary::directory(files, path)?;
         let (tree, totals) = Default::default();
-        Ok(Self { _temporary: temporary, directory, tree, owner, totals })
+        Ok(Self { temporary, directory, tree, owner, totals })
+    }
+
+    /// Returns the path that an entry has until it moves.
+    pub(super) fn path_of(&self, node: &Node) -> PathBuf {
+        self.temporary.path().join(&node.name)
     }
 
     /// Syncs the whole file system (`syncfs(2)`), which is much faster than syncing each entry.

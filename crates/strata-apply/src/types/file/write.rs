@@ -69,8 +69,7 @@ impl Write {
         is_public: bool,
     ) -> Result<Change> {
         let mut change = self.describe_entry(host, old)?;
-        let is_secret =
-            host.secret_files.contains(&old.path) || host.guessed_files.contains(&old.path);
+        let is_secret = host.has_secret(&old.path);
         change.writes_secret = is_secret;
         let is_shown = !is_secret && (is_public || host.options.diffs == Diffs::All);
         // Validators quote the lines that they reject.

@@ -90,7 +90,7 @@ impl TextFile {
         }
         let path = &self.target.path;
         let mut original = LinesOriginal::between(path, old, &new, own);
-        if host.secret_files.contains(path) || host.guessed_files.contains(path) {
+        if host.has_secret(path) {
             original.make_secret();
         }
         self.noted = Some(new);

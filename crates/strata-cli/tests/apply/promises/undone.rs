@@ -18,15 +18,17 @@ const AGENT: &[&str] =
     &["agent", "--once", "--from", "store", "--signers", "key.pub", "--node", "web1"];
 
 /// Each resource has two forms, in which `N` is 1 or 2. `KEY` stands for a public key without its last character.
-const RESOURCES: [(&str, &str); 18] = [
+const RESOURCES: [(&str, &str); 20] = [
     (
         "archive.a",
         r#"path = "/srv/t/a.tgz"; source = asset("aN.tgz"); extract_parent = "/srv/t/opt""#,
     ),
     ("block.b", r#"path = "/srv/t/conf"; marker = "m"; content = "block N""#),
     ("directory.d", r#"path = "/srv/t/new/d"; mode = "075N""#),
+    ("directory.tree", r#"path = "/srv/t/tree"; recurse = true; owner = N == 1 ? null : "daemon""#),
     ("file.found", r#"path = "/srv/t/found"; content = "N"; mode = "060N""#),
     ("file.gone", r#"path = "/srv/t/goneN"; ensure = "absent""#),
+    ("file.made", r#"path = "/srv/t/made"; content = "N"; mode = N == 1 ? null : "0600""#),
     ("git.g", r#"path = "/srv/t/g"; url = "/origin"; ref = "vN""#),
     ("group.ops", "gid = 50N"),
     ("ini_setting.i", r#"path = "/srv/t/ini"; section = "a"; setting = "kN"; value = 9"#),
@@ -45,12 +47,12 @@ const RESOURCES: [(&str, &str); 18] = [
 /// The kernel's key belongs to the test's own network namespace.
 const SETUP: &str = r"mount --bind proc/sys/net proc/sys/net; mount -o remount,rw proc/sys/net
     echo 64 >proc/sys/net/ipv4/ip_default_ttl; useradd -u 2000 bob; echo inactive disabled >var/lib/standin/app
-    mkdir -p m/site src/app srv/t/m; git init -qb main origin
+    mkdir -p m/site src/app srv/t/m srv/t/opt srv/t/tree/sub; git init -qb main origin
     for n in 1 2; do
-        echo $n >src/app/file$n; tar -czf m/site/a$n.tgz -C src app; echo $n >srv/t/gone$n
+        echo $n >src/app/file$n; tar -czf m/site/a$n.tgz -C src .; echo ours >src/README; echo $n >srv/t/gone$n
         git -C origin -c user.name=T -c user.email=t@example.com commit -qm $n --allow-empty; git -C origin tag v$n
     done
-    cd srv/t; echo found >found; printf 'Port 22\nlast\n' >conf; printf '[a]\nk1 = 1\n' >ini; ln -s found link";
+    cd srv/t; echo found | tee found opt/README >tree/sub/file; printf 'Port 22\nlast\n' >conf; printf '[a]\nk1 = 1\n' >ini; ln -s found link";
 
 /// Lines are sorted, because a line that a release has pruned comes back at the end.
 const STATE: &str = r"find srv/t etc/sysctl.d etc/apt/sources.list.d -name .git -prune -o -printf '%p %y %m %U %l\n' | sort
@@ -120,18 +122,8 @@ impl World {
                 let is_named = status.contains("not rolled back");
                 // A kill can leave an archive or a checkout that Strata no longer knows as its own.
                 if self.edited.is_empty() && !(self.has_kills && is_named) {
-                    let lines = |own: &str, other: &str| {
-                        own.lines()
-                            .filter(|line| !other.lines().any(|it| it == *line))
-                            .collect::<Vec<_>>()
-                            .join("\n")
-                    };
-                    let [more, less] =
-                        [lines(&state, &self.states[to]), lines(&self.states[to], &state)];
-                    assert!(
-                        more.is_empty() && less.is_empty(),
-                        "{status}\nmore:\n{more}\nless:\n{less}"
-                    );
+                    assert_eq!(differences(&self.states[to], &state), "", "{status}");
+                    assert!(!is_named, "{status}");
                 }
                 if published.stdout.starts_with("published") {
                     self.states.push(state);
@@ -168,6 +160,16 @@ impl World {
     }
 }
 
+fn differences(expected: &str, found: &str) -> String {
+    let mut text = String::new();
+    for (sign, own, other) in [("-", expected, found), ("+", found, expected)] {
+        for line in own.lines().filter(|line| !other.lines().any(|it| it == *line)) {
+            text.extend([sign, line, "\n"]);
+        }
+    }
+    text
+}
+
 /// The output gives each release its own bundle, and a prune stops if two releases have nothing in common.
 fn hcl(forms: &BTreeMap<usize, u8>, number: usize) -> String {
     let mut text = format!("output \"n\" {{ value = {number} }}\n");
@@ -191,4 +193,20 @@ proptest! {
             }
         }
     }
+}
+
+/// `deploy` has no releases. Its prune must take out all that a reverted commit has added, as a rollback does.
+#[test]
+fn a_revert_with_a_prune_restores_every_type() {
+    let Some(host) = Host::system_with("git-lfs").filter(|_| has(&["ssh-keygen"])) else { return };
+    let world = World::new(host, false);
+    let apply = |forms: &BTreeMap<usize, u8>, options: &[&str]| {
+        world.host.write("/m/site/main.hcl", hcl(forms, 0));
+        world.host.strata(&[&["apply", "site", "--fact", "role=web"], options].concat()).exits(0);
+        world.host.sh(STATE)
+    };
+    let additions = (0..RESOURCES.len()).filter(|at| RESOURCES[*at].0 != "file.gone");
+    let changed = apply(&additions.map(|at| (at, 2)).collect(), &[]);
+    assert_ne!(changed, world.states[0]);
+    assert_eq!(differences(&world.states[0], &apply(&BTreeMap::new(), &["--prune"])), "");
 }

@@ -1,0 +1,167 @@
+//! One thing in a [record](super::record).
+
+use std::path::{Path, PathBuf};
+
+use serde::{Deserialize, Serialize};
+
+use super::Leftover;
+use super::snapshot::Snapshots;
+use crate::host::journal::{Author, Stamp};
+use crate::original::Writing;
+use crate::schema::service::Name;
+use crate::source::{Owner, Removal};
+
+/// What an item is on the host, whichever label it has.
+#[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
+#[serde(rename_all = "snake_case")]
+pub(crate) enum ItemKey {
+    /// A resolved path.
+    Path(PathBuf),
+    /// The type and what names the thing, such as `package nginx`.
+    Thing(String),
+}
+
+/// One thing that the owner manages, or has managed.
+#[derive(Clone, Default, Serialize, Deserialize)]
+#[serde(default)]
+#[expect(clippy::struct_excessive_bools, reason = "they are independent")]
+pub(super) struct Item {
+    /// The id that it had last.
+    pub(super) resource: String,
+    #[serde(skip_serializing_if = "is_default")]
+    pub(super) is_created: bool,
+    /// Whether its resource only needs the path, or edits a part of it.
+    #[serde(skip_serializing_if = "is_default")]
+    pub(super) is_implied: bool,
+    #[serde(skip_serializing_if = "is_default")]
+    pub(super) is_secret: bool,
+    /// `None` if Strata has not written all of it.
+    #[serde(skip_serializing_if = "is_default")]
+    pub(super) written: Option<Stamp>,
+    /// For a [tree](crate::original::tree), the digest of what Strata has left there.
+    #[serde(skip_serializing_if = "is_default")]
+    pub(super) tree: Option<String>,
+    /// The release that began to manage it.
+    #[serde(skip_serializing_if = "is_default")]
+    pub(super) since: Option<u64>,
+    #[serde(skip_serializing_if = "is_default")]
+    pub(super) subscribers: Vec<String>,
+    #[serde(skip_serializing_if = "is_default")]
+    pub(super) removal: Option<Removal>,
+    /// For a thing, the files that hold it, as far as Strata has created them. `None` if that is unknown.
+    #[serde(skip_serializing_if = "is_default")]
+    pub(super) files: Option<Vec<PathBuf>>,
+    /// Whether a forgotten thing is in this file, or needs it. The file then no longer counts as created.
+    #[serde(skip_serializing_if = "is_default")]
+    pub(super) serves_forgotten: bool,
+    /// Whether no resource of the last run has declared it.
+    #[serde(skip_serializing_if = "is_default")]
+    pub(super) is_dropped: bool,
+    /// Whether the facts were the same when it was dropped, so that a person has taken it out.
+    #[serde(skip_serializing_if = "is_default")]
+    pub(super) is_dropped_by_edit: bool,
+    /// Whether a `file` has since replaced all of the file with its lines. The original of that `file` has them too.
+    #[serde(skip_serializing_if = "is_default")]
+    pub(super) is_overwritten: bool,
+    #[serde(skip_serializing_if = "Snapshots::is_empty")]
+    pub(super) snapshots: Snapshots,
+    /// Whether a run has ever written a secret into the file. No rollback then changes who can read it.
+    #[serde(skip_serializing_if = "is_default")]
+    pub(super) has_held_secret: bool,
+    /// Set if it stands for a change, and not for a thing.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub(super) one_off: Option<OneOff>,
+    /// Its place in the last run that has declared it.
+    #[serde(skip_serializing_if = "is_default")]
+    pub(super) position: usize,
+    /// The items that it depended on in that run.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub(super) needs: Vec<ItemKey>,
+    /// The [digest](Author::declaration) of the last declaration whose state it has reached.
+    #[serde(skip_serializing_if = "is_default")]
+    pub(super) declaration: Option<String>,
+    #[serde(skip_serializing_if = "is_default")]
+    pub(super) writing: Writing,
+    /// How the last run has reported it.
+    #[serde(skip_serializing_if = "is_default")]
+    pub(super) left: Option<Leftover>,
+}
+
+/// A change of one release, which only a rollback undoes.
+#[derive(Clone, Serialize, Deserialize)]
+#[serde(rename_all = "snake_case")]
+pub(super) enum OneOff {
+    Removal,
+    /// It has changed one aspect of an item, such as its mode. The earlier declaration may not manage that.
+    Update(ItemKey),
+    /// It has pruned a leftover, which a rollback can only name.
+    Prune {
+        key: ItemKey,
+        since: Option<u64>,
+    },
+}
+
+pub(super) fn is_default<T: Default + PartialEq>(value: &T) -> bool {
+    *value == T::default()
+}
+
+impl ItemKey {
+    pub(crate) fn path(&self) -> Option<&Path> {
+        if let Self::Path(path) = self { Some(path) } else { None }
+    }
+}
+
+impl Item {
+    /// Whether a change only restores the state that it has reached before.
+    pub(super) fn is_repaired_by(&self, author: &Author) -> bool {
+        !self.snapshots.is_empty() && self.declaration.as_ref() == Some(&author.declaration)
+    }
+
+    /// Whether a change follows a new declaration of something that the last run has managed too.
+    pub(super) fn is_updated_by(&self, author: &Author) -> bool {
+        !self.is_dropped && self.declaration.is_some() && !self.is_repaired_by(author)
+    }
+
+    pub(super) fn has_originals(&self) -> bool {
+        self.snapshots.originals().next().is_some()
+    }
+
+    /// Returns the position of its first snapshot that a rollback has undone.
+    ///
+    /// A release that has only declared a leftover again does not count.
+    pub(super) fn first_undone(&self, owner: &Owner) -> Option<usize> {
+        let is_new = owner.has_undone(self.since) && (self.is_created || self.snapshots.is_empty());
+        let position = if is_new { 0 } else { self.snapshots.first_undone(owner)? };
+        (position == 0 || !self.snapshots.back_to(position).is_empty()).then_some(position)
+    }
+
+    /// Whether the items of its paths stand for it, so that it needs no undo of its own.
+    pub(super) fn is_in_its_paths(&self) -> bool {
+        let has_created_paths = self.files.as_ref().is_some_and(|files| !files.is_empty());
+        let is_whole = match self.removal.as_ref().map(|removal| &*removal.ty) {
+            Some("repository") => true,
+            // The removal of a checkout is that of a directory.
+            Some("archive" | "directory") => has_created_paths,
+            _ => false,
+        };
+        is_whole && self.snapshots.are_complete()
+    }
+
+    pub(super) fn author_of_undo(&self, owner: &Owner) -> Author {
+        Author {
+            resource: self.resource.clone(),
+            release: owner.release,
+            subscribers: self.subscribers.clone(),
+            is_secret: self.is_secret,
+            writing: self.writing.clone(),
+            is_undo: true,
+            ..Author::default()
+        }
+    }
+
+    /// Returns its name, if it is a service.
+    pub(super) fn service(&self) -> Option<Name> {
+        let removal = self.removal.as_ref().filter(|removal| removal.ty == "service")?;
+        removal.text("name").map(Name::new)
+    }
+}
