@@ -21,6 +21,15 @@ MORE = """
       health_check { command = "/bin/ls /srv/large" }
     }
 """
+SERVER = """
+    resource "service" "app" {}
+    resource "user" "ann" {}
+    resource "line" "port" {
+      path  = "/srv/conf"
+      line  = "port 2"
+      match = "^port"
+    }
+"""
 
 
 def mixed_pair(lab: Lab) -> list[Host]:
@@ -74,6 +83,25 @@ def leftovers(lab: Lab) -> None:
     assert release("", "--prune") == ["x", "x"]
 
 
+def upgrade(lab: Lab) -> None:
+    """The record of the released agent has no originals, so today's takes only the file that it has created."""
+    one, _ = mixed_pair(lab)
+    one.sh("mkdir -p /var/lib/standin; echo inactive disabled >/var/lib/standin/app; echo 'port 1' >/srv/conf")
+    state = "cut -d' ' -f1 /var/lib/standin/app; tail -n 1 /srv/conf; id -un ann; grep ^ann: /etc/shadow | cut -d: -f8"
+    lab.configure(1, EXTRA + SERVER)
+    lab.publish(lab.store).exits(0)
+    one.once(lab.store).exits(0)
+    assert one.sh(state).split() == ["active", "port", "2", "ann"]
+
+    lab.sh(f"umount {one.root}/usr/bin/strata")
+    one.once(lab.store).exits(0)
+    lab.configure(1)
+    lab.publish(lab.store, "--prune").exits(0)
+    one.once(lab.store).exits(0).says("service.app", "line.port", "user.ann")
+    assert one.sh(state).split() == ["active", "port", "2", "ann"]
+    assert one.read("/srv/extra") is None
+
+
 def small_messages(lab: Lab) -> None:
     share(lab, Nats(lab, settings=SMALL_MESSAGES).start().store, RELEASED, lab.program)
 
@@ -84,6 +112,7 @@ if RELEASED:
         "test_mixed.directory": lambda lab: share(lab, lab.store, lab.program, RELEASED),
         "test_mixed.s3": lambda lab: share(lab, S3(lab).store, lab.program, RELEASED),
         "test_mixed.leftovers": leftovers,
+        "test_mixed.upgrade": upgrade,
         "test_mixed.small_messages": small_messages,
         "test_mixed.new_buckets": lambda lab: share(lab, Nats(lab).start().store, lab.program, RELEASED),
         "test_mixed.old_buckets": lambda lab: share(lab, Nats(lab).start().store, RELEASED, lab.program),

@@ -546,6 +546,7 @@ components:
         destroyed: {type: boolean}
         purged_by: *string
         undone_by_prune: {type: boolean}
+        may_be_undone_by_prune: {type: boolean}
         moved_from: *string
         moved_to: *string
         imported: {type: boolean}

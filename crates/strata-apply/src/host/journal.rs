@@ -44,6 +44,9 @@ pub(crate) struct Author {
     /// A digest of its properties, which tells a new desired state from the repair of drift.
     #[serde(default)]
     pub(crate) declaration: String,
+    /// See [`Desired::properties`](crate::types::Desired::properties).
+    #[serde(default)]
+    pub(crate) properties: Vec<String>,
     #[serde(default)]
     pub(crate) writing: Writing,
     /// Whether it writes all of the files that it needs, as a repository does.

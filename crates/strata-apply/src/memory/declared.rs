@@ -6,7 +6,7 @@ use std::hash::{DefaultHasher, Hash as _, Hasher as _};
 use std::os::unix::fs::MetadataExt as _;
 use std::path::{Path, PathBuf};
 
-use super::item::ItemKey;
+use super::item::{Item, ItemKey};
 use super::record::Record;
 use super::survey::inspector;
 use super::trace::Trace;
@@ -24,6 +24,8 @@ pub(super) struct Declared {
     on_the_way: HashSet<PathBuf>,
     /// The SHA-256 of the key of each thing, as in [`StillDeclared`].
     things: HashSet<String>,
+    /// The [properties](Desired::properties) of the resources. They are `None` for a resource that is left out.
+    properties: HashMap<ItemKey, Option<Vec<String>>>,
 }
 
 impl Declared {
@@ -36,7 +38,8 @@ impl Declared {
         }
         let things = list.iter().flat_map(|resource| &resource.things);
         let things = things.map(|thing| digest_of_thing(&thing.key));
-        Ok(Self::of_parts(&paths, things.collect(), host))
+        let properties = properties_of(list, host);
+        Ok(Self { properties, ..Self::of_parts(&paths, things.collect(), host) })
     }
 
     pub(super) fn by_earlier_release(declared: &StillDeclared, host: &Host) -> Self {
@@ -52,12 +55,22 @@ impl Declared {
             let entries = written.ancestors().filter_map(|above| host.files.entry(above).ok());
             on_the_way.extend(entries.map(|entry| entry.path));
         }
-        Self { paths, on_the_way, things }
+        Self { paths, on_the_way, things, properties: HashMap::new() }
     }
 
     /// Whether a resource declares the item, or needs it to reach its own path.
     pub(super) fn has(&self, key: &ItemKey) -> bool {
         self.has_exactly(key) || key.path().is_some_and(|path| self.on_the_way.contains(path))
+    }
+
+    /// Like [`Self::has`], but also knows the items of properties.
+    pub(super) fn has_item(&self, key: &ItemKey, item: &Item) -> bool {
+        let Some(property) = &item.property else { return self.has(key) };
+        match self.properties.get(&property.of) {
+            Some(Some(names)) => names.contains(&property.name),
+            Some(None) => true,
+            None => false,
+        }
     }
 
     pub(super) fn has_exactly(&self, key: &ItemKey) -> bool {
@@ -89,6 +102,27 @@ impl Declared {
             }
         }
     }
+}
+
+fn properties_of(list: &[Resource<'_>], host: &Host) -> HashMap<ItemKey, Option<Vec<String>>> {
+    let mut resolver = Resolver::default();
+    let mut all = HashMap::new();
+    for resource in list {
+        let names = resource.desired().map(Desired::properties);
+        if names.as_ref().is_some_and(Vec::is_empty) {
+            continue;
+        }
+        let paths = resource.paths().into_iter().map(|path| resolver.resolve(&path, host));
+        let things = resource.things.iter().map(|thing| ItemKey::Thing(thing.key.clone()));
+        for key in paths.map(ItemKey::Path).chain(things) {
+            // A manifest may declare a path twice.
+            match (all.entry(key).or_insert(Some(Vec::new())), &names) {
+                (Some(known), Some(names)) => known.extend_from_slice(names),
+                (known, _) => *known = None,
+            }
+        }
+    }
+    all
 }
 
 pub(super) fn digest_of_thing(key: &str) -> String {
@@ -176,6 +210,7 @@ pub(super) fn fingerprint(list: &[Resource<'_>], owner: &Owner) -> u64 {
     }
     for resource in list {
         (&resource.id, &resource.things, &resource.subscribes).hash(&mut hasher);
+        resource.desired().map(Desired::properties).hash(&mut hasher);
         // Hashing a `Path` would parse it.
         match resource.desired().and_then(Desired::whole_path) {
             Some(whole) => whole.path.as_os_str().hash(&mut hasher),

@@ -42,7 +42,7 @@ impl Forgetting<'_> {
         let mut keys = Vec::new();
         // A directory sorts before its contents.
         for (key, item) in &record.items {
-            if self.declared.has(key) || self.is_later(item.since) {
+            if self.declared.has_item(key, item) || self.is_later(item.since) {
                 continue;
             }
             let subject = item.subject(key);
@@ -62,6 +62,7 @@ impl Forgetting<'_> {
         for key in keys {
             if let Some(thing) = record.items.remove(&key)
                 && key.path().is_none()
+                && !thing.is_change()
             {
                 keep_files_of(&thing, record);
             }

@@ -139,6 +139,10 @@ impl<'g> Guards<'g> {
     /// Lists the declared resources that an undo may contradict.
     fn rivals(&self, item: &Item, originals: &[Original]) -> Vec<&'g dyn Desired> {
         let mut rivals = Vec::new();
+        // They have their turns afterwards, and make their edits again.
+        if item.is_content() {
+            return rivals;
+        }
         for original in originals {
             let path = original.path().unwrap_or(Path::new(""));
             let of_path = self.by_path.get(path).into_iter().flatten().copied();

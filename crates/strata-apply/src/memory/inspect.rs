@@ -26,7 +26,7 @@ impl Item {
             Original::Lines(lines) => lines.has_replaced_lines(),
             _ => false,
         };
-        if self.one_off.is_some() || self.snapshots.originals().any(has_replaced_lines) {
+        if self.is_change() || self.snapshots.originals().any(has_replaced_lines) {
             let is_back = |original: &Original| {
                 original.check(host, &self.writing, None).is_ok_and(|it| it.steps.is_empty())
             };
@@ -94,7 +94,7 @@ impl Item {
     pub(super) fn subject(&self, key: &ItemKey) -> Option<String> {
         match key {
             ItemKey::Path(path) => Some(shown_path(path, self.is_secret)),
-            ItemKey::Thing(_) if self.one_off.is_some() => {
+            ItemKey::Thing(_) if self.is_change() => {
                 Some(shown_path(self.snapshots.originals().next()?.path()?, self.is_secret))
             }
             ItemKey::Thing(_) => self.removal.as_ref()?.subject().map(str::to_owned),

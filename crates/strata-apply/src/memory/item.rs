@@ -5,6 +5,7 @@ use std::path::{Path, PathBuf};
 use serde::{Deserialize, Serialize};
 
 use super::Leftover;
+use super::property::Property;
 use super::snapshot::Snapshots;
 use crate::host::journal::{Author, Stamp};
 use crate::original::Writing;
@@ -65,12 +66,18 @@ pub(super) struct Item {
     pub(super) is_overwritten: bool,
     #[serde(skip_serializing_if = "Snapshots::is_empty")]
     pub(super) snapshots: Snapshots,
-    /// Whether a run has ever written a secret into the file. No rollback then changes who can read it.
+    /// Whether a run has ever written a secret into the file. No undo of a property then changes who can read it.
     #[serde(skip_serializing_if = "is_default")]
     pub(super) has_held_secret: bool,
     /// Set if it stands for a change, and not for a thing.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub(super) one_off: Option<OneOff>,
+    /// Set if it stands for one property of another item.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub(super) property: Option<Property>,
+    /// The [properties](crate::types::Desired::properties) of its last declaration, if those are known.
+    #[serde(skip_serializing_if = "is_default")]
+    pub(super) properties: Option<Vec<String>>,
     /// Its place in the last run that has declared it.
     #[serde(skip_serializing_if = "is_default")]
     pub(super) position: usize,
@@ -92,8 +99,6 @@ pub(super) struct Item {
 #[serde(rename_all = "snake_case")]
 pub(super) enum OneOff {
     Removal,
-    /// It has changed one aspect of an item, such as its mode. The earlier declaration may not manage that.
-    Update(ItemKey),
     /// It has pruned a leftover, which a rollback can only name.
     Prune {
         key: ItemKey,
@@ -117,9 +122,20 @@ impl Item {
         !self.snapshots.is_empty() && self.declaration.as_ref() == Some(&author.declaration)
     }
 
-    /// Whether a change follows a new declaration of something that the last run has managed too.
-    pub(super) fn is_updated_by(&self, author: &Author) -> bool {
-        !self.is_dropped && self.declaration.is_some() && !self.is_repaired_by(author)
+    /// Notes that it is as its declaration says.
+    pub(super) fn reach(&mut self, author: &Author) {
+        self.declaration = Some(author.declaration.clone());
+        self.properties = Some(author.properties.clone());
+    }
+
+    /// Whether it is only a change of something, so that no declaration could remove it.
+    pub(super) const fn is_change(&self) -> bool {
+        self.one_off.is_some() || self.property.is_some()
+    }
+
+    /// Returns the key of the thing that it is or belongs to. `own` is its own key.
+    pub(super) fn thing<'k>(&'k self, own: &'k ItemKey) -> &'k ItemKey {
+        self.property.as_ref().map_or(own, |property| &property.of)
     }
 
     pub(super) fn has_originals(&self) -> bool {

@@ -4,7 +4,7 @@ use std::collections::{HashMap, HashSet};
 use std::path::Path;
 
 use super::guards::{Guards, Trial};
-use super::item::{Item, ItemKey, OneOff};
+use super::item::{Item, ItemKey};
 use super::order::Dropped;
 use super::{Doomed, Leftover, Undo};
 use crate::change::Step as _;
@@ -190,13 +190,11 @@ impl<'j> Judge<'j> {
         match (trial, reason) {
             (Trial::Needless, _) if item.snapshots.are_complete() => Verdict::Obsolete,
             (Trial::Managed, _) if item.one_off.is_some() => Verdict::Obsolete,
-            (Trial::Managed, _) => Verdict::Covered,
-            // If the attribute still has the value of the undone release, its trace names it.
-            (Trial::Refused(_), _)
-                if matches!(item.one_off, Some(OneOff::Update(ItemKey::Path(_)))) =>
-            {
-                Verdict::Obsolete
+            // The other lines of a block are nobody's.
+            (Trial::Managed, _) if originals.iter().any(Original::has_several_lines) => {
+                Verdict::Stays("a declared resource needs one of its lines".to_owned())
             }
+            (Trial::Managed, _) => Verdict::Covered,
             (Trial::Needless | Trial::Refused(_), _) if !item.is_there(key, host) => {
                 Verdict::Obsolete
             }
@@ -254,7 +252,14 @@ impl<'j> Judge<'j> {
             return reason;
         }
         let author = item.author_of_undo(self.owner);
-        doomed.push(Doomed { key: key.clone(), undo, leftover: leftover.clone(), author, needs });
+        doomed.push(Doomed {
+            key: key.clone(),
+            undo,
+            leftover: leftover.clone(),
+            author,
+            needs,
+            is_early: item.is_content(),
+        });
         None
     }
 }

@@ -24,7 +24,7 @@ mod leftover;
 mod logins;
 mod order;
 mod others;
-mod overwritten;
+mod property;
 mod record;
 mod replay;
 mod reshape;
@@ -49,6 +49,7 @@ pub(crate) use identity::Handover;
 pub(crate) use item::ItemKey;
 pub use leftover::Leftover;
 pub(crate) use others::OtherOwners;
+pub(crate) use property::CONTENT;
 use record::Record;
 pub(crate) use survey::leftovers_on;
 use survey::{Survey, inspector};
@@ -83,6 +84,8 @@ pub(crate) struct Doomed {
     pub(crate) author: Author,
     /// The leftovers that must stay if this one does.
     pub(crate) needs: Vec<ItemKey>,
+    /// Whether it must be undone before the first resource.
+    pub(crate) is_early: bool,
 }
 
 pub(crate) enum Undo {
@@ -299,7 +302,7 @@ fn adopt_all<'r>(
         let mut created_files = Vec::new();
         if let Some(whole) = resource.desired().and_then(Desired::whole_path) {
             let key = ItemKey::Path(resolver.resolve(whole.path, host));
-            record.adopt(key, &author, false).declaration = Some(author.declaration.clone());
+            record.adopt(key, &author, false).reach(&author);
         } else {
             // These keep other owners from removing a file that it edits or needs.
             for path in resource.paths_on(&mut inspector)? {
@@ -317,7 +320,7 @@ fn adopt_all<'r>(
             if thing.is_present {
                 let item = record.adopt(key, &author, false);
                 item.removal.clone_from(&thing.removal);
-                item.declaration = Some(author.declaration.clone());
+                item.reach(&author);
                 item.files = Some(created_files.clone());
             } else {
                 record.items.remove(&key);

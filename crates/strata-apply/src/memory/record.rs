@@ -29,6 +29,7 @@ pub(super) struct Record {
 impl Record {
     /// Returns the item of something that `author` manages, and adds it if it is new.
     pub(super) fn adopt(&mut self, key: ItemKey, author: &Author, is_implied: bool) -> &mut Item {
+        let is_new = self.items.get(&key).is_none_or(|item| item.is_dropped);
         let item = self.items.entry(key).or_insert_with(|| Item {
             since: author.release,
             is_implied: true,
@@ -38,6 +39,12 @@ impl Record {
         if item.is_dropped {
             item.snapshots.begin(author.release);
             item.declaration = None;
+        }
+        if item.is_implied && !is_new && !is_implied {
+            // So far it was only edited or needed, and all properties are added ones.
+            item.properties = Some(Vec::new());
+        } else if is_new && !is_implied {
+            item.properties = Some(author.properties.clone());
         }
         // The resource of a whole file says more about it than one that edits a line.
         if item.is_implied || !is_implied {

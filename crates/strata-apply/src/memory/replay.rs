@@ -49,21 +49,18 @@ impl Record {
         let is_needless = is_sequel && !known.is_some_and(Item::has_originals)
             || is_file && known.is_some_and(|item| item.is_created);
         if !is_needless {
-            self.adopt(key.clone(), author, is_file);
-            self.add_originals(&key, author, vec![original]);
+            self.note_properties(&key, author, &original);
+            let item = self.adopt(key, author, is_file);
+            item.snapshots.add(original, item.is_repaired_by(author));
         }
     }
 
     fn replay_undone(&mut self, key: &ItemKey, snapshots: usize) {
         let Some(item) = self.items.get_mut(key) else { return };
-        if snapshots == 0 && item.snapshots.are_complete() {
-            self.items.remove(key);
-            return;
-        }
-        item.snapshots.truncate(snapshots);
-        // The restored release may only edit the file. If it declares all of it, it says so again.
-        if key.path().is_some() && !item.is_dropped && !item.has_originals() && !item.is_created {
-            item.is_implied = true;
+        if snapshots > 0 || !item.snapshots.are_complete() {
+            item.snapshots.truncate(snapshots);
+        } else if let Some(property) = self.items.remove(key).and_then(|item| item.property) {
+            self.drop_property(&property);
         }
     }
 
@@ -71,16 +68,8 @@ impl Record {
         let Some(item) = self.items.get(key) else { return };
         let is_repair = item.is_repaired_by(author);
         let is_new = item.declaration.is_none() && !item.has_originals();
-        let is_update = item.is_updated_by(author);
         for original in originals {
-            // A service that ran before needs nothing: the restored release refreshes it.
-            let is_aspect = matches!(
-                original,
-                Original::Account(_) | Original::Owners(_) | Original::Service(_)
-            );
-            if is_update && is_aspect && !original.starts_service() {
-                self.add_one_off(OneOff::Update(key.clone()), author, original.clone());
-            }
+            self.note_properties(key, author, &original);
             let replaced = if is_new { self.take_replaced(key, &original) } else { None };
             let Some(item) = self.items.get_mut(key) else { return };
             item.snapshots.add(original, is_repair);
@@ -136,31 +125,16 @@ impl Record {
         let written = item.written.as_ref().map(|stamp| &stamp.filling);
         let is_by_hand =
             item.is_dropped && original.filling().is_some_and(|it| Some(&it) != written);
-        let is_update = item.is_updated_by(author);
-        // From now on a `file` sets the content, where earlier resources have only made edits or set attributes.
-        let is_first_content = original.has_content()
-            && !item.is_dropped
-            && !item.is_repaired_by(author)
-            && item.since != author.release
-            && (item.is_implied || !item.is_created)
-            && !item.snapshots.originals().any(Original::has_content);
         let is_implied = item.is_implied;
-        if is_update || is_first_content {
-            for part in original.attribute_changes() {
-                self.add_one_off(OneOff::Update(key.clone()), author, Original::Path(part));
-            }
-        }
-
+        let original = Original::Path(original);
+        self.note_properties(key, author, &original);
         let item = self.adopt(key.clone(), author, is_implied);
-        if is_first_content {
-            item.snapshots.begin(author.release);
-        }
         if item.is_created && is_by_hand {
             item.is_created = false;
             item.snapshots.keep_only_latest();
         }
         if !(item.is_created && item.snapshots.is_first_time()) {
-            item.snapshots.add(Original::Path(original), item.is_repaired_by(author));
+            item.snapshots.add(original, item.is_repaired_by(author));
         }
     }
 

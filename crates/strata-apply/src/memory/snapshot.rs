@@ -110,6 +110,15 @@ impl Snapshots {
         originals
     }
 
+    /// Drops the content from the originals of a file that has it again.
+    pub(super) fn forget_content(&mut self) {
+        for original in self.originals_mut() {
+            if let Original::Path(original) = original {
+                original.forget_content();
+            }
+        }
+    }
+
     pub(super) fn truncate(&mut self, length: usize) {
         self.0.truncate(length);
     }

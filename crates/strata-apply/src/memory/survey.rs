@@ -38,6 +38,14 @@ pub(super) struct Survey {
     traces: BTreeMap<(PathBuf, &'static str), Leftover>,
 }
 
+/// How a dropped item stands, before any trial of its undo.
+enum Standing {
+    Present,
+    /// It is not reported, but a later run may need it.
+    Dormant,
+    Obsolete,
+}
+
 /// Returns a copy of the host for checks that must leave no mark on the run.
 pub(super) fn inspector(host: &Host) -> Host {
     let mut copy = host.clone();
@@ -59,21 +67,14 @@ impl Survey {
         let has_same_facts = owner.has_facts(record.facts.as_ref());
         let mut survey = Self { has_same_facts, ..Self::default() };
         let mut present = Vec::new();
-        for (key, item) in record.items.iter().filter(|(key, _)| !declared.has(key)) {
-            let is_own = item.is_created || !item.is_implied || item.has_originals();
-            if item.one_off.is_some() && !owner.has_undone(item.since) {
-                let last_release = item.since.map(|since| since + RELEASES_FOR_ONE_OFFS);
-                if last_release.is_none() || last_release < owner.release {
-                    survey.obsolete.insert(key.clone());
-                } else {
-                    survey.dropped.insert(key.clone(), None);
-                }
-            } else if item.one_off.as_ref().is_some_and(|it| is_moot(it, record, owner, declared)) {
-                survey.obsolete.insert(key.clone());
-            } else if is_own && (item.has_originals() || item.is_there(key, host)) {
-                present.push((key, item));
-            } else {
-                survey.obsolete.insert(key.clone());
+        for (key, item) in &record.items {
+            if declared.has_item(key, item) {
+                continue;
+            }
+            match standing(key, item, record, owner, declared, host) {
+                Standing::Present => present.push((key, item)),
+                Standing::Dormant => _ = survey.dropped.insert(key.clone(), None),
+                Standing::Obsolete => _ = survey.obsolete.insert(key.clone()),
             }
         }
         if !present.is_empty() {
@@ -98,7 +99,7 @@ impl Survey {
         let mut staying = HashSet::new();
         for dropped in order::sort(present) {
             let Dropped { key, item, .. } = dropped;
-            if let Some(other) = others.needing(key) {
+            if let Some(other) = others.needing(item.thing(key)) {
                 self.dropped.insert(key.clone(), found_file_of(other, key, item, host));
                 continue;
             }
@@ -154,7 +155,8 @@ impl Survey {
     ) {
         // Such a leftover is reported as a whole.
         let undone_items = present.iter().filter(|(_, item)| owner.has_undone(item.since));
-        let reported: HashSet<_> = undone_items.filter_map(|(key, _)| key.path()).collect();
+        let reported: HashSet<_> =
+            undone_items.filter_map(|(key, item)| item.thing(key).path()).collect();
         let mut open = Vec::new();
         for trace in record.traces.iter() {
             let has_earlier_state =
@@ -220,15 +222,38 @@ impl Survey {
     }
 }
 
-/// Whether a rollback has nothing to do about a one-off of an undone release.
-fn is_moot(one_off: &OneOff, record: &Record, owner: &Owner, declared: &Declared) -> bool {
-    match one_off {
-        OneOff::Removal => false,
-        // A leftover goes back to its own original.
-        OneOff::Update(key) => {
-            !declared.has(key) || record.items.get(key).is_some_and(|item| item.has_held_secret)
-        }
-        OneOff::Prune { key, since } => declared.has(key) || owner.has_undone(*since),
+fn standing(
+    key: &ItemKey,
+    item: &Item,
+    record: &Record,
+    owner: &Owner,
+    declared: &Declared,
+    host: &mut Host,
+) -> Standing {
+    if let Some(property) = &item.property {
+        return match record.items.get(&property.of) {
+            None => Standing::Obsolete,
+            Some(_) if !declared.has(&property.of) => Standing::Dormant,
+            Some(whole) if whole.has_held_secret && !item.is_content() => Standing::Obsolete,
+            Some(_) => Standing::Present,
+        };
+    }
+    if item.one_off.is_some() && !owner.has_undone(item.since) {
+        let last_release = item.since.map(|since| since + RELEASES_FOR_ONE_OFFS);
+        let is_too_old = last_release.is_none() || last_release < owner.release;
+        return if is_too_old { Standing::Obsolete } else { Standing::Dormant };
+    }
+    // The restored release brings the thing back, or has never had it.
+    if let Some(OneOff::Prune { key, since }) = &item.one_off
+        && (declared.has(key) || owner.has_undone(*since))
+    {
+        return Standing::Obsolete;
+    }
+    let is_own = item.is_created || !item.is_implied;
+    if item.has_originals() || is_own && item.is_there(key, host) {
+        Standing::Present
+    } else {
+        Standing::Obsolete
     }
 }
 

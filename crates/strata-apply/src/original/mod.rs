@@ -118,9 +118,28 @@ impl Original {
         }
     }
 
-    /// Whether it has all that was at a path.
-    pub(crate) const fn has_content(&self) -> bool {
-        matches!(self, Self::Path(original) if original.has_content())
+    /// Splits it by the [properties](crate::types::Desired::properties) that can have caused it.
+    pub(crate) fn by_property(&self) -> Vec<(String, Self)> {
+        let names = match self {
+            Self::Path(original) => {
+                let shares = original.by_property().into_iter();
+                return shares.map(|(name, share)| (name.to_owned(), Self::Path(share))).collect();
+            }
+            Self::Owners(_) => vec!["recurse".to_owned()],
+            Self::Service(original) => Vec::from_iter(original.property().map(str::to_owned)),
+            Self::Account(original) => original.properties(),
+            _ => Vec::new(),
+        };
+        names.into_iter().map(|name| (name, self.clone())).collect()
+    }
+
+    pub(crate) const fn is_membership(&self) -> bool {
+        matches!(self, Self::Account(AccountOriginal::Membership { .. }))
+    }
+
+    /// Whether it is that of a block.
+    pub(crate) const fn has_several_lines(&self) -> bool {
+        matches!(self, Self::Lines(original) if original.has_several_lines())
     }
 
     /// Whether its undo can stop a program or lock a user out.

@@ -9,6 +9,7 @@ use crate::Outcome;
 use crate::change::{Change, Step};
 use crate::host::journal::{Filling, PathAction};
 use crate::host::{Attributes, Entry, FileKind, Host};
+use crate::memory::CONTENT;
 use crate::problem::{Problem, Result};
 use crate::schema::path::{Access, Content, File, Symlink};
 use crate::types::Desired;
@@ -47,7 +48,7 @@ impl PathOriginal {
         if !matches!(action, PathAction::SetAttributes { .. }) {
             original.content = OldContent::keep(host, &host.files.entry(path).ok()?);
         }
-        let is_whole = original.has_content() || !matches!(action, PathAction::Remove);
+        let is_whole = original.content.is_some() || !matches!(action, PathAction::Remove);
         is_whole.then_some(original)
     }
 
@@ -71,35 +72,35 @@ impl PathOriginal {
         })
     }
 
-    pub(crate) const fn has_content(&self) -> bool {
-        self.content.is_some()
+    pub(crate) fn forget_content(&mut self) {
+        self.content = None;
+        self.written_content = None;
     }
 
-    /// Returns an original for each of mode, owner and group that has changed, unless the path is now of another kind.
-    pub(crate) fn attribute_changes(&self) -> Vec<Self> {
+    /// Returns an original for each property that has changed. That of the content has its attributes too.
+    pub(super) fn by_property(&self) -> Vec<(&'static str, Self)> {
+        let mut shares = Vec::new();
+        if self.content.is_some() {
+            shares.push((CONTENT, self.clone()));
+        }
         let keeps_kind = matches!(
             (&self.content, &self.written_content),
             (None, None) | (Some(OldContent::File(_) | OldContent::Lost), Some(Filling::File(_)))
         );
-        let Some(new) = self.written_attributes.filter(|_| keeps_kind) else { return Vec::new() };
+        let Some(new) = self.written_attributes.filter(|_| keeps_kind) else { return shares };
         let old = self.attributes;
-        let mut changes = Vec::new();
-        for written in [
-            Attributes { mode: new.mode, ..old },
-            Attributes { uid: new.uid, ..old },
-            Attributes { gid: new.gid, ..old },
+        for (name, written) in [
+            ("mode", Attributes { mode: new.mode, ..old }),
+            ("owner", Attributes { uid: new.uid, ..old }),
+            ("group", Attributes { gid: new.gid, ..old }),
         ] {
             if written != old {
-                let written_attributes = Some(written);
-                changes.push(Self {
-                    content: None,
-                    written_content: None,
-                    written_attributes,
-                    ..self.clone()
-                });
+                let mut share = Self { written_attributes: Some(written), ..self.clone() };
+                share.forget_content();
+                shares.push((name, share));
             }
         }
-        changes
+        shares
     }
 
     /// Its name in the [store].
@@ -171,7 +172,7 @@ impl PathOriginal {
         if has_old_content && attributes == found {
             return Ok(Change::none());
         }
-        if found.with_changes(self.attributes, written) != found {
+        if has_third_value(found, self.attributes, written) {
             return Err(changed());
         }
         if has_old_content {
@@ -234,6 +235,15 @@ impl PathOriginal {
             }
         }
     }
+}
+
+/// Whether an attribute that Strata has changed is now neither the old nor the written one.
+fn has_third_value(found: Attributes, old: Attributes, written: Attributes) -> bool {
+    let is_third =
+        |found: u32, old: u32, written: u32| old != written && ![old, written].contains(&found);
+    is_third(found.mode, old.mode, written.mode)
+        || is_third(found.uid, old.uid, written.uid)
+        || is_third(found.gid, old.gid, written.gid)
 }
 
 impl OldContent {

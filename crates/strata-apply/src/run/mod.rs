@@ -70,8 +70,8 @@ pub struct Run<'a> {
     /// The events of leftovers, which come before the next turn.
     queued: VecDeque<Event>,
     memory: Option<Memory<'a>>,
-    /// The undos of a rollback that come before the first turn.
-    overwritten: Vec<Doomed>,
+    /// The undos that come before the first turn.
+    early_undos: Vec<Doomed>,
     pending_prune: Option<PendingPrune>,
     /// The resources that were passed over for the prune.
     waiting: VecDeque<usize>,
@@ -152,7 +152,7 @@ impl<'a> Run<'a> {
             next: 0,
             queued: VecDeque::new(),
             memory: None,
-            overwritten: Vec::new(),
+            early_undos: Vec::new(),
             pending_prune: None,
             waiting: VecDeque::new(),
             prune_hold: None,
@@ -295,7 +295,7 @@ impl Iterator for Run<'_> {
         if let Some(memory) = &mut self.memory {
             memory.start_journal(&mut self.host);
         }
-        self.restore_overwritten_files();
+        self.undo_early();
         if let Some(event) = self.queued.pop_front().or_else(|| self.next_turn()) {
             return Some(event);
         }

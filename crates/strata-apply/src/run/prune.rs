@@ -35,22 +35,20 @@ impl Run<'_> {
     pub(super) fn prepare_prune(&mut self) -> Result<()> {
         let Some(memory) = &mut self.memory else { return Ok(()) };
         let doomed = memory.doomed(&self.host)?;
-        let overwritten = memory.overwritten_files(&self.host)?;
         // What a replaced link has led to is a leftover only afterwards.
         let replaces = |resource| !memory.in_the_way_of(resource, &self.host).is_empty();
         let may_prune = memory.owner.prunes || !memory.owner.undone.is_empty();
-        let has_work = !doomed.is_empty() || !overwritten.is_empty();
-        if !has_work && !(may_prune && self.list.iter().any(replaces)) {
+        if doomed.is_empty() && !(may_prune && self.list.iter().any(replaces)) {
             return Ok(());
         }
         self.prune_hold = self.gap_in_source();
         if self.prune_hold.is_none() {
             let is_rollback = doomed.iter().any(|doomed| doomed.leftover.undone);
-            self.overwritten = overwritten;
             self.pending_prune = Some(PendingPrune {
                 waits: self.waiting_resources(&doomed, is_rollback),
                 is_rollback,
             });
+            self.early_undos = doomed.into_iter().filter(|doomed| doomed.is_early).collect();
         }
         Ok(())
     }
@@ -111,12 +109,15 @@ impl Run<'_> {
         waits
     }
 
-    /// Gives back the content of the files that a rollback is about to edit. Their traces name any that stay.
-    pub(super) fn restore_overwritten_files(&mut self) {
-        for doomed in std::mem::take(&mut self.overwritten) {
+    /// Gives back the content of the files that the resources are about to edit.
+    pub(super) fn undo_early(&mut self) {
+        for doomed in std::mem::take(&mut self.early_undos) {
             crate::types::service::reload::before_change(&mut self.host);
-            let (event, _) = self.prune_one(&doomed);
+            let (event, reason) = self.prune_one(&doomed);
             self.queued.extend(event);
+            if let Some((memory, reason)) = self.memory.as_mut().zip(reason) {
+                memory.kept.insert(doomed.key, reason);
+            }
         }
     }
 
@@ -130,7 +131,7 @@ impl Run<'_> {
         let doomed = memory.doomed(&self.host).unwrap_or_default();
         let mut events = VecDeque::new();
         let mut kept = HashMap::new();
-        for doomed in &doomed {
+        for doomed in doomed.iter().filter(|doomed| !doomed.is_early) {
             if self.host.options.is_interrupted() {
                 break;
             }
@@ -146,7 +147,7 @@ impl Run<'_> {
             }
         }
         if let Some(memory) = &mut self.memory {
-            memory.kept = kept;
+            memory.kept.extend(kept);
         }
         self.rehearsal = None;
         self.queue_second_turns();

@@ -155,6 +155,7 @@ pub(super) fn author_of(
         is_secret,
         position,
         declaration: resource.declaration(),
+        properties: resource.desired().map_or_default(Desired::properties),
         writing: resource.desired().map_or_default(Desired::writing),
         replaces_files: resource.desired().is_some_and(Desired::replaces_files),
         is_undo: false,

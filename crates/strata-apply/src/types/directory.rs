@@ -55,6 +55,12 @@ impl Desired for Directory {
         self.absent.is_none().then_some(WholePath { access: Some(&self.access), ..whole })
     }
 
+    fn properties(&self) -> Vec<String> {
+        let mut names = self.whole_path().map_or_default(|whole| whole.properties());
+        names.extend(self.sweep.iter().flat_map(Desired::properties));
+        names
+    }
+
     fn paths(&self) -> Vec<PathBuf> {
         vec![self.path.clone()]
     }

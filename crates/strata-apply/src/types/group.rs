@@ -1,7 +1,7 @@
 //! The `group` type.
 
 use super::user::{AccountOriginal, Edit, require_local};
-use super::{Desired, Refresh};
+use super::{Desired, Refresh, element, given};
 use crate::Outcome;
 use crate::change::Change;
 use crate::host::Host;
@@ -38,6 +38,12 @@ impl Desired for Group {
     fn prepare(&self, host: &mut Host) -> Result<()> {
         self.declare(host);
         Ok(())
+    }
+
+    fn properties(&self) -> Vec<String> {
+        let mut names = given([("gid", self.identity.id.is_some())]);
+        names.extend(self.members.iter().flatten().map(|user| element("members", user)));
+        names
     }
 
     fn subject(&self) -> Option<String> {

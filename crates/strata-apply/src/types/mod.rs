@@ -26,6 +26,7 @@ use std::time::Duration;
 
 use crate::change::Change;
 use crate::host::{Caches, Host};
+use crate::memory::CONTENT;
 use crate::original::Writing;
 use crate::problem::Result;
 use crate::schema::claims::{Claims, Declared};
@@ -74,6 +75,11 @@ pub(crate) trait Desired: Declared {
     /// The file, link or directory that it puts on the host, if that is all that it does.
     fn whole_path(&self) -> Option<WholePath<'_>> {
         None
+    }
+
+    /// Names the properties that it manages, and that another declaration of the same thing may leave out.
+    fn properties(&self) -> Vec<String> {
+        self.whole_path().map_or_default(|whole| whole.properties())
     }
 
     /// The paths that only the host knows to be its, and that `purge` spares too.
@@ -150,6 +156,25 @@ impl<'d> WholePath<'d> {
     pub(crate) const fn new(path: &'d Path, shape: Shape) -> Self {
         Self { path, shape, access: None, sets_content: true, is_validated: false }
     }
+
+    fn properties(&self) -> Vec<String> {
+        given([
+            (CONTENT, self.sets_content),
+            ("mode", self.access.is_some_and(|access| access.mode.is_some())),
+            ("owner", self.access.is_some_and(|access| access.owner.is_some())),
+            ("group", self.access.is_some_and(|access| access.group.is_some())),
+        ])
+    }
+}
+
+/// Lists the names of the [properties](Desired::properties) that are given.
+fn given<const N: usize>(all: [(&str, bool); N]) -> Vec<String> {
+    all.into_iter().filter(|(_, is_given)| *is_given).map(|(name, _)| name.to_owned()).collect()
+}
+
+/// Names one element of a list as a [property](Desired::properties).
+fn element(list: &str, name: &str) -> String {
+    format!("{list}[{name:?}]")
 }
 
 /// The thing that a refresh acts on.

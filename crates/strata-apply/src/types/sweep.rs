@@ -27,15 +27,22 @@ impl Desired for Sweep {
         self.add_to(host, Change::none())
     }
 
+    fn properties(&self) -> Vec<String> {
+        super::given([("recurse", self.has_owner())])
+    }
+
     fn subject(&self) -> Option<String> {
         Some(self.path.display().to_string())
     }
 }
 
 impl Sweep {
+    const fn has_owner(&self) -> bool {
+        self.access.owner.is_some() || self.access.group.is_some()
+    }
+
     pub(super) fn add_to(&self, host: &mut Host, change: Change) -> Result<Change> {
-        let has_owner = self.access.owner.is_some() || self.access.group.is_some();
-        if !self.purges && !has_owner {
+        if !self.purges && !self.has_owner() {
             return Ok(change);
         }
         let top = host.files.entry(&self.path)?;

@@ -261,6 +261,53 @@ fn the_owners_below_a_directory_come_back() {
 }
 
 #[test]
+fn a_property_that_was_added_later_is_a_leftover_of_its_own() {
+    let host = Host::folder();
+    host.write("/srv/t/conf", "a = 1\nport = 1\n");
+    let first = ("file.first", r#"path = "/srv/t/first"; content = "f"; mode = "0600""#);
+    let later = ("file.later", r#"path = "/srv/t/later"; content = "l""#);
+    let setting = ("ini_setting.i", r#"path = "/srv/t/conf"; setting = "port"; value = 2"#);
+    apply(&host, &[first, later, setting]);
+    let before = host.snapshot("/srv/t");
+    for mode in ["0640", "0600"] {
+        let later = format!("{}; mode = \"{mode}\"", later.1);
+        let whole = format!(r#"path = "/srv/t/conf"; content = "{mode}""#);
+        apply(&host, &[first, ("file.later", &later), ("file.whole", &whole)]);
+    }
+
+    declare(&host, &[("file.first", r#"path = "/srv/t/first"; content = "f""#), later, setting]);
+    assert_eq!(prune(&host), NONE);
+    assert_eq!(host.snapshot("/srv/t"), before);
+
+    apply(&host, &[("file.later", &format!("{}; mode = \"0600\"", later.1)), first, setting]);
+    declare(&host, &[first, later, setting]);
+    assert_eq!(leftovers(&run(&host, "apply", &[])), ["file.later.mode: -"]);
+    run(&host, "apply", &["--forget", "file.later.mode"]).exits(0);
+    assert_eq!(prune(&host), NONE);
+    assert!(host.stat("/srv/t/later").starts_with("0600"));
+}
+
+#[test]
+fn a_user_leaves_a_group_that_is_no_longer_declared() {
+    let Some(host) = Host::system() else { return };
+    let old = [("user.ann", r#"groups = ["sudo", "staff"]"#)];
+    let host = after_change(host, &old, &[("user.ann", r#"groups = ["staff"]"#)]);
+    host.sh("usermod -aG adm ann");
+    assert_eq!(leftovers(&run(&host, "apply", &[])), [r#"user.ann.groups["sudo"]: -"#]);
+    assert_eq!(prune(&host), NONE);
+    assert_eq!(host.sh("id -Gn ann"), "ann adm staff\n");
+}
+
+#[test]
+fn a_block_is_named_while_one_of_its_lines_is_declared() {
+    let block =
+        ("block.b", r#"path = "/srv/t/conf"; marker = "m"; content = "a\nb"; create = true"#);
+    let line = ("line.a", r#"path = "/srv/t/conf"; line = "a""#);
+    let host = after_change(Host::folder(), &[KEPT, block], &[KEPT, line]);
+    assert_eq!(prune(&host), ["block.b: a declared resource needs one of its lines"]);
+}
+
+#[test]
 fn one_of_two_keys_goes() {
     let keys = |list: &str| format!(r#"user = "root"; path = "/srv/t/keys"; keys = [{list}]"#);
     let both = keys(&format!(r#""{KEY}A ann", "{KEY}B bob""#));

@@ -108,6 +108,22 @@ fn an_added_attribute_goes() {
 }
 
 #[test]
+fn the_files_of_an_archive_get_their_owner_back() {
+    if !has(&["ssh-keygen"]) || !is_root() {
+        return;
+    }
+    let host = Host::folder();
+    host.sh("mkdir -p m/shop src/app; touch src/app/f; tar -czf m/shop/a.tgz -C src app");
+    let archive = (
+        "archive.a",
+        r#"path = "/srv/t/a.tgz"; source = asset("a.tgz"); extract_parent = "/srv/t""#,
+    );
+    let owner = ("directory.d", r#"path = "/srv/t/app"; owner = "app"; recurse = true"#);
+    assert_eq!(roll_back(&host, &[&[archive], &[archive, owner]]), "");
+    assert_eq!(host.sh("stat -c %u srv/t/app srv/t/app/f"), "0\n0\n");
+}
+
+#[test]
 fn a_file_that_has_had_a_secret_is_not_opened_up() {
     if !has(&["ssh-keygen"]) {
         return;

@@ -20,7 +20,7 @@ use strata_site::model::source::span;
 use strata_site::model::{Location, State};
 use strata_value::{Key, Value};
 
-use super::prune::{DeclaredThings, renames_thing};
+use super::prune::{DeclaredThings, drops_property, renames_thing};
 use super::resources::only_cause;
 use super::{purge, subscriptions};
 use crate::catalog::{Compiled, CompiledResource, root_of};
@@ -72,6 +72,8 @@ pub(super) fn compare<'c>(
             edit.fate = purge::fate_of_edit(edit, old, &paths, &new_resources);
             if edit.fate.is_none() && renames_thing(edit, old) {
                 edit.fate = things.fate(old);
+            } else if drops_property(edit, old) {
+                edit.fate = Some(ResourceFate::MayBePruned);
             }
         }
     }

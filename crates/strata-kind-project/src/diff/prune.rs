@@ -3,7 +3,7 @@
 use hashbrown::HashSet;
 use strata_apply::{NamedThing, things_of};
 use strata_site::diff::attributes::attribute_path;
-use strata_site::diff::{Edit, ResourceFate};
+use strata_site::diff::{Edit, Kind, ResourceFate};
 use strata_value::Key;
 
 use crate::catalog::CompiledResource;
@@ -25,7 +25,27 @@ impl DeclaredThings {
 
 /// Whether an edit gives a resource another thing, and so may leave the old one behind.
 pub(super) fn renames_thing(edit: &Edit, old: &CompiledResource) -> bool {
-    ["path", "name"].iter().any(|name| edit.path == attribute_path(&old.id, Key::new(name)))
+    is_attribute(edit, old, &["path", "name"])
+}
+
+/// Whether an edit takes out a property that a host may have an original for.
+pub(super) fn drops_property(edit: &Edit, old: &CompiledResource) -> bool {
+    let names: &[&str] = match (old.ty.as_str().unwrap_or_default(), edit.kind) {
+        ("user", Kind::MemberRemoved) => &["groups"],
+        ("file", Kind::Removed) => &["mode", "owner", "group"],
+        ("directory", Kind::Removed) => &["mode", "owner", "group", "recurse"],
+        ("service", Kind::Removed) => &["enable"],
+        ("group", Kind::Removed) => &["gid", "members"],
+        ("user", Kind::Removed) => {
+            &["uid", "group", "groups", "home", "shell", "comment", "password"]
+        }
+        _ => &[],
+    };
+    is_attribute(edit, old, names)
+}
+
+fn is_attribute(edit: &Edit, old: &CompiledResource, names: &[&str]) -> bool {
+    names.iter().any(|name| edit.path == attribute_path(&old.id, Key::new(name)))
 }
 
 fn things(resource: &CompiledResource) -> Vec<NamedThing> {

@@ -11,6 +11,8 @@ pub enum ResourceFate {
     Purged(String),
     /// It stays on the host until a prune undoes it.
     Pruned,
+    /// The resource stays, and loses a property. Only its host knows whether a prune undoes that.
+    MayBePruned,
     /// It stays, and had this address.
     MovedFrom(String),
     /// It goes to this address, in a module that Strata has not read. With a doubt, that address may not exist.

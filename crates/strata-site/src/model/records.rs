@@ -171,6 +171,7 @@ pub fn fate_field(fate: &ResourceFate) -> Field {
         ResourceFate::MovedFrom(from) => ("moved_from", Value::string(from)),
         ResourceFate::MovedTo(to) => ("moved_to", Value::string(to)),
         ResourceFate::Pruned => flag("undone_by_prune"),
+        ResourceFate::MayBePruned => flag("may_be_undone_by_prune"),
         ResourceFate::Imported => flag("imported"),
         ResourceFate::Forgotten => flag("forgotten"),
     }

@@ -133,6 +133,10 @@ impl LinesOriginal {
         !self.replaced.is_empty()
     }
 
+    pub(crate) const fn has_several_lines(&self) -> bool {
+        self.written.lines.len() > 1
+    }
+
     /// Whether a later edit has replaced just the lines that this one has written.
     pub(crate) fn is_replaced_by(&self, later: &Self) -> bool {
         self.path == later.path

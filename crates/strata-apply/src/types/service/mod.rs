@@ -10,7 +10,7 @@ mod unit;
 mod unit_files;
 mod units;
 
-use super::{Desired, Refresh, Subscriber, sysctl};
+use super::{Desired, Refresh, Subscriber, given, sysctl};
 use crate::Outcome;
 use crate::change::Change;
 use crate::host::Host;
@@ -80,6 +80,10 @@ impl Desired for Service {
 
     fn subject(&self) -> Option<String> {
         Some(self.name.to_string())
+    }
+
+    fn properties(&self) -> Vec<String> {
+        given([("ensure", self.ensure != Ensure::Unmanaged), ("enable", self.enable.is_some())])
     }
 
     fn subscriber(&self) -> Option<Subscriber> {

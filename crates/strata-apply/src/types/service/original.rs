@@ -84,6 +84,15 @@ impl ServiceOriginal {
         self.state == OldState::Running(true)
     }
 
+    /// Returns `None` for a service that ran before. The restored declaration refreshes it.
+    pub(crate) const fn property(&self) -> Option<&'static str> {
+        match self.state {
+            OldState::Running(true) => None,
+            OldState::Running(false) => Some("ensure"),
+            OldState::Enabled(_) => Some("enable"),
+        }
+    }
+
     pub(crate) fn has_aspect_of(&self, other: &Self) -> bool {
         std::mem::discriminant(&self.state) == std::mem::discriminant(&other.state)
     }

@@ -78,6 +78,19 @@ impl Desired for User {
         Ok(if keeps_home { Vec::from_iter(self.home_on(host)) } else { Vec::new() })
     }
 
+    fn properties(&self) -> Vec<String> {
+        let mut names = super::given([
+            ("uid", self.identity.id.is_some()),
+            ("group", self.group.is_some()),
+            ("home", self.home.is_some()),
+            ("shell", self.shell.is_some()),
+            ("comment", self.comment.is_some()),
+            ("password", self.password.is_some()),
+        ]);
+        names.extend(self.groups.iter().map(|group| super::element("groups", group)));
+        names
+    }
+
     fn subject(&self) -> Option<String> {
         Some(self.identity.name.clone())
     }

@@ -18,7 +18,7 @@ use crate::problem::{Problem, Result};
 use crate::schema::account::Database::{self, Groups, Users};
 use crate::schema::account::{Group, Identity, User};
 use crate::schema::ssh_key::SshKeys;
-use crate::types::Desired;
+use crate::types::{Desired, element};
 
 /// The day on which a retired account has expired, from 1970. People lock an account with day 1, and that must stay so.
 const RETIRED_ON: &str = "7";
@@ -100,6 +100,17 @@ impl AccountOriginal {
         }
     }
 
+    /// Lists the properties of a user or a group that can have caused it.
+    pub(crate) fn properties(&self) -> Vec<String> {
+        match self {
+            Self::Absent { .. } => Vec::new(),
+            Self::Field { database, field, .. } => vec![field.property(*database).to_owned()],
+            Self::Membership { user, group, .. } => {
+                vec![element("groups", group), element("members", user)]
+            }
+        }
+    }
+
     /// Whether its undo leaves the account and its id, so that files may go on belonging to it.
     pub(crate) fn keeps_id(&self, host: &mut Host) -> bool {
         match self {
@@ -155,6 +166,18 @@ impl AccountOriginal {
 }
 
 impl Field {
+    const fn property(self, database: Database) -> &'static str {
+        match (self, database) {
+            (Self::Id, Users) => "uid",
+            (Self::Id, Groups) => "gid",
+            (Self::Group, _) => "group",
+            (Self::Home, _) => "home",
+            (Self::Shell, _) => "shell",
+            (Self::Comment, _) => "comment",
+            (Self::Password, _) => "password",
+        }
+    }
+
     fn of(self, account: &Account) -> String {
         match self {
             Self::Id => account.id.to_string(),

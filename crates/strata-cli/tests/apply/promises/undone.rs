@@ -36,12 +36,12 @@ const RESOURCES: [(&str, &str); 20] = [
     ("mount.m", r#"path = "/srv/t/m"; device = "tmpfs"; fstype = "tmpfs"; options = "size=Nm""#),
     ("package.single", ""),
     ("repository.r", r#"url = "file:/repo"; suites = ["./"]; trusted = true"#),
-    ("service.app", "enable = true"),
+    ("service.app", "enable = N == 1 ? null : true"),
     ("ssh_key.k", r#"user = "bob"; path = "/srv/t/keys"; keys = ["KEY${["", "A", "B"][N]}"]"#),
     ("symlink.s", r#"path = "/srv/t/link"; target = "toN""#),
     ("sysctl.ttl", r#"name = "net.ipv4.ip_default_ttl"; value = 7N"#),
     ("user.ann", r#"uid = 1500; comment = "N"; create_home = false"#),
-    ("user.bob", r#"comment = "N"; groups = ["staff"]"#),
+    ("user.bob", r#"comment = N == 1 ? null : "N"; groups = [["", "staff", "adm"][N]]"#),
 ];
 
 /// The kernel's key belongs to the test's own network namespace.

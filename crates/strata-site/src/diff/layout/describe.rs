@@ -40,6 +40,9 @@ impl LayoutOptions<'_> {
         }
         node.place = self.place(change);
         node.remark = one_line(&last_item.doubt().unwrap_or_default());
+        if node.remark.is_empty() && edit.fate == Some(ResourceFate::MayBePruned) {
+            "a prune may undo it".clone_into(&mut node.remark);
+        }
         node.children = self.text_rows(edit);
         if let Some(error) = edit.new.error()
             && let Some(hint) = &error.hint
@@ -88,7 +91,12 @@ impl LayoutOptions<'_> {
     /// Whether a resource still exists after an edit has removed it from the configuration.
     fn outlives_removal(&self, edit: &Edit) -> bool {
         self.unmanages(edit)
-            || !matches!(edit.fate, None | Some(ResourceFate::Destroyed | ResourceFate::Purged(_)))
+            || !matches!(
+                edit.fate,
+                None | Some(
+                    ResourceFate::Destroyed | ResourceFate::Purged(_) | ResourceFate::MayBePruned
+                )
+            )
     }
 
     /// Describes the members that a list gains or loses, or one member that replaces another.
