@@ -87,9 +87,11 @@ pub(crate) enum Note {
     /// The author is about to make a change that only a rollback undoes.
     Removal {
         author: Author,
+        /// The key of the thing that it removes, if it declares that one.
+        key: Option<String>,
         original: Original,
     },
-    /// The prune of a release is about to undo an item.
+    /// A release is about to undo an item.
     Pruned {
         author: Author,
         key: ItemKey,

@@ -7,6 +7,7 @@ use strata_manifest::Catalog;
 use strata_value::json;
 
 use super::item::{Item, ItemKey};
+use super::one_off::OneOff;
 use crate::host::journal::Filling;
 use crate::host::{Entry, FileKind, Host, disk};
 use crate::original::Original;
@@ -92,6 +93,9 @@ impl Item {
 
     /// The path or the name to show next to the id.
     pub(super) fn subject(&self, key: &ItemKey) -> Option<String> {
+        if let Some(OneOff::Prune { subject, .. }) = &self.one_off {
+            return subject.clone();
+        }
         match key {
             ItemKey::Path(path) => Some(shown_path(path, self.is_secret)),
             ItemKey::Thing(_) if self.is_change() => {

@@ -5,6 +5,7 @@ use std::path::{Path, PathBuf};
 use serde::{Deserialize, Serialize};
 
 use super::Leftover;
+use super::one_off::OneOff;
 use super::property::Property;
 use super::snapshot::Snapshots;
 use crate::host::journal::{Author, Stamp};
@@ -94,18 +95,6 @@ pub(super) struct Item {
     pub(super) left: Option<Leftover>,
 }
 
-/// A change of one release, which only a rollback undoes.
-#[derive(Clone, Serialize, Deserialize)]
-#[serde(rename_all = "snake_case")]
-pub(super) enum OneOff {
-    Removal,
-    /// It has pruned a leftover, which a rollback can only name.
-    Prune {
-        key: ItemKey,
-        since: Option<u64>,
-    },
-}
-
 pub(super) fn is_default<T: Default + PartialEq>(value: &T) -> bool {
     *value == T::default()
 }
@@ -163,14 +152,14 @@ impl Item {
         is_whole && self.snapshots.are_complete()
     }
 
-    pub(super) fn author_of_undo(&self, owner: &Owner) -> Author {
+    /// Returns its resource as the author of a change in a release.
+    pub(super) fn author_in(&self, release: Option<u64>) -> Author {
         Author {
             resource: self.resource.clone(),
-            release: owner.release,
+            release,
             subscribers: self.subscribers.clone(),
             is_secret: self.is_secret,
             writing: self.writing.clone(),
-            is_undo: true,
             ..Author::default()
         }
     }

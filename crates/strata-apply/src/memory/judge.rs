@@ -5,10 +5,12 @@ use std::path::Path;
 
 use super::guards::{Guards, Trial};
 use super::item::{Item, ItemKey};
+use super::one_off::OneOff;
 use super::order::Dropped;
 use super::{Doomed, Leftover, Undo};
 use crate::change::Step as _;
 use crate::host::Host;
+use crate::host::journal::Author;
 use crate::original::{Original, tree};
 use crate::problem::Result;
 use crate::schema::service::Name;
@@ -190,6 +192,9 @@ impl<'j> Judge<'j> {
         match (trial, reason) {
             (Trial::Needless, _) if item.snapshots.are_complete() => Verdict::Obsolete,
             (Trial::Managed, _) if item.one_off.is_some() => Verdict::Obsolete,
+            (Trial::Refused(_), _) if matches!(item.one_off, Some(OneOff::Addition)) => {
+                Verdict::Obsolete
+            }
             // The other lines of a block are nobody's.
             (Trial::Managed, _) if originals.iter().any(Original::has_several_lines) => {
                 Verdict::Stays("a declared resource needs one of its lines".to_owned())
@@ -251,7 +256,7 @@ impl<'j> Judge<'j> {
             }
             return reason;
         }
-        let author = item.author_of_undo(self.owner);
+        let author = Author { is_undo: true, ..item.author_in(self.owner.release) };
         doomed.push(Doomed {
             key: key.clone(),
             undo,

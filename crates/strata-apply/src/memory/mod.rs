@@ -22,6 +22,7 @@ mod item;
 mod judge;
 mod leftover;
 mod logins;
+mod one_off;
 mod order;
 mod others;
 mod property;
@@ -323,7 +324,7 @@ fn adopt_all<'r>(
                 item.reach(&author);
                 item.files = Some(created_files.clone());
             } else {
-                record.items.remove(&key);
+                record.bury(&key);
             }
         }
     }

@@ -22,7 +22,7 @@ pub(super) struct Record {
     pub(super) other_labels: BTreeSet<String>,
     pub(super) items: BTreeMap<ItemKey, Item>,
     pub(super) traces: Traces,
-    /// Counts the [one-offs](super::item::OneOff) that were added since it was read, to keep their order.
+    /// Counts the [one-offs](super::one_off) that were added since it was read, to keep their order.
     pub(super) one_offs: usize,
 }
 

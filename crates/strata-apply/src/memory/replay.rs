@@ -2,9 +2,9 @@
 
 use std::path::{Path, PathBuf};
 
-use super::item::{Item, ItemKey, OneOff};
+use super::item::{Item, ItemKey};
+use super::one_off::OneOff;
 use super::record::Record;
-use super::snapshot::Snapshots;
 use super::trace::{Aspect, Trace};
 use crate::host::journal::{Author, Note, PathAction, PathChange, Stamp};
 use crate::original::{Original, PathOriginal, tree};
@@ -27,13 +27,17 @@ impl Record {
                 Note::Beside { author, original, is_sequel } => {
                     self.replay_beside(&author, original, is_sequel);
                 }
-                Note::Removal { author, original } => {
-                    self.add_one_off(OneOff::Removal, &author, original);
+                Note::Removal { author, key, original } => {
+                    self.add_removal(key.map(ItemKey::Thing).as_ref(), &author, original);
                 }
                 Note::Pruned { author, key } => {
-                    let since = self.items.get(&key).and_then(|item| item.since);
-                    let original = Original::Lasting("a prune has undone it".to_owned());
-                    self.add_one_off(OneOff::Prune { key, since }, &author, original);
+                    let Some(item) = self.items.get(&key) else { continue };
+                    let prune =
+                        OneOff::Prune { since: item.since, subject: item.subject(&key), key };
+                    let original = Original::Lasting(
+                        "a prune or an earlier rollback has undone it".to_owned(),
+                    );
+                    self.add_one_off(prune, &author, original);
                 }
                 Note::Undone { key, snapshots } => self.replay_undone(&key, snapshots),
                 Note::Void => {}
@@ -95,31 +99,6 @@ impl Record {
         self.items.remove(&other.clone())
     }
 
-    fn add_one_off(&mut self, kind: OneOff, author: &Author, original: Original) {
-        let Some(release) = author.release else { return };
-        // Another try of the same release must not add it again.
-        let text = serde_json::to_vec(&original).unwrap_or_default();
-        let digest = crate::diff::sha256_of(&text);
-        let key = ItemKey::Thing(format!("change {release} {} {digest}", author.resource));
-        let mut snapshots = Snapshots::first(author.release);
-        snapshots.add(original, false);
-        let item = Item {
-            resource: author.resource.clone(),
-            is_implied: true,
-            is_secret: author.is_secret,
-            since: author.release,
-            subscribers: author.subscribers.clone(),
-            is_dropped: true,
-            snapshots,
-            one_off: Some(kind),
-            position: self.one_offs,
-            writing: author.writing.clone(),
-            ..Item::default()
-        };
-        self.one_offs += 1;
-        self.items.insert(key, item);
-    }
-
     fn add_path_original(&mut self, key: &ItemKey, author: &Author, original: PathOriginal) {
         let Some(item) = self.items.get(key) else { return };
         let written = item.written.as_ref().map(|stamp| &stamp.filling);
@@ -171,7 +150,7 @@ impl Record {
         let key = ItemKey::Path(path.clone());
         match (original, &action) {
             (Some(original), PathAction::Remove) => {
-                self.add_one_off(OneOff::Removal, &author, Original::Path(original));
+                self.add_removal(Some(&key), &author, Original::Path(original));
             }
             (Some(original), _) => {
                 if !self.items.contains_key(&key) {
@@ -252,7 +231,7 @@ impl Record {
                     |key: &&ItemKey| key.path().is_some_and(|other| other.starts_with(path));
                 let keys = self.items.range(key..).map(|(key, _)| key);
                 for gone in keys.take_while(is_below).cloned().collect::<Vec<_>>() {
-                    self.items.remove(&gone);
+                    self.bury(&gone);
                 }
                 aspects.push(Aspect::Removed);
             }

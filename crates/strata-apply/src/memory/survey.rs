@@ -1,13 +1,14 @@
 //! Sorts the dropped items of a record into those that are gone, those that a prune takes, and those that stay.
 
-use std::collections::{BTreeMap, HashMap, HashSet};
+use std::collections::{BTreeMap, BTreeSet, HashMap, HashSet};
 use std::path::PathBuf;
 
 use super::declared::{Declared, without_declared};
 use super::file::RecordFile;
 use super::inspect::shown_path;
-use super::item::{Item, ItemKey, OneOff};
+use super::item::{Item, ItemKey};
 use super::judge::{Judge, Verdict};
+use super::one_off::OneOff;
 use super::order::{self, Dropped};
 use super::others::OtherOwners;
 use super::record::Record;
@@ -16,9 +17,6 @@ use crate::Mode;
 use crate::host::{Host, Pending};
 use crate::problem::Result;
 use crate::source::{Owner, OwnerName, Resource};
-
-/// A one-off can be rolled back for so many releases. Its original may be a secret, and must not stay for ever.
-const RELEASES_FOR_ONE_OFFS: u64 = 10;
 
 #[derive(Default)]
 pub(super) struct Survey {
@@ -31,7 +29,7 @@ pub(super) struct Survey {
     /// The dropped items. Those that are `None` are not reported.
     dropped: BTreeMap<ItemKey, Option<Leftover>>,
     /// The dropped items that the record no longer needs.
-    obsolete: HashSet<ItemKey>,
+    obsolete: BTreeSet<ItemKey>,
     /// The dropped lines whose file a declared resource sets.
     overwritten: HashSet<ItemKey>,
     /// The traces of undone releases that still show, by their paths and aspects.
@@ -195,8 +193,7 @@ impl Survey {
                 leftover.removal = None;
             }
         }
-        record.items.retain(|key, _| !self.obsolete.contains(key));
-        for (key, item) in &mut record.items {
+        for (key, item) in record.items.iter_mut().filter(|(key, _)| !self.obsolete.contains(key)) {
             let dropped = self.dropped.remove(key);
             // The present release has taken it over.
             if dropped.is_none() {
@@ -211,6 +208,12 @@ impl Survey {
             item.is_overwritten |= self.overwritten.contains(key);
             item.is_dropped = dropped.is_some();
             item.left = dropped.flatten();
+        }
+        for key in &self.obsolete {
+            match record.items.get(key) {
+                Some(item) if !owner.has_undone(item.since) => record.bury(key),
+                _ => _ = record.items.remove(key),
+            }
         }
         record.traces.retain(|trace| {
             trace.left = self.traces.remove(&(trace.path.clone(), trace.aspect.in_words()));
@@ -238,16 +241,12 @@ fn standing(
             Some(_) => Standing::Present,
         };
     }
-    if item.one_off.is_some() && !owner.has_undone(item.since) {
-        let last_release = item.since.map(|since| since + RELEASES_FOR_ONE_OFFS);
-        let is_too_old = last_release.is_none() || last_release < owner.release;
-        return if is_too_old { Standing::Obsolete } else { Standing::Dormant };
-    }
-    // The restored release brings the thing back, or has never had it.
-    if let Some(OneOff::Prune { key, since }) = &item.one_off
-        && (declared.has(key) || owner.has_undone(*since))
-    {
-        return Standing::Obsolete;
+    if let Some(one_off) = &item.one_off {
+        return match owner.has_undone(item.since) {
+            true if !one_off.is_moot(owner, declared) => Standing::Present,
+            false if OneOff::is_recent(item.since, owner) => Standing::Dormant,
+            _ => Standing::Obsolete,
+        };
     }
     let is_own = item.is_created || !item.is_implied;
     if item.has_originals() || is_own && item.is_there(key, host) {

@@ -217,9 +217,14 @@ impl Run<'_> {
                 for original in originals {
                     let change =
                         original.check(&mut self.host, &doomed.author.writing, *refresh)?;
-                    if !change.steps.is_empty() {
-                        self.make_undo(doomed, change, event)?;
+                    if change.steps.is_empty() {
+                        continue;
                     }
+                    // After a kill, no declaration would lead the next run to the temporary file.
+                    if let Some((lock, path)) = self.host.lock.as_ref().zip(original.path()) {
+                        lock.note_paths(&[path.to_owned()]);
+                    }
+                    self.make_undo(doomed, change, event)?;
                 }
                 // A retired user is still there.
                 let is_over = !originals.iter().any(|it| matches!(it, Original::Account(_)));
@@ -248,8 +253,7 @@ impl Run<'_> {
         self.owed.save(&self.host)?;
         if let Some(journal) = &self.host.journal {
             // A removed path leaves a trace, which names it after a rollback.
-            let is_restored = matches!(doomed.undo, Undo::Restore { .. });
-            if is_restored && !doomed.leftover.undone {
+            if matches!(doomed.undo, Undo::Restore { .. }) {
                 journal
                     .add(Note::Pruned { author: doomed.author.clone(), key: doomed.key.clone() });
             }

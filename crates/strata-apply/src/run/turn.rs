@@ -335,13 +335,13 @@ impl<'r> Turn<'r> {
         let subscribers = self.subscriptions.subscribers_of(self.index);
         let author = author_of(self.resource, self.index, subscribers, self.release);
         let things = &self.resource.things;
-        let mut removals = change.removals.clone();
+        let mut removals: Vec<_> = change.removals.iter().map(|it| (None, it.clone())).collect();
         for thing in things {
             let is_own = |original: &&Original| match original {
                 Original::Lines(lines) if things.len() > 1 => thing.key.ends_with(&lines.label),
                 _ => true,
             };
-            let originals = change.originals.iter().filter(is_own).cloned().collect();
+            let originals: Vec<_> = change.originals.iter().filter(is_own).cloned().collect();
             if thing.is_present {
                 journal.add(Note::Thing {
                     author: author.clone(),
@@ -351,7 +351,7 @@ impl<'r> Turn<'r> {
                     originals,
                 });
             } else {
-                removals.extend(originals);
+                removals.extend(originals.into_iter().map(|it| (Some(thing.key.clone()), it)));
             }
         }
         for original in &change.originals {
@@ -360,8 +360,8 @@ impl<'r> Turn<'r> {
                 journal.add(Note::Beside { author: author.clone(), original, is_sequel: false });
             }
         }
-        for original in removals.into_iter().filter(|_| self.release.is_some()) {
-            journal.add(Note::Removal { author: author.clone(), original });
+        for (key, original) in removals.into_iter().filter(|_| self.release.is_some()) {
+            journal.add(Note::Removal { author: author.clone(), key, original });
         }
         let whole = self.resource.desired().and_then(Desired::whole_path);
         let entry = whole.and_then(|whole| self.host.files.entry(whole.path).ok());

@@ -3,7 +3,7 @@
 use strata_testing::has;
 
 use crate::harness::{Host, is_root};
-use crate::leftovers::{KEPT, declare};
+use crate::leftovers::{KEPT, KEY, declare};
 
 const SETTING: (&str, &str) =
     ("ini_setting.i", r#"path = "/srv/t/conf"; setting = "port"; value = 2"#);
@@ -139,7 +139,11 @@ fn an_earlier_leftover_that_a_release_has_pruned_is_named() {
     if !has(&["ssh-keygen"]) {
         return;
     }
-    for (number, named) in [("1", ""), ("2", ""), ("3", "ini_setting.i: a prune has undone it")] {
+    for (number, named) in [
+        ("1", ""),
+        ("2", ""),
+        ("3", "ini_setting.i (/srv/t/conf): a prune or an earlier rollback has undone it"),
+    ] {
         let host = Host::folder();
         host.write("/srv/t/conf", "port = 1\n");
         let other = ("file.other", r#"path = "/srv/t/other"; content = "o""#);
@@ -148,4 +152,35 @@ fn an_earlier_leftover_that_a_release_has_pruned_is_named() {
         release(&host, &["shop", "--hosts", "facts", "--prune"]);
         assert_eq!(roll_back_to(&host, number), named);
     }
+}
+
+#[test]
+fn nothing_comes_back_that_only_an_undone_release_has_had() {
+    if !has(&["ssh-keygen"]) {
+        return;
+    }
+    let keys = |more: &str| format!(r#"user = "root"; path = "/srv/t/keys"; {more}"#);
+    let added = [
+        KEPT,
+        ("file.new", r#"path = "/srv/t/new"; content = "n""#),
+        ("file.found", r#"path = "/srv/t/found"; content = "ours""#),
+        ("line.l", r#"path = "/srv/t/conf"; line = "new""#),
+        SETTING,
+        ("ssh_key.k", &keys(&format!(r#"keys = ["{KEY}B"]"#))),
+    ];
+    let removed = [
+        KEPT,
+        ("file.new", r#"path = "/srv/t/new"; ensure = "absent""#),
+        ("file.found", r#"path = "/srv/t/found"; ensure = "absent""#),
+        ("line.l", r#"path = "/srv/t/conf"; match = "^new"; ensure = "absent""#),
+        ("ini_setting.i", r#"path = "/srv/t/conf"; setting = "port"; ensure = "absent""#),
+        ("ssh_key.k", &keys(&format!(r#"keys = ["{KEY}A"]; exclusive = true"#))),
+    ];
+    let host = Host::folder();
+    host.sh(&format!(
+        "cd srv/t; printf k >kept; echo theirs >found; echo 'port = 1' >conf; echo '{KEY}A' >keys"
+    ));
+    let before = host.snapshot("/srv/t");
+    assert_eq!(roll_back(&host, &[&[KEPT], &added, &removed]), "");
+    assert_eq!(host.snapshot("/srv/t"), before);
 }

@@ -34,7 +34,7 @@ const RESOURCES: [(&str, &str); 20] = [
     ("ini_setting.i", r#"path = "/srv/t/ini"; section = "a"; setting = "kN"; value = 9"#),
     ("line.l", r#"path = "/srv/t/conf"; line = "Port 222N"; match = "^Port""#),
     ("mount.m", r#"path = "/srv/t/m"; device = "tmpfs"; fstype = "tmpfs"; options = "size=Nm""#),
-    ("package.single", ""),
+    ("package.single", r#"ensure = N == 1 ? "present" : "absent""#),
     ("repository.r", r#"url = "file:/repo"; suites = ["./"]; trusted = true"#),
     ("service.app", "enable = N == 1 ? null : true"),
     ("ssh_key.k", r#"user = "bob"; path = "/srv/t/keys"; keys = ["KEY${["", "A", "B"][N]}"]"#),
@@ -90,6 +90,8 @@ struct World {
     states: Vec<String>,
     edited: Vec<String>,
     has_kills: bool,
+    /// The position of the last rollback among the states.
+    last_rollback: usize,
 }
 
 impl World {
@@ -100,8 +102,14 @@ impl World {
         let arguments = ["-q", "-t", "ed25519", "-N", "", "-f"];
         Run::of(strata_testing::command("ssh-keygen").args(arguments).arg(host.path("/m/key")))
             .exits(0);
-        let mut world =
-            Self { host, prunes, states: Vec::new(), edited: Vec::new(), has_kills: false };
+        let mut world = Self {
+            host,
+            prunes,
+            states: Vec::new(),
+            edited: Vec::new(),
+            has_kills: false,
+            last_rollback: 0,
+        };
         world.take(&Step::Release(BTreeMap::new()), None);
         world
     }
@@ -121,11 +129,14 @@ impl World {
                 let status = self.host.strata(&["status"]).exits(0).stdout;
                 let is_named = status.contains("not rolled back");
                 // A kill can leave an archive or a checkout that Strata no longer knows as its own.
-                if self.edited.is_empty() && !(self.has_kills && is_named) {
+                // And the leftovers that an undone rollback has taken are only named.
+                let may_name = self.has_kills || !self.prunes && self.last_rollback > to;
+                if self.edited.is_empty() && !(may_name && is_named) {
                     assert_eq!(differences(&self.states[to], &state), "", "{status}");
                     assert!(!is_named, "{status}");
                 }
                 if published.stdout.starts_with("published") {
+                    self.last_rollback = self.states.len();
                     self.states.push(state);
                 }
             }
@@ -206,7 +217,8 @@ fn a_revert_with_a_prune_restores_every_type() {
         world.host.sh(STATE)
     };
     let additions = (0..RESOURCES.len()).filter(|at| RESOURCES[*at].0 != "file.gone");
-    let changed = apply(&additions.map(|at| (at, 2)).collect(), &[]);
+    let form = |at: usize| if RESOURCES[at].0 == "package.single" { 1 } else { 2 };
+    let changed = apply(&additions.map(|at| (at, form(at))).collect(), &[]);
     assert_ne!(changed, world.states[0]);
     assert_eq!(differences(&world.states[0], &apply(&BTreeMap::new(), &["--prune"])), "");
 }
