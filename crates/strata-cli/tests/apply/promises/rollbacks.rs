@@ -223,8 +223,12 @@ impl World {
         let (own, expected) = (self.host.snapshot("/srv/t"), twin.snapshot("/srv/t"));
         for path in own.keys().chain(expected.keys()) {
             // After a gap, the host differs from its twin for other reasons too. But it must have nothing more.
-            let is_comparable =
-                !self.has_gaps || !expected.contains_key(path) && path != "/srv/t/found";
+            // Only what it has found, or has missed the removal of, is excused.
+            let is_absent =
+                |(configuration, _): &(Configuration, bool)| configuration.get("f1") == Some(&3);
+            let is_excused = path == "/srv/t/found"
+                || path == "/srv/t/f1" && self.histories[release].iter().any(is_absent);
+            let is_comparable = !self.has_gaps || !expected.contains_key(path) && !is_excused;
             let is_named = named.iter().any(|name| name.starts_with(path.as_str()));
             assert!(
                 !is_comparable || own.get(path) == expected.get(path) || is_named,
