@@ -56,8 +56,11 @@ pub(super) fn names(facts: &Map, info: &Map) -> Vec<(&'static str, Value)> {
     let major = if name == "Ubuntu" { version } else { part(version, 0) };
     let minor = if name == "Ubuntu" { "" } else { part(version, 1) };
     let release = [("full", some(version)), ("major", some(major)), ("minor", some(minor))];
+    let codename = some(text(info, "platformCodename"));
+    let distro = if codename.is_null() { Value::NULL } else { record([("codename", codename)]) };
     let os = [
         ("architecture", some(architecture)),
+        ("distro", distro),
         ("family", some(&family)),
         ("hardware", some(machine)),
         ("name", some(&name)),

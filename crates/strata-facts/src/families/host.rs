@@ -30,7 +30,8 @@ fn of_image(image: &Image) -> Value {
         ("platformVersion", platform.version),
         ("hostId", machine_id(&files).unwrap_or_default()),
     ];
-    record(facts.map(|(name, text)| (name, Value::string(text))))
+    let codename = platform::codename(&files).map(|name| ("platformCodename", name));
+    record(facts.into_iter().chain(codename).map(|(name, text)| (name, Value::string(text))))
 }
 
 /// `os` is Rust's name for the system. Facts that only Linux provides are left out elsewhere.
@@ -52,6 +53,7 @@ fn info(files: &HostFiles, os: &str, [host, release, machine]: [&str; 3]) -> Val
         ("platform", text(&platform.name)),
         ("platformFamily", text(platform.family)),
         ("platformVersion", text(&platform.version)),
+        ("platformCodename", platform::codename(files).map(Value::string)),
         ("kernelVersion", text(release)),
         ("kernelArch", text(machine)),
         ("virtualizationSystem", of_linux(Value::string(system))),

@@ -135,6 +135,16 @@ fn os_release(files: &HostFiles) -> (String, String) {
     (id, setting(&text, "VERSION_ID"))
 }
 
+/// Returns the name of the release, such as `bookworm`, if it has one.
+pub(super) fn codename(files: &HostFiles) -> Option<String> {
+    let of_system = setting(&files.text("etc/os-release"), "VERSION_CODENAME");
+    let of_lsb = setting(&files.text("etc/lsb-release"), "DISTRIB_CODENAME");
+    // Red Hat's relatives have it in parentheses, as in `release 9.4 (Blue Onyx)`.
+    let release = files.line("etc/redhat-release").unwrap_or_default();
+    let in_parentheses = release.split(['(', ')']).nth(1).unwrap_or_default().to_owned();
+    [of_system, of_lsb, in_parentheses].into_iter().find(|name| !name.is_empty())
+}
+
 /// Returns the unquoted value of `NAME=value`, or `""`.
 fn setting(text: &str, name: &str) -> String {
     let value = text.lines().find_map(|line| line.strip_prefix(name)?.strip_prefix('='));
