@@ -61,6 +61,8 @@ pub(crate) struct Host {
     pub(crate) secret_files: HashSet<PathBuf>,
     /// The files with a likely secret, whose diffs are hidden too.
     pub(crate) guessed_files: HashSet<PathBuf>,
+    /// The ids of the resources with a likely secret.
+    pub(crate) guessed_resources: HashSet<Rc<str>>,
     /// The resolved paths that any resource, even a later one, closes to some users.
     private: HashSet<PathBuf>,
     /// The files for which a resource declares a mode that lets every user read them.
@@ -99,6 +101,7 @@ impl Host {
             secret_names: KnownSecrets::default(),
             secret_files: HashSet::new(),
             guessed_files: HashSet::new(),
+            guessed_resources: HashSet::new(),
             private: HashSet::new(),
             public: HashSet::new(),
             writers: HashMap::new(),

@@ -45,6 +45,25 @@ impl Host {
         self.query_with(command, |mut process| process.output())
     }
 
+    /// Runs a user's command that only reports. Unlike [`Self::run`], it keeps standard error apart.
+    pub(crate) fn ask(&self, command: &Command) -> Result<Output> {
+        let mut process = self.process(command)?;
+        let mut capture = || {
+            let [text, errors] = [memory_file()?, memory_file()?];
+            let child = process.stdout(text.try_clone()?).stderr(errors.try_clone()?).spawn()?;
+            let status = wait_or_kill(child, command.timeout)?;
+            io::Result::Ok((status, text.metadata()?.len(), tail(&text)?, tail(&errors)?))
+        };
+        let (status, length, text, errors) =
+            capture().or_cannot("run", Path::new(command.name()))?;
+        if length > MAX_OUTPUT_BYTES {
+            return Err(
+                Problem::certain("it prints more than 1 MiB").help("print a digest instead")
+            );
+        }
+        command.finish(status, &text, &errors)
+    }
+
     /// Like [`Self::query`], but `run` starts the process.
     pub(crate) fn query_with(
         &self,

@@ -210,7 +210,7 @@ pub(super) fn fingerprint(list: &[Resource<'_>], owner: &Owner) -> u64 {
     }
     for resource in list {
         (&resource.id, &resource.things, &resource.subscribes).hash(&mut hasher);
-        resource.desired().map(Desired::properties).hash(&mut hasher);
+        resource.desired().map(|it| (it.properties(), it.writing())).hash(&mut hasher);
         // Hashing a `Path` would parse it.
         match resource.desired().and_then(Desired::whole_path) {
             Some(whole) => whole.path.as_os_str().hash(&mut hasher),

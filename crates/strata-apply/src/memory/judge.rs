@@ -47,6 +47,8 @@ pub(super) enum Verdict {
     Overwritten,
     /// Strata has found it as it is, so nothing has depended on its change.
     Found,
+    /// It is data that no undo deletes. It keeps nothing, so that its service can stop.
+    Unremovable,
     Stays(String),
     Goes(Undo),
 }
@@ -173,6 +175,9 @@ impl<'j> Judge<'j> {
         }
         if key.path().is_some_and(|path| self.guards.may_have_extracted(path)) {
             return Verdict::Covered;
+        }
+        if matches!(&originals[..], [Original::Script(it)] if it.lacks_remove(&item.writing)) {
+            return Verdict::Unremovable;
         }
         let service = item.service().map(|name| format!("{UNIT}{name}"));
         let is_refreshed = service.is_some_and(|name| self.refreshed.contains(&*name));

@@ -17,6 +17,7 @@ use crate::Mode;
 use crate::host::{Host, Pending};
 use crate::problem::Result;
 use crate::source::{Owner, OwnerName, Resource};
+use crate::types::script::NO_REMOVE;
 
 #[derive(Default)]
 pub(super) struct Survey {
@@ -127,6 +128,7 @@ impl Survey {
                     Some("Strata did not create it".to_owned())
                 }
                 Verdict::Found => Some("Strata did not change it".to_owned()),
+                Verdict::Unremovable => Some(NO_REMOVE.to_owned()),
                 Verdict::Stays(reason) => {
                     judge.keep(&dropped, &leftover);
                     if key.path().is_none() {

@@ -25,11 +25,13 @@ use crate::change::Change;
 use crate::host::Host;
 use crate::problem::{Problem, Result};
 use crate::schema::command::Command;
+use crate::schema::script::Commands;
 use crate::secret::Text;
 use crate::types::Refresh;
 use crate::types::line::LinesOriginal;
 use crate::types::mount::MountOriginal;
 use crate::types::package::PackageOriginal;
+use crate::types::script::ScriptOriginal;
 use crate::types::service::ServiceOriginal;
 use crate::types::sysctl::KernelOriginal;
 use crate::types::user::AccountOriginal;
@@ -47,17 +49,20 @@ pub(crate) enum Original {
     Service(ServiceOriginal),
     Package(PackageOriginal),
     Account(AccountOriginal),
+    Script(ScriptOriginal),
     /// A change that Strata cannot undo, with the reason.
     Lasting(String),
 }
 
-/// How a resource writes its file. Its undo does the same.
-#[derive(Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
+/// How a resource writes its thing. Its undo does the same.
+#[derive(Clone, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
 #[serde(default)]
 pub(crate) struct Writing {
     /// The command line of `validate`, and whether that is a secret.
     validate: Option<(String, bool)>,
     pub(crate) in_place: bool,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    script: Option<Box<Commands>>,
 }
 
 impl Original {
@@ -77,6 +82,7 @@ impl Original {
             Self::Service(original) => original.check(host, refresh),
             Self::Package(original) => original.check(host),
             Self::Account(original) => original.check(host),
+            Self::Script(original) => original.check(host, writing),
             Self::Lasting(reason) => Err(Problem::certain(reason)),
         }
     }
@@ -92,6 +98,7 @@ impl Original {
             (Self::Kernel(own), Self::Kernel(later)) => own.follow(later),
             (Self::Service(own), Self::Service(later)) => own.has_aspect_of(later),
             (Self::Account(own), Self::Account(later)) => own.follow(later),
+            (Self::Script(own), Self::Script(later)) => own.follow(later),
             (Self::Mount(_), Self::Mount(_))
             | (Self::Package(_), Self::Package(_) | Self::Lasting(_))
             | (Self::Lasting(_), Self::Lasting(_)) => true,
@@ -144,7 +151,14 @@ impl Original {
 
     /// Whether its undo can stop a program or lock a user out.
     pub(crate) const fn is_disruptive(&self) -> bool {
-        matches!(self, Self::Mount(_) | Self::Service(_) | Self::Package(_) | Self::Account(_))
+        matches!(
+            self,
+            Self::Mount(_)
+                | Self::Service(_)
+                | Self::Package(_)
+                | Self::Account(_)
+                | Self::Script(_)
+        )
     }
 
     /// Whether its undo leaves a service running, which must then wait for its files.
@@ -156,7 +170,19 @@ impl Original {
 impl Writing {
     pub(crate) fn new(validate: Option<&Command>, in_place: bool) -> Self {
         let line = validate.and_then(|command| command.written.as_ref());
-        Self { validate: line.map(|line| (line.reveal().to_owned(), line.is_secret)), in_place }
+        Self {
+            validate: line.map(|line| (line.reveal().to_owned(), line.is_secret)),
+            in_place,
+            script: None,
+        }
+    }
+
+    pub(crate) fn of_script(commands: Commands) -> Self {
+        Self { script: Some(Box::new(commands)), ..Self::default() }
+    }
+
+    pub(crate) fn script(&self) -> Option<&Commands> {
+        self.script.as_deref()
     }
 
     pub(crate) fn validate(&self) -> Option<Command> {

@@ -351,6 +351,7 @@ fn prepare<'a>(
     for resource in resources {
         host.pending.current = resource.id.clone();
         if resource.has_guessed_content {
+            host.guessed_resources.insert(resource.id.clone());
             // The resource's own check reports a path that cannot be read.
             let targets =
                 resource.paths().into_iter().filter_map(|path| host.files.target(&path).ok());

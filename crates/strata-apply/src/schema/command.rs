@@ -140,12 +140,7 @@ pub(super) fn read_exec(p: &mut Properties<'_>) -> Box<dyn Desired> {
     let is_shell = p.choice_or_first("provider", &[("posix", false), ("shell", true)]);
     let (directory, timeout) = (p.absolute_path("cwd"), p.duration("timeout"));
     p.note_default("cwd", Value::text(DEFAULT_DIRECTORY));
-    let mut environment = read_environment(p);
-    environment.extend(p.parse("path", "absolute directories, separated by `:`", |value| {
-        let path =
-            scalar(value).filter(|path| path.split(':').all(|part| part.starts_with('/')))?;
-        Some(("PATH".to_owned(), path))
-    }));
+    let environment = read_environment_and_path(p);
     let is_named = p.is_manifest() && p.value("name").is_some() && p.value("command").is_none();
     let main = if is_named { "name" } else { "command" };
     p.require(main);
@@ -171,6 +166,16 @@ pub(super) fn read_exec(p: &mut Properties<'_>) -> Box<dyn Desired> {
         returns: returns.unwrap_or_else(|| vec![SUCCESS]),
         logs_output: p.flag("logoutput"),
     })
+}
+
+pub(super) fn read_environment_and_path(p: &mut Properties<'_>) -> Vec<(String, String)> {
+    let mut environment = read_environment(p);
+    environment.extend(p.parse("path", "absolute directories, separated by `:`", |value| {
+        let path =
+            scalar(value).filter(|path| path.split(':').all(|part| part.starts_with('/')))?;
+        Some(("PATH".to_owned(), path))
+    }));
+    environment
 }
 
 pub(super) fn read_environment(p: &mut Properties<'_>) -> Vec<(String, String)> {

@@ -17,6 +17,7 @@ pub(crate) mod package;
 pub(crate) mod path;
 pub(crate) mod reboot;
 pub(crate) mod repository;
+pub(crate) mod script;
 pub(crate) mod service;
 pub(crate) mod ssh_key;
 pub(crate) mod sysctl;
@@ -28,7 +29,7 @@ pub(crate) use crate::types::Desired;
 /// Reads a resource. If it records an error, its result is discarded.
 pub(crate) type Reader = fn(&mut Properties<'_>) -> Box<dyn Desired>;
 
-pub(crate) const TYPES: [(&str, Reader); 18] = [
+pub(crate) const TYPES: [(&str, Reader); 19] = [
     ("archive", archive::read),
     ("block", block::read),
     ("directory", directory::read),
@@ -42,6 +43,7 @@ pub(crate) const TYPES: [(&str, Reader); 18] = [
     ("package", package::read),
     ("reboot", reboot::read),
     ("repository", repository::read),
+    ("script", script::read),
     ("service", service::read),
     ("ssh_key", ssh_key::read),
     ("symlink", path::read_symlink),

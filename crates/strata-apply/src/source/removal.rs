@@ -40,7 +40,7 @@ fn properties_of(ty: &str) -> Option<(&'static [&'static str], &'static [&'stati
         "archive" => (&["path"], &["creates"]),
         "block" => (&["path", "marker"], &["comment", "comment_end"]),
         "git" | "mount" => (&["path"], &[]),
-        "group" | "service" | "sysctl" => (&["name"], &[]),
+        "group" | "script" | "service" | "sysctl" => (&["name"], &[]),
         "ini_setting" => (&["path", "section", "setting"], &["separator"]),
         "line" => (&["path", "line"], &[]),
         "package" | "repository" => (&["name"], &["provider"]),
@@ -95,7 +95,9 @@ impl NamedThing {
             removal.attributes.insert((*name).to_owned(), value.into());
         }
         let Some(lines) = p.peek("keys").and_then(Value::as_seq) else {
-            return vec![Self { key, removal: Some(removal), is_present }];
+            // Only its own commands can remove a script's thing.
+            let removal = (p.ty != "script").then_some(removal);
+            return vec![Self { key, removal, is_present }];
         };
 
         let mut things = Vec::new();

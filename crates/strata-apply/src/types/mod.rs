@@ -14,6 +14,7 @@ pub(crate) mod package;
 pub(crate) mod path;
 mod reboot;
 mod record;
+pub(crate) mod script;
 pub(crate) mod service;
 mod ssh_key;
 pub(crate) mod sweep;

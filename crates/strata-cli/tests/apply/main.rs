@@ -23,6 +23,7 @@ mod promises;
 mod reboots;
 mod relations;
 mod scaffolds;
+mod scripts;
 mod services;
 mod ssh_blocks;
 mod sysctl;

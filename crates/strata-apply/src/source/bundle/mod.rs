@@ -51,8 +51,18 @@ fn known_names(ty: &str, read: impl FnOnce(&mut Properties<'_>)) -> Vec<&'static
 }
 
 /// An earlier release skipped these as unknown, so a project may use the names for types of its own.
-const NEWER_TYPES: [&str; 9] =
-    ["block", "git", "ini_setting", "line", "mount", "reboot", "repository", "ssh_key", "sysctl"];
+const NEWER_TYPES: [&str; 10] = [
+    "block",
+    "git",
+    "ini_setting",
+    "line",
+    "mount",
+    "reboot",
+    "repository",
+    "script",
+    "ssh_key",
+    "sysctl",
+];
 
 impl Resources<'_> {
     /// Like [`Self::of_catalog`], and takes the [owner](Self::owner) from the bundle.

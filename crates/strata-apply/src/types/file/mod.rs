@@ -17,6 +17,7 @@ use crate::schema::path::{Content, File, Source};
 use crate::types::declared_edits::{self, Edit};
 
 use write::Write;
+pub(super) use write::shown_lines;
 
 impl Desired for File {
     fn check(&self, host: &mut Host, _: Option<Refresh>) -> Result<Change> {

@@ -89,7 +89,7 @@ impl Write {
                 let before =
                     if old.exists() { host.files.open(old)? } else { Box::new(io::empty()) };
                 let diff = diff::describe(before, &self.content.bytes, &|text| {
-                    shown_lines(host, old, text)
+                    shown_lines(host, &old.path, text)
                 });
                 let diff = diff.or_cannot("read", &old.path)?;
                 match diff {
@@ -179,12 +179,12 @@ impl Write {
 }
 
 /// Returns the lines of a file without its secrets, or `None` if it has a private key. Old content has no marks.
-fn shown_lines(host: &Host, file: &Entry, text: &str) -> Option<Vec<String>> {
+pub(crate) fn shown_lines(host: &Host, path: &Path, text: &str) -> Option<Vec<String>> {
     if secret_content::has_private_key(text) {
         return None;
     }
     let mut judge = host.options.secrets.as_ref().map(|secrets| {
-        let resource = secrets.of_resource("", &file.path.to_string_lossy());
+        let resource = secrets.of_resource("", &path.to_string_lossy());
         LineJudge::new(secrets, &secrets.below(&resource, "content"))
     });
     let mut lines = Vec::new();

@@ -18,7 +18,7 @@ const AGENT: &[&str] =
     &["agent", "--once", "--from", "store", "--signers", "key.pub", "--node", "web1"];
 
 /// Each resource has two forms, in which `N` is 1 or 2. `KEY` stands for a public key without its last character.
-const RESOURCES: [(&str, &str); 20] = [
+const RESOURCES: [(&str, &str); 21] = [
     (
         "archive.a",
         r#"path = "/srv/t/a.tgz"; source = asset("aN.tgz"); extract_parent = "/srv/t/opt""#,
@@ -36,6 +36,7 @@ const RESOURCES: [(&str, &str); 20] = [
     ("mount.m", r#"path = "/srv/t/m"; device = "tmpfs"; fstype = "tmpfs"; options = "size=Nm""#),
     ("package.single", r#"ensure = N == 1 ? "present" : "absent""#),
     ("repository.r", r#"url = "file:/repo"; suites = ["./"]; trusted = true"#),
+    ("script.s", r#"state = N; get = "cat /srv/t/state"; set = "cat >/srv/t/state""#),
     ("service.app", "enable = N == 1 ? null : true"),
     ("ssh_key.k", r#"user = "bob"; path = "/srv/t/keys"; keys = ["KEY${["", "A", "B"][N]}"]"#),
     ("symlink.s", r#"path = "/srv/t/link"; target = "toN""#),
@@ -52,7 +53,7 @@ const SETUP: &str = r"mount --bind proc/sys/net proc/sys/net; mount -o remount,r
         echo $n >src/app/file$n; tar -czf m/site/a$n.tgz -C src .; echo ours >src/README; echo $n >srv/t/gone$n
         git -C origin -c user.name=T -c user.email=t@example.com commit -qm $n --allow-empty; git -C origin tag v$n
     done
-    cd srv/t; echo found | tee found opt/README >tree/sub/file; printf 'Port 22\nlast\n' >conf; printf '[a]\nk1 = 1\n' >ini; ln -s found link";
+    cd srv/t; echo found | tee found state opt/README >tree/sub/file; printf 'Port 22\nlast\n' >conf; printf '[a]\nk1 = 1\n' >ini; ln -s found link";
 
 /// Lines are sorted, because a line that a release has pruned comes back at the end.
 const STATE: &str = r"find srv/t etc/sysctl.d etc/apt/sources.list.d -name .git -prune -o -printf '%p %y %m %U %l\n' | sort
