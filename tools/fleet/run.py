@@ -21,6 +21,8 @@ import test_assets
 import test_cluster
 import test_deploy
 import test_leftovers
+import test_library_services
+import test_library_system
 import test_lockout
 import test_mixed
 import test_nats
@@ -44,6 +46,8 @@ TESTS: dict[str, Callable[[Lab], None]] = {
     f"{module.__name__}.{name}": function
     for module in [
         test_cluster,
+        test_library_services,
+        test_library_system,
         test_recipes,
         test_reboot,
         test_release,

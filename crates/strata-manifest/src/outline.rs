@@ -20,7 +20,7 @@ pub fn is_module_file(name: &str) -> bool {
 pub fn repository_of(source: &str) -> Option<(GitSource, String)> {
     match Source::parse(source, ".").ok()? {
         Source::Git(repository, directory) => Some((repository, directory)),
-        Source::Directory(_) => None,
+        Source::Directory(_) | Source::Library(_) => None,
     }
 }
 

@@ -7,7 +7,7 @@ use strata_diagnostics::{Code, Diagnostic, SourceMap, Span, did_you_mean};
 use strata_syntax::{json, parse_body};
 
 use super::source::{Source, split};
-use super::{GitSource, Lock, ModuleFiles, SharedModules};
+use super::{GitSource, Lock, ModuleFiles, SharedModules, library};
 use crate::credentials::is_in_git_url;
 use crate::declaration::Module;
 use crate::expression::{ModuleFile, Syntax};
@@ -143,6 +143,11 @@ impl Loader<'_> {
                 let base = self.open_repository(&repository, span)?;
                 Ok(if inner == "." { base } else { joined(&base, &inner) })
             }
+            Source::Library(name) => {
+                let files = library::open(&name).ok_or_else(|| not_in_library(&name, span))?;
+                self.files.add(source, files);
+                Ok(source.to_owned())
+            }
             Source::Directory(directory) => {
                 let (base, _) = split(&directory);
                 if !self.files.has(base) {
@@ -271,6 +276,15 @@ impl Loader<'_> {
         self.errors.push(found);
         self.is_complete = false;
     }
+}
+
+fn not_in_library(name: &str, span: Span) -> Failure {
+    let hint = match did_you_mean(name, library::names()) {
+        Some(close) => format!("did you mean `{}{close}`?", library::PREFIX),
+        None => format!("it has {}", library::names().collect::<Vec<_>>().join(", ")),
+    };
+    let message = format!("the library has no module `{name}`");
+    Failure::of_configuration(Diagnostic::error(SOURCE, message).at(span, "").hint(hint))
 }
 
 fn refused(message: String, span: Span) -> Diagnostic {

@@ -1,6 +1,7 @@
 //! Loads modules and builds their call tree.
 
 mod files;
+mod library;
 mod load;
 mod lock;
 mod source;

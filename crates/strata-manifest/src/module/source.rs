@@ -7,9 +7,11 @@
 //! | `./modules/web` | `modules/web` | none |
 //! | `../../shared/web` | `../../shared/web` | `../..` |
 //! | `git::https://example.com/roles.git//web?ref=v1` | `git::roles@v1/web` | `git::roles@v1` |
+//! | `strata::timezone` | `strata::timezone` | `strata::timezone` |
 
 use std::fmt;
 
+use super::library;
 use crate::credentials::is_in_git_url;
 
 const GIT: &str = "git::";
@@ -30,11 +32,16 @@ pub(crate) enum Source {
     Directory(String),
     /// With the directory in the repository.
     Git(GitSource, String),
+    /// With the name of a module in the [library].
+    Library(String),
 }
 
 impl Source {
     /// `caller` is the directory of the module that has the call.
     pub(crate) fn parse(source: &str, caller: &str) -> Result<Self, &'static str> {
+        if let Some(name) = source.strip_prefix(library::PREFIX) {
+            return Ok(Self::Library(name.to_owned()));
+        }
         let Some(address) = source.strip_prefix(GIT) else {
             if source.contains("://") || source.starts_with("git@") {
                 return Err("the address of a repository must start with `git::`");
@@ -141,9 +148,9 @@ pub(crate) fn split(path: &str) -> (&str, &str) {
     (&path[..end.saturating_sub(1)], rest.unwrap_or("."))
 }
 
-/// Whether a path is in a module from git.
+/// Whether a path is in a module from git, or from the library.
 pub(crate) fn is_fetched(path: &str) -> bool {
-    path.starts_with(GIT)
+    path.starts_with(GIT) || path.starts_with(library::PREFIX)
 }
 
 /// `source` is relative to `caller`, and has `/` between its names.
@@ -162,7 +169,7 @@ fn directory(source: &str, caller: &str) -> Result<String, &'static str> {
             ("..", [base]) if is_fetched(base) => return Err("it leaves its repository"),
             ("..", [] | [.., ".."]) => parts.push(part),
             ("..", _) => drop(parts.pop()),
-            _ if is_fetched(part) => return Err("`git::` must be at its start"),
+            _ if is_fetched(part) => return Err("`git::` and `strata::` must be at its start"),
             _ => parts.push(part),
         }
     }

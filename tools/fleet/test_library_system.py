@@ -1,0 +1,1 @@
+"""The modules of the library for the system, with the real programs."""
