@@ -14,6 +14,10 @@ use crate::host::Host;
 #[derive(Clone, Default)]
 struct CountedFiles(HashMap<PathBuf, Rc<LineCounts>>);
 
+/// The generation at which a file last needed no edit.
+#[derive(Clone, Default)]
+struct LastReading(Option<u64>);
+
 struct LineCounts {
     generation: u64,
     target: PathBuf,
@@ -24,6 +28,11 @@ struct LineCounts {
 
 /// Remembers the lines of a file that needs no edit.
 pub(super) fn remember(host: &mut Host, path: &Path, file: &TextFile) {
+    // The check after each edit is such a reading too, and the next edit would outdate its counts.
+    let generation = host.generation;
+    if host.caches.get::<LastReading>().0.replace(generation) != Some(generation) {
+        return;
+    }
     // In a file with blocks, it also matters where a line is.
     let has_blocks = matches!(Dialect::of(path, &file.lines, None), Dialect::Ssh(_));
     if has_blocks || !host.files.is_on_disk(&file.target.path) || current(host, path).is_some() {
@@ -36,7 +45,7 @@ pub(super) fn remember(host: &mut Host, path: &Path, file: &TextFile) {
         decoded.push(String::from_utf8_lossy(text).into_owned());
     }
     let target = file.target.path.clone();
-    let counts = LineCounts { generation: host.generation, target, counts, decoded };
+    let counts = LineCounts { generation, target, counts, decoded };
     host.caches.get::<CountedFiles>().0.insert(path.to_owned(), Rc::new(counts));
 }
 

@@ -9,6 +9,8 @@ pub(crate) struct Lines {
     /// The content of the file, and after it the text of each line that an edit has made.
     buffer: Vec<u8>,
     lines: Vec<Line>,
+    /// If this is `false`, the lines are those that were parsed.
+    pub(super) may_be_edited: bool,
 }
 
 struct Line {
@@ -22,7 +24,7 @@ impl Lines {
     pub(super) fn parse(bytes: &[u8]) -> Self {
         let unmarked = bytes.strip_prefix(BYTE_ORDER_MARK);
         let buffer = unmarked.unwrap_or(bytes).to_vec();
-        let mut lines = Vec::new();
+        let mut lines = Vec::with_capacity(memchr::memchr_iter(b'\n', &buffer).count() + 2);
         let mut start = 0;
         for newline in memchr::memchr_iter(b'\n', &buffer) {
             let is_crlf = buffer[start..newline].last() == Some(&b'\r');
@@ -33,7 +35,7 @@ impl Lines {
         if start < buffer.len() {
             lines.push(Line { text: start..buffer.len(), ending: b"" });
         }
-        Self { has_mark: unmarked.is_some(), buffer, lines }
+        Self { has_mark: unmarked.is_some(), buffer, lines, may_be_edited: false }
     }
 
     pub(super) fn to_bytes(&self) -> Vec<u8> {
@@ -41,10 +43,23 @@ impl Lines {
         if self.has_mark {
             bytes.extend_from_slice(BYTE_ORDER_MARK);
         }
+        // Lines that still follow each other in the buffer are copied at once.
+        let mut run = 0..0;
         for line in &self.lines {
-            bytes.extend_from_slice(self.text(line));
-            bytes.extend_from_slice(line.ending);
+            if line.text.start != run.end {
+                bytes.extend_from_slice(&self.buffer[run]);
+                run = line.text.start..line.text.start;
+            }
+            run.end = line.text.end;
+            if line.ending.len() == 1 && self.buffer.get(run.end) == Some(&b'\n') {
+                run.end += 1;
+            } else {
+                bytes.extend_from_slice(&self.buffer[run.clone()]);
+                bytes.extend_from_slice(line.ending);
+                run.start = run.end;
+            }
         }
+        bytes.extend_from_slice(&self.buffer[run]);
         bytes
     }
 
@@ -53,6 +68,7 @@ impl Lines {
     }
 
     fn store(&mut self, text: impl Into<Vec<u8>>) -> Range<usize> {
+        self.may_be_edited = true;
         let start = self.buffer.len();
         self.buffer.append(&mut text.into());
         start..self.buffer.len()
@@ -155,6 +171,7 @@ impl Lines {
             self.insert(at, text);
         }
         self.lines.drain(range);
+        self.may_be_edited = true;
         if lacks_ending {
             self.remove_last_ending();
         }
@@ -163,6 +180,7 @@ impl Lines {
     pub(super) fn remove_last_ending(&mut self) {
         if let Some(last) = self.lines.last_mut() {
             last.ending = b"";
+            self.may_be_edited = true;
         }
     }
 
@@ -172,6 +190,10 @@ impl Lines {
 
     /// Removes the lines at these ascending indices.
     pub(crate) fn remove(&mut self, found: &[usize]) {
+        if found.is_empty() {
+            return;
+        }
+        self.may_be_edited = true;
         let lines = std::mem::take(&mut self.lines).into_iter().enumerate();
         let kept = lines.filter(|(at, _)| found.binary_search(at).is_err());
         self.lines = kept.map(|(_, line)| line).collect();

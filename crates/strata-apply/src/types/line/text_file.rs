@@ -73,7 +73,7 @@ impl TextFile {
     }
 
     pub(crate) fn is_edited(&self) -> bool {
-        self.lines.to_bytes() != self.old
+        self.lines.may_be_edited && self.lines.to_bytes() != self.old
     }
 
     /// Returns what the edits so far replace, if the host keeps a record. Each call covers only those since the last one.
@@ -82,7 +82,7 @@ impl TextFile {
         host: &Host,
         own: OwnLines<'_>,
     ) -> Option<LinesOriginal> {
-        host.journal.as_ref().filter(|_| !host.is_plan())?;
+        host.journal.as_ref().filter(|_| !host.is_plan() && self.lines.may_be_edited)?;
         let new = self.lines.to_bytes();
         let old = self.noted.as_ref().unwrap_or(&self.old);
         if new == *old {
