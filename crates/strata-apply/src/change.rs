@@ -6,6 +6,7 @@ use crate::problem::Result;
 use crate::{Outcome, Reboot};
 
 /// The difference between a resource and the host. It has no steps if there is none.
+#[expect(clippy::struct_excessive_bools, reason = "they are independent")]
 pub(crate) struct Change {
     pub(crate) outcome: Outcome,
     /// Short phrases for the resource's line, such as `mode 0644 -> 0600`.
@@ -19,6 +20,8 @@ pub(crate) struct Change {
     pub(crate) is_bookkeeping: bool,
     /// Whether it only renews a cache. The resource then counts as desired, and no later one depends on the steps.
     pub(crate) is_upkeep: bool,
+    /// Whether an earlier turn of this run has made it, so that it may have no steps.
+    pub(crate) is_done: bool,
     /// Set if the change is complete only after a reboot.
     pub(crate) reboot: Option<Reboot>,
     pub(crate) steps: Vec<Box<dyn Step>>,
@@ -42,6 +45,7 @@ impl Change {
             also: Vec::new(),
             is_bookkeeping: false,
             is_upkeep: false,
+            is_done: false,
             reboot: None,
             steps: Vec::new(),
             originals: Vec::new(),

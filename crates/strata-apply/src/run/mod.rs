@@ -7,6 +7,7 @@ mod event;
 mod fingerprint;
 mod health;
 mod owed;
+mod packages;
 mod prune;
 mod recheck;
 mod reload;
@@ -235,6 +236,7 @@ impl<'a> Run<'a> {
     }
 
     fn take_turn(&mut self, index: usize) -> Event {
+        self.gather_packages(index);
         let resource = &self.list[index];
         let generation = self.host.generation;
         let in_the_way = match &self.memory {

@@ -46,6 +46,11 @@ impl Record {
         self.failure.is_some() || self.outcome == Outcome::Skipped && self.reboot.is_some()
     }
 
+    /// Whether the resources that depend on it can have their turns.
+    pub(super) const fn is_met(&self) -> bool {
+        self.failure.is_none() && self.reboot.is_none()
+    }
+
     pub(super) const fn has_reached_its_state(&self) -> bool {
         !matches!(self.outcome, Outcome::Failed | Outcome::Skipped | Outcome::Unknown)
     }
@@ -200,7 +205,7 @@ impl<'r> Turn<'r> {
         }
         let mut change = desired.check(self.host, refresh(&debts))?;
         self.host.deny_warning()?;
-        if change.steps.is_empty() {
+        if change.steps.is_empty() && !change.is_done {
             // A package may have done the work of a service.
             if !change.originals.is_empty() && !self.host.is_plan() {
                 self.note_author(&change);

@@ -1,5 +1,7 @@
 //! The properties of a `package`.
 
+use std::path::PathBuf;
+
 use strata_value::Value;
 
 use super::Desired;
@@ -13,8 +15,20 @@ pub(crate) struct Package {
     pub(crate) provider: Option<Provider>,
     pub(crate) allows_removal: bool,
     pub(crate) hold: Option<bool>,
+    pub(crate) origin: Origin,
     /// Whether it binds earlier transactions too. A manifest's resource may yet be left out.
     pub(crate) binds_earlier: bool,
+}
+
+/// Where a package comes from, and what comes with it.
+#[derive(Clone, Default, PartialEq)]
+pub(crate) struct Origin {
+    /// A `.deb` or an `.rpm` on the host.
+    pub(crate) file: Option<PathBuf>,
+    /// A release of apt, a repository of dnf, or a tag of apk.
+    pub(crate) release: Option<String>,
+    /// `None` leaves that to the package manager's settings.
+    pub(crate) recommends: Option<bool>,
 }
 
 #[derive(Clone, PartialEq)]
@@ -65,7 +79,9 @@ pub(super) fn read(p: &mut Properties<'_>) -> Box<dyn Desired> {
     if hold == Some(true) && ensure.is_absent() {
         p.invalid("hold", "only an installed package can be held", "set `hold` to false");
     }
+    let origin = if is_bundle { read_origin(p, &ensure) } else { Origin::default() };
     Box::new(Package {
+        origin,
         name,
         ensure,
         hold,
@@ -73,6 +89,28 @@ pub(super) fn read(p: &mut Properties<'_>) -> Box<dyn Desired> {
         provider: p.choice("provider", &PROVIDERS),
         allows_removal: p.flag("allow_removal"),
     })
+}
+
+fn read_origin(p: &mut Properties<'_>, ensure: &Ensure) -> Origin {
+    p.require_public("file");
+    p.require_public("from");
+    let file = p.absolute_path("file");
+    if let Some(file) = &file {
+        // The package managers take any other word for the name of a package.
+        if !file.extension().is_some_and(|it| it == "deb" || it == "rpm") {
+            p.invalid("file", "`file` must end in `.deb` or `.rpm`", "rename the file");
+        }
+        if matches!(ensure, Ensure::Latest | Ensure::Version(_)) {
+            p.invalid("ensure", "the package has the version of its `file`", "remove `ensure`");
+        }
+    }
+    let release = p.parse("from", "a name such as `bookworm-backports`", |value| {
+        let is_name = |name: &&str| {
+            name.starts_with(|c: char| c.is_ascii_alphanumeric()) && name.chars().all(is_allowed)
+        };
+        value.as_str().filter(is_name).map(str::to_owned)
+    });
+    Origin { file: file.filter(|_| !ensure.is_absent()), release, recommends: p.bool("recommends") }
 }
 
 impl Ensure {
@@ -88,7 +126,7 @@ impl Declared for Package {
             Ensure::Absent | Ensure::Purged => Claims { removes: own, ..Claims::default() },
             _ => Claims { provides: own, ..Claims::default() },
         };
-        claims.needing([Thing::Repository])
+        claims.needing([Thing::Repository]).needing(self.origin.file.clone().map(Thing::Path))
     }
 }
 

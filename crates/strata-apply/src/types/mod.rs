@@ -31,6 +31,7 @@ use crate::memory::CONTENT;
 use crate::original::Writing;
 use crate::problem::Result;
 use crate::schema::claims::{Claims, Declared};
+use crate::schema::package::Package;
 use crate::schema::path::Access;
 
 /// The state that one resource describes.
@@ -126,6 +127,11 @@ pub(crate) trait Desired: Declared {
 
     /// Names the managed thing, if another resource's change can alter it too.
     fn key(&self) -> Option<String> {
+        None
+    }
+
+    /// Returns it if it is a package. Those can share a transaction.
+    fn as_package(&self) -> Option<&Package> {
         None
     }
 

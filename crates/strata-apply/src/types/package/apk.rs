@@ -1,5 +1,7 @@
 //! apk 2 and 3.
 
+use std::path::Path;
+
 use super::manager::{
     self, ByName, Effect, Goal, Installed, Manager, Mark, Names, Request, UPDATE_HELP, Verb,
 };
@@ -42,7 +44,7 @@ impl Manager for Apk {
     }
 
     /// Reads rows such as `demo-1.0-r0 < 2.0-r0` (`apk-version(8)`).
-    fn latest(&self, host: &Host, names: &Names) -> Result<ByName<String>> {
+    fn latest(&self, host: &Host, names: &Names, _: Option<&str>) -> Result<ByName<String>> {
         let output = query(host, Command::system("apk").args(["version"]).args(names))?;
         let update = |line: &str| {
             let (old, new) = line.split_once('<')?;
@@ -51,11 +53,24 @@ impl Manager for Apk {
         Ok(output.text.lines().filter_map(update).collect())
     }
 
+    fn policy(&self, host: &Host, names: &Names, _: Option<&str>) -> Result<String> {
+        Ok(query(host, Command::system("apk").args(["policy"]).args(names))?.text)
+    }
+
+    fn describe_file(&self, _: &Host, _: &Path) -> Result<(String, String)> {
+        Err(Problem::certain("`file` needs apt or dnf").help("put the package into a repository"))
+    }
+
     /// `apk-policy(8)` lists versions in ascending order.
-    fn resolve(&self, host: &Host, name: &str, wanted: Option<&str>) -> Result<Option<String>> {
-        let output = query(host, Command::system("apk").args(["policy", name]))?;
+    fn resolve(
+        &self,
+        _: &Host,
+        policy: &str,
+        name: &str,
+        wanted: Option<&str>,
+    ) -> Result<Option<String>> {
         let heading = format!("{name} policy:");
-        let rows = output.text.lines().skip_while(|line| *line != heading).skip(1);
+        let rows = policy.lines().skip_while(|line| *line != heading).skip(1);
         let rows = rows.map_while(|line| line.strip_prefix("  "));
         let mut versions: Vec<_> = rows.filter_map(|row| row.strip_suffix(':')).collect();
         versions.reverse();
@@ -136,7 +151,8 @@ fn apk(request: &Request) -> Command {
         _ => base().args(["add"]),
     };
     let others = companions.iter().map(|(name, goal)| constraint(name, goal));
-    command.args([constraint(name, goal)]).args(others)
+    let tagged = request.origin.release.as_ref().map(|tag| format!("{name}@{tag}"));
+    command.args([constraint(tagged.as_ref().unwrap_or(name), goal)]).args(others)
 }
 
 /// apk keeps a version as a constraint (`apk-world(5)`), so only a declared one is named.
@@ -178,5 +194,5 @@ fn effect(line: &str) -> Option<Effect> {
     };
     let name = words.next()?.split('@').next()?.to_owned();
     let version = words.next_back()?.trim_matches(['(', ')']).to_owned();
-    Some(Effect { verb, full_name: name.clone(), name, version })
+    Some(Effect { verb, full_name: name.clone(), name, version, file: None })
 }

@@ -9,6 +9,7 @@ use super::{dpkg, version};
 use crate::host::Host;
 use crate::problem::{Problem, Result};
 use crate::schema::command::Command;
+use crate::schema::package::Origin;
 use crate::schema::repository::Format;
 
 const LISTS: &str = "/var/lib/apt/lists";
@@ -56,20 +57,38 @@ impl Manager for Apt {
         dpkg::installed(host)
     }
 
-    fn latest(&self, host: &Host, names: &Names) -> Result<ByName<String>> {
-        let text = query_policy(host, names.iter().map(String::as_str))?;
+    fn latest(&self, host: &Host, names: &Names, release: Option<&str>) -> Result<ByName<String>> {
+        let text = self.policy(host, names, release)?;
         require_index(host, &text)?;
         let offers = offers(&text);
         let latest = |name: &String| Some((name.clone(), find(&offers, name)?.candidate?.into()));
         Ok(names.iter().filter_map(latest).collect())
     }
 
+    fn policy(&self, host: &Host, names: &Names, release: Option<&str>) -> Result<String> {
+        let command =
+            Command::system("apt-cache").args(READ_ONLY).args(release.map(target_release));
+        Ok(host.query(&command.args([LITERAL, "policy"]).args(names))?.success()?.text)
+    }
+
+    fn describe_file(&self, host: &Host, file: &Path) -> Result<(String, String)> {
+        let command = Command::system("dpkg-deb").args(["--show", &file.to_string_lossy()]);
+        let text = host.query(&command)?.success()?.text;
+        let (name, version) = text.trim().split_once('\t').unwrap_or_default();
+        Ok((name.to_owned(), version.to_owned()))
+    }
+
     /// Always names a version, so that apt cannot read a final `+` or `-` as an instruction.
-    fn resolve(&self, host: &Host, name: &str, wanted: Option<&str>) -> Result<Option<String>> {
-        let text = query_policy(host, [name])?;
-        let offers = offers(&text);
+    fn resolve(
+        &self,
+        host: &Host,
+        policy: &str,
+        name: &str,
+        wanted: Option<&str>,
+    ) -> Result<Option<String>> {
+        let offers = offers(policy);
         let Some(Offer { candidate, versions }) = find(&offers, name) else {
-            return require_index(host, &text).and(Err(manager::not_found(name)));
+            return require_index(host, policy).and(Err(manager::not_found(name)));
         };
         let fits = |version: &&str| wanted.is_none_or(|w| version::matches(w, version));
         match (candidate.filter(fits), wanted) {
@@ -78,7 +97,7 @@ impl Manager for Apt {
                 manager::choose(name, wanted, versions).map(Some)
             }
             _ => {
-                require_index(host, &text)?;
+                require_index(host, policy)?;
                 Err(Problem::new(format!("`{name}` is virtual, obsolete or excluded by a pin"))
                     .help(format!("name a package that provides it: `apt-cache showpkg {name}`")))
             }
@@ -86,7 +105,10 @@ impl Manager for Apt {
     }
 
     fn simulate(&self, host: &Host, request: &Request, planned: &[Effect]) -> Result<Vec<Effect>> {
-        let earlier = planned.iter().map(|e| spec(&e.name, (!e.removes()).then_some(&e.version)));
+        let earlier = planned.iter().map(|effect| match &effect.file {
+            Some(file) => file.clone(),
+            None => spec(&effect.name, (!effect.removes()).then_some(&effect.version)),
+        });
         let command = apt_get(request).args(earlier).args(READ_ONLY).args(["--simulate"]);
         let output = host.query(&command)?.success().map_err(|problem| Problem {
             message: "`apt-get` refuses the transaction".to_owned(),
@@ -152,10 +174,11 @@ pub(super) fn read_sources(host: &Host, parts: Option<&Path>) -> Result<()> {
 pub(super) fn repair(host: &Host, packages: &ByName<Installed>) -> Result<()> {
     let mut command = Command::system("apt-get").args(OPTIONS);
     command = command.args([LITERAL, "--no-remove", "--fix-broken", "--reinstall", "install"]);
+    let policy = Apt.policy(host, &packages.keys().cloned().collect(), None)?;
     for (name, package) in packages {
         // The index may have moved on to another version.
-        let same = Apt.resolve(host, name, package.versions.last().map(String::as_str));
-        let version = same.or_else(|_| Apt.resolve(host, name, None))?;
+        let same = Apt.resolve(host, &policy, name, package.versions.last().map(String::as_str));
+        let version = same.or_else(|_| Apt.resolve(host, &policy, name, None))?;
         command = command.args(version.map(|version| spec(name, Some(&version))));
     }
     dpkg::run(host, command)
@@ -171,9 +194,17 @@ fn apt_get(request: &Request) -> Command {
     if request.ignores_holds {
         command = command.args(["--ignore-hold", "--allow-change-held-packages"]);
     }
+    let Origin { release, recommends, .. } = &request.origin;
+    let own = request.file().unwrap_or_else(|| spec(&request.name, request.goal.version()));
     command
-        .args([LITERAL, "install", &spec(&request.name, request.goal.version())])
+        .args(release.as_deref().map(target_release))
+        .args(recommends.map(|wanted| format!("-oAPT::Install-Recommends={wanted}")))
+        .args([LITERAL, "install", &own])
         .args(companions)
+}
+
+fn target_release(name: &str) -> String {
+    format!("--target-release={name}")
 }
 
 /// Without a version, asks for removal (`install` in `apt-get(8)`).
@@ -181,16 +212,11 @@ fn spec(name: &str, version: Option<&str>) -> String {
     version.map_or_else(|| format!("{name}-"), |version| format!("{name}={version}"))
 }
 
-fn query_policy<'a>(host: &Host, names: impl IntoIterator<Item = &'a str>) -> Result<String> {
-    let command = Command::system("apt-cache").args(READ_ONLY).args([LITERAL, "policy"]);
-    Ok(host.query(&command.args(names))?.success()?.text)
-}
-
 /// Without an index, every installed package would pass for the latest.
 fn require_index(host: &Host, policy: &str) -> Result<()> {
     // Without names, `apt-cache policy` lists all sources.
     let has_source = |text: &str| text.lines().any(|line| line.ends_with(" Packages"));
-    if has_source(policy) || has_source(&query_policy(host, [])?) {
+    if has_source(policy) || has_source(&Apt.policy(host, &Names::new(), None)?) {
         return Ok(());
     }
     Err(Problem::new("the host has no package index").help(UPDATE_HELP))
@@ -250,5 +276,5 @@ fn effect(line: &str, downgraded: &[&str]) -> Option<Effect> {
     let start = if verb == Verb::Remove { '[' } else { '(' };
     let version = rest.split_once(start).and_then(|(_, rest)| rest.split([' ', ']']).next());
     let (name, version) = (name.to_owned(), version.unwrap_or_default().to_owned());
-    Some(Effect { verb, full_name: name.clone(), name, version })
+    Some(Effect { verb, full_name: name.clone(), name, version, file: None })
 }

@@ -15,9 +15,11 @@ use crate::problem::{Problem, Result};
 use crate::schema::command::Command;
 use crate::schema::package::is_version;
 
+const CACHE_ONLY: &str = "--cacheonly";
+
 /// Answers from the index as it is. dnf 5 would silently skip a repository that has none.
 const READ_ONLY: [&str; 4] =
-    ["--cacheonly", "--assumeno", "--color=never", "--setopt=skip_if_unavailable=false"];
+    [CACHE_ONLY, "--assumeno", "--color=never", "--setopt=skip_if_unavailable=false"];
 
 /// Keeps the index that the simulation saw. `--cacheonly` would forbid downloading packages too.
 const KEEP_INDEX: [&str; 3] = [
@@ -76,8 +78,11 @@ impl Manager for Dnf {
         Ok(found)
     }
 
-    fn latest(&self, host: &Host, names: &Names) -> Result<ByName<String>> {
-        let command = Command::system("dnf").args(READ_ONLY).args(["--quiet", "check-update"]);
+    fn latest(&self, host: &Host, names: &Names, release: Option<&str>) -> Result<ByName<String>> {
+        let command = Command::system("dnf")
+            .args(READ_ONLY)
+            .args(release.map(enable_repository))
+            .args(["--quiet", "check-update"]);
         let output = isolate::query(host, &command.args(names))?;
         if ![0, HAS_UPDATES].contains(&output.status) {
             return Err(failure(&output));
@@ -94,8 +99,20 @@ impl Manager for Dnf {
         Ok(found)
     }
 
+    fn policy(&self, _: &Host, _: &Names, _: Option<&str>) -> Result<String> {
+        Ok(String::new())
+    }
+
+    fn describe_file(&self, host: &Host, file: &Path) -> Result<(String, String)> {
+        let format = "--queryformat=%{NAME} %{EPOCHNUM}:%{VERSION}-%{RELEASE}";
+        let command = Command::system("rpm").args(["-qp", format, &file.to_string_lossy()]);
+        let text = host.query(&command)?.success()?.text;
+        let (name, version) = text.trim().split_once(' ').unwrap_or_default();
+        Ok((name.to_owned(), without_zero_epoch(version)))
+    }
+
     /// dnf completes a version by itself ("NEVRA Matching").
-    fn resolve(&self, _: &Host, _: &str, wanted: Option<&str>) -> Result<Option<String>> {
+    fn resolve(&self, _: &Host, _: &str, _: &str, wanted: Option<&str>) -> Result<Option<String>> {
         Ok(wanted.map(str::to_owned))
     }
 
@@ -104,10 +121,17 @@ impl Manager for Dnf {
             manager::removals(planned)?.cloned().collect()
         } else {
             let new = planned.iter().filter(|effect| !effect.removes());
-            new.map(|effect| spec(&effect.full_name, &effect.version)).collect()
+            let named = |effect: &Effect| spec(&effect.full_name, &effect.version);
+            new.map(|effect| effect.file.clone().unwrap_or_else(|| named(effect))).collect()
         };
         // With `--allowerasing`, a conflict shows as a removal instead of an error.
-        let output = isolate::query(host, &dnf(request, earlier, true).args(READ_ONLY))?;
+        let mut command = dnf(request, earlier, true).args(READ_ONLY);
+        if request.origin.release.is_some() {
+            // Nothing fetches the index of a repository that is not enabled. This copy ends with the query.
+            command.words.retain(|word| word != CACHE_ONLY);
+            command = command.args(KEEP_INDEX);
+        }
+        let output = isolate::query(host, &command)?;
         if output.text.lines().any(|line| line == "Nothing to do.") {
             return Err(Problem::new(format!("`dnf` would leave `{}` as it is", request.name))
                 .help("if another package provides or replaces it, name that one"));
@@ -177,7 +201,7 @@ fn dependencies(host: &Host) -> Result<Names> {
 }
 
 fn dnf(request: &Request, mut others: Vec<String>, erases: bool) -> Command {
-    let Request { name, goal, installed, companions, .. } = request;
+    let Request { name, goal, installed, companions, origin, .. } = request;
     // `remove` can take no other goals along. It removes no more than it must anyway.
     if *goal != Goal::Remove {
         others.extend(companions.iter().map(|(name, goal)| match goal {
@@ -198,8 +222,14 @@ fn dnf(request: &Request, mut others: Vec<String>, erases: bool) -> Command {
     Command::system("dnf")
         .args([verb, "--setopt=clean_requirements_on_remove=false", "--setopt=debuglevel=2"])
         .args((erases && *goal != Goal::Remove).then_some("--allowerasing"))
+        .args(origin.release.as_deref().map(enable_repository))
+        .args(origin.recommends.map(|wanted| format!("--setopt=install_weak_deps={wanted}")))
         .args(others)
-        .args([target(name, goal)])
+        .args([request.file().unwrap_or_else(|| target(name, goal))])
+}
+
+fn enable_repository(name: &str) -> String {
+    format!("--enablerepo={name}")
 }
 
 fn target(name: &str, goal: &Goal) -> String {
@@ -237,7 +267,7 @@ fn effects(text: &str) -> Option<Vec<Effect>> {
             _ => return None,
         };
         let (full_name, version) = (format!("{name}.{arch}"), without_zero_epoch(version));
-        effects.push(Effect { verb, name: name.to_owned(), full_name, version });
+        effects.push(Effect { verb, name: name.to_owned(), full_name, version, file: None });
     }
     // dnf 5 also lists the old version of an upgraded package as replaced.
     let changed = effects.iter().filter(|e| !matches!(e.verb, Verb::Install | Verb::Remove));

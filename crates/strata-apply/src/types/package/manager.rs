@@ -1,11 +1,13 @@
 //! The interface of a package manager, and the parts that all of them share.
 
 use std::collections::{BTreeMap, BTreeSet};
+use std::path::Path;
 
 use super::version;
 use crate::host::Host;
 use crate::problem::{Problem, Result};
 use crate::properties::one_of;
+use crate::schema::package::Origin;
 
 pub(super) type Names = BTreeSet<String>;
 pub(super) type ByName<T> = BTreeMap<String, T>;
@@ -24,10 +26,22 @@ pub(super) trait Manager {
     fn installed(&self, host: &Host, names: &Names) -> Result<ByName<Installed>>;
 
     /// Lists the versions that `latest` stands for. It may leave out packages that are up to date.
-    fn latest(&self, host: &Host, names: &Names) -> Result<ByName<String>>;
+    fn latest(&self, host: &Host, names: &Names, release: Option<&str>) -> Result<ByName<String>>;
+
+    /// Returns the report of the program on the versions that it has of some packages.
+    fn policy(&self, host: &Host, names: &Names, release: Option<&str>) -> Result<String>;
 
     /// Returns the version to ask for. `None` leaves the choice to the package manager.
-    fn resolve(&self, host: &Host, name: &str, wanted: Option<&str>) -> Result<Option<String>>;
+    fn resolve(
+        &self,
+        host: &Host,
+        policy: &str,
+        name: &str,
+        wanted: Option<&str>,
+    ) -> Result<Option<String>>;
+
+    /// Returns the name and the version of the package in a file.
+    fn describe_file(&self, host: &Host, file: &Path) -> Result<(String, String)>;
 
     /// Lists the effects of a request that follows the `planned` effects. It may repeat those.
     fn simulate(&self, host: &Host, request: &Request, planned: &[Effect]) -> Result<Vec<Effect>>;
@@ -45,7 +59,7 @@ pub(super) trait Manager {
     fn has_index(&self, host: &Host) -> bool;
 }
 
-#[derive(Clone, Default)]
+#[derive(Clone, Default, PartialEq)]
 #[expect(clippy::struct_excessive_bools, reason = "the package manager reports each by itself")]
 pub(super) struct Installed {
     /// Empty if the package is absent. rpm keeps several versions of a kernel.
@@ -72,11 +86,12 @@ pub(super) enum Mark {
     Purge,
 }
 
-#[derive(Clone)]
+#[derive(Clone, PartialEq)]
 pub(super) struct Request {
     pub(super) name: String,
     pub(super) goal: Goal,
     pub(super) installed: Installed,
+    pub(super) origin: Origin,
     /// The goals of other packages that the same transaction must meet.
     pub(super) companions: ByName<Goal>,
     /// Whether the package manager may change held packages. Strata then guards them itself.
@@ -101,6 +116,8 @@ pub(super) struct Effect {
     pub(super) full_name: String,
     /// The new version, or the one that is removed.
     pub(super) version: String,
+    /// The file that it comes from, if no index has it.
+    pub(super) file: Option<String>,
 }
 
 #[derive(Clone, Copy, PartialEq)]
@@ -110,6 +127,13 @@ pub(super) enum Verb {
     Repair,
     Downgrade,
     Remove,
+}
+
+impl Request {
+    /// Returns the file to install.
+    pub(super) fn file(&self) -> Option<String> {
+        self.origin.file.as_ref().map(|file| file.display().to_string())
+    }
 }
 
 impl Goal {

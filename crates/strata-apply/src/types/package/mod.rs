@@ -6,6 +6,7 @@
 
 mod apk;
 mod apt;
+pub(crate) mod batch;
 mod dnf;
 mod dpkg;
 mod index;
@@ -21,6 +22,8 @@ mod sources;
 mod state;
 mod transaction;
 mod version;
+
+use std::path::Path;
 
 use super::{Desired, Refresh};
 use crate::Outcome;
@@ -105,6 +108,10 @@ impl Desired for Package {
         Ok(!state::installed(host, manager, &self.name)?.versions.is_empty())
     }
 
+    fn as_package(&self) -> Option<&Package> {
+        Some(self)
+    }
+
     fn subject(&self) -> Option<String> {
         Some(self.name.clone())
     }
@@ -150,6 +157,9 @@ impl Package {
             installed.is_broken = false;
         }
         let request = self.request(host, manager, &installed)?;
+        if let Some(done) = self.take_brought(host, request.is_none()) {
+            return Ok((marks::add_own(done, manager, self, &installed, false), true));
+        }
         let has_transaction = request.is_some();
         if let Some(recovery) = recovery
             && (recovery.has_journal || has_transaction || installed.is_recoverable)
@@ -176,6 +186,19 @@ impl Package {
         } else if request.installed.versions.is_empty() {
             change.outcome = Outcome::Created;
         }
+        change.originals.push(self.original(change.outcome));
+        // A recovery comes first, and may change what the others need.
+        if change.steps.is_empty()
+            && let Some(joint) = self.join_others(host, manager, &request)
+        {
+            let peers: Vec<_> = joint.peers.values().cloned().collect();
+            change.actions.extend(joint.transaction.actions(&peers));
+            change.also.extend(joint.transaction.keys());
+            let declared = host.caches.get::<Packages>().of(manager).declarations();
+            let mut effects = joint.transaction.others.clone();
+            effects.retain(|effect| !peers.contains(effect));
+            return Ok(marks::add_others(change.step(joint), manager, &declared, &effects));
+        }
         let transaction = match negotiate::negotiate(host, manager, request)? {
             Verdict::Agreed(transaction) => *transaction,
             Verdict::Contradiction(problem) => return Err(problem),
@@ -184,9 +207,8 @@ impl Package {
         if !self.allows_removal {
             transaction.require_no_loss(|effect| declared.iter().any(|it| it.asks_for(effect)))?;
         }
-        change.actions.extend(transaction.actions());
+        change.actions.extend(transaction.actions(&[]));
         change.also.extend(transaction.keys());
-        change.originals.push(self.original(change.outcome));
         let effects = transaction.others.clone();
         Ok(marks::add_others(change.step(transaction), manager, &declared, &effects))
     }
@@ -205,7 +227,15 @@ impl Package {
                 .help(format!("set `hold`, or release it with `apt-mark unhold {name}`")));
         }
         let installed = installed.clone();
-        Ok(Some(Request { name, goal, installed, companions: ByName::new(), ignores_holds: false }))
+        let origin = self.origin.clone();
+        Ok(Some(Request {
+            name,
+            goal,
+            installed,
+            origin,
+            companions: ByName::new(),
+            ignores_holds: false,
+        }))
     }
 
     /// Returns `None` if the package is as desired.
@@ -216,6 +246,10 @@ impl Package {
         installed: &Installed,
     ) -> Result<Option<Goal>> {
         let working = if installed.is_broken { &[] } else { installed.versions.as_slice() };
+        if let Some(file) = &self.origin.file {
+            let version = self.version_in(host, manager, file)?;
+            return Ok((!working.contains(&version)).then_some(Goal::Install(Some(version))));
+        }
         let wanted = match &self.ensure {
             Ensure::Absent | Ensure::Purged => {
                 return Ok(installed.versions.first().map(|_| Goal::Remove));
@@ -227,10 +261,32 @@ impl Package {
             _ if working.is_empty() => None,
             Ensure::Present => return Ok(None),
             Ensure::Latest => {
-                let latest = state::latest(host, manager, &self.name)?;
+                let latest = state::latest(host, manager, self)?;
                 return Ok(latest.filter(|latest| !working.contains(latest)).map(Goal::Upgrade));
             }
         };
-        Ok(Some(Goal::Install(manager.resolve(host, &self.name, wanted)?)))
+        Ok(Some(Goal::Install(state::resolve(host, manager, self, wanted)?)))
+    }
+
+    fn version_in(&self, host: &Host, manager: &dyn Manager, file: &Path) -> Result<String> {
+        let target = host.files.target(file)?;
+        host.pending.require_known(&target.path)?;
+        if !target.exists() {
+            return Err(target.is_not("a file").help("declare it as a `file`"));
+        }
+        if !host.files.is_on_disk(&target.path) {
+            return Err(Problem::unknown("its `file` is still to come"));
+        }
+        let (name, version) = manager.describe_file(host, file)?;
+        // The declared name may have an architecture.
+        if !self
+            .name
+            .strip_prefix(&name)
+            .is_some_and(|rest| rest.is_empty() || rest.starts_with([':', '.']))
+        {
+            let message = format!("`{}` has the package `{name}`", file.display());
+            return Err(Problem::certain(message).help("set `name` to that"));
+        }
+        Ok(version)
     }
 }

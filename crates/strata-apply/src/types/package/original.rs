@@ -7,7 +7,7 @@ use crate::change::Change;
 use crate::host::Host;
 use crate::original::Original;
 use crate::problem::{Problem, Result};
-use crate::schema::package::{Ensure, Package, Provider};
+use crate::schema::package::{Ensure, Origin, Package, Provider};
 use crate::types::Desired as _;
 
 /// Without these, nobody could reach the host to repair it.
@@ -23,7 +23,7 @@ pub(crate) struct PackageOriginal {
 
 impl Package {
     /// Returns the original for a transaction with this outcome.
-    pub(super) fn original(&self, outcome: Outcome) -> Original {
+    pub(crate) fn original(&self, outcome: Outcome) -> Original {
         if outcome == Outcome::Changed {
             return Original::Lasting("it keeps its new version".to_owned());
         }
@@ -45,6 +45,7 @@ impl PackageOriginal {
             provider: self.provider,
             allows_removal: false,
             hold: None,
+            origin: Origin::default(),
             binds_earlier: false,
         }
     }

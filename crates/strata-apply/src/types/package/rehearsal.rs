@@ -92,7 +92,9 @@ fn rehearse<'r>(
     // Usually all installations fit into one transaction, which saves a simulation for each.
     let mut installations = due.iter().map(|it| &it.request).filter(|it| it.goal != Goal::Remove);
     if let Some(mut joint) = installations.next().cloned() {
-        joint.companions.extend(installations.map(|it| (it.name.clone(), it.goal.clone())));
+        let alike =
+            installations.filter(|it| it.origin == joint.origin && it.origin.file.is_none());
+        joint.companions = alike.map(|it| (it.name.clone(), it.goal.clone())).collect();
         if !joint.companions.is_empty()
             && let Ok(Verdict::Agreed(transaction)) = negotiate(host, manager, joint)
         {

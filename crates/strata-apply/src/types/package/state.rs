@@ -1,10 +1,12 @@
 //! Remembers the answers of the package managers, and lays a plan's transactions over them.
 
+use std::cell::RefCell;
 use std::collections::BTreeMap;
 use std::path::Path;
 use std::rc::Rc;
 
-use super::manager::{ByName, Effect, Installed, Manager, Mark, Names, Verb};
+use super::batch::Batch;
+use super::manager::{ByName, Effect, Installed, Manager, Mark, Names, Request, Verb};
 use crate::host::Host;
 use crate::problem::Result;
 use crate::schema::package::{Ensure, Package};
@@ -16,12 +18,17 @@ pub(crate) struct Packages {
     pub(super) simulated: Option<Rc<str>>,
     /// The latest resource whose effects on packages are not known.
     pub(super) opaque: Option<Rc<str>>,
+    pub(super) batch: Batch,
 }
 
 #[derive(Clone, Default)]
 pub(super) struct State {
     installed: Query<Installed>,
     latest: Query<String>,
+    /// The [policy](Manager::policy) of all packages, with its generation.
+    policy: Option<(u64, Rc<str>)>,
+    /// The copies of a host share it, so that a run does not repeat the simulation of its rehearsal.
+    simulation: Rc<RefCell<Option<Simulation>>>,
     /// The last effect on each package.
     pub(super) planned: Vec<Effect>,
     /// The planned marks of each package, in order.
@@ -42,6 +49,13 @@ pub(super) struct Declaration {
     pub(super) package: Package,
 }
 
+struct Simulation {
+    generation: u64,
+    request: Request,
+    planned: Vec<Effect>,
+    effects: Vec<Effect>,
+}
+
 /// One question about the packages of all resources.
 #[derive(Clone, Default)]
 struct Query<T> {
@@ -60,8 +74,12 @@ impl State {
     pub(super) fn register(&mut self, package: &Package) {
         if self.installed.names.insert(package.name.clone()) {
             self.installed.generation = None;
+            self.policy = None;
         }
-        if package.ensure == Ensure::Latest && self.latest.names.insert(package.name.clone()) {
+        if package.ensure == Ensure::Latest
+            && package.origin.release.is_none()
+            && self.latest.names.insert(package.name.clone())
+        {
             self.latest.generation = None;
         }
     }
@@ -123,8 +141,72 @@ pub(super) fn all_installed<'h>(
     answers(host, manager, |state| &mut state.installed, Manager::installed)
 }
 
-pub(super) fn latest(host: &mut Host, manager: &dyn Manager, name: &str) -> Result<Option<String>> {
-    Ok(answers(host, manager, |state| &mut state.latest, Manager::latest)?.get(name).cloned())
+pub(super) fn latest(
+    host: &mut Host,
+    manager: &dyn Manager,
+    package: &Package,
+) -> Result<Option<String>> {
+    let name = &package.name;
+    if let Some(release) = &package.origin.release {
+        return Ok(manager.latest(host, &Names::from([name.clone()]), Some(release))?.remove(name));
+    }
+    let all = answers(
+        host,
+        manager,
+        |state| &mut state.latest,
+        |manager, host, names| manager.latest(host, names, None),
+    )?;
+    Ok(all.get(name).cloned())
+}
+
+/// Returns the version to ask for. One query serves all packages, because each loads the whole index.
+pub(super) fn resolve(
+    host: &mut Host,
+    manager: &dyn Manager,
+    package: &Package,
+    wanted: Option<&str>,
+) -> Result<Option<String>> {
+    let name = &package.name;
+    if let Some(release) = &package.origin.release {
+        let policy = manager.policy(host, &Names::from([name.clone()]), Some(release))?;
+        return manager.resolve(host, &policy, name, wanted);
+    }
+    let generation = host.generation;
+    let state = host.caches.get::<Packages>().of(manager);
+    let policy = match &state.policy {
+        Some((asked_at, policy)) if *asked_at == generation => policy.clone(),
+        _ => {
+            let names = state.installed.names.clone();
+            manager.policy(host, &names, None)?.into()
+        }
+    };
+    host.caches.get::<Packages>().of(manager).policy = Some((generation, policy.clone()));
+    manager.resolve(host, &policy, name, wanted)
+}
+
+/// See [`Manager::simulate`].
+pub(super) fn simulate(
+    host: &mut Host,
+    manager: &dyn Manager,
+    request: &Request,
+    planned: &[Effect],
+) -> Result<Vec<Effect>> {
+    let generation = host.generation;
+    let last = host.caches.get::<Packages>().of(manager).simulation.clone();
+    if let Some(last) = &*last.borrow()
+        && (last.generation, &last.request, &*last.planned) == (generation, request, planned)
+    {
+        return Ok(last.effects.clone());
+    }
+    let effects = manager.simulate(host, request, planned)?;
+    let simulation = Simulation {
+        generation,
+        request: request.clone(),
+        planned: planned.to_vec(),
+        effects: effects.clone(),
+    };
+    last.replace(Some(simulation));
+    Ok(effects)
 }
 
 /// Whether an earlier part of the plan may change the package manager's answers.

@@ -2,7 +2,7 @@
 
 use super::key;
 use super::manager::{Effect, Goal, Manager, Mark, Request, Verb, hide_credentials};
-use super::state::Packages;
+use super::state::{self, Packages};
 use crate::change::Step;
 use crate::host::Host;
 use crate::problem::{Problem, Result};
@@ -12,7 +12,7 @@ const GAINS: [(Verb, &str); 3] =
 const LOSSES: [(Verb, &str); 2] = [(Verb::Downgrade, "downgrades"), (Verb::Remove, "removes")];
 
 pub(super) struct Transaction {
-    manager: &'static dyn Manager,
+    pub(super) manager: &'static dyn Manager,
     pub(super) request: Request,
     own: Vec<Effect>,
     pub(super) others: Vec<Effect>,
@@ -30,15 +30,21 @@ impl Transaction {
         let is_own = |effect: &Effect| effect.concerns(name);
         let (undone, mut kept): (Vec<_>, _) = planned.iter().cloned().partition(is_own);
         kept.retain(|effect| !request.companions.keys().any(|name| effect.concerns(name)));
-        let mut effects = manager.simulate(host, &request, &kept)?;
+        let mut effects = state::simulate(host, manager, &request, &kept)?;
         if host.caches.get::<Packages>().of(manager).is_recovered {
             effects.retain(|effect| effect.verb != Verb::Repair || is_own(effect));
         }
         // A new kernel pushes out an old one. The package stays, so the installation must come last.
         effects.sort_by_key(|effect| !effect.removes());
-        let (own, mut others): (Vec<_>, _) = effects.into_iter().partition(is_own);
+        let (mut own, mut others): (Vec<_>, _) = effects.into_iter().partition(is_own);
+        for effect in &mut own {
+            effect.file = request.file();
+        }
         let is_misread = own.is_empty() && undone.is_empty() && !others.is_empty();
-        others.retain(|effect| !planned.contains(effect));
+        let is_planned = |effect: &Effect| {
+            planned.iter().any(|earlier| Effect { file: None, ..earlier.clone() } == *effect)
+        };
+        others.retain(|effect| !is_planned(effect));
         let transaction = Self { manager, request, own, others };
         if is_misread { Err(transaction.misread()) } else { Ok(transaction) }
     }
@@ -55,7 +61,8 @@ impl Transaction {
             .help("set `allow_removal` to true if that is intended"))
     }
 
-    pub(super) fn actions(&self) -> Vec<String> {
+    /// Leaves out the packages that are reported `elsewhere`.
+    pub(super) fn actions(&self, elsewhere: &[Effect]) -> Vec<String> {
         let Request { goal, installed, .. } = &self.request;
         let old = installed.versions.join(" and ");
         let new = self.own.last().map(|effect| effect.version.as_str()).or(goal.version());
@@ -66,8 +73,9 @@ impl Transaction {
             Some(new) if old == new => format!("finish installing {new}"),
             Some(new) => format!("{old} -> {new}"),
         };
-        let others =
-            phrases(&self.others, &GAINS).into_iter().chain(phrases(&self.others, &LOSSES));
+        let mut others = self.others.clone();
+        others.retain(|effect| !elsewhere.contains(effect));
+        let others = phrases(&others, &GAINS).into_iter().chain(phrases(&others, &LOSSES));
         [action].into_iter().chain(others.map(|phrase| format!("also {phrase}"))).collect()
     }
 

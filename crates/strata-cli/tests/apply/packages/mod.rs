@@ -9,6 +9,7 @@ mod apt;
 mod dnf;
 mod relations;
 mod repositories;
+mod together;
 
 use crate::harness::{Host, Run};
 
