@@ -240,3 +240,33 @@ fn a_contradiction_through_a_link_is_found_unless_the_link_changes() {
     host.apply().exits(0);
     assert!(host.exists("/srv/t/new/f"));
 }
+
+#[test]
+fn depends_on_can_name_one_instance() {
+    let host = Host::folder();
+    let inner = r#"
+        variable "path" { type = string }
+        resource "file" "f" { path = var.path }"#;
+    host.write("/m/inner/main.hcl", inner);
+    let hcl = r#"
+        locals { places = { good = "/srv/t", bad = "/srv/missing" } }
+        resource "file" "first" {
+          for_each = local.places
+          path     = "${each.value}/first"
+        }
+        module "second" {
+          for_each   = local.places
+          source     = "./inner"
+          path       = "/srv/t/second-${each.key}"
+          depends_on = [resource.file.first[each.key]]
+        }
+        resource "file" "third" {
+          count      = 2
+          path       = "/srv/t/third-${count.index}"
+          depends_on = [module.second[["good", "KEY"][count.index]]]
+        }"#;
+    compile(&host, &hcl.replace("KEY", "bad"), &[]).exits(0);
+    host.apply().exits(1);
+    assert_eq!(host.sh("ls srv/t"), "first\nsecond-good\nthird-0\n");
+    compile(&host, &hcl.replace("KEY", "other"), &[]).exits(2).says("no instance with this key");
+}

@@ -6,8 +6,7 @@ use strata_syntax::ast;
 use strata_value::Key;
 
 use super::name::identifier;
-use super::resource::depends_on;
-use super::{Control, Expansion, schema};
+use super::{Control, DependsOn, Expansion, schema};
 use crate::expression::{Expression, RawReference, key};
 use crate::reference::Uses;
 
@@ -19,7 +18,7 @@ pub(crate) struct Call {
     pub(crate) control: Option<Control>,
     pub(crate) expansion: Option<Expansion>,
     /// The dependencies of every resource in the module.
-    pub(crate) depends_on: Uses,
+    pub(crate) depends_on: DependsOn,
     /// Sorted by name.
     pub(crate) arguments: Vec<Argument>,
     /// Where to report a missing argument.
@@ -72,7 +71,7 @@ impl Call {
             source,
             control,
             expansion,
-            depends_on: depends_on(&content, errors),
+            depends_on: DependsOn::read(&content, kind, errors),
             arguments,
             missing_item: content.missing_item,
             module: 0,

@@ -2,6 +2,7 @@
 
 mod body;
 mod call;
+mod depends_on;
 mod meta;
 mod module;
 mod name;
@@ -12,6 +13,7 @@ mod variable;
 
 pub(crate) use body::{Attribute, Block, Body, Dynamic};
 pub(crate) use call::{Argument, Call};
+pub(crate) use depends_on::{DependsOn, KeyedEntry};
 pub(crate) use meta::{Control, Expansion, ExpansionKind};
 pub(crate) use module::{DeclaredNames, Module};
 pub(crate) use notify::Notify;

@@ -1,13 +1,11 @@
 //! `resource` blocks.
 
 use strata_diagnostics::{Diagnostic, Span};
-use strata_eval::body::{self, Block};
-use strata_eval::static_analysis::{absolute_traversal, list};
+use strata_eval::body::Block;
 use strata_value::Key;
 
 use super::name::identifier;
-use super::{Body, Control, Expansion, Notify, schema};
-use crate::expression::RawReference;
+use super::{Body, Control, DependsOn, Expansion, Notify, schema};
 use crate::reference::Uses;
 
 #[derive(Debug)]
@@ -20,7 +18,7 @@ pub(crate) struct Resource {
     pub(crate) body: Body,
     /// The references in the body.
     pub(crate) uses: Uses,
-    pub(crate) depends_on: Uses,
+    pub(crate) depends_on: DependsOn,
     /// If this is set, `body` and `uses` leave the attribute out.
     pub(crate) notify: Option<Notify>,
 }
@@ -31,10 +29,10 @@ impl Resource {
         errors.extend(diagnostics);
         let control = Control::read(&content, errors);
         let expansion = Expansion::read(&content, errors);
-        let depends_on = depends_on(&content, errors);
+        let kind = expansion.as_ref().map(|expansion| expansion.kind);
+        let depends_on = DependsOn::read(&content, kind, errors);
         let mut found = Vec::new();
         let body = Body::read(&rest, &mut found, errors);
-        let kind = expansion.as_ref().map(|expansion| expansion.kind);
         Self {
             ty: identifier(&block.labels[0], "resource type", errors),
             name: identifier(&block.labels[1], "resource", errors),
@@ -51,29 +49,4 @@ impl Resource {
     pub(crate) fn address(&self) -> String {
         format!("resource.{}.{}", self.ty, self.name)
     }
-}
-
-pub(super) fn depends_on(content: &body::Content<'_>, errors: &mut Vec<Diagnostic>) -> Uses {
-    let set = content.attribute("depends_on");
-    Uses::written(set.map_or_default(|set| references(set, errors)), None)
-}
-
-fn references(set: &body::Attribute<'_>, errors: &mut Vec<Diagnostic>) -> Vec<RawReference> {
-    let Some(syntax) = set.expression.syntax() else { return Vec::new() };
-    let file = set.expression.file();
-    let elements = match list(syntax) {
-        Ok(elements) => elements,
-        Err(error) => {
-            errors.push(error.diagnostic(file));
-            return Vec::new();
-        }
-    };
-    let mut found = Vec::new();
-    for element in elements {
-        match absolute_traversal(element) {
-            Ok(traversal) => found.push(RawReference::new(traversal, file)),
-            Err(error) => errors.push(error.diagnostic(file)),
-        }
-    }
-    found
 }

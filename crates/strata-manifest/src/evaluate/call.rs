@@ -49,13 +49,14 @@ impl Run<'_> {
         let base: Map = base.into_iter().collect();
         let mut children = Vec::with_capacity(expanded.len());
         for (key, each) in expanded {
+            let after = self.with_keyed(instance, &call.depends_on, each.as_ref(), &after)?;
             let step = format!("{}{}", call.name, suffix(key));
             let outer = &self.instances[instance];
             let mut child = Instance::new(module, path, Some(instance));
             child.prefix = format!("{}module.{step}.", outer.prefix);
             child.steps = outer.steps.iter().cloned().chain([Arc::from(step)]).collect();
             child.each = each.map(|each| (each, dependencies.clone()));
-            child.after = after.clone();
+            child.after = after;
             child.base = base.clone();
             children.push((key, self.instances.len()));
             self.by_path[path].push(self.instances.len());
@@ -67,10 +68,10 @@ impl Run<'_> {
     /// Computes the dependencies that every resource in a call inherits: the `depends_on` of this
     /// call and of the enclosing ones.
     fn after(&mut self, instance: usize, call: &Call) -> Result<Dependencies, Blocked> {
-        self.check_dependencies(instance, &call.depends_on)?;
+        self.check_dependencies(instance, &call.depends_on.fixed)?;
         let mut joined = Union::default();
         joined.add(&self.instances[instance].after);
-        self.join(instance, &call.depends_on, &Dependencies::NONE, &mut joined);
+        self.join(instance, &call.depends_on.fixed, &Dependencies::NONE, &mut joined);
         self.joined(joined, call.span)
     }
 

@@ -3,10 +3,14 @@
 use std::sync::Arc;
 
 use strata_diagnostics::{Diagnostic, Span};
-use strata_value::{Kind, Value};
+use strata_value::{Kind, Map, Value};
 
+use super::instance::{Called, Declared, find};
 use super::keys::KEYS;
 use super::run::{Blocked, Run};
+use crate::InstanceKey;
+use crate::declaration::{DependsOn, KeyedEntry};
+use crate::expression::key;
 use crate::limits::MAX_DEPENDENCIES;
 use crate::reference::{Target, Uses};
 use crate::types::Handles;
@@ -132,12 +136,72 @@ impl Run<'_> {
         }
     }
 
+    /// Adds the entries of `depends_on` that name one instance to those that all instances share.
+    pub(super) fn with_keyed(
+        &mut self,
+        instance: usize,
+        depends_on: &DependsOn,
+        each: Option<&Map>,
+        shared: &Dependencies,
+    ) -> Result<Dependencies, Blocked> {
+        let mut joined = Union::default();
+        joined.add(shared);
+        for entry in &depends_on.keyed {
+            joined.add(&self.keyed(instance, entry, each)?);
+        }
+        self.joined(joined, depends_on.keyed.first().map_or(Span::NONE, |entry| entry.key.span))
+    }
+
+    fn keyed(
+        &mut self,
+        instance: usize,
+        entry: &KeyedEntry,
+        each: Option<&Map>,
+    ) -> Result<Dependencies, Blocked> {
+        let value = self.value(instance, &entry.uses, each, &entry.key)?;
+        self.check_decided(&value, entry.key.span)?;
+        let key = match value.unmark().0.kind() {
+            Kind::String(name) => Some(InstanceKey::Name(key(name))),
+            Kind::Int(index) => u64::try_from(index).ok().map(InstanceKey::Index),
+            _ => None,
+        };
+        let of = &self.instances[instance];
+        let found = match entry.target.list.first().map(|used| used.target) {
+            Some(Target::Resource(at, _)) => match &of.resources[at] {
+                Declared::Failed => return Err(Blocked),
+                // There is nothing to wait for.
+                Declared::Disabled(_) => Some(Dependencies::NONE),
+                Declared::Known { instances, .. } => {
+                    key.and_then(|key| find(instances, key)).map(Dependencies::one)
+                }
+            },
+            Some(Target::Everything(call)) => match &of.calls[call] {
+                Called::Failed => return Err(Blocked),
+                Called::Disabled(_) => Some(Dependencies::NONE),
+                Called::Known(children) => {
+                    let child = children.iter().find(|(own, _)| own.is_some() && *own == key);
+                    child.map(|(_, child)| self.everything_in(vec![*child]))
+                }
+            },
+            _ => return Err(Blocked),
+        };
+        found.ok_or_else(|| {
+            let error = Diagnostic::error("config-reference", "there is no instance with this key");
+            self.fail(error.at(entry.key.span, ""))
+        })
+    }
+
     /// Collects all resources in a call, including those of nested modules.
     fn everything(&self, instance: usize, call: usize) -> Dependencies {
+        let children = self.instances[instance].calls[call].children();
+        self.everything_in(children.iter().map(|(_, child)| *child).collect())
+    }
+
+    /// The same for some module instances.
+    fn everything_in(&self, mut open: Vec<usize>) -> Dependencies {
         let children = |at: usize, call: usize| {
             self.instances[at].calls[call].children().iter().map(|(_, child)| *child)
         };
-        let mut open: Vec<usize> = children(instance, call).collect();
         let mut found = Vec::new();
         while let Some(at) = open.pop() {
             for declared in &self.instances[at].resources {

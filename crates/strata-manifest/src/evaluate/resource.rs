@@ -80,6 +80,8 @@ impl Run<'_> {
         let mut indices = Vec::with_capacity(attributes.len());
         let mut handles = Vec::with_capacity(attributes.len());
         for (key, each, attributes) in attributes {
+            let dependencies =
+                self.with_keyed(instance, &declaration.depends_on, each.as_ref(), &dependencies)?;
             indices.push((key, self.resources.len() as u32));
             let place = Place { instance, declaration: at, each };
             handles.push((key, self.make(place, key, attributes, &dependencies)));
@@ -132,10 +134,11 @@ impl Run<'_> {
         declaration: &Declaration,
         instances: usize,
     ) -> Result<Dependencies, Blocked> {
-        self.check_dependencies(instance, &declaration.depends_on)?;
+        self.check_dependencies(instance, &declaration.depends_on.fixed)?;
         let control = declaration.control.as_ref().map(|control| &control.uses);
         let expansion = declaration.expansion.as_ref().map(|expansion| &expansion.uses);
-        let uses = [Some(&declaration.depends_on), control, expansion, Some(&declaration.uses)];
+        let uses =
+            [Some(&declaration.depends_on.fixed), control, expansion, Some(&declaration.uses)];
         let mut joined = Union::default();
         joined.add(&self.instances[instance].after);
         for uses in uses.into_iter().flatten() {

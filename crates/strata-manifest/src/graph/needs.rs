@@ -96,9 +96,11 @@ impl<'g> Graph<'g> {
                     resource.control.as_ref().map(|control| &control.uses),
                     resource.expansion.as_ref().map(|expansion| &expansion.uses),
                     Some(&resource.uses),
-                    Some(&resource.depends_on),
                 ];
-                uses.into_iter().flatten().for_each(|uses| self.all(path, uses, &mut needs));
+                uses.into_iter()
+                    .flatten()
+                    .chain(resource.depends_on.all_uses())
+                    .for_each(|uses| self.all(path, uses, &mut needs));
             }
             Task::Notify(at) => {
                 let resource = &module.resources[at];
@@ -112,9 +114,11 @@ impl<'g> Graph<'g> {
                 let uses = [
                     call.control.as_ref().map(|control| &control.uses),
                     call.expansion.as_ref().map(|expansion| &expansion.uses),
-                    Some(&call.depends_on),
                 ];
-                uses.into_iter().flatten().for_each(|uses| self.all(path, uses, &mut needs));
+                uses.into_iter()
+                    .flatten()
+                    .chain(call.depends_on.all_uses())
+                    .for_each(|uses| self.all(path, uses, &mut needs));
             }
             Task::Whole(call) | Task::Everything(call) => {
                 self.parts(path, task, call, &mut needs);

@@ -85,14 +85,14 @@ impl Module {
         for call in &mut self.calls {
             call.control.iter_mut().for_each(|control| each(&mut control.uses, false));
             call.expansion.iter_mut().for_each(|expansion| each(&mut expansion.uses, false));
-            each(&mut call.depends_on, true);
+            call.depends_on.each_uses(&mut each);
             call.arguments.iter_mut().for_each(|argument| each(&mut argument.uses, false));
         }
         for resource in &mut self.resources {
             resource.control.iter_mut().for_each(|control| each(&mut control.uses, false));
             resource.expansion.iter_mut().for_each(|expansion| each(&mut expansion.uses, false));
             each(&mut resource.uses, false);
-            each(&mut resource.depends_on, true);
+            resource.depends_on.each_uses(&mut each);
             resource.notify.iter_mut().for_each(|notify| each(&mut notify.uses, false));
         }
     }
