@@ -454,3 +454,11 @@ def test_systemd_learns_of_the_new_service_of_a_timer(lab: Lab) -> None:
             lab.configure(1, timer % name)
             lab.strata("deploy", "--yes", "--node", "web1").exits(0)
             assert f"/srv/{name}" in system.sh("systemctl show --property=ExecStart job")
+
+
+def test_a_terminal_shows_what_each_host_is_at(lab: Lab) -> None:
+    fleet(lab, 2)
+    lab.configure(1, 'resource "exec" "slow" { command = "sleep 4" }')
+    on_terminal = "import pty, sys; sys.exit(pty.spawn(sys.argv[1:]) != 0)"
+    shown = lab.run("env", "TERM=xterm", "python3", "-c", on_terminal, lab.program, "deploy", "--yes").exits(0)
+    shown.says("applying: 0/2 hosts", "  web1  exec.slow", "  web2  exec.slow")

@@ -1,4 +1,4 @@
-//! A line on the terminal that shows that work goes on.
+//! Lines on the terminal that show that work goes on.
 
 use std::io::{self, IsTerminal as _, Write as _};
 use std::sync::mpsc::{RecvTimeoutError, channel};
@@ -23,6 +23,10 @@ impl Progress {
         Self { is_shown: is_wanted && !is_dumb && io::stderr().is_terminal() }
     }
 
+    pub(crate) const fn is_shown(self) -> bool {
+        self.is_shown
+    }
+
     /// Does `work`, which must print nothing, and meanwhile shows what `status` says.
     pub(crate) fn during<T>(
         self,
@@ -37,11 +41,13 @@ impl Progress {
             let start = Instant::now();
             let mut pause = PATIENCE;
             while ended.recv_timeout(pause) == Err(RecvTimeoutError::Timeout) {
-                draw(&format!("{} ({} s)", status(), start.elapsed().as_secs()));
+                let status = status();
+                let (first, details) = status.split_once('\n').unwrap_or((&status, ""));
+                draw(&format!("{first} ({} s)", start.elapsed().as_secs()), details);
                 pause = REDRAW_TIME;
             }
             if pause != PATIENCE {
-                draw("");
+                draw("", "");
             }
         };
         thread::scope(|scope| {
@@ -54,7 +60,21 @@ impl Progress {
     }
 }
 
-fn draw(line: &str) {
-    // `CSI K` erases the rest of the line (ECMA-48, 8.3.41). A lost update does no harm.
-    let _ = write!(io::stderr().lock(), "\r{line}\x1b[K");
+/// Leaves the cursor on the first line. The details are cut to the screen, because a line that wraps could not be erased.
+fn draw(first: &str, details: &str) {
+    let size = terminal_size::terminal_size_of(io::stderr());
+    let (width, height) = size.map_or((80, 24), |(width, height)| (width.0, height.0));
+    // `CSI J` erases the rest of the screen, and `CSI A` moves up (ECMA-48, 8.3.39 and 8.3.22).
+    let mut text = format!("\r{first}\x1b[J");
+    let mut rows = 0;
+    for line in details.lines().take(usize::from(height).saturating_sub(2)) {
+        text += "\n";
+        text.extend(line.chars().take(usize::from(width).saturating_sub(1)));
+        rows += 1;
+    }
+    if rows > 0 {
+        text.extend(["\x1b[", &rows.to_string(), "A"]);
+    }
+    // A lost update does no harm.
+    let _ = io::stderr().lock().write_all(text.as_bytes());
 }

@@ -172,6 +172,19 @@ impl<'a> Run<'a> {
         self.ids(|index| self.selected[index] && self.records[index].is_none())
     }
 
+    /// Says what the next call of `next` works on: the id of a resource, or another part of the run.
+    pub fn upcoming(&self) -> &str {
+        let waits = |index: usize| self.pending_prune.as_ref().is_some_and(|it| it.waits[index]);
+        let next =
+            (self.next..self.list.len()).find(|&index| self.selected[index] && !waits(index));
+        match (next, self.waiting.front()) {
+            (Some(index), _) => &self.list[index].id,
+            (None, _) if self.pending_prune.is_some() => "the prune",
+            (None, Some(&index)) => &self.list[index].id,
+            (None, None) => "the last checks",
+        }
+    }
+
     /// Returns the ids of the subscribers whose refresh is left for a later run.
     pub fn owed(&self) -> Vec<&str> {
         let is_unknown = |index: usize| {

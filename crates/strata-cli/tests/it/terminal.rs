@@ -54,7 +54,7 @@ fn progress() -> Result<(), Failed> {
     let mut session = spawn_with_options(command, Options::new().timeout_ms(Some(TIMEOUT_MS)))?;
     session.exp_regex(r"looking up \(\d+ s\)")?;
     fs::write(pipe, r#"[{"certname": "web1", "facts": {}}]"#)?;
-    session.exp_string("\r\x1b[K1 host  \"done\"")?;
+    session.exp_string("\r\x1b[J1 host  \"done\"")?;
     Ok(())
 }
 

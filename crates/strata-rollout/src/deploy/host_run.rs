@@ -1,6 +1,6 @@
 //! Plans or applies a bundle on the host.
 
-use std::sync::mpsc::Sender;
+use std::sync::mpsc::{RecvTimeoutError, Sender, channel};
 use std::thread;
 use std::time::{Duration, Instant};
 
@@ -13,6 +13,7 @@ use crate::{HostState, Record, Recorder, Result, Trigger, facts, summary};
 /// How long a run waits for another one before it fails. An agent's run is usually over by then.
 const LOCK_WAIT: Duration = Duration::from_secs(60);
 const LOCK_POLL: Duration = Duration::from_millis(100);
+const PROGRESS_TIME: Duration = Duration::from_millis(250);
 
 struct HostRun<'r> {
     request: &'r RunRequest,
@@ -141,7 +142,8 @@ impl<'r> HostRun<'r> {
 
     fn plan(&self) -> Result<(Run<'r>, Vec<Event>, Ending)> {
         let mut run = Run::start(self.resources, &self.options(Mode::Plan, self.request.diffs))?;
-        let events: Vec<_> = run.by_ref().collect();
+        let mut events = Vec::new();
+        self.follow(&mut run, |event| events.push(event));
         let mut ending = self.ending(&run);
         ending.owes_refreshes = !self.is_whole() && !run.owed().is_empty();
         ending.notes.extend(run.record_warning().map(|warning| warning.message.clone()));
@@ -156,11 +158,11 @@ impl<'r> HostRun<'r> {
         record.digest = Some(self.bundle.digest().to_string());
         let mut recorder = Recorder::start(self.state, record);
         let mut events = Vec::new();
-        for event in &mut run {
+        self.follow(&mut run, |event| {
             recorder.add(&event);
             self.send(std::slice::from_ref(&event));
             events.push(event);
-        }
+        });
         recorder.add_ending(&run);
         let record = recorder.finish_with_notes(options.is_interrupted());
 
@@ -186,6 +188,35 @@ impl<'r> HostRun<'r> {
             ending.notes.extend(record.notes);
         }
         Ok(ending)
+    }
+
+    /// Takes a run to its end. Meanwhile it says what the run is at, if that is asked for.
+    fn follow(&self, run: &mut Run<'_>, mut each: impl FnMut(Event)) {
+        if !self.request.shows_progress {
+            return run.for_each(each);
+        }
+        let (turns, started) = channel::<String>();
+        let (running, ended) = channel::<()>();
+        let answers = self.answers.clone();
+        // Each answer is encrypted by itself, so the quick turns are left out.
+        let report = move || {
+            while ended.recv_timeout(PROGRESS_TIME) == Err(RecvTimeoutError::Timeout) {
+                if let Some(latest) = started.try_iter().last() {
+                    // Only a failed writer has stopped receiving, and it has the error.
+                    let _ = answers.send(Answer::Working(latest));
+                }
+            }
+        };
+        thread::scope(|scope| {
+            // Without a thread, the run is silent.
+            let _ = thread::Builder::new().spawn_scoped(scope, report);
+            loop {
+                let _ = turns.send(run.upcoming().to_owned());
+                let Some(event) = run.next() else { break };
+                each(event);
+            }
+            drop(running);
+        });
     }
 
     fn ending(&self, run: &Run<'_>) -> Ending {

@@ -101,6 +101,8 @@ pub struct DeployOptions {
     pub counts_unreachable: bool,
     /// Whether a host fails if it cannot gather all of its facts.
     pub is_strict: bool,
+    /// Whether the hosts report their [activities](Deployment::activities).
+    pub shows_progress: bool,
     /// Without it, `sudo` must not ask for one.
     pub sudo_password: Option<SudoPassword>,
 }
@@ -118,6 +120,7 @@ pub struct Deployment<'c> {
     compile: &'c Compile<'c>,
     watch: Option<&'c Watch<'c>>,
     visited: AtomicUsize,
+    activities: Mutex<BTreeMap<String, String>>,
     single_steps: Mutex<SingleSteps>,
     /// The names that have led to each machine.
     machines: Mutex<BTreeMap<RunningMachine, BTreeSet<String>>>,
@@ -149,6 +152,7 @@ impl DeployOptions {
             groups: Vec::new(),
             counts_unreachable: false,
             is_strict: false,
+            shows_progress: false,
             sudo_password: None,
         }
     }
@@ -163,6 +167,7 @@ impl<'c> Deployment<'c> {
             compile,
             watch: None,
             visited: AtomicUsize::new(0),
+            activities: Mutex::default(),
             single_steps: Mutex::default(),
             machines: Mutex::default(),
         })
@@ -177,6 +182,11 @@ impl<'c> Deployment<'c> {
     /// How many hosts the running call has finished.
     pub fn progress(&self) -> usize {
         self.visited.load(Ordering::Relaxed)
+    }
+
+    /// Returns what each host with a long run is at, such as the id of a resource. The hosts write these texts.
+    pub fn activities(&self) -> BTreeMap<String, String> {
+        self.activities.lock().unwrap_or_else(PoisonError::into_inner).clone()
     }
 
     /// Checks the machine of each host, gathers its facts, compiles it and plans.

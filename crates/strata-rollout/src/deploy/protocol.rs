@@ -67,12 +67,20 @@ pub(super) struct RunRequest {
     /// Whether a plan without changes saves the host's record, since no run may follow.
     #[serde(default)]
     pub saves_record: bool,
+    /// Whether it wants [`Answer::Working`].
+    #[serde(default)]
+    pub shows_progress: bool,
 }
 
 #[derive(Serialize, Deserialize)]
 pub(super) enum Answer {
-    Facts { json: String, warnings: Vec<String> },
+    Facts {
+        json: String,
+        warnings: Vec<String>,
+    },
     Event(#[serde(with = "EventForm")] Event),
+    /// With what the run is at.
+    Working(String),
     Done(Ending),
     Paused(Pause),
     Refused(String),

@@ -213,12 +213,28 @@ impl Deployment<'_> {
             decisions: self.options.decisions.clone(),
             facts: compiled.catalog.facts.clone(),
             saves_record: !self.options.only_plans,
+            shows_progress: self.options.shows_progress,
         };
         session.send(&Request::Run(request), &encrypted).map_err(Failure::Unreachable)?;
         drop(encrypted);
+        let ending = self.collect_events(session, target, is_plan);
+        self.activities.lock().unwrap_or_else(PoisonError::into_inner).remove(&target.name);
+        ending
+    }
+
+    fn collect_events(
+        &self,
+        session: &mut Session,
+        target: &mut Target,
+        is_plan: bool,
+    ) -> Result<Ending, Failure> {
         loop {
             match session.receive() {
                 Ok(Answer::Event(event)) => target.events.push(event),
+                Ok(Answer::Working(activity)) => {
+                    let mut all = self.activities.lock().unwrap_or_else(PoisonError::into_inner);
+                    all.insert(target.name.clone(), activity);
+                }
                 Ok(Answer::Refused(why)) => return Err(Failure::Refused(why)),
                 Ok(Answer::Paused(pause)) => return Err(Failure::Paused(pause.to_string())),
                 Ok(Answer::Done(ending)) => {

@@ -19,8 +19,10 @@ use strata_rollout::deploy::{self, Batch, DeployOptions, Deployment, Stage, Targ
 use strata_sources::workers;
 
 use super::DeployArgs;
+use crate::commands::apply::lines;
 use crate::compiling::show;
 use crate::global::Global;
+use crate::progress::Progress;
 use crate::report::{Failure, Report, Status};
 use crate::{directories, interrupt, remote};
 use compiler::Compiler;
@@ -85,6 +87,7 @@ pub(crate) fn run(
         sources: &sources,
         failures: Mutex::default(),
     };
+    options.shows_progress = Progress::new(global).is_shown();
     options.sudo_password = args.sudo.password()?;
     let compile = |name: &str, facts| compiler.compile(name, facts);
     let mut deployment = Deployment::new(options, &compile)?;
@@ -179,7 +182,14 @@ fn due(targets: &[Target]) -> usize {
 }
 
 fn progress(verb: &str, all: usize, deployment: &Deployment<'_>) -> impl Fn() -> String + Send {
-    move || format!("{verb}: {}/{all} hosts", deployment.progress())
+    move || {
+        let mut text = format!("{verb}: {}/{all} hosts", deployment.progress());
+        for (host, activity) in deployment.activities() {
+            text += "\n";
+            text += &lines::shown("", &format!("  {host}  {activity}"), false);
+        }
+        text
+    }
 }
 
 pub(crate) fn serve() -> Result<Status, Failure> {
