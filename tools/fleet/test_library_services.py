@@ -4,13 +4,12 @@ import hashlib
 import json
 import re
 import shlex
-import shutil
 import threading
 import urllib.request
 import zipfile
 from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
 
-from lab import ADDRESS, REPOSITORY, SECRET, Host, Lab, Result, soon
+from lab import ADDRESS, SECRET, Host, Lab, Result, soon
 from systemd import Systemd, server
 
 # A host's record keeps the environment of a script, so these are not `SECRET`. The lab still finds them in any output.
@@ -26,11 +25,6 @@ START = """
 """
 
 
-def source(lab: Lab, name: str) -> str:
-    shutil.copytree(REPOSITORY / "crates/strata-manifest/library" / name, lab.site / name, dirs_exist_ok=True)
-    return f"./{name}"
-
-
 class Site:
     """A project for the host `web1`, whose blocks change between deployments."""
 
@@ -39,7 +33,7 @@ class Site:
         self.blocks: dict[str, str] = {}
 
     def module(self, label: str, kind: str, after: str, **arguments: object) -> None:
-        lines = [f'source = "{source(self.lab, kind)}"', f"depends_on = [{after}]"]
+        lines = [f'source = "strata::{kind}"', f"depends_on = [{after}]"]
         lines += [f"{name} = {json.dumps(value)}" for name, value in arguments.items()]
         self.blocks[label] = f'module "{label}" {{\n' + "\n".join(lines) + "\n}"
 
