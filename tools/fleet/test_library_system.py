@@ -1,20 +1,14 @@
 """The modules of the library for the system, with the real programs."""
 
 import json
-import shutil
 from pathlib import Path
 
-from lab import REPOSITORY, SECRET, Host, Lab, Result, soon
+from lab import SECRET, Host, Lab, Result, soon
 from systemd import server
 from test_recipes import knock
 
 # A project without resources cannot be deployed.
 ANCHOR = 'resource "file" "anchor" {\npath = "/srv/anchor"\ncontent = ""\n}\n'
-
-
-def source(lab: Lab, name: str) -> str:
-    shutil.copytree(REPOSITORY / "crates/strata-manifest/library" / name, lab.site / name, dirs_exist_ok=True)
-    return f"./{name}"
 
 
 class Expression(str):
@@ -30,7 +24,7 @@ class Project:
 
     def call(self, module: str, label: str = "", /, **arguments: object) -> None:
         """Adds a call of a module, or replaces the one with this label."""
-        lines = [f'source = "{source(self.lab, module)}"']
+        lines = [f'source = "strata::{module}"']
         for name, value in arguments.items():
             lines.append(f"{name} = {value if isinstance(value, Expression) else json.dumps(value)}")
         self.blocks[label or module] = "\n".join([f'module "{label or module}" {{', *lines, "}\n"])
