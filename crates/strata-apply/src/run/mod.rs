@@ -178,9 +178,8 @@ impl<'a> Run<'a> {
         let next =
             (self.next..self.list.len()).find(|&index| self.selected[index] && !waits(index));
         match (next, self.waiting.front()) {
-            (Some(index), _) => &self.list[index].id,
             (None, _) if self.pending_prune.is_some() => "the prune",
-            (None, Some(&index)) => &self.list[index].id,
+            (Some(index), _) | (None, Some(&index)) => &self.list[index].id,
             (None, None) => "the last checks",
         }
     }

@@ -62,6 +62,7 @@ pub const HOST_COMMAND: &str = "deploy-host";
 
 /// The settings of a [`Deployment`].
 #[derive(Clone, Debug)]
+#[expect(clippy::struct_excessive_bools, reason = "they are options")]
 pub struct DeployOptions {
     /// What `strata --version` prints here. A host must have the same.
     pub version: String,

@@ -8,7 +8,7 @@ pub(crate) struct Lines {
     has_mark: bool,
     /// The content of the file, and after it the text of each line that an edit has made.
     buffer: Vec<u8>,
-    lines: Vec<Line>,
+    spans: Vec<Line>,
     /// If this is `false`, the lines are those that were parsed.
     pub(super) may_be_edited: bool,
 }
@@ -35,7 +35,7 @@ impl Lines {
         if start < buffer.len() {
             lines.push(Line { text: start..buffer.len(), ending: b"" });
         }
-        Self { has_mark: unmarked.is_some(), buffer, lines, may_be_edited: false }
+        Self { has_mark: unmarked.is_some(), buffer, spans: lines, may_be_edited: false }
     }
 
     pub(super) fn to_bytes(&self) -> Vec<u8> {
@@ -45,7 +45,7 @@ impl Lines {
         }
         // Lines that still follow each other in the buffer are copied at once.
         let mut run = 0..0;
-        for line in &self.lines {
+        for line in &self.spans {
             if line.text.start != run.end {
                 bytes.extend_from_slice(&self.buffer[run]);
                 run = line.text.start..line.text.start;
@@ -76,24 +76,24 @@ impl Lines {
 
     /// Makes a line a part of the last one.
     fn append_to_last(&mut self, next: Line) {
-        let Some(last) = self.lines.pop() else { return self.lines.push(next) };
+        let Some(last) = self.spans.pop() else { return self.spans.push(next) };
         let is_adjacent = self.buffer.get(last.text.end..next.text.start) == Some(last.ending);
         let text = if is_adjacent {
             last.text.start..next.text.end
         } else {
             self.store([self.text(&last), last.ending, self.text(&next)].concat())
         };
-        self.lines.push(Line { text, ending: next.ending });
+        self.spans.push(Line { text, ending: next.ending });
     }
 
     /// Treats a line and the next as one if `continues` holds for them.
     pub(super) fn join(&mut self, continues: impl Fn(&[u8], &[u8]) -> bool) {
-        for line in std::mem::take(&mut self.lines) {
-            match self.lines.last() {
+        for line in std::mem::take(&mut self.spans) {
+            match self.spans.last() {
                 Some(last) if continues(self.text(last), self.text(&line)) => {
-                    self.append_to_last(line)
+                    self.append_to_last(line);
                 }
-                _ => self.lines.push(line),
+                _ => self.spans.push(line),
             }
         }
     }
@@ -108,11 +108,11 @@ impl Lines {
                 continues[at + 1..=last].fill(true);
             }
         }
-        for (line, continues) in std::mem::take(&mut self.lines).into_iter().zip(continues) {
+        for (line, continues) in std::mem::take(&mut self.spans).into_iter().zip(continues) {
             if continues {
                 self.append_to_last(line);
             } else {
-                self.lines.push(line);
+                self.spans.push(line);
             }
         }
     }
@@ -128,17 +128,17 @@ impl Lines {
     }
 
     pub(crate) fn len(&self) -> usize {
-        self.lines.len()
+        self.spans.len()
     }
 
     /// Returns a line without its ending.
     pub(crate) fn get(&self, at: usize) -> &[u8] {
-        self.text(&self.lines[at])
+        self.text(&self.spans[at])
     }
 
     /// Whether a line exists, and starts with white space.
     pub(super) fn is_indented(&self, at: usize) -> bool {
-        self.lines.get(at).is_some_and(|line| indentation(self.text(line)) > 0)
+        self.spans.get(at).is_some_and(|line| indentation(self.text(line)) > 0)
     }
 
     /// Returns the indices of the wanted lines, in order.
@@ -148,15 +148,15 @@ impl Lines {
 
     /// Adds a line, which ends as the first one does.
     pub(crate) fn insert(&mut self, at: usize, text: impl Into<Vec<u8>>) {
-        let is_crlf = self.lines.first().is_some_and(|first| first.ending == b"\r\n");
+        let is_crlf = self.spans.first().is_some_and(|first| first.ending == b"\r\n");
         let ending: &[u8] = if is_crlf { b"\r\n" } else { b"\n" };
-        if let Some(previous) = self.lines[..at].last_mut()
+        if let Some(previous) = self.spans[..at].last_mut()
             && previous.ending.is_empty()
         {
             previous.ending = ending;
         }
         let text = self.store(text);
-        self.lines.insert(at, Line { text, ending });
+        self.spans.insert(at, Line { text, ending });
     }
 
     pub(crate) fn push(&mut self, text: impl Into<Vec<u8>>) {
@@ -165,12 +165,12 @@ impl Lines {
 
     /// Replaces adjacent lines.
     pub(super) fn splice(&mut self, range: Range<usize>, texts: impl IntoIterator<Item = Vec<u8>>) {
-        let lacks_ending = self.lines[range.clone()].last().is_some_and(|it| it.ending.is_empty());
+        let lacks_ending = self.spans[range.clone()].last().is_some_and(|it| it.ending.is_empty());
         // Inserting first lets the new lines end as the old ones do.
         for (at, text) in (range.end..).zip(texts) {
             self.insert(at, text);
         }
-        self.lines.drain(range);
+        self.spans.drain(range);
         self.may_be_edited = true;
         if lacks_ending {
             self.remove_last_ending();
@@ -178,14 +178,14 @@ impl Lines {
     }
 
     pub(super) fn remove_last_ending(&mut self) {
-        if let Some(last) = self.lines.last_mut() {
+        if let Some(last) = self.spans.last_mut() {
             last.ending = b"";
             self.may_be_edited = true;
         }
     }
 
     pub(super) fn texts(&self) -> Vec<&[u8]> {
-        self.lines.iter().map(|line| self.text(line)).collect()
+        self.spans.iter().map(|line| self.text(line)).collect()
     }
 
     /// Removes the lines at these ascending indices.
@@ -194,9 +194,9 @@ impl Lines {
             return;
         }
         self.may_be_edited = true;
-        let lines = std::mem::take(&mut self.lines).into_iter().enumerate();
+        let lines = std::mem::take(&mut self.spans).into_iter().enumerate();
         let kept = lines.filter(|(at, _)| found.binary_search(at).is_err());
-        self.lines = kept.map(|(_, line)| line).collect();
+        self.spans = kept.map(|(_, line)| line).collect();
     }
 
     /// Removes the `found` lines that are not current. If none is current, `text` replaces the
@@ -214,7 +214,7 @@ impl Lines {
         }
         match stale.split_first() {
             Some((first, others)) => {
-                self.lines[*first].text = self.store(text);
+                self.spans[*first].text = self.store(text);
                 self.remove(others);
             }
             None => self.push(text),
