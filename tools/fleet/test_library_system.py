@@ -71,7 +71,7 @@ def test_replace(lab: Lab) -> None:
     host.sh("chown app /srv/real; chmod 640 /srv/real; ln -s real '/srv/a file'")
 
     project.call("replace", path="/srv/a file", pattern="http://(old)/", replacement="https://\\1/&\\\\")
-    project.deploy("--plan").exits(4).says("2: b = http://old/x")
+    project.deploy("--plan", "--show-diff", "all").exits(4).says("2: b = http://old/x")
     project.converge()
     after = before.replace("http://old/", "https://old/&\\")
     assert host.read("/srv/real") == after
@@ -79,7 +79,8 @@ def test_replace(lab: Lab) -> None:
 
     host.write("/srv/real", before)
     project.repair("script.replace")
-    project.refuses(1, "its own result", "replace", path="/srv/real", pattern="old", replacement="older")
+    host.write("/srv/public", "old\n")
+    project.refuses(1, "its own result", "replace", path="/srv/public", pattern="old", replacement="older")
     project.refuses(1, "`get` failed", "replace", path="/srv/missing", pattern="old")
     project.refuses(1, "`get` failed", "replace", path="/srv/real", pattern="(")
     project.refuses(2, "one line", "replace", path="/srv/real", pattern="a\nb")
@@ -87,7 +88,7 @@ def test_replace(lab: Lab) -> None:
 
     project.blocks.clear()
     host.write("/srv/real", f"first\n{after}")
-    project.deploy("--yes", "--prune").exits(1).says("changed or moved")
+    project.deploy("--yes", "--prune", "--show-diff", "all").exits(0).says("changed or moved")
     assert host.read("/srv/real") == f"first\n{after}"
     host.write("/srv/real", after.replace("it's", "edited"))
     project.undo()
@@ -328,7 +329,7 @@ def test_cron_and_ufw(lab: Lab) -> None:
 
         del project.blocks["ssh"]
         project.call("ufw")
-        project.deploy("--yes", "--prune").exits(1).says("SSH may need")
+        project.deploy("--yes", "--prune").exits(0).says("SSH may need")
         assert knock(host, 22) == "let in"
         project.call("ufw_rule", "ssh", port=22)
         project.call("ufw", depends_on=after_ssh)
@@ -379,5 +380,5 @@ def test_firewalld(lab: Lab) -> None:
         project.converge()
         del project.blocks["firewalld"]
         project.call("firewalld", "ssh", service="ssh", ensure="absent")
-        project.deploy("--yes", "--prune").exits(1).says("SSH may need")
+        project.deploy("--yes", "--prune").exits(0).says("SSH may need")
         assert is_let_in(22)

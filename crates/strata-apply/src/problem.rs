@@ -27,6 +27,8 @@ pub(crate) enum ProblemKind {
     Certain,
     /// Only the run will tell.
     Unknown,
+    /// A script has chosen to change nothing. That fails a resource, but not an undo.
+    Declined,
 }
 
 impl Problem {

@@ -96,6 +96,9 @@ impl Item {
         if let Some(OneOff::Prune { subject, .. }) = &self.one_off {
             return subject.clone();
         }
+        if let Some(Original::Script(script)) = self.snapshots.originals().next() {
+            return Some(script.name().to_owned());
+        }
         match key {
             ItemKey::Path(path) => Some(shown_path(path, self.is_secret)),
             ItemKey::Thing(_) if self.is_change() => {

@@ -194,8 +194,8 @@ impl Run<'_> {
                 let is_secret = doomed.author.is_secret;
                 let message =
                     if is_secret { "cannot prune it".to_owned() } else { problem.message };
-                // Only a check has objected, as for a package that would take another along.
-                if event.outcome == Outcome::AsDesired {
+                // Only a check or a script has objected, as for a package that would take another along.
+                if event.outcome == Outcome::AsDesired || problem.kind == ProblemKind::Declined {
                     return (None, Some(message));
                 }
                 self.host.note_output(problem.output);
@@ -247,8 +247,10 @@ impl Run<'_> {
             event.diff.get_or_insert_default().push_str(&diff);
         }
         let cause = &doomed.author.resource;
+        let mut earlier_debts = Vec::new();
         for name in doomed.author.subscribers.iter().filter(|name| self.subscriptions.has(name)) {
-            self.owed.set(name, cause, Some(Debt { is_of_prune: true, ..Debt::default() }));
+            let debt = Debt { is_of_prune: true, ..Debt::default() };
+            earlier_debts.push((name, self.owed.set(name, cause, Some(debt))));
         }
         self.owed.save(&self.host)?;
         if let Some(journal) = &self.host.journal {
@@ -266,6 +268,11 @@ impl Run<'_> {
             } else {
                 let result = step.perform(&mut self.host);
                 self.host.generation += 1;
+                if result.as_ref().is_err_and(|problem| problem.kind == ProblemKind::Declined) {
+                    for &(name, debt) in &earlier_debts {
+                        self.owed.set(name, cause, debt);
+                    }
+                }
                 result?;
             }
         }

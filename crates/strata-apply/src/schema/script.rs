@@ -31,6 +31,8 @@ pub(crate) struct Commands {
     pub(crate) are_secret: bool,
     pub(crate) environment: Vec<(String, String)>,
     pub(crate) is_environment_secret: bool,
+    /// The file of which the state is a part.
+    pub(crate) file: Option<PathBuf>,
     pub(crate) directory: Option<PathBuf>,
     pub(crate) timeout: Option<Duration>,
     pub(crate) user: Option<String>,
@@ -58,6 +60,7 @@ pub(super) fn read(p: &mut Properties<'_>) -> Box<dyn Desired> {
         are_secret: ["get", "set", "remove"].iter().any(|name| p.is_secret(name)),
         environment: read_environment_and_path(p),
         is_environment_secret: p.is_secret("environment"),
+        file: p.absolute_path("file"),
         directory: p.absolute_path("cwd"),
         timeout: p.duration("timeout"),
         user: read_user(p),
@@ -80,6 +83,7 @@ impl Declared for Script {
         };
         let user = self.commands.user.clone().map(|name| Thing::Account(Database::Users, name));
         Claims { sets: Some(assignment), ..Claims::default() }
+            .needing(self.commands.file.clone().map(Thing::Path))
             .needing(self.commands.directory.clone().map(Thing::Path))
             .needing(user)
     }

@@ -16,6 +16,12 @@ use crate::schema::script::{Commands, Script, without_newlines};
 use crate::secret::Text;
 use crate::{Diffs, Outcome, diff};
 
+/// The status with which `set` or `remove` declines. It is `EX_NOPERM` of `sysexits(3)`.
+const DECLINED: i32 = 77;
+
+/// The reason for which a new thing without `remove` stays.
+pub(crate) const NO_REMOVE: &str = "Strata never removes it";
+
 /// What `get` printed before Strata changed the thing.
 #[derive(Clone, Serialize, Deserialize)]
 pub(crate) struct ScriptOriginal {
@@ -57,6 +63,14 @@ impl Desired for Script {
 impl Script {
     fn is_secret(&self, host: &Host) -> bool {
         self.state.is_secret || host.guessed_resources.contains(&host.pending.current)
+    }
+
+    /// Whether the state comes from a file whose diff a plan would not show.
+    fn is_private(&self, host: &Host) -> bool {
+        let Some(path) = &self.commands.file else { return false };
+        let Ok(entry) = host.files.target(path) else { return true };
+        let is_public = host.files.is_public(&entry.path) && !host.is_declared_private(&entry.path);
+        host.has_secret(&entry.path) || !is_public && host.options.diffs != Diffs::All
     }
 
     fn get(&self, host: &mut Host) -> Result<String> {
@@ -115,6 +129,9 @@ impl Script {
         if host.options.diffs == Diffs::None {
             return Ok(change.action("state"));
         }
+        if self.is_private(host) {
+            return Ok(change.action("state (of a private file)"));
+        }
         let name = Path::new(&self.name);
         let shown = |text: &str| file::shown_lines(host, name, text);
         let new = with_newline(self.state.reveal());
@@ -128,7 +145,8 @@ impl Script {
         let mut command =
             Command::parse(Text::new(line, *are_secret), true).map_err(Problem::certain)?;
         command.environment.extend_from_slice(environment);
-        command.hides_output |= *is_environment_secret || self.is_secret(host);
+        command.hides_output |=
+            *is_environment_secret || self.is_secret(host) || self.is_private(host);
         command.directory.clone_from(&self.commands.directory);
         command.timeout = self.commands.timeout;
         match user {
@@ -138,13 +156,16 @@ impl Script {
     }
 }
 
-/// The reason for which a new thing stays.
-pub(crate) const NO_REMOVE: &str = "it has no `remove`";
-
 impl Step for Write {
     fn perform(&self, host: &mut Host) -> Result<()> {
         reload::before_command(host);
-        host.run(&self.command)?.success().map(drop)
+        let output = host.run(&self.command)?;
+        if output.status != DECLINED {
+            return output.success().map(drop);
+        }
+        let reason = output.lines().pop().filter(|_| !self.command.hides_output);
+        let problem = Problem::new(reason.unwrap_or_else(|| "its script has declined".to_owned()));
+        Err(Problem { kind: ProblemKind::Declined, ..problem.harmless() })
     }
 
     fn assume(&self, host: &mut Host) {
@@ -154,6 +175,10 @@ impl Step for Write {
 }
 
 impl ScriptOriginal {
+    pub(crate) fn name(&self) -> &str {
+        &self.name
+    }
+
     pub(crate) fn follow(&mut self, later: &Self) -> bool {
         self.is_secret |= later.is_secret;
         if self.written != later.written {

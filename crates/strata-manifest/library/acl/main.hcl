@@ -73,7 +73,7 @@ resource "script" "entry" {
   name        = "acl ${local.entry} on ${var.path}"
   ensure      = var.ensure
   state       = var.permissions
-  cwd         = dirname(var.path)
+  file        = var.path
   environment = { FILE = var.path, ENTRY = local.entry }
 
   get = <<-SH

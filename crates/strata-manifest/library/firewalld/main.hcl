@@ -79,7 +79,7 @@ locals {
       for port in $${ssh_ports:-22}; do
         if [ "$port" -ge "$${range%-*}" ] && [ "$port" -le "$${range#*-}" ]; then
           echo 'SSH may need this; to close it, declare it with ensure = "absent"' >&2
-          exit 1
+          exit 77
         fi
       done
     done

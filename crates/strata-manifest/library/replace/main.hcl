@@ -52,7 +52,7 @@ locals {
 resource "script" "replace" {
   name        = "replace ${substr(sha256(var.pattern), 0, 8)} in ${var.path}"
   state       = local.state
-  cwd         = dirname(var.path)
+  file        = var.path
   environment = { FILE = var.path, EDIT = local.edit, DONE = local.done }
 
   # Prints the lines that would change, with their numbers.
@@ -73,7 +73,7 @@ resource "script" "replace" {
     else
       # An undo turns `7: text` into the command `7s/.*/text/`.
       printf '%s\n' "$state" | sed -E 's|[\\/&]|\\&|g; s|^([0-9]+): (.*)|\1s/.*/\2/|' >undo
-      sed -f undo "$FILE" | sed -E -f edit | cmp -s - "$FILE" || { echo "the lines have changed or moved" >&2; exit 1; }
+      sed -f undo "$FILE" | sed -E -f edit | cmp -s - "$FILE" || { echo "the lines have changed or moved" >&2; exit 77; }
       mv undo edit
     fi
     sed -E -i --follow-symlinks -f edit "$FILE"

@@ -69,7 +69,7 @@ resource "script" "ufw" {
     }
     if [ "$status" = active ] && [ "$incoming" != allow ] && command -v sshd >/dev/null && ! allows_ssh; then
       echo "no rule allows SSH; add a ufw_rule for it, and name that in depends_on" >&2
-      exit 1
+      exit 77
     fi
 
     if [ "$status" = inactive ]; then ufw disable; fi

@@ -141,7 +141,7 @@ locals {
     for port in $${ssh_ports:-22}; do
       if [ "$port" -ge "$FIRST" ] && [ "$port" -le "$LAST" ] && ufw status | grep -qx 'Status: active'; then
         echo 'SSH may need this rule; to remove it, declare it with ensure = "absent"' >&2
-        exit 1
+        exit 77
       fi
     done
   SH

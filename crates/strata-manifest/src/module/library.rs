@@ -16,7 +16,30 @@ macro_rules! modules {
 }
 
 /// The name and the text of each.
-const MODULES: &[(&str, &str)] = modules!["timezone"];
+const MODULES: &[(&str, &str)] = modules![
+    "acl",
+    "alternative",
+    "certificate",
+    "container",
+    "cron_job",
+    "debconf",
+    "firewalld",
+    "hostname",
+    "known_host",
+    "locale",
+    "mysql_database",
+    "mysql_user",
+    "postgresql_database",
+    "postgresql_extension",
+    "postgresql_grant",
+    "postgresql_role",
+    "replace",
+    "secret",
+    "timezone",
+    "ufw",
+    "ufw_rule",
+    "virtualenv",
+];
 
 pub(super) fn names() -> impl Iterator<Item = &'static str> {
     MODULES.iter().map(|(name, _)| *name)
