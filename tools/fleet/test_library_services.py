@@ -180,7 +180,7 @@ def test_postgresql(lab: Lab) -> None:
 
         # The data stays, and so does its owner, without a login.
         declared = dict(site.blocks)
-        site.prune(*[label for label in site.blocks if label != "server"]).says("script.database stays")
+        site.prune(*[label for label in site.blocks if label != "server"]).says("stays: Strata never removes it")
         assert psql(system, "select count(*) from orders", database) == "1"
         assert psql(system, "select rolcanlogin from pg_roles where rolname ~ 'shop|reader'") == "f"
 
@@ -332,7 +332,7 @@ def test_mariadb(lab: Lab) -> None:
         site.refuses("mysql_user", "cannot manage that account", name="root")
         site.refuses("mysql_user", "Each privilege must be", name="a", grants={"a.*": ["select; drop"]})
 
-        site.prune("database", "user", "watch").says("script.database stays")
+        site.prune("database", "user", "watch").says("stays: Strata never removes it")
         assert mariadb(system, "select count(*) from my_shop.orders") == "2"
         assert mariadb(system, "select count(*) from mysql.user where user = 'shop'") == "0"
         site.prune()
