@@ -28,10 +28,10 @@ fn of_image(image: &Image) -> Value {
         ("platform", platform.name),
         ("platformFamily", platform.family.to_owned()),
         ("platformVersion", platform.version),
+        ("platformCodename", platform::codename(&files).unwrap_or_default()),
         ("hostId", machine_id(&files).unwrap_or_default()),
     ];
-    let codename = platform::codename(&files).map(|name| ("platformCodename", name));
-    record(facts.into_iter().chain(codename).map(|(name, text)| (name, Value::string(text))))
+    record(facts.map(|(name, text)| (name, Value::string(text))))
 }
 
 /// `os` is Rust's name for the system. Facts that only Linux provides are left out elsewhere.

@@ -29,7 +29,7 @@ use crate::options::Options;
 pub(crate) use network::is_reachable;
 
 /// The members of `host.info`. Linux has all of them.
-const HOST_INFO: [&str; 13] = [
+const HOST_INFO: [&str; 14] = [
     "hostname",
     "uptime",
     "bootTime",
@@ -38,6 +38,7 @@ const HOST_INFO: [&str; 13] = [
     "platform",
     "platformFamily",
     "platformVersion",
+    "platformCodename",
     "kernelVersion",
     "kernelArch",
     "virtualizationSystem",

@@ -61,7 +61,7 @@ fn host() {
     let info = at(&facts, "host.info").expect("host.info");
     let mut fields = all_of(
         "string",
-        "hostname os platform platformFamily platformVersion kernelVersion kernelArch \
+        "hostname os platform platformFamily platformVersion platformCodename kernelVersion kernelArch \
          virtualizationSystem virtualizationRole hostId",
     );
     fields.extend(all_of("integer", "uptime bootTime procs"));
