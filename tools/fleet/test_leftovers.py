@@ -121,6 +121,34 @@ def test_a_rollback_takes_back_a_setting_of_postgresql(lab: Lab) -> None:
         assert systemd.sh("runuser -u postgres -- psql -Atc 'show shared_buffers'") == "128MB"
 
 
+def test_a_prune_stops_a_unit_that_another_has_started(lab: Lab) -> None:
+    units = r"""
+        resource "file" "socket" {
+          path    = "/etc/systemd/system/shop.socket"
+          content = "[Socket]\nListenStream=/run/shop.sock\n[Install]\nWantedBy=sockets.target\n"
+        }
+        resource "file" "service" {
+          path    = "/etc/systemd/system/shop.service"
+          content = "[Unit]\nRequires=shop.socket\n[Service]\nExecStart=sh -c 'trap \"exit 1\" TERM; sleep 1d & wait'\n[Install]\nAlso=shop.socket\nWantedBy=multi-user.target\n"
+        }
+        resource "service" "shop" {
+          for_each  = toset(["service", "socket"])
+          name      = "shop.${each.key}"
+          enable    = true
+          subscribe = [resource.file.socket, resource.file.service]
+        }
+    """
+    with server(lab.host("web1", layers=["systemd"])) as system:
+        # The service fails when it stops, so systemd still knows it in the second round.
+        for _ in range(2):
+            (lab.site / "main.hcl").write_text(EXTRA + units)
+            lab.strata("deploy", "--node", "web1", "--yes").exits(0)
+            assert system.sh("systemctl is-active shop.socket shop.service") == "active\nactive"
+            (lab.site / "main.hcl").write_text(EXTRA)
+            lab.strata("deploy", "--node", "web1", "--yes", "--prune").exits(0)
+            assert system.sh("systemctl list-units --quiet --state=active 'shop.*'; find /etc -name 'shop.*'") == ""
+
+
 def test_deploy_and_the_agent_share_one_record(lab: Lab) -> None:
     (host,) = fleet(lab, 1)
     lab.configure(1, EXTRA)

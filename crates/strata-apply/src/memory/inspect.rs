@@ -91,6 +91,11 @@ impl Item {
             && Filling::of_entry(host, entry)?.as_ref() == Some(&written.filling))
     }
 
+    /// Whether it is an account or a mount, which a directory needs to stay as it is.
+    pub(super) fn may_hold_data(&self) -> bool {
+        self.removal.as_ref().is_some_and(|it| matches!(&*it.ty, "group" | "mount" | "user"))
+    }
+
     /// The path or the name to show next to the id.
     pub(super) fn subject(&self, key: &ItemKey) -> Option<String> {
         if let Some(OneOff::Prune { subject, .. }) = &self.one_off {
@@ -124,7 +129,11 @@ impl Item {
         }
         let ty = match host.files.entry(path).ok()?.kind()? {
             // That is a `directory` with `force`.
-            FileKind::Directory if self.tree.is_some() => "git",
+            FileKind::Directory
+                if self.tree.is_some() || !host.files.list(path).ok()?.is_empty() =>
+            {
+                "git"
+            }
             FileKind::Directory => "directory",
             FileKind::Link(_) if matches!(owner, OwnerName::Project(_)) => "symlink",
             _ => "file",

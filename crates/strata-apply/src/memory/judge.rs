@@ -29,7 +29,11 @@ pub(super) struct Judge<'j> {
     as_written: HashSet<&'j Path>,
     /// The items that a leftover needs which no prune can take, with the reasons.
     kept: HashMap<ItemKey, String>,
-    /// The same for the leftovers that only this run does not take.
+    /// The accounts and the mounts.
+    holders: HashSet<&'j ItemKey>,
+    /// The items that a leftover needs for more than its data.
+    in_use: HashSet<ItemKey>,
+    /// The same as `kept`, for the leftovers that only this run does not take.
     kept_for_now: HashMap<ItemKey, String>,
     /// The units of the services that stay.
     units_in_use: HashSet<Name>,
@@ -73,12 +77,15 @@ impl<'j> Judge<'j> {
         // The record of an earlier Strata does not say what its services need.
         let unknown = present.iter().filter(|(_, item)| !item.has_originals());
         let units = unknown.filter_map(|(_, item)| item.service()).flat_map(|name| name.definers());
+        let holders = present.iter().filter(|(_, item)| item.may_hold_data());
         Ok(Self {
             owner,
             guards: Guards::new(list, host)?,
             has_same_facts,
             as_written,
             kept: HashMap::new(),
+            holders: holders.map(|(key, _)| *key).collect(),
+            in_use: HashSet::new(),
             kept_for_now: HashMap::new(),
             units_in_use: units.collect(),
             refreshed: HashSet::new(),
@@ -236,8 +243,23 @@ impl<'j> Judge<'j> {
     }
 
     /// Keeps all that an item needs which no prune can take.
-    pub(super) fn keep(&mut self, dropped: &Dropped<'_>, leftover: &Leftover) {
-        for needed in &dropped.needs {
+    ///
+    /// A directory only holds data, and so does an account that stays as its owner. They need their parents, owners and
+    /// mounts, but no service or job that merely came before them.
+    pub(super) fn keep(&mut self, dropped: &Dropped<'_>, leftover: &Leftover, host: &Host) {
+        let Dropped { key, needs, .. } = dropped;
+        let directory =
+            key.path().filter(|it| host.files.entry(it).is_ok_and(|it| it.is_directory()));
+        let is_for_data = self.kept.contains_key(*key) && !self.in_use.contains(*key);
+        let holds_data = directory.is_some() || is_for_data;
+        for needed in needs {
+            let is_parent =
+                needed.path().zip(directory).is_some_and(|(top, it)| it.starts_with(top));
+            if !holds_data {
+                self.in_use.insert(needed.clone());
+            } else if !is_parent && !self.holders.contains(needed) {
+                continue;
+            }
             self.kept.entry(needed.clone()).or_insert_with(|| leftover.reason_to_keep());
         }
         self.units_in_use

@@ -130,7 +130,7 @@ impl Survey {
                 Verdict::Found => Some("Strata did not change it".to_owned()),
                 Verdict::Unremovable => Some(NO_REMOVE.to_owned()),
                 Verdict::Stays(reason) => {
-                    judge.keep(&dropped, &leftover);
+                    judge.keep(&dropped, &leftover, host);
                     if key.path().is_none() {
                         staying.insert(&*item.resource);
                     }

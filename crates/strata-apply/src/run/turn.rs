@@ -308,9 +308,12 @@ impl<'r> Turn<'r> {
         }
         self.note_author(change);
         if self.host.journal.is_some()
-            && change.originals.iter().any(|it| matches!(it, Original::Package(_)))
+            && change
+                .originals
+                .iter()
+                .any(|it| matches!(it, Original::Package(_) | Original::Service(_)))
         {
-            service::before_package(self.host);
+            service::before_side_effects(self.host);
         }
         reload::before_change(self.host);
         let result = self.owed.save(self.host).map_err(Problem::harmless).and_then(|()| {

@@ -384,6 +384,25 @@ fn what_stays_keeps_what_it_needs() {
 }
 
 #[test]
+fn a_directory_with_data_keeps_only_its_owner() {
+    let Some(host) = Host::system() else { return };
+    let job = ("file.job", r#"path = "/srv/t/job"; content = "j""#);
+    let group = ("group.ops", "depends_on = [resource.file.job]");
+    let logs = (
+        "directory.logs",
+        r#"path = "/srv/t/logs"; group = "ops"; depends_on = [resource.file.job]"#,
+    );
+    let host = after_change(host, &[KEPT, job, group, logs], &[KEPT]);
+    host.sh("echo mine >srv/t/logs/today");
+    assert_eq!(
+        prune(&host),
+        ["directory.logs: it is not empty", "group.ops: directory.logs stays, and needs it"]
+    );
+    assert!(!host.exists("/srv/t/job"));
+    host.strata(&["apply", "shop", "--prune"]).says("force");
+}
+
+#[test]
 fn a_fact_alone_takes_nothing_down() {
     let Some(host) = Host::system() else { return };
     host.write("/var/lib/standin/app", "inactive disabled\n");

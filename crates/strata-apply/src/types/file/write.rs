@@ -84,6 +84,9 @@ impl Write {
             _ if !is_shown && host.pending.require_known(&old.path).is_err() => {
                 change = change.action("content");
             }
+            _ if !is_shown && !host.files.entry(self.entry.parent())?.exists() => {
+                change = change.action("content (its directory is still to come)");
+            }
             _ if !is_shown => change = change.action("content (not world-readable)"),
             _ => {
                 let before =

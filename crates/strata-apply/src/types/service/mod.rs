@@ -17,8 +17,8 @@ use crate::host::Host;
 use crate::problem::{Problem, Result};
 use crate::schema::service::{Ensure, Manager, Name, Service, Verb};
 
-pub(crate) use original::{ServiceOriginal, before_package};
-use unit::{Activity, Install, Obstacle, Unit};
+pub(crate) use original::{ServiceOriginal, before_side_effects};
+use unit::{Activity, Install, Unit};
 use units::{Job, Units};
 
 /// Precedes the name of a service in the record of owed refreshes.
@@ -98,7 +98,7 @@ impl Service {
 
     /// A job waits for a unit that is starting or stopping.
     fn verb_for_now(&self, unit: &Unit, refresh: Option<Refresh>) -> Option<Verb> {
-        let is_oneshot = matches!(unit.definition.obstacle, Some(Obstacle::Oneshot));
+        let is_oneshot = unit.definition.is_oneshot;
         match self.ensure {
             Ensure::Stopped => return (unit.activity != Activity::Stopped).then_some(Verb::Stop),
             Ensure::RunningUnlessOneshot | Ensure::Unmanaged if is_oneshot => return None,

@@ -1,6 +1,6 @@
 //! Whether a service ran, and whether it was enabled.
 
-use std::collections::BTreeSet;
+use std::collections::BTreeMap;
 
 use serde::{Deserialize, Serialize};
 
@@ -30,24 +30,23 @@ enum OldState {
     Enabled(bool),
 }
 
-/// The declared services that did not exist before the run's first new package.
+/// The declared services as they were before the run's first package or job.
 #[derive(Clone, Default)]
-struct MissingUnits(Option<BTreeSet<Name>>);
+struct EarlierUnits(Option<BTreeMap<Name, Unit>>);
 
-/// Notes which services a package may bring. It may start and enable them before their turns.
-pub(crate) fn before_package(host: &mut Host) {
-    if host.caches.get::<MissingUnits>().0.is_some() {
+/// Notes the state of each declared service. A package or another service may start it before its turn.
+pub(crate) fn before_side_effects(host: &mut Host) {
+    if host.caches.get::<EarlierUnits>().0.is_some() {
         return;
     }
-    let mut missing = BTreeSet::new();
+    let mut units = BTreeMap::new();
     for name in host.caches.get::<Units>().names.clone() {
         // The service's own check reports a manager that cannot be asked.
-        let unit = Manager::detect(host).and_then(|manager| manager.unit(host, &name));
-        if unit.is_ok_and(|unit| unit.install == Install::Missing) {
-            missing.insert(name);
+        if let Ok(unit) = Manager::detect(host).and_then(|manager| manager.unit(host, &name)) {
+            units.insert(name, unit);
         }
     }
-    host.caches.get::<MissingUnits>().0 = Some(missing);
+    host.caches.get::<EarlierUnits>().0 = Some(units);
 }
 
 impl Service {
@@ -59,20 +58,20 @@ impl Service {
         unit: &Unit,
         verbs: &[Verb],
     ) -> Vec<Original> {
+        let is_running =
+            |unit: &Unit| matches!(unit.activity, Activity::Running | Activity::Starting);
+        let is_enabled = |unit: &Unit| unit.install == Install::Enabled;
+        let earlier = host.caches.get::<EarlierUnits>().0.as_ref();
+        let earlier = earlier.and_then(|units| units.get(&self.name)).unwrap_or(unit);
+
+        let is_new = earlier.install == Install::Missing && unit.install != Install::Missing;
+        let is_for_boot = |verb: &Verb| matches!(verb, Verb::Enable | Verb::Disable);
         let mut states = Vec::new();
-        let missing = &host.caches.get::<MissingUnits>().0;
-        if missing.as_ref().is_some_and(|names| names.contains(&self.name)) {
-            states = vec![OldState::Running(false), OldState::Enabled(false)];
-        } else {
-            for verb in verbs {
-                states.push(match verb {
-                    Verb::Enable | Verb::Disable => OldState::Enabled(*verb == Verb::Disable),
-                    _ => OldState::Running(matches!(
-                        unit.activity,
-                        Activity::Running | Activity::Starting
-                    )),
-                });
-            }
+        if is_new || is_running(earlier) != is_running(unit) || !verbs.iter().all(is_for_boot) {
+            states.push(OldState::Running(is_running(earlier)));
+        }
+        if is_new || is_enabled(earlier) != is_enabled(unit) || verbs.iter().any(is_for_boot) {
+            states.push(OldState::Enabled(is_enabled(earlier)));
         }
         let original = |state| ServiceOriginal { name: self.name.to_string(), manager, state };
         states.into_iter().map(|state| Original::Service(original(state))).collect()

@@ -7,7 +7,7 @@ use std::env;
 use std::path::Path;
 use std::time::Duration;
 
-use super::unit::{Definition, Obstacle};
+use super::unit::Definition;
 use super::unit_files::UnitFiles;
 use super::{Activity, Install, Name, Unit};
 use crate::host::{Files, Host};
@@ -172,11 +172,7 @@ impl Report {
 
     fn definition(&self) -> Definition {
         Definition {
-            obstacle: match ["LoadState", "Type", "RemainAfterExit"].map(|key| self.get(key)) {
-                ["bad-setting" | "error", ..] => Some(Obstacle::Invalid),
-                [_, "oneshot", "no"] => Some(Obstacle::Oneshot),
-                _ => None,
-            },
+            is_oneshot: self.get("Type") == "oneshot" && self.get("RemainAfterExit") == "no",
             cannot_reload: self.get("CanReload") == "no",
             dependencies: self.names(&["Wants", "Requires", "BindsTo"]),
             conflicts: self.names(&["Conflicts", "ConflictedBy"]),

@@ -32,19 +32,13 @@ pub(super) struct Unit {
 
 #[derive(Clone, Default)]
 pub(super) struct Definition {
-    pub(super) obstacle: Option<Obstacle>,
+    /// It runs to its end, and does not stay.
+    pub(super) is_oneshot: bool,
     pub(super) cannot_reload: bool,
     /// The units that start when it starts.
     pub(super) dependencies: Vec<Name>,
     /// The units that stop when it starts.
     pub(super) conflicts: Vec<Name>,
-}
-
-/// Why a unit that exists cannot be running.
-#[derive(Clone, Copy)]
-pub(super) enum Obstacle {
-    Invalid,
-    Oneshot,
 }
 
 #[derive(Clone, Copy, Default, PartialEq, Eq)]
@@ -88,7 +82,7 @@ impl Verb {
 impl Unit {
     pub(super) fn require_able_to(&self, verb: Verb) -> Result<()> {
         let name = &self.name;
-        let (reason, help) = match (verb, &self.install, self.definition.obstacle) {
+        let (reason, help) = match (verb, &self.install) {
             (Verb::Start | Verb::Restart | Verb::Stop, ..) if self.waits_for_us => {
                 ("it is running Strata", "manage its timer instead".into())
             }
@@ -96,15 +90,12 @@ impl Unit {
                 ("that would kill this run", self.kills_us.unwrap_or_default().into())
             }
             (Verb::Stop | Verb::Disable, ..) => return Ok(()),
-            (_, Install::Missing, _) => {
+            (_, Install::Missing) => {
                 ("the service does not exist", "check the name, or install it first".into())
             }
-            (_, Install::Masked, _) => ("it is masked", format!("run `systemctl unmask {name}`")),
+            (_, Install::Masked) => ("it is masked", format!("run `systemctl unmask {name}`")),
             (Verb::Enable, ..) => return Ok(()),
-            (.., Some(Obstacle::Invalid)) => {
-                ("its unit file is invalid", format!("see `systemctl status {name}`"))
-            }
-            (.., Some(Obstacle::Oneshot)) => (
+            _ if self.definition.is_oneshot => (
                 "a `Type=oneshot` unit does not stay running",
                 "add `RemainAfterExit=yes`, manage its timer, or set `ensure` to `unmanaged` or `stopped`".into(),
             ),

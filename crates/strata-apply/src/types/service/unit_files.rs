@@ -3,7 +3,7 @@
 use std::collections::{BTreeMap, HashMap};
 use std::path::{Path, PathBuf};
 
-use super::unit::{Definition, Obstacle};
+use super::unit::Definition;
 use super::{Install, Name, Unit};
 use crate::host::{Entry, Files, Host};
 use crate::problem::Result;
@@ -146,7 +146,7 @@ impl Settings {
         let remains = matches!(&*last("RemainAfterExit"), "1" | "yes" | "y" | "true" | "t" | "on");
         let reloads = self.has(&["ExecReload"]) || last("Type") == "notify-reload";
         Definition {
-            obstacle: (last("Type") == "oneshot" && !remains).then_some(Obstacle::Oneshot),
+            is_oneshot: last("Type") == "oneshot" && !remains,
             cannot_reload: name.is_service() && !reloads && !self.has(&["PropagatesReloadTo"]),
             dependencies: self.words(&["Wants", "Requires", "BindsTo"]).map(Name::new).collect(),
             conflicts: self.words(&["Conflicts"]).map(Name::new).collect(),
