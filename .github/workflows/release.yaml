@@ -1,4 +1,4 @@
-# Pushing a tag such as `v0.1.0` makes a draft release. CONTRIBUTING.md describes the other steps.
+# Pushing a tag such as `v0.1.0` makes a draft release. xtask/src/dist/README.md describes the other steps.
 name: Release
 on:
   push:
