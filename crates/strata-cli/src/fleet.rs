@@ -1,16 +1,14 @@
 //! The options that describe a whole site: its tree, its hosts, and a selection of them.
 
-use std::collections::BTreeSet;
 use std::path::PathBuf;
 
 use strata_diagnostics::{Diagnostic, Diagnostics, SourceMap};
-use strata_hiera::UnknownLevel;
 use strata_repository::Settings;
 use strata_site::AnyFleet;
 use strata_workspace::{Options, Sites, Workspace};
 
 use crate::hosts::{NewHostOptions, SelectOptions, VariableOptions};
-use crate::report::{Report, Status, one_line};
+use crate::report::{Report, Status};
 use crate::tree::TreeOptions;
 
 #[derive(clap::Args, Clone, Debug, Default)]
@@ -45,22 +43,6 @@ impl FleetOptions {
     }
 }
 
-/// Says how to go on when results are unknown.
-pub(crate) fn unknown(message: String, fleets: &[&dyn AnyFleet]) -> Diagnostic {
-    let flags: BTreeSet<_> = fleets.iter().flat_map(|fleet| fleet.unknown_level_flags()).collect();
-    let note = Diagnostic::info(UnknownLevel::CODE, message);
-    if fleets.iter().any(|fleet| fleet.about().has_plans) {
-        return note.hint("`--node NAME` says why");
-    }
-    if flags.is_empty() {
-        return note
-            .note("a merge or `convert_to` needs a private key or a type alias")
-            .hint("look up the key for one host with `strata lookup`");
-    }
-    note.note("Strata cannot run the function of a level")
-        .hint(format!("to treat it as empty, pass `{}`", Vec::from_iter(flags).join(" ")))
-}
-
 /// Opens the fleet of a site, which is never dropped. After an error, it shows that and changes `status`.
 pub(crate) fn open(
     site: &Workspace,
@@ -84,7 +66,7 @@ pub(crate) fn show_failure(
 ) -> Status {
     // A project often gets its hosts only when it is deployed, and a shared module has no stack.
     if is_further && errors.iter().all(|error| error.code == "site-no-facts") {
-        let message = format!("this leaves out {}, because it has no hosts", title(site));
+        let message = format!("this leaves out {}, because it has no hosts", site.title());
         report.show(&Diagnostic::info("site-no-facts", message).into(), &SourceMap::default());
         return Status::NotFound;
     }
@@ -94,29 +76,12 @@ pub(crate) fn show_failure(
 /// Keeps the first site, for an option or a format that has room for only one. A note names each other one.
 pub(crate) fn only_first<'s>(sites: &'s [Workspace], report: &Report) -> &'s [Workspace] {
     for site in &sites[1..] {
-        let message = format!("this leaves out {}", title(site));
-        let hint = format!("run it again with `{}`", option_for(site));
+        let message = format!("this leaves out {}", site.title());
+        let hint = format!("run it again with `{}`", site.option());
         report.show(
             &Diagnostic::info("site-found", message).hint(hint).into(),
             &SourceMap::default(),
         );
     }
     &sites[..1]
-}
-
-/// Tells a site from the others in a message.
-pub(crate) fn title(site: &Workspace) -> String {
-    match site.label.as_deref() {
-        Some(label) => format!("{} in `{}`", site.about().title, one_line(label)),
-        None => format!("{} of the repository", site.about().title),
-    }
-}
-
-/// Returns the option that selects a site.
-pub(crate) fn option_for(site: &Workspace) -> String {
-    match site.label.as_deref() {
-        Some(label) if site.about().has_facts => format!("-C {}", one_line(label)),
-        Some(label) => format!("-C {} --{}", one_line(label), site.about().name),
-        None => format!("--{}", site.about().name),
-    }
 }

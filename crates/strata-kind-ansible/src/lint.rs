@@ -18,7 +18,7 @@ pub fn lint(fleet: &LayeredFleet, settings: &Settings) -> Report {
         lint.report.notices.extend(form.project.note_of_encrypted_files());
     }
     // The findings say more than a warning about broken files.
-    for note in fleet.notes() {
+    for note in fleet.form().map_or_default(|form: &AnsibleForm| form.project.notes()) {
         if note.code != "ansible-unread" || note.severity == Severity::Note {
             lint.report.notices.push(note);
         }

@@ -5,10 +5,12 @@ use std::sync::{Arc, OnceLock};
 
 use strata_ansible::{FileRole, Given, Layout, Project, Selection};
 use strata_diagnostics::{Diagnostic, Diagnostics, first_of};
+use strata_files::OldAndNew;
 use strata_files::path::PathExt as _;
 use strata_lookup::Facts;
 use strata_repository::{
-    DiffRequest, Draft, Editor, Follower, HostSource, OpenSite, Sides, SiteDiff, SiteKind, reading,
+    DiffRequest, Draft, Editor, Follower, HostSource, LayerChecks, OpenSite, Sides, SiteDiff,
+    SiteKind, reading,
 };
 use strata_site::About;
 use strata_site::layers::{LayeredFleet, Reading};
@@ -90,12 +92,17 @@ impl SiteKind for AnsibleSite {
         self.compare(site, sides, request)
     }
 
-    fn lint_layers(
+    fn compare_between(
         &self,
-        fleet: &LayeredFleet,
-        settings: &strata_site::lint::Settings,
-    ) -> strata_site::lint::Report {
-        crate::lint(fleet, settings)
+        site: &OpenSite,
+        names: OldAndNew<&str>,
+        request: &DiffRequest<'_>,
+    ) -> Result<SiteDiff, Diagnostics> {
+        site.compare_pair_with(names, request, crate::diff::diff_pair)
+    }
+
+    fn layer_checks(&self) -> LayerChecks {
+        LayerChecks::of(crate::lint)
     }
 
     fn layers(

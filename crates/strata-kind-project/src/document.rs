@@ -7,24 +7,21 @@ use hashbrown::HashMap;
 use strata_ccm::document::{Document, FactNames, LevelReport, Outcome, plain_data, whole_numbers};
 use strata_ccm::environment::Environment;
 use strata_codec::yaml::Flavor;
-use strata_diagnostics::{Diagnostic, Diagnostics, Severity, SourceFile};
+use strata_diagnostics::{Diagnostics, Severity, SourceFile};
 use strata_files::path::{join, parent};
-use strata_lookup::{Facts, Terms};
+use strata_lookup::{Facts, LookupKey, Terms};
 use strata_merge::Lists;
-use strata_site::HostId;
-use strata_site::diff::DiffPaths;
-use strata_site::diff::tally::Tally;
-use strata_site::layers::diff::{LayerComparison, WantedKeys};
 use strata_site::layers::{
-    Choice, Form, Layer, LayerId, LayeredFleet, Level, Reading, RootKey, Table, name_of,
+    Choice, Form, Keys, Layer, LayerId, LayeredFleet, Level, Reading, RootKey, Rules, Table,
+    name_of,
 };
 use strata_site::model::source::span;
 use strata_site::model::{About, parallel};
 use strata_site::test::catalog::{BlankCatalog, TestedCatalog};
+use strata_site::{Doubt, HostId};
 use strata_value::{Entry, Key, Map, Origin, Value};
 
 use crate::check;
-use crate::lint::unread_section;
 
 pub(super) const ABOUT: &About = &About {
     name: "project",
@@ -38,40 +35,15 @@ pub(super) const ABOUT: &About = &About {
 
 pub(crate) struct DocumentForm {
     pub file: Arc<SourceFile>,
-    pub warnings: Diagnostics,
     /// The section `ccm`, which has the resources of a CCM manifest.
     pub resources: Option<Value>,
     /// The time for `now()`.
     pub now: Option<i128>,
-    /// Whether a host reads only one of the overrides.
-    pub takes_first: bool,
 }
 
 impl Form for DocumentForm {
-    fn as_data(&self, value: &Value) -> Value {
-        whole_numbers(&plain_data(value))
-    }
-
-    fn lists(&self) -> Lists {
-        Lists::Append
-    }
-
-    fn may_read_more(&self, fleet: &LayeredFleet, host: HostId, key: Key) -> bool {
-        crate::ungathered::may_set(fleet, host, key)
-    }
-
-    fn further_edits(
-        &self,
-        comparison: &LayerComparison<'_>,
-        _: &[Vec<HostId>],
-        is_wanted: WantedKeys<'_>,
-        paths: DiffPaths<'_>,
-    ) -> Tally {
-        let mut tally = crate::diff::ungathered::edits(comparison, is_wanted, paths);
-        if is_wanted.is_none() && self.resources.is_some() {
-            crate::diff::ccm::add_refusals(comparison, &mut tally);
-        }
-        tally
+    fn doubts(&self, fleet: &LayeredFleet, host: HostId, key: &LookupKey) -> Vec<Doubt> {
+        crate::ungathered::doubts(fleet, host, key.root())
     }
 
     fn tested_catalog<'f>(
@@ -83,27 +55,6 @@ impl Form for DocumentForm {
         let is_unchecked = found.iter().any(|message| message.severity == Severity::Note);
         check::require_no_errors(found)?;
         Ok(Box::new(if is_unchecked { BlankCatalog::Unknown } else { BlankCatalog::Empty }))
-    }
-
-    fn main_file(&self) -> Option<&Arc<SourceFile>> {
-        Some(&self.file)
-    }
-
-    fn hidden_section(&self) -> &'static str {
-        // The resources of a CCM manifest may have credentials.
-        if self.resources.is_some() { "ccm" } else { "sops" }
-    }
-
-    fn warnings(&self) -> Diagnostics {
-        self.warnings.clone()
-    }
-
-    fn unread_layer(&self, fleet: &LayeredFleet, layer: &Layer) -> Option<Diagnostic> {
-        unread_section(fleet, layer, &self.warnings)
-    }
-
-    fn needs_a_key_in_each_layer(&self) -> bool {
-        self.takes_first
     }
 }
 
@@ -122,13 +73,10 @@ pub(super) fn read(
     let layer = |entry: &Entry| {
         Some(Layer {
             name: entry.key.to_string(),
-            file: path.to_owned(),
-            source: Some(file.clone()),
             start: span(entry.key_origin),
-            level: 0,
             values: entry.value.as_map()?.clone(),
-            errors: Diagnostics::new(),
             is_secret: reading.files.is_secret(path),
+            ..Layer::of_file(path, Some(file.clone()), 0)
         })
     };
     let data = root.entry(Key::new(data_key));
@@ -146,12 +94,7 @@ pub(super) fn read(
     let mut levels = Vec::new();
     for entry in document.order() {
         let variables = entry.facts.iter().map(|fact| format!("facts.{fact}")).collect();
-        levels.push(Level {
-            template: entry.text,
-            origin: entry.origin,
-            variables,
-            removals: Vec::new(),
-        });
+        levels.push(Level { origin: entry.origin, variables, ..Level::named(&entry.text) });
     }
     let entries = levels.len();
     let (choices, results): (Vec<_>, Vec<_>) = parallel::map(hosts, |host| {
@@ -166,21 +109,28 @@ pub(super) fn read(
     let origin = data.map_or(Origin::NONE, |entry| entry.key_origin);
     let base = Level { origin, ..Level::named(data_key) };
 
+    let resources = root.get("ccm".into()).cloned();
+    let rules = Rules {
+        keys: Keys::OfDocument,
+        as_data: |value| whole_numbers(&plain_data(value)),
+        lists: Lists::Append,
+        has_expressions: true,
+        needs_a_key_in_each_layer: takes_first,
+        // The resources of a CCM manifest may have credentials.
+        hidden_section: if resources.is_some() { "ccm" } else { "sops" },
+        ..Rules::PLAIN
+    };
     Ok(Table {
         levels: lowest_first(base, levels, takes_first),
         keys: keys(&document, &layers, &credentials(&document, path, reading)),
         layers,
-        form: Box::new(DocumentForm {
-            warnings: document.warnings().clone(),
-            resources: root.get("ccm".into()).cloned(),
-            file,
-            now: reading.now,
-            takes_first,
-        }),
         choices,
         results,
         // Any value may have an expression, so no two hosts share a result.
         result_of: (0..hosts.len() as u32).collect(),
+        main_file: Some(Arc::clone(&file)),
+        warnings: document.warnings().clone(),
+        ..Table::new(rules, DocumentForm { file, resources, now: reading.now })
     })
 }
 

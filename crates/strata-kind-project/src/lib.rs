@@ -48,7 +48,7 @@ mod test;
 mod ungathered;
 mod without_layers;
 
-pub use diff::diff;
+pub use diff::{compare, diff};
 pub use find::ProjectKind;
 pub use first_project::first_project;
 pub use lock::{LockUpdate, ModuleLocker};

@@ -6,27 +6,24 @@ use std::sync::Arc;
 
 use hashbrown::HashMap;
 use strata_codec::yaml::Flavor;
-use strata_diagnostics::{Diagnostic, Diagnostics, SourceFile, Span};
-use strata_files::{Changes, Files as _, OldAndNew};
-use strata_lookup::Facts;
+use strata_diagnostics::{Diagnostic, Diagnostics};
+use strata_files::Files as _;
+use strata_lookup::{Facts, LookupKey};
 use strata_manifest::layers::{Inspector, LayerRule};
 use strata_manifest::{Configuration, Resolved};
-use strata_site::HostId;
-use strata_site::diff::tally::Tally;
-use strata_site::diff::{DiffPaths, Group, Ledger};
-use strata_site::layers::diff::{LayerComparison, WantedKeys};
 use strata_site::layers::values::located;
 use strata_site::layers::{
-    Choice, Form, Layer, LayerId, LayeredFleet, Level, NamedValue, Reading, RootKey, Table, of_hcl,
+    Choice, Form, Keys, Layer, LayerId, LayeredFleet, Level, NamedValue, Reading, RootKey, Rules,
+    Table, of_hcl,
 };
 use strata_site::model::hosts::Column;
-use strata_site::model::{About, SecretInputs, parallel};
+use strata_site::model::{About, parallel};
 use strata_site::test::catalog::TestedCatalog;
+use strata_site::{Doubt, HostId};
 use strata_value::{Key, Map, Origin, Value};
 
 use crate::catalog::catalog_column;
-use crate::catalog::follow::{add_used_secrets, evaluate_name};
-use crate::diff::{add_untracked_inputs, compare_catalogs};
+use crate::catalog::follow::evaluate_name;
 use crate::directory::Directory;
 use crate::{OpenProject, ProjectReading};
 
@@ -60,47 +57,20 @@ pub const ABOUT: &About = &About {
     ..About::PLAIN
 };
 
+const RULES: Rules =
+    Rules { keys: Keys::Declared, as_data: of_hcl, has_catalogs: true, ..Rules::PLAIN };
+
 pub(crate) struct ManifestForm {
     pub configuration: Configuration,
-    /// The manifest, if the project has layers.
-    pub file: Option<Arc<SourceFile>>,
-    /// The data files among the layers that no level can name.
-    pub strays: Vec<String>,
 }
 
 impl Form for ManifestForm {
-    fn as_data(&self, value: &Value) -> Value {
-        of_hcl(value)
-    }
-
     fn evaluate_name(&self, name: &NamedValue<'_>) -> Vec<strata_site::State> {
         evaluate_name(name)
     }
 
-    fn may_read_more(&self, fleet: &LayeredFleet, host: HostId, key: Key) -> bool {
-        crate::ungathered::may_set(fleet, host, key)
-    }
-
-    fn further_edits(
-        &self,
-        comparison: &LayerComparison<'_>,
-        _: &[Vec<HostId>],
-        is_wanted: WantedKeys<'_>,
-        paths: DiffPaths<'_>,
-    ) -> Tally {
-        crate::diff::ungathered::edits(comparison, is_wanted, paths)
-    }
-
-    fn main_file(&self) -> Option<&Arc<SourceFile>> {
-        self.file.as_ref()
-    }
-
-    fn strays(&self) -> Option<&[String]> {
-        Some(&self.strays)
-    }
-
-    fn has_catalogs(&self) -> bool {
-        true
+    fn doubts(&self, fleet: &LayeredFleet, host: HostId, key: &LookupKey) -> Vec<Doubt> {
+        crate::ungathered::doubts(fleet, host, key.root())
     }
 
     fn catalog_column(&self, fleet: &LayeredFleet) -> Column {
@@ -113,23 +83,6 @@ impl Form for ManifestForm {
         host: HostId,
     ) -> Result<Box<dyn TestedCatalog + 'f>, Diagnostics> {
         crate::test::catalog(fleet, host)
-    }
-
-    fn add_used_secrets(&self, fleets: OldAndNew<&LayeredFleet>, used: &mut SecretInputs) {
-        add_used_secrets(&self.configuration, fleets, used);
-    }
-
-    fn compare_catalogs(
-        &self,
-        comparison: &LayerComparison<'_>,
-        keys_by_host: &[&[Key]],
-        ledger: &mut Ledger<'_>,
-    ) -> Vec<Group> {
-        compare_catalogs(comparison, keys_by_host, ledger)
-    }
-
-    fn add_untracked(&self, fleet: &LayeredFleet, changes: &Changes, ledger: &mut Ledger<'_>) {
-        add_untracked_inputs(fleet, changes, ledger);
     }
 }
 
@@ -182,10 +135,12 @@ pub(super) fn read(
         levels: rules.iter().map(level).collect(),
         layers: layers.all,
         keys: keys(&configuration, &inspector),
-        form: Box::new(ManifestForm { configuration, file, strays }),
         choices,
         results,
         result_of: result_of.into(),
+        main_file: file,
+        strays: Some(strays),
+        ..Table::new(RULES, ManifestForm { configuration })
     })
 }
 
@@ -228,10 +183,10 @@ fn level(rule: &LayerRule) -> Level {
     let variable =
         |names: &Vec<Key>| names.iter().fold("facts".to_owned(), |all, it| format!("{all}.{it}"));
     Level {
-        template: rule.template.clone(),
         origin: rule.origin,
         variables: rule.facts.iter().map(variable).collect(),
         removals: rule.removals.clone(),
+        ..Level::named(&rule.template)
     }
 }
 
@@ -284,16 +239,11 @@ impl Layers<'_> {
             Ok(file) => (file.source, file.values, Diagnostics::new()),
             Err(failure) => (None, Map::default(), failure.into()),
         };
-        let name = self.directory.display(path);
         Some(Layer {
-            file: name.clone(),
-            name,
-            start: source.as_ref().map_or(Span::NONE, |source| source.span(0..0)),
-            source,
-            level,
             values,
             errors,
             is_secret: self.rules[level].is_encrypted || self.directory.is_secret(path),
+            ..Layer::of_file(&self.directory.display(path), source, level)
         })
     }
 

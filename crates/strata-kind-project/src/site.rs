@@ -5,12 +5,14 @@ use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
 use strata_diagnostics::Diagnostics;
+use strata_files::OldAndNew;
 use strata_files::path::{self, PathExt as _};
 use strata_lookup::Facts;
 use strata_repository::lint::{LintOptions, Linted, layers};
 use strata_repository::settings::{quoted, site_table};
 use strata_repository::{
-    DiffRequest, Draft, Follower, HostSource, OpenSite, Sides, SiteDiff, SiteKind, literals, real,
+    DiffRequest, Draft, Follower, HostSource, LayerChecks, OpenSite, Sides, SiteDiff, SiteKind,
+    literals, real,
 };
 use strata_site::layers::{LayeredFleet, Reading};
 use strata_site::{About, AnyFleet, parallel};
@@ -57,6 +59,15 @@ impl SiteKind for ProjectSite {
         self.compare(site, sides, request)
     }
 
+    fn compare_between(
+        &self,
+        site: &OpenSite,
+        names: OldAndNew<&str>,
+        request: &DiffRequest<'_>,
+    ) -> Result<SiteDiff, Diagnostics> {
+        site.compare_pair_with(names, request, crate::diff::diff_pair)
+    }
+
     fn layers(
         &self,
         site: &OpenSite,
@@ -66,12 +77,8 @@ impl SiteKind for ProjectSite {
         Ok(self.project.fleet(&project_reading(site, reading.clone()), hosts))
     }
 
-    fn lint_layers(
-        &self,
-        fleet: &LayeredFleet,
-        settings: &strata_site::lint::Settings,
-    ) -> strata_site::lint::Report {
-        lint(fleet, settings, Depth::Values)
+    fn layer_checks(&self) -> LayerChecks {
+        LayerChecks::of(|fleet, settings| lint(fleet, settings, Depth::Values))
     }
 
     fn lint(&self, site: &OpenSite, options: &LintOptions) -> Result<Linted, Diagnostics> {

@@ -3,7 +3,8 @@
 use std::sync::LazyLock;
 
 use strata_site::layers::{Layer, LayeredFleet, Level, Table};
-use strata_site::{AnyFleet as _, HostId};
+use strata_site::model::Cause;
+use strata_site::{AnyFleet as _, Doubt, HostId};
 use strata_value::Key;
 
 use crate::document::DocumentForm;
@@ -46,9 +47,14 @@ pub(crate) fn possible_layers<'f>(
     })
 }
 
-/// Whether such a layer has a root key.
-pub(crate) fn may_set(fleet: &LayeredFleet, host: HostId, key: Key) -> bool {
-    let mut levels =
-        fleet.table.levels.iter().filter(|level| lacking_fact(fleet, level, host).is_some());
-    levels.any(|level| possible_layers(fleet, level).any(|layer| layer.values.get(key).is_some()))
+/// Returns a doubt if such a layer has a root key.
+pub(crate) fn doubts(fleet: &LayeredFleet, host: HostId, key: Key) -> Vec<Doubt> {
+    for level in &fleet.table.levels {
+        if lacking_fact(fleet, level, host).is_some()
+            && possible_layers(fleet, level).any(|layer| layer.values.get(key).is_some())
+        {
+            return vec![Doubt::of(Cause::MissingFact)];
+        }
+    }
+    Vec::new()
 }

@@ -6,7 +6,7 @@ use strata_site::model::HostId;
 use strata_value::{Key, Map, Value};
 
 use crate::Convention;
-use crate::conventions::{convention_of, helm, key_in};
+use crate::conventions::{convention_of, helm};
 
 /// What one file has at a path.
 struct Written {
@@ -57,7 +57,7 @@ pub(crate) fn reports_on_plain_files(
     let result = fleet
         .result(host)
         .as_ref()
-        .map(|values| written(values, &key_in(fleet, host, values, key)).value);
+        .map(|values| written(values, &fleet.key_in(host, values, key)).value);
     let convention = convention_of(fleet, host);
     let merges_lists = convention == Some(Convention::AspNet);
     let can_merge = |value: &Value| is_map(value) || merges_lists && value.as_seq().is_some();
@@ -68,7 +68,7 @@ pub(crate) fn reports_on_plain_files(
         let Choice::Read(id) = choice else { continue };
         let layer = &fleet.table.layers[*id];
         let Written { value, replaces } =
-            written(&layer.values, &key_in(fleet, host, &layer.values, key));
+            written(&layer.values, &fleet.key_in(host, &layer.values, key));
         // Helm fills in the defaults of its chart last, so only what the result has can replace them.
         if convention == Some(Convention::Helm)
             && helm::chart_of(&layer.file, &*fleet.files).is_some()

@@ -4,25 +4,18 @@ use std::sync::Arc;
 
 use strata_diagnostics::{Diagnostics, SourceFile};
 use strata_files::DecryptSops;
-use strata_lookup::{Facts, LevelReport, LookupKey};
+use strata_lookup::{Facts, LookupKey};
 use strata_settings::shared::overlay;
-use strata_site::diff::tally::Tally;
-use strata_site::diff::{DiffPaths, Edit};
-use strata_site::layers::diff::{LayerComparison, WantedKeys};
-use strata_site::layers::lint::fix::LayerEntry;
-use strata_site::layers::lint::fix::doubt::Doubts;
-use strata_site::layers::{Form, LayerId, LayeredFleet, Reading, Uncertain};
-use strata_site::model::{About, HostId, parallel};
-use strata_site::secrets::EncryptedKeys;
+use strata_site::layers::{Form, LayeredFleet, Reading, Trace};
+use strata_site::model::{About, Doubt, HostId, parallel};
+use strata_site::secrets::{EncryptedKeys, PublishingFilter};
 use strata_value::{Key, Map, Value};
 
-use crate::conventions::json_dialects::are_equal_for_aspnet;
-use crate::conventions::{LooseKeys, convention_of, convention_of_layer, has_properties, key_in};
+use crate::conventions::LooseKeys;
 use crate::explain::reports_on_plain_files;
-use crate::lint::fix::of_other_readers;
 use crate::parsed::ParsedFiles;
 use crate::uncertain::HostDoubts;
-use crate::{Convention, file, refusals, table};
+use crate::{Convention, file, table};
 
 const FILES: &str = "files";
 
@@ -50,19 +43,6 @@ pub(crate) struct SettingsForm {
     pub loose_keys: LooseKeys,
     /// For each environment.
     pub doubts: Vec<HostDoubts>,
-    has_doubts: bool,
-}
-
-impl SettingsForm {
-    pub(crate) fn new(
-        conventions: Vec<Option<Convention>>,
-        warnings: Vec<Diagnostics>,
-        loose_keys: LooseKeys,
-        doubts: Vec<HostDoubts>,
-    ) -> Self {
-        let has_doubts = !doubts.iter().all(HostDoubts::is_empty);
-        Self { conventions, warnings, loose_keys, doubts, has_doubts }
-    }
 }
 
 impl Form for SettingsForm {
@@ -70,70 +50,33 @@ impl Form for SettingsForm {
         self.loose_keys.spell(written)
     }
 
-    fn key_in(
-        &self,
-        fleet: &LayeredFleet,
-        host: HostId,
-        values: &Map,
-        key: &LookupKey,
-    ) -> Option<LookupKey> {
-        Some(key_in(fleet, host, values, key).into_owned())
+    fn key_in(&self, host: HostId, values: &Map, key: &LookupKey) -> Option<LookupKey> {
+        self.spelled_in(host, values, key)
     }
 
-    fn has_own_merge(&self, fleet: &LayeredFleet, host: HostId) -> bool {
-        convention_of(fleet, host).is_some_and(Convention::has_properties)
+    fn doubts(&self, fleet: &LayeredFleet, host: HostId, key: &LookupKey) -> Vec<Doubt> {
+        self.doubts[host as usize].about(fleet, host, key)
     }
 
-    fn merges_lists_by_position(&self, fleet: &LayeredFleet, host: HostId) -> bool {
-        convention_of(fleet, host) == Some(Convention::AspNet)
-    }
-
-    fn reports(
-        &self,
-        fleet: &LayeredFleet,
-        host: HostId,
-        key: &LookupKey,
-    ) -> Option<Vec<LevelReport>> {
-        Some(reports_on_plain_files(fleet, host, key))
-    }
-
-    fn is_whole_file(&self, fleet: &LayeredFleet, layer: LayerId) -> bool {
-        !has_properties(fleet, layer)
-    }
-
-    fn uncertain(&self) -> Option<&dyn Uncertain> {
-        if self.has_doubts { Some(self) } else { None }
-    }
-
-    fn is_blind_to(&self, fleet: &LayeredFleet, host: HostId, edit: &Edit) -> bool {
-        let (Some(old), Some(new)) = (edit.old.value(), edit.new.value()) else { return false };
-        convention_of(fleet, host) == Some(Convention::AspNet) && are_equal_for_aspnet(old, new)
+    fn trace(&self, fleet: &LayeredFleet, host: HostId, key: &LookupKey) -> Option<Trace> {
+        let value = fleet.value(host, key).ok().flatten();
+        Some(Trace {
+            levels: reports_on_plain_files(fleet, host, key),
+            references: value.map_or_default(|it| self.doubts[host as usize].references(&it)),
+        })
     }
 
     fn encrypted_keys(&self, fleet: &LayeredFleet) -> EncryptedKeys {
         crate::encrypted_keys::find(fleet)
     }
 
-    fn further_edits(
-        &self,
-        comparison: &LayerComparison<'_>,
-        _groups: &[Vec<HostId>],
-        is_wanted: WantedKeys<'_>,
-        _paths: DiffPaths<'_>,
-    ) -> Tally {
-        if is_wanted.is_some() || comparison.two_hosts.is_some() {
-            return Tally::default();
+    /// The name of a placeholder may show its filling to be a secret.
+    fn add_secrets(&self, filter: &mut PublishingFilter) {
+        for placeholder in self.doubts.iter().flat_map(|host| &host.placeholders) {
+            if let Some(filling) = &placeholder.filling {
+                filter.add(&placeholder.name, filling);
+            }
         }
-        refusals::new_failures(comparison)
-    }
-
-    fn forbids_fixes(&self, fleet: &LayeredFleet, layer: LayerId) -> Option<&'static str> {
-        let is_spring = convention_of_layer(fleet, layer) == Some(Convention::Spring);
-        is_spring.then_some("Spring may combine this profile with one that sets another value")
-    }
-
-    fn doubts_fix(&self, doubts: &Doubts<'_>, entry: &LayerEntry<'_>) -> Option<&'static str> {
-        of_other_readers(doubts, entry, &self.warnings)
     }
 }
 

@@ -11,7 +11,8 @@ use strata_files::path::{self, PathExt as _};
 use strata_files::{Files, OldAndNew};
 use strata_lookup::Facts;
 use strata_repository::{
-    DiffRequest, Draft, Editor, Follower, HostSource, OpenSite, Sides, SiteDiff, SiteKind,
+    DiffRequest, Draft, Editor, Follower, HostSource, LayerChecks, OpenSite, Sides, SiteDiff,
+    SiteKind,
 };
 use strata_site::About;
 use strata_site::layers::{LayeredFleet, Reading};
@@ -65,25 +66,8 @@ impl SiteKind for PlainSite {
         Ok(crate::fleet_of(reading, hosts, self.tables.is_empty(), &mut ParsedFiles::default()))
     }
 
-    fn lint_layers(
-        &self,
-        fleet: &LayeredFleet,
-        settings: &strata_site::lint::Settings,
-    ) -> strata_site::lint::Report {
-        crate::lint(fleet, settings)
-    }
-
-    fn is_own_code(&self, path: &Path) -> bool {
-        const OF_CHART: [&str; 3] = ["templates", "values.schema.json", CHART_FILE];
-        path.ancestors().any(|part| {
-            OF_CHART.iter().any(|name| part.ends_with(name))
-                && part.with_file_name(CHART_FILE).exists()
-        })
-    }
-
-    fn has_host_in(&self, site: &OpenSite, host: &Facts, files: &dyn Files) -> bool {
-        let own = files_of_environment(host).pop();
-        own.is_none_or(|file| files.exists(file) || !site.files().exists(file))
+    fn layer_checks(&self) -> LayerChecks {
+        LayerChecks { check: crate::lint, is_own_code: is_of_chart, has_host_in }
     }
 
     fn inputs(&self) -> Vec<PathBuf> {
@@ -170,3 +154,15 @@ impl Editor for PlainSite {
 }
 
 impl Follower for PlainSite {}
+
+fn is_of_chart(path: &Path) -> bool {
+    const OF_CHART: [&str; 3] = ["templates", "values.schema.json", CHART_FILE];
+    path.ancestors().any(|part| {
+        OF_CHART.iter().any(|name| part.ends_with(name)) && part.with_file_name(CHART_FILE).exists()
+    })
+}
+
+fn has_host_in(site: &OpenSite, host: &Facts, files: &dyn Files) -> bool {
+    let own = files_of_environment(host).pop();
+    own.is_none_or(|file| files.exists(file) || !site.files().exists(file))
+}

@@ -4,13 +4,16 @@
 
 use std::collections::BTreeMap;
 
-use strata_diagnostics::{Diagnostics, Span, Work};
+use strata_diagnostics::{Diagnostics, Work};
 use strata_lookup::Facts;
-use strata_site::layers::{Alternative, Choice, Layer, LayerId, Level, Reading, RootKey, Table};
+use strata_site::layers::{
+    Alternative, Choice, HostRules, Layer, LayerId, Level, Reading, RootKey, Rules, Table,
+};
 use strata_site::model::marks::{hidden_if, replace_leaves};
 use strata_site::model::parallel;
 use strata_value::{Entry, Key, Map, Origin, Value};
 
+use crate::conventions::json_dialects::are_equal_for_aspnet;
 use crate::conventions::{LayerBuilder, LooseKeys, Merged, helm};
 use crate::fleet::SettingsForm;
 use crate::parsed::ParsedFiles;
@@ -54,6 +57,7 @@ pub(crate) fn read(
     let mut chains = Vec::new();
     let mut results = Vec::new();
     let mut all_doubts = Vec::new();
+    let mut host_rules = Vec::new();
     for (host, &convention) in hosts.iter().zip(&conventions) {
         let paths = files_of_environment(host);
         Work::Evaluation.add();
@@ -64,15 +68,17 @@ pub(crate) fn read(
             _ => files.merge(&paths, convention),
         };
         let mut doubts = HostDoubts { placeholders, ..HostDoubts::default() };
+        let mut rules = rules_of(convention);
         if convention == Some(Convention::Helm) && values.is_ok() {
             for lower in neighbors.sets_below(&paths) {
-                files.add_alternative(&paths, &lower, &mut doubts);
+                files.add_alternative(&paths, &lower, &mut doubts, &mut rules);
             }
         }
         loose_keys.add(convention, &values);
         chains.push(chain);
         results.push(values);
         all_doubts.push(doubts);
+        host_rules.push(rules);
     }
 
     let depth = chains.iter().map(Vec::len).max().unwrap_or(0);
@@ -82,15 +88,30 @@ pub(crate) fn read(
         choices
     };
     let FileLayers { layers, warnings, .. } = files;
+    let has_doubts_by_path = all_doubts.iter().any(|host| !host.placeholders.is_empty())
+        || host_rules.iter().any(|host| !host.alternatives.is_empty());
+    let keys = keys(&layers, &results, &all_doubts);
+    let form = SettingsForm { conventions, warnings, loose_keys, doubts: all_doubts };
     Table {
         levels: (0..depth).map(level).collect(),
-        keys: keys(&layers, &results, &all_doubts),
-        form: Box::new(SettingsForm::new(conventions, warnings, loose_keys, all_doubts)),
+        keys,
         choices: chains.iter().map(choices).collect(),
         results,
         result_of: (0..hosts.len() as u32).collect(),
         layers,
+        host_rules,
+        ..Table::new(Rules { has_doubts_by_path, ..Rules::PLAIN }, form)
     }
+}
+
+fn rules_of(convention: Option<Convention>) -> HostRules {
+    let has_own_merge = convention.is_some_and(Convention::has_properties);
+    let mut rules = HostRules { has_own_merge, ..HostRules::default() };
+    if convention == Some(Convention::AspNet) {
+        rules.merges_lists_by_position = true;
+        rules.reads_alike = Some(are_equal_for_aspnet);
+    }
+    rules
 }
 
 impl<'h> FileLayers<'h> {
@@ -144,7 +165,13 @@ impl<'h> FileLayers<'h> {
     }
 
     /// Merges an environment of Helm with further files right below its own. A broken one fails only its own environment.
-    fn add_alternative(&mut self, paths: &[&'h str], lower: &[&'h str], doubts: &mut HostDoubts) {
+    fn add_alternative(
+        &mut self,
+        paths: &[&'h str],
+        lower: &[&'h str],
+        doubts: &mut HostDoubts,
+        rules: &mut HostRules,
+    ) {
         let Some((position, _)) = own_file(paths) else { return };
         let added: Option<Vec<_>> = lower.iter().map(|path| self.possible_layer(path)).collect();
         let Some(added) = added else { return };
@@ -152,7 +179,7 @@ impl<'h> FileLayers<'h> {
             |path: &&'h str| &self.layers[self.ids[&(*path, Some(Convention::Helm))]].values;
         let mut maps: Vec<_> = paths.iter().map(values_of).collect();
         maps.splice(position..position, &added);
-        doubts.alternatives.push(Alternative {
+        rules.alternatives.push(Alternative {
             files: lower.iter().map(|path| (*path).to_owned()).collect(),
             values: helm::merge(&maps, self.starts_with_chart(paths)),
         });
@@ -181,16 +208,8 @@ fn layer(
     level: usize,
     reading: &Reading,
 ) -> (Layer, Diagnostics) {
-    let mut layer = Layer {
-        name: path.to_owned(),
-        file: path.to_owned(),
-        source: None,
-        start: Span::NONE,
-        level,
-        values: Map::default(),
-        errors: Diagnostics::new(),
-        is_secret: reading.files.is_secret(path),
-    };
+    let is_secret = reading.files.is_secret(path);
+    let mut layer = Layer { is_secret, ..Layer::of_file(path, None, level) };
     let read = || -> Result<_, Diagnostics> {
         let source = reading.sources.add(path, file::text(path, &*reading.files, convention)?);
         Ok((file::read(&source, convention, reading.sops.as_deref())?, source))

@@ -14,9 +14,10 @@ use strata_eval::secrets::follow;
 use strata_lookup::{Facts, LookupKey};
 use strata_site::AnyFleet;
 use strata_site::layers::{
-    Choice, Doubt, Form, Layer, LayeredFleet, Level, NamedValue, Reading, RootKey, Table, of_hcl,
+    Choice, Form, HostRules, Keys, Layer, LayeredFleet, Level, NamedValue, Reading, RootKey, Rules,
+    Table, of_hcl,
 };
-use strata_site::model::{About, HostId, State, host_name, parallel};
+use strata_site::model::{self, About, Doubt, HostId, State, host_name, parallel};
 use strata_site::secrets::{EncryptedKeys, scalar_text, trail_of};
 use strata_site::test::catalog::TestedCatalog;
 use strata_terraform::stacks::{Checkout, OpenStack, Repository, StackDefinition};
@@ -44,6 +45,7 @@ pub const ABOUT: &About = &About {
     noun: "stack",
     has_variables: true,
     has_plans: true,
+    has_placeholders: true,
     flavor: Flavor::Strict,
     host_variables: &["facts.directory", "facts.workspace", "facts.var_files"],
     resource_example: Some("aws_vpc.main"),
@@ -57,16 +59,20 @@ pub const ABOUT: &About = &About {
     ..About::PLAIN
 };
 
+const RULES: Rules = Rules {
+    keys: Keys::Declared,
+    as_data: of_hcl,
+    has_hcl_layers: true,
+    has_values_in_errors: true,
+    ..Rules::PLAIN
+};
+
 /// What only stacks have.
 pub(crate) struct Stacks {
     pub checkout: Checkout,
     wants_settings_in_code: bool,
-    /// For each host, the variables of its root module. `None` if that does not load.
-    pub declared: Vec<Option<HashSet<Key>>>,
     /// For each host.
     pub dropped: Vec<Vec<DroppedMember>>,
-    /// For each host, the locals and arguments that are no keys, because they are unknown.
-    unknown_in_code: Vec<Vec<Key>>,
 }
 
 /// Returns a stack as a host, whose facts are `directory`, `var_files`, `vars`, `workspace` and `env`. Their paths start at the
@@ -115,9 +121,7 @@ fn read(checkout: Checkout, reading: &Reading, hosts: &[Facts]) -> Table {
     let mut stacks = Stacks {
         checkout,
         wants_settings_in_code: reading.wants_settings_in_code,
-        declared: Vec::new(),
         dropped: Vec::new(),
-        unknown_in_code: Vec::new(),
     };
     let read = if reading.wants_settings_in_code { Module::data_with_code } else { Module::data };
     let all = parallel::map(hosts, |host| stacks.evaluate(host, read));
@@ -127,6 +131,7 @@ fn read(checkout: Checkout, reading: &Reading, hosts: &[Facts]) -> Table {
     let mut keys: HashMap<Key, RootKey> = HashMap::new();
     let mut choices = Vec::new();
     let mut results = Vec::new();
+    let mut host_rules = Vec::new();
     for data in all {
         let mut own = vec![Choice::NotSearched; levels.len()];
         let mut free = 0;
@@ -151,21 +156,24 @@ fn read(checkout: Checkout, reading: &Reading, hosts: &[Facts]) -> Table {
             key.is_secret |= variable.is_secret;
         }
         choices.push(own);
-        let names = |data: &Data| data.variables.iter().map(|variable| variable.name).collect();
-        stacks.declared.push(data.as_ref().ok().map(names));
+        // The root modules of stacks differ in their variables.
+        host_rules.push(data.as_ref().map_or_default(|data| HostRules {
+            declared: Some(data.variables.iter().map(|variable| variable.name).collect()),
+            computed: data.unknown_in_code.clone(),
+            ..HostRules::default()
+        }));
         stacks.dropped.push(data.as_ref().map_or_default(|stack| stack.dropped.clone()));
-        let unknown = data.as_ref().map(|data| data.unknown_in_code.clone());
-        stacks.unknown_in_code.push(unknown.unwrap_or_default());
         results.push(data.and_then(|stack| stack.values));
     }
     Table {
-        form: Box::new(stacks),
+        host_rules,
         levels,
         layers,
         keys: keys.into_values().collect(),
         choices,
         results,
         result_of: (0..hosts.len() as u32).collect(),
+        ..Table::new(RULES, stacks)
     }
 }
 
@@ -181,7 +189,9 @@ fn levels(all: &[Result<Data, Diagnostics>]) -> Vec<Level> {
             .flatten()
             .map(|data| data.files.iter().filter(|file| file.kind == kind).count());
         for _ in 0..counts.max().unwrap_or(0) {
-            levels.push(Level::named(kind));
+            // The defaults and the locals of a module are code, and so are the inputs of a unit.
+            let is_code = !VariableFile::KINDS[1..].contains(&kind);
+            levels.push(Level { is_code, ..Level::named(kind) });
         }
     }
     levels
@@ -190,14 +200,9 @@ fn levels(all: &[Result<Data, Diagnostics>]) -> Vec<Level> {
 fn layer(file: &VariableFile, level: usize, reading: &Reading) -> Layer {
     let name = file.source.name();
     Layer {
-        name: name.to_owned(),
-        file: name.to_owned(),
-        source: Some(Arc::clone(&file.source)),
-        start: file.source.span(0..0),
-        level,
         values: file.values.clone(),
-        errors: Diagnostics::new(),
         is_secret: reading.files.is_secret(name),
+        ..Layer::of_file(name, Some(Arc::clone(&file.source)), level)
     }
 }
 
@@ -255,14 +260,6 @@ impl Stacks {
 }
 
 impl Form for Stacks {
-    fn has_placeholder(&self, value: &Value) -> bool {
-        Cause::has_placeholder_in(value)
-    }
-
-    fn as_data(&self, value: &Value) -> Value {
-        of_hcl(value)
-    }
-
     /// `var.zone` is `zone`, and the root key of `local.tags.team` is `local.tags`.
     fn key_for(&self, address: &str) -> Option<String> {
         let names = match address.split_once('.')? {
@@ -274,20 +271,6 @@ impl Form for Stacks {
         let next_step = address.match_indices(['.', '[']).nth(names - 1);
         let end = next_step.map_or(address.len(), |(at, _)| at);
         Some(format!("'{}'{}", &address[..end], &address[end..]))
-    }
-
-    /// The root modules of stacks differ in their variables.
-    fn declares(&self, host: HostId, key: Key) -> bool {
-        self.declared[host as usize].as_ref().is_none_or(|all| all.contains(&key))
-    }
-
-    /// The defaults and the locals of a module are code, and so are the inputs of a unit.
-    fn is_code(&self, level: &Level) -> bool {
-        !VariableFile::KINDS[1..].contains(&&*level.template)
-    }
-
-    fn has_hcl_layers(&self) -> bool {
-        true
     }
 
     fn encrypted_keys(&self, fleet: &LayeredFleet) -> EncryptedKeys {
@@ -326,8 +309,14 @@ impl Form for Stacks {
         states
     }
 
-    fn is_unknown_in_code(&self, host: HostId, key: Key) -> bool {
-        self.unknown_in_code[host as usize].contains(&key)
+    fn doubts(&self, fleet: &LayeredFleet, host: HostId, key: &LookupKey) -> Vec<Doubt> {
+        let Ok(values) = fleet.result(host) else { return Vec::new() };
+        match fleet.value_in(host, values, key) {
+            Ok(Some(value)) if Cause::has_placeholder_in(&value) => {
+                vec![Doubt::of(model::Cause::Placeholder)]
+            }
+            _ => Vec::new(),
+        }
     }
 
     fn why_unknown(

@@ -9,7 +9,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use strata_diagnostics::{Diagnostic, did_you_mean};
 use strata_site::AnyFleet as _;
 use strata_site::layers::lint::LayerLint;
-use strata_site::layers::{Form as _, LayeredFleet, name_of};
+use strata_site::layers::{LayeredFleet, name_of};
 use strata_site::lint::{Report, Rule, Settings};
 use strata_site::model::source::span;
 use strata_site::model::{HostId, Location};
@@ -86,7 +86,7 @@ fn undeclared(fleet: &LayeredFleet, stacks: &Stacks) -> Vec<Diagnostic> {
             continue;
         }
         for entry in &layer.values {
-            if readers.iter().any(|host| stacks.declares(*host, entry.key)) {
+            if readers.iter().any(|host| fleet.rules_of(*host).declares(entry.key)) {
                 continue;
             }
             let name = name_of(entry);
@@ -94,7 +94,7 @@ fn undeclared(fleet: &LayeredFleet, stacks: &Stacks) -> Vec<Diagnostic> {
                 continue;
             }
             let declared =
-                readers.iter().filter_map(|host| stacks.declared[*host as usize].as_ref());
+                readers.iter().filter_map(|host| fleet.rules_of(*host).declared.as_ref());
             let unset = declared.flatten().filter(|key| layer.values.get(**key).is_none());
             let mut unset: Vec<_> = unset.filter_map(|key| key.as_str()).collect();
             // Those are locals, and the arguments of calls.
@@ -137,7 +137,7 @@ fn dropped(fleet: &LayeredFleet, stacks: &Stacks) -> Vec<Diagnostic> {
         }
         if readers
             .iter()
-            .any(|host| stacks.declares(*host, member.variable) && !hosts.contains(host))
+            .any(|host| fleet.rules_of(*host).declares(member.variable) && !hosts.contains(host))
         {
             continue;
         }

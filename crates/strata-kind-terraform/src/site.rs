@@ -11,8 +11,8 @@ use strata_diagnostics::{Diagnostic, Diagnostics, count};
 use strata_files::OldAndNew;
 use strata_lookup::Facts;
 use strata_repository::{
-    ChangeReach, DiffRequest, Draft, Follower, HostSource, OpenSite, Sides, SiteDiff, SiteKind,
-    literals, real,
+    ChangeReach, DiffRequest, Draft, Follower, HostSource, LayerChecks, OpenSite, Sides, SiteDiff,
+    SiteKind, literals, real,
 };
 use strata_site::About;
 use strata_site::layers::{LayeredFleet, Reading};
@@ -74,16 +74,8 @@ impl SiteKind for StackSite {
         self.resources_of(site, &stack_of_host(host, &self.repository))
     }
 
-    fn lint_layers(
-        &self,
-        fleet: &LayeredFleet,
-        settings: &strata_site::lint::Settings,
-    ) -> strata_site::lint::Report {
-        crate::lint(fleet, settings)
-    }
-
-    fn is_own_code(&self, path: &Path) -> bool {
-        is_terraform_or_terragrunt_file(path)
+    fn layer_checks(&self) -> LayerChecks {
+        LayerChecks { is_own_code: is_terraform_or_terragrunt_file, ..LayerChecks::of(crate::lint) }
     }
 
     fn inputs(&self) -> Vec<PathBuf> {

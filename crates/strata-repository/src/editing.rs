@@ -128,7 +128,7 @@ impl OpenSite {
     }
 
     pub fn findings_in_layer(&self, fleet: &LayeredFleet, path: &Path) -> Vec<Diagnostic> {
-        let mut findings = self.kind().lint_layers(fleet, &self.settings.lint).findings;
+        let mut findings = (self.kind().layer_checks().check)(fleet, &self.settings.lint).findings;
         // Without the rest of the configuration, every variable looks unused.
         findings.retain(|finding| finding.code != Rule::UnusedKey.code());
         self.only_in(path, findings)

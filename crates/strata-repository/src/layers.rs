@@ -43,8 +43,8 @@ impl OpenSite {
         hosts: &Arc<[Facts]>,
     ) -> Result<LayeredFleet, Diagnostics> {
         let fleet = self.kind().layers(self, reading, hosts)?;
-        let mut messages = fleet.warnings();
-        messages.extend(fleet.notes());
+        let mut messages = fleet.table.warnings.clone();
+        messages.extend(fleet.table.notes.clone());
         self.warn(messages);
         match fleet.errors() {
             Some(errors) => Err(errors.clone()),

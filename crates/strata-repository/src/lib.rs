@@ -28,7 +28,7 @@ pub use changes::{Change, ChangeReach, Follower};
 pub use diff::{DiffRequest, Sides, SiteDiff};
 pub use editing::{Editor, HclModules};
 pub use hosts::source::HostSource;
-pub use kind::site::{Draft, SiteKind};
+pub use kind::site::{Draft, LayerChecks, SiteKind};
 pub use kind::{FoundSite, Kind, Kinds, Search, Unnamed, Usage, no_site};
 pub use layers::reading;
 pub use listing::{Directory, Listing, Walk};

@@ -1,30 +1,40 @@
-//! Looks up keys for one host of any kind of site, as `strata lookup` does.
+//! What a kind is asked about one host, and what it answers. `strata-workspace` turns that into a result and a status.
 
 use std::any::Any;
 use std::sync::Arc;
 
-use crate::{OpenSite, only_for_hiera};
 use strata_diagnostics::{Diagnostic, Diagnostics, SourceMap};
 use strata_files::DecryptSops;
-use strata_lookup::{Answer, Dialect, Explanation, Facts, FoundIn, LookupKey, Query, UnknownLevel};
-use strata_site::AnyFleet;
+use strata_lookup::{Answer, Explanation, Facts, FoundIn, LookupKey, Query, UnknownLevel};
 use strata_site::layers::LayeredFleet;
+use strata_site::{AnyFleet, Doubt};
 use strata_value::Value;
 
-/// The arguments of `strata lookup` that say how to open a host.
+use crate::{OpenSite, only_for_hiera};
+
+/// The arguments of `strata lookup`.
 #[derive(Default)]
 #[expect(clippy::struct_excessive_bools, reason = "the options are independent")]
-pub struct LookupOptions {
-    /// The keys that will be asked for.
+pub struct LookupRequest {
+    /// The first one that has a value wins.
     pub keys: Vec<String>,
+    /// Whether to ask for all root keys instead.
+    pub wants_all: bool,
     /// The merge that replaces that of the data.
     pub merge: Option<Value>,
     /// Whether to merge as the code does that reads the first key.
     pub follows_code: bool,
-    /// Whether the answers will be explained, which hides all secrets.
+    pub default: Option<Value>,
+    /// The Puppet type that the value must have.
+    pub value_type: Option<String>,
+    /// Whether to explain the answers, which hides all secrets.
     pub is_explained: bool,
-    /// Whether they will be shown with their locations, which hides them too.
+    /// Whether to list the `lookup_options`.
+    pub wants_options: bool,
+    /// Whether the values will be shown with their locations, which hides all secrets too.
     pub is_blamed: bool,
+    /// Whether a script reads the values of all keys, so that it must get no stand-in for an unknown one.
+    pub is_for_script: bool,
     /// Whether to leave eyaml encrypted.
     pub keeps_ciphertext: bool,
     /// Whether to sum up in one warning what a host without facts lacks.
@@ -35,180 +45,187 @@ pub struct LookupOptions {
     pub sops: Option<Arc<dyn DecryptSops>>,
 }
 
-impl OpenSite {
-    /// Opens one host, and passes it to `ask`.
-    pub fn look_up<T>(
-        &self,
-        host: &Facts,
-        options: LookupOptions,
-        mut ask: impl FnMut(&dyn HostLookup) -> T,
-    ) -> Result<T, Diagnostics> {
-        let mut answer = None;
-        self.kind().look_up(self, host, options, &mut |host| answer = Some(ask(host)))?;
-        Ok(answer.expect("each kind asks once"))
-    }
+/// All that a kind says about one host. Its messages show no secret.
+#[derive(Default)]
+pub struct HostAnswers {
+    /// The files that origins and messages refer to.
+    pub sources: Arc<SourceMap>,
+    /// The fleet whose only host this is. A plain lookup in a Hiera tree needs none.
+    pub fleet: Option<Arc<dyn AnyFleet>>,
+    /// The merge that took the place of the data's.
+    pub merge: Option<Value>,
+    /// The keys that were asked, in order.
+    pub keys: Vec<KeyAnswer>,
+    /// Why no key could be asked.
+    pub errors: Diagnostics,
+    /// If no key has a value, the root keys that the first one may be meant as.
+    pub siblings: Vec<LookupKey>,
+    /// For all keys, the levels that may have more.
+    pub unknown_levels: Vec<UnknownLevel>,
+    /// For all keys, an error about an encrypted file that may have more.
+    pub unlisted_keys: Option<Diagnostic>,
+    /// An error for the data that the lookups had to go past, such as an absent `datadir`.
+    pub unread_levels: Diagnostics,
+    /// The `lookup_options`, as text and as data.
+    pub options: Option<(String, Value)>,
+    /// The lines that follow the explanations.
+    pub after_explanation: String,
+    pub warnings: Diagnostics,
+    /// The reasons why the real host may get something else.
+    pub notes: Vec<Diagnostics>,
 }
 
-/// One host of any kind of site. The methods with a default are for what only Hiera has.
-pub trait HostLookup {
-    /// The files that origins refer to.
-    fn sources(&self) -> &SourceMap;
+pub struct KeyAnswer {
+    pub key: LookupKey,
+    /// For `--blame`, all of its secrets are marked.
+    pub result: Result<Option<Answer>, Diagnostics>,
+    pub explanation: Option<Explanation>,
+    /// It is set if a doubt [makes the value unknown](Doubt::makes_unknown).
+    pub unknown: Option<UnknownValue>,
+}
 
-    /// The rules for keys.
-    fn dialect(&self) -> Dialect {
-        Dialect::Hiera
+pub struct UnknownValue {
+    /// They are left out for all keys, because each may take an evaluation.
+    pub reasons: Diagnostics,
+    /// The entries that are known all the same.
+    pub known_part: Option<Value>,
+}
+
+impl LookupRequest {
+    /// Returns the merge for some hosts. Only `--merge code` needs their `fleet`.
+    pub fn merge_for(&self, fleet: Option<&dyn AnyFleet>) -> Option<Value> {
+        let Some(fleet) = fleet.filter(|_| self.follows_code) else { return self.merge.clone() };
+        let mut keys = self.keys.iter().filter_map(|key| fleet.typed_key(key).ok());
+        keys.find_map(|key| fleet.merging_call(&key)?.merge)
     }
 
-    /// The merge that the options ask for.
-    fn merge(&self) -> Option<&Value> {
-        None
+    pub fn query<'q>(&'q self, merge: Option<&'q Value>) -> Query<'q> {
+        let value_type = self.value_type.as_deref();
+        Query { merge, value_type, default: self.default.as_ref(), ..Query::default() }
     }
 
-    /// The fleet whose only host this is. A plain lookup in a Hiera tree needs none.
-    fn fleet(&self) -> Option<&dyn AnyFleet>;
-
-    /// Reads a key or a path that a user has typed.
-    fn typed_key(&self, text: &str) -> Result<LookupKey, Diagnostics> {
-        let query = Query { merge: self.merge(), ..Query::default() };
-        let has_value = |key: &LookupKey| matches!(self.query_key(key, &query), Ok(Some(_)));
-        Ok(LookupKey::parse_typed(text, self.dialect(), has_value).map_err(|error| *error)?)
-    }
-
-    /// Returns the value of the first key that exists.
-    fn query(&self, keys: &[&str], query: &Query<'_>) -> Result<Option<Answer>, Diagnostics> {
-        let Some((last, others)) = keys.split_last() else { return Ok(None) };
-        let without_default = Query { default: None, ..*query };
-        for key in others {
-            if let Some(answer) = self.query_key(&self.typed_key(key)?, &without_default)? {
-                return Ok(Some(answer));
+    /// Asks for the keys in turn, until one has a value or fails.
+    pub fn ask_in_turn(
+        &self,
+        query: &Query<'_>,
+        parse: impl Fn(&str) -> Result<LookupKey, Diagnostics>,
+        ask: impl Fn(LookupKey, &Query<'_>) -> KeyAnswer,
+    ) -> Result<Vec<KeyAnswer>, Diagnostics> {
+        if self.is_explained {
+            self.keys.iter().try_for_each(|text| parse(text).map(drop))?;
+        }
+        let mut answers = Vec::new();
+        for text in &self.keys {
+            let is_last = answers.len() + 1 == self.keys.len();
+            let default = if is_last || self.is_explained { query.default } else { None };
+            let answer = answers.push_mut(ask(parse(text)?, &Query { default, ..*query }));
+            // An explanation also ends at a key that may have a value.
+            if !answer.is_missing() || self.is_explained && answer.unknown.is_some() {
+                break;
             }
         }
-        let mut answer = self.query_key(&self.typed_key(last)?, query)?;
-        if let Some(Answer { key, found_in: FoundIn::Default, .. }) = &mut answer {
-            keys[0].clone_into(key);
-        }
-        Ok(answer)
-    }
-
-    /// Returns the value of one key.
-    fn query_key(&self, key: &LookupKey, query: &Query<'_>) -> Result<Option<Answer>, Diagnostics>;
-
-    /// Says why the real value of a key may not be the one that was returned.
-    fn doubts(&self, _key: &LookupKey) -> Diagnostics {
-        Diagnostics::new()
-    }
-
-    /// Whether the value of a key is only a stand-in, or is in doubt.
-    fn is_unknown(&self, _key: &LookupKey, _value: &Value) -> bool {
-        false
-    }
-
-    /// Returns the part of a value that is not [unknown](Self::is_unknown).
-    fn known_part(&self, _key: &LookupKey, value: &Value) -> Option<Value> {
-        Some(value.clone())
-    }
-
-    /// Returns an error if [`Self::keys`] misses the keys of an encrypted file.
-    fn unlisted_keys(&self) -> Option<Diagnostic> {
-        None
-    }
-
-    /// Returns an error for the data that the lookups so far had to go past, such as an absent `datadir`.
-    fn unread_levels(&self) -> Diagnostics {
-        Diagnostics::new()
-    }
-
-    /// The explanation has its secrets marked.
-    fn explain(&self, key: &LookupKey, query: &Query<'_>) -> Explanation;
-
-    /// Lists all root keys, and the levels that may have more.
-    fn keys(&self) -> Result<(Vec<LookupKey>, Vec<UnknownLevel>), Diagnostics>;
-
-    /// Lists the root keys that a missing one may be meant as.
-    fn sibling_keys(&self, key: &LookupKey) -> Vec<LookupKey>;
-
-    /// Also marks the secrets that a plain lookup prints.
-    fn with_secrets_marked(&self, key: &LookupKey, value: &Value) -> Value;
-
-    /// Returns `--explain-options` as text and as data.
-    fn explain_options(&self, _key: Option<&LookupKey>) -> Result<(String, Value), Diagnostics> {
-        Err(only_for_hiera("`--explain-options`"))
-    }
-
-    /// Returns the lines that follow an explanation.
-    fn after_explanation(&self) -> String {
-        String::new()
-    }
-
-    /// Hides the parts of messages that may be from a secret.
-    fn safe_to_show(&self, messages: Diagnostics) -> Diagnostics {
-        messages
-    }
-
-    /// Takes the warnings of the lookups so far.
-    fn take_warnings(&self) -> Diagnostics {
-        Diagnostics::new()
-    }
-
-    /// Lists the reasons why the real host may get something else. `found` is the only key, if it has a value.
-    fn notes(&self, _found: Option<&str>) -> Vec<Diagnostics> {
-        Vec::new()
+        Ok(answers)
     }
 }
 
-/// The fleet must have one host.
-impl HostLookup for LayeredFleet {
-    fn sources(&self) -> &SourceMap {
-        self.source_map()
+impl HostAnswers {
+    /// Whether some keys were named, and none has a value.
+    pub fn lacks_keys(&self, request: &LookupRequest) -> bool {
+        let is_plain = !request.wants_all && !request.is_explained;
+        is_plain && self.keys.last().is_some_and(KeyAnswer::is_missing)
+    }
+}
+
+impl KeyAnswer {
+    pub const fn new(key: LookupKey, result: Result<Option<Answer>, Diagnostics>) -> Self {
+        Self { key, result, explanation: None, unknown: None }
     }
 
-    fn fleet(&self) -> Option<&dyn AnyFleet> {
-        Some(self)
+    pub fn explained(key: LookupKey, explanation: Explanation) -> Self {
+        let result = explanation.result.clone();
+        Self { explanation: Some(explanation), ..Self::new(key, result) }
     }
 
-    fn typed_key(&self, text: &str) -> Result<LookupKey, Diagnostics> {
-        Ok((self as &dyn AnyFleet).typed_key(text).map_err(|error| *error)?)
+    pub const fn is_missing(&self) -> bool {
+        matches!(self.result, Ok(None))
     }
 
-    fn query_key(&self, key: &LookupKey, query: &Query<'_>) -> Result<Option<Answer>, Diagnostics> {
-        let answer = |value, found_in| Answer { key: key.as_str().to_owned(), value, found_in };
-        Ok(match self.value(0, key)? {
-            Some(value) => Some(answer(value, FoundIn::Data)),
-            None => query.default.map(|value| answer(value.clone(), FoundIn::Default)),
-        })
+    pub fn value(&self) -> Option<&Value> {
+        Some(&self.result.as_ref().ok()?.as_ref()?.value)
     }
+}
 
-    fn doubts(&self, key: &LookupKey) -> Diagnostics {
-        self.reasons_for_doubt(0, key)
+impl OpenSite {
+    /// Answers for one host from its table of layers.
+    pub(crate) fn look_up_in_layers(
+        &self,
+        host: &Facts,
+        request: &LookupRequest,
+    ) -> Result<HostAnswers, Diagnostics> {
+        let fleet = Arc::new(self.layers_of_one(host.clone(), request.sops.clone())?);
+        let mut answers = HostAnswers {
+            sources: Arc::clone(&fleet.sources),
+            fleet: Some(fleet.clone()),
+            unlisted_keys: fleet.error_of_unlisted_keys(0),
+            ..HostAnswers::default()
+        };
+        match ask_layers(&fleet, request) {
+            Ok(keys) => answers.keys = keys,
+            Err(errors) => answers.errors = errors,
+        }
+        if answers.lacks_keys(request) {
+            answers.siblings = fleet.keys_of(0).into_iter().cloned().collect();
+        }
+        Ok(answers)
     }
+}
 
-    fn is_unknown(&self, key: &LookupKey, value: &Value) -> bool {
-        !self.errors_of_doubts(0, key).is_empty() || self.has_placeholder(value)
+fn ask_layers(
+    fleet: &LayeredFleet,
+    request: &LookupRequest,
+) -> Result<Vec<KeyAnswer>, Diagnostics> {
+    let query = &request.query(None);
+    let ask = |key, query: &Query<'_>| answer_of_layers(fleet, key, query, request);
+    let parse =
+        |text: &str| Ok((fleet as &dyn AnyFleet).typed_key(text).map_err(|error| *error)?);
+    if request.wants_options {
+        request.keys.iter().try_for_each(|text| parse(text).map(drop))?;
+        return Err(only_for_hiera("`--explain-options`"));
     }
+    if !request.wants_all {
+        return request.ask_in_turn(query, parse, ask);
+    }
+    // A host that fails may seem to have no keys.
+    fleet.result(0).as_ref().map_err(Clone::clone)?;
+    Ok(fleet.keys_to_print(0).into_iter().map(|key| ask(key.clone(), query)).collect())
+}
 
-    fn known_part(&self, key: &LookupKey, value: &Value) -> Option<Value> {
-        if self.has_placeholder(value) { None } else { self.certain_part(0, key, value) }
+fn answer_of_layers(
+    fleet: &LayeredFleet,
+    key: LookupKey,
+    query: &Query<'_>,
+    request: &LookupRequest,
+) -> KeyAnswer {
+    let mut answer = if request.is_explained {
+        let explanation = fleet.explain(0, &key, query);
+        KeyAnswer::explained(key, explanation)
+    } else {
+        let result = fleet.value(0, &key).map(|value| {
+            let found_in = if value.is_some() { FoundIn::Data } else { FoundIn::Default };
+            let mut value = value.or_else(|| query.default.cloned())?;
+            if request.is_blamed {
+                value = fleet.with_secrets_marked(&key, &value);
+            }
+            Some(Answer { key: key.as_str().to_owned(), value, found_in })
+        });
+        KeyAnswer::new(key, result)
+    };
+    let key = &answer.key;
+    if answer.result.is_ok() && fleet.doubts(0, key).iter().any(Doubt::makes_unknown) {
+        answer.unknown = Some(UnknownValue {
+            reasons: if request.wants_all { Diagnostics::new() } else { fleet.reasons(0, key) },
+            known_part: answer.value().and_then(|value| fleet.known_part(0, key, value)),
+        });
     }
-
-    fn unlisted_keys(&self) -> Option<Diagnostic> {
-        self.error_of_unlisted_keys(0)
-    }
-
-    fn explain(&self, key: &LookupKey, query: &Query<'_>) -> Explanation {
-        AnyFleet::explain(self, 0, key, query)
-    }
-
-    fn keys(&self) -> Result<(Vec<LookupKey>, Vec<UnknownLevel>), Diagnostics> {
-        // A host that fails may seem to have no keys.
-        self.value(0, &LookupKey::root_only(""))?;
-        Ok((self.keys_to_print(0).into_iter().cloned().collect(), Vec::new()))
-    }
-
-    fn sibling_keys(&self, _: &LookupKey) -> Vec<LookupKey> {
-        self.keys_of(0).into_iter().cloned().collect()
-    }
-
-    fn with_secrets_marked(&self, key: &LookupKey, value: &Value) -> Value {
-        Self::with_secrets_marked(self, key, value)
-    }
+    answer
 }

@@ -5,7 +5,7 @@ use std::collections::BTreeSet;
 use std::path::{Path, PathBuf};
 use std::sync::{Arc, Mutex, OnceLock, PoisonError};
 
-use strata_diagnostics::{Diagnostic, Diagnostics, Report, Severity, SourceMap};
+use strata_diagnostics::{Diagnostic, Diagnostics, Report, Severity, SourceMap, one_line};
 use strata_files::Files;
 use strata_site::layers::LayeredFleet;
 use strata_site::records::record;
@@ -144,6 +144,23 @@ impl OpenSite {
         }
     }
 
+    /// Tells it from the other sites in a message.
+    pub fn title(&self) -> String {
+        match self.label.as_deref() {
+            Some(label) => format!("{} in `{}`", self.about().title, one_line(label)),
+            None => format!("{} of the repository", self.about().title),
+        }
+    }
+
+    /// Returns the option that selects it.
+    pub fn option(&self) -> String {
+        match self.label.as_deref() {
+            Some(label) if self.about().has_facts => format!("-C {}", one_line(label)),
+            Some(label) => format!("-C {} --{}", one_line(label), self.about().name),
+            None => format!("--{}", self.about().name),
+        }
+    }
+
     /// Describes it for the field `sites` of JSON.
     pub fn record(&self) -> Value {
         record([
@@ -202,7 +219,7 @@ impl OpenSite {
 
     /// Returns the selected hosts with what they get.
     pub fn fleet(&self) -> Result<Arc<dyn AnyFleet>, Diagnostics> {
-        self.kind.fleet(self)
+        self.kind.fleet(self, None, None)
     }
 
     /// Checks the site's data against its code and its hosts.

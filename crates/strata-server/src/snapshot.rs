@@ -16,8 +16,8 @@ use strata_site::{
     AnyFile, AnyFleet, Call, DEFAULT_ENVIRONMENT, HostId, Parameter, host_label, host_name,
 };
 use strata_sources::History;
+use strata_value::Key;
 use strata_value::written_path::{WrittenPath, WrittenStep};
-use strata_value::{Key, Value};
 
 use crate::problem::Problem;
 use crate::slow::SlowResults;
@@ -262,16 +262,6 @@ impl Snapshot {
     /// Returns the call in Puppet code that asks for a merge of a key.
     pub(crate) fn merging_call(&self, key: &LookupKey) -> Option<Call> {
         self.fleet.merging_call(key)
-    }
-
-    /// Lists the unknown variables that may give a sample another value.
-    pub(crate) fn depends_on(
-        &self,
-        host: HostId,
-        key: &LookupKey,
-        merge: Option<&Value>,
-    ) -> BTreeSet<String> {
-        self.fleet.depends_on(host, key, merge)
     }
 
     /// Returns the most specific file of Puppet data that a host reads.

@@ -17,12 +17,12 @@ pub mod secrets;
 pub mod table;
 pub mod test;
 
-pub use fleet::AnyFleet;
 pub use fleet::code::{Call, Parameter};
 pub use fleet::file::{AnyFile, Fate, LevelName, LevelOfHost, Place};
 pub use fleet::listing::Line;
+pub use fleet::{AnyFleet, Caveats};
 pub use model::{
-    About, Ciphertext, DEFAULT_ENVIRONMENT, Error, HostId, Location, ResourceGlob, Row, Sample,
-    Selection, State, facts_changed, host_label, host_name, host_noun, parallel, paths, records,
-    unknown_fact,
+    About, Ciphertext, DEFAULT_ENVIRONMENT, Doubt, Error, HostId, Location, ResourceGlob, Row,
+    Sample, Selection, State, facts_changed, host_label, host_name, host_noun, parallel, paths,
+    records, unknown_fact,
 };

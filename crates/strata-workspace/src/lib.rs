@@ -23,6 +23,7 @@ pub mod draft;
 mod find;
 mod follow;
 mod joined;
+pub mod lookup;
 mod select;
 mod test;
 mod workspace;

@@ -79,7 +79,7 @@ fn check(case: &Json, may_be_unknown: bool) -> Result<(), String> {
 fn check_files(case: &Json) -> Result<(), String> {
     let fleet = fleet(case)?;
     let mut texts = serde_json::Map::new();
-    for file in fleet.table.form.written_files(&fleet, 0).unwrap_or_default() {
+    for file in fleet.written_files(0).unwrap_or_default() {
         if let Some(omission) = file.omissions.first() {
             return Err(format!("{}: {omission}", file.path));
         }
@@ -145,7 +145,7 @@ fn last_play(case: &Json) -> Option<String> {
 
 fn find(fleet: &LayeredFleet, key: &str) -> Result<Found, String> {
     let key = LookupKey::root_only(key);
-    let doubts = fleet.errors_of_doubts(0, &key);
+    let doubts = fleet.reasons(0, &key);
     Ok(match fleet.value(0, &key) {
         Err(errors) => Found::Failed(format!("{errors:?}")),
         Ok(_) if !doubts.is_empty() => {

@@ -132,14 +132,14 @@ fn diff(
     (Diff { about: ABOUT, ..ledger.settle(found) }, runs)
 }
 
-/// Compares two hosts.
-pub(crate) fn diff_hosts(
+/// Compares the two hosts of a fleet.
+pub(crate) fn diff_pair(
     fleet: &LayeredFleet,
-    form: &AnsibleForm,
-    hosts: OldAndNew<HostId>,
     is_wanted: WantedKeys<'_>,
     paths: DiffPaths<'_>,
 ) -> Diff {
+    let form = fleet.form().expect("a broken project has no hosts to compare");
+    let hosts = OldAndNew { old: 0, new: 1 };
     let fleets = OldAndNew { old: fleet, new: fleet };
     let comparison =
         HostComparison { fleets, forms: OldAndNew { old: form, new: form }, hosts, paths };

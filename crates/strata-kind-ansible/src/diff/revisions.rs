@@ -68,10 +68,9 @@ impl AnsibleSite {
         let (diff, runs) = super::diff(fleets.as_ref().map(Arc::as_ref), &files, ledger, request);
         // The assumptions matter only to a result that rests on them.
         let mut notes = Vec::new();
-        if !diff.is_empty() {
-            let form = fleets.new.form::<AnsibleForm>();
-            notes.extend(form.and_then(|form| form.project.note_of_encrypted_files()));
-            notes.extend(fleets.new.notes());
+        if let Some(form) = fleets.new.form::<AnsibleForm>().filter(|_| !diff.is_empty()) {
+            notes.extend(form.project.note_of_encrypted_files());
+            notes.extend(form.project.notes());
         }
         let extra_variables = &site.options.tree.extra_vars;
         let plans = Plans {

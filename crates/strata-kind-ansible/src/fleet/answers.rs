@@ -5,9 +5,9 @@
 
 use strata_ansible::{Answer, Flaw, ScopeId, Values};
 use strata_diagnostics::{Diagnostic, Diagnostics, Span, shell};
-use strata_lookup::{Dialect, LevelReport, LookupKey, Reference};
-use strata_site::layers::{Doubt, Evaluated, Found, Variant};
-use strata_site::model::{HostId, State};
+use strata_lookup::{Dialect, LookupKey};
+use strata_site::layers::Found;
+use strata_site::model::{Cause, Doubt, State, Variant};
 use strata_value::{Key, Map, Origin, Value};
 
 use super::AnsibleForm;
@@ -19,13 +19,8 @@ pub(super) struct Part {
     pub scopes: Vec<ScopeId>,
 }
 
-impl Evaluated for AnsibleForm {
-    fn encrypted_files(&self, host: HostId) -> Vec<&String> {
-        self.values_of(host).map_or_default(Values::encrypted_files)
-    }
-
-    fn find(&self, host: HostId, key: &LookupKey) -> Result<Found, Diagnostics> {
-        let Some(values) = self.values_of(host) else { return Ok(Found::default()) };
+impl AnsibleForm {
+    pub(super) fn find_in(&self, values: &Values, key: &LookupKey) -> Result<Found, Diagnostics> {
         let decrypted = self
             .project
             .is_sealed(values, key.root())
@@ -50,7 +45,6 @@ impl Evaluated for AnsibleForm {
                 .iter()
                 .filter_map(|part| Some((Key::new(&self.label(part)), part.value.clone()?)));
             found.value = Some(Value::map(by_scope.collect::<Map>()));
-            found.variants = parts.iter().map(|part| self.variant(part)).collect();
         } else if let Some(only) = parts.pop() {
             found.value = only.value;
         } else if let Some(magic) = self.project.magic(values, &key.root().to_string()) {
@@ -61,16 +55,6 @@ impl Evaluated for AnsibleForm {
         Ok(found)
     }
 
-    fn reports(&self, host: HostId, key: &LookupKey) -> Vec<LevelReport> {
-        self.values_of(host).map_or_default(|values| self.explain(values, key))
-    }
-
-    fn references(&self, host: HostId, key: &LookupKey) -> Vec<Reference> {
-        self.values_of(host).map_or_default(|values| self.inputs(values, key))
-    }
-}
-
-impl AnsibleForm {
     fn doubt_of_scopes(&self, parts: &[Part], key: &LookupKey) -> Doubt {
         let message = format!("`{}` differs between the plays and roles of the host", key.as_str());
         let mut error = Diagnostic::error(Doubt::AMBIGUOUS, message);
@@ -78,7 +62,8 @@ impl AnsibleForm {
             error = error.note(format!("it has nothing at that path for {}", self.label(part)));
         }
         let hint = "choose one with `--role NAME` or `--play FILE[:LINE]`";
-        Doubt { cause: Doubt::OF_SCOPE.to_owned(), error: error.hint(hint) }
+        let cause = Cause::Scopes(parts.iter().map(|part| self.variant(part)).collect());
+        Doubt { cause, ..Doubt::of_run(Doubt::OF_SCOPE.to_owned(), error.hint(hint)) }
     }
 
     fn variant(&self, part: &Part) -> Variant {
@@ -135,7 +120,7 @@ fn part_of(answer: Answer, key: &LookupKey) -> Part {
 fn doubt_of(flaw: &Flaw, key: &LookupKey) -> Doubt {
     let message = format!("`{}` is unknown: {}", key.as_str(), flaw.reason);
     let error = Diagnostic::error(Doubt::UNKNOWN, message).at(span(flaw.origin), "").hide_source();
-    Doubt { cause: flaw.cause.clone(), error }
+    Doubt::of_run(flaw.cause.clone(), error)
 }
 
 fn doubt_of_file(file: &str, key: &LookupKey) -> Doubt {
@@ -144,7 +129,7 @@ fn doubt_of_file(file: &str, key: &LookupKey) -> Doubt {
         "pass `--vault-password-file` for a file of Vault, or `--assume-missing {}` to treat it as empty",
         shell::word(file)
     );
-    Doubt { cause: file.to_owned(), error: Diagnostic::error(Doubt::UNKNOWN, message).hint(hint) }
+    Doubt::of_run(file.to_owned(), Diagnostic::error(Doubt::UNKNOWN, message).hint(hint))
 }
 
 pub(crate) fn error_of(flaw: &Flaw, key: Key) -> Diagnostic {

@@ -6,22 +6,20 @@ mod answers;
 mod explain;
 mod files;
 
-use std::collections::BTreeSet;
 use std::sync::{Arc, OnceLock};
 
 use hashbrown::{HashMap, HashSet};
 use strata_ansible::{Layout, Project, Selection, Values};
 use strata_codec::yaml::Flavor;
-use strata_diagnostics::{Diagnostic, Diagnostics, Span};
-use strata_files::OldAndNew;
-use strata_lookup::Facts;
-use strata_site::diff::{Diff, DiffPaths};
-use strata_site::layers::diff::WantedKeys;
+use strata_diagnostics::Diagnostics;
+use strata_lookup::{Facts, LookupKey};
 use strata_site::layers::{
-    Choice, Evaluated, Form, Layer, LayerId, LayeredFleet, Level, Reading, RootKey, Table,
+    Choice, Form, Found, HostRules, Layer, LayerId, LayeredFleet, Level, Reading, RootKey, Rules,
+    Table, Trace,
 };
 use strata_site::model::{About, HostId, Location, WrittenFile, host_name, parallel};
-use strata_value::{Entry, Key, Map, SecretLine, SecretTrail, Value};
+use strata_site::secrets::PublishingFilter;
+use strata_value::{Entry, Key, Map, SecretTrail, Value};
 
 pub(crate) use answers::error_of;
 pub(crate) use files::{distinct_files, hide_secrets_by_content};
@@ -45,6 +43,9 @@ pub(crate) const ABOUT: &About = &About {
     ..About::PLAIN
 };
 
+const RULES: Rules =
+    Rules { is_evaluated: true, is_installed: strata_ansible::is_installed, ..Rules::PLAIN };
+
 pub(crate) struct AnsibleForm {
     pub project: Project,
     pub selection: Selection,
@@ -52,8 +53,6 @@ pub(crate) struct AnsibleForm {
     pub positions: Vec<Option<usize>>,
     /// By position.
     values: Vec<OnceLock<Result<Values, Diagnostics>>>,
-    /// For each layer of the table.
-    layers: Vec<Arc<strata_ansible::Layer>>,
 }
 
 /// Lists the hosts of a project. The environment of each is the name of its inventory.
@@ -107,7 +106,6 @@ pub fn fleet_of(
         table_of(AnsibleForm {
             positions: hosts.iter().map(|host| position_of(&project, host)).collect(),
             values: project.hosts().iter().map(|_| OnceLock::new()).collect(),
-            layers: Vec::new(),
             selection: selection.clone(),
             project,
         })
@@ -115,7 +113,7 @@ pub fn fleet_of(
     LayeredFleet::new(ABOUT, table, reading, hosts)
 }
 
-fn table_of(mut form: AnsibleForm) -> Table {
+fn table_of(form: AnsibleForm) -> Table {
     let results = parallel::map_deep(&form.positions, |position| form.result_at(*position));
     let host_ids = 0..form.positions.len() as HostId;
     let chains: Vec<&[_]> = host_ids
@@ -125,7 +123,6 @@ fn table_of(mut form: AnsibleForm) -> Table {
     let (levels, first_levels) = levels_for(&chains);
 
     let mut ids: HashMap<_, LayerId> = HashMap::new();
-    let mut own_layers = Vec::new();
     let mut layers = Vec::new();
     let mut choices = Vec::new();
     for chain in chains {
@@ -135,7 +132,6 @@ fn table_of(mut form: AnsibleForm) -> Table {
             let position = next_levels[level.step()];
             next_levels[level.step()] += 1;
             let id = *ids.entry(Arc::as_ptr(&level.layer)).or_insert_with(|| {
-                own_layers.push(Arc::clone(&level.layer));
                 layers.push(layer_of(&level.layer, position));
                 layers.len() - 1
             });
@@ -143,18 +139,23 @@ fn table_of(mut form: AnsibleForm) -> Table {
         }
         choices.push(of_host);
     }
-    form.layers = own_layers;
+    let rules_of = |host| {
+        let sealed = form.values_of(host).map_or_default(Values::encrypted_files);
+        HostRules { sealed_files: sealed.into_iter().cloned().collect(), ..HostRules::default() }
+    };
 
     let names: HashSet<_> =
         layers.iter().flat_map(|layer| &layer.values).map(|entry| entry.key).collect();
     Table {
-        form: Box::new(form),
+        host_rules: host_ids.clone().map(rules_of).collect(),
         levels,
         layers,
         keys: names.into_iter().map(RootKey::new).collect(),
         choices,
         results,
         result_of: host_ids.collect(),
+        notes: form.project.notes(),
+        ..Table::new(RULES, form)
     }
 }
 
@@ -173,14 +174,10 @@ fn levels_for(chains: &[&[strata_ansible::Level]]) -> (Vec<Level>, Vec<usize>) {
 
 fn layer_of(own: &strata_ansible::Layer, level: usize) -> Layer {
     Layer {
-        name: own.file.clone(),
-        file: own.file.clone(),
-        source: own.source.clone(),
-        start: own.source.as_ref().map_or(Span::NONE, |source| source.span(0..0)),
-        level,
         values: own.values.clone(),
         errors: own.errors.clone(),
-        is_secret: false,
+        is_whole_file: own.is_whole_file,
+        ..Layer::of_file(&own.file, own.source.clone(), level)
     }
 }
 
@@ -214,12 +211,16 @@ impl AnsibleForm {
 }
 
 impl Form for AnsibleForm {
-    fn evaluated(&self) -> Option<&dyn Evaluated> {
-        Some(self)
+    fn find(&self, host: HostId, key: &LookupKey) -> Result<Found, Diagnostics> {
+        self.values_of(host).map_or(Ok(Found::default()), |values| self.find_in(values, key))
     }
 
-    fn is_whole_file(&self, _: &LayeredFleet, layer: LayerId) -> bool {
-        self.layers[layer].is_whole_file
+    fn trace(&self, _: &LayeredFleet, host: HostId, key: &LookupKey) -> Option<Trace> {
+        let values = self.values_of(host);
+        Some(Trace {
+            levels: values.map_or_default(|values| self.explain(values, key)),
+            references: values.map_or_default(|values| self.inputs(values, key)),
+        })
     }
 
     fn readers_of<'k>(&self, keys: &[&'k str]) -> Vec<(&'k str, Location)> {
@@ -237,25 +238,7 @@ impl Form for AnsibleForm {
         Some(self.values_of(host).map_or_default(|values| self.files_of(fleet, values)))
     }
 
-    fn guessed_lines(&self) -> BTreeSet<SecretLine> {
-        self.project.trail().map_or_default(SecretTrail::lines)
-    }
-
-    fn notes(&self) -> Vec<Diagnostic> {
-        self.project.notes().into_iter().collect()
-    }
-
-    fn diff_hosts(
-        &self,
-        fleet: &LayeredFleet,
-        hosts: OldAndNew<HostId>,
-        is_wanted: WantedKeys<'_>,
-        paths: DiffPaths<'_>,
-    ) -> Option<Diff> {
-        Some(crate::diff::diff_hosts(fleet, self, hosts, is_wanted, paths))
-    }
-
-    fn is_installed(&self, fleet: &LayeredFleet, file: &str) -> bool {
-        strata_ansible::is_installed(file, &*fleet.files)
+    fn add_secrets(&self, filter: &mut PublishingFilter) {
+        filter.add_guessed_lines(self.project.trail().map_or_default(SecretTrail::lines));
     }
 }

@@ -20,7 +20,6 @@ use strata_site::layers::diff::files::{DataFiles, add_untracked_path, untracked_
 
 use crate::catalog::{configuration_of, inventory_of};
 use crate::document::DocumentForm;
-use crate::manifest::ManifestForm;
 
 /// The files of a project on one side of the comparison.
 struct ProjectFiles<'f> {
@@ -109,8 +108,9 @@ pub(super) fn account(
 ///
 /// Two CCM documents never count as the same, because their comments can have rules.
 fn is_same_manifest(fleets: OldAndNew<&LayeredFleet>) -> bool {
-    let Some(ManifestForm { file: Some(old), .. }) = fleets.old.form() else { return false };
-    let Some(ManifestForm { file: Some(new), .. }) = fleets.new.form() else { return false };
+    let manifests =
+        fleets.map(|it| it.table.main_file.as_ref().filter(|_| it.table.rules.has_catalogs));
+    let OldAndNew { old: Some(old), new: Some(new) } = manifests else { return false };
     old.name() == new.name() && uncommented_lines(old.text()).eq(uncommented_lines(new.text()))
 }
 

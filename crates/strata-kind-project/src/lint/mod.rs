@@ -5,7 +5,7 @@ mod resources;
 
 use std::collections::BTreeSet;
 
-use strata_diagnostics::{Diagnostic, Diagnostics, Severity, Span, did_you_mean};
+use strata_diagnostics::{Diagnostic, Severity, Span, did_you_mean};
 use strata_site::AnyFleet as _;
 use strata_site::layers::lint::{LayerLint, ResourceCheck};
 use strata_site::layers::{Choice, Layer, LayeredFleet};
@@ -13,8 +13,8 @@ use strata_site::lint::{Report, Rule, Settings, location};
 use strata_value::Key;
 
 use crate::catalog::configuration_of;
+use crate::document::DocumentForm;
 use crate::has_ccm_resources;
-use crate::manifest::ManifestForm;
 pub use resources::Depth;
 
 /// Checks the layers against the variables and the hosts.
@@ -28,7 +28,10 @@ pub fn lint(fleet: &LayeredFleet, settings: &Settings, depth: Depth<'_>) -> Repo
         resources::check(fleet, hosts, depth, settings.secrets.as_ref(), messages);
     };
     let mut lint = LayerLint::of_hosts(fleet, settings, evaluates.then_some(check));
-    for warning in fleet.warnings() {
+    if fleet.form::<DocumentForm>().is_some() {
+        lint.unread_layer = unread_section;
+    }
+    for warning in fleet.table.warnings.clone() {
         let is_skipped_check =
             warning.code == "document-section" && warning.severity == Severity::Note;
         if is_skipped_check {
@@ -46,12 +49,8 @@ pub fn lint(fleet: &LayeredFleet, settings: &Settings, depth: Depth<'_>) -> Repo
 }
 
 /// Reports a section of a document without hosts, unless a host whose search has failed may be one.
-pub(crate) fn unread_section(
-    fleet: &LayeredFleet,
-    layer: &Layer,
-    warnings: &Diagnostics,
-) -> Option<Diagnostic> {
-    let is_reported = warnings.iter().any(|warning| location(warning) == layer.start);
+fn unread_section(fleet: &LayeredFleet, layer: &Layer) -> Option<Diagnostic> {
+    let is_reported = fleet.table.warnings.iter().any(|warning| location(warning) == layer.start);
     // Such names are for anchors.
     let is_for_anchors = ["x-", "_", "."].iter().any(|start| layer.name.starts_with(start));
     if is_reported || is_for_anchors || fleet.table.results.iter().any(Result::is_err) {
@@ -80,7 +79,7 @@ fn unused_variables(fleet: &LayeredFleet) -> Vec<Diagnostic> {
 
 /// Reports the files that no level can name, unless an `earlier` finding is about them.
 fn strays(fleet: &LayeredFleet, earlier: &[Diagnostic]) -> Vec<Diagnostic> {
-    let Some(ManifestForm { strays, .. }) = fleet.form() else { return Vec::new() };
+    let Some(strays) = &fleet.table.strays else { return Vec::new() };
     let missing = missing_names(fleet);
     let finding = |path: &String| {
         let hint = match did_you_mean(path, missing.iter().copied()) {

@@ -15,8 +15,8 @@ use strata_site::model::{About, Error, HostId, Location};
 use strata_site::secrets::PublishingFilter;
 use strata_site::test::catalog::TestedCatalog;
 use strata_site::{
-    AnyFile, AnyFleet, Call, DEFAULT_ENVIRONMENT, Fate, LevelName, LevelOfHost, Line, Parameter,
-    Place, Row,
+    AnyFile, AnyFleet, Call, Caveats, DEFAULT_ENVIRONMENT, Fate, LevelName, LevelOfHost, Line,
+    Parameter, Place, Row,
 };
 use strata_value::{Origin, Value};
 
@@ -153,14 +153,6 @@ impl AnyFleet for Fleet {
         Ok(Box::new(crate::test::TestedHost { fleet: self, host, catalog: self.catalog(host)? }))
     }
 
-    fn source_maps(&self) -> Vec<&SourceMap> {
-        self.trees().map(|tree| &**tree.sources()).collect()
-    }
-
-    fn depends_on(&self, host: HostId, key: &LookupKey, merge: Option<&Value>) -> BTreeSet<String> {
-        self.depends_on(host, key, merge)
-    }
-
     fn add_secrets(&self, filter: &mut PublishingFilter) {
         add_fleet(filter, self);
     }
@@ -193,10 +185,6 @@ impl AnyFleet for Fleet {
         self.fact_names(path)
     }
 
-    fn environment(&self, host: HostId) -> Option<&str> {
-        self.tree(host).environment()
-    }
-
     fn host_environment(&self, host: HostId) -> Option<&str> {
         let own = self.hosts()[host as usize].environment.as_deref();
         self.tree(host).environment().or(own).or(Some(DEFAULT_ENVIRONMENT))
@@ -206,8 +194,17 @@ impl AnyFleet for Fleet {
         self.locate(host, origin)
     }
 
-    fn missing_modules_warning(&self, keys: &[LookupKey]) -> Option<Diagnostic> {
-        missing_modules_warning(&self.missing_modules(keys))
+    fn caveats(&self, keys: &[LookupKey]) -> Caveats<'_> {
+        let mut missing_modules = None;
+        if !keys.is_empty() {
+            missing_modules = missing_modules_warning(&self.missing_modules(keys));
+        }
+        Caveats {
+            missing_modules,
+            files_without_keys: self.files_without_keys().collect(),
+            level_flags: self.unknown_level_flags(),
+            is_of_module: self.is_of_module(),
+        }
     }
 
     fn unread_levels(
@@ -225,22 +222,6 @@ impl AnyFleet for Fleet {
             notes.extend(self.note_of_merge(key, rows));
         }
         notes
-    }
-
-    fn files_without_keys(&self) -> Vec<&str> {
-        self.files_without_keys().collect()
-    }
-
-    fn unknown_level_flags(&self) -> BTreeSet<String> {
-        self.unknown_level_flags()
-    }
-
-    fn is_of_module(&self) -> bool {
-        self.is_of_module()
-    }
-
-    fn has_variables_from_data(&self) -> bool {
-        self.parts.iter().any(|part| part.site.has_variables_from_data())
     }
 }
 

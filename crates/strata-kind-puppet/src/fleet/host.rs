@@ -8,7 +8,6 @@ use strata_hiera::index::{Level, Place, Section};
 use strata_hiera::{Explanation, LookupKey, Query, Scope as _};
 use strata_site::Parameter;
 use strata_site::fleet::asked::Asked as _;
-use strata_site::model::hosts::short_name;
 use strata_site::model::records::SENSITIVE;
 use strata_site::model::{Error, HostId, Location, State};
 use strata_site::secrets::content;
@@ -16,7 +15,7 @@ use strata_value::{Origin, Value};
 
 use super::Fleet;
 use crate::code::parameter_text::parameter_text;
-use crate::question::{FleetQuestion, Merge};
+use crate::question::FleetQuestion;
 
 /// A level, resolved for one host.
 pub struct HostLevel<'f> {
@@ -47,21 +46,6 @@ impl Fleet {
         merge: Option<&Value>,
     ) -> Result<(State, Vec<Location>), Diagnostics> {
         self.any().lookup(host, key, merge)
-    }
-
-    /// For a sample, lists the unknown variables that may give a host another result than [`Self::lookup`].
-    pub fn depends_on(
-        &self,
-        host: HostId,
-        key: &LookupKey,
-        merge: Option<&Value>,
-    ) -> BTreeSet<String> {
-        if !self.has_samples() {
-            return BTreeSet::new();
-        }
-        let merge = merge.and_then(|written| Merge::new(written).ok());
-        let question = FleetQuestion::new(self, key, merge.as_ref());
-        question.doubts(host).into_iter().map(|name| short_name(&name).to_owned()).collect()
     }
 
     /// Returns the error of a broken file, if it makes all of a host's lookups fail.

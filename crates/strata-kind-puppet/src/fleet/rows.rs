@@ -1,7 +1,6 @@
 //! Who gets which value of one key, and which values are secret.
 
 use std::cmp::Reverse;
-use std::collections::BTreeSet;
 
 use strata_diagnostics::Diagnostics;
 use strata_hiera::LookupKey;
@@ -38,7 +37,7 @@ impl Fleet {
                 row.locations.insert(location);
             } else {
                 let locations = [location].into();
-                rows.push(Row { hosts: Vec::new(), state, locations, depends_on: BTreeSet::new() });
+                rows.push(Row { locations, ..Row::new(Vec::new(), state) });
             }
         }
         rows.sort_by_key(|row| Reverse(row.locations.len()));

@@ -1,12 +1,10 @@
 //! A question to all sites of a fleet.
 
-use std::borrow::Cow;
-use std::collections::BTreeSet;
-
 use strata_hiera::{Explanation, LookupKey};
 use strata_site::fleet::asked::Asked;
+use strata_site::model::hosts::short_name;
 use strata_site::model::marks::hidden_if;
-use strata_site::model::{HostId, State};
+use strata_site::model::{Cause, Doubt, HostId, State};
 use strata_value::Value;
 
 use super::{Merge, Question, state_of, with_tokens_as_text};
@@ -82,25 +80,17 @@ impl Asked for FleetQuestion<'_> {
         state.map(|value| hidden_if(self.is_secret(), value))
     }
 
-    fn doubts(&self, host: HostId) -> BTreeSet<Cow<'_, str>> {
-        let (part, local) = self.fleet.places[host as usize];
-        self.parts[part].doubts(local).into_iter().map(Cow::Borrowed).collect()
-    }
-
-    /// A sample lacks a key that its real hosts get from another level, and shows tokens where they have text.
-    fn state_to_judge(&self, host: HostId) -> State {
+    fn doubts(&self, host: HostId) -> Vec<Doubt> {
         let (part, local) = self.fleet.places[host as usize];
         let question = &self.parts[part];
-        match self.state(host) {
-            state if !question.is_in_doubt(local) => state,
-            state @ State::Value(_) if !question.has_unknown_tokens(local) => state,
-            _ => State::Unknown,
+        if !question.is_in_doubt(local) {
+            return Vec::new();
         }
-    }
-
-    fn is_in_doubt(&self, host: HostId) -> bool {
-        let (part, local) = self.fleet.places[host as usize];
-        self.parts[part].is_in_doubt(local)
+        // A sample shows tokens where its real hosts have text.
+        let cause =
+            if question.has_unknown_tokens(local) { Cause::MissingFact } else { Cause::OtherHosts };
+        let names = question.doubts(local).into_iter().map(|name| short_name(name).to_owned());
+        vec![Doubt { subjects: names.collect(), ..Doubt::of(cause) }]
     }
 
     fn is_secret(&self) -> bool {

@@ -8,13 +8,12 @@ use strata_files::path::PathExt as _;
 use strata_files::{DecryptSops, OldAndNew};
 use strata_hiera::{Dialect, Facts};
 use strata_repository::lint::{LintOptions, Linted};
-use strata_repository::lookup::{HostLookup, LookupOptions};
+use strata_repository::lookup::{HostAnswers, LookupRequest};
 use strata_repository::{DiffRequest, Draft, OpenSite, Sides, SiteDiff, SiteKind, real};
 use strata_secrets::HieraEyaml;
 use strata_site::{About, AnyFleet};
 
-use super::lookup::OpenTree;
-use super::{HieraSite, PuppetSite, Version, draft, layout, lint};
+use super::{HieraSite, PuppetSite, Version, draft, layout, lint, lookup};
 use crate::{Builder, Fleet};
 
 impl SiteKind for HieraSite {
@@ -67,38 +66,29 @@ impl SiteKind for HieraSite {
         draft::of(self.within(site))
     }
 
-    fn fleet_of(
+    fn fleet(
         &self,
         site: &OpenSite,
-        hosts: &Arc<[Facts]>,
+        hosts: Option<&Arc<[Facts]>>,
+        sops: Option<&Arc<dyn DecryptSops>>,
     ) -> Result<Arc<dyn AnyFleet>, Diagnostics> {
-        Ok(Arc::new(self.within(site).noted_fleet(hosts)?))
-    }
-
-    fn decrypted_fleet_of(
-        &self,
-        site: &OpenSite,
-        hosts: &Arc<[Facts]>,
-        _: &Arc<dyn DecryptSops>,
-    ) -> Result<Arc<dyn AnyFleet>, Diagnostics> {
+        let site = self.within(site);
+        let Some(hosts) = hosts else { return Ok(site.fleet()?) };
+        if sops.is_none() {
+            return Ok(Arc::new(site.noted_fleet(hosts)?));
+        }
         let builder = Arc::new(Builder::with_decrypt(Arc::new(HieraEyaml::new())));
         let version = &Version { builder, ..self.version.clone() };
-        Ok(Arc::new(PuppetSite { version, ..self.within(site) }.noted_fleet(hosts)?))
-    }
-
-    fn fleet(&self, site: &OpenSite) -> Result<Arc<dyn AnyFleet>, Diagnostics> {
-        Ok(self.within(site).fleet()?)
+        Ok(Arc::new(PuppetSite { version, ..site }.noted_fleet(hosts)?))
     }
 
     fn look_up(
         &self,
         site: &OpenSite,
         host: &Facts,
-        options: LookupOptions,
-        ask: &mut dyn FnMut(&dyn HostLookup),
-    ) -> Result<(), Diagnostics> {
-        ask(&OpenTree::open(self.within(site), host, options)?.host(host.clone()));
-        Ok(())
+        request: &LookupRequest,
+    ) -> Result<HostAnswers, Diagnostics> {
+        lookup::look_up(self.within(site), host, request)
     }
 
     fn dialect(&self) -> Dialect {

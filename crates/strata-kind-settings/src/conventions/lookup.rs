@@ -1,7 +1,5 @@
 //! Finds a key in any spelling that its framework accepts, such as `logging:loglevel` for `Logging.LogLevel`.
 
-use std::borrow::Cow;
-
 use strata_diagnostics::Diagnostics;
 use strata_lookup::{Dialect, LookupKey, Segment};
 use strata_site::layers::{LayerId, LayeredFleet};
@@ -131,27 +129,20 @@ pub(crate) fn convention_of_layer(fleet: &LayeredFleet, layer: LayerId) -> Optio
     convention_of(fleet, *fleet.readers[layer].first()?)
 }
 
-/// Whether the framework of a layer splits and respells its keys.
-pub(crate) fn has_properties(fleet: &LayeredFleet, layer: LayerId) -> bool {
-    convention_of_layer(fleet, layer).is_some_and(Convention::has_properties)
-}
-
-/// Returns a key as it is spelled in the result or a layer of a host. The root key stays.
-pub(crate) fn key_in<'k>(
-    fleet: &LayeredFleet,
-    host: HostId,
-    values: &Map,
-    key: &'k LookupKey,
-) -> Cow<'k, LookupKey> {
-    if !key.is_path()
-        && let Some(form) = fleet.form::<SettingsForm>()
-        && let Some(convention) = form.conventions[host as usize]
-        && convention.has_properties()
-        && let Some(found) = spell(key, values, convention, &form.loose_keys.spellings)
-        && let Ok(spelled) = LookupKey::parse(&found.text, Dialect::Hiera)
-        && spelled.root() == key.root()
-    {
-        return Cow::Owned(spelled);
+impl SettingsForm {
+    /// Returns a key as the result or a layer of a host spells it, under its convention. The root key stays.
+    pub(crate) fn spelled_in(
+        &self,
+        host: HostId,
+        values: &Map,
+        key: &LookupKey,
+    ) -> Option<LookupKey> {
+        let convention = self.conventions[host as usize]?;
+        if key.is_path() || !convention.has_properties() {
+            return None;
+        }
+        let found = spell(key, values, convention, &self.loose_keys.spellings)?;
+        let spelled = LookupKey::parse(&found.text, Dialect::Hiera).ok()?;
+        (spelled.root() == key.root()).then_some(spelled)
     }
-    Cow::Borrowed(key)
 }

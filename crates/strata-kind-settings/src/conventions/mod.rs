@@ -18,7 +18,7 @@ use std::rc::Rc;
 use std::sync::Arc;
 
 use strata_codec::Limits;
-use strata_diagnostics::{Code, Diagnostic, Diagnostics, SourceFile, SourceMap, Span, one_line};
+use strata_diagnostics::{Code, Diagnostic, Diagnostics, SourceFile, SourceMap, one_line};
 use strata_files::{DecryptSops, Files};
 use strata_lookup::Facts;
 use strata_site::layers::{Layer, LayerId, Reading};
@@ -27,7 +27,7 @@ use strata_value::{Key, Map, Value};
 
 use crate::parsed::ParsedFiles;
 use crate::{file, files_of_environment};
-pub(crate) use lookup::{LooseKeys, convention_of, convention_of_layer, has_properties, key_in};
+pub(crate) use lookup::{LooseKeys, convention_of, convention_of_layer};
 pub(crate) use spring::{Placeholder, spring_environments};
 use tree::{Property, Spellings};
 
@@ -298,13 +298,11 @@ impl<'r> LayerBuilder<'r> {
         let properties = self.spellings.unify(&section.properties, convention, usize::MAX);
         Layer {
             name: section.condition.label(file),
-            file: file.clone(),
-            source: section.source.clone(),
-            start: section.source.as_ref().map_or(Span::NONE, |source| source.span(0..0)),
-            level,
             values: tree::merge(&[properties], convention),
             errors: section.errors.clone(),
             is_secret: self.spring.reader.files.is_secret(file),
+            is_whole_file: false,
+            ..Layer::of_file(file, section.source.clone(), level)
         }
     }
 }

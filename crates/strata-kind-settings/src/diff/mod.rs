@@ -25,7 +25,11 @@ fn diff(
 ) -> Diff {
     add_respelled_values(fleets, &mut ledger);
     let comparison = LayerComparison { one_sided, ..LayerComparison::new(fleets, None) };
-    comparison.diff(ledger, is_wanted)
+    let keys = comparison.compare_keys(is_wanted, ledger.value_paths);
+    if is_wanted.is_none() {
+        keys.add(crate::refusals::new_failures(&comparison));
+    }
+    comparison.settle(ledger, keys.finish())
 }
 
 /// Adds a gap for each value that Strata reads as before, but that a reader of YAML 1.1 would find changed.

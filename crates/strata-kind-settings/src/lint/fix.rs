@@ -2,23 +2,23 @@
 
 use std::collections::BTreeSet;
 
-use strata_diagnostics::Diagnostics;
 use strata_site::layers::lint::fix::LayerEntry;
 use strata_site::layers::lint::fix::doubt::{Doubts, value_at};
-use strata_site::layers::{Choice, LayerId};
+use strata_site::layers::{Choice, LayerId, LayeredFleet};
 use strata_site::model::source::{offset, span};
 use strata_value::Value;
 
 use crate::Convention;
 use crate::conventions::convention_of_layer;
+use crate::fleet::SettingsForm;
 use crate::spelling::difference;
 
 /// Another program reads plain settings, and may see a difference where Strata sees none.
 pub(crate) fn of_other_readers(
     doubts: &Doubts<'_>,
     entry: &LayerEntry<'_>,
-    warnings: &[Diagnostics],
 ) -> Option<&'static str> {
+    let SettingsForm { warnings, .. } = doubts.fleet.form()?;
     let layers = &doubts.fleet.table.layers;
     let has_tags = |id: LayerId| warnings[id].iter().any(|warning| warning.code == "yaml-tag");
     let is_helm = |id: LayerId| convention_of_layer(doubts.fleet, id) == Some(Convention::Helm);
@@ -85,4 +85,9 @@ fn has_null_member(value: &Value) -> bool {
 fn starts_like_date(text: &str) -> bool {
     let Some((year, _)) = text.split_once('-') else { return false };
     year.len() == 4 && year.bytes().all(|byte| byte.is_ascii_digit())
+}
+
+pub(super) fn of_profile(fleet: &LayeredFleet, layer: LayerId) -> Option<&'static str> {
+    let is_spring = convention_of_layer(fleet, layer) == Some(Convention::Spring);
+    is_spring.then_some("Spring may combine this profile with one that sets another value")
 }

@@ -17,7 +17,7 @@ use strata_site::model::parallel;
 use strata_site::model::source::{offset, span};
 use strata_value::{Entry, Key, Map, Step, Value};
 
-use crate::conventions::{convention_of_layer, has_properties};
+use crate::conventions::convention_of_layer;
 use crate::file::is_yaml;
 use crate::fleet::SettingsForm;
 use crate::{Convention, refusals};
@@ -26,6 +26,8 @@ use misspelled::{MAX_KEYS, Mentions};
 /// Checks the files of all environments.
 pub(crate) fn lint(fleet: &LayeredFleet, settings: &Settings) -> Report {
     let mut lint = LayerLint::of_hosts(fleet, settings, None);
+    lint.keeps_layer = fix::of_profile;
+    lint.keeps_entry = fix::of_other_readers;
     lint.add_unread_layers();
     if let Some(form) = fleet.form() {
         lint.report.findings.extend(check(fleet, form));
@@ -100,7 +102,7 @@ fn in_overrides(
             let mut overrides = Overrides {
                 layer,
                 possible_layers,
-                can_replace_maps: !has_properties(fleet, id),
+                can_replace_maps: fleet.table.layers[id].is_whole_file,
                 outline: if has_anchors { Outline::new(file.text()) } else { Outline::default() },
                 mentions: Mentions::new(&lower, &*fleet.files),
                 path: Vec::new(),

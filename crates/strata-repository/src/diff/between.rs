@@ -5,25 +5,28 @@ use std::sync::Arc;
 use strata_diagnostics::{Diagnostic, Diagnostics};
 use strata_files::OldAndNew;
 use strata_lookup::Facts;
+use strata_site::diff::{Diff, DiffPaths};
+use strata_site::layers::LayeredFleet;
+use strata_site::layers::diff::WantedKeys;
 use strata_site::{DEFAULT_ENVIRONMENT, Selection, host_label, host_name};
 
 use crate::hosts::environment_of;
 use crate::{DiffRequest, OpenSite, SiteDiff};
 
 impl OpenSite {
-    /// Compares two hosts of a layered fleet.
-    pub(crate) fn compare_layers_of(
+    /// Reads two hosts into a table of layers, and passes that to `compare`.
+    pub fn compare_pair_with(
         &self,
         names: OldAndNew<&str>,
         request: &DiffRequest<'_>,
+        compare: fn(&LayeredFleet, WantedKeys<'_>, DiffPaths<'_>) -> Diff,
     ) -> Result<SiteDiff, Diagnostics> {
         let pair = match request.pair {
             Some(pair) => Arc::clone(pair),
             None => self.pair_among_all(names)?,
         };
         let fleet = self.checked_layers(&self.reading(), &pair)?;
-        let ids = OldAndNew { old: 0, new: 1 };
-        let diff = fleet.diff_hosts(ids, request.wanted_keys(), request.paths);
+        let diff = compare(&fleet, request.wanted_keys(), request.paths);
         Ok(SiteDiff::of_pair(diff, Arc::new(fleet), names))
     }
 

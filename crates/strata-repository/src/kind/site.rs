@@ -7,12 +7,13 @@ use std::sync::Arc;
 use strata_diagnostics::{Diagnostic, Diagnostics};
 use strata_files::{DecryptSops, Files, OldAndNew};
 use strata_lookup::{Dialect, Facts};
+use strata_site::layers::diff::diff_pair;
 use strata_site::layers::{LayeredFleet, Reading};
 use strata_site::model::PlannedResource;
 use strata_site::{About, AnyFleet, lint};
 
 use crate::lint::{LintOptions, Linted};
-use crate::lookup::{HostLookup, LookupOptions};
+use crate::lookup::{HostAnswers, LookupRequest};
 use crate::{DiffRequest, Editor, Follower, HostSource, OpenSite, Sides, SiteDiff};
 
 /// A site that was found. The defaults are for one whose fleet is a [`LayeredFleet`].
@@ -63,40 +64,26 @@ pub trait SiteKind: HostSource + Editor + Follower + Any + Send + Sync {
         Err(Diagnostic::error("usage", format!("{} has no layers", self.about().title)).into())
     }
 
-    fn fleet_of(
+    /// Returns the fleet of some hosts, or else of the selected ones. With `sops`, it decrypts all that the user has a key for.
+    fn fleet(
         &self,
         site: &OpenSite,
-        hosts: &Arc<[Facts]>,
+        hosts: Option<&Arc<[Facts]>>,
+        sops: Option<&Arc<dyn DecryptSops>>,
     ) -> Result<Arc<dyn AnyFleet>, Diagnostics> {
-        Ok(Arc::new(site.checked_layers(&site.reading(), hosts)?))
+        let hosts = hosts.cloned().map_or_else(|| site.real_hosts(), Ok)?;
+        let reading = Reading { sops: sops.cloned(), ..site.reading() };
+        Ok(Arc::new(site.checked_layers(&reading, &hosts)?))
     }
 
-    /// Like [`Self::fleet_of`], with the plain text of the values that the user has a key for.
-    fn decrypted_fleet_of(
-        &self,
-        site: &OpenSite,
-        hosts: &Arc<[Facts]>,
-        sops: &Arc<dyn DecryptSops>,
-    ) -> Result<Arc<dyn AnyFleet>, Diagnostics> {
-        let reading = Reading { sops: Some(Arc::clone(sops)), ..site.reading() };
-        Ok(Arc::new(site.checked_layers(&reading, hosts)?))
-    }
-
-    /// Returns the fleet of the selected hosts.
-    fn fleet(&self, site: &OpenSite) -> Result<Arc<dyn AnyFleet>, Diagnostics> {
-        self.fleet_of(site, &site.real_hosts()?)
-    }
-
-    /// Calls `ask` with one host.
+    /// Answers for one host.
     fn look_up(
         &self,
         site: &OpenSite,
         host: &Facts,
-        options: LookupOptions,
-        ask: &mut dyn FnMut(&dyn HostLookup),
-    ) -> Result<(), Diagnostics> {
-        ask(&site.layers_of_one(host.clone(), options.sops)?);
-        Ok(())
+        request: &LookupRequest,
+    ) -> Result<HostAnswers, Diagnostics> {
+        site.look_up_in_layers(host, request)
     }
 
     /// Lists the resources that a plan of a host would have, if the kind [has plans](About::has_plans).
@@ -130,31 +117,33 @@ pub trait SiteKind: HostSource + Editor + Follower + Any + Send + Sync {
         names: OldAndNew<&str>,
         request: &DiffRequest<'_>,
     ) -> Result<SiteDiff, Diagnostics> {
-        site.compare_layers_of(names, request)
+        site.compare_pair_with(names, request, diff_pair)
     }
 
     // What is wrong with it.
 
     fn lint(&self, site: &OpenSite, options: &LintOptions) -> Result<Linted, Diagnostics> {
-        crate::lint::layers::lint(site, options, &|fleet, settings| {
-            self.lint_layers(fleet, settings)
-        })
+        crate::lint::layers::lint(site, options, &self.layer_checks().check)
     }
 
-    /// Checks the values in a fleet from [`Self::layers`].
-    fn lint_layers(&self, _fleet: &LayeredFleet, _settings: &lint::Settings) -> lint::Report {
-        lint::Report::default()
+    fn layer_checks(&self) -> LayerChecks {
+        LayerChecks::of(|_, _| lint::Report::default())
     }
+}
 
+/// How to lint and to fix the fleet from [`SiteKind::layers`].
+pub struct LayerChecks {
+    pub check: fn(&LayeredFleet, &lint::Settings) -> lint::Report,
     /// Whether a [real](crate::real) path is code that gets the merged values, although lint may not read it.
     /// A key that only such files name can be fixed.
-    fn is_own_code(&self, _path: &Path) -> bool {
-        false
-    }
-
+    pub is_own_code: fn(&Path) -> bool,
     /// Whether another version of the files has a host of the working tree.
-    fn has_host_in(&self, _site: &OpenSite, _host: &Facts, _files: &dyn Files) -> bool {
-        true
+    pub has_host_in: fn(&OpenSite, &Facts, &dyn Files) -> bool,
+}
+
+impl LayerChecks {
+    pub const fn of(check: fn(&LayeredFleet, &lint::Settings) -> lint::Report) -> Self {
+        Self { check, is_own_code: |_| false, has_host_in: |_, _, _| true }
     }
 }
 

@@ -181,7 +181,7 @@ impl LayerLinter<'_> {
         let site = self.site;
         // An older revision or the index may lack a host of the working tree.
         let mut hosts = hosts.to_vec();
-        hosts.retain(|host| site.kind.has_host_in(site, host, &*reading.files));
+        hosts.retain(|host| (site.kind.layer_checks().has_host_in)(site, host, &*reading.files));
         site.kind.layers(site, reading, &hosts.into())
     }
 

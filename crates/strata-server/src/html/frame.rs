@@ -182,7 +182,7 @@ fn shortcuts() -> Html {
 
 fn without_facts(fleet: &dyn strata_site::AnyFleet) -> &'static str {
     match fleet {
-        _ if fleet.is_of_module() => OF_MODULE,
+        _ if fleet.caveats(&[]).is_of_module => OF_MODULE,
         _ if fleet.has_samples() => SAMPLES,
         _ => NO_FACTS,
     }

@@ -5,10 +5,10 @@ use std::sync::Arc;
 
 use maud::{Html, html};
 use strata_hiera::LookupKey;
-use strata_site::layers::{Doubt, Variant};
 use strata_site::model::spreadsheet::Cell;
+use strata_site::model::{Cause, Doubt, Variant};
 use strata_site::records::{self, Field, list, record};
-use strata_site::{Error, HostId, State};
+use strata_site::{Error, HostId, Row, State};
 use strata_value::Value;
 
 use crate::html;
@@ -33,20 +33,14 @@ impl Doubts {
         site: &Snapshot,
         host: HostId,
         key: &LookupKey,
-        depends_on: BTreeSet<String>,
+        merge: Option<&Value>,
     ) -> Self {
-        let mut reasons = Vec::new();
-        for error in site.fleet.reasons_for_doubt(host, key) {
-            // The variants say more than this error.
-            let is_about_variants =
-                error.code == Doubt::AMBIGUOUS && depends_on.contains(Doubt::OF_SCOPE);
-            if let State::Failed(reason) = State::failed(&error.into(), site.fleet.sources(host))
-                && !is_about_variants
-            {
-                reasons.push(reason);
-            }
-        }
-        Self { host, depends_on, reasons, variants: site.fleet.variants(host, key) }
+        Self::read(site, host, key, merge, true)
+    }
+
+    /// The first host of a row stands for all of them.
+    pub(super) fn of_row(site: &Snapshot, row: &Row, key: &LookupKey) -> Self {
+        Self { depends_on: row.depends_on.clone(), ..Self::of(site, row.hosts[0], key, None) }
     }
 
     /// Like [`Self::of`], for one value of many. It does not evaluate a stack to explain a placeholder.
@@ -54,9 +48,39 @@ impl Doubts {
         site: &Snapshot,
         host: HostId,
         key: &LookupKey,
-        depends_on: BTreeSet<String>,
+        merge: Option<&Value>,
     ) -> Self {
-        if depends_on.is_empty() { Self::default() } else { Self::of(site, host, key, depends_on) }
+        Self::read(site, host, key, merge, false)
+    }
+
+    fn read(
+        site: &Snapshot,
+        host: HostId,
+        key: &LookupKey,
+        merge: Option<&Value>,
+        wants_all_reasons: bool,
+    ) -> Self {
+        let Ok(asked) = site.fleet.ask(key, merge.into()) else { return Self::default() };
+        let doubts = asked.doubts(host);
+        let mut found = Self { host, depends_on: Doubt::subjects(&doubts), ..Self::default() };
+        if found.depends_on.is_empty() && !wants_all_reasons {
+            return found;
+        }
+        for doubt in doubts {
+            if let Cause::Scopes(variants) = doubt.cause {
+                found.variants = variants;
+            }
+        }
+        for error in asked.reasons(host) {
+            // The variants say more than this error.
+            let is_about_variants = error.code == Doubt::AMBIGUOUS && found.has_variants();
+            if let State::Failed(reason) = State::failed(&error.into(), site.fleet.sources(host))
+                && !is_about_variants
+            {
+                found.reasons.push(reason);
+            }
+        }
+        found
     }
 
     pub(super) fn has_variants(&self) -> bool {

@@ -92,7 +92,7 @@ impl<'c> HostView<'c> {
         for &key in &found[paging.range()] {
             let merge = context.merge(key)?;
             let (state, locations) = fleet.lookup(id, key, merge.as_ref())?;
-            let doubts = Doubts::in_list(site, id, key, site.depends_on(id, key, merge.as_ref()));
+            let doubts = Doubts::in_list(site, id, key, merge.as_ref());
             keys.push(KeyRow { key: key.as_str(), state, locations, doubts });
         }
         Ok(Self { context, id, keys, tree: None, plan, paging, levels, failure })

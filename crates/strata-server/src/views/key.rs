@@ -103,7 +103,7 @@ impl<'c> KeyView<'c> {
         let paging = Paging::new(context, all_lines.len(), LINES)?;
         Ok(Self {
             lines: html::located_lines(site, host, &all_lines[paging.range()]),
-            doubts: Doubts::of(site, host, &key, site.depends_on(host, &key, merge.as_ref())),
+            doubts: Doubts::of(site, host, &key, merge.as_ref()),
             lookups: token_lookups(site, host, &key, &explanation),
             reasons: Reasons::new(site, host, &key, &explanation),
             parameter,
@@ -175,7 +175,7 @@ impl<'c> KeyView<'c> {
                     }
                 },
                 State::Unknown => div.empty {
-                    @let flags = Vec::from_iter(site.fleet.unknown_level_flags()).join(" ");
+                    @let flags = Vec::from_iter(site.fleet.caveats(&[]).level_flags).join(" ");
                     @if flags.is_empty() {
                         p { (html::prose("The value is unknown: a merge or `convert_to` needs a private key or a type alias.")) }
                         p.soft { (html::prose("`strata lookup` can tell.")) }

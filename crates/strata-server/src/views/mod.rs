@@ -146,10 +146,11 @@ fn catalog_view<'c>(context: Context<'c>, host: HostId) -> Result<Box<dyn View +
     if fleet.about().has_plans {
         return Ok(Box::new(planned::PlanView::new(context, host)?));
     }
-    if let Some(files) = fleet.written_files(host) {
+    let layers: &strata_site::layers::LayeredFleet =
+        fleet.downcast().expect("each kind but Puppet has a table of layers");
+    if let Some(files) = layers.written_files(host) {
         return Ok(Box::new(written::WrittenFiles::new(context, host, files)?));
     }
-    let layers = fleet.downcast().expect("each kind but Puppet has a table of layers");
     Ok(Box::new(resources::ResourceList::new(context, layers, host)?))
 }
 

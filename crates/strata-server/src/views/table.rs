@@ -3,7 +3,7 @@
 use std::sync::Arc;
 
 use maud::{Html, html};
-use strata_site::layers::Doubt;
+use strata_site::Doubt;
 use strata_site::model::spreadsheet::Cell;
 use strata_site::records::{list, number, record};
 use strata_site::table::{HostFamilies, TableCell, TableRow, ValueTable};

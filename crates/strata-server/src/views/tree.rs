@@ -7,7 +7,7 @@ use std::ops::Range;
 
 use maud::{Html, html};
 use strata_hiera::LookupKey;
-use strata_site::layers::Doubt;
+use strata_site::Doubt;
 use strata_site::model::spreadsheet::Cell;
 use strata_site::paths::parts_of;
 use strata_site::search::Words;
@@ -52,13 +52,14 @@ impl<'c> ValueTree<'c> {
         let mut tree = Self { lines: Vec::new(), leaf_count: 0, found_count: 0 };
         for key in fleet.keys_of(host) {
             let merge = context.merge(key)?;
-            let (state, _) = fleet.lookup(host, key, merge.as_ref())?;
+            let asked = fleet.ask(key, merge.as_ref().into())?;
+            let state = asked.state(host);
             let path = fleet.path_of_key(key.as_str());
             // For a sample, only the lines of a page are asked.
             let causes = if fleet.has_samples() {
                 BTreeSet::new()
             } else {
-                fleet.depends_on(host, key, None)
+                Doubt::subjects(&asked.doubts(host))
             };
             let is_doubted = !causes.is_empty();
             let line = TreeLine { key, path, parent_length: 0, depth: 0, leaf: None, is_doubted };
@@ -177,16 +178,11 @@ impl TreeLine<'_> {
         let site = context.site();
         if site.fleet.has_samples() {
             let merge = context.merge(self.key).unwrap_or_default();
-            return Doubts::in_list(
-                site,
-                host,
-                self.key,
-                site.depends_on(host, self.key, merge.as_ref()),
-            );
+            return Doubts::in_list(site, host, self.key, merge.as_ref());
         }
         let is_asked = self.is_doubted && self.leaf.is_some();
         match if is_asked { site.key(&self.path) } else { None } {
-            Some(key) => Doubts::in_list(site, host, &key, site.depends_on(host, &key, None)),
+            Some(key) => Doubts::in_list(site, host, &key, None),
             None => Doubts::default(),
         }
     }

@@ -108,7 +108,8 @@ impl View for ValueList<'_> {
     fn table(&self) -> Option<Table> {
         let mut table = Table::new("values", ["host", "value", "from", "may differ by"]);
         for row in self.rows.iter() {
-            let [value, remark] = doubts_of(self.context, &self.key, row).cells(&row.state);
+            let [value, remark] =
+                Doubts::of_row(self.context.site(), row, &self.key).cells(&row.state);
             for host in &row.hosts {
                 let name = self.context.site().name(*host);
                 table.push([
@@ -197,7 +198,7 @@ pub(super) fn table<'r>(
                 tr {
                     td { (html::bar(row.hosts.len(), total, is_own || own.is_none())) }
                     td {
-                        @let doubts = doubts_of(context, key, row);
+                        @let doubts = Doubts::of_row(context.site(), row, key);
                         @let edits = if doubts.is_unknown() { None } else { html::edits(base, &row.state) };
                         (doubts.html(site, &row.state, &html! {
                             @match (edits, row.state.value()) {
@@ -226,15 +227,10 @@ pub(super) fn table<'r>(
 }
 
 pub(super) fn row_record(context: Context<'_>, key: &LookupKey, row: &Row) -> Value {
-    let mut fields = doubts_of(context, key, row).fields(context.site(), &row.state);
+    let mut fields = Doubts::of_row(context.site(), row, key).fields(context.site(), &row.state);
     fields.push(("locations", records::locations(&row.locations)));
     fields.push(("hosts", hosts_of(context, key, row).record(context)));
     record(fields)
-}
-
-/// The first host of a row stands for all of them.
-fn doubts_of(context: Context<'_>, key: &LookupKey, row: &Row) -> Doubts {
-    Doubts::of(context.site(), row.hosts[0], key, row.depends_on.clone())
 }
 
 /// A value does not fit into an address, so the list names it by one of its hosts.

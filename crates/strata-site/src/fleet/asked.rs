@@ -1,12 +1,10 @@
 //! [`Asked`]: one key of a fleet, ready for lookups.
 
-use std::borrow::Cow;
-use std::collections::BTreeSet;
-
+use strata_diagnostics::Diagnostics;
 use strata_value::Value;
 
 use crate::model::hosts::Column;
-use crate::{HostId, State};
+use crate::model::{Doubt, HostAnswer, HostId, State};
 
 /// Who decides how a key is merged.
 #[derive(Clone, Copy)]
@@ -25,7 +23,7 @@ impl<'v> From<Option<&'v Value>> for Merging<'v> {
     }
 }
 
-/// One key of a fleet. The methods with a default are for samples.
+/// One key of a fleet.
 pub trait Asked {
     /// Divides all hosts into groups that get the same state for the same reasons.
     fn groups(&self) -> Vec<Vec<HostId>>;
@@ -36,8 +34,22 @@ pub trait Asked {
     /// Whether the key's whole value is a secret.
     fn is_secret(&self) -> bool;
 
+    /// Says why a host may get another result.
+    fn doubts(&self, host: HostId) -> Vec<Doubt>;
+
+    /// Returns an error for each doubt that [makes the value unknown](Doubt::makes_unknown). It may evaluate the host again.
+    fn reasons(&self, _host: HostId) -> Diagnostics {
+        Diagnostics::new()
+    }
+}
+
+impl dyn Asked + '_ {
+    pub fn answer(&self, host: HostId) -> HostAnswer {
+        HostAnswer { state: self.state(host), doubts: self.doubts(host) }
+    }
+
     /// Gives each host the number of its group.
-    fn column(&self) -> Column {
+    pub fn column(&self) -> Column {
         let groups = self.groups();
         let mut column = vec![0; groups.iter().map(Vec::len).sum()];
         for (number, group) in (0..).zip(groups) {
@@ -46,20 +58,5 @@ pub trait Asked {
             }
         }
         column.into()
-    }
-
-    /// Lists the unknown variables that may give a host another result.
-    fn doubts(&self, _: HostId) -> BTreeSet<Cow<'_, str>> {
-        BTreeSet::new()
-    }
-
-    /// Whether a host that fits a sample may get another result.
-    fn is_in_doubt(&self, _: HostId) -> bool {
-        false
-    }
-
-    /// Like [`Self::state`], but unknown if it may be that no host that fits a sample gets this result.
-    fn state_to_judge(&self, host: HostId) -> State {
-        self.state(host)
     }
 }

@@ -13,13 +13,12 @@ use std::collections::BTreeSet;
 use std::sync::Arc;
 
 use strata_diagnostics::{Diagnostic, Diagnostics, SourceMap};
-use strata_lookup::{Dialect, Explanation, Facts, LookupKey, Query, Terms};
+use strata_lookup::{Dialect, Explanation, Facts, LookupKey, Query, Terms, UnknownLevel};
 use strata_value::{Origin, Value};
 
 use crate::diff::Diff;
-use crate::layers::Variant;
 use crate::model::{
-    About, Error, HostId, Location, Row, SecretInputs, State, WrittenFile, host_name,
+    About, Cause, Doubt, Error, HostId, Location, Row, SecretInputs, State, host_name,
 };
 use crate::secrets::{PublishingFilter, place_of};
 use crate::test::catalog::TestedCatalog;
@@ -96,12 +95,6 @@ pub trait AnyFleet: Any + Send + Sync {
     /// Evaluates a host for the tests of its resources.
     fn tested_catalog(&self, host: HostId) -> Result<Box<dyn TestedCatalog + '_>, Diagnostics>;
 
-    /// Lists the files that were read.
-    fn source_maps(&self) -> Vec<&SourceMap>;
-
-    /// Names what is unknown, and may give a host another value for a key.
-    fn depends_on(&self, host: HostId, key: &LookupKey, merge: Option<&Value>) -> BTreeSet<String>;
-
     /// Shows a filter all values, so that it learns which are secrets.
     fn add_secrets(&self, filter: &mut PublishingFilter);
 
@@ -148,11 +141,6 @@ pub trait AnyFleet: Any + Send + Sync {
         crate::model::select::fact_names(self.hosts(), path)
     }
 
-    /// The environment of the files that a host reads, if they are in one.
-    fn environment(&self, _host: HostId) -> Option<&str> {
-        None
-    }
-
     /// The environment that a host is in.
     fn host_environment(&self, host: HostId) -> Option<&str> {
         self.hosts()[host as usize].environment.as_deref()
@@ -163,39 +151,9 @@ pub trait AnyFleet: Any + Send + Sync {
         Location::at(origin.address()?, self.sources(host))
     }
 
-    /// Whether a host has a value for a key, but only a run can tell it.
-    fn is_unknown_in_code(&self, _host: HostId, _key: &LookupKey) -> bool {
-        false
-    }
-
-    /// Names what may give a host another value at a path. Returns `None` if a doubt always concerns a whole key.
-    fn doubts_at(&self, _host: HostId, _path: &str) -> Option<BTreeSet<String>> {
-        None
-    }
-
-    /// Says why a host may get another value than its state has.
-    fn reasons_for_doubt(&self, _host: HostId, _key: &LookupKey) -> Diagnostics {
-        Diagnostics::new()
-    }
-
-    /// Whether a part of a value only stands for what a run will give.
-    fn has_placeholder(&self, _value: &Value) -> bool {
-        false
-    }
-
-    /// Lists the values of a key that differs between the plays and roles of a host. Any other key has none.
-    fn variants(&self, _host: HostId, _key: &LookupKey) -> Vec<Variant> {
-        Vec::new()
-    }
-
-    /// Renders the files of a host, if the kind has those instead of a catalog.
-    fn written_files(&self, _host: HostId) -> Option<Vec<WrittenFile>> {
-        None
-    }
-
-    /// Warns of the modules that may have data for some keys, but are not installed.
-    fn missing_modules_warning(&self, _keys: &[LookupKey]) -> Option<Diagnostic> {
-        None
+    /// Says what limits the answers about some keys.
+    fn caveats(&self, _keys: &[LookupKey]) -> Caveats<'_> {
+        Caveats::default()
     }
 
     /// Returns an error for the data that lookups of some hosts must go past. Without a `key`, it is about all keys.
@@ -217,26 +175,36 @@ pub trait AnyFleet: Any + Send + Sync {
     ) -> Vec<Diagnostic> {
         Vec::new()
     }
+}
 
-    /// Lists the data files whose keys are unknown.
-    fn files_without_keys(&self) -> Vec<&str> {
-        Vec::new()
-    }
-
-    /// Lists the options that would let Strata go past the levels that it cannot read.
-    fn unknown_level_flags(&self) -> BTreeSet<String> {
-        BTreeSet::new()
-    }
-
+/// What limits the answers of a fleet.
+#[derive(Default)]
+pub struct Caveats<'f> {
+    /// Warns of the modules that may have data for the keys, but are not installed.
+    pub missing_modules: Option<Diagnostic>,
+    /// The data files whose keys are unknown.
+    pub files_without_keys: Vec<&'f str>,
+    /// The options that would let Strata go past the levels that it cannot read.
+    pub level_flags: BTreeSet<String>,
     /// Whether the site is a module for others to use, which has no hosts of its own.
-    fn is_of_module(&self) -> bool {
-        false
-    }
+    pub is_of_module: bool,
+}
 
-    /// Whether a level or a token may read a variable that code takes from the data.
-    fn has_variables_from_data(&self) -> bool {
-        false
+/// Says how to go on when the results of some fleets are unknown.
+pub fn note_of_unknown(message: String, fleets: &[&dyn AnyFleet]) -> Diagnostic {
+    let note = Diagnostic::info(UnknownLevel::CODE, message);
+    if fleets.iter().any(|fleet| fleet.about().has_placeholders) {
+        return note.hint("`--node NAME` says why");
     }
+    let flags: BTreeSet<_> =
+        fleets.iter().flat_map(|fleet| fleet.caveats(&[]).level_flags).collect();
+    if flags.is_empty() {
+        return note
+            .note("a merge or `convert_to` needs a private key or a type alias")
+            .hint("look up the key for one host with `strata lookup`");
+    }
+    note.note("Strata cannot run the function of a level")
+        .hint(format!("to treat it as empty, pass `{}`", Vec::from_iter(flags).join(" ")))
 }
 
 impl dyn AnyFleet {
@@ -263,9 +231,36 @@ impl dyn AnyFleet {
     /// Whether some host has the root of a key.
     pub fn has_root_of(&self, key: &LookupKey) -> bool {
         let root = self.own_key(&self.meant_key(key)).root();
-        let mut hosts = 0..self.hosts().len() as HostId;
-        self.keys().contains(&*root.to_string())
-            || hosts.any(|host| self.is_unknown_in_code(host, key))
+        if self.keys().contains(&*root.to_string()) {
+            return true;
+        }
+        let is_computed = |host| {
+            let doubts = self.ask_as_code_does(key).doubts(host);
+            doubts.iter().any(|doubt| matches!(doubt.cause, Cause::Computed))
+        };
+        self.about().has_placeholders && (0..self.hosts().len() as HostId).any(is_computed)
+    }
+
+    /// Lists the files that were read.
+    pub fn source_maps(&self) -> Vec<&SourceMap> {
+        let mut all = vec![self.sources(0)];
+        for host in 1..self.hosts().len() as HostId {
+            let sources = self.sources(host);
+            if !all.iter().any(|known| std::ptr::eq(*known, sources)) {
+                all.push(sources);
+            }
+        }
+        all
+    }
+
+    /// Names what is unknown, and may give a host another value for a key.
+    pub fn depends_on(
+        &self,
+        host: HostId,
+        key: &LookupKey,
+        merge: Option<&Value>,
+    ) -> BTreeSet<String> {
+        self.ask(key, merge.into()).map_or_default(|asked| Doubt::subjects(&asked.doubts(host)))
     }
 
     /// Lists the [names](host_name) of the hosts.

@@ -1,7 +1,6 @@
 //! Who gets which value of one key.
 
 use std::cmp::Reverse;
-use std::collections::BTreeSet;
 
 use hashbrown::HashMap;
 use strata_diagnostics::Diagnostics;
@@ -10,8 +9,7 @@ use strata_value::Value;
 
 use super::asked::Asked;
 use crate::AnyFleet;
-use crate::model::hosts::short_name;
-use crate::model::{HostId, Row, State};
+use crate::model::{Doubt, HostId, Row, State};
 
 impl dyn AnyFleet {
     /// Looks up a key for all hosts, and returns one row per distinct result, most hosts first.
@@ -47,18 +45,15 @@ impl dyn AnyFleet {
             };
             let locations = state.locations(self.sources(hosts[0]));
             let doubts = question.doubts(hosts[0]);
-            let at = *positions.entry((state.clone(), doubts.is_empty())).or_insert_with(|| {
-                rows.push(Row {
-                    hosts: Vec::new(),
-                    state,
-                    locations: BTreeSet::new(),
-                    depends_on: BTreeSet::new(),
-                });
+            let subjects = Doubt::subjects(&doubts);
+            let at = *positions.entry((state.clone(), subjects.is_empty())).or_insert_with(|| {
+                rows.push(Row::new(Vec::new(), state));
                 rows.len() - 1
             });
             rows[at].hosts.extend(hosts);
             rows[at].locations.extend(locations);
-            rows[at].depends_on.extend(doubts.into_iter().map(|name| short_name(&name).to_owned()));
+            rows[at].depends_on.extend(subjects);
+            rows[at].is_unknown |= doubts.iter().any(Doubt::makes_unknown);
         }
         for row in &mut rows {
             row.hosts.sort_unstable();

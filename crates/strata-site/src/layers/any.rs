@@ -1,17 +1,16 @@
 //! A layered fleet as [any fleet](AnyFleet).
 
-use std::borrow::Cow;
 use std::collections::BTreeSet;
 use std::sync::Arc;
 
 use strata_diagnostics::{Diagnostic, Diagnostics, SourceMap};
-use strata_lookup::{Explanation, Facts, Layer, LookupKey, Query, Terms};
+use strata_lookup::{Explanation, Facts, Layer, LookupKey, Query};
 use strata_value::{Key, Origin, Value};
 
 use super::file::File;
-use super::{Choice, LayeredFleet, Variant};
+use super::{Choice, Keys, LayeredFleet};
 use crate::fleet::asked::{Asked, Merging};
-use crate::model::{About, Error, HostId, Location, State, WrittenFile};
+use crate::model::{About, Doubt, Error, HostId, Location, State};
 use crate::secrets::PublishingFilter;
 use crate::test::catalog::TestedCatalog;
 use crate::{AnyFile, AnyFleet, LevelName, LevelOfHost, Place};
@@ -23,10 +22,7 @@ struct Question<'f> {
 
 impl Asked for Question<'_> {
     fn groups(&self) -> Vec<Vec<HostId>> {
-        match self.fleet.table.form.evaluated() {
-            Some(kind) => self.fleet.groups_by_result(kind, &self.key),
-            None => self.fleet.groups_by_doubts(&self.key),
-        }
+        self.fleet.groups_by_answer(&self.key)
     }
 
     fn state(&self, host: HostId) -> State {
@@ -37,17 +33,12 @@ impl Asked for Question<'_> {
         self.fleet.is_secret(&self.key)
     }
 
-    fn doubts(&self, host: HostId) -> BTreeSet<Cow<'_, str>> {
-        self.fleet.causes_of_doubts(host, &self.key).into_iter().map(Cow::Owned).collect()
+    fn doubts(&self, host: HostId) -> Vec<Doubt> {
+        self.fleet.doubts(host, &self.key)
     }
 
-    fn state_to_judge(&self, host: HostId) -> State {
-        let may_read_more = self.fleet.table.form.may_read_more(self.fleet, host, self.key.root());
-        if may_read_more || !self.doubts(host).is_empty() {
-            State::Unknown
-        } else {
-            self.state(host)
-        }
+    fn reasons(&self, host: HostId) -> Diagnostics {
+        self.fleet.reasons(host, &self.key)
     }
 }
 
@@ -55,7 +46,7 @@ impl LayeredFleet {
     /// Like [`AnyFleet::keys_of`], but plain settings keep the order of their files.
     pub fn keys_to_print(&self, host: HostId) -> Vec<&LookupKey> {
         match self.result(host) {
-            Ok(values) if self.about.is_plain() => {
+            Ok(values) if self.has_free_keys() => {
                 let mut keys: Vec<_> = values.iter().map(|entry| entry.key).collect();
                 for entry in self.alternatives(host).iter().flat_map(|other| &other.values) {
                     if values.get(entry.key).is_none() && !keys[values.len()..].contains(&entry.key)
@@ -65,16 +56,20 @@ impl LayeredFleet {
                 }
                 keys.into_iter().filter_map(|key| Some(&self.key(key)?.name)).collect()
             }
-            Err(_) if self.table.form.evaluated().is_some() => Vec::new(),
+            Err(_) if self.table.rules.is_evaluated => Vec::new(),
             _ => self.keys_of(host),
         }
+    }
+
+    pub(crate) fn has_free_keys(&self) -> bool {
+        self.table.rules.keys == Keys::Free
     }
 
     pub(super) fn level_name(&self, level: usize) -> LevelName<'_> {
         LevelName {
             name: &self.table.levels[level].template,
             layer: &Layer::Environment,
-            function: if self.about.terms == Terms::Document { "section" } else { "layer" },
+            function: if self.table.rules.keys == Keys::OfDocument { "section" } else { "layer" },
             is_known: true,
         }
     }
@@ -95,7 +90,7 @@ impl AnyFleet for LayeredFleet {
 
     fn keys(&self) -> BTreeSet<&str> {
         // Each host has all variables of a configuration, but only the keys of its own sections.
-        if self.about.has_variables {
+        if self.table.rules.keys == Keys::Declared {
             return self.keys.keys().copied().collect();
         }
         let layers = self.table.layers.iter().zip(&self.readers);
@@ -104,7 +99,7 @@ impl AnyFleet for LayeredFleet {
     }
 
     fn keys_of(&self, host: HostId) -> Vec<&LookupKey> {
-        if self.table.form.evaluated().is_some() {
+        if self.table.rules.is_evaluated {
             return self.keys_to_print(host);
         }
         let is_own =
@@ -162,7 +157,7 @@ impl AnyFleet for LayeredFleet {
                     vec![Place { name: layer.name.clone(), file, keys: layer.values.len() }]
                 }
                 Choice::Missing(name) => vec![Place { name: name.clone(), file: None, keys: 0 }],
-                Choice::NotSearched if self.about.is_plain() => continue,
+                Choice::NotSearched if self.has_free_keys() => continue,
                 Choice::Undefined | Choice::NotSearched => Vec::new(),
             };
             levels.push(LevelOfHost { level: self.level_name(level), places, is_open: false });
@@ -218,20 +213,12 @@ impl AnyFleet for LayeredFleet {
     }
 
     fn has_catalogs(&self) -> bool {
-        self.table.form.has_catalogs()
+        self.table.rules.has_catalogs
     }
 
     fn tested_catalog(&self, host: HostId) -> Result<Box<dyn TestedCatalog + '_>, Diagnostics> {
         self.result(host).as_ref().map_err(Clone::clone)?;
         self.table.form.tested_catalog(self, host)
-    }
-
-    fn source_maps(&self) -> Vec<&SourceMap> {
-        vec![&self.sources]
-    }
-
-    fn depends_on(&self, host: HostId, key: &LookupKey, _: Option<&Value>) -> BTreeSet<String> {
-        self.causes_of_doubts(host, key)
     }
 
     fn add_secrets(&self, filter: &mut PublishingFilter) {
@@ -240,44 +227,6 @@ impl AnyFleet for LayeredFleet {
 
     fn own_key(&self, key: &LookupKey) -> LookupKey {
         self.own_key(key).into_owned()
-    }
-
-    fn is_unknown_in_code(&self, host: HostId, key: &LookupKey) -> bool {
-        self.table.form.is_unknown_in_code(host, self.own_key(key).root())
-    }
-
-    fn doubts_at(&self, host: HostId, path: &str) -> Option<BTreeSet<String>> {
-        if self.table.form.evaluated().is_some() {
-            return Some(self.causes_of_doubts(host, &LookupKey::of_path(path).ok()?));
-        }
-        self.table.form.uncertain()?;
-        Some(self.causes_of_doubts(host, &(self as &dyn AnyFleet).typed_key(path).ok()?))
-    }
-
-    fn reasons_for_doubt(&self, host: HostId, key: &LookupKey) -> Diagnostics {
-        let mut reasons = self.errors_of_doubts(host, key);
-        if self.state(host, key).value().is_some_and(|value| self.has_placeholder(value)) {
-            reasons.extend(self.table.form.why_unknown(self, host, &self.own_key(key)));
-        }
-        reasons
-    }
-
-    fn has_placeholder(&self, value: &Value) -> bool {
-        Self::has_placeholder(self, value)
-    }
-
-    fn variants(&self, host: HostId, key: &LookupKey) -> Vec<Variant> {
-        let kind = self.table.form.evaluated();
-        let found = kind.and_then(|kind| kind.find(host, key).ok());
-        let mut variants = found.map_or_default(|found| found.variants);
-        for variant in &mut variants {
-            variant.state = variant.state.map(|value| self.marked_for(host, key, value));
-        }
-        variants
-    }
-
-    fn written_files(&self, host: HostId) -> Option<Vec<WrittenFile>> {
-        self.table.form.written_files(self, host)
     }
 }
 

@@ -47,7 +47,7 @@ impl LayeredFleet {
 
     /// The message of a failed validation may quote the plain value of an encrypted key.
     pub(super) fn hide_encrypted_keys_in_errors(&mut self) {
-        if !self.about.has_plans {
+        if !self.table.rules.has_values_in_errors {
             return;
         }
         for host in self.all_hosts() {

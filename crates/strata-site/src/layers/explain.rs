@@ -6,7 +6,7 @@ use strata_lookup::{
 use strata_merge::{DecisionLog, Lists};
 use strata_value::{Key, Origin, Path, Value};
 
-use super::{Choice, LayeredFleet};
+use super::{Choice, Keys, LayeredFleet, Trace};
 use crate::model::HostId;
 
 impl LayeredFleet {
@@ -28,37 +28,30 @@ impl LayeredFleet {
         // The path of a decision shows the names inside the value.
         if let Some(root) =
             root.filter(|root| deep_merge.is_some() && !root.is_secret && result.is_ok())
-            && !self.table.form.has_own_merge(self, host)
+            && !self.rules_of(host).has_own_merge
         {
             let mut log = DecisionLog::new();
             self.merged(root, &self.chain(host, key.root()), |_| false, &mut log);
             decisions.extend(log.iter().filter_map(|(path, it)| Some((key.below(path)?, *it))));
         }
-        let evaluated = self.table.form.evaluated();
-        let of_parts = self.table.form.reports(self, host, key);
-        let is_of_root_key = of_parts.is_none();
-        let levels = match evaluated {
-            Some(kind) => kind.reports(host, key),
-            None => {
-                of_parts.unwrap_or_else(|| self.reports(host, key.root(), deep_merge.is_some()))
-            }
-        };
+        let trace = self.table.form.trace(self, host, key);
+        // Plain settings report on the part that was asked for.
+        let is_evaluated = self.table.rules.is_evaluated;
+        let is_of_root_key = is_evaluated || trace.is_none();
+        let Trace { levels, references } = trace.unwrap_or_else(|| Trace {
+            levels: self.reports(host, key.root(), deep_merge.is_some()),
+            references: Vec::new(),
+        });
         let strategy_source = match deep_merge {
-            Some(origin) if !self.about.is_plain() => {
+            Some(origin) if !self.has_free_keys() => {
                 StrategySource::LookupOptions { pattern: key.root().to_string(), origin }
             }
             _ => StrategySource::Default,
         };
-        let is_deep = match evaluated {
-            Some(_) => levels.iter().any(|level| matches!(level.outcome, Outcome::Merged(_))),
-            None => deep_merge.is_some() || self.about.is_plain(),
-        };
-        let references = match (evaluated, self.table.form.uncertain()) {
-            (Some(kind), _) => kind.references(host, key),
-            (_, Some(kind)) if let Ok(Some(value)) = self.value(host, key) => {
-                kind.references(host, &value)
-            }
-            _ => Vec::new(),
+        let is_deep = if is_evaluated {
+            levels.iter().any(|level| matches!(level.outcome, Outcome::Merged(_)))
+        } else {
+            deep_merge.is_some() || self.has_free_keys()
         };
         let mut explanation = Explanation {
             key: key.as_str().to_owned(),
@@ -72,7 +65,7 @@ impl LayeredFleet {
             difference: None,
         };
         if is_of_root_key {
-            let joins_lists = evaluated.is_none() && self.table.form.lists() != Lists::Replace;
+            let joins_lists = self.table.rules.lists != Lists::Replace;
             explanation.credit_part(key, joins_lists, |_, origin| {
                 self.written_at(host, key.root(), origin).map(|(_, whole)| whole)
             });
@@ -97,11 +90,12 @@ impl LayeredFleet {
         let mut reports = Vec::new();
         for (level, choice) in self.table.levels.iter().zip(choices).rev() {
             let (place, outcome) = match choice {
-                Choice::NotSearched if !self.about.has_facts => continue,
+                // Elsewhere, such a level only pads the table.
+                Choice::NotSearched if self.table.rules.keys != Keys::OfDocument => continue,
                 Choice::Read(id) => {
                     let layer = &self.table.layers[*id];
                     let outcome = match (
-                        layer.values.entry(key).filter(|_| self.table.form.declares(host, key)),
+                        layer.values.entry(key).filter(|_| self.rules_of(host).declares(key)),
                         layer.errors.iter().next(),
                     ) {
                         (Some(entry), _) => {

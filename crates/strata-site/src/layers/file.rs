@@ -5,7 +5,7 @@ use strata_diagnostics::{Diagnostics, Report, SourceFile};
 use strata_settings::shared::Format;
 use strata_value::{Entry, Key, Marks, Origin, Value};
 
-use super::{Choice, Layer, LayerId, LayeredFleet, name_of};
+use super::{Choice, Layer, LayerId, LayeredFleet, Table, name_of};
 use crate::fleet::listing::{Contents, Parsed, RootValue, line_in};
 use crate::model::source::outline;
 use crate::model::{HostId, Location};
@@ -30,11 +30,9 @@ impl<'f> File<'f> {
 
     /// Whether the keys in the text are those of its values. A convention splits and respells them.
     fn has_outline(&self, text: &SourceFile) -> bool {
-        !self.fleet.table.form.has_hcl_layers()
-            && self
-                .layers
-                .iter()
-                .all(|layer| self.fleet.table.form.is_whole_file(self.fleet, *layer))
+        let Table { rules, layers, .. } = &self.fleet.table;
+        !rules.has_hcl_layers
+            && self.layers.iter().all(|id| layers[*id].is_whole_file)
             && Format::of(text) != Format::Toml
     }
 
@@ -81,7 +79,7 @@ impl AnyFile for File<'_> {
 
     fn messages(&self) -> Report {
         let mut messages: Diagnostics = self.first().errors.clone();
-        messages.extend(self.fleet.warnings());
+        messages.extend(self.fleet.table.warnings.clone());
         Report::new(messages, &self.fleet.sources)
     }
 
@@ -102,8 +100,8 @@ impl AnyFile for File<'_> {
                 chain.iter().rev().filter_map(|it| Some((it.layer, fleet.entry(*it, entry.key)?)));
             let Some((top, winner)) = values.next() else { continue };
             // In plain settings every key is deep, but only maps merge.
-            let merges_lists = fleet.table.form.merges_lists_by_position(fleet, *host);
-            let may_merge = !fleet.about.is_plain()
+            let merges_lists = fleet.rules_of(*host).merges_lists_by_position;
+            let may_merge = !fleet.has_free_keys()
                 || merges_lists && entry.value.as_seq().is_some()
                 || entry.value.as_map().is_some() && winner.value.as_map().is_some();
             if fleet.result(*host).is_err() {
@@ -126,7 +124,7 @@ impl AnyFile for File<'_> {
             return None;
         }
         let outline = outline_of(text);
-        let other = fleet.table.form.hidden_section();
+        let other = fleet.table.rules.hidden_section;
         for entry in outline.entries.iter().filter(|entry| entry.parent.is_none()) {
             if entry.name == Some(Key::new(other)) {
                 let start = entry.key.start as u32;

@@ -10,19 +10,19 @@
 //! common.yaml                 common.yaml       common.yaml
 //! ```
 //!
-//! The reader of a kind fills in this table and the values of each host, and its `Form` has the rules that differ. Those
+//! The reader of a kind fills in this table with the values of each host and its [`Rules`]. Its [`Form`] answers the rest. The
 //! values come from the code that `compile` and `resolve` run, so they are the same. The table only says why, and who shares them.
 
 mod any;
 pub mod diff;
+mod doubts;
 mod encrypted;
-mod evaluated;
 mod explain;
 mod file;
 mod form;
 pub mod lint;
 mod module_values;
-mod uncertain;
+mod rules;
 pub mod values;
 
 use std::any::Any;
@@ -30,20 +30,19 @@ use std::borrow::Cow;
 use std::collections::BTreeMap;
 use std::sync::{Arc, OnceLock};
 
-use strata_diagnostics::{Diagnostic, Diagnostics, SourceFile, SourceMap, Span};
+use strata_diagnostics::{Diagnostics, SourceFile, SourceMap, Span};
 use strata_files::{DecryptSops, Files};
 use strata_lookup::{Dialect, Facts, LookupKey};
 use strata_value::{Entry, Key, Map, Origin, Value};
 
 use crate::model::hosts::Column;
 use crate::model::marks::has_leaf;
-use crate::model::{About, HostId};
+use crate::model::{About, HostId, WrittenFile};
 use crate::secrets::{EncryptedKeys, Secrets, scalar_text};
-pub use evaluated::{Doubt, Evaluated, Found, Variant};
 pub use explain::level_report;
-pub use form::Form;
+pub use form::{Form, Found, Trace};
 pub use module_values::NamedValue;
-pub use uncertain::{Alternative, Uncertain};
+pub use rules::{Alternative, HostRules, Keys, Rules};
 pub use values::{Link, of_hcl};
 
 /// Says where to read a site, and how much of it.
@@ -105,6 +104,9 @@ pub type LayerId = usize;
 
 /// What the reader of a kind has found.
 pub struct Table {
+    pub rules: Rules,
+    /// For each host, or empty if none has its own.
+    pub host_rules: Vec<HostRules>,
     pub form: Box<dyn Form>,
     /// Lowest first.
     pub levels: Vec<Level>,
@@ -117,12 +119,17 @@ pub struct Table {
     pub results: Vec<Result<Map, Diagnostics>>,
     /// For each host, its position in `results`.
     pub result_of: Column,
+    /// The file that lists the layers or has them, such as a manifest.
+    pub main_file: Option<Arc<SourceFile>>,
+    /// The data files among the layers that no level can name, if the kind looks for such files.
+    pub strays: Option<Vec<String>>,
+    /// The warnings about the main file.
+    pub warnings: Diagnostics,
+    /// What the reader could not read, and what it assumes instead.
+    pub notes: Diagnostics,
+    /// Why the site cannot be read at all. Each host fails with these.
+    pub errors: Option<Diagnostics>,
 }
-
-/// The form of a site that cannot be read. Each host fails with these errors.
-struct Broken(Diagnostics);
-
-impl Form for Broken {}
 
 pub struct Level {
     /// The path or the name of the section, as written.
@@ -132,6 +139,8 @@ pub struct Level {
     pub variables: Vec<String>,
     /// The members that it removes from the levels below, each as a path that starts with its root key.
     pub removals: Vec<(Vec<Key>, Origin)>,
+    /// Whether its layers are code, so that lint leaves their values alone.
+    pub is_code: bool,
 }
 
 /// A file of a manifest, or a section of a document.
@@ -150,6 +159,8 @@ pub struct Layer {
     pub values: Map,
     pub errors: Diagnostics,
     pub is_secret: bool,
+    /// Whether it is all of its file, with the keys as they are written. The rest of a playbook is code.
+    pub is_whole_file: bool,
 }
 
 /// What a level gives a host.
@@ -237,30 +248,24 @@ impl LayeredFleet {
 
     /// The errors in the configuration, the manifest or the document. With them, there is nothing to show.
     pub fn errors(&self) -> Option<&Diagnostics> {
-        self.form().map(|Broken(errors)| errors)
+        self.table.errors.as_ref()
     }
 
-    /// The warnings about the main file.
-    pub fn warnings(&self) -> Diagnostics {
-        self.table.form.warnings()
+    pub fn rules_of(&self, host: HostId) -> &HostRules {
+        self.table.host_rules.get(host as usize).unwrap_or(HostRules::NONE)
     }
 
-    /// Says what was not read, and what the values assume instead.
-    pub fn notes(&self) -> Vec<Diagnostic> {
-        self.table.form.notes()
+    /// Renders the files of a host, if the kind has those instead of a catalog.
+    pub fn written_files(&self, host: HostId) -> Option<Vec<WrittenFile>> {
+        self.table.form.written_files(self, host)
     }
 
     /// Lists the data files that no host reads.
     pub fn unread_files(&self) -> Vec<&str> {
-        let Some(strays) = self.table.form.strays() else { return Vec::new() };
+        let Some(strays) = &self.table.strays else { return Vec::new() };
         let layers = self.table.layers.iter().zip(&self.readers);
         let unread = layers.filter(|(_, readers)| readers.is_empty()).map(|(layer, _)| &layer.file);
         unread.chain(strays).map(String::as_str).collect()
-    }
-
-    /// Whether a part of a value only stands for what a run will give.
-    pub fn has_placeholder(&self, value: &Value) -> bool {
-        self.table.form.has_placeholder(value)
     }
 
     /// Returns the form, if it is of this type.
@@ -280,7 +285,7 @@ impl LayeredFleet {
     }
 
     pub fn is_code(&self, layer: &Layer) -> bool {
-        self.table.form.is_code(&self.table.levels[layer.level])
+        self.table.levels[layer.level].is_code
     }
 
     pub fn result(&self, host: HostId) -> &Result<Map, Diagnostics> {
@@ -297,15 +302,50 @@ impl LayeredFleet {
 }
 
 impl Table {
-    pub fn broken(errors: Diagnostics, hosts: usize) -> Self {
+    /// Returns a table without hosts or layers.
+    pub fn new(rules: Rules, form: impl Form) -> Self {
         Self {
-            form: Box::new(Broken(errors.clone())),
+            rules,
+            host_rules: Vec::new(),
+            form: Box::new(form),
             levels: Vec::new(),
             layers: Vec::new(),
             keys: Vec::new(),
+            choices: Vec::new(),
+            results: Vec::new(),
+            result_of: Column::default(),
+            main_file: None,
+            strays: None,
+            warnings: Diagnostics::new(),
+            notes: Diagnostics::new(),
+            errors: None,
+        }
+    }
+
+    pub fn broken(errors: Diagnostics, hosts: usize) -> Self {
+        Self {
             choices: vec![Vec::new(); hosts],
-            results: vec![Err(errors)],
+            results: vec![Err(errors.clone())],
             result_of: vec![0; hosts].into(),
+            errors: Some(errors),
+            ..Self::new(Rules::PLAIN, ())
+        }
+    }
+}
+
+impl Layer {
+    /// Returns the layer of a whole file, without its values.
+    pub fn of_file(file: &str, source: Option<Arc<SourceFile>>, level: usize) -> Self {
+        Self {
+            name: file.to_owned(),
+            file: file.to_owned(),
+            start: source.as_ref().map_or(Span::NONE, |source| source.span(0..0)),
+            source,
+            level,
+            values: Map::default(),
+            errors: Diagnostics::new(),
+            is_secret: false,
+            is_whole_file: true,
         }
     }
 }
@@ -313,8 +353,13 @@ impl Table {
 impl Level {
     /// Returns a level that no file declares.
     pub fn named(name: &str) -> Self {
-        let template = name.to_owned();
-        Self { template, origin: Origin::NONE, variables: Vec::new(), removals: Vec::new() }
+        Self {
+            template: name.to_owned(),
+            origin: Origin::NONE,
+            variables: Vec::new(),
+            removals: Vec::new(),
+            is_code: false,
+        }
     }
 }
 

@@ -1,7 +1,6 @@
 //! The values of a local, or of a variable of any module, for each host or stack.
 
 use std::cmp::Reverse;
-use std::collections::BTreeSet;
 
 use strata_guess::Secrets;
 use strata_value::{Marks, SecretTrail, Value};
@@ -58,12 +57,7 @@ impl LayeredFleet {
                 if let Some(row) = rows.iter_mut().find(|row| row.state == state) {
                     row.hosts.extend(hosts);
                 } else {
-                    rows.push(Row {
-                        hosts: hosts.clone(),
-                        state,
-                        locations: BTreeSet::new(),
-                        depends_on: BTreeSet::new(),
-                    });
+                    rows.push(Row::new(hosts.clone(), state));
                 }
             }
         }

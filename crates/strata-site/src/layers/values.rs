@@ -1,11 +1,13 @@
 //! The value of one key for a host, and the layers that it comes from.
 
+use std::borrow::Cow;
+
 use strata_diagnostics::Diagnostics;
 use strata_lookup::{DECRYPTED, Dialect, LookupKey, Segment};
 use strata_merge::{Log, Strategy};
 use strata_value::{Capsule, CapsuleData, Entry, Key, Kind, Map, Marks, Origin, Value};
 
-use super::{LayerId, LayeredFleet, RootKey, Uncertain};
+use super::{LayerId, LayeredFleet, RootKey};
 use crate::fleet::AnyFleet as _;
 use crate::model::hosts::{by_columns, numbered};
 use crate::model::marks::{hidden_if, replace_leaves};
@@ -24,8 +26,8 @@ impl LayeredFleet {
     pub fn value(&self, host: HostId, key: &LookupKey) -> Result<Option<Value>, Diagnostics> {
         let key = &*self.own_key(key);
         let values = self.result(host).as_ref().map_err(Clone::clone)?;
-        if let Some(kind) = self.table.form.evaluated() {
-            return Ok(kind.find(host, key)?.value);
+        if self.table.rules.is_evaluated {
+            return Ok(self.table.form.find(host, key)?.value);
         }
         self.value_in(host, values, key)
     }
@@ -37,7 +39,7 @@ impl LayeredFleet {
         values: &Map,
         key: &LookupKey,
     ) -> Result<Option<Value>, Diagnostics> {
-        let key = &self.table.form.key_in(self, host, values, key).unwrap_or_else(|| key.clone());
+        let key = &self.key_in(host, values, key);
         let Some(root) = values.get(key.root()) else { return Ok(None) };
         let marks = root.marks();
         let mut root = self.as_data(&root.reveal(marks));
@@ -49,13 +51,18 @@ impl LayeredFleet {
             Ok(found) => found,
             // No type says that the hosts agree on where they have maps.
             Err(error)
-                if self.about.is_plain() && error.code == strata_lookup::dig::INAPPLICABLE =>
+                if self.has_free_keys() && error.code == strata_lookup::dig::INAPPLICABLE =>
             {
                 None
             }
             Err(error) => return Err((*error).into()),
         };
         Ok(found.map(|value| value.marked(marks)))
+    }
+
+    /// Returns a key as some values of a host spell it.
+    pub fn key_in<'k>(&self, host: HostId, values: &Map, key: &'k LookupKey) -> Cow<'k, LookupKey> {
+        self.table.form.key_in(host, values, key).map_or(Cow::Borrowed(key), Cow::Owned)
     }
 
     /// Marks all secrets in a value of a key.
@@ -103,7 +110,9 @@ impl LayeredFleet {
     pub(crate) fn state(&self, host: HostId, key: &LookupKey) -> State {
         match self.value(host, key) {
             Ok(Some(value)) => State::Value(self.marked_for(host, key, &value)),
-            Ok(None) if self.is_unknown_in_code(host, key) => State::Unknown,
+            Ok(None) if self.rules_of(host).computed.contains(&self.own_key(key).root()) => {
+                State::Unknown
+            }
             Ok(None) => State::Missing,
             Err(errors) => State::failed(&errors, &self.sources),
         }
@@ -115,7 +124,7 @@ impl LayeredFleet {
     }
 
     pub fn as_data(&self, value: &Value) -> Value {
-        self.table.form.as_data(value)
+        (self.table.rules.as_data)(value)
     }
 
     /// Divides the hosts into groups that get the same value of a root key from the same layers.
@@ -125,7 +134,7 @@ impl LayeredFleet {
         let sharing = by_columns(&hosts, [self.table.result_of.clone()]);
         let reasons = sharing.iter().map(|hosts| match self.result(hosts[0]) {
             Ok(values) => {
-                let is_unknown = self.table.form.is_unknown_in_code(hosts[0], key);
+                let is_unknown = self.rules_of(hosts[0]).computed.contains(&key);
                 Ok((values.get(key), self.chain(hosts[0], key), is_unknown))
             }
             Err(_) => Err(hosts[0]),
@@ -142,7 +151,7 @@ impl LayeredFleet {
     /// Lists the layers of a host that have a part in a root key, lowest first.
     pub(crate) fn chain(&self, host: HostId, key: Key) -> Vec<Link> {
         let mut chain = Vec::new();
-        if !self.table.form.declares(host, key) {
+        if !self.rules_of(host).declares(key) {
             return chain;
         }
         for (level, choice) in self.table.choices[host as usize].iter().enumerate() {
@@ -176,7 +185,7 @@ impl LayeredFleet {
         log: &mut impl Log,
     ) -> Option<Value> {
         let name = key.name.root();
-        let lists = self.table.form.lists();
+        let lists = self.table.rules.lists;
         let mut result = None;
         for link in chain {
             for (path, origin) in self.removals(*link, name) {
@@ -247,10 +256,7 @@ impl PublishingFilter {
             let value = fleet.with_secrets_marked(&key.name, value);
             self.add(key.name.as_str(), &value);
         }
-        for (name, value) in fleet.table.form.uncertain().map_or_default(Uncertain::copied_values) {
-            self.add(name, value);
-        }
-        self.add_guessed_lines(fleet.table.form.guessed_lines());
+        fleet.table.form.add_secrets(self);
     }
 }
 

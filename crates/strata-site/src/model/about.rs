@@ -23,6 +23,8 @@ pub struct About {
     pub has_variables: bool,
     /// Whether a change takes effect through a plan, which destroys a resource that has left the code.
     pub has_plans: bool,
+    /// Whether a value may have placeholders for what only a plan can tell.
+    pub has_placeholders: bool,
     /// Whether a host has rendered files instead of a catalog.
     pub has_written_files: bool,
     /// Whether Strata can decrypt its secrets, if it has the key.
@@ -52,6 +54,7 @@ impl About {
         has_classes: false,
         has_variables: false,
         has_plans: false,
+        has_placeholders: false,
         has_written_files: false,
         decrypts: true,
         flavor: Flavor::Core,

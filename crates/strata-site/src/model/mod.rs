@@ -2,6 +2,7 @@
 
 mod about;
 mod assumption;
+mod doubt;
 pub mod hosts;
 mod lines;
 pub mod marks;
@@ -22,6 +23,7 @@ pub mod text;
 
 pub use about::About;
 pub use assumption::Assumption;
+pub use doubt::{Cause, Doubt, HostAnswer, Variant};
 pub use hosts::{HostId, host_label};
 pub use lines::{ExplainedLine, WrittenFile};
 pub use marks::Ciphertext;

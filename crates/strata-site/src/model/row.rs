@@ -15,11 +15,24 @@ pub struct Row {
     pub state: State,
     /// Where the value is written, for any of the hosts.
     pub locations: BTreeSet<Location>,
-    /// For samples, the unknown variables that may give a host another result.
+    /// The [subjects](super::Doubt::subjects) of the doubts about it.
     pub depends_on: BTreeSet<String>,
+    /// Whether a doubt [makes it unknown](super::Doubt::makes_unknown).
+    pub is_unknown: bool,
 }
 
 impl Row {
+    /// Returns a row without locations or doubts.
+    pub const fn new(hosts: Vec<HostId>, state: State) -> Self {
+        Self {
+            hosts,
+            state,
+            locations: BTreeSet::new(),
+            depends_on: BTreeSet::new(),
+            is_unknown: false,
+        }
+    }
+
     /// Replaces its value with a secret that has no content.
     pub fn hide(&mut self) {
         if let State::Value(value) = &mut self.state {

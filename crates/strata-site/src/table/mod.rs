@@ -26,9 +26,9 @@ use strata_value::{Key, Value};
 use crate::AnyFleet;
 use crate::fleet::asked::Merging;
 use crate::layers::LayeredFleet;
-use crate::model::hosts::{gather, numbered, numbered_by_sets, short_name};
+use crate::model::hosts::{gather, numbered, numbered_by_sets};
 use crate::model::records::{self, Field};
-use crate::model::{HostId, Location, State, parallel};
+use crate::model::{Cause, Doubt, HostAnswer, HostId, Location, State, parallel};
 use crate::secrets::filter::Filter;
 use crate::secrets::{PublishingFilter, Secrets};
 pub use families::HostFamilies;
@@ -202,7 +202,7 @@ impl TableCell {
 fn tables_by_key(fleet: &dyn AnyFleet, tables: &[Vec<HostId>]) -> Option<HashMap<Key, Vec<usize>>> {
     let fleet = fleet.downcast::<LayeredFleet>()?;
     let has_small_table = tables.iter().any(|hosts| are_few(hosts.len(), fleet.hosts.len()));
-    if !has_small_table || !fleet.about().is_plain() || fleet.table.form.evaluated().is_some() {
+    if !has_small_table || !fleet.has_free_keys() || fleet.table.rules.is_evaluated {
         return None;
     }
     let mut by_key: HashMap<Key, Vec<usize>> = HashMap::new();
@@ -293,15 +293,14 @@ impl TableBuilder<'_> {
         for hosts in self.few_hosts_with(key).unwrap_or_else(|| question.groups()) {
             for (position, hosts) in self.by_table(hosts) {
                 // Any host of a group stands for all of them.
-                let mut state = question.state(hosts[0]);
-                if self.fleet.is_unknown_in_code(hosts[0], key) {
+                let HostAnswer { mut state, doubts } = question.answer(hosts[0]);
+                if doubts.iter().any(|doubt| matches!(doubt.cause, Cause::Computed)) {
                     state = State::Value(Value::string(format!("{AFTER_APPLY})")));
                 }
                 if let Some(filter) = &self.filter {
                     state = filter.marked_at(path, &state);
                 }
-                let doubts = question.doubts(hosts[0]).into_iter();
-                let depends_on = doubts.map(|name| short_name(&name).to_owned()).collect();
+                let depends_on = Doubt::subjects(&doubts);
                 groups_by_table[position].push(HostGroup { hosts, state, depends_on });
             }
         }

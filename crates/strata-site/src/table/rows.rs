@@ -11,17 +11,17 @@ use std::sync::Arc;
 
 use hashbrown::{HashMap, HashSet};
 use strata_diagnostics::SourceMap;
+use strata_lookup::LookupKey;
 use strata_value::opaque::addresses_in_placeholder;
 use strata_value::written_path::{MemberNames, name_of};
 use strata_value::{Key, Marks, Origin, Value};
 
 use super::{TableBuilder, TableCell, TableRow};
-use crate::layers::Doubt;
 use crate::model::hosts::{gather, numbered};
 use crate::model::marks::{has_leaf, hidden_if, redacted};
 use crate::model::paths::{PartName, is_list_of_maps, parts_of};
 use crate::model::records::redacted_as;
-use crate::model::{HostId, Location, State};
+use crate::model::{Doubt, HostId, Location, State};
 
 /// Hosts that get the same result for a root key, from the same files.
 pub(super) struct HostGroup {
@@ -79,7 +79,7 @@ pub(super) fn of_key(
     walk.compare(path, &values);
     // A value that Strata cannot evaluate looks alike for all hosts. Samples have so many doubts that no row would tell.
     let is_unknown = groups.iter().any(|group| !group.depends_on.is_empty());
-    if walk.found.rows.is_empty() && is_unknown && !builder.fleet.about().has_samples {
+    if walk.found.rows.is_empty() && is_unknown && !builder.fleet.has_samples() {
         walk.found = KeyRows::default();
         walk.add_row(path, &values);
     }
@@ -166,8 +166,7 @@ impl KeyWalk<'_> {
                         .value()
                         .is_some_and(|value| self.has_unknown_part(value)),
                     // Samples have doubts about nearly all values.
-                    is_in_doubt: !doubts[group].is_empty()
-                        && !self.builder.fleet.about().has_samples,
+                    is_in_doubt: !doubts[group].is_empty() && !self.builder.fleet.has_samples(),
                     locations: BTreeSet::new(),
                     depends_on: BTreeSet::new(),
                 });
@@ -188,11 +187,12 @@ impl KeyWalk<'_> {
 
     /// Returns the doubts about one path, if the fleet can tell them from those about its key.
     fn own_doubts(&self, group: &HostGroup, path: &str) -> Option<BTreeSet<String>> {
-        if group.depends_on.is_empty() {
-            None
-        } else {
-            self.builder.fleet.doubts_at(group.hosts[0], path)
+        let fleet = self.builder.fleet;
+        if group.depends_on.is_empty() || fleet.has_samples() {
+            return None;
         }
+        let key = LookupKey::parse_typed(path, fleet.dialect(), |_| false).ok()?;
+        Some(fleet.depends_on(group.hosts[0], &key, None))
     }
 
     fn to_show(&self, value: &Value, is_beside_secret: bool) -> Value {
@@ -206,7 +206,7 @@ impl KeyWalk<'_> {
     fn has_unknown_part(&self, value: &Value) -> bool {
         let is_placeholder =
             |leaf: &Value| leaf.as_str().and_then(addresses_in_placeholder).is_some();
-        self.builder.fleet.about().has_plans && has_leaf(value, &is_placeholder)
+        self.builder.fleet.about().has_placeholders && has_leaf(value, &is_placeholder)
     }
 
     fn provenance(&mut self, host: HostId, state: &State) -> Rc<Provenance> {

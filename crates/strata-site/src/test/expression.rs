@@ -288,7 +288,7 @@ impl Evaluation<'_> {
             let key = self.subjects.fleet.typed_key(text).map_err(|error| error.message)?;
             &self.subjects.fleet.ask_as_code_does(&key)
         };
-        let state = question.state_to_judge(self.host);
+        let state = question.answer(self.host).into_state_to_judge();
         let mut lookups = self.lookups.borrow_mut();
         if !lookups.iter().any(|lookup| lookup.key == text) {
             let is_secret = question.is_secret();

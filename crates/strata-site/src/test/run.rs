@@ -111,7 +111,9 @@ fn run(test: &Test, subjects: &Subjects<'_>, selected: &[HostId]) -> (Verdict, V
         // The test holds for a sample's own files, but a host that fits may read others.
         for key in test.keys() {
             let question = subjects.fleet.ask_typed(key);
-            verdict.undecided.extend(hosts.iter().filter(|host| question.is_in_doubt(**host)));
+            verdict
+                .undecided
+                .extend(hosts.iter().filter(|host| !question.doubts(**host).is_empty()));
         }
     }
     (verdict, hosts)
@@ -171,7 +173,7 @@ fn check_value(
     mut expected: Option<&Value>,
     host: HostId,
 ) -> Truth {
-    let mut state = question.state_to_judge(host);
+    let mut state = question.answer(host).into_state_to_judge();
     if state == State::Unknown {
         return Truth::Unknown;
     }

@@ -173,10 +173,7 @@ impl<'s> Run<'s> {
         }
         let repository = site.repository()?;
         unchecked.extend(repository.sparse_notice(&[site.home()?]));
-        let fleet = match &options.sops {
-            Some(sops) => site.kind().decrypted_fleet_of(site, &hosts, sops)?,
-            None => site.kind().fleet_of(site, &hosts)?,
-        };
+        let fleet = site.kind().fleet(site, Some(&hosts), options.sops.as_ref())?;
         let tested = Tested {
             tests,
             verdicts: Vec::new(),
@@ -205,8 +202,9 @@ impl<'s> Run<'s> {
         }
         unchecked.extend(unfetched_facts(tests, &fleet.hosts()[0]));
         let keys: Vec<_> = tests.iter().flat_map(Test::keys).cloned().collect();
-        unchecked.extend(fleet.missing_modules_warning(&keys));
-        for file in fleet.files_without_keys() {
+        let caveats = fleet.caveats(&keys);
+        unchecked.extend(caveats.missing_modules);
+        for file in caveats.files_without_keys {
             unchecked.push(not_checked("the data in", file));
         }
     }

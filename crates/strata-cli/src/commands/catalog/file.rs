@@ -17,7 +17,7 @@ impl Command<'_> {
     pub(super) fn print_file(&self, path: &str) -> Result<(Status, Diagnostics), Failure> {
         if let Some(fleet) = self.fleet.downcast::<LayeredFleet>().filter(|_| self.names.len() == 1)
             && let Some(files) =
-                parallel::map_deep(&[0], |host| self.fleet.written_files(*host)).remove(0)
+                parallel::map_deep(&[0], |host| fleet.written_files(*host)).remove(0)
         {
             return match fleet.result(0) {
                 Ok(_) => self.print_written_file(path, &files),

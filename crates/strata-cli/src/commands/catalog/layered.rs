@@ -8,7 +8,7 @@ use strata_hiera::{LevelReport, Outcome};
 use strata_kind_project::catalog::{Compiled, CompiledResource, Derived, compile};
 use strata_site::layers::LayeredFleet;
 use strata_site::records::{Field, list, record};
-use strata_site::{AnyFleet as _, HostId, State};
+use strata_site::{HostId, State};
 use strata_value::{Key, Value};
 
 use super::{Command, Format, Shown, select};

@@ -18,7 +18,7 @@ use strata_workspace::diff::Keys;
 use crate::changes::{self, FormatOptions};
 use crate::commands::completions::candidates;
 use crate::evaluation::ModuleOptions;
-use crate::fleet::{self, FleetOptions};
+use crate::fleet::FleetOptions;
 use crate::global::Global;
 use crate::output::brief::count;
 use crate::report::{Failure, Report, Status};
@@ -153,5 +153,5 @@ fn unknown_keys(SiteDiff { diff, fleets, .. }: &SiteDiff) -> Option<Diagnostic> 
                 .hint("look one up for a host with `strata lookup`"),
         );
     }
-    Some(fleet::unknown(message, &[&**old, &**new]))
+    Some(strata_site::fleet::note_of_unknown(message, &[&**old, &**new]))
 }

@@ -7,9 +7,8 @@ use clap::ValueEnum;
 use strata_diagnostics::{Diagnostic, Diagnostics};
 use strata_hiera::Detail;
 use strata_kind_project::compile;
-use strata_repository::lookup::LookupOptions;
+use strata_repository::lookup::LookupRequest;
 use strata_repository::{Settings, only_for_hiera};
-use strata_site::AnyFleet;
 use strata_value::{Key, Map, Value};
 use strata_workspace::{Options, Sites, Workspace};
 
@@ -18,7 +17,7 @@ use crate::commands::completions::candidates;
 use crate::global::{Global, MessageFormat};
 use crate::hosts::{NewHostOptions, SelectOptions, VariableOptions};
 use crate::interrupt;
-use crate::output::Format;
+use crate::output::{self, Format};
 use crate::tree::TreeOptions;
 
 /// Look up keys for one host or environment, or for all
@@ -124,15 +123,6 @@ pub(crate) enum Explain {
     Leaves,
 }
 
-impl From<Explain> for Detail {
-    fn from(explain: Explain) -> Self {
-        match explain {
-            Explain::Levels => Self::Levels,
-            Explain::Leaves => Self::Leaves,
-        }
-    }
-}
-
 #[derive(Clone, Copy, Debug, PartialEq, Eq, ValueEnum)]
 enum RenderAs {
     S,
@@ -194,24 +184,43 @@ impl Args {
         self.all && self.hosts
     }
 
-    pub(super) fn for_one_host(&self, global: Global) -> Result<LookupOptions, Diagnostics> {
-        let mut options = LookupOptions::default();
-        options.keys.clone_from(&self.keys);
-        options.merge = self.merge_option(None)?;
-        options.follows_code = self.follows_code();
-        options.is_explained = self.explain.is_some();
-        options.is_blamed = self.blame;
-        // These hide secrets, so they need no key.
-        options.keeps_ciphertext = (self.blame || self.all) && !self.reveal;
-        if self.reveal && self.explain.is_none() {
-            options.sops = Some(Arc::new(compile::sops(interrupt::flag())));
+    pub(super) fn request(&self) -> Result<LookupRequest, Diagnostics> {
+        Ok(LookupRequest {
+            keys: self.keys.clone(),
+            merge: self.merge_option()?,
+            follows_code: self.follows_code(),
+            default: self.default.as_deref().map(Value::string),
+            ..LookupRequest::default()
+        })
+    }
+
+    pub(super) fn for_one_host(&self, global: Global) -> Result<LookupRequest, Diagnostics> {
+        let is_explained = self.explain.is_some();
+        let mut request = LookupRequest {
+            wants_all: self.all,
+            value_type: self.value_type.clone(),
+            is_explained,
+            wants_options: self.explain_options,
+            is_blamed: self.blame,
+            is_for_script: !is_explained && !self.blame && output::is_for_script(self.format()),
+            // These hide secrets, so they need no key.
+            keeps_ciphertext: (self.blame || self.all) && !self.reveal,
+            sums_up_warnings: !global.strict
+                && !global.verbose
+                && global.message_format == MessageFormat::Full,
+            ..self.request()?
+        };
+        if self.reveal && !is_explained {
+            request.sops = Some(Arc::new(compile::sops(interrupt::flag())));
         }
-        options.sums_up_warnings =
-            !global.strict && !global.verbose && global.message_format == MessageFormat::Full;
         if let Some(vault) = super::vault::open(self.vault)? {
-            options.server = Some(Box::new(vault));
+            request.server = Some(Box::new(vault));
         }
-        Ok(options)
+        Ok(request)
+    }
+
+    pub(super) fn detail(&self) -> Detail {
+        if self.explain == Some(Explain::Leaves) { Detail::Leaves } else { Detail::Levels }
     }
 
     /// Whether to answer for all selected hosts.
@@ -265,11 +274,8 @@ impl Args {
         self.merge.as_deref() == Some("code")
     }
 
-    /// `fleet` is needed for `--merge code`.
-    pub(crate) fn merge_option(
-        &self,
-        fleet: Option<&dyn AnyFleet>,
-    ) -> Result<Option<Value>, Diagnostics> {
+    /// Returns `None` for `--merge code`, which depends on the key.
+    pub(super) fn merge_option(&self) -> Result<Option<Value>, Diagnostics> {
         let deep_only = [
             ("--knockout-prefix", self.knockout_prefix.is_some()),
             ("--sort-merged-arrays", self.sort_merged_arrays),
@@ -281,12 +287,9 @@ impl Args {
                 .hint("add `--merge deep`")
                 .into());
         }
-        let Some(merge) = &self.merge else { return Ok(None) };
-        if self.follows_code() {
-            let Some(fleet) = fleet else { return Ok(None) };
-            let mut keys = self.keys.iter().filter_map(|key| fleet.typed_key(key).ok());
-            return Ok(keys.find_map(|key| fleet.merging_call(&key)?.merge));
-        }
+        let Some(merge) = self.merge.as_ref().filter(|_| !self.follows_code()) else {
+            return Ok(None);
+        };
         let mut options = vec![("strategy", Value::string(merge.as_str()))];
         if let Some(prefix) = &self.knockout_prefix {
             options.push(("knockout_prefix", Value::string(prefix.as_str())));

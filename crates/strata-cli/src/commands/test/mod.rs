@@ -14,7 +14,7 @@ use strata_site::AnyFleet;
 use strata_site::test::{Test, Verdict};
 use strata_workspace::{TestOptions, Tested};
 
-use crate::fleet::{self, FleetOptions};
+use crate::fleet::FleetOptions;
 use crate::global::Global;
 use crate::interrupt;
 use crate::output::brief::{Brief, count};
@@ -119,15 +119,15 @@ fn status_of(verdicts: &[Verdict]) -> Status {
 
 fn unfinished(tests: &[&Test], fleet: &dyn AnyFleet) -> Diagnostic {
     let message = format!("cannot finish {}", count(tests.len(), "test"));
-    let mut note = fleet::unknown(message, &[fleet]);
+    let mut note = strata_site::fleet::note_of_unknown(message, &[fleet]);
     let is_of_catalogs = tests.iter().all(|test| test.keys().next().is_none());
     if is_of_catalogs {
         note.notes =
             vec!["the result depends on an opaque value, such as a missing module".to_owned()];
         note.hint = Some("`strata catalog --node HOST` shows it".to_owned());
-    } else if fleet.has_samples() && fleet.unknown_level_flags().is_empty() {
+    } else if fleet.has_samples() && fleet.caveats(&[]).level_flags.is_empty() {
         note.notes = vec!["no sample has the variables that decide it".to_owned()];
-        note = note.hint(if fleet.is_of_module() {
+        note = note.hint(if fleet.caveats(&[]).is_of_module {
             "describe a host with `--node` and `--fact`"
         } else {
             "describe your hosts in `strata-hosts.yaml`, or run `strata fetch hosts`"

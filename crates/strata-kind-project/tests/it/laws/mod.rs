@@ -55,7 +55,7 @@ pub(crate) fn diffs_equal_own_results(choices: &[u8]) {
         .any(|it| cases[0].files.get(*it) != cases[1].files.get(*it));
     let fleets = OldAndNew::from(cases.each_ref().map(Case::fleet));
     let comparison = LayerComparison { files, ..LayerComparison::new(fleets.as_ref(), None) };
-    let diff = comparison.diff(Ledger::of_hosts(&comparison.names), None);
+    let diff = strata_kind_project::compare(&comparison, Ledger::of_hosts(&comparison.names), None);
     for host in 0..cases[0].hosts.len() {
         let [[old_values, old_resources], [new_values, new_resources]] =
             cases.each_ref().map(|case| case.alone(host));

@@ -1,4 +1,4 @@
-//! One host of a Hiera tree.
+//! Answers for one host of a Hiera tree. A plain lookup reads only the files that Puppet would.
 
 mod missing;
 mod options;
@@ -6,81 +6,160 @@ mod options;
 use std::collections::BTreeSet;
 use std::sync::Arc;
 
-use strata_diagnostics::{Diagnostics, Report, SourceMap, one_line};
+use strata_diagnostics::{Diagnostics, Report, one_line};
 use strata_fetch::vault::Vault;
 use strata_files::Decrypt;
-use strata_hiera::{
-    Answer, Dialect, Explanation, Facts, Host, LookupKey, Query, Tree, UnknownLevel,
-};
-use strata_repository::lookup::{HostLookup, LookupOptions};
+use strata_hiera::{Facts, Host, LookupKey, Query, Tree};
+use strata_repository::lookup::{HostAnswers, KeyAnswer, LookupRequest};
 use strata_secrets::HieraEyaml;
-use strata_site::{AnyFleet, Ciphertext};
-use strata_value::Value;
+use strata_site::Ciphertext;
 
 use super::PuppetSite;
 use crate::Fleet;
 use crate::notes::{absent_datadirs, note_of_merge};
 use missing::Summary;
 
-pub(super) struct OpenTree {
-    tree: Tree,
+struct HieraHost<'h> {
+    request: &'h LookupRequest,
+    tree: &'h Tree,
+    host: Host<'h>,
     /// Marks the secrets that a lookup does not know. A plain lookup prints them, as Puppet does.
-    judge: Option<Arc<Fleet>>,
-    merge: Option<Value>,
-    has_own_merge: bool,
-    vault: Option<Vault>,
-    /// For `--explain`.
-    vault_paths: Vec<String>,
+    judge: Option<&'h Fleet>,
     /// For a host without facts.
     summary: Option<Summary>,
 }
 
-struct HieraHost<'s> {
-    site: &'s OpenTree,
-    host: Host<'s>,
+pub(super) fn look_up(
+    site: PuppetSite<'_>,
+    facts: &Facts,
+    request: &LookupRequest,
+) -> Result<HostAnswers, Diagnostics> {
+    let is_plain = !request.is_blamed && !request.is_explained;
+    let needs_fleet = !is_plain || request.follows_code;
+    let fleet = if needs_fleet { Some(Arc::new(site.fleet_of_one(facts)?)) } else { None };
+    let decrypt: Arc<dyn Decrypt> =
+        if request.keeps_ciphertext { Arc::new(Ciphertext) } else { Arc::new(HieraEyaml::new()) };
+    let mut tree = site.tree(facts)?.with_decrypt(decrypt);
+    let mut answers = HostAnswers {
+        sources: Arc::clone(tree.sources()),
+        merge: request.merge_for(fleet.as_deref().map(Fleet::any)),
+        ..HostAnswers::default()
+    };
+    if request.is_explained && !request.wants_all && !tree.unknown_levels().is_empty() {
+        answers.after_explanation = paths_in_vault(&tree, facts, &request.keys);
+    }
+    let vault = request.server.as_ref().and_then(|server| server.downcast_ref::<Vault>());
+    if let Some(vault) = vault {
+        tree = tree.with_functions(vault.functions());
+    }
+    let judge = if is_plain { None } else { fleet };
+    let interpreter = crate::catalog::interpreter(&tree, facts, judge.clone());
+    let tree = &tree.with_interpreter(interpreter);
+    let summary = (request.sums_up_warnings && site.lacks_facts())
+        .then(|| Summary::new(site.setup.is_found_in_checkout()));
+    let host = HieraHost {
+        request,
+        tree,
+        host: tree.host(facts.clone()),
+        judge: judge.as_deref(),
+        summary,
+    };
+
+    if let Err(errors) = host.ask(&mut answers) {
+        answers.errors = host.safe_to_show(errors);
+    }
+    answers.unread_levels = absent_datadirs(tree, &host.host);
+    answers.unread_levels.extend(vault.and_then(Vault::denial));
+    answers.warnings = host.take_warnings();
+    answers.fleet = judge.clone().map(|fleet| fleet as _);
+    if answers.lacks_keys(request) && answers.unread_levels.is_empty() {
+        let key = &answers.keys[0].key;
+        answers.siblings = host.host.sibling_keys(key).unwrap_or_default();
+        // The code can say why a parameter is missing, and the levels why a member is.
+        if judge.is_none() && (!key.segments().is_empty() || key.as_str().contains("::")) {
+            answers.fleet = site.fleet_of_one(facts).ok().map(|fleet| Arc::new(fleet) as _);
+        }
+        answers.notes.push(host.take_warnings());
+    }
+    host.add_notes(&mut answers);
+    Ok(answers)
 }
 
-impl OpenTree {
-    pub(super) fn open(
-        site: PuppetSite<'_>,
-        host: &Facts,
-        options: LookupOptions,
-    ) -> Result<Self, Diagnostics> {
-        let LookupOptions { keys, mut merge, follows_code, is_explained, server, .. } = options;
-        let vault = server.and_then(|server| server.downcast::<Vault>().ok()).map(|vault| *vault);
-        let is_plain = !options.is_blamed && !is_explained;
-        let fleet = if is_plain && !follows_code { None } else { Some(site.fleet_of_one(host)?) };
-        let decrypt: Arc<dyn Decrypt> = if options.keeps_ciphertext {
-            Arc::new(Ciphertext)
-        } else {
-            Arc::new(HieraEyaml::new())
+impl HieraHost<'_> {
+    fn ask(&self, answers: &mut HostAnswers) -> Result<(), Diagnostics> {
+        let Self { request, host, .. } = self;
+        let query = &request.query(answers.merge.as_ref());
+        let ask = |key, query: &Query<'_>| self.answer(key, query);
+        if request.wants_all {
+            let keys = host.keys().map_err(Report::into_diagnostics)?;
+            answers.unknown_levels = host.unknown_levels().map_err(Report::into_diagnostics)?;
+            answers.keys = keys.into_iter().map(|key| ask(key, query)).collect();
+            return Ok(());
+        }
+        let parse = |text: &str| {
+            let query = Query { merge: query.merge, ..Query::default() };
+            let has_value = |key: &LookupKey| matches!(host.query_key(key, &query), Ok(Some(_)));
+            Ok(LookupKey::parse_typed(text, host.dialect(), has_value).map_err(|error| *error)?)
         };
-        let mut tree = site.tree(host)?.with_decrypt(decrypt);
-
-        let has_own_merge = merge.is_some() || follows_code;
-        if let Some(fleet) = fleet.as_ref().filter(|_| follows_code) {
-            let mut keys =
-                keys.iter().filter_map(|key| (fleet as &dyn AnyFleet).typed_key(key).ok());
-            merge = keys.find_map(|key| fleet.merging_call(&key)?.merge);
+        if request.wants_options {
+            let keys: Result<Vec<_>, Diagnostics> =
+                request.keys.iter().map(|it| parse(it)).collect();
+            let options = options::explain(host, keys?.first(), self.tree.sources());
+            answers.options = Some(options.map_err(Report::into_diagnostics)?);
         }
-        let mut vault_paths = Vec::new();
-        if is_explained && !tree.unknown_levels().is_empty() {
-            vault_paths =
-                paths_in_vault(tree.twin().with_decrypt(Arc::new(Ciphertext)), host, &keys);
+        if request.is_explained || !request.wants_options {
+            answers.keys = request.ask_in_turn(query, parse, ask)?;
         }
-        if let Some(vault) = &vault {
-            tree = tree.with_functions(vault.functions());
-        }
-        let judge = fleet.filter(|_| !is_plain).map(Arc::new);
-        let interpreter = crate::catalog::interpreter(&tree, host, judge.clone());
-        let tree = tree.with_interpreter(interpreter);
-        let summary = (options.sums_up_warnings && site.lacks_facts())
-            .then(|| Summary::new(site.setup.is_found_in_checkout()));
-        Ok(Self { tree, judge, merge, has_own_merge, vault, vault_paths, summary })
+        Ok(())
     }
 
-    pub(super) fn host(&self, facts: Facts) -> impl HostLookup {
-        HieraHost { site: self, host: self.tree.host(facts) }
+    fn answer(&self, key: LookupKey, query: &Query<'_>) -> KeyAnswer {
+        let Some(judge) = self.judge else {
+            let result = self.host.query_key(&key, query).map_err(Report::into_diagnostics);
+            return KeyAnswer::new(key, result);
+        };
+        if self.request.is_explained {
+            let explanation = judge.with_explanation_marked(&key, self.host.explain(&key, query));
+            return KeyAnswer::explained(key, explanation);
+        }
+        let result = self.host.query_key(&key, query);
+        let mut result = result.map_err(|errors| self.safe_to_show(errors.into_diagnostics()));
+        if let Ok(Some(answer)) = &mut result {
+            answer.value = judge.with_secrets_marked(&key, &answer.value);
+        }
+        KeyAnswer::new(key, result)
+    }
+
+    /// Hides the parts of messages that may be from a secret.
+    fn safe_to_show(&self, messages: Diagnostics) -> Diagnostics {
+        match self.judge {
+            Some(judge) => judge.with_tokens_hidden(messages),
+            None => messages,
+        }
+    }
+
+    fn take_warnings(&self) -> Diagnostics {
+        self.safe_to_show(match &self.summary {
+            Some(summary) => summary.warnings(&self.host, self.judge, &self.missing_modules()),
+            None => self.host.take_warnings().into_diagnostics(),
+        })
+    }
+
+    fn add_notes(&self, answers: &mut HostAnswers) {
+        if !self.summary.as_ref().is_some_and(Summary::is_given) {
+            let warning = crate::missing_modules_warning(&self.missing_modules());
+            answers.notes.extend(warning.map(Diagnostics::from));
+        }
+        let has_succeeded = answers.errors.is_empty()
+            && answers.unread_levels.is_empty()
+            && answers.keys.iter().all(|answer| answer.value().is_some());
+        let has_own_merge = self.request.merge.is_some() || self.request.follows_code;
+        if let [key] = &self.request.keys[..]
+            && has_succeeded
+            && !has_own_merge
+        {
+            answers.notes.extend(note_of_merge(self.tree, &self.host, key).map(Diagnostics::from));
+        }
     }
 
     /// Lists the modules that the lookup needed, and that the Puppetfile has and the checkout lacks.
@@ -89,113 +168,23 @@ impl OpenTree {
         if needed.is_empty() {
             return BTreeSet::new();
         }
-        let mut missing = crate::missing_modules(&self.tree);
+        let mut missing = crate::missing_modules(self.tree);
         missing.retain(|name| needed.contains(name));
         missing
     }
 }
 
-impl HostLookup for HieraHost<'_> {
-    fn sources(&self) -> &SourceMap {
-        self.site.tree.sources()
-    }
-
-    fn dialect(&self) -> Dialect {
-        self.host.dialect()
-    }
-
-    fn merge(&self) -> Option<&Value> {
-        self.site.merge.as_ref()
-    }
-
-    fn fleet(&self) -> Option<&dyn AnyFleet> {
-        Some(self.site.judge.as_deref()?)
-    }
-
-    fn query_key(&self, key: &LookupKey, query: &Query<'_>) -> Result<Option<Answer>, Diagnostics> {
-        self.host.query_key(key, query).map_err(Report::into_diagnostics)
-    }
-
-    fn unread_levels(&self) -> Diagnostics {
-        let mut errors = absent_datadirs(&self.site.tree, &self.host);
-        errors.extend(self.site.vault.as_ref().and_then(Vault::denial));
-        errors
-    }
-
-    fn explain(&self, key: &LookupKey, query: &Query<'_>) -> Explanation {
-        let explanation = self.host.explain(key, query);
-        match &self.site.judge {
-            Some(judge) => judge.with_explanation_marked(key, explanation),
-            None => explanation,
-        }
-    }
-
-    fn keys(&self) -> Result<(Vec<LookupKey>, Vec<UnknownLevel>), Diagnostics> {
-        let keys = self.host.keys().map_err(Report::into_diagnostics)?;
-        Ok((keys, self.host.unknown_levels().map_err(Report::into_diagnostics)?))
-    }
-
-    fn sibling_keys(&self, key: &LookupKey) -> Vec<LookupKey> {
-        self.host.sibling_keys(key).unwrap_or_default()
-    }
-
-    fn with_secrets_marked(&self, key: &LookupKey, value: &Value) -> Value {
-        match &self.site.judge {
-            Some(judge) => judge.with_secrets_marked(key, value),
-            None => value.clone(),
-        }
-    }
-
-    fn explain_options(&self, key: Option<&LookupKey>) -> Result<(String, Value), Diagnostics> {
-        options::explain(&self.host, key, self.sources()).map_err(Report::into_diagnostics)
-    }
-
-    fn after_explanation(&self) -> String {
-        let paths: Vec<_> =
-            self.site.vault_paths.iter().map(|path| format!("  {}\n", one_line(path))).collect();
-        let head = "\nPuppet reads these paths in Vault, until one has the secret:\n";
-        if paths.is_empty() { String::new() } else { head.to_owned() + &paths.concat() }
-    }
-
-    fn safe_to_show(&self, messages: Diagnostics) -> Diagnostics {
-        match &self.site.judge {
-            Some(judge) => judge.with_tokens_hidden(messages),
-            None => messages,
-        }
-    }
-
-    fn take_warnings(&self) -> Diagnostics {
-        let OpenTree { judge, summary, .. } = self.site;
-        let warnings = match summary {
-            Some(summary) => {
-                summary.warnings(&self.host, judge.as_deref(), &self.site.missing_modules())
-            }
-            None => self.host.take_warnings().into_diagnostics(),
-        };
-        self.safe_to_show(warnings)
-    }
-
-    fn notes(&self, found: Option<&str>) -> Vec<Diagnostics> {
-        let site = self.site;
-        let mut notes = Vec::new();
-        if !site.summary.as_ref().is_some_and(Summary::is_given) {
-            notes.extend(crate::missing_modules_warning(&site.missing_modules()));
-        }
-        if let (Some(key), false) = (found, site.has_own_merge) {
-            notes.extend(note_of_merge(&site.tree, &self.host, key));
-        }
-        notes.into_iter().map(Diagnostics::from).collect()
-    }
-}
-
 /// Lists the paths that Puppet reads for some keys if Vault has none of them. `tree` is not in use yet.
-fn paths_in_vault(tree: Tree, host: &Facts, keys: &[String]) -> Vec<String> {
+fn paths_in_vault(tree: &Tree, host: &Facts, keys: &[String]) -> String {
     let vault = Vault::new(None);
-    let tree = tree.with_functions(vault.functions());
+    let tree = tree.twin().with_decrypt(Arc::new(Ciphertext)).with_functions(vault.functions());
     let host = tree.host(host.clone());
     for key in keys {
         // The real lookup reports any error.
         let _ = host.query(&[key], &Query::default());
     }
-    vault.paths()
+    let paths: Vec<_> =
+        vault.paths().iter().map(|path| format!("  {}\n", one_line(path))).collect();
+    let head = "\nPuppet reads these paths in Vault, until one has the secret:\n";
+    if paths.is_empty() { String::new() } else { head.to_owned() + &paths.concat() }
 }

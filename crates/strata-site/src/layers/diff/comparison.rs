@@ -17,11 +17,13 @@ use crate::diff::compare::keys_of_both;
 use crate::diff::hiding::{SharedInputs, moved_in_layers};
 use crate::diff::ledger::ListedHosts;
 use crate::diff::tally::Tally;
-use crate::diff::{Diff, DiffPaths, Edit, GroupCollector, Kind, Ledger, WHOLE_HOST, fold};
+use crate::diff::{
+    Diff, DiffPaths, Differences, Edit, GroupCollector, Kind, Ledger, WHOLE_HOST, fold,
+};
 use crate::layers::LayeredFleet;
 use crate::model::hosts::{Column, by_columns, numbered};
 use crate::model::marks::hidden_if;
-use crate::model::{HostId, State, host_name, parallel};
+use crate::model::{HostId, SecretInputs, State, host_name, parallel};
 
 /// The comparison of two states of a project, or of two of its hosts.
 pub struct LayerComparison<'f> {
@@ -39,6 +41,25 @@ pub struct LayerComparison<'f> {
     pub listed: ListedHosts,
     /// Collects the secrets that the catalogs are computed from, so that the diff can hide them.
     pub secret_inputs: SharedInputs,
+}
+
+/// The result of [`LayerComparison::compare_keys`].
+pub struct KeyChanges {
+    groups: GroupCollector,
+    written_secrets: SecretInputs,
+    /// The hosts with the same values on both sides, each group with its changed root keys.
+    pub by_hosts: Vec<(Vec<HostId>, Vec<Key>)>,
+}
+
+impl KeyChanges {
+    /// Adds edits that the values do not show.
+    pub fn add(&self, edits: Tally) {
+        self.groups.add(edits);
+    }
+
+    pub fn finish(self) -> Differences {
+        Differences { written_secrets: self.written_secrets, ..self.groups.finish() }
+    }
 }
 
 impl<'f> LayerComparison<'f> {
@@ -60,30 +81,35 @@ impl<'f> LayerComparison<'f> {
         }
     }
 
-    pub fn diff(&self, mut ledger: Ledger<'_>, is_wanted: WantedKeys<'_>) -> Diff {
+    /// Compares the two hosts of a fleet.
+    pub fn of_pair(fleet: &'f LayeredFleet) -> Self {
+        let mut comparison = Self::new(OldAndNew::same(fleet), Some(OldAndNew { old: 0, new: 1 }));
+        // The facts differ too, so a changed key is not the only possible cause.
+        comparison.files.has_other_than_layers = true;
+        comparison
+    }
+
+    /// Makes the diff of a site that has nothing but keys.
+    pub fn diff(&self, ledger: Ledger<'_>, is_wanted: WantedKeys<'_>) -> Diff {
+        let keys = self.compare_keys(is_wanted, ledger.value_paths);
+        self.settle(ledger, keys.finish())
+    }
+
+    pub fn compare_keys(&self, is_wanted: WantedKeys<'_>, paths: DiffPaths<'_>) -> KeyChanges {
         let same_values = self.group_hosts(|fleet| fleet.table.result_of.clone());
         let groups = GroupCollector::default();
         groups.add(self.edits_of_whole_hosts(&same_values));
 
         let changed_keys = parallel::map(&same_values, |hosts| self.changed_keys(hosts[0]));
         let keys = wanted_names(&changed_keys, is_wanted);
-        let paths = ledger.value_paths;
         parallel::map(&keys, |key| groups.add(self.compare_key(key, paths)));
-        groups.add(self.fleets.new.table.form.further_edits(self, &same_values, is_wanted, paths));
+        let by_hosts = same_values.into_iter().zip(changed_keys).collect();
+        KeyChanges { groups, written_secrets: moved_in_layers(self.fleets), by_hosts }
+    }
 
-        let mut found = groups.finish();
-        // A side that is broken has lost its form.
-        let with_catalogs = self.fleets.into_iter().find(|fleet| fleet.has_catalogs());
-        if let (None, Some(fleet)) = (is_wanted, with_catalogs) {
-            let mut keys_by_host: Vec<&[Key]> = vec![&[]; self.names.len()];
-            for (hosts, keys) in same_values.iter().zip(&changed_keys) {
-                for host in hosts {
-                    keys_by_host[*host as usize] = keys;
-                }
-            }
-            found.resources =
-                Some(fleet.table.form.compare_catalogs(self, &keys_by_host, &mut ledger));
-        } else {
+    /// Makes the diff. If `found` has resources, the caller has accounted for the hosts.
+    pub fn settle(&self, mut ledger: Ledger<'_>, mut found: Differences) -> Diff {
+        if found.resources.is_none() {
             for host in ledger.host_ids() {
                 ledger.close_host(host);
             }
@@ -92,10 +118,6 @@ impl<'f> LayerComparison<'f> {
             files::add_untracked(self.fleets.new, changes, &mut ledger);
         }
         found.secret_inputs = self.secret_inputs.take();
-        found.written_secrets = moved_in_layers(self.fleets);
-        for fleet in self.fleets {
-            fleet.table.form.add_used_secrets(self.fleets, &mut found.written_secrets);
-        }
         Diff { about: self.fleets.new.about, ..ledger.settle(found) }
     }
 
@@ -140,10 +162,13 @@ impl<'f> LayerComparison<'f> {
             if values.old.get(key.root()) != values.new.get(key.root()) {
                 let OldAndNew { old, new } = self.states_to_show(host, &key, is_secret);
                 edits = Edit::between_at(name, paths, &old, &new);
-                let fleet = self.fleets.new;
-                edits.retain(|edit| {
-                    !fleet.table.form.is_blind_to(fleet, self.hosts(host).new, edit)
-                });
+                if let Some(are_alike) = self.fleets.new.rules_of(self.hosts(host).new).reads_alike
+                {
+                    edits.retain(|edit| match (edit.old.value(), edit.new.value()) {
+                        (Some(old), Some(new)) => !are_alike(old, new),
+                        _ => true,
+                    });
+                }
             }
             let edits = self.with_alternatives(host, &key, is_secret, paths, edits);
             tally.add(&hosts, edits, Some(sources));
@@ -172,13 +197,12 @@ impl<'f> LayerComparison<'f> {
 
     /// Joins the edits that differ only by the name or the facts of their hosts.
     fn fold_similar_edits(&self, tally: Tally) -> Tally {
-        if self.fleets.new.about.is_plain() {
+        if self.fleets.new.has_free_keys() {
             // No value is computed, so a value that has the name of its environment is written that way.
             return tally;
         }
         let tally = fold::by_name(tally, &self.names);
-        // Only a CCM document has facts in its values, and it has no catalogs.
-        if self.fleets.new.has_catalogs() {
+        if !self.fleets.new.table.rules.has_expressions {
             return tally;
         }
         fold::by_variables(tally, &self.names, |host| self.string_variables(host))

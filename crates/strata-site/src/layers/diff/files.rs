@@ -26,7 +26,7 @@ impl<'f> DataFiles<'f> {
     pub fn new(fleet: &'f LayeredFleet, changed_paths: &[&str]) -> Self {
         Self {
             fleet,
-            main_file: fleet.table.form.main_file().map(|file| fleet.files.identity(file.name())),
+            main_file: fleet.table.main_file.as_ref().map(|file| fleet.files.identity(file.name())),
             layers: layers_named_like(fleet, changed_paths),
         }
     }
@@ -71,14 +71,13 @@ pub fn add_untracked(new: &LayeredFleet, changes: &Changes, ledger: &mut Ledger<
     if !changes.has_working_tree {
         return;
     }
-    new.table.form.add_untracked(new, changes, ledger);
     let untracked: BTreeSet<_> = changes.untracked.iter().map(Path::new).collect();
     if untracked.is_empty() {
         return;
     }
     for name in new.sources.names() {
         if let Some(around) = untracked_around(new.files.identity(&name).as_ref(), &untracked)
-            && !new.table.form.is_installed(new, &name)
+            && !(new.table.rules.is_installed)(&name, &*new.files)
         {
             add_untracked_path(around, changes, ledger);
         }

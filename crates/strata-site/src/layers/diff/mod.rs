@@ -1,6 +1,6 @@
 //! Compares two states of a table of layers, or two of its hosts.
 //!
-//! `comparison` compares the keys, and asks the [`Form`](crate::layers::Form) for the rest. `files` accounts for the changed data files.
+//! `comparison` compares the keys, to which a kind may add its own findings. `files` accounts for the changed data files.
 
 mod alternatives;
 mod comparison;
@@ -9,9 +9,8 @@ pub mod files;
 use strata_files::OldAndNew;
 
 use super::LayeredFleet;
-use crate::HostId;
 use crate::diff::{Diff, DiffPaths, Ledger};
-pub use comparison::LayerComparison;
+pub use comparison::{KeyChanges, LayerComparison};
 use files::DataFiles;
 
 /// Says which root keys to compare. With `None`, it is all of them, and the catalogs too.
@@ -28,23 +27,10 @@ pub struct ChangedFiles {
     pub has_code: bool,
 }
 
-impl LayeredFleet {
-    /// Compares two hosts. The result has one host, whose id is 0.
-    pub fn diff_hosts(
-        &self,
-        hosts: OldAndNew<HostId>,
-        is_wanted: WantedKeys<'_>,
-        paths: DiffPaths<'_>,
-    ) -> Diff {
-        if let Some(diff) = self.table.form.diff_hosts(self, hosts, is_wanted, paths) {
-            return diff;
-        }
-        let fleets = OldAndNew { old: self, new: self };
-        let mut comparison = LayerComparison::new(fleets, Some(hosts));
-        // The facts differ too, so a changed key is not the only possible cause.
-        comparison.files.has_other_than_layers = true;
-        comparison.diff(Ledger::of_hosts(&comparison.names).only_at(paths), is_wanted)
-    }
+/// Compares the keys of the two hosts of a fleet. The result has one host, whose id is 0.
+pub fn diff_pair(fleet: &LayeredFleet, is_wanted: WantedKeys<'_>, paths: DiffPaths<'_>) -> Diff {
+    let comparison = LayerComparison::of_pair(fleet);
+    comparison.diff(Ledger::of_hosts(&comparison.names).only_at(paths), is_wanted)
 }
 
 /// Compares the keys of all hosts, for a site that reads nothing but its layers.

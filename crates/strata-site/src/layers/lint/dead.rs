@@ -5,9 +5,8 @@ use strata_diagnostics::Diagnostic;
 use strata_merge::NoLog;
 use strata_value::{Origin, Value};
 
-use crate::fleet::AnyFleet as _;
 use crate::layers::values::Link;
-use crate::layers::{LayerId, LayeredFleet, RootKey};
+use crate::layers::{Keys, LayerId, LayeredFleet, RootKey};
 use crate::lint::Rule;
 use crate::lint::findings::{finding, is_replaced};
 use crate::model::hosts::by_columns;
@@ -40,7 +39,7 @@ pub(super) fn check(fleet: &LayeredFleet) -> Vec<Diagnostic> {
         parallel::map(&keys, |key| of_key(fleet, key, &hosts)).into_iter().flatten().collect();
 
     // A section that has lost its last key no longer matches, and then the next one applies.
-    if fleet.table.form.needs_a_key_in_each_layer() {
+    if fleet.table.rules.needs_a_key_in_each_layer {
         let mut counts: HashMap<LayerId, usize> = HashMap::new();
         for (layer, _) in &found {
             *counts.entry(*layer).or_default() += 1;
@@ -61,7 +60,7 @@ fn of_key(fleet: &LayeredFleet, key: &RootKey, hosts: &[HostId]) -> Vec<(LayerId
         let chain = fleet.chain(*host, name);
         if fleet.result(*host).is_ok() {
             chains.insert(chain);
-        } else if fleet.about.has_variables {
+        } else if fleet.table.rules.keys == Keys::Declared {
             needed.extend(chain.iter().map(|link| link.layer));
         } else {
             return Vec::new();
@@ -181,6 +180,7 @@ impl Trials<'_> {
             |leaf: &Value| leaf.as_str().is_some_and(|it| it.contains("{{") || it.contains("${"));
         let mut entries =
             chain.iter().filter_map(|link| self.fleet.entry(*link, self.key.name.root()));
-        !self.fleet.has_catalogs() && entries.any(|entry| has_leaf(&entry.value, &is_expression))
+        self.fleet.table.rules.has_expressions
+            && entries.any(|entry| has_leaf(&entry.value, &is_expression))
     }
 }

@@ -9,9 +9,11 @@ use std::sync::Arc;
 use strata_codec::yaml::Outline;
 use strata_diagnostics::{Diagnostic, SourceFile};
 
-use super::{Choice, Layer, LayeredFleet};
+use super::{Choice, Keys, Layer, LayerId, LayeredFleet};
 use crate::lint::allow::{self, Subject};
 use crate::lint::{Joined, Report, Rule, Settings};
+use fix::LayerEntry;
+use fix::doubt::Doubts;
 pub use hosts::ResourceCheck;
 
 /// One run of lint over a table of layers.
@@ -19,6 +21,12 @@ pub struct LayerLint<'l> {
     fleet: &'l LayeredFleet,
     settings: &'l Settings,
     pub report: Report,
+    /// Reports a layer without hosts, unless a host whose search has failed may be one.
+    pub unread_layer: fn(&LayeredFleet, &Layer) -> Option<Diagnostic>,
+    /// Says why another reader of the files may need any redundant entry of a layer.
+    pub keeps_layer: fn(&LayeredFleet, LayerId) -> Option<&'static str>,
+    /// Says the same about one entry.
+    pub keeps_entry: fn(&Doubts<'_>, &LayerEntry<'_>) -> Option<&'static str>,
 }
 
 impl<'l> LayerLint<'l> {
@@ -31,7 +39,14 @@ impl<'l> LayerLint<'l> {
         let mut report = Report::default();
         report.findings =
             fleet.errors_of_hosts(check_resources, settings.secrets.as_ref(), &mut report);
-        Self { fleet, settings, report }
+        Self {
+            fleet,
+            settings,
+            report,
+            unread_layer: unread_file,
+            keeps_layer: |_, _| None,
+            keeps_entry: |_, _| None,
+        }
     }
 
     /// Adds the layers that no host reads, with their errors. Those of the other layers are errors of their hosts.
@@ -39,7 +54,7 @@ impl<'l> LayerLint<'l> {
         for (layer, readers) in self.fleet.table.layers.iter().zip(&self.fleet.readers) {
             if readers.is_empty() {
                 self.report.findings.extend(layer.errors.iter().cloned().map(adopt));
-                self.report.findings.extend(self.fleet.unread(layer));
+                self.report.findings.extend(self.unread(layer));
             }
         }
     }
@@ -50,12 +65,13 @@ impl<'l> LayerLint<'l> {
     }
 
     /// Offers fixes, and drops the findings that the user accepts.
-    pub fn finish(self) -> Report {
-        let Self { fleet, settings, mut report } = self;
+    pub fn finish(mut self) -> Report {
+        let Self { fleet, settings, .. } = self;
+        let mut report = std::mem::take(&mut self.report);
         let mut findings = std::mem::take(&mut report.findings);
         findings.retain(|finding| !settings.ignore.iter().any(|rule| rule.code() == finding.code));
         if settings.fixes_layers {
-            fix::offer(fleet, &mut findings);
+            fix::offer(&self, &mut findings);
         }
 
         let subject = Subject {
@@ -71,30 +87,30 @@ impl<'l> LayerLint<'l> {
         report.sort(&fleet.sources);
 
         report.files = fleet.by_file.len();
-        if fleet.about.has_variables {
+        if fleet.table.rules.keys == Keys::Declared {
             report.values = fleet.table.layers.iter().map(|layer| layer.values.len()).sum();
             report.typed_values = report.values;
         }
         report
     }
+
+    fn unread(&self, layer: &Layer) -> Option<Diagnostic> {
+        if self.fleet.hosts.is_empty() || layer.start.is_none() {
+            return None;
+        }
+        Some((self.unread_layer)(self.fleet, layer)?.at(layer.start, ""))
+    }
 }
 
 impl LayeredFleet {
-    fn unread(&self, layer: &Layer) -> Option<Diagnostic> {
-        if self.hosts.is_empty() || layer.start.is_none() {
-            return None;
-        }
-        Some(self.table.form.unread_layer(self, layer)?.at(layer.start, ""))
-    }
-
     fn checked_files(&self) -> Vec<(Arc<SourceFile>, Option<Outline>)> {
         let layers = self.table.layers.iter().filter_map(|layer| layer.source.clone());
-        layers.chain(self.table.form.main_file().cloned()).map(|file| (file, None)).collect()
+        layers.chain(self.table.main_file.clone()).map(|file| (file, None)).collect()
     }
 }
 
 /// Reports a file without hosts, unless a host that lacks a fact of its level may be one.
-pub(super) fn unread_file(fleet: &LayeredFleet, layer: &Layer) -> Option<Diagnostic> {
+fn unread_file(fleet: &LayeredFleet, layer: &Layer) -> Option<Diagnostic> {
     if fleet.table.choices.iter().any(|choices| matches!(choices[layer.level], Choice::Undefined)) {
         return None;
     }

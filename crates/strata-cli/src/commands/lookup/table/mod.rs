@@ -13,9 +13,10 @@ use strata_hiera::{LookupKey, Query};
 use strata_site::table::{HostFamilies, TableOptions, ValueTable};
 use strata_site::{AnyFleet, Error, HostId, State};
 use strata_workspace::Workspace;
+use strata_workspace::lookup::{LookupStatus, on_no_host};
 
+use super::Args;
 use super::format::LookupFormat;
-use super::{Args, not_found};
 use crate::fleet;
 use crate::global::Global;
 use crate::output::brief::{Brief, count};
@@ -64,7 +65,7 @@ pub(super) fn run(
         report.show(&messages, of_site.site.sources());
         let unread = of_site.fleet.unread_levels(&[0], None, &Query::default());
         report.show(&unread, of_site.site.sources());
-        status = status.joined(super::with_unread_levels(of_site.status(), &unread));
+        status = status.joined(of_site.status().past(&unread).into());
         if global.verbose {
             report.list_sorted([&**of_site.site.sources()]);
         }
@@ -98,10 +99,10 @@ fn missing_paths(all: &[SiteTables<'_>]) -> Diagnostics {
     let Some(first) = all.first() else { return errors };
     for (position, path) in first.paths.iter().enumerate() {
         let may_have_it = |site: &SiteTables<'_>| {
-            site.status() != Status::Success || site.fleet.has_value(&site.paths[position])
+            site.status() != LookupStatus::Found || site.fleet.has_value(&site.paths[position])
         };
         if !all.iter().any(may_have_it) {
-            errors.push(not_found::on_no_host(first.fleet, path));
+            errors.push(on_no_host(first.fleet, path));
         }
     }
     errors
@@ -118,7 +119,7 @@ impl<'s> SiteTables<'s> {
         } else {
             HostFamilies::of_fleet(fleet)
         };
-        let merge = args.merge_option(None)?;
+        let merge = args.merge_option()?;
         let mut options = TableOptions {
             paths: &paths,
             merge: merge.as_ref(),
@@ -143,16 +144,12 @@ impl<'s> SiteTables<'s> {
     }
 
     /// The status is that of `lookup` for the worst cell.
-    fn status(&self) -> Status {
-        if !self.families.failing.is_empty()
-            || self.states().any(|(_, state)| state.error().is_some())
-        {
-            Status::Invalid
-        } else if self.states().any(|(_, state)| *state == State::Unknown) {
-            Status::Operational
-        } else {
-            Status::Success
+    fn status(&self) -> LookupStatus {
+        if !self.families.failing.is_empty() {
+            return LookupStatus::Invalid;
         }
+        let of_cells = self.states().map(|(_, state)| LookupStatus::of_state(state));
+        of_cells.fold(LookupStatus::Found, Ord::max)
     }
 
     /// Says why a cell or a host has no value, and what else the tables leave out.
@@ -189,7 +186,7 @@ impl<'s> SiteTables<'s> {
             .collect();
         if !unknown.is_empty() {
             let message = format!("cannot compare {}", count(unknown.len(), "value"));
-            messages.push(fleet::unknown(message, &[self.fleet]));
+            messages.push(strata_site::fleet::note_of_unknown(message, &[self.fleet]));
         }
         let alone = &self.families.alone;
         if !alone.is_empty() {
@@ -206,7 +203,7 @@ impl<'s> SiteTables<'s> {
         if args.merge.is_none() {
             messages.extend(self.merges_in_code(&keys));
         }
-        messages.extend(self.fleet.missing_modules_warning(&keys));
+        messages.extend(self.fleet.caveats(&keys).missing_modules);
         messages
     }
 

@@ -11,11 +11,13 @@ use strata_value::{Key, Value};
 
 use super::LayerEntry;
 use super::syntax::{Layout, Syntax};
+use crate::layers::lint::LayerLint;
 use crate::layers::{Layer, LayerId, LayeredFleet};
 use crate::model::{HostId, host_name};
 
 pub struct Doubts<'f> {
     pub fleet: &'f LayeredFleet,
+    lint: &'f LayerLint<'f>,
     /// For each layer. It is `None` if the layer has no text.
     layouts: Vec<OnceCell<Option<Layout>>>,
     /// All layers, the lowest level first.
@@ -27,7 +29,8 @@ pub struct Doubts<'f> {
 }
 
 impl<'f> Doubts<'f> {
-    pub(super) fn new(fleet: &'f LayeredFleet) -> Self {
+    pub(super) fn new(lint: &'f LayerLint<'f>) -> Self {
+        let fleet = lint.fleet;
         let table = &fleet.table;
         let unresolved_host = fleet.all_hosts().into_iter().find(|host| {
             let choices = &table.choices[*host as usize];
@@ -35,11 +38,12 @@ impl<'f> Doubts<'f> {
         });
         let mut layers = table.layers.iter().zip(&fleet.readers);
         let unread =
-            layers.find(|(layer, readers)| readers.is_empty() && fleet.unread(layer).is_some());
+            layers.find(|(layer, readers)| readers.is_empty() && lint.unread(layer).is_some());
         let mut by_level: Vec<_> = (0..table.layers.len()).collect();
         by_level.sort_by_key(|id| table.layers[*id].level);
         Self {
             fleet,
+            lint,
             by_level,
             layouts: table.layers.iter().map(|_| OnceCell::new()).collect(),
             unresolved_host,
@@ -67,7 +71,7 @@ impl<'f> Doubts<'f> {
 
     /// Returns the reason why an entry has no fix. `at` is the offset of its key.
     pub(super) fn of_entry(&self, entry: &LayerEntry<'_>, at: usize) -> Option<String> {
-        if let Some(reason) = self.fleet.table.form.forbids_fixes(self.fleet, entry.layer) {
+        if let Some(reason) = (self.lint.keeps_layer)(self.fleet, entry.layer) {
             return Some(reason.to_owned());
         }
         let source = self.fleet.table.layers[entry.layer].source.as_deref();
@@ -91,7 +95,7 @@ impl<'f> Doubts<'f> {
                 "the facts may lack a host that needs it: none of them reads `{name}`"
             ));
         }
-        self.fleet.table.form.doubts_fix(self, entry).map(str::to_owned)
+        (self.lint.keeps_entry)(self, entry).map(str::to_owned)
     }
 
     /// Whether a file was decrypted, or has the metadata of `sops`. The reader drops that key only from such a file.

@@ -14,6 +14,7 @@ use hashbrown::HashMap;
 use strata_diagnostics::{Diagnostic, SourceFile};
 use strata_value::{Key, Map, Value};
 
+use super::LayerLint;
 use crate::layers::{LayerId, LayeredFleet};
 use crate::lint::Rule;
 use crate::lint::fix::note_no_fix;
@@ -40,7 +41,8 @@ struct Removal<'a> {
 }
 
 /// Gives each redundant value its fix, or a note that says why it has none.
-pub(super) fn offer(fleet: &LayeredFleet, findings: &mut [Diagnostic]) {
+pub(super) fn offer(lint: &LayerLint<'_>, findings: &mut [Diagnostic]) {
+    let fleet = lint.fleet;
     let mut by_file: BTreeMap<String, Vec<&mut Diagnostic>> = BTreeMap::new();
     for finding in findings.iter_mut().filter(|finding| finding.code == Rule::Redundant.code()) {
         if let Some(file) = fleet.sources.file_at(location(finding).start) {
@@ -50,7 +52,7 @@ pub(super) fn offer(fleet: &LayeredFleet, findings: &mut [Diagnostic]) {
     if by_file.is_empty() {
         return;
     }
-    let doubts = Doubts::new(fleet);
+    let doubts = Doubts::new(lint);
     for (name, findings) in by_file {
         let entries = entries_of_file(fleet, &name);
         let is_encrypted = doubts.is_encrypted(&name);

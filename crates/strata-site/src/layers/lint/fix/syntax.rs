@@ -38,7 +38,7 @@ impl Syntax {
     pub(super) fn of(fleet: &LayeredFleet, file: &SourceFile) -> Self {
         if Format::of(file) == Format::Json {
             Self::Json
-        } else if fleet.table.form.has_hcl_layers() {
+        } else if fleet.table.rules.has_hcl_layers {
             Self::Hcl
         } else {
             Self::Yaml(fleet.about.flavor)

@@ -1,17 +1,49 @@
 //! Says where a key is although a lookup does not find it.
 
 use strata_diagnostics::{Diagnostic, did_you_mean, one_line};
-use strata_hiera::{Dialect, LookupKey, Outcome, Query, Segment};
+use strata_lookup::{Dialect, LookupKey, Outcome, Query, Segment, Terms};
+use strata_repository::lookup::{HostAnswers, LookupRequest};
+use strata_site::AnyFleet;
 use strata_site::search::similar_key;
-use strata_site::{AnyFleet, HostId};
 use strata_value::Value;
-use strata_workspace::{Options, Sites, Workspace};
 
-use super::NOT_FOUND_HINT;
-use crate::fleet;
+use crate::{Options, Sites, Workspace};
+
+const NOT_FOUND_HINT: &str =
+    "add `--explain` to see which levels were searched, or find the key with `strata search`";
+
+/// Says that a host has none of the keys that it was asked for.
+pub(super) fn on_one_host(
+    site: &Workspace,
+    request: &LookupRequest,
+    host: &HostAnswers,
+) -> Diagnostic {
+    let quoted: Vec<String> = request.keys.iter().map(|key| format!("`{key}`")).collect();
+    let message = match quoted.as_slice() {
+        [key] => format!("the key {key} was not found"),
+        _ => format!("none of the keys {} was found", quoted.join(", ")),
+    };
+    let key = &host.keys[0].key;
+    let root = key.root().to_string();
+    let names = || host.siblings.iter().map(LookupKey::as_str);
+    let hint = if names().any(|name| name == root) {
+        format!("`{root}` exists, but has nothing at that path; look up `{root}` to see its value")
+    } else if let Some(close) = similar_key(&request.keys[0], names()) {
+        format!("did you mean `{close}`?")
+    } else {
+        NOT_FOUND_HINT.to_owned()
+    };
+    let error = Diagnostic::error("hiera-not-found", message).hint(hint);
+    let error = with_other_sites(error, site, &request.keys);
+    let may_have_reason = !key.segments().is_empty() || key.as_str().contains("::");
+    match &host.fleet {
+        Some(fleet) if may_have_reason => with_reasons(error, &**fleet, key, host.merge.as_ref()),
+        _ => error,
+    }
+}
 
 /// Says that no host of a fleet has a key.
-pub(super) fn on_no_host(fleet: &dyn AnyFleet, key: &LookupKey) -> Diagnostic {
+pub fn on_no_host(fleet: &dyn AnyFleet, key: &LookupKey) -> Diagnostic {
     let root = fleet.own_key(key).root().to_string();
     let keys = fleet.keys();
     let hint = match similar_key(&root, keys.iter().copied()) {
@@ -25,19 +57,15 @@ pub(super) fn on_no_host(fleet: &dyn AnyFleet, key: &LookupKey) -> Diagnostic {
     Diagnostic::error("hiera-not-found", message).hint(one_line(&hint))
 }
 
-/// Whether [`with_reasons`] can add anything, which takes the Puppet code.
-pub(super) fn may_have_reason(key: &LookupKey) -> bool {
-    !key.segments().is_empty() || key.as_str().contains("::")
-}
-
 /// Adds the default of a class parameter, the place of a member that a merge drops, or the name of a similar one.
+/// The first host stands for all.
 pub(super) fn with_reasons(
     error: Diagnostic,
     fleet: &dyn AnyFleet,
-    host: HostId,
     key: &LookupKey,
     merge: Option<&Value>,
 ) -> Diagnostic {
+    let host = 0;
     let root = key.root().to_string();
     let explanation =
         fleet.explain(host, &LookupKey::root_only(&root), &Query { merge, ..Query::default() });
@@ -79,7 +107,7 @@ pub(super) fn with_reasons(
     let error = error.note(one_line(&format!(
         "{location} has it, but the merge `{strategy}` drops it for a higher value of `{root}`"
     )));
-    match (strategy, fleet.about().has_classes) {
+    match (strategy, fleet.about().terms == Terms::Hiera) {
         ("deep", _) => error.hint(format!("look up `{root}` with `--explain` to see that value")),
         (_, true) => {
             error.hint("pass `--merge deep`; for Puppet, set that merge in `lookup_options`")
@@ -129,11 +157,7 @@ pub(super) fn with_other_sites(
         if (site.label.as_deref().is_some() || site.about().name != workspace.about().name)
             && site.has_one_of(keys)
         {
-            error = error.note(format!(
-                "to ask {}, pass `{}`",
-                fleet::title(site),
-                fleet::option_for(site)
-            ));
+            error = error.note(format!("to ask {}, pass `{}`", site.title(), site.option()));
         }
     }
     error

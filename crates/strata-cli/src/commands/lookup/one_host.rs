@@ -1,0 +1,186 @@
+//! Prints the lookup of one host.
+
+use std::io::Write as _;
+
+use strata_diagnostics::Diagnostics;
+use strata_hiera::{DECRYPTED, LookupKey, Terms};
+use strata_repository::lookup::HostAnswers;
+use strata_site::AnyFleet;
+use strata_site::records::{SENSITIVE, redacted_as};
+use strata_value::{Key, Map, Marks, Value};
+use strata_workspace::Workspace;
+use strata_workspace::lookup::{Lookup, LookupStatus, Output};
+
+use super::explain::Explainer;
+use super::{Args, variables};
+use crate::global::Global;
+use crate::layers;
+use crate::output::{self, Format};
+use crate::report::{Failure, Report, Status};
+use crate::terminal::{self, Lines, Screen};
+
+struct Printer<'a> {
+    args: &'a Args,
+    global: Global,
+    report: &'a Report,
+    workspace: &'a Workspace,
+    host: &'a HostAnswers,
+}
+
+pub(super) fn run(
+    args: &Args,
+    workspace: &Workspace,
+    global: Global,
+    report: &Report,
+) -> Result<Status, Failure> {
+    let failed = |errors: Diagnostics| {
+        report.show(&errors, workspace.sources());
+        Ok(LookupStatus::of_errors(&errors).into())
+    };
+    let host = || workspace.one_host(args.single_host_option().unwrap_or("--node"));
+    let (facts, warnings) = match report.while_asking(workspace, "finding the host", host) {
+        Ok(host) => host,
+        Err(errors) => return failed(errors),
+    };
+    report.show(&warnings, workspace.sources());
+    if warnings.has_errors() {
+        return Ok(Status::Invalid);
+    }
+    report.may_go_on()?;
+    match args.for_one_host(global).and_then(|request| workspace.lookup(&facts, &request)) {
+        Ok(lookup) => {
+            Printer { args, global, report, workspace, host: &lookup.host }.print(&lookup)?;
+            Ok(lookup.status.into())
+        }
+        Err(errors) => failed(errors),
+    }
+}
+
+impl Printer<'_> {
+    fn print(&self, lookup: &Lookup) -> Result<(), Failure> {
+        for warnings in self.workspace.take_warnings() {
+            self.report.show(warnings.diagnostics(), warnings.sources());
+        }
+        self.show(&lookup.errors);
+        // A script must not get a value that a warning puts in doubt.
+        let warns_first = self.global.strict && matches!(lookup.output, Output::Value(..));
+        if warns_first {
+            self.show(&self.host.warnings);
+            self.report.may_go_on()?;
+        }
+        self.print_output(&lookup.output)?;
+        self.show(&lookup.doubts);
+        self.show(&self.host.unread_levels);
+        if !warns_first {
+            self.show(&self.host.warnings);
+        }
+        for note in &self.host.notes {
+            self.show(note);
+        }
+        self.report.list_files(self.global.verbose || self.args.debug, &self.host.sources);
+        Ok(())
+    }
+
+    fn print_output(&self, output: &Output) -> Result<(), Failure> {
+        let format = self.args.format();
+        match output {
+            Output::Nothing => Ok(()),
+            Output::Explanations => self.print_explanations(),
+            Output::Value(key, value) if self.args.blame => {
+                self.blame(&[(key.clone(), value.clone())])
+            }
+            Output::Value(_, value) => self.print_answer(value),
+            Output::All { values, .. } if self.args.blame => self.blame(values),
+            // A shell would go on with the variables that it gets.
+            Output::All { is_whole: false, .. } if format.is_bare() => Ok(()),
+            Output::All { values, .. } => {
+                let entries = values.iter().map(|(key, value)| (key.root(), value.clone()));
+                let all = Value::map(entries.collect::<Map>());
+                self.print_value(&all, &output::as_data(&all, self.revealed(), format)?)
+            }
+        }
+    }
+
+    fn show(&self, messages: &Diagnostics) {
+        self.report.show(messages, &self.host.sources);
+    }
+
+    fn blame(&self, found: &[(LookupKey, Value)]) -> Result<(), Failure> {
+        if found.is_empty() {
+            return Ok(());
+        }
+        let revealed = if self.args.reveal { DECRYPTED | Marks::SENSITIVE } else { Marks::NONE };
+        let entry = |(key, value): &(LookupKey, Value)| {
+            (Key::new(key.as_str()), redacted_as(value, revealed, SENSITIVE))
+        };
+        let value = Value::map(found.iter().map(entry).collect::<Map>());
+        let mut screen = Screen::new(self.global, Lines::Verbatim);
+        let is_settings = self.workspace.about().is_plain();
+        let blame = if is_settings { output::settings::blame } else { output::blame::text };
+        screen.write_all(blame(&value, &self.host.sources, self.global).as_bytes())?;
+        Ok(screen.finish()?)
+    }
+
+    fn revealed(&self) -> Marks {
+        if self.args.reveal {
+            DECRYPTED | Marks::SENSITIVE
+        } else if self.args.all {
+            Marks::NONE
+        } else {
+            DECRYPTED
+        }
+    }
+
+    fn print_answer(&self, value: &Value) -> Result<(), Failure> {
+        self.print_value(value, &output::as_answer(value, self.revealed(), self.args.format())?)
+    }
+
+    /// Prints `shown`, which is `marked` without its secrets.
+    fn print_value(&self, marked: &Value, shown: &Value) -> Result<(), Failure> {
+        // Plain settings read as they do in `merge`.
+        let about = self.workspace.about();
+        let mut warnings = Diagnostics::new();
+        if about.is_plain() && about.decrypts && marked.contains_marks() && !self.args.reveal {
+            warnings.push(layers::hidden_secrets(marked));
+        }
+        match self.args.format() {
+            Format::Env if about.is_plain() => {
+                let text = output::shell::assignments(shown, "", &mut warnings)?;
+                std::io::stdout().write_all(text.as_bytes())?;
+            }
+            Format::Yaml if about.is_plain() => {
+                output::settings::print_yaml(shown, &self.host.sources, self.global)?;
+            }
+            format => output::print(shown, format, self.global)?,
+        }
+        self.show(&warnings);
+        Ok(())
+    }
+
+    fn print_explanations(&self) -> Result<(), Failure> {
+        let HostAnswers { sources, options, keys, after_explanation, .. } = self.host;
+        let fleet = self.host.fleet.as_deref();
+        let explained = keys.iter().filter_map(|it| Some((&it.key, it.explanation.as_ref()?)));
+        if self.args.wants_data() {
+            let terms = fleet.map_or(Terms::Hiera, <dyn AnyFleet>::terms);
+            let mut values = Vec::from_iter(options.as_ref().map(|(_, value)| value.clone()));
+            for (_, explanation) in explained {
+                let value = explanation.to_value_in(terms, sources);
+                values.push(fleet.map_or(value.clone(), |it| variables::added_to(&value, it, 0)));
+            }
+            let one = if values.len() == 1 { values.pop() } else { None };
+            return self.print_answer(&one.unwrap_or_else(|| Value::list(values)));
+        }
+
+        let mut parts = Vec::from_iter(options.as_ref().map(|(text, _)| text.clone()));
+        for (key, explanation) in explained {
+            let explainer = Explainer { fleet, host: 0, key, sources, global: self.global };
+            let mut text = explainer.text(explanation, self.args.detail());
+            if let Some(fleet) = fleet.filter(|_| !self.args.all) {
+                text.push_str(&variables::text(fleet, 0, self.global.verbose));
+            }
+            parts.push(text);
+        }
+        terminal::show_text(&(parts.join("\n") + after_explanation), self.global)
+    }
+}
