@@ -87,10 +87,6 @@ impl Sites {
             sites.truncate(1);
         }
         sites[0].add_warnings(listing.warning().map(Report::from));
-        for site in &mut sites[1..] {
-            // After a change of the site file, it must find itself again.
-            site.given.tree.kind = Some(site.about().name);
-        }
         let narrowing = given.selects().then(|| given.clone());
         let settings = settings.clone();
         let selected = sites.into_iter().map(Workspace).collect();

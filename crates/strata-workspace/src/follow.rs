@@ -1,8 +1,10 @@
 //! Keeps the list of sites up to date, for a program that runs for long.
 
-use std::path::Path;
+use std::collections::BTreeSet;
+use std::path::{Path, PathBuf};
 
-use strata_diagnostics::SourceMap;
+use strata_diagnostics::{Report, SourceMap};
+use strata_repository::Change;
 use strata_repository::hosts::is_stream;
 
 use crate::find::Broken;
@@ -14,6 +16,20 @@ impl Sites {
         // A pipe cannot be read again.
         let has_pipe = options.facts.as_deref().is_some_and(is_stream);
         if has_pipe || options.names_one_site() { None } else { Some(&self.scope) }
+    }
+
+    /// Tells each site about some changed files. After a change of the site file, each stays of its kind.
+    pub fn apply(&mut self, saved: &BTreeSet<PathBuf>) -> Vec<Result<(), Report>> {
+        let follow = |site: &mut Workspace| {
+            let kind = site.about().name;
+            site.follow(saved.iter().cloned().map(Change::Saved), |settings, mut options| {
+                if !options.names_one_site() {
+                    options.tree.kind = Some(kind);
+                }
+                Ok(Workspace::find(&settings, &options)?.0)
+            })
+        };
+        self.selected.iter_mut().map(follow).collect()
     }
 
     /// Looks for sites that were added or removed. Returns whether the list has changed.

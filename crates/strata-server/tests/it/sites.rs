@@ -82,6 +82,32 @@ fn a_further_site_changes_no_address() {
 }
 
 #[test]
+fn a_site_that_goes_and_comes_back_has_one_tab() {
+    let top = tempfile::tempdir().unwrap();
+    let site_file = top.path().join("strata.toml");
+    let settings = "[[settings]]\nname = 'shop'\nfiles = ['shop.yaml']\n";
+    fs::write(top.path().join("shop.yaml"), "port: 80").unwrap();
+    fs::write(&site_file, settings).unwrap();
+    let options = Options::default();
+    let found = load_settings(top.path(), &SourceMap::default()).unwrap();
+    let mut sites = Sites::find(&found, &options).unwrap();
+    let mut names_after = |text: &str| {
+        fs::write(&site_file, text).unwrap();
+        sites.apply(&[site_file.clone()].into());
+        sites.search_again(&options);
+        Vec::from_iter(sites.selected.iter().map(|site| site.name()))
+    };
+    for _ in 0..2 {
+        fs::create_dir(top.path().join("app")).unwrap();
+        fs::write(top.path().join("app/main.tf"), "variable size { default = 1 }").unwrap();
+        let both = format!("{settings}[[stack]]\ndirectory = 'app'\n");
+        assert_eq!(names_after(&both), ["stacks", "settings"]);
+        fs::remove_dir_all(top.path().join("app")).unwrap();
+        assert_eq!(names_after(settings), ["settings"]);
+    }
+}
+
+#[test]
 fn a_search_names_a_site_that_cannot_be_read() {
     let top = tempfile::tempdir().unwrap();
     fs::create_dir(top.path().join("app")).unwrap();

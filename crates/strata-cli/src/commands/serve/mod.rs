@@ -14,7 +14,7 @@ use std::time::Duration;
 use strata_diagnostics::{Diagnostic, Diagnostics, SourceMap};
 use strata_repository::{Settings, Watcher};
 use strata_server::{Access, Checkout, Explorer};
-use strata_workspace::{Change, Options, Sites, Workspace, load_settings};
+use strata_workspace::{Options, Sites, Workspace, load_settings};
 
 use crate::browser;
 use crate::fleet::FleetOptions;
@@ -163,10 +163,7 @@ impl<'r> Server<'r> {
     }
 
     fn reload(&mut self, changed: &BTreeSet<PathBuf>) {
-        let mut applied = Vec::new();
-        for site in &mut self.sites.selected {
-            applied.push(site.apply(changed.iter().cloned().map(Change::Saved)));
-        }
+        let mut applied = self.sites.apply(changed);
         self.explorer.update(&self.sites, changed, |position| {
             std::mem::replace(&mut applied[position], Ok(()))?;
             let checkout =
