@@ -27,22 +27,18 @@ impl AnsibleSettings {
 fn read_layout(reader: &mut SettingsReader<'_>, table: &Toml<'_>) -> Layout {
     let home = reader.directory.slashed();
     let mut layout = Layout::new(&home);
-    for (key, value) in reader.entries(table) {
-        match &*key.name {
-            "directory" => {
-                layout.directory = path::join(&home, reader.string(value).unwrap_or("."));
-            }
-            "assume-missing" => layout.given.assumed_missing = reader.owned_strings(value),
-            "playbooks" => layout.playbooks = Some(read_paths(reader, value)),
-            "inventories" => {
-                for (name, sources) in reader.entries(value) {
-                    layout.inventories.push((name.name.to_string(), read_paths(reader, sources)));
-                }
-            }
-            _ => reader
-                .unknown_setting(key, &["assume-missing", "directory", "inventories", "playbooks"]),
+    reader.fields(table, |fields| {
+        layout.given.assumed_missing = fields.strings("assume-missing");
+        if let Some(directory) = fields.string("directory") {
+            layout.directory = path::join(&home, &directory);
         }
-    }
+        fields.get("inventories", |reader, inventories| {
+            for (name, sources) in reader.entries(inventories) {
+                layout.inventories.push((name.name.to_string(), read_paths(reader, sources)));
+            }
+        });
+        layout.playbooks = fields.get("playbooks", read_paths);
+    });
     layout
 }
 

@@ -33,32 +33,16 @@ impl EnvironmentTables {
 }
 
 fn read_table(reader: &mut SettingsReader<'_>, table: &Toml<'_>) -> Option<EnvironmentTable> {
-    let mut written = WrittenTable::default();
-    for (key, value) in reader.entries(table) {
-        match &*key.name {
-            "name" => written.name = reader.string(value).map(str::to_owned),
-            "files" => written.files = reader.owned_strings(value),
-            "exclude" => written.exclude = reader.owned_strings(value),
-            "only" => written.only = value_lists(reader, value),
-            "always" => written.always = value_lists(reader, value),
-            "convention" => written.convention = reader.string(value).map(str::to_owned),
-            "directory" => written.directory = reader.string(value).map(str::to_owned),
-            "schema" => written.schema = reader.string(value).map(str::to_owned),
-            _ => reader.unknown_setting(
-                key,
-                &[
-                    "name",
-                    "files",
-                    "exclude",
-                    "only",
-                    "always",
-                    "convention",
-                    "directory",
-                    "schema",
-                ],
-            ),
-        }
-    }
+    let written = reader.fields(table, |fields| WrittenTable {
+        name: fields.string("name"),
+        files: fields.strings("files"),
+        exclude: fields.strings("exclude"),
+        only: fields.get("only", value_lists).unwrap_or_default(),
+        always: fields.get("always", value_lists).unwrap_or_default(),
+        convention: fields.string("convention"),
+        directory: fields.string("directory"),
+        schema: fields.string("schema"),
+    });
     let read = EnvironmentTable::new(written);
     read.map_err(|error| reader.error(table.span, &error.message, error.hint)).ok()
 }

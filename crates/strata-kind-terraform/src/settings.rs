@@ -59,27 +59,20 @@ fn stack(reader: &mut SettingsReader<'_>, table: &Toml<'_>) -> StackDefinition {
         reader.error(table.span, "the stack has no `directory`", "name that of its root module");
     }
     let mut stack = StackDefinition::new(".");
-    let mut name = None;
-    for (key, value) in reader.entries(table) {
-        match &*key.name {
-            "name" => name = reader.string(value),
-            "directory" => stack.directory = join(".", reader.string(value).unwrap_or(".")),
-            "var-files" => stack.var_files = reader.owned_strings(value),
-            "vars" => stack.vars = reader.owned_strings(value),
-            "workspace" => stack.workspace = reader.string(value).map(str::to_owned),
-            "env" => {
-                for (name, value) in reader.entries(value) {
-                    let value = reader.string(value).unwrap_or_default();
-                    stack.environment.insert(name.name.to_string(), value.to_owned());
-                }
+    reader.fields(table, |fields| {
+        let name = fields.string("name");
+        stack.directory = join(".", fields.string("directory").as_deref().unwrap_or("."));
+        stack.name = name.unwrap_or_else(|| stack.directory.clone());
+        stack.var_files = fields.strings("var-files");
+        stack.vars = fields.strings("vars");
+        stack.workspace = fields.string("workspace");
+        fields.get("env", |reader, variables| {
+            for (name, value) in reader.entries(variables) {
+                let value = reader.string(value).unwrap_or_default();
+                stack.environment.insert(name.name.to_string(), value.to_owned());
             }
-            _ => reader.unknown_setting(
-                key,
-                &["name", "directory", "var-files", "vars", "workspace", "env"],
-            ),
-        }
-    }
-    stack.name = name.unwrap_or(&stack.directory).to_owned();
+        });
+    });
     stack
 }
 

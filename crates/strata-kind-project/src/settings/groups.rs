@@ -42,21 +42,18 @@ fn group(reader: &mut SettingsReader<'_>, table: &Toml<'_>, names: &[&str]) -> G
     if !table.has_key("name") {
         reader.error(table.span, "the group has no `name`", "add one, such as `name = \"web\"`");
     }
-    let mut group = GroupSettings::default();
-    for (key, value) in reader.entries(table) {
-        match &*key.name {
-            "name" => reader.string(value).unwrap_or_default().clone_into(&mut group.name),
-            "where" => group.condition = reader.string(value).map(str::to_owned),
-            "batch" => {
-                let number = value.as_integer().map(|number| number.to_string());
-                group.batch = number.or_else(|| reader.string(value).map(str::to_owned));
-            }
-            "before" => group.before = steps(reader, value, names),
-            "after" => group.after = steps(reader, value, names),
-            _ => reader.unknown_setting(key, &["name", "where", "batch", "before", "after"]),
-        }
-    }
-    group
+    reader.fields(table, |fields| GroupSettings {
+        name: fields.string("name").unwrap_or_default(),
+        condition: fields.string("where"),
+        batch: fields.get("batch", batch).flatten(),
+        before: fields.get("before", |reader, list| steps(reader, list, names)).unwrap_or_default(),
+        after: fields.get("after", |reader, list| steps(reader, list, names)).unwrap_or_default(),
+    })
+}
+
+fn batch(reader: &mut SettingsReader<'_>, value: &Toml<'_>) -> Option<String> {
+    let number = value.as_integer().map(|number| number.to_string());
+    number.or_else(|| reader.string(value).map(str::to_owned))
 }
 
 fn steps(reader: &mut SettingsReader<'_>, value: &Toml<'_>, names: &[&str]) -> Vec<StepSettings> {
@@ -65,21 +62,20 @@ fn steps(reader: &mut SettingsReader<'_>, value: &Toml<'_>, names: &[&str]) -> V
         if !table.has_key("run") {
             reader.error(table.span, "the step has no `run`", "write `{ run = \"COMMAND\" }`");
         }
-        let mut step = StepSettings::default();
-        for (key, value) in reader.entries(table) {
-            match &*key.name {
-                "run" => reader.string(value).unwrap_or_default().clone_into(&mut step.command),
-                "on" => step.group = name_of_group(reader, value, names),
-                "once" => match value.as_bool() {
-                    Some(is_once) => step.is_once = is_once,
-                    None => reader.error(value.span, "expected a boolean", "write `once = true`"),
-                },
-                _ => reader.unknown_setting(key, &["run", "on", "once"]),
-            }
-        }
-        steps.push(step);
+        steps.push(reader.fields(table, |fields| StepSettings {
+            command: fields.string("run").unwrap_or_default(),
+            group: fields.get("on", |reader, name| name_of_group(reader, name, names)).flatten(),
+            is_once: fields.get("once", is_once).unwrap_or_default(),
+        }));
     }
     steps
+}
+
+fn is_once(reader: &mut SettingsReader<'_>, value: &Toml<'_>) -> bool {
+    if value.as_bool().is_none() {
+        reader.error(value.span, "expected a boolean", "write `once = true`");
+    }
+    value.as_bool() == Some(true)
 }
 
 fn name_of_group(

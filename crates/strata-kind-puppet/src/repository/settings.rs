@@ -103,19 +103,15 @@ impl HieraSettings {
     }
 
     fn read_puppetdb(&mut self, reader: &mut SettingsReader<'_>, table: &Toml<'_>) {
-        for (key, value) in reader.entries(table) {
-            match &*key.name {
-                "filter" => self.host_filter = reader.string(value).map(str::to_owned),
-                "facts" => self.more_facts = reader.owned_strings(value),
-                "url" | "urls" | "server_urls" | "cert" | "key" | "cacert" | "token" => reader
-                    .error(
-                        key.span,
-                        "a checkout cannot choose the server or the credentials",
-                        "use an option of `strata fetch`, or a `STRATA_PUPPETDB_…` variable",
-                    ),
-                _ => reader.unknown_setting(key, &["filter", "facts"]),
-            }
-        }
+        reader.fields(table, |fields| {
+            self.host_filter = fields.string("filter");
+            self.more_facts = fields.strings("facts");
+            fields.refuse(
+                &["url", "urls", "server_urls", "cert", "key", "cacert", "token"],
+                "a checkout cannot choose the server or the credentials",
+                "use an option of `strata fetch`, or a `STRATA_PUPPETDB_…` variable",
+            );
+        });
     }
 }
 

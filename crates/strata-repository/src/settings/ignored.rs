@@ -14,24 +14,18 @@ use super::read::SettingsReader;
 impl SettingsReader<'_> {
     /// Reads the table `[diff]`.
     pub(super) fn ignored_files(&mut self, table: &Value<'_>) -> Vec<GlobMatcher> {
+        self.fields(table, |fields| fields.get("ignore", Self::path_globs)).unwrap_or_default()
+    }
+
+    fn path_globs(&mut self, value: &Value<'_>) -> Vec<GlobMatcher> {
         let mut globs = Vec::new();
-        for (key, value) in self.entries(table) {
-            if key.name != "ignore" {
-                self.unknown_setting(key, &["ignore"]);
-                continue;
-            }
-            for text in self.owned_strings(value) {
-                let clean = path::clean(text.trim_matches('/'));
-                match GlobBuilder::new(&clean).literal_separator(true).build() {
-                    Ok(glob) => globs.push(glob.compile_matcher()),
-                    Err(error) => {
-                        let message = format!("invalid glob: {}", error.kind());
-                        self.error(
-                            value.span,
-                            &message,
-                            "write a path, with `*` for any characters",
-                        );
-                    }
+        for text in self.owned_strings(value) {
+            let clean = path::clean(text.trim_matches('/'));
+            match GlobBuilder::new(&clean).literal_separator(true).build() {
+                Ok(glob) => globs.push(glob.compile_matcher()),
+                Err(error) => {
+                    let message = format!("invalid glob: {}", error.kind());
+                    self.error(value.span, &message, "write a path, with `*` for any characters");
                 }
             }
         }

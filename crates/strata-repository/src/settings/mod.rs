@@ -1,6 +1,7 @@
 //! The site file, `strata.toml`: defaults for the options that describe a site.
 
 mod draft;
+mod fields;
 mod ignored;
 mod of_path;
 mod read;

@@ -113,16 +113,11 @@ impl<'a> SettingsReader<'a> {
     }
 
     fn secrets(&mut self, table: &Value<'_>) -> Secrets {
-        let mut secret = Vec::new();
-        let mut plain = Vec::new();
-        for (key, value) in self.entries(table) {
-            match &*key.name {
-                "names" => secret = self.name_globs(value),
-                "plain" => plain = self.name_globs(value),
-                _ => self.unknown_setting(key, &["names", "plain"]),
-            }
-        }
-        Secrets::of_site_file(secret, plain)
+        self.fields(table, |fields| {
+            let secret = fields.get("names", Self::name_globs).unwrap_or_default();
+            let plain = fields.get("plain", Self::name_globs).unwrap_or_default();
+            Secrets::of_site_file(secret, plain)
+        })
     }
 
     /// An invalid glob stops every command, because skipping it could publish a secret.
@@ -141,22 +136,19 @@ impl<'a> SettingsReader<'a> {
     }
 
     fn lint(&mut self, table: &Value<'_>) {
-        for (key, value) in self.entries(table) {
-            match &*key.name {
-                "ignore" => {
-                    for (name, span) in self.strings(value) {
-                        let rule = self.rule(name, span);
-                        self.lint.ignore.extend(rule);
-                    }
+        self.fields(table, |fields| {
+            fields.get("ignore", |reader, names| {
+                for (name, span) in reader.strings(names) {
+                    let rule = reader.rule(name, span);
+                    reader.lint.ignore.extend(rule);
                 }
-                "allow" => {
-                    for (rule, globs) in self.entries(value) {
-                        self.allow(rule, globs);
-                    }
+            });
+            fields.get("allow", |reader, rules| {
+                for (rule, globs) in reader.entries(rules) {
+                    reader.allow(rule, globs);
                 }
-                _ => self.unknown_setting(key, &["ignore", "allow"]),
-            }
-        }
+            });
+        });
     }
 
     fn allow(&mut self, rule: &Key<'_>, globs: &Value<'_>) {
@@ -220,7 +212,7 @@ impl<'a> SettingsReader<'a> {
         value.as_array().map_or(&[], Vec::as_slice)
     }
 
-    pub fn unknown_setting(&mut self, key: &Key<'_>, known: &[&str]) {
+    pub(super) fn unknown_setting(&mut self, key: &Key<'_>, known: &[&str]) {
         let hint = if self.site_settings.contains(&&*key.name) {
             "move it under `[site]`".to_owned()
         } else {
