@@ -30,7 +30,7 @@ pub use did_you_mean::{did_you_mean, is_near_miss};
 pub use redact::{is_key_material, redact, redact_url};
 pub use report::Report;
 pub use short_name::{ambiguous_name, full_name, is_short_for};
-pub use source::{Location, SourceFile, SourceMap, Span};
+pub use source::{Location, SourceFile, SourceMap, Span, without_bom};
 pub use strata_messages::{self as messages, Page};
 #[cfg(feature = "terminal")]
 pub use terminal::Look;

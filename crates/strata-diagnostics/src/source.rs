@@ -295,7 +295,7 @@ impl SourceFile {
         let line = self.line_at(offset);
         let start = self.line_starts()[line - 1] as usize;
         let before = &self.text[start..end];
-        let before = if start == 0 { strip_bom(before) } else { before };
+        let before = if start == 0 { without_bom(before) } else { before };
         let at_line_feed = self.text.as_bytes().get(end) == Some(&b'\n');
         let before = before.strip_suffix('\r').filter(|_| at_line_feed).unwrap_or(before);
         let column = if before.is_ascii() { before.len() } else { before.graphemes(true).count() };
@@ -346,7 +346,8 @@ impl SourceFile {
     }
 }
 
-fn strip_bom(text: &str) -> &str {
+/// Drops a leading byte order mark, for text that did not come from a decoder which drops it.
+pub fn without_bom(text: &str) -> &str {
     text.strip_prefix('\u{feff}').unwrap_or(text)
 }
 

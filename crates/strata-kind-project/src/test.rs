@@ -32,15 +32,12 @@ impl TestedCatalog for Compiled<'_> {
         self.found(|resource| name.matches_id(&resource.ty.to_string(), &resource.id))
     }
 
-    fn lacks_type(&self, ty: &str) -> bool {
+    fn types_instead_of(&self, ty: &str) -> Option<Vec<&'static str>> {
+        let known: Vec<_> = strata_apply::type_names().chain([OUTPUT]).collect();
         // A project may have types of its own, for another program.
-        !self.known_types().iter().any(|known| known.eq_ignore_ascii_case(ty))
-            && configuration_of(self.fleet)
-                .is_some_and(|code| !code.resource_types().any(|own| own.eq_ignore_ascii_case(ty)))
-    }
-
-    fn known_types(&self) -> Vec<&'static str> {
-        strata_apply::type_names().chain([OUTPUT]).collect()
+        let own = configuration_of(self.fleet)?.resource_types();
+        let exists = own.chain(known.iter().copied()).any(|other| other.eq_ignore_ascii_case(ty));
+        if exists { None } else { Some(known) }
     }
 
     fn known_attributes(&self, ty: Option<&str>) -> Option<Vec<&'static str>> {

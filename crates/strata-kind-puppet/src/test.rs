@@ -52,16 +52,14 @@ impl TestedCatalog for TestedHost<'_> {
     }
 
     /// A module that is not installed may have any type, so only a near miss counts.
-    fn lacks_type(&self, ty: &str) -> bool {
-        let known = self.known_types();
-        !known.iter().any(|known| known.eq_ignore_ascii_case(ty))
-            && known.iter().any(|known| is_near_miss(ty, known))
-            && self.environment().lacks_type(ty)
-    }
-
-    fn known_types(&self) -> Vec<&'static str> {
+    fn types_instead_of(&self, ty: &str) -> Option<Vec<&'static str>> {
         let declared = self.catalog.catalog.resources.iter().map(|resource| resource.ty);
-        Environment::built_in_types().chain(["class"]).chain(declared).collect()
+        let known: Vec<_> =
+            Environment::built_in_types().chain(["class"]).chain(declared).collect();
+        let is_misspelled = !known.iter().any(|known| known.eq_ignore_ascii_case(ty))
+            && known.iter().any(|known| is_near_miss(ty, known))
+            && self.environment().lacks_type(ty);
+        if is_misspelled { Some(known) } else { None }
     }
 
     fn known_attributes(&self, ty: Option<&str>) -> Option<Vec<&'static str>> {

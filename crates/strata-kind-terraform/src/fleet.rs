@@ -48,6 +48,8 @@ pub const ABOUT: &About = &About {
     has_placeholders: true,
     flavor: Flavor::Strict,
     host_variables: &["facts.directory", "facts.workspace", "facts.var_files"],
+    variable_prefix: Some("var."),
+    always_has_contents: true,
     resource_example: Some("aws_vpc.main"),
     instead_of_catalog: "`strata eval --expand DIR` shows the resources of a module",
     test_examples: "\

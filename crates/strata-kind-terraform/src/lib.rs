@@ -19,6 +19,7 @@ mod stack;
 mod stacks;
 mod test;
 
+pub use diff::gaps;
 pub use diff::join::{StackChanges, settle_stacks};
 pub use fetched::{registries_of_units, remote_packages};
 pub use find::TerraformKind;

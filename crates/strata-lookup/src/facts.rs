@@ -6,6 +6,7 @@ use std::sync::Arc;
 
 use strata_codec::yaml::{self, Flavor};
 use strata_codec::{Document, Limits, json};
+use strata_diagnostics::without_bom;
 use strata_diagnostics::{Diagnostic, Diagnostics, Report, SourceFile, SourceMap};
 use strata_value::{Key, Map, Value};
 
@@ -56,7 +57,7 @@ impl Facts {
     /// the other exports of `PuppetDB`.
     /// Warnings appear in the warnings of the host.
     pub fn parse(text: &str) -> Result<Self, Report> {
-        let text = text.strip_prefix('\u{feff}').unwrap_or(text);
+        let text = without_bom(text);
         // Origins would be mistaken for addresses in the tree's source map, so values get none.
         // Only a failure is parsed again, to locate it.
         Self::read(&SourceFile::without_place(SOURCE_NAME, text.into())).map_err(|errors| {

@@ -4,10 +4,11 @@ use std::path::PathBuf;
 use std::sync::Arc;
 
 use gen_lsp_types::{TextDocumentContentChangeEvent as Change, TextDocumentItem, Uri};
+use strata_diagnostics::without_bom;
 use strata_ide::path_in_module;
 use strata_repository::real;
 
-use crate::lines::{Lines, without_mark};
+use crate::lines::Lines;
 use crate::uris;
 
 #[derive(Clone)]
@@ -53,7 +54,7 @@ impl Document {
     }
 
     pub(crate) fn text(&self) -> &str {
-        without_mark(&self.whole)
+        without_bom(&self.whole)
     }
 
     pub(crate) fn lines(&self) -> Lines<'_> {

@@ -3,21 +3,17 @@
 //! A position counts lines, and then UTF-16 units: in `é😀x`, the `x` is at byte 6 and in column 3.
 //! A line ends with `\n`, `\r\n` or `\r`. Offsets start after a byte order mark, as in all of Strata.
 
+use strata_diagnostics::without_bom;
+
 use std::ops::Range;
 
 use gen_lsp_types::Position;
-
-const BYTE_ORDER_MARK: char = '\u{feff}';
 
 pub(crate) struct Lines<'t> {
     text: &'t str,
     starts: Vec<usize>,
     /// The bytes of the byte order mark, if there is one.
     skipped: usize,
-}
-
-pub(crate) fn without_mark(text: &str) -> &str {
-    text.strip_prefix(BYTE_ORDER_MARK).unwrap_or(text)
 }
 
 impl<'t> Lines<'t> {
@@ -29,7 +25,7 @@ impl<'t> Lines<'t> {
                 starts.push(at + 1);
             }
         }
-        Self { text, starts, skipped: text.len() - without_mark(text).len() }
+        Self { text, starts, skipped: text.len() - without_bom(text).len() }
     }
 
     pub(crate) fn offset(&self, position: Position) -> usize {

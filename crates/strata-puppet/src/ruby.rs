@@ -9,12 +9,12 @@ pub(crate) mod types;
 
 use std::sync::Arc;
 
+use strata_diagnostics::without_bom;
 use strata_ruby::Program;
 use strata_ruby::syntax::{Form, ParseError};
 use strata_value::Origin;
 
 use crate::Language;
-use crate::functions::encoding::without_bom;
 
 /// A tree that all threads share, or the reason why there is none. The span of an error counts a byte order mark.
 pub(crate) type Parsed = Result<Arc<Program>, ParseError>;

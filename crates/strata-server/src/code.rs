@@ -4,6 +4,7 @@
 
 use std::path::Path;
 
+use strata_diagnostics::without_bom;
 use strata_repository::real;
 use strata_site::Line;
 use strata_site::secrets::{CodeSecrets, is_suspect_path};
@@ -75,7 +76,7 @@ impl Snapshot {
 
     fn text_of(&self, path: &str) -> Option<String> {
         let bytes = self.checkout.site.files().read(path, MAX_BYTES).ok()??.into_vec();
-        Some(String::from_utf8_lossy(&bytes).trim_start_matches('\u{feff}').to_owned())
+        Some(without_bom(&String::from_utf8_lossy(&bytes)).to_owned())
     }
 }
 

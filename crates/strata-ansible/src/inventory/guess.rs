@@ -1,5 +1,6 @@
 //! Tells inventories from other files by their text.
 
+use strata_diagnostics::without_bom;
 use strata_diagnostics::{Diagnostics, SourceFile};
 use strata_value::Value;
 
@@ -8,7 +9,7 @@ use crate::store;
 
 /// Whether a text is an INI inventory with hosts, or a YAML inventory with hosts or children.
 pub(crate) fn looks_like_inventory(text: &str) -> bool {
-    let text = text.trim_start_matches('\u{feff}');
+    let text = without_bom(text);
     let lines = Lines::count(text);
     if lines.hosts > lines.others && (lines.is_certain || lines.headers > 0 && lines.settings == 0)
     {

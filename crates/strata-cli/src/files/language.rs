@@ -5,6 +5,7 @@
 use std::ffi::OsStr;
 use std::path::Path;
 
+use strata_diagnostics::without_bom;
 use strata_edit::format::EXTENSIONS as HCL;
 
 use crate::input::Notation;
@@ -91,7 +92,7 @@ pub(crate) fn is_other_language(path: &Path, content: &[u8]) -> bool {
 
 /// Whether every line is `name=value` without a space, and one of the names is in upper case.
 fn sets_shell_variables(text: &str) -> bool {
-    let lines = text.trim_start_matches('\u{feff}').lines().map(str::trim);
+    let lines = without_bom(text).lines().map(str::trim);
     let names: Option<Vec<&str>> = lines
         .filter(|line| !line.is_empty() && !line.starts_with('#'))
         .map(|line| Some(line.split_once('=')?.0).filter(|name| !name.contains(' ')))

@@ -32,12 +32,15 @@ const STATUSES: [(u8, &str); 5] = [
     (4, "A check found differences or problems"),
 ];
 
+const INPUTS: &str =
+    "It reads Puppet, Terraform, Terragrunt, Ansible, Helm, CCM and plain settings.";
+
 const SHORTHANDS: &str = "`--json` is short for `--format json`, and `--host` works for `--node`.";
 
 const MORE: &str = "`strata COMMAND -h` has examples, and `strata COMMAND --help` all options.";
 
 pub(super) fn added_to(strata: Command, length: Length) -> Command {
-    let start = format!("{}\n\n{}", summary(&strata), first_steps());
+    let start = format!("{}\n{INPUTS}\n\n{}", summary(&strata), first_steps());
     let usage = format!(
         "{} {LITERAL}strata{LITERAL:#} [OPTIONS] <COMMAND>\n",
         heading("Usage:").trim_end()
@@ -54,7 +57,7 @@ pub(super) fn added_to(strata: Command, length: Length) -> Command {
         }
         Length::Manual => {
             let end = clap::builder::StyledStr::from(format!(
-                "{}\n{}",
+                "{INPUTS}\n\n{}\n{}",
                 first_steps(),
                 statuses(&STATUSES)
             ));

@@ -4,6 +4,7 @@ use std::ops::Range;
 
 use granit_parser::{Event, Parser, ScalarStyle, StructureStyle};
 use hashbrown::HashMap;
+use strata_diagnostics::without_bom;
 use strata_value::Value;
 
 use super::loose::LooseInput;
@@ -50,7 +51,7 @@ pub enum WrittenForm {
 /// It accepts what YAML 1.2 or libyaml does. Where they differ, libyaml decides, as most programs use it.
 pub fn layout(text: &str) -> Option<Vec<WrittenNode>> {
     let options = events::options(Flavor::Cty, &Limits::default());
-    let content = text.trim_start_matches('\u{feff}');
+    let content = without_bom(text);
     let mut parser = Parser::with_options(LooseInput::new(content), options);
     let end = text.len() - content.len();
     let mut reader = Reader { text, end, ..Reader::default() };

@@ -2,6 +2,7 @@
 
 use std::ops::Range;
 
+use strata_diagnostics::without_bom;
 use strata_syntax::SyntaxKind::{
     BlockComment, ByteOrderMark, LineComment, Newline, RBrace, Whitespace,
 };
@@ -117,7 +118,7 @@ pub(super) fn is_on_one_line(open: NodeRef<'_>) -> bool {
 pub(super) fn indentation(tree: &Tree, offset: usize) -> &str {
     let text = tree.text();
     let start = text.get(..offset).and_then(|before| before.rfind('\n')).map_or(0, |at| at + 1);
-    let line = text.get(start..).unwrap_or_default().trim_start_matches('\u{feff}');
+    let line = without_bom(text.get(start..).unwrap_or_default());
     let len = line.len() - line.trim_start_matches([' ', '\t']).len();
     line.get(..len).unwrap_or_default()
 }

@@ -2,6 +2,8 @@
 
 use std::ops::Range;
 
+use strata_diagnostics::without_bom;
+
 use super::outline::{Form, Language, Node, Outline};
 use crate::edit::TextEdit;
 
@@ -29,7 +31,7 @@ impl Outline {
     }
 
     pub(super) fn line_start(&self, at: usize) -> usize {
-        let mark = at - self.text()[..at].trim_start_matches('\u{feff}').len();
+        let mark = at - without_bom(&self.text()[..at]).len();
         self.text()[..at].rfind('\n').map_or(mark, |at| at + 1)
     }
 

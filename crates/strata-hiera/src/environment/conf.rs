@@ -1,5 +1,7 @@
 //! Reads `environment.conf` as `Puppet::Settings::ConfigFile` and `EnvironmentConf` do.
 
+use strata_diagnostics::without_bom;
+
 /// The settings of Puppet 7.23, which a value can name as `$name`.
 const SETTING_NAMES: &str = include_str!("setting_names.txt");
 
@@ -29,7 +31,7 @@ impl<'t> EnvironmentConf<'t> {
             conf.refusal = Some((1, "the file starts with a byte order mark"));
         }
         let mut section = "main";
-        for (at, line) in text.trim_start_matches('\u{feff}').lines().enumerate() {
+        for (at, line) in without_bom(text).lines().enumerate() {
             let line = line.trim_ascii();
             if line.is_empty() || line.starts_with('#') {
                 continue;

@@ -16,6 +16,7 @@ use strata_site::diff::{
 use strata_site::model::state::is_among;
 
 use super::{HostChanges, Side};
+use crate::diff::gaps;
 
 /// No file of settings is larger.
 const MAX_BYTES: u64 = 1 << 20;
@@ -70,15 +71,15 @@ impl Account<'_, '_> {
             let is_absent = self.changes.absent.iter().any(|absent| absent == identity);
             match role {
                 _ if is_absent && paths().any(|path| projects.new.is_at_home(path)) => {
-                    ledger.leave_open(identity, Gap::Submodule);
+                    ledger.leave_open(identity, Gap::SUBMODULE);
                 }
                 FileRole::Compared => ledger.close(identity, Evidence::Compared),
-                FileRole::Requirements => ledger.leave_open(identity, Gap::Requirements),
+                FileRole::Requirements => ledger.leave_open(identity, gaps::REQUIREMENTS),
                 _ if own.iter().any(|(_, file)| file.is_incidental) => {
                     ledger.close(identity, Evidence::NoInput);
                 }
                 FileRole::Settings | FileRole::Unfollowed => {
-                    ledger.leave_open(identity, Gap::OtherFile);
+                    ledger.leave_open(identity, Gap::OTHER_FILE);
                 }
                 FileRole::Optional if !self.sides.new.fleet.files.exists(identity) => {
                     ledger.close(identity, Evidence::Compared);

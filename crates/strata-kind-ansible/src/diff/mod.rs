@@ -4,6 +4,7 @@
 //! their tasks read and do. `rendered` and `tasks` show the differences, and `files` accounts for each changed file.
 
 mod files;
+mod gaps;
 mod hosts;
 mod reach;
 mod rendered;
@@ -21,7 +22,7 @@ use strata_repository::DiffRequest;
 use strata_site::diff::hiding::moved_in_layers;
 use strata_site::diff::tally::{ChangeOfHosts, Tally};
 use strata_site::diff::{
-    Change, Diff, DiffPaths, Edit, Gap, GroupCollector, Kind, Ledger, WHOLE_HOST, fold,
+    Change, Diff, DiffPaths, Edit, GroupCollector, Kind, Ledger, WHOLE_HOST, fold,
     groups_of_resources,
 };
 use strata_site::layers::LayeredFleet;
@@ -102,7 +103,7 @@ fn diff(
         add_untracked(fleets.new, changes, &mut ledger);
     }
     for cause in unplaced.causes.keys() {
-        ledger.leave_open(cause.identity.as_ref().unwrap_or(&cause.name), Gap::UnplacedPlay);
+        ledger.leave_open(cause.identity.as_ref().unwrap_or(&cause.name), gaps::UNPLACED_PLAY);
     }
     let reach = reach::Reach { sides: &sides, files, read_by_unplaced, shows_files };
     for (host, found) in (0..).zip(&mut of_hosts) {

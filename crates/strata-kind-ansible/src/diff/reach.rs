@@ -86,7 +86,7 @@ impl Reach<'_, '_> {
         found.scopes.extend(&run.scopes);
         if !self.shows_files {
             for identity in lines.iter().filter_map(|(identity, _)| *identity) {
-                ledger.leave_open(identity, Gap::OtherFile);
+                ledger.leave_open(identity, Gap::OTHER_FILE);
             }
             return ledger.close_host(host);
         }

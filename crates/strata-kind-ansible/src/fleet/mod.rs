@@ -28,7 +28,8 @@ pub(crate) use files::{distinct_files, hide_secrets_by_content};
 pub(crate) const ABOUT: &About = &About {
     name: "ansible",
     title: "the Ansible inventory",
-    has_written_files: true,
+    contents: "rendered files",
+    always_has_contents: true,
     decrypts: false,
     flavor: Flavor::PyYaml,
     host_variables: &["facts.groups"],

@@ -5,6 +5,7 @@ use std::path::Path;
 
 use strata_codec::Limits;
 use strata_codec::yaml::{self, Flavor};
+use strata_diagnostics::without_bom;
 use strata_diagnostics::{Diagnostic, SourceFile, SourceMap};
 use strata_edit::select::{Change, NewValue, Outline, Selector};
 use strata_files::path::PathExt as _;
@@ -51,7 +52,7 @@ impl ProjectHost {
 /// Returns the new content of a file, unless anything but the edits would change.
 fn updated(content: &[u8], facts: &Value, update: &FactUpdate) -> Option<String> {
     let mut text = str::from_utf8(content).ok()?.to_owned();
-    if let Ok(written) = json::Reader::default().exact().read(text.trim_start_matches('\u{feff}')) {
+    if let Ok(written) = json::Reader::default().exact().read(without_bom(&text)) {
         return if is_same(&[], &written.value, facts) { to_json(&update.facts) } else { None };
     }
     let comments = count_comments(&text);

@@ -19,6 +19,7 @@ use strata_site::layers::diff::ChangedFiles;
 use strata_site::layers::diff::files::{DataFiles, add_untracked_path, untracked_around};
 
 use crate::catalog::{configuration_of, inventory_of};
+use crate::diff::gaps;
 use crate::document::DocumentForm;
 
 /// The files of a project on one side of the comparison.
@@ -94,7 +95,7 @@ pub(super) fn account(
             if is_changed_main_file || (needs_catalogs && compares_catalogs) {
                 ledger.close(path, Evidence::Compared);
             } else if needs_catalogs {
-                ledger.leave_open(path, Gap::File);
+                ledger.leave_open(path, Gap::FILE);
             } else {
                 side.account_for_other(path, changes, ledger);
             }
@@ -128,7 +129,7 @@ impl<'f> ProjectFiles<'f> {
             // Its resources can have any file as their source, also outside its own directory.
             let is_named = uncommented_lines(file.text()).any(|line| line.contains(&*name));
             if is_named || !self.data.is_incidental(path, changes) {
-                ledger.leave_open(path, Gap::CcmResources);
+                ledger.leave_open(path, gaps::CCM_RESOURCES);
                 return;
             }
         }

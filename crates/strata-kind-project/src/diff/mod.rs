@@ -6,6 +6,7 @@
 mod catalog_pair;
 pub(crate) mod ccm;
 mod files;
+mod gaps;
 mod prune;
 mod purge;
 mod resources;
@@ -16,7 +17,7 @@ pub(crate) mod ungathered;
 use std::sync::Arc;
 
 use strata_files::OldAndNew;
-use strata_site::diff::{Diff, DiffPaths, Gap, Ledger};
+use strata_site::diff::{Diff, DiffPaths, Ledger};
 use strata_site::layers::LayeredFleet;
 use strata_site::layers::diff::{LayerComparison, WantedKeys};
 use strata_value::Key;
@@ -110,7 +111,7 @@ fn add_changed_ccm_resources(fleets: OldAndNew<&LayeredFleet>, ledger: &mut Ledg
     });
     if resources.old != resources.new {
         for (file_name, _) in resources.into_iter().flatten() {
-            ledger.add_gap(Gap::CcmResources, file_name);
+            ledger.add_gap(gaps::CCM_RESOURCES, file_name);
         }
     }
 }

@@ -73,7 +73,7 @@ impl HostOutcome {
     /// Says why the host was not compared in full.
     const fn gap(&self) -> Option<Gap> {
         match self {
-            Self::Compared { is_unvalidated: true, .. } => Some(Gap::Encrypted),
+            Self::Compared { is_unvalidated: true, .. } => Some(Gap::ENCRYPTED),
             Self::NoCatalog(gap) => Some(*gap),
             Self::Compared { .. } | Self::Unreached | Self::NoValues => None,
         }
@@ -130,7 +130,7 @@ fn compare_host(
         comparison.secret_inputs.add(compiled.secret_inputs());
     }
     if results.iter().any(|result| result.as_ref().is_err_and(Failure::is_opaque)) {
-        return (HostOutcome::NoCatalog(Gap::Encrypted), Vec::new());
+        return (HostOutcome::NoCatalog(Gap::ENCRYPTED), Vec::new());
     }
     let failures = results.as_ref().map(|result| match result {
         Ok(compiled) => compiled.check().err(),
@@ -140,7 +140,7 @@ fn compare_host(
     let OldAndNew { old: Ok(old), new: Ok(new) } = results else {
         return match failure {
             Some(change) => (HostOutcome::all_effective(changed_keys), vec![change]),
-            None => (HostOutcome::NoCatalog(Gap::Failing), Vec::new()),
+            None => (HostOutcome::NoCatalog(Gap::FAILING), Vec::new()),
         };
     };
     let compiled = OldAndNew { old, new };
@@ -169,7 +169,7 @@ fn describe_host(
             compiled.check().err()
         }
         Err(failure) if failure.is_opaque() => {
-            return (HostOutcome::NoCatalog(Gap::Encrypted), changes);
+            return (HostOutcome::NoCatalog(Gap::ENCRYPTED), changes);
         }
         Err(failure) => Some(failure),
     };

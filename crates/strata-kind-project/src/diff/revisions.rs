@@ -17,6 +17,7 @@ use strata_site::layers::LayeredFleet;
 use strata_site::layers::Reading;
 
 use crate::compile::changed_identity;
+use crate::diff::gaps;
 use crate::outside::Outside;
 use crate::project::SiteProject;
 use crate::site::ProjectSite;
@@ -50,7 +51,7 @@ impl ProjectSite {
             && let Some(setting) =
                 changed_identity(sides.settings.as_ref().map(Option::as_ref), &self.home)
         {
-            ledger.add_gap(Gap::Leftovers, setting);
+            ledger.add_gap(gaps::LEFTOVERS, setting);
         }
         self.add_unseen(&sides.changes, &mut ledger);
         let mut diff = super::diff(fleets.as_ref().map(Arc::as_ref), ledger, request.wanted_keys());
@@ -107,12 +108,12 @@ impl ProjectSite {
     fn add_unseen(&self, Changes { root, absent, .. }: &Changes, ledger: &mut Ledger<'_>) {
         for directory in self.inputs().iter().map(real) {
             if !directory.starts_with(root) {
-                ledger.add_gap(Gap::Untracked, directory.slashed());
+                ledger.add_gap(Gap::UNTRACKED, directory.slashed());
             }
             for submodule in absent.iter().map(Path::new) {
                 if directory.starts_with(submodule) || submodule.starts_with(&directory) {
                     let name = submodule.strip_prefix(root).unwrap_or(submodule);
-                    ledger.add_gap(Gap::Submodule, name.slashed());
+                    ledger.add_gap(Gap::SUBMODULE, name.slashed());
                 }
             }
         }

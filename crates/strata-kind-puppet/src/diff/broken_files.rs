@@ -44,7 +44,7 @@ pub(super) fn add_puppetfiles(files: &TreeChanges<'_>, found: &mut Differences) 
 pub(super) fn add_code(files: &TreeChanges<'_>, found: &mut Differences) {
     // A failing host has most likely met the error, and says more.
     let has_failure =
-        of_resources(found).any(|change| change.may_break || change.edit.kind == Kind::Fails);
+        of_resources(found).any(|change| change.may_break() || change.edit.kind == Kind::Fails);
     if has_failure || found.remainders.iter().any(Remainder::is_error) {
         return;
     }

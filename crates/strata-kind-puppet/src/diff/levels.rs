@@ -8,6 +8,7 @@ use strata_hiera::index::{Level, Reader};
 use strata_site::diff::{Gap, Ledger};
 
 use crate::Site;
+use crate::diff::gaps;
 use crate::hierarchy::absent;
 
 /// Adds a gap for each change in how the levels find private data, or decrypt their files.
@@ -15,14 +16,14 @@ pub(super) fn add_gaps(sites: OldAndNew<&Site>, ledger: &mut Ledger<'_>) {
     let locations = sites.map(private_locations);
     if locations.old != locations.new {
         for location in locations.iter().flatten() {
-            ledger.add_gap(Gap::PrivateData, &location.path);
+            ledger.add_gap(Gap::PRIVATE_DATA, &location.path);
         }
     }
 
     let encrypted = sites.map(encrypted_levels);
     for level in encrypted.new {
         if has_new_options(level, &encrypted.old) {
-            ledger.add_gap(Gap::Decryption, level.name());
+            ledger.add_gap(gaps::DECRYPTION, level.name());
         }
     }
 }

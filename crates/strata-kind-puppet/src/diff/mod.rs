@@ -21,6 +21,7 @@
 
 mod broken_files;
 mod catalogs;
+pub(crate) mod gaps;
 mod inputs;
 mod levels;
 mod names;

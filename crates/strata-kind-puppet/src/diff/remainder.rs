@@ -21,6 +21,7 @@ use strata_value::{Key, Map, Value};
 
 use super::tree_changes::TreeChanges;
 use super::unevaluated::WrittenSecrets;
+use crate::diff::gaps;
 use crate::secrets::published::add_written;
 use crate::{Fleet, Site};
 
@@ -44,7 +45,7 @@ pub(super) fn add_texts(
     let mut readers = BTreeSet::new();
 
     for (path, name) in &files.data {
-        let is_open = is_vague || ledger.has_gap(path, &[Gap::Level, Gap::Variable]);
+        let is_open = is_vague || ledger.has_gap(path, &[gaps::LEVEL, gaps::VARIABLE]);
         if !is_open && found.unknown.is_empty() || listed.contains(WHOLE_HOST) {
             continue;
         }
@@ -60,14 +61,14 @@ pub(super) fn add_texts(
     let renamed = renamed_file(files);
     for (path, file) in &files.pending {
         // The loop above has the data files, and a trial has shown the unreached lines.
-        if file.gap == Gap::Variable
+        if file.gap == gaps::VARIABLE
             || found.resources.is_none()
-            || ledger.has_gap(path, &[Gap::Unreached])
+            || ledger.has_gap(path, &[Gap::UNREACHED])
         {
             continue;
         }
         let has_gap =
-            ledger.has_gap(path, &[Gap::Code, Gap::Template, Gap::File, Gap::PrivateData]);
+            ledger.has_gap(path, &[gaps::CODE, gaps::TEMPLATE, Gap::FILE, Gap::PRIVATE_DATA]);
         if is_vague || has_gap || idle.contains(path) {
             changes.push(match &renamed {
                 Some(paths) if paths.new == *path => renamed_lines(files, &secrets, *paths),

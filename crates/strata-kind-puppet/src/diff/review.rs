@@ -9,6 +9,7 @@
 use std::collections::BTreeSet;
 
 use strata_files::OldAndNew;
+use strata_site::diff::DoubtSource;
 use strata_site::diff::{Diff, Differences, Gap, Ledger, Verdict};
 use strata_site::model::{Assumption, HostId};
 
@@ -16,7 +17,7 @@ use super::sites::MergeSource;
 use crate::Fleet;
 
 /// The gaps that already tell the reader why the typical hosts show no change.
-const EXPLAINING_GAPS: [Gap; 3] = [Gap::Unreached, Gap::Skipped, Gap::PrivateData];
+const EXPLAINING_GAPS: [Gap; 3] = [Gap::UNREACHED, Gap::SKIPPED, Gap::PRIVATE_DATA];
 
 impl Fleet {
     /// Compares two revisions. For samples, it shows typical hosts, and says what they [assume](strata_site::diff::Change::assumes).
@@ -87,7 +88,7 @@ fn drop_blind_spots(diff: &mut Diff, names: &[&str]) {
     let mut blind_hosts = BTreeSet::new();
     for group in &mut diff.resources {
         let count_before = group.changes.len();
-        group.changes.retain(|change| !change.is_of_blind_spot);
+        group.changes.retain(|change| change.doubt_source != DoubtSource::BlindSpot);
         if group.changes.len() < count_before {
             blind_hosts.extend(group.hosts.iter().copied());
         }
@@ -97,7 +98,7 @@ fn drop_blind_spots(diff: &mut Diff, names: &[&str]) {
     }
     diff.resources.retain(|group| !group.changes.is_empty());
     let blind_names = blind_hosts.iter().map(|host| names[*host as usize].to_owned());
-    diff.gaps.insert(Gap::Untypical, blind_names.collect());
+    diff.gaps.insert(Gap::UNTYPICAL, blind_names.collect());
 
     // A host with no other change no longer counts as affected.
     for group in diff.resources.iter().chain(&diff.groups) {

@@ -35,6 +35,7 @@ impl Fleet {
         has_classes: true,
         flavor: Flavor::Psych,
         terms: Terms::Hiera,
+        contents: "classes and resources",
         resource_example: Some("Service[nginx]"),
         test_examples: "\
 #   where: facts.role == \"web\"            the hosts; by default, all

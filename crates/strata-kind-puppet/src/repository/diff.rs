@@ -17,6 +17,7 @@ use super::hosts::{ListPair, samples_of};
 use super::modules::{Modules, on_control_branch};
 use super::{PuppetSite, Version, layout, moved};
 use crate::Fleet;
+use crate::diff::gaps;
 use crate::samples::unlisted;
 
 /// The hosts of two revisions, in the same order.
@@ -67,13 +68,13 @@ impl PuppetSite<'_> {
         self.account_for_host_files(sides, self.host_list_path(), &mut ledger)?;
         for (old, new) in fleets.old.trees().zip(fleets.new.trees()) {
             for item in moved::between(versions.as_ref(), OldAndNew { old, new }, self.setup) {
-                ledger.add_gap(Gap::Layout, item);
+                ledger.add_gap(Gap::LAYOUT, item);
             }
         }
         // Both sides have the modules of the current branch, but r10k would give each its own.
         if sides.may_be_other_branch() {
             for line in fleets.iter().flat_map(Fleet::trees).flat_map(on_control_branch) {
-                ledger.add_gap(Gap::Puppetfile, line);
+                ledger.add_gap(gaps::PUPPETFILE, line);
             }
         }
 

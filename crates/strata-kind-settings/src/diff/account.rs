@@ -14,6 +14,7 @@ use strata_repository::{Settings, real};
 use strata_site::diff::{Evidence, Gap, Ledger, is_document};
 
 use super::pairing::EnvironmentPair;
+use crate::diff::gaps;
 use crate::environments::PlainSite;
 use crate::refusals::schema::schema_of;
 
@@ -63,7 +64,7 @@ impl<'a> ChangedFiles<'a> {
             if self.layers.contains(name) || site_file.as_deref() == Some(path) {
                 ledger.close(name, Evidence::Compared);
             } else if !is_document(path) && self.is_in_chart(path, &site_directory) {
-                ledger.leave_open(name, Gap::Chart);
+                ledger.leave_open(name, gaps::CHART);
             } else {
                 ledger.close(name, Evidence::NoInput);
             }
@@ -72,7 +73,7 @@ impl<'a> ChangedFiles<'a> {
         // Git does not know whether a layer outside the repository has changed.
         for layer in &self.layers {
             if !Path::new(layer).starts_with(&self.changes.root) {
-                ledger.add_gap(Gap::Untracked, layer);
+                ledger.add_gap(Gap::UNTRACKED, layer);
             }
         }
         // Without its files, nothing shows whether a submodule has settings.
@@ -80,7 +81,7 @@ impl<'a> ChangedFiles<'a> {
             if self.changes.changed.contains(submodule)
                 && Path::new(submodule).starts_with(&site_directory)
             {
-                ledger.leave_open(submodule, Gap::Submodule);
+                ledger.leave_open(submodule, Gap::SUBMODULE);
             }
         }
     }

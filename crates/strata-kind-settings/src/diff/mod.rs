@@ -1,12 +1,13 @@
 //! Compares two states of plain settings.
 
 mod account;
+mod gaps;
 pub(crate) mod pairing;
 pub(crate) mod revisions;
 
 use hashbrown::HashMap;
 use strata_files::OldAndNew;
-use strata_site::diff::{Diff, Gap, Kind, Ledger};
+use strata_site::diff::{Diff, Kind, Ledger};
 use strata_site::layers::LayeredFleet;
 use strata_site::layers::diff::{LayerComparison, WantedKeys};
 use strata_site::{HostId, Location};
@@ -46,9 +47,9 @@ fn add_respelled_values(fleets: OldAndNew<&LayeredFleet>, ledger: &mut Ledger<'_
             if let Some(address) = value.origin().address()
                 && let Some(location) = Location::at(address, fleets.new.source_map())
             {
-                ledger.add_gap(Gap::Spelling, location.to_string());
+                ledger.add_gap(gaps::SPELLING, location.to_string());
             } else {
-                ledger.add_gap(Gap::Spelling, layer.name.clone());
+                ledger.add_gap(gaps::SPELLING, layer.name.clone());
             }
         }
     }

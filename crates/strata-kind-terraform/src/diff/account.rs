@@ -40,6 +40,7 @@ use super::paths::{
 use super::plan::Plan;
 use super::side::{EvaluatedSide, all_plans};
 use super::verdicts::{FileVerdict, FileVerdicts};
+use crate::diff::gaps;
 
 /// Judges the changed files for one stack, by the files that its two sides have used.
 pub(crate) struct FileAccount<'a> {
@@ -174,7 +175,7 @@ impl<'a> FileAccount<'a> {
                 .iter()
                 .any(|plan| has_path_at_or_below(&plan.looked_at, Path::new(submodule)))
             {
-                verdicts.add_gap(Gap::Submodule, self.name_from_top(Path::new(submodule)));
+                verdicts.add_gap(Gap::SUBMODULE, self.name_from_top(Path::new(submodule)));
             }
         }
     }
@@ -192,7 +193,7 @@ impl<'a> FileAccount<'a> {
                     && !is_generated(path, plan)
                     && untracked.iter().any(|entry| path.starts_with(entry))
                 {
-                    verdicts.add_gap(Gap::Untracked, self.name_from_top(path));
+                    verdicts.add_gap(Gap::UNTRACKED, self.name_from_top(path));
                 }
             }
         }
@@ -221,9 +222,9 @@ impl<'a> FileAccount<'a> {
     fn judge(&self, file: &ChangedFile<'_>, found: FoundChanges) -> Result<Evidence, Gap> {
         let is_absent = is_absent_submodule(file.path, self.changes);
         if is_absent && (file.is_loaded || file.is_looked_at) {
-            return Err(Gap::Submodule);
+            return Err(Gap::SUBMODULE);
         }
-        let gap = if is_absent { Gap::Submodule } else { Gap::File };
+        let gap = if is_absent { Gap::SUBMODULE } else { Gap::FILE };
         let mut mentions = self.plausible_mentions(file);
         if file.is_looked_at {
             // With `source = "a.zip"` beside `etag = filemd5("a.zip")`, the difference already shows the change.
@@ -255,7 +256,7 @@ impl<'a> FileAccount<'a> {
         gap: Gap,
     ) -> Result<Evidence, Gap> {
         if has_suffix(file.path, &[".json"]) && self.differs_in_byte_order_mark(file) {
-            return Err(Gap::ByteOrderMark);
+            return Err(Gap::BYTE_ORDER_MARK);
         }
         // A call that was not entered may use the same child module with other arguments.
         let may_have_other_caller = has_module_source(mentions)
@@ -280,7 +281,7 @@ impl<'a> FileAccount<'a> {
             }
         }
         if self.may_set_variables(file) {
-            return Err(Gap::VariableFile);
+            return Err(gaps::VARIABLE_FILE);
         }
         if file.aliases.iter().all(|alias| self.is_incidental(alias) || self.is_test_of_site(alias))
         {

@@ -15,6 +15,7 @@ use std::convert::Infallible;
 
 use strata_diagnostics::{Diagnostics, SourceMap, Span};
 use strata_files::{DiffSide, OldAndNew};
+use strata_site::diff::DoubtSource;
 use strata_site::diff::{Change, DiffPaths};
 use strata_site::{Location, State};
 use strata_terraform::{
@@ -277,7 +278,9 @@ impl StackComparer<'_> {
         }
         let location = part.origin().address().and_then(|start| Location::at(start, self.sources));
         let mut change = Change::doubtful(&item.address, &path, &doubt.reason, location);
-        change.is_indirect = doubt.is_indirect;
+        if doubt.is_indirect {
+            change.doubt_source = DoubtSource::OtherDoubt;
+        }
         changes.push(change);
     }
 

@@ -23,6 +23,7 @@ use super::paths::{
 };
 use super::unseen::may_read_unseen;
 use super::wrappers::WrapperFiles;
+use crate::diff::gaps;
 
 /// The paths that any stack reads on either side.
 #[derive(Default)]
@@ -97,14 +98,14 @@ impl StackCoverage<'_> {
 
         let Some(path) = file.aliases.first() else { return };
         if wrappers.contains(path) && !has_same_code {
-            ledger.leave_open(absolute, Gap::Wrapper);
+            ledger.leave_open(absolute, gaps::WRAPPER);
             unplanned.insert(path.clone());
         }
         if self.is_partial {
             return;
         }
         if is_absent_submodule(absolute, &revisions.changes) {
-            ledger.leave_open(absolute, Gap::Submodule);
+            ledger.leave_open(absolute, Gap::SUBMODULE);
         }
         if has_same_code || is_read || !site.is_in_scope(path) {
             return;
@@ -135,7 +136,7 @@ impl StackCoverage<'_> {
         let Some(gap) = hidden_directories::gap_for(path, hidden, self.context) else { return };
         let directory = path::parent(path);
         ledger.add_gap(gap, directory);
-        if gap == Gap::Terragrunt {
+        if gap == gaps::TERRAGRUNT {
             unplanned.insert(directory.to_owned());
         }
     }
@@ -150,17 +151,17 @@ impl StackCoverage<'_> {
     ) {
         let directory = path::parent(path);
         if defines_units(path) {
-            ledger.add_gap(Gap::Terragrunt, directory);
+            ledger.add_gap(gaps::TERRAGRUNT, directory);
             unplanned.insert(directory.to_owned());
         } else if self.reach.unit_files.contains(directory) {
             // The unit in that directory has judged the file.
         } else if self.is_module(directory) {
-            ledger.add_gap(Gap::UncalledModule, directory);
+            ledger.add_gap(Gap::UNCALLED_MODULE, directory);
         } else if is_terraform_file(path)
             && !self.is_var_file_of_a_stack(absolute)
             && !may_read_unseen(&self.reach.unseen, absolute, self.changed.top)
         {
-            ledger.leave_open(absolute, Gap::VariableFile);
+            ledger.leave_open(absolute, gaps::VARIABLE_FILE);
             unplanned.insert(path.to_owned());
         }
     }

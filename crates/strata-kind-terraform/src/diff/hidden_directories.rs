@@ -10,6 +10,7 @@ use strata_terraform::stacks::{Listing, Repository};
 
 use super::pair::DiffContext;
 use super::paths::{has_extension, is_in_any, is_incidental, is_terraform_file};
+use crate::diff::gaps;
 
 /// Returns the innermost hidden directory around a file, unless the file is a copy.
 pub(super) fn around(path: &str) -> Option<&str> {
@@ -38,10 +39,10 @@ pub(super) fn gap_for(path: &str, hidden: &str, context: &DiffContext<'_>) -> Op
         let is_hcl = has_extension(Path::new(inner), &["hcl"]);
         let units = &listing.terragrunt_units;
         if is_in_any(units, inner) || (is_hcl && !units.is_empty()) {
-            return Some(Gap::Terragrunt);
+            return Some(gaps::TERRAGRUNT);
         }
         if is_in_any(&listing.modules, inner) || is_terraform_file(inner) {
-            return Some(Gap::UncalledModule);
+            return Some(Gap::UNCALLED_MODULE);
         }
     }
     None

@@ -23,6 +23,7 @@ mod coverage;
 mod defaults;
 mod failing;
 mod fates;
+pub mod gaps;
 mod hidden_directories;
 pub(crate) mod hiding;
 mod illustrate;

@@ -13,7 +13,7 @@ use strata_files::path::{self, PathExt as _, below};
 use strata_files::{Contents, DiffSide, Files, OldAndNew};
 use strata_repository::Sides;
 use strata_site::State;
-use strata_site::diff::{Change, Diff, DiffPaths, Evidence, Gap, Kind, Role, WHOLE_HOST};
+use strata_site::diff::{Change, Diff, DiffPaths, Evidence, Kind, Role, WHOLE_HOST};
 use strata_site::secrets::SecretTexts;
 use strata_terraform::stacks::{Checkout, StackDefinition};
 use strata_terraform::{Footprint, is_same_code, locked_versions};
@@ -31,6 +31,7 @@ use super::side::{EvaluatedSide, SideRecipe, all_items, all_units, has_unread_co
 use super::unseen::may_read_unseen;
 use super::verdicts::FileVerdicts;
 use crate::StackChanges;
+use crate::diff::gaps;
 use crate::fetched::ModuleNotes;
 use crate::stacks::StackSite;
 
@@ -303,7 +304,7 @@ impl StackPair<'_> {
                 changes.push(doubt_about_failure("a value fails on both sides", errors, sources));
             }
             if let Some(stack) = self.stacks.new {
-                verdicts.add_gap(Gap::FailingStack, stack.name.clone());
+                verdicts.add_gap(gaps::FAILING_STACK, stack.name.clone());
             }
         }
         (changes, verdicts)

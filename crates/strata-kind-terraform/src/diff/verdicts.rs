@@ -85,7 +85,7 @@ impl FileVerdicts {
     /// If the stack `live` reads `values/live.yaml`, that file is not meant for a script of the stack `test`.
     pub(super) fn leave_to_others(&mut self, read_by_others: &BTreeSet<String>) {
         for file in &mut self.files {
-            let is_only_nearby = file.result == Err(Gap::File) && !file.is_mentioned;
+            let is_only_nearby = file.result == Err(Gap::FILE) && !file.is_mentioned;
             if is_only_nearby && read_by_others.contains(&file.path) {
                 file.result = Ok(Evidence::NoInput);
             }
@@ -96,7 +96,7 @@ impl FileVerdicts {
     pub(super) fn doubt(&self) -> Option<String> {
         let open = self.files.iter().find(|file| file.result.is_err())?;
         Some(match open.result {
-            Err(Gap::ByteOrderMark) => {
+            Err(Gap::BYTE_ORDER_MARK) => {
                 format!("Terraform refuses a byte order mark in `{}`", open.name)
             }
             _ => format!("a provider or a script may read `{}`", open.name),

@@ -8,6 +8,7 @@ use std::sync::Arc;
 
 use strata_files::{Disk, Files};
 use strata_kind_terraform::Stack;
+use strata_kind_terraform::gaps;
 use strata_repository::{DiffRequest, Options, Settings};
 use strata_site::diff::{Diff, Gap, Verdict};
 use strata_site::secrets::Audience;
@@ -58,15 +59,15 @@ fn a_file_that_may_be_an_input_is_named() {
     }
     let archive = r#"data archive_file a { source_dir = "../src" }"#;
     for (main, path, gap) in [
-        (archive, "src/README.md", Gap::File),
-        (archive, "shared/.env", Gap::File),
-        (r#"module m { source = "../modules/${var.stage}" }"#, "modules/a/main.tf", Gap::File),
-        ("locals { a = file(var.stage) }", "keys/a.pub", Gap::File),
-        ("", "app/.terraform.lock.hcl", Gap::File),
-        ("", "values/live.tfvars", Gap::VariableFile),
-        ("", "values/live.hcl", Gap::VariableFile),
+        (archive, "src/README.md", Gap::FILE),
+        (archive, "shared/.env", Gap::FILE),
+        (r#"module m { source = "../modules/${var.stage}" }"#, "modules/a/main.tf", Gap::FILE),
+        ("locals { a = file(var.stage) }", "keys/a.pub", Gap::FILE),
+        ("", "app/.terraform.lock.hcl", Gap::FILE),
+        ("", "values/live.tfvars", gaps::VARIABLE_FILE),
+        ("", "values/live.hcl", gaps::VARIABLE_FILE),
     ] {
-        let name = if gap == Gap::VariableFile { "stage" } else { "other" };
+        let name = if gap == gaps::VARIABLE_FILE { "stage" } else { "other" };
         let diff = diff(main, path, [&format!("{name} = 1"), &format!("{name} = 2")]);
         assert!(diff.gaps.get(&gap).is_some_and(|it| it.contains(path)), "{path}: {diff:?}");
     }

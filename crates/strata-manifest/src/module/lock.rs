@@ -40,7 +40,7 @@ impl Lock {
     }
 
     fn parse(text: &str) -> Result<Self, &'static str> {
-        let Ok(whole) = json::parse(text.trim_start_matches('\u{feff}')) else {
+        let Ok(whole) = json::parse(text) else {
             let has_conflict = text.lines().any(|line| line.starts_with("<<<<<<<"));
             return Err(if has_conflict { "it has a merge conflict" } else { "it is not JSON" });
         };

@@ -1,5 +1,6 @@
 //! The helpers of Puppet and of stdlib that read a file.
 
+use strata_diagnostics::without_bom;
 use strata_ruby::{Builtin, Call, Result, Stop, Type, Value, Vm, method};
 use strata_value::Key;
 
@@ -29,10 +30,9 @@ pub(super) static FILES: Builtin =
         },
     )]]);
 
-/// Drops a byte order mark.
 fn read_without_mark(vm: &Vm<'_>, call: &Call<'_>) -> Result {
     let text = vm.str(vm.send(constant(vm, "File")?, "read", call.arguments)?)?;
-    Ok(vm.string(text.strip_prefix('\u{feff}').unwrap_or(&text)))
+    Ok(vm.string(without_bom(&text)))
 }
 
 impl Session<'_, '_> {

@@ -41,8 +41,3 @@ impl RawFile {
         parse_text(&text, Language::Erb).is_ok_and(|program| has_stray_bytes(&program))
     }
 }
-
-/// `file` and `template` drop the byte order mark of UTF-8.
-pub(crate) fn without_bom(text: &str) -> &str {
-    text.strip_prefix('\u{feff}').unwrap_or(text)
-}

@@ -10,12 +10,12 @@
 use std::sync::{Arc, OnceLock};
 
 use arcstr::ArcStr;
+use strata_diagnostics::without_bom;
 use strata_diagnostics::{SourceFile, Span};
 use strata_ruby::Program;
 use strata_ruby::syntax::{Form, Kind};
 use strata_value::{Key, Origin, Value};
 
-use super::encoding::without_bom;
 use super::mentions::Mentions;
 use crate::bridge::Unfinished;
 use crate::bridge::changes::may_notice_frozen;

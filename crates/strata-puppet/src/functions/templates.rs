@@ -3,13 +3,14 @@
 use std::sync::Arc;
 
 use strata_diagnostics::SourceFile;
+use strata_diagnostics::without_bom;
 use strata_files::path;
 use strata_value::{Key, Map, Origin, Value};
 
 use super::Effect::{ReadsFile, RendersText};
 use super::FileUse::{Plain, Rendered};
 use super::Flow::{Names, Own};
-use super::encoding::{RawFile, without_bom};
+use super::encoding::RawFile;
 use super::erb::ErbFile;
 use super::{Builtin, Call, MANY, builtin};
 use crate::ast::Callable;

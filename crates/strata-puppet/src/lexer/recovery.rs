@@ -10,6 +10,8 @@
 //!
 //! Such a string ends with its first line. So does an EPP tag that has no `%>` before the next `<%`.
 
+use strata_diagnostics::without_bom;
+
 use super::{Lexer, is_word, run};
 use crate::Language;
 use crate::error::{Error, MAX_ERRORS};
@@ -19,7 +21,7 @@ use crate::tree::{Expr, Kind};
 pub(crate) fn tokenize_leniently(text: &str, language: Language) -> (Vec<Expr<'_>>, Vec<Error>) {
     let lexer = Lexer {
         text,
-        at: text.len() - text.trim_start_matches('\u{feff}').len(),
+        at: text.len() - without_bom(text).len(),
         is_plan: language == Language::Plan,
         ..Lexer::default()
     };

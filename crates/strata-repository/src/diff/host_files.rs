@@ -45,13 +45,13 @@ impl OpenSite {
             if is_unused_list || sides.is_reached(path, &facts) && is_export(name) {
                 ledger.close_harmless(name);
             } else if inputs.iter().any(|input| sides.is_reached(path, input)) {
-                ledger.leave_open(name, Gap::Facts);
+                ledger.leave_open(name, Gap::FACTS);
             } else if site_file.as_deref() == Some(path) {
                 sides.account_for_site_file(name, ledger);
             } else {
                 let mut missing = hosts.missing_environments.iter();
                 if let Some(name) = missing.find(|name| path.starts_with(environments.join(name))) {
-                    ledger.add_gap(Gap::Environment, name);
+                    ledger.add_gap(Gap::ENVIRONMENT, name);
                 }
             }
         }
@@ -77,8 +77,8 @@ impl Sides {
         match old.change_to(new) {
             SettingsChange::None => ledger.close_harmless(path),
             SettingsChange::Compared => ledger.close(path, Evidence::Compared),
-            SettingsChange::Layout => ledger.leave_open(path, Gap::Layout),
-            SettingsChange::Facts => ledger.leave_open(path, Gap::Facts),
+            SettingsChange::Layout => ledger.leave_open(path, Gap::LAYOUT),
+            SettingsChange::Facts => ledger.leave_open(path, Gap::FACTS),
         }
     }
 }

@@ -5,6 +5,7 @@ use std::path::{Path, PathBuf};
 use std::process::{Command, Stdio};
 
 use ssh_key::{Algorithm, HashAlg, LineEnding, PrivateKey, PublicKey, SshSig};
+use strata_diagnostics::without_bom;
 use strata_diagnostics::{Diagnostic, Diagnostics, is_key_material};
 use zeroize::Zeroizing;
 
@@ -117,7 +118,7 @@ impl Signers {
     /// Takes the text of a file for [`Self::read`]. Only messages use the `path`.
     pub(crate) fn parse(text: &str, path: &Path) -> Result<Self> {
         let mut keys = Vec::new();
-        let text = text.trim_start_matches('\u{feff}');
+        let text = without_bom(text);
         for (number, line) in (1..).zip(text.lines().map(str::trim)) {
             if line.is_empty() || line.starts_with('#') {
                 continue;
@@ -216,7 +217,7 @@ pub(super) fn read_key_file(path: &Path) -> Result<String> {
 
 /// Editors of Windows add a byte order mark and carriage returns, and CI systems drop the last newline.
 pub(super) fn normalized(text: &str) -> String {
-    text.trim_start_matches('\u{feff}').lines().flat_map(|line| [line, "\n"]).collect()
+    without_bom(text).lines().flat_map(|line| [line, "\n"]).collect()
 }
 
 pub(super) fn bad_key(message: String, hint: &str) -> Diagnostics {

@@ -329,13 +329,5 @@ impl View for HostView<'_> {
 /// Names what the page of a catalog has, if the kind has such a page.
 fn catalog_words(site: &Snapshot) -> Option<&'static str> {
     let about = site.fleet.about();
-    if about.has_written_files {
-        Some("rendered files")
-    } else if about.has_classes && site.fleet.has_catalogs() {
-        Some("classes and resources")
-    } else if about.has_plans || site.fleet.has_catalogs() {
-        Some("resources")
-    } else {
-        None
-    }
+    (about.always_has_contents || site.fleet.has_catalogs()).then_some(about.contents)
 }

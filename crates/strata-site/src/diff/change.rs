@@ -39,22 +39,40 @@ pub struct Change {
     pub effect: Effect,
     /// For samples, the assumptions that the change rests on. Other hosts that fit a sample may not have it.
     pub assumes: BTreeSet<Assumption>,
-    /// Whether its doubt comes from a *blind spot*: a place in the code that may read or run anything.
-    pub is_of_blind_spot: bool,
-    /// Whether it is a doubt that only follows from another doubt.
-    pub is_indirect: bool,
-    /// Whether it is a doubt that does not concern the typical host of a sample, but only others.
-    pub is_of_untypical_hosts: bool,
-    /// Whether it is a new error of a typical host.
-    pub may_break: bool,
-    /// Whether it is a new error that unseen code or an opaque value may prevent. Such an error passes the gate.
-    pub may_fail: bool,
+    /// If the edit has a doubt, what that is about.
+    pub doubt_source: DoubtSource,
+    /// If the doubt is a new error, how likely that is.
+    pub risk: Risk,
     /// Whether a new error breaks a host even if other samples had it before.
     pub is_regression: bool,
     /// Whether its resource is of a defined type whose own resources are known. Their changes say more.
     pub is_of_container: bool,
     /// Whether its resource leaves the catalog, where its only job was to remove something.
     pub was_absent: bool,
+}
+
+/// What the doubt of a change is about.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum DoubtSource {
+    /// The change itself.
+    Own,
+    /// A place in the code that may read or run anything.
+    BlindSpot,
+    /// Another doubt, from which this one only follows.
+    OtherDoubt,
+    /// The hosts that fit a sample, and differ from its typical host.
+    UntypicalHosts,
+}
+
+/// How likely it is that a doubt makes a host fail. The least likely is first.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub enum Risk {
+    /// The doubt is no new error.
+    None,
+    /// Unseen code or an opaque value may prevent the error. It passes the gate.
+    MayFail,
+    /// A typical host has the error. It stops the gate.
+    MayBreak,
 }
 
 /// How the change of a resource acts on a host by itself. The weakest effect is first.
@@ -91,9 +109,14 @@ impl Change {
         self.edit.kind == Kind::Fails && self.edit.doubt.is_none()
     }
 
+    /// Whether it is a new error of a typical host.
+    pub fn may_break(&self) -> bool {
+        self.risk == Risk::MayBreak
+    }
+
     /// Whether it is a new error, but not a certain one.
     pub fn is_possible_failure(&self) -> bool {
-        self.may_break || self.may_fail || self.edit.kind == Kind::Fails && !self.fails()
+        self.risk != Risk::None || self.edit.kind == Kind::Fails && !self.fails()
     }
 
     /// Returns a change with a direct effect, and without locations.
@@ -109,11 +132,8 @@ impl Change {
             is_conditional: false,
             missing_input: None,
             assumes: BTreeSet::new(),
-            is_of_blind_spot: false,
-            is_indirect: false,
-            is_of_untypical_hosts: false,
-            may_break: false,
-            may_fail: false,
+            doubt_source: DoubtSource::Own,
+            risk: Risk::None,
             is_regression: false,
             is_of_container: false,
             was_absent: false,

@@ -15,7 +15,7 @@ impl Diff {
     /// Compares one map per host and side, such as the resources of a bundle. Marked values are secret.
     ///
     /// `read` returns a host's old and new map with a digest of all that it stands for, or `None` where the host does
-    /// not exist. If the digests differ and the maps do not, the host is a [gap](super::Gap::OtherHost).
+    /// not exist. If the digests differ and the maps do not, the host is a [gap](super::Gap::OTHER_HOST).
     pub fn of_maps<D: PartialEq, E: Send>(
         names: &[&str],
         read: impl Fn(HostId) -> Result<OldAndNew<Option<(Map, D)>>, E> + Sync,

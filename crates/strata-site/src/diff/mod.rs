@@ -49,7 +49,7 @@ use strata_diagnostics::Diagnostic;
 use strata_files::OldAndNew;
 
 use crate::model::{About, Assumption, HostId, SecretInputs};
-pub use change::{Change, Effect, MissingInput};
+pub use change::{Change, DoubtSource, Effect, MissingInput, Risk};
 pub use edit::{Edit, Kind, Role, WHOLE_HOST};
 pub use excerpt::{Excerpt, Hunk};
 pub use fate::ResourceFate;
@@ -179,7 +179,7 @@ impl Diff {
     pub fn has_new_errors(&self) -> bool {
         let mut changes =
             self.groups.iter().chain(&self.resources).flat_map(|group| &group.changes);
-        changes.any(|change| change.may_break || change.fails())
+        changes.any(|change| change.may_break() || change.fails())
             || self.remainders.iter().any(Remainder::is_error)
     }
 
@@ -219,10 +219,10 @@ impl Diff {
     pub fn notes(&self) -> Vec<Diagnostic> {
         let mut notes = Vec::new();
         for (gap, items) in &self.gaps {
-            match gap {
-                Gap::Unreached => {}
+            match *gap {
+                Gap::UNREACHED => {}
                 // The usual help is to fetch hosts, but a module has none.
-                Gap::Untypical if self.is_of_module => {
+                Gap::UNTYPICAL if self.is_of_module => {
                     notes.push(gap.note(items).hint(gaps::IN_A_SITE));
                 }
                 _ => notes.push(gap.note(items)),

@@ -52,8 +52,7 @@ impl ChangeOfHosts {
         known.is_conditional |= added.is_conditional;
         known.refreshes.merge(added.refreshes);
         known.effect = known.effect.max(added.effect);
-        known.may_break |= added.may_break;
-        known.may_fail |= added.may_fail;
+        known.risk = known.risk.max(added.risk);
         known.is_regression |= added.is_regression;
         known.is_of_container &= added.is_of_container;
         known.was_absent &= added.was_absent;

@@ -13,7 +13,10 @@ impl dyn AnyFleet {
     pub fn typed_key(&self, text: &str) -> Result<LookupKey, Box<Diagnostic>> {
         let key = LookupKey::parse_typed(text, self.dialect(), |key| self.has_value(key))?;
         // Puppet takes no root key with dots unless it is quoted, so only other kinds do.
-        if self.about().has_classes || self.about().has_plans || key.segments().is_empty() {
+        if self.about().has_classes
+            || self.about().variable_prefix.is_some()
+            || key.segments().is_empty()
+        {
             return Ok(key);
         }
         for (end, _) in text.match_indices(['.', '[']).skip(1).chain([(text.len(), "")]) {
@@ -34,10 +37,10 @@ impl dyn AnyFleet {
     /// Writes a root key as the start of a path.
     pub fn path_of_key(&self, root: &str) -> String {
         // The locals of a stack and the arguments of its calls have their addresses as keys.
-        match (self.about().has_plans, root.contains('.')) {
-            (true, true) => root.to_owned(),
-            (true, false) => format!("var.{root}"),
-            (false, _) => {
+        match self.about().variable_prefix {
+            Some(_) if root.contains('.') => root.to_owned(),
+            Some(prefix) => format!("{prefix}{root}"),
+            None => {
                 let mut path = String::new();
                 append_key(&mut path, Key::new(root));
                 path

@@ -25,8 +25,6 @@ pub struct About {
     pub has_plans: bool,
     /// Whether a value may have placeholders for what only a plan can tell.
     pub has_placeholders: bool,
-    /// Whether a host has rendered files instead of a catalog.
-    pub has_written_files: bool,
     /// Whether Strata can decrypt its secrets, if it has the key.
     pub decrypts: bool,
     /// The rules by which its YAML and its tests are read.
@@ -35,6 +33,12 @@ pub struct About {
     pub terms: Terms,
     /// Without facts, the variables that describe a host, such as `facts.directory`.
     pub host_variables: &'static [&'static str],
+    /// What users write before the name of a variable, such as `var.`. Other root keys are then addresses.
+    pub variable_prefix: Option<&'static str>,
+    /// What a host has besides its keys, such as "rendered files".
+    pub contents: &'static str,
+    /// Whether each host has those contents. Otherwise only a fleet [with catalogs](crate::AnyFleet::has_catalogs) does.
+    pub always_has_contents: bool,
     /// An example of how a test names a resource, if there are any.
     pub resource_example: Option<&'static str>,
     /// The help that names another command if a host has no catalog.
@@ -55,11 +59,13 @@ impl About {
         has_variables: false,
         has_plans: false,
         has_placeholders: false,
-        has_written_files: false,
         decrypts: true,
         flavor: Flavor::Core,
         terms: Terms::Layers,
         host_variables: &[],
+        variable_prefix: None,
+        contents: "resources",
+        always_has_contents: false,
         resource_example: None,
         instead_of_catalog: "`strata lookup --all` shows the values",
         test_examples: "\

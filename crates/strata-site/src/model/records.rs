@@ -328,7 +328,7 @@ fn omissions(diff: &Diff) -> Vec<Field> {
     let mut fields = Vec::new();
     if !diff.gaps.is_empty() {
         let gaps = diff.gaps.iter().map(|(gap, items)| {
-            record([("reason", Value::string(gap.name())), ("items", strings(items))])
+            record([("reason", Value::string(gap.name)), ("items", strings(items))])
         });
         fields.push(("not_compared", list(gaps)));
     }

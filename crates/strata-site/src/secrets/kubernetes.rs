@@ -1,5 +1,7 @@
 //! Finds the secrets of Kubernetes in YAML that may not parse as one document, such as a template.
 
+use strata_diagnostics::without_bom;
+
 use std::collections::BTreeSet;
 
 const DATA_KEYS: [&str; 2] = ["data", "stringData"];
@@ -17,7 +19,7 @@ struct Line<'t> {
 
 impl<'t> Line<'t> {
     fn new(text: &'t str) -> Self {
-        let text = text.trim_start_matches('\u{feff}');
+        let text = without_bom(text);
         let entry = text.trim_start_matches([' ', '\t', '-']);
         let (name, value) = entry.split_once(':').unwrap_or((entry, ""));
         let name = unquoted(name);

@@ -264,9 +264,9 @@ impl TableBuilder<'_> {
             for root in self.fleet.keys() {
                 keys.push((self.fleet.path_of_key(root), LookupKey::root_only(root)));
             }
-            if self.fleet.about().has_plans {
+            if let Some(prefix) = self.fleet.about().variable_prefix {
                 // The variables of stacks are the cause of their other differences.
-                keys.sort_by_key(|(path, _)| !path.starts_with("var."));
+                keys.sort_by_key(|(path, _)| !path.starts_with(prefix));
             }
         }
         for key in self.options.paths {

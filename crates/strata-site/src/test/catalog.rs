@@ -20,14 +20,9 @@ pub trait TestedCatalog {
     /// Lists the resources of a type, or all.
     fn of_type(&self, ty: Option<&str>) -> FoundResources;
 
-    /// Whether it is certain that no host can have a resource of this type.
-    fn lacks_type(&self, _ty: &str) -> bool {
-        false
-    }
-
-    /// Lists the types that a misspelled one may stand for.
-    fn known_types(&self) -> Vec<&'static str> {
-        Vec::new()
+    /// If it is certain that no host can have a resource of this type, lists the types that it may stand for.
+    fn types_instead_of(&self, _ty: &str) -> Option<Vec<&'static str>> {
+        None
     }
 
     /// Lists the attributes that a resource of a type, or of any type, can have. `None` if Strata does not know them.

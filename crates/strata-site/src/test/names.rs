@@ -35,8 +35,8 @@ pub(super) fn first_unknown(
 }
 
 pub(super) fn unknown_type(ty: &str, catalog: &dyn TestedCatalog) -> Option<Problem> {
-    let message = || format!("unknown resource type `{}`", one_line(ty));
-    catalog.lacks_type(ty).then(|| problem(Some(ty), message(), ty, catalog.known_types()))
+    let known = catalog.types_instead_of(ty)?;
+    Some(problem(Some(ty), format!("unknown resource type `{}`", one_line(ty)), ty, known))
 }
 
 fn unknown_attribute(ty: Option<&str>, name: Key, catalog: &dyn TestedCatalog) -> Option<Problem> {

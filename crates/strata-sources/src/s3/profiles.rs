@@ -4,6 +4,8 @@ use std::collections::BTreeMap;
 
 use reqsign_core::Context;
 
+use strata_diagnostics::without_bom;
+
 use super::S3Failure;
 
 /// Both files.
@@ -91,7 +93,7 @@ fn parse(text: &str) -> Option<BTreeMap<String, Section>> {
     let mut sections: BTreeMap<String, Section> = BTreeMap::new();
     let mut section = sections.entry(String::new()).or_default();
     let mut last_key: Option<(String, usize)> = None;
-    for line in text.trim_start_matches('\u{feff}').lines() {
+    for line in without_bom(text).lines() {
         let indent = line.len() - line.trim_start().len();
         let line = line.trim();
         if line.is_empty() || line.starts_with(['#', ';']) {

@@ -1,5 +1,7 @@
 //! Identifiers.
 
+use strata_diagnostics::without_bom;
+
 use unicode_id_start::{is_id_continue, is_id_start};
 
 /// Returns whether `text` is a single identifier.
@@ -8,7 +10,7 @@ use unicode_id_start::{is_id_continue, is_id_start};
 /// by Unicode 17 (specification, "Identifiers"). A leading byte order mark is ignored, as in any
 /// input.
 pub fn is_identifier(text: &str) -> bool {
-    let text = text.strip_prefix('\u{feff}').unwrap_or(text);
+    let text = without_bom(text);
     identifier_len(text) == text.len() && !text.is_empty()
 }
 

@@ -41,7 +41,7 @@ impl<'k> KeyFilter<'k> {
         request: DiffRequest<'_>,
         site: &Workspace,
     ) -> Result<SiteDiff, Diagnostics> {
-        let has_addresses = site.about().has_plans;
+        let has_addresses = site.about().variable_prefix.is_some();
         let is_wanted = |key: &str| self.selects(key, has_addresses);
         let awaits_key = || self.has_unmatched();
         let mut request = request;

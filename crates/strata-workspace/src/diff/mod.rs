@@ -49,11 +49,12 @@ impl Sites {
         let mut review = Review::default();
         let all_keys = KeyFilter::new(keys);
         let mut lacking_keys = Vec::new();
+        let are_all_stacks = self.selected.iter().all(|site| site.about().has_plans);
         for (position, site) in self.selected.iter().enumerate() {
             let progress = Progress::default();
             let mut request = DiffRequest { progress: Some(&progress), ..request };
             // The option is for the other sites, and stacks would refuse it.
-            request.is_data_only &= position == 0 || !site.about().has_plans;
+            request.is_data_only &= are_all_stacks || !site.about().has_plans;
             let own_keys = KeyFilter::new(keys);
             let mut result = None;
             observer(site, &progress, &mut || {
@@ -123,7 +124,7 @@ impl Review<'_> {
     pub fn verdict_of_gate(&self) -> Verdict {
         if self.results().any(|result| result.diff.has_new_errors()) {
             Verdict::Differs
-        } else if self.results().any(|result| result.diff.gaps.contains_key(&Gap::Limit)) {
+        } else if self.results().any(|result| result.diff.gaps.contains_key(&Gap::LIMIT)) {
             Verdict::Incomplete
         } else {
             Verdict::Clear

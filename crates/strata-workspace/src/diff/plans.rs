@@ -67,7 +67,7 @@ impl Review<'_> {
         for result in self.results() {
             names.extend(result.diff.unread_data.iter().cloned());
             for (gap, items) in &result.diff.gaps {
-                if *gap == Gap::UncalledModule {
+                if *gap == Gap::UNCALLED_MODULE {
                     // Strata has read all stacks to find that none calls the module.
                     names
                         .retain(|file| !items.iter().any(|item| Path::new(file).starts_with(item)));

@@ -10,6 +10,7 @@ use std::io;
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
+use strata_diagnostics::without_bom;
 use strata_diagnostics::{Diagnostic, Diagnostics, SourceMap};
 use strata_edit::select::{Change, Found, Outline};
 use strata_site::parallel;
@@ -126,7 +127,7 @@ fn outcome(
 ) -> Result<Option<Outcome>, Diagnostics> {
     let (name, bytes) = (input::name(path), input::bytes(path).map_err(|error| *error)?);
     let old: Arc<str> = strata_codec::as_text(&name, &bytes)?.into();
-    let text = old.strip_prefix('\u{feff}').unwrap_or(&old);
+    let text = without_bom(&old);
     let file = sources.add(name.as_str(), text.into());
     let Some(outline) = files::outline(path, &request.files, &file)? else {
         if request.change.is_some() {

@@ -72,7 +72,7 @@ fn token(path: &Path) -> Result<String, Diagnostics> {
     let bytes = input::at_most(path, MAX_TOKEN_BYTES)
         .map_err(|error| error.diagnostic(&name, "io", input::CHECK_PATH))?;
     let text = strata_codec::decode(&name, bytes)?;
-    let token = text.trim_start_matches('\u{feff}').trim();
+    let token = text.trim();
     let why = if !token.bytes().all(|byte| byte.is_ascii_graphic()) {
         "must be one word of ASCII characters".to_owned()
     } else if token.len() < MIN_TOKEN_BYTES {

@@ -12,6 +12,7 @@ use strata_site::diff::{Gap, Ledger};
 
 use super::served::read;
 use crate::code::puppetfile;
+use crate::diff::gaps;
 use crate::{Fleet, module_directories};
 
 /// The patterns of the plugins in a module.
@@ -24,14 +25,14 @@ pub(super) fn add_gaps(fleets: OldAndNew<&Fleet>, ledger: &mut Ledger<'_>) {
         let trees = OldAndNew { old, new };
         if let Some(changes) = changes {
             for module in forgotten_modules(new, changes) {
-                ledger.add_gap(Gap::Untracked, module);
+                ledger.add_gap(Gap::UNTRACKED, module);
             }
         } else if !is_same_environment(trees) {
             for line in puppetfile::changed_lines(trees, &[]) {
-                ledger.add_gap(Gap::Puppetfile, line);
+                ledger.add_gap(gaps::PUPPETFILE, line);
             }
             for plugin in changed_plugins(trees) {
-                ledger.add_gap(Gap::Code, plugin);
+                ledger.add_gap(gaps::CODE, plugin);
             }
         }
     }

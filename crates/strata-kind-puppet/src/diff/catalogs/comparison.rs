@@ -30,6 +30,7 @@ use super::typical::TypicalComparison;
 use super::{coverage, templates};
 use crate::Fleet;
 use crate::catalog::HostCatalog;
+use crate::diff::gaps;
 use crate::diff::names::ChangedFileNames;
 use crate::diff::tree_changes::TreeChanges;
 
@@ -187,7 +188,7 @@ impl<'f> CatalogComparison<'f> {
         let extent = close_hosts(&outcomes, ledger);
         for (id, outcome) in &outcomes {
             if ledger.is_gate && matches!(outcome, HostOutcome::StillFails { is_at_limit: true }) {
-                ledger.add_gap(Gap::Limit, names[*id as usize]);
+                ledger.add_gap(Gap::LIMIT, names[*id as usize]);
             }
         }
 
@@ -201,7 +202,7 @@ impl<'f> CatalogComparison<'f> {
         if self.fleets.new.is_of_module() {
             // Another class of the module may read a key that has no effect on the samples.
             for key in changed_keys.idle_everywhere(&outcomes) {
-                ledger.add_gap(Gap::OtherUses, key);
+                ledger.add_gap(gaps::OTHER_USES, key);
             }
         }
         drop(changed_keys);
@@ -225,14 +226,14 @@ impl<'f> CatalogComparison<'f> {
     ) {
         if extent != CatalogExtent::KeysOnly {
             // The catalogs have followed each call with its own merge, and with the variables that code sets.
-            found.gaps.remove(&Gap::Merge);
+            found.gaps.remove(&gaps::MERGE);
             if self.fleets.into_iter().all(has_all_variables) {
-                found.gaps.remove(&Gap::Variable);
+                found.gaps.remove(&gaps::VARIABLE);
             }
         }
         if extent == CatalogExtent::AllHosts && self.reads().covers_levels(self.fleets) {
             found.unknown.clear();
-            ledger.close_gap(Gap::Level);
+            ledger.close_gap(gaps::LEVEL);
         }
     }
 
@@ -330,11 +331,11 @@ fn close_hosts(outcomes: &BTreeMap<HostId, HostOutcome>, ledger: &mut Ledger<'_>
                 ledger.close_host_with(*id, HostEvidence::Catalogs { idle_keys });
                 ledger.assume_for_catalogs(*id, compared.assumptions.clone());
                 for module in &compared.missing_readers {
-                    ledger.add_gap(Gap::Module, module);
+                    ledger.add_gap(Gap::MODULE, module);
                 }
             }
             HostOutcome::StillFails { .. } => {
-                ledger.leave_host_open(*id, Gap::Failing);
+                ledger.leave_host_open(*id, Gap::FAILING);
                 extent = extent.max(CatalogExtent::CompilingHosts);
             }
             HostOutcome::NoCatalog => {

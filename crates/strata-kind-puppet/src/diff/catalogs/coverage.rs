@@ -13,6 +13,7 @@ use strata_site::diff::{Evidence, Gap, Ledger};
 use super::missing::MissingModules;
 use super::reads::{CatalogReads, backend_suffixes, has_all_variables};
 use super::ruby_helpers::{RubyLibraries, is_compiled};
+use crate::diff::gaps;
 use crate::diff::tree_changes::{PendingFile, TreeChanges};
 use crate::{Fleet, module_directories};
 
@@ -67,12 +68,12 @@ pub(super) fn close_pending(
         if read.contains(*path) && !reads.has_unseen_reader {
             ledger.close(path, Evidence::Compared);
         } else {
-            ledger.leave_open(path, Gap::Loaded);
+            ledger.leave_open(path, gaps::LOADED);
         }
     }
     let libraries = LazyCell::new(|| RubyLibraries::read(fleets));
     let is_ruby_helper = |file: &PendingFile| {
-        file.gap == Gap::Code
+        file.gap == gaps::CODE
             && open_backends.is_empty()
             && libraries.as_ref().is_some_and(|libraries| libraries.is_helper(&file.name))
     };
@@ -86,12 +87,12 @@ pub(super) fn close_pending(
         } else {
             other_readers.acts_only_through_catalogs(file) && !other_readers.may_read_unseen(file)
         };
-        if file.gap == Gap::Variable && has_variables {
+        if file.gap == gaps::VARIABLE && has_variables {
             ledger.close(path, Evidence::Compared);
         } else if !is_covered {
             ledger.leave_open(path, file.gap);
         } else if fleets.new.is_of_module() {
-            ledger.leave_open(path, Gap::OtherUses);
+            ledger.leave_open(path, gaps::OTHER_USES);
         } else if is_read || reads.is_partial {
             // A host that may read more than its catalog lists has a doubt, or is open itself.
             ledger.close(path, Evidence::Compared);
@@ -131,15 +132,15 @@ impl OtherReaders {
         let path = &file.name;
         match file.gap {
             // Strata does not read the output of `puppet generate types`.
-            Gap::Code => is_compiled(path) && !has_directory(path, ".resource_types"),
+            gaps::CODE => is_compiled(path) && !has_directory(path, ".resource_types"),
             // The server may serve the environment's own files through a mount that Strata does not know.
-            Gap::File => {
+            Gap::FILE => {
                 let mut directories = self.environment_files.iter();
                 let is_own = directories.any(|directory| Path::new(path).starts_with(directory));
                 let is_script = has_directory(path, "scripts") && !has_directory(path, "files");
                 !is_own && !is_script
             }
-            Gap::Template => true,
+            gaps::TEMPLATE => true,
             _ => false,
         }
     }
@@ -152,10 +153,10 @@ impl OtherReaders {
         let path = &file.name;
         match file.gap {
             // Hiera runs the function of a level, and Strata has its own versions of stdlib's functions.
-            Gap::Code if has_directory(path, "functions") => {
+            gaps::CODE if has_directory(path, "functions") => {
                 self.has_unseen_reader || self.has_unknown_level || has_directory(path, "stdlib")
             }
-            Gap::Code => self.lacks_own_module,
+            gaps::CODE => self.lacks_own_module,
             _ => self.has_unseen_reader,
         }
     }

@@ -47,7 +47,7 @@ impl CatalogComparison<'_> {
             if let Some(trade) = trade {
                 trades.insert(*id, trade);
             } else if !changed_exports.is_empty() {
-                ledger.leave_host_open(*id, Gap::Failing);
+                ledger.leave_host_open(*id, Gap::FAILING);
             }
         }
         for (id, outcome) in outcomes {
@@ -94,7 +94,7 @@ impl CatalogComparison<'_> {
             && !typical.has_room_for(others.len())
         {
             for id in others {
-                ledger.leave_host_open(id, Gap::Skipped);
+                ledger.leave_host_open(id, Gap::SKIPPED);
             }
             return Vec::new();
         }

@@ -44,7 +44,7 @@ mod typical;
 
 use strata_files::{DiffSide, OldAndNew};
 use strata_site::diff::ledger::HostEvidence;
-use strata_site::diff::{Diff, DiffPaths, Differences, Gap, Ledger};
+use strata_site::diff::{Diff, DiffPaths, Differences, Ledger};
 use strata_site::model::HostId;
 use strata_value::Value;
 
@@ -52,6 +52,7 @@ use super::sites::MergeSource;
 use super::tree_changes::TreeChanges;
 use super::{broken_files, remainder};
 use crate::Fleet;
+use crate::diff::gaps;
 use comparison::{CatalogComparison, HostToCompare};
 use footprint::Footprint;
 use reach::ReachedHosts;
@@ -107,7 +108,7 @@ impl Fleet {
             broken_files::add_puppetfiles(files, &mut found);
         }
         if new.is_of_module() && has_other_options(fleets) {
-            ledger.add_gap(Gap::OtherUses, "lookup_options");
+            ledger.add_gap(gaps::OTHER_USES, "lookup_options");
         }
         beside::add_gaps(fleets, ledger);
         found

@@ -5,6 +5,7 @@
 
 use strata_site::diff::{Differences, Effect, Gap, Ledger};
 
+use crate::diff::gaps;
 use crate::diff::tree_changes::TreeChanges;
 
 /// Leaves the changed code and the keys that code reads open, if the diff shows no effect.
@@ -20,14 +21,14 @@ pub(super) fn add_gaps(files: &TreeChanges<'_>, found: &Differences, ledger: &mu
             continue;
         }
         for path in files.pending.keys() {
-            if !ledger.has_gap(path, &[Gap::Code, Gap::Template, Gap::File, Gap::Variable]) {
-                ledger.leave_open(path, Gap::PrivateData);
+            if !ledger.has_gap(path, &[gaps::CODE, gaps::TEMPLATE, Gap::FILE, gaps::VARIABLE]) {
+                ledger.leave_open(path, Gap::PRIVATE_DATA);
             }
         }
         for change in found.groups.iter().flat_map(|group| &group.changes) {
             let key = &change.edit.key;
             if site.code.parameter(key).is_some() || !site.code.lookups(key).is_empty() {
-                ledger.add_gap(Gap::PrivateData, key);
+                ledger.add_gap(Gap::PRIVATE_DATA, key);
             }
         }
     }

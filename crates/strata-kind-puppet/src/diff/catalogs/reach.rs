@@ -9,11 +9,12 @@ use std::ops::Range;
 use strata_files::OldAndNew;
 use strata_puppet::NodeMatch;
 use strata_puppet::catalog::forms;
-use strata_site::diff::{Differences, Gap};
+use strata_site::diff::Differences;
 use strata_site::model::{HostId, parallel};
 
 use super::typical::FEW_SAMPLES;
 use crate::catalog::HostCatalog;
+use crate::diff::gaps;
 use crate::diff::names::ChangedFileNames;
 use crate::diff::tree_changes::TreeChanges;
 use crate::{Fleet, Site};
@@ -45,7 +46,7 @@ impl ReachedHosts {
         let Some(files) = files else { return Self::all(all) };
         let Some(data_readers) = &files.readers else { return Self::all(all) };
         // Only an evaluation can tell who runs a piece of code, or who has a variable that code sets.
-        if files.code_may_differ || found.gaps.contains_key(&Gap::Variable) {
+        if files.code_may_differ || found.gaps.contains_key(&gaps::VARIABLE) {
             return Self::all(all);
         }
 

@@ -1,7 +1,7 @@
 //! Recognizes the files that Puppet runs, renders or serves, by their place in a module or an environment.
 //!
 //! Only catalogs show what a change of such a file does. So each kind of file is named by the [`Gap`] that it
-//! leaves without them, such as [`Gap::Template`]. See "Module structure" in Puppet's manual.
+//! leaves without them, such as [`gaps::TEMPLATE`]. See "Module structure" in Puppet's manual.
 
 use std::path::{Path, PathBuf};
 
@@ -10,6 +10,7 @@ use strata_files::path::PathExt as _;
 use strata_site::diff::{Gap, is_document};
 
 use super::{TreeSide, is_for_tests};
+use crate::diff::gaps;
 
 impl TreeSide<'_> {
     /// Classifies a file by its own path, or else by the paths through links that lead to it.
@@ -42,11 +43,11 @@ impl TreeSide<'_> {
         let inside = self.inside_home(path, changes);
         let path = Path::new(path);
         if self.is_puppetfile_above(path) {
-            return Some(Gap::Puppetfile);
+            return Some(gaps::PUPPETFILE);
         }
         let is_manifest = path.extension() == Some("pp".as_ref());
         if path == self.main_manifest || (is_manifest && path.starts_with(&self.main_manifest)) {
-            return Some(Gap::Code);
+            return Some(gaps::CODE);
         }
 
         let home = self.home_of(path).map(|(home, _)| &home.identity);
@@ -62,26 +63,26 @@ impl TreeSide<'_> {
                 && (Some(&parent) == home || self.has_entry(&parent, "manifests"))
             {
                 // Puppet serves and renders files of any name, but does not run a README.
-                return if gap == Gap::Code && is_document(path) { None } else { Some(gap) };
+                return if gap == gaps::CODE && is_document(path) { None } else { Some(gap) };
             }
             parent.push(name);
         }
-        if is_manifest || self.is_module(path) { Some(Gap::Code) } else { None }
+        if is_manifest || self.is_module(path) { Some(gaps::CODE) } else { None }
     }
 
     /// Classifies a name in `parent`, supposing that `parent` is the top of a module or an environment.
     fn gap_of_entry(&self, parent: &Path, name: &str) -> Option<Gap> {
         match name {
             "manifests" | "functions" | "types" | "lib" | "facts.d" | "environment.conf" => {
-                Some(Gap::Code)
+                Some(gaps::CODE)
             }
-            "templates" => Some(Gap::Template),
-            "files" => Some(Gap::File),
+            "templates" => Some(gaps::TEMPLATE),
+            "files" => Some(Gap::FILE),
             // Puppet serves the scripts of modules only.
-            "scripts" if parent != self.environment.identity => Some(Gap::File),
+            "scripts" if parent != self.environment.identity => Some(Gap::FILE),
             // Such as `Puppetfile.lock`, or a part that the Puppetfile loads. The Puppetfile itself is
             // compared line by line.
-            _ if name.starts_with("Puppetfile") && name != "Puppetfile" => Some(Gap::Puppetfile),
+            _ if name.starts_with("Puppetfile") && name != "Puppetfile" => Some(gaps::PUPPETFILE),
             _ => None,
         }
     }

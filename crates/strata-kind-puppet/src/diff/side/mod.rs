@@ -17,6 +17,7 @@ use strata_site::diff::ledger::from_root;
 use strata_site::diff::{Gap, is_document};
 
 use crate::code::{main_manifest_path, puppetfile};
+use crate::diff::gaps;
 use crate::fleet::Part;
 use crate::{Site, module_directories};
 
@@ -192,12 +193,12 @@ impl<'s> TreeSide<'s> {
             return None;
         }
         if level.reader().is_none() {
-            return Some(Gap::Level);
+            return Some(gaps::LEVEL);
         }
         for variable in &level.tokens().variables {
             let name = &variable.name;
             if self.site.hosts.may_get_later(name) || self.site.code.hides_fact(name) {
-                return Some(Gap::Variable);
+                return Some(gaps::VARIABLE);
             }
         }
         None
@@ -212,7 +213,7 @@ impl<'s> TreeSide<'s> {
         for level in self.site.hierarchy.levels.iter() {
             if let Some(datadir) = self.datadir(level)
                 && Path::new(path).starts_with(datadir)
-                && self.gap_of_level(level) == Some(Gap::Level)
+                && self.gap_of_level(level) == Some(gaps::LEVEL)
             {
                 return true;
             }

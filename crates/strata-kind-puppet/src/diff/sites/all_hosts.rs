@@ -16,6 +16,7 @@ use super::one_key::{HostQuestion, KeyDifference, Omissions, compare_results};
 use super::{MergeSource, broken_layers};
 use crate::Fleet;
 use crate::diff::catalogs;
+use crate::diff::gaps;
 use crate::diff::unchanged::SitePair;
 use crate::fleet::Part;
 use crate::question::Question;
@@ -78,7 +79,7 @@ impl Fleet {
         // Changed options may apply to keys that only the private data has.
         let lacks_private_data = new.parts.iter().any(|part| part.site.has_absent_data());
         if lacks_private_data && catalogs::has_other_options(OldAndNew { old: self, new }) {
-            found.gaps.entry(Gap::PrivateData).or_default().insert("lookup_options".to_owned());
+            found.gaps.entry(Gap::PRIVATE_DATA).or_default().insert("lookup_options".to_owned());
         }
         found.written_secrets =
             crate::diff::used_secrets::moved_in_trees(OldAndNew { old: self, new });
@@ -139,12 +140,12 @@ fn compare_key(
 
         omissions.add_missing_modules(pair.new, &new);
         if old.is_merged_by_code() || new.is_merged_by_code() {
-            omissions.add_gap(Gap::Merge, key.as_str());
+            omissions.add_gap(gaps::MERGE, key.as_str());
         }
         // A token that comes or goes has an unknown effect if code or a classifier may set its variable.
         let mut on_one_side = old.inputs.variables.symmetric_difference(&new.inputs.variables);
         if on_one_side.any(|name| new.site.hosts.may_get_later(name)) {
-            omissions.add_gap(Gap::Variable, key.as_str());
+            omissions.add_gap(gaps::VARIABLE, key.as_str());
         }
     }
     tally = fold::by_name(tally, names);
@@ -230,7 +231,7 @@ impl<'f> PartPair<'f> {
             }
             KeyDifference::Possible => omissions.possible.extend(self.new.in_fleet(hosts)),
             KeyDifference::Unknown => omissions.is_unknown = true,
-            KeyDifference::OfPrivateData => omissions.add_gap(Gap::PrivateData, key.as_str()),
+            KeyDifference::OfPrivateData => omissions.add_gap(Gap::PRIVATE_DATA, key.as_str()),
         }
     }
 

@@ -84,7 +84,7 @@ impl Omissions {
     /// Adds a gap for each module that could have data for the question, but is not installed.
     pub(super) fn add_missing_modules(&mut self, part: &Part, question: &Question<'_>) {
         for module in part.missing_modules_of(question) {
-            self.add_gap(Gap::Module, module);
+            self.add_gap(Gap::MODULE, module);
         }
     }
 

@@ -11,6 +11,7 @@ use strata_site::model::{HostId, host_name};
 use super::one_key::{HostQuestion, KeyDifference, Omissions, compare_results};
 use super::{MergeSource, broken_layers};
 use crate::Fleet;
+use crate::diff::gaps;
 use crate::diff::inputs::HostInputs;
 use crate::fleet::Part;
 
@@ -67,7 +68,7 @@ impl Fleet {
                 KeyDifference::Edits(edits) => tally.add(&[ONLY_HOST], edits, Some(sources)),
                 KeyDifference::Possible => omissions.possible.push(ONLY_HOST),
                 KeyDifference::Unknown => omissions.is_unknown = true,
-                KeyDifference::OfPrivateData => omissions.add_gap(Gap::PrivateData, key.as_str()),
+                KeyDifference::OfPrivateData => omissions.add_gap(Gap::PRIVATE_DATA, key.as_str()),
             }
             all_omissions.push((key, omissions));
         }
@@ -114,12 +115,12 @@ fn omissions_of_inputs(asked: OldAndNew<HostQuestion<'_>>, new_part: &Part) -> O
     let key = question.keys[0].name.as_str();
     omissions.add_missing_modules(new_part, question);
     if old.is_merged_by_code() || new.is_merged_by_code() {
-        omissions.add_gap(Gap::Merge, key);
+        omissions.add_gap(gaps::MERGE, key);
     }
     // A token that only one host reads has an unknown effect if code or a classifier may set its variable.
     let mut on_one_side = old.variables.symmetric_difference(&new.variables);
     if on_one_side.any(|name| question.site.hosts.may_get_later(name)) {
-        omissions.add_gap(Gap::Variable, key);
+        omissions.add_gap(gaps::VARIABLE, key);
     }
     omissions
 }

@@ -11,6 +11,7 @@ use strata_puppet::dependencies::PUPPETFILE;
 use strata_site::diff::{Evidence, Gap, Ledger, is_document};
 
 use super::{PendingFile, TreeChanges, file_name};
+use crate::diff::gaps;
 use crate::diff::side::TreeSide;
 use crate::hierarchy::{absent, is_data};
 
@@ -30,7 +31,7 @@ impl<'t> TreeChanges<'t> {
             self.code_may_differ = true;
         }
         if side.is_run_by_server(path) {
-            ledger.leave_open(path, Gap::OtherFile);
+            ledger.leave_open(path, Gap::OTHER_FILE);
         }
         // The first kind that fits wins.
         let is_input = self.try_submodule(path, ledger)
@@ -48,7 +49,7 @@ impl<'t> TreeChanges<'t> {
         } else if side.is_incidental(path, self.changes) {
             self.close_unread(path, Evidence::NoInput, ledger);
         } else if is_for_server(side.inside_home(path, self.changes)) {
-            ledger.leave_open(path, Gap::OtherFile);
+            ledger.leave_open(path, Gap::OTHER_FILE);
         } else {
             self.foreign.insert(path, side.inside_home(path, self.changes));
         }
@@ -69,7 +70,7 @@ impl<'t> TreeChanges<'t> {
     fn try_submodule(&mut self, path: &str, ledger: &mut Ledger<'_>) -> bool {
         let is_absent = self.changes.absent.iter().any(|submodule| submodule == path);
         if is_absent {
-            ledger.leave_open(path, Gap::Submodule);
+            ledger.leave_open(path, Gap::SUBMODULE);
             self.note_other_files();
         }
         is_absent
@@ -82,7 +83,7 @@ impl<'t> TreeChanges<'t> {
             // The side that has a file knows whether a plain level names it, as it does a new host's own file.
             if is_custom_data && side.has_file(path) {
                 self.data.insert(path, side.name(path, self.changes));
-                self.add_gap_of_level(side, path, Gap::Level, ledger);
+                self.add_gap_of_level(side, path, gaps::LEVEL, ledger);
             }
             return is_custom_data;
         };
@@ -99,7 +100,7 @@ impl<'t> TreeChanges<'t> {
         match side.gap_of_level(&hierarchy.levels[hierarchy.named_by[id]]) {
             Some(gap) => self.add_gap_of_level(side, path, gap, ledger),
             None if !is_read => self.close_unread(path, Evidence::Unread, ledger),
-            None if file.has_no_keys() => ledger.leave_open(path, Gap::NoKeys),
+            None if file.has_no_keys() => ledger.leave_open(path, gaps::NO_KEYS),
             None => ledger.close(path, Evidence::Compared),
         }
         // A module may also serve the file, itself or through a link.
@@ -133,7 +134,7 @@ impl<'t> TreeChanges<'t> {
             for absent in absent(&side.site.tree, level) {
                 let is_whole_datadir = absent.position.is_none();
                 if is_whole_datadir {
-                    ledger.add_gap(Gap::Datadir, absent.path);
+                    ledger.add_gap(gaps::DATADIR, absent.path);
                 }
             }
         }
@@ -144,7 +145,7 @@ impl<'t> TreeChanges<'t> {
     /// Handles a file that Puppet runs, renders or serves.
     fn try_code(&mut self, side: &TreeSide<'_>, path: &'t str, ledger: &mut Ledger<'_>) -> bool {
         let Some(gap) = side.gap_of_linked_code(path, self.changes) else { return false };
-        if gap == Gap::Code && self.differs_only_in_comments(path) {
+        if gap == gaps::CODE && self.differs_only_in_comments(path) {
             if side.inside_home(path, self.changes).starts_with("manifests")
                 && side.is_in_module(path)
             {
@@ -155,7 +156,7 @@ impl<'t> TreeChanges<'t> {
         }
         self.code_may_differ = true;
         let inside = side.inside_home(path, self.changes);
-        let is_manifest = gap == Gap::Code && inside.iter().any(|name| name == "manifests");
+        let is_manifest = gap == gaps::CODE && inside.iter().any(|name| name == "manifests");
         self.non_manifests_may_differ |= !is_manifest;
         self.add_pending(side, path, gap);
         true
@@ -180,7 +181,7 @@ impl<'t> TreeChanges<'t> {
         if self.has_equivalent_metadata(path) {
             ledger.close(path, Evidence::Compared);
         } else {
-            ledger.leave_open(path, Gap::OtherFile);
+            ledger.leave_open(path, Gap::OTHER_FILE);
         }
         self.code_may_differ = true;
         true
@@ -196,7 +197,7 @@ impl<'t> TreeChanges<'t> {
                 continue;
             }
             if side.has_home_in(target) {
-                ledger.leave_open(path, Gap::Code);
+                ledger.leave_open(path, gaps::CODE);
                 self.note_other_files();
                 is_input = true;
             } else if side.is_hiera_file(target) || side.may_have_data(target) {
@@ -221,7 +222,7 @@ impl<'t> TreeChanges<'t> {
         if !side.is_incidental(path, self.changes)
             && may_be_deployed(side, &side.name(path, self.changes))
         {
-            ledger.leave_open(path, Gap::Layout);
+            ledger.leave_open(path, Gap::LAYOUT);
             return true;
         }
         let is_in_own_tree = side.is_in_datadir(path) || side.is_in_other_environment(path);
@@ -249,7 +250,7 @@ impl<'t> TreeChanges<'t> {
         ledger: &mut Ledger<'_>,
     ) {
         self.readers = None;
-        if gap == Gap::Variable {
+        if gap == gaps::VARIABLE {
             // A catalog may know the variables of the level.
             self.add_pending(side, path, gap);
         } else {

@@ -31,6 +31,7 @@ use super::names::ChangedFileNames;
 use super::side::TreeSide;
 use crate::Fleet;
 use crate::code::puppetfile;
+use crate::diff::gaps;
 use crate::fleet::Part;
 use crate::hierarchy::is_data;
 
@@ -125,7 +126,7 @@ impl<'t> TreeChanges<'t> {
             ledger.leave_open(path, file.gap);
         }
         for path in &self.loaded {
-            ledger.leave_open(path, Gap::Loaded);
+            ledger.leave_open(path, gaps::LOADED);
         }
         self.close_unnamed(ledger);
     }
@@ -206,12 +207,12 @@ impl<'t> TreeChanges<'t> {
             contents::add_reordered_keys(&sides, path, &mut self.reordered_keys);
             let is_hiera_file = sides.old.is_hiera_file(path) || sides.new.is_hiera_file(path);
             if is_hiera_file && self.is_misread_differently(path) {
-                ledger.leave_open(path, Gap::ByteOrderMark);
+                ledger.leave_open(path, Gap::BYTE_ORDER_MARK);
             }
             if self.may_be_unknown_data(&sides.old, path)
                 && self.may_be_unknown_data(&sides.new, path)
             {
-                ledger.leave_open(path, Gap::Hierarchy);
+                ledger.leave_open(path, gaps::HIERARCHY);
             }
         }
         self.add_readers(parts, &sides, paths);
@@ -265,7 +266,7 @@ impl<'t> TreeChanges<'t> {
             OldAndNew { old: &old.site.tree, new: &new.site.tree },
             &compared,
         ) {
-            ledger.add_gap(Gap::Puppetfile, line);
+            ledger.add_gap(gaps::PUPPETFILE, line);
             self.note_other_files();
         }
     }

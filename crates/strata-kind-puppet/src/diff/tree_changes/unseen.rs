@@ -34,7 +34,7 @@ fn add_untracked_data(side: &TreeSide<'_>, changes: &Changes, ledger: &mut Ledge
             None if git_has_no_data => file,
             _ => continue,
         };
-        ledger.add_gap(Gap::Untracked, side.name(&unseen.slashed(), changes));
+        ledger.add_gap(Gap::UNTRACKED, side.name(&unseen.slashed(), changes));
     }
 }
 
@@ -65,7 +65,7 @@ fn add_absent_submodules(side: &TreeSide<'_>, changes: &Changes, ledger: &mut Le
     }
     for submodule in &changes.absent {
         if side.may_have_data(submodule) {
-            ledger.add_gap(Gap::Submodule, side.name(submodule, changes));
+            ledger.add_gap(Gap::SUBMODULE, side.name(submodule, changes));
         }
     }
 }

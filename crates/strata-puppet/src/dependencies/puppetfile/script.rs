@@ -7,6 +7,7 @@
 use std::ops::Range;
 use std::sync::Arc;
 
+use strata_diagnostics::without_bom;
 use strata_ruby::syntax::{self, Code, Form, Kind, Node, OTHER_ENCODING, ParseError, Span};
 
 use crate::dependencies::PuppetfileFlaw;
@@ -172,7 +173,7 @@ impl Script {
 }
 
 fn without_control_characters(text: &str, flaws: &mut Vec<PuppetfileFlaw>) -> String {
-    let text = text.strip_prefix('\u{feff}').unwrap_or(text).replace("\r\n", "\n");
+    let text = without_bom(text).replace("\r\n", "\n");
     if let Some(at) = text.lines().position(|line| line.trim_end().contains('\r')) {
         flaws.push(PuppetfileFlaw::new(
             at + 1,

@@ -1,5 +1,7 @@
 //! Magic comments, such as `# coding: utf-8`.
 
+use strata_diagnostics::without_bom;
+
 /// Returns the part of a template in which ERB looks for a setting.
 /// It reaches from a leading `<%#` to the last `%>` of that line, even across other tags.
 pub(super) fn template_comment(template: &str) -> &str {
@@ -20,7 +22,7 @@ pub(super) fn frozen_setting(comment: &str) -> Option<String> {
 }
 
 pub(super) fn is_utf8_script(script: &str) -> bool {
-    let script = script.trim_start_matches('\u{feff}');
+    let script = without_bom(script);
     let line = script.lines().nth(usize::from(script.starts_with("#!"))).unwrap_or_default();
     !line.trim_start().starts_with('#') || keeps_utf8(&line.to_ascii_lowercase())
 }

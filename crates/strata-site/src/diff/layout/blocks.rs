@@ -19,6 +19,7 @@ use super::order::{put_keys_first, sort_and_rank};
 use super::sign::Sign;
 use super::{Block, Compared, Extent, LayoutOptions, names, peers, statements};
 use crate::diff::Diff;
+use crate::diff::DoubtSource;
 use crate::diff::change::{Change, Effect};
 use crate::diff::edit::{Edit, Kind, WHOLE_HOST};
 use crate::diff::outline::{Item, Section, Weight};
@@ -348,7 +349,7 @@ fn drop_repeated_parameters(items: &mut Vec<Item<'_>>) {
 /// Removes the doubts that only follow from other doubts, and returns one node that counts them.
 fn take_indirect_doubts(items: &mut Vec<Item<'_>>) -> Option<Node> {
     let mut keys = BTreeSet::new();
-    for item in items.extract_if(.., |item| item.change.is_indirect) {
+    for item in items.extract_if(.., |item| item.change.doubt_source == DoubtSource::OtherDoubt) {
         keys.insert(item.change.edit.key.as_str());
     }
     if keys.is_empty() {

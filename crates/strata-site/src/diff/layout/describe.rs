@@ -76,7 +76,7 @@ impl LayoutOptions<'_> {
 
     fn sign(&self, change: &Change) -> Sign {
         let edit = &change.edit;
-        if change.may_break {
+        if change.may_break() {
             Sign::Failing
         } else if edit.doubt.is_some() {
             Sign::Doubtful

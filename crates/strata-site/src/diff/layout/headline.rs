@@ -11,6 +11,7 @@ use strata_files::OldAndNew;
 use super::largest_gap::{data_of_missing_modules, first_and_more, largest_gap};
 use super::{Block, LayoutOptions};
 use crate::diff::Diff;
+use crate::diff::DoubtSource;
 use crate::diff::change::{Change, Effect};
 use crate::diff::edit::{Kind, Role, WHOLE_HOST};
 use crate::diff::fate::ResourceFate;
@@ -184,7 +185,8 @@ fn new_backends(diff: &Diff) -> Option<String> {
 fn doubts_only_other_hosts(diff: &Diff) -> bool {
     let changes = diff.resources.iter().flat_map(|group| &group.changes);
     let mut effective = changes.filter(|change| change.effect != Effect::Inert).peekable();
-    effective.peek().is_some() && effective.all(|change| change.is_of_untypical_hosts)
+    effective.peek().is_some()
+        && effective.all(|change| change.doubt_source == DoubtSource::UntypicalHosts)
 }
 
 /// Says how many of the compared hosts change.

@@ -36,7 +36,7 @@ pub(super) fn largest_gap(diff: &Diff) -> Option<String> {
     }
     for (gap, items) in diff.gaps.iter().rev() {
         // Unknown roles are the same for each change, so any other gap says more.
-        let size = if *gap == Gap::Untypical { 0 } else { items.len() };
+        let size = if *gap == Gap::UNTYPICAL { 0 } else { items.len() };
         clauses.extend(in_words(diff, *gap, items).map(|words| (size, words)));
     }
     clauses.into_iter().max_by_key(|(size, _)| *size).map(|(_, words)| words)
@@ -44,40 +44,23 @@ pub(super) fn largest_gap(diff: &Diff) -> Option<String> {
 
 /// Returns `None` for a gap that the headline has elsewhere.
 fn in_words(diff: &Diff, gap: Gap, items: &BTreeSet<String>) -> Option<String> {
-    let names = first_and_more(items);
-    let verb =
-        |one: &'static str, several: &'static str| if items.len() == 1 { one } else { several };
-    Some(match gap {
-        Gap::Skipped => return None,
-        Gap::Module if diff.affected_hosts()[0] == 0 && data_of_missing_modules(diff).1 > 0 => {
-            return None;
+    let is_in_headline = match gap {
+        Gap::SKIPPED => true,
+        Gap::MODULE => diff.affected_hosts()[0] == 0 && data_of_missing_modules(diff).1 > 0,
+        Gap::UNREACHED => {
+            diff.affected_hosts() == [0, 0] && !diff.remainders.iter().any(Remainder::is_trial)
         }
-        Gap::Module => format!("{names} {} not installed", verb("is", "are")),
-        Gap::Failing => format!("{names} {} on both sides", verb("fails", "fail")),
-        Gap::FailingStack => format!("values of {names} fail on both sides"),
-        Gap::Encrypted => format!("{names} {} on encrypted values", verb("depends", "depend")),
-        Gap::Untypical => format!("the role of {} is unknown", count(items.len(), "sample")),
-        Gap::Decryption => {
-            format!("the level {names} {} other options for decryption", verb("has", "have"))
-        }
-        Gap::Leftovers => {
-            format!("{names} {} which leftovers are removed", verb("changes", "change"))
-        }
-        Gap::Puppetfile => format!("the module of {names} {} not fetched", verb("is", "are")),
-        // The answer says that already.
-        Gap::Unreached
-            if diff.affected_hosts() == [0, 0]
-                && !diff.remainders.iter().any(Remainder::is_trial) =>
-        {
-            return None;
-        }
-        Gap::Unreached => format!("no sample runs some changed lines of {names}"),
-        Gap::UncalledModule => format!("no stack is known to call {names}"),
-        Gap::Submodule => format!("{names} {} not checked out", verb("is", "are")),
-        Gap::Untracked => format!("{names} {} not in git", verb("is", "are")),
-        Gap::Variable => format!("{names} {} on an unknown variable", verb("depends", "depend")),
-        _ => format!("{names} {} not compared", verb("was", "were")),
-    })
+        _ => false,
+    };
+    if is_in_headline {
+        return None;
+    }
+    if gap == Gap::UNTYPICAL {
+        return Some(format!("the role of {} is unknown", count(items.len(), "sample")));
+    }
+    let [one, several] = gap.headline;
+    let words = if items.len() == 1 { one } else { several };
+    Some(words.replace("{}", &first_and_more(items)))
 }
 
 /// Lists the missing modules that own a changed key, and counts the hosts that get such a key.

@@ -29,7 +29,7 @@ pub(super) fn closing_notes(diff: &Diff, options: &LayoutOptions<'_>) -> Vec<Not
 /// Lists everything that was not compared. The other notes name only the first few items.
 fn add_full_lists(notes: &mut Vec<Note>, diff: &Diff) {
     for (gap, items) in &diff.gaps {
-        add_list(notes, &format!("not compared ({})", gap.name()), items);
+        add_list(notes, &format!("not compared ({})", gap.name), items);
     }
     add_list(notes, "unknown", &diff.unknown);
     add_list(notes, "unread", &diff.unread);

@@ -79,7 +79,7 @@ impl HostEntry<'_> {
     fn is_guessed(&self) -> bool {
         !self.key_assumptions.is_empty()
             || !self.catalog_assumptions.is_empty()
-            || self.gap == Some(Gap::Skipped)
+            || self.gap == Some(Gap::SKIPPED)
     }
 }
 

@@ -16,7 +16,7 @@
 //!
 //! let diff = ledger.settle(Differences::default());
 //! assert_eq!(diff.verdict(), Verdict::Incomplete);
-//! assert!(diff.gaps[&Gap::OtherFile].contains("pools.csv"));
+//! assert!(diff.gaps[&Gap::OTHER_FILE].contains("pools.csv"));
 //! ```
 
 mod certainty;

@@ -29,7 +29,7 @@ impl Ledger<'_> {
         if self.has_same_inputs() {
             self.excuse_failures(&mut found);
         }
-        let have_facts_changed = self.paths.values().any(|entry| entry.gaps.contains(&Gap::Facts));
+        let have_facts_changed = self.paths.values().any(|entry| entry.gaps.contains(&Gap::FACTS));
         if have_facts_changed {
             // Both sides were compiled with the same facts, so a catalog may not be the one that its host gets.
             self.forget_idle_keys();
@@ -90,7 +90,7 @@ impl Ledger<'_> {
         let mut hosts = Vec::new();
         for (id, host) in (0..).zip(&self.hosts) {
             if host.evidence.is_none()
-                && matches!(host.gap, Some(Gap::Skipped | Gap::Failing | Gap::Encrypted))
+                && matches!(host.gap, Some(Gap::SKIPPED | Gap::FAILING | Gap::ENCRYPTED))
             {
                 hosts.push(id);
             }
@@ -173,7 +173,7 @@ impl Ledger<'_> {
             if let Some(gap) = host.gap {
                 add_item(gaps, gap, host.name);
             } else if host.evidence.is_none() {
-                add_item(gaps, Gap::OtherHost, host.name);
+                add_item(gaps, Gap::OTHER_HOST, host.name);
             }
         }
     }
@@ -189,7 +189,7 @@ impl Ledger<'_> {
             }
             let is_not_read = match entry.evidence {
                 None => {
-                    add_item(&mut diff.gaps, Gap::OtherFile, &entry.name);
+                    add_item(&mut diff.gaps, Gap::OTHER_FILE, &entry.name);
                     false
                 }
                 Some(Evidence::Unread) => {

@@ -8,6 +8,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use super::listing::Listing;
 use super::{Item, Weight};
 use crate::diff::Diff;
+use crate::diff::DoubtSource;
 use crate::diff::change::{Change, MissingInput};
 use crate::diff::edit::WHOLE_HOST;
 use crate::diff::gaps::listed;
@@ -124,7 +125,7 @@ impl SharedDoubt<'_> {
 /// Returns the cause of a change's doubt, or `None` if it has no doubt that can be shared.
 fn cause_of(change: &Change) -> Option<Cause<'_>> {
     // An error needs its own line, and the indirect doubts of a section are only counted.
-    if change.is_possible_failure() || change.is_indirect {
+    if change.is_possible_failure() || change.doubt_source == DoubtSource::OtherDoubt {
         return None;
     }
     let reason = change.edit.doubt.as_deref()?;

@@ -4,6 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use strata_diagnostics::{Diagnostic, Severity, count, one_line};
 
+use crate::diff::Change;
 use crate::diff::Diff;
 use crate::diff::WHOLE_HOST;
 use crate::diff::gaps::listed;
@@ -53,7 +54,7 @@ impl Diff {
         let mut notes: Vec<_> = self.notes().into_iter().map(Note::from).collect();
         let mut assumptions = self.assumptions.clone();
         let mut resource_changes = self.resources.iter().flat_map(|group| &group.changes);
-        if resource_changes.any(|change| change.may_break) {
+        if resource_changes.any(Change::may_break) {
             // The diff reports an error, so it must not claim to assume that there is none.
             assumptions.remove(&Assumption::NoErrors);
         }

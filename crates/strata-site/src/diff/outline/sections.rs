@@ -85,7 +85,7 @@ fn host_outlooks(diff: &Diff) -> Vec<Outlook> {
     }
     // With these gaps, a key may have an effect that the catalogs do not show.
     let may_have_unseen_effects =
-        [Gap::Module, Gap::Facts, Gap::PrivateData].iter().any(|gap| diff.gaps.contains_key(gap));
+        [Gap::MODULE, Gap::FACTS, Gap::PRIVATE_DATA].iter().any(|gap| diff.gaps.contains_key(gap));
     for group in &diff.resources {
         let breaks = group.changes.iter().any(|change| own_outlook(change) == Outlook::Breaks);
         for &host in &group.hosts {

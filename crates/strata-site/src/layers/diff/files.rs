@@ -86,7 +86,7 @@ pub fn add_untracked(new: &LayeredFleet, changes: &Changes, ledger: &mut Ledger<
 
 /// Adds the gap for one such input.
 pub fn add_untracked_path(path: &Path, changes: &Changes, ledger: &mut Ledger<'_>) {
-    ledger.add_gap(Gap::Untracked, from_root(&path.slashed(), changes).slashed());
+    ledger.add_gap(Gap::UNTRACKED, from_root(&path.slashed(), changes).slashed());
 }
 
 struct LayerFile<'f> {

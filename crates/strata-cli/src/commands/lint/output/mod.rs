@@ -7,6 +7,7 @@ use std::collections::{BTreeMap, HashMap};
 use std::io;
 
 use clap::ValueEnum;
+use strata_diagnostics::without_bom;
 use strata_diagnostics::{Code, Diagnostic, Diagnostics, Label, Look, Severity, SourceMap};
 use strata_repository::lint::Linted;
 use strata_site::secrets::Secrets;
@@ -268,7 +269,7 @@ impl Findings<'_> {
         let position = |offset: usize| {
             let (line, _) = file.line_column(offset as u32);
             let before = file.text().get(file.line_start(line)?..offset).unwrap_or_default();
-            Some((line, before.trim_start_matches('\u{feff}').chars().count() + 1))
+            Some((line, without_bom(before).chars().count() + 1))
         };
         let (line, column) = position(range.start)?;
         let end = position(range.end)?;

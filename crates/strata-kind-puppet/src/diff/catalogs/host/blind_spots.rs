@@ -8,6 +8,7 @@ use hashbrown::HashSet;
 use strata_files::DiffSide;
 use strata_puppet::catalog::{BlindSpot, Range};
 use strata_puppet::opaque::not_installed;
+use strata_site::diff::DoubtSource;
 
 use super::HostPair;
 use crate::catalog::reason_of;
@@ -73,7 +74,7 @@ impl HostPair<'_> {
         let missing_input = self.missing_inputs().remove(&reason);
         let doubt = format!("this may {action}: {reason}");
         let change = self.push_doubt(doubt, None, self.locate(side, spot.span));
-        change.is_of_blind_spot = true;
+        change.doubt_source = DoubtSource::BlindSpot;
         change.missing_input = missing_input;
     }
 

@@ -16,6 +16,7 @@ use std::iter::repeat;
 use strata_diagnostics::{Diagnostic, Diagnostics, Span};
 use strata_files::{DiffSide, OldAndNew};
 use strata_puppet::Catalog;
+use strata_site::diff::Risk;
 use strata_site::diff::change::host_fails;
 use strata_site::diff::{Change, Kind};
 use strata_site::model::state::is_among;
@@ -227,8 +228,9 @@ impl HostPair<'_> {
                 let doubt = format!("{doubt}, unless code that Strata cannot see declares it");
                 let at = self.locate(DiffSide::New, span_of(error));
                 // A failed lookup may have kept the old side from getting that far.
-                let is_new = !self.catalogs.old.has_failed_lookup;
-                self.push_doubt(doubt, self.causes.only_key(), at).may_fail = is_new;
+                let risk =
+                    if self.catalogs.old.has_failed_lookup { Risk::None } else { Risk::MayFail };
+                self.push_doubt(doubt, self.causes.only_key(), at).risk = risk;
             }
         }
     }
@@ -257,7 +259,9 @@ impl HostPair<'_> {
     fn add_likely_failure(&mut self, error: &Diagnostic) -> &mut Change {
         let may_break = !is_uncovered(self.comparison, self.hosts, self.catalogs, error);
         let change = self.add_error(ErrorTrend::Starts, error);
-        change.may_break = may_break;
+        if may_break {
+            change.risk = Risk::MayBreak;
+        }
         change
     }
 
@@ -265,7 +269,9 @@ impl HostPair<'_> {
     fn add_error(&mut self, trend: ErrorTrend, error: &Diagnostic) -> &mut Change {
         let at = self.locate(trend.side(), span_of(error));
         let change = self.push_doubt(trend.doubt(error), self.causes.only_key(), at);
-        change.may_fail = trend == ErrorTrend::Starts;
+        if trend == ErrorTrend::Starts {
+            change.risk = Risk::MayFail;
+        }
         change
     }
 }

@@ -7,6 +7,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
 use strata_site::diff::Change;
+use strata_site::diff::DoubtSource;
 use strata_site::diff::tally::Tally;
 use strata_site::model::HostId;
 use strata_value::Key;
@@ -57,7 +58,7 @@ impl TypicalComparison<'_> {
                             add_last(
                                 tally,
                                 vec![*host],
-                                Change { is_of_untypical_hosts: true, ..change },
+                                Change { doubt_source: DoubtSource::UntypicalHosts, ..change },
                             );
                         }
                     }

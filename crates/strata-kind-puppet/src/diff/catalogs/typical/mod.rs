@@ -30,6 +30,7 @@ use std::sync::{Mutex, MutexGuard, OnceLock, PoisonError};
 use hashbrown::HashSet;
 use strata_files::OldAndNew;
 use strata_puppet::Catalog;
+use strata_site::diff::Risk;
 use strata_site::diff::ledger::HostEvidence;
 use strata_site::diff::tally::Tally;
 use strata_site::diff::{Change, Differences, Gap, Ledger};
@@ -135,7 +136,7 @@ impl<'t> TypicalComparison<'t> {
             if left_out.unreached.contains(&id) {
                 ledger.close_host_with(id, HostEvidence::Unreached);
             } else {
-                ledger.leave_host_open(id, Gap::Skipped);
+                ledger.leave_host_open(id, Gap::SKIPPED);
             }
         }
         if !left_out.near.is_empty() {
@@ -179,10 +180,11 @@ impl<'t> TypicalComparison<'t> {
                 .any(|host| self.fleets.new.typical_hosts[*host as usize].is_named());
             let only_lacks_data = group.hosts.iter().all(|host| self.is_of_working_role(*host));
             for change in &mut group.changes {
-                if only_lacks_data || self.is_excused(change, is_named) {
-                    change.may_break = false;
+                if only_lacks_data {
+                    change.risk = Risk::None;
+                } else if self.is_excused(change, is_named) {
+                    change.risk = change.risk.min(Risk::MayFail);
                 }
-                change.may_fail &= !only_lacks_data;
             }
         }
     }

@@ -207,7 +207,7 @@ impl TypicalComparison<'_> {
 }
 
 fn is_error(change: &Change) -> bool {
-    change.may_break || change.edit.kind == Kind::Fails
+    change.may_break() || change.edit.kind == Kind::Fails
 }
 
 /// Returns a fleet with the trees of `fleet` and the hosts of the trials.
@@ -248,7 +248,7 @@ fn keep_news(trial_changes: &mut Vec<Change>, found: &Differences) {
     }
     trial_changes.retain(|change| {
         let edit = &change.edit;
-        let is_mere_caveat = edit.key == WHOLE_HOST && !change.may_break;
+        let is_mere_caveat = edit.key == WHOLE_HOST && !change.may_break();
         !is_mere_caveat
             && edit.role != Role::Repeated
             && !shown.contains(&(&edit.path, &edit.old, &edit.new))

@@ -11,6 +11,7 @@ use strata_site::diff::{Differences, Gap, Ledger, Remainder, RemainderKind};
 
 use super::lines::{ChangedCode, ChangedLine};
 use super::{TypicalComparison, quoted};
+use crate::diff::gaps;
 use crate::diff::remainder;
 
 /// The most definitions between a line and the host that is tried for it.
@@ -22,9 +23,9 @@ impl TypicalComparison<'_> {
         self.excuse_old_errors(found);
         self.add_trials(found);
         for code in &self.changed_code {
-            ledger.close_despite(code.identity, &[Gap::Code, Gap::Template, Gap::File]);
+            ledger.close_despite(code.identity, &[gaps::CODE, gaps::TEMPLATE, Gap::FILE]);
             if let Some(first_line) = code.first_unreached() {
-                ledger.leave_open(code.identity, Gap::Unreached);
+                ledger.leave_open(code.identity, Gap::UNREACHED);
                 found.remainders.push(self.unreached_lines(code, first_line));
             }
         }
