@@ -61,6 +61,7 @@ impl Builder {
     /// Like [`Self::fleet_of_one`], but only for the host's [catalog](Fleet::catalog).
     ///
     /// It leaves out the libraries that the catalog does not use, so it cannot answer for other keys.
+    /// To learn which those are, it first compiles a *trial*: the catalog with an index of no module.
     pub fn fleet_for_catalog(&self, tree: Tree, host: Facts) -> Fleet {
         // The values of a sample depend on the index, so it needs the data of all modules.
         if host.is_sample() {
@@ -73,7 +74,7 @@ impl Builder {
         };
         let fleet_of = |site| Fleet::of_sites(&hosts, vec![(site, vec![0].into())]);
 
-        // The trial may not know all secrets, so its errors are never shown.
+        // Without the modules, the trial may miss a secret. So its errors are never shown.
         let trial = fleet_of(index(&code.with_secrets_of(BTreeSet::new()), &BTreeSet::new()));
         let Some(Ok(compiled)) = parallel::map_deep(&[0], |id| trial.catalog(*id)).pop() else {
             return self.fleet_of_one(tree, host);
@@ -83,6 +84,7 @@ impl Builder {
             return self.fleet_of_one(tree, host);
         };
         let code = code.with_secrets_of(modules.clone());
+        // A secret may have a copy in the data of a further module, which then belongs to the index too.
         let mut site = loop {
             let site = index(&code, &modules);
             let sharing = site.modules_of_shared_values();
@@ -91,7 +93,8 @@ impl Builder {
             }
             modules.extend(sharing);
         };
-        // The found keys lack a classifier's parameters.
+        // Keep the trial's catalog, if it has the same secrets in all keys that it has read. Its list of those keys
+        // lacks the parameters that a classifier gives to classes.
         let are_all_keys = host.classes().is_empty();
         if are_all_keys && site.secrets().agrees_with(trial.secrets(), compiled.found_keys()) {
             site.compiled = Mutex::new(Some(compiled));
@@ -121,9 +124,9 @@ impl Builder {
         }
     }
 
-    /// Like [`Self::without`], if only the content of one file has changed, and that is known as Puppet code or a template.
+    /// Like [`Self::without`], for an edit of one file. It reads that file again from `files`, and keeps the indexes.
     ///
-    /// It reads that file again from `files`, and keeps the indexes.
+    /// Returns `None` unless the builder knows the file as Puppet code or as a template.
     pub fn after_edit(&self, identity: &str, files: &Arc<dyn Files>) -> Option<Self> {
         let known = self.code.lock().unwrap_or_else(PoisonError::into_inner).clone();
         let edits: Option<Vec<_>> =

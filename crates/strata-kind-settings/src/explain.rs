@@ -26,6 +26,7 @@ fn written(values: &Map, key: &LookupKey) -> Written {
         value = value.and_then(|outer| member(outer, segment));
         replaces |= value.is_some_and(|value| !is_map(value));
     }
+    // A path such as `env[NAME].value` has steps that the segments lack.
     if key.is_path() {
         let part = values.get(key.root()).and_then(|root| key.dig(root, Dialect::Hiera).ok()?);
         return Written {
@@ -69,7 +70,8 @@ pub(crate) fn reports_on_plain_files(
         let layer = &fleet.table.layers[*id];
         let Written { value, replaces } =
             written(&layer.values, &fleet.key_in(host, &layer.values, key));
-        // Helm fills in the defaults of its chart last, so only what the result has can replace them.
+        // Helm merges the files first, and fills in the chart's defaults last. So if one file sets `a: 1` and a higher
+        // one `a: {b: 2}`, the default `a.c` still counts.
         if convention == Some(Convention::Helm)
             && helm::chart_of(&layer.file, &*fleet.files).is_some()
         {
@@ -94,6 +96,7 @@ pub(crate) fn reports_on_plain_files(
         reports.push(level_report(&level.template, level.origin, place, outcome));
     }
 
+    // A file that merges with no other has simply won.
     let mut merged =
         reports.iter_mut().filter(|report| matches!(report.outcome, Outcome::Merged(_)));
     if let (Some(only), None) = (merged.next(), merged.next())

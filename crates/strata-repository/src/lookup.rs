@@ -60,9 +60,9 @@ pub struct HostAnswers {
     pub errors: Diagnostics,
     /// If no key has a value, the root keys that the first one may be meant as.
     pub siblings: Vec<LookupKey>,
-    /// For all keys, the levels that may have more.
+    /// With `--all`, the levels that may have more.
     pub unknown_levels: Vec<UnknownLevel>,
-    /// For all keys, an error about an encrypted file that may have more.
+    /// With `--all`, an error about an encrypted file that may have more.
     pub unlisted_keys: Option<Diagnostic>,
     /// An error for the data that the lookups had to go past, such as an absent `datadir`.
     pub unread_levels: Diagnostics,
@@ -85,7 +85,7 @@ pub struct KeyAnswer {
 }
 
 pub struct UnknownValue {
-    /// They are left out for all keys, because each may take an evaluation.
+    /// `--all` leaves them out, because each may take an evaluation.
     pub reasons: Diagnostics,
     /// The entries that are known all the same.
     pub known_part: Option<Value>,
@@ -111,12 +111,14 @@ impl LookupRequest {
         parse: impl Fn(&str) -> Result<LookupKey, Diagnostics>,
         ask: impl Fn(LookupKey, &Query<'_>) -> KeyAnswer,
     ) -> Result<Vec<KeyAnswer>, Diagnostics> {
+        // A misspelled key is an error before anything is explained.
         if self.is_explained {
             self.keys.iter().try_for_each(|text| parse(text).map(drop))?;
         }
         let mut answers = Vec::new();
         for text in &self.keys {
             let is_last = answers.len() + 1 == self.keys.len();
+            // A lookup tries all keys before the default. An explanation shows it with the first.
             let default = if is_last || self.is_explained { query.default } else { None };
             let answer = answers.push_mut(ask(parse(text)?, &Query { default, ..*query }));
             // An explanation also ends at a key that may have a value.
@@ -189,6 +191,7 @@ fn ask_layers(
     let parse =
         |text: &str| Ok((fleet as &dyn AnyFleet).typed_key(text).map_err(|error| *error)?);
     if request.wants_options {
+        // An error in a key comes first, as it does for Hiera.
         request.keys.iter().try_for_each(|text| parse(text).map(drop))?;
         return Err(only_for_hiera("`--explain-options`"));
     }

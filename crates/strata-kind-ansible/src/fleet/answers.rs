@@ -101,13 +101,15 @@ fn parts_at(values: &Values, key: &LookupKey) -> Vec<Part> {
     parts
 }
 
-/// If the path ends inside an unknown string, the result is the whole variable as it is written.
+/// Follows the path of a key into a variable.
+///
+/// If the path leads into an unknown string, the result is the whole variable as it is written.
 fn part_of(answer: Answer, key: &LookupKey) -> Part {
     let Answer { value: whole, mut flaws, .. } = answer;
     let Some(value) = key.dig(&whole, Dialect::Hiera).ok().flatten() else {
         return Part { value: (!flaws.is_empty()).then_some(whole), flaws, scopes: Vec::new() };
     };
-    // An unknown string has the origin of its own text, so that shows whether the part has it.
+    // Keep only the flaws inside the part. Each flawed string is known by its origin.
     flaws.retain(|flaw| {
         let Some(written) = flaw.path.get(&whole).filter(|_| !flaw.path.is_empty()) else {
             return true;

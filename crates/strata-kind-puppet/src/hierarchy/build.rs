@@ -74,7 +74,7 @@ impl Hierarchy {
             sources_of: sources_of.into(),
             failures: Vec::new(),
             invalid_layers: of_layers.iter().map(|failure| failure.layer.clone()).collect(),
-            fixed_failures: [of_layers, of_paths],
+            failures_of_layout: [of_layers, of_paths],
             warnings,
             unnamed: Arc::default(),
         };
@@ -114,7 +114,7 @@ impl Hierarchy {
                 tree.link_data_file(path, stored);
             }
         }
-        let [of_layers, of_paths] = self.fixed_failures.clone();
+        let [of_layers, of_paths] = self.failures_of_layout.clone();
         let of_sources: Vec<_> =
             self.sources.iter().filter_map(|source| self.failure_of(source)).collect();
         self.failures = [of_layers, of_sources, of_paths].concat();
@@ -145,16 +145,16 @@ fn sources(
 ) -> Vec<Source> {
     let mut sources = Vec::new();
     for (level, located) in located.iter().enumerate() {
-        let reader = levels[level].reader();
+        let backend = levels[level].reader();
         // Paths that lead to the same file become one source.
         let mut readers: BTreeMap<_, Vec<HostId>> = BTreeMap::new();
         for ((slot, path), hosts) in &located.readers {
-            let mut file = path.as_deref().map(|path| distinct.ids[&(path, reader)]);
+            let mut file = path.as_deref().map(|path| distinct.ids[&(path, backend)]);
             if let Some(file) = file {
                 files[file].is_read = true;
             }
-            // The files of an unknown level are all alike, so they need not separate their hosts.
-            if reader.is_none() {
+            // Without a known backend, every value is unknown. So the files need not separate their hosts.
+            if backend.is_none() {
                 file = None;
             }
             readers.entry((*slot, file)).or_default().extend(hosts);
@@ -221,6 +221,7 @@ impl<'a> Distinct<'a> {
                 distinct.names.len() - 1
             });
             if decrypts {
+                // Read it by the level of eyaml, which knows its encrypted values.
                 distinct.names[id].0 = level;
             }
             if identity.ends_with(path) {

@@ -58,7 +58,7 @@ pub(crate) struct Hierarchy {
     pub sources_of: Arc<[Vec<SourceId>]>,
     pub failures: Vec<Failure>,
     /// Those of the `failures` that come from `hiera.yaml`: of whole layers, and of paths.
-    fixed_failures: [Vec<Failure>; 2],
+    failures_of_layout: [Vec<Failure>; 2],
     /// The layers whose `hiera.yaml` is invalid.
     pub invalid_layers: Vec<Layer>,
     /// Warnings about the `hiera.yaml` files.

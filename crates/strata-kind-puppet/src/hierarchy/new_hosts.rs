@@ -30,7 +30,7 @@ impl Hierarchy {
         changed: Option<&Hosts>,
     ) -> Option<Self> {
         // Failures have hosts of their own, and the files of an unknown level are in no source.
-        let has_failures = self.fixed_failures.iter().any(|failures| !failures.is_empty());
+        let has_failures = self.failures_of_layout.iter().any(|failures| !failures.is_empty());
         if has_failures || self.files.iter().any(|file| file.reader.is_none()) {
             return None;
         }

@@ -50,7 +50,7 @@ impl<'f> FleetQuestion<'f> {
         }
         explanation.result =
             explanation.result.map_err(|errors| self.fleet.with_tokens_hidden(errors));
-        // The result of another dialect is text, and can have a value that lost here.
+        // `difference` quotes what the other dialect gives. That text has no marks, and may show a secret that lost here.
         let reaches_secret =
             |question: &Question<'_>| question.site.secrets().may_reach(&question.keys);
         if has_secret || self.parts.iter().any(reaches_secret) {
@@ -86,7 +86,7 @@ impl Asked for FleetQuestion<'_> {
         if !question.is_in_doubt(local) {
             return Vec::new();
         }
-        // A sample shows tokens where its real hosts have text.
+        // Either the value has a token that only a real host can fill in, or real hosts may read further files.
         let cause =
             if question.has_unknown_tokens(local) { Cause::MissingFact } else { Cause::OtherHosts };
         let names = question.doubts(local).into_iter().map(|name| short_name(name).to_owned());

@@ -1,4 +1,4 @@
-//! Finds the [boundary](Boundary) of a stack when it is first needed, and keeps it.
+//! Finds the [boundary](Boundary) of a stack, which is what it takes from others and gives to them, on first use.
 //!
 //! Most changes need the boundaries of only the stacks that they reach.
 

@@ -92,7 +92,7 @@ impl Sides {
         renames
     }
 
-    /// Whether a new file may have a line that matches an extended regular expression. Markdown does not count.
+    /// Whether a file of the new side may have a line that matches an extended regular expression. Markdown does not count.
     pub fn may_contain(&self, pattern: &str) -> bool {
         let [_, new] = &self.versions;
         let version = match new {

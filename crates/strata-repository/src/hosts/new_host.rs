@@ -62,15 +62,7 @@ impl NewHost {
             Map::new(trusted.iter().filter(|entry| !is_of_name(entry.key)).cloned().collect())
         });
 
-        let mut own = renamed_facts(model, hosts, &name)?;
-        for (fact, text) in facts_of_name(&name) {
-            let root = Key::new(fact.split('.').next().unwrap_or(fact));
-            let is_there = host.along(&[vec![root]]).is_ok_and(|facts| facts.get(root).is_some());
-            if !fact.starts_with("trusted.") && (is_there || host.parameters().get(root).is_some())
-            {
-                own = merged(&own, &Facts::from([(fact, text)]).values)?;
-            }
-        }
+        let own = merged(&renamed_facts(model, hosts, &name)?, &standard_facts(&host, &name)?)?;
         let own = merged(&own, facts)?;
         if let Some(trusted) = facts.get(Key::new("trusted")).and_then(Value::as_map) {
             host.trusted = Some(merged(&host.trusted.unwrap_or_default(), trusted)?);
@@ -83,7 +75,20 @@ impl NewHost {
     }
 }
 
-/// Returns the facts in which each host has its own name, such as `network.host`, as a host named `name` would have them.
+/// Returns the facts that follow from a name, such as `hostname`. It leaves out those that the host lacks.
+fn standard_facts(host: &Facts, name: &str) -> Result<Map, Diagnostics> {
+    let mut facts = Map::default();
+    for (fact, text) in facts_of_name(name) {
+        let root = Key::new(fact.split('.').next().unwrap_or(fact));
+        let is_there = fact_at(host, &[root]).is_some() || host.parameters().get(root).is_some();
+        if is_there && !fact.starts_with("trusted.") {
+            facts = merged(&facts, &Facts::from([(fact, text)]).values)?;
+        }
+    }
+    Ok(facts)
+}
+
+/// Returns the facts that repeat the name of each host, with the new `name`. So `backup.id: web1` becomes `web9`.
 ///
 /// Hosts such as `web` and `db` may be named after their roles. A copy keeps such a fact.
 fn renamed_facts(model: &Facts, hosts: &[Facts], name: &str) -> Result<Map, Diagnostics> {
@@ -168,7 +173,9 @@ fn position(wanted: &str, names: &[&str]) -> Result<usize, Diagnostics> {
     found.ok_or_else(|| Selection::no_match(wanted, names).into())
 }
 
-/// Returns a host as it would be in another environment. It can then take another name for display.
+/// Returns a host as it would be in another environment.
+///
+/// Its certname is written out, because the caller may give it another name for display.
 pub fn in_environment(host: &Facts, environment: &str) -> Facts {
     let mut moved = match super::certname(host) {
         Some(certname) if !host.is_sample() => host.clone().with_certname(certname),

@@ -181,6 +181,7 @@ fn differs(pair: &Pair) -> bool {
     match (&old.source, &new.source) {
         // Both are from one unchanged file.
         (Some(old), Some(new)) if Arc::ptr_eq(old, new) => false,
+        // Facts that cannot be read count as different.
         _ => old.all().ok().is_none_or(|old| new.all().ok() != Some(old)),
     }
 }

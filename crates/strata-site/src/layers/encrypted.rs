@@ -41,6 +41,7 @@ impl LayeredFleet {
         let whole = whole.map(|whole| self.mark(key.root(), &[], &self.as_data(whole)));
         match whole.and_then(|whole| key.dig(&whole, Dialect::Hiera).ok()?) {
             Some(part) if part.unmark_deep().0 == value.unmark_deep().0 => part,
+            // The value is not that of the key, so any part of it may be a secret.
             _ => hidden_if(true, value),
         }
     }

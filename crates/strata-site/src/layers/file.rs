@@ -28,7 +28,9 @@ impl<'f> File<'f> {
         self.layers.iter().flat_map(of_layer)
     }
 
-    /// Whether the keys in the text are those of its values. A convention splits and respells them.
+    /// Whether the outline of the text, as YAML or JSON, has the keys of its values.
+    ///
+    /// That is not so in another format, nor if a framework takes only a section or respells the keys.
     fn has_outline(&self, text: &SourceFile) -> bool {
         let Table { rules, layers, .. } = &self.fleet.table;
         !rules.has_hcl_layers
@@ -69,12 +71,16 @@ impl AnyFile for File<'_> {
     }
 
     fn is_base(&self) -> bool {
-        let is_own = |choice: &Choice| choice.layer().map(|layer| self.layers.contains(&layer));
-        let is_first_level_for = |host: HostId| {
-            let mut levels = self.fleet.table.choices[host as usize].iter().map(is_own);
-            levels.next() == Some(Some(true)) && levels.any(|higher| higher == Some(false))
+        let is_own = |layer: LayerId| self.layers.contains(&layer);
+        let is_lowest_of_several = |host: HostId| {
+            let Some((lowest, higher)) = self.fleet.table.choices[host as usize].split_first()
+            else {
+                return false;
+            };
+            lowest.layer().is_some_and(is_own)
+                && higher.iter().filter_map(Choice::layer).any(|layer| !is_own(layer))
         };
-        self.readers().into_iter().any(is_first_level_for)
+        self.readers().into_iter().any(is_lowest_of_several)
     }
 
     fn messages(&self) -> Report {
@@ -99,7 +105,7 @@ impl AnyFile for File<'_> {
             let mut values =
                 chain.iter().rev().filter_map(|it| Some((it.layer, fleet.entry(*it, entry.key)?)));
             let Some((top, winner)) = values.next() else { continue };
-            // In plain settings every key is deep, but only maps merge.
+            // Where keys are free, as in plain settings, each is deep. But only maps merge there.
             let merges_lists = fleet.rules_of(*host).merges_lists_by_position;
             let may_merge = !fleet.has_free_keys()
                 || merges_lists && entry.value.as_seq().is_some()
@@ -124,13 +130,14 @@ impl AnyFile for File<'_> {
             return None;
         }
         let outline = outline_of(text);
-        let other = fleet.table.rules.hidden_section;
+        // A section such as `sops` is no data. As a secret, it loses its lines.
+        let section = fleet.table.rules.hidden_section;
         for entry in outline.entries.iter().filter(|entry| entry.parent.is_none()) {
-            if entry.name == Some(Key::new(other)) {
+            if entry.name == Some(Key::new(section)) {
                 let start = entry.key.start as u32;
                 let value =
                     Value::NULL.marked(Marks::SENSITIVE).at(Origin::at(text.base() + start));
-                values.push(RootValue { name: other, line: text.line_at(start), value });
+                values.push(RootValue { name: section, line: text.line_at(start), value });
             }
         }
         let is_secret = |key: &str| Key::known(key).is_some_and(|key| fleet.is_secret_key(key));

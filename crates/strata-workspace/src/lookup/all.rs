@@ -5,7 +5,7 @@ use strata_lookup::UnknownLevel;
 use strata_repository::lookup::LookupRequest;
 use strata_site::Doubt;
 
-use super::{Lookup, LookupStatus, Output};
+use super::{Lookup, Output};
 
 impl Lookup {
     /// A key that fails does not stop the others, and keys that depend on unknown levels share one error.
@@ -49,7 +49,6 @@ impl Lookup {
             let message = format!("unknown, or not always the same: {}", first_of(&names));
             let hint = "`strata lookup KEY` says why, and `--explain` shows each level";
             self.doubts.push(Diagnostic::error(Doubt::UNKNOWN, message).hint(hint));
-            self.status = LookupStatus::Unknown;
         }
         if !errors.is_empty() {
             self.fail(errors);
@@ -57,7 +56,9 @@ impl Lookup {
         if request.is_explained {
             self.output = Output::Explanations;
         } else if has_value || self.errors.is_empty() {
-            let is_whole = self.status.past(&self.host.unread_levels) == LookupStatus::Found;
+            let is_whole = self.errors.is_empty()
+                && self.doubts.is_empty()
+                && self.host.unread_levels.is_empty();
             self.output = Output::All { values, is_whole };
         }
     }

@@ -1,7 +1,7 @@
 //! `strata lookup`, without its printing.
 //!
 //! [`Workspace::lookup`] asks the site's kind about one host, and [`Workspace::lookup_rows`] its fleet about all of them.
-//! Both return what to show, and a [`LookupStatus`], which `status.rs` decides.
+//! Both return what to show. `status.rs` turns that into a [`LookupStatus`].
 
 mod all;
 mod not_found;
@@ -22,14 +22,14 @@ pub use status::LookupStatus;
 pub struct Lookup {
     /// What the kind has answered. Its warnings and notes come last.
     pub host: HostAnswers,
+    /// The warnings that come first, because they may explain a missing key.
+    pub warnings: Diagnostics,
     /// The errors that come before the output.
     pub errors: Diagnostics,
     /// What to print.
     pub output: Output,
     /// The errors that qualify the output.
     pub doubts: Diagnostics,
-    /// How the lookup ends.
-    pub status: LookupStatus,
 }
 
 /// What a lookup prints.
@@ -54,10 +54,10 @@ impl Workspace {
     pub fn lookup(&self, host: &Facts, request: &LookupRequest) -> Result<Lookup, Diagnostics> {
         let mut lookup = Lookup {
             host: self.kind().look_up(self, host, request)?,
+            warnings: Diagnostics::new(),
             errors: Diagnostics::new(),
             output: Output::Nothing,
             doubts: Diagnostics::new(),
-            status: LookupStatus::Found,
         };
         if !lookup.host.errors.is_empty() {
             lookup.fail(lookup.host.errors.clone());
@@ -68,7 +68,6 @@ impl Workspace {
         } else {
             lookup.take_value(self, request);
         }
-        lookup.status = lookup.status.for_host(&lookup.host);
         Ok(lookup)
     }
 }
@@ -76,32 +75,29 @@ impl Workspace {
 impl Lookup {
     fn fail(&mut self, mut errors: Diagnostics) {
         errors.sort();
-        self.status = LookupStatus::of_errors(&errors);
         self.errors = errors;
     }
 
+    /// Returns the key that the result is about. That is the first one, unless another has a value of its own.
+    fn subject(&self) -> Option<&KeyAnswer> {
+        let last = self.host.keys.last()?;
+        match &last.result {
+            Ok(None | Some(Answer { found_in: FoundIn::Default, .. })) => self.host.keys.first(),
+            _ => Some(last),
+        }
+    }
+
     fn take_value(&mut self, site: &Workspace, request: &LookupRequest) {
-        let (Some(first), Some(last)) = (self.host.keys.first(), self.host.keys.last()) else {
-            return;
-        };
-        // If no key has a value of its own, the result is about the first one.
-        let subject = match &last.result {
-            Err(errors) => return self.fail(errors.clone()),
-            Ok(None | Some(Answer { found_in: FoundIn::Default, .. })) => first,
-            Ok(Some(_)) => last,
-        };
+        let (Some(subject), Some(last)) = (self.subject(), self.host.keys.last()) else { return };
+        if let Err(errors) = &last.result {
+            return self.fail(errors.clone());
+        }
         let reasons = reasons_of(subject);
-        self.status = match last.value() {
-            _ if !reasons.is_empty() => LookupStatus::Unknown,
-            Some(_) => LookupStatus::Found,
-            None => LookupStatus::NotFound,
-        };
         if let Some(value) = last.value() {
             self.output = Output::Value(subject.key.clone(), value.clone());
             self.doubts = reasons;
         } else if self.host.unread_levels.is_empty() {
-            // A warning may explain why the key is missing, so it comes first.
-            self.errors = std::mem::take(&mut self.host.warnings);
+            self.warnings = std::mem::take(&mut self.host.warnings);
             self.doubts = reasons;
             if self.doubts.is_empty() {
                 self.doubts.push(not_found::on_one_host(site, request, &self.host));
@@ -112,7 +108,6 @@ impl Lookup {
     fn take_explanations(&mut self) {
         self.output = Output::Explanations;
         if let Some(last) = self.host.keys.last() {
-            self.status = LookupStatus::of_answer(last);
             self.doubts = last.result.as_ref().err().cloned().unwrap_or_else(|| reasons_of(last));
         }
     }

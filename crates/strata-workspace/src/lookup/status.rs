@@ -2,8 +2,10 @@
 
 use strata_diagnostics::Diagnostics;
 use strata_lookup::UnknownLevel;
-use strata_repository::lookup::{HostAnswers, KeyAnswer};
+use strata_repository::lookup::{KeyAnswer, LookupRequest};
 use strata_site::{Doubt, State};
+
+use super::{Lookup, Output, reasons_of};
 
 /// The errors that say only that Strata cannot read or decrypt something.
 const OF_UNKNOWN_VALUES: [&str; 6] =
@@ -40,7 +42,7 @@ impl LookupStatus {
     }
 
     /// Judges the answer for one key of one host.
-    pub(super) fn of_answer(answer: &KeyAnswer) -> Self {
+    fn of_answer(answer: &KeyAnswer) -> Self {
         match &answer.result {
             Err(errors) => Self::of_errors(errors),
             Ok(_) if answer.unknown.is_some() => Self::Unknown,
@@ -54,12 +56,36 @@ impl LookupStatus {
     pub fn past(self, unread_levels: &Diagnostics) -> Self {
         if unread_levels.is_empty() { self } else { self.max(Self::Unknown) }
     }
+}
 
-    /// Adds what the whole host says to the status of its keys.
-    pub(super) fn for_host(self, host: &HostAnswers) -> Self {
-        match self.past(&host.unread_levels) {
-            Self::Found if host.warnings.has_errors() => Self::Invalid,
+impl Lookup {
+    /// Decides how the lookup of one host ends.
+    pub fn status(&self, request: &LookupRequest) -> LookupStatus {
+        match self.status_of_keys(request).past(&self.host.unread_levels) {
+            LookupStatus::Found if self.host.warnings.has_errors() => LookupStatus::Invalid,
             status => status,
+        }
+    }
+
+    fn status_of_keys(&self, request: &LookupRequest) -> LookupStatus {
+        if !self.errors.is_empty() {
+            return LookupStatus::of_errors(&self.errors);
+        }
+        if request.wants_all {
+            let has_unknown = self.host.keys.iter().any(|answer| answer.unknown.is_some());
+            return if has_unknown { LookupStatus::Unknown } else { LookupStatus::Found };
+        }
+        let (Some(subject), Some(last)) = (self.subject(), self.host.keys.last()) else {
+            return LookupStatus::Found;
+        };
+        if matches!(self.output, Output::Explanations) {
+            LookupStatus::of_answer(last)
+        } else if !reasons_of(subject).is_empty() {
+            LookupStatus::Unknown
+        } else if last.is_missing() {
+            LookupStatus::NotFound
+        } else {
+            LookupStatus::Found
         }
     }
 }

@@ -47,10 +47,14 @@ pub(super) fn run(
         return Ok(Status::Invalid);
     }
     report.may_go_on()?;
-    match args.for_one_host(global).and_then(|request| workspace.lookup(&facts, &request)) {
+    let request = match args.for_one_host(global) {
+        Ok(request) => request,
+        Err(errors) => return failed(errors),
+    };
+    match workspace.lookup(&facts, &request) {
         Ok(lookup) => {
             Printer { args, global, report, workspace, host: &lookup.host }.print(&lookup)?;
-            Ok(lookup.status.into())
+            Ok(lookup.status(&request).into())
         }
         Err(errors) => failed(errors),
     }
@@ -61,6 +65,7 @@ impl Printer<'_> {
         for warnings in self.workspace.take_warnings() {
             self.report.show(warnings.diagnostics(), warnings.sources());
         }
+        self.show(&lookup.warnings);
         self.show(&lookup.errors);
         // A script must not get a value that a warning puts in doubt.
         let warns_first = self.global.strict && matches!(lookup.output, Output::Value(..));

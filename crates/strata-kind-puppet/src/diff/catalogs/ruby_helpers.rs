@@ -1,4 +1,4 @@
-//! Tells the Ruby that only the compiler runs from the Ruby that may run on a host.
+//! Distinguishes the Ruby that only the compiler runs from the Ruby that may run on a host.
 //!
 //! A catalog shows the whole effect of a function, but not of a fact, a type or a provider. Any
 //! other file in `lib` is a *helper* if only functions load it.

@@ -41,7 +41,7 @@ impl<'f> DataFiles<'f> {
         if let Some(layer) = self.layers.get(path) {
             ledger.rename(path, layer.name);
             ledger.close(path, if layer.is_read { Evidence::Compared } else { Evidence::Unread });
-            // No facts would make a host read a file that no level can name.
+            // A file that fits no level belongs to something else.
             if !layer.is_read && !self.fleet.table.layers.iter().any(|own| own.file == layer.name) {
                 ledger.mark_foreign(path);
             }

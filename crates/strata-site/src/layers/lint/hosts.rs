@@ -35,6 +35,7 @@ impl LayeredFleet {
         }
         let evaluates = check_resources.is_some();
         report.catalogs = evaluates.then_some(self.hosts.len());
+        // Hosts with the same number in the column share one check.
         let column = if evaluates {
             self.table.form.catalog_column(self)
         } else {
