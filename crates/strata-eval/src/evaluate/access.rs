@@ -90,7 +90,7 @@ impl Evaluation<'_> {
         if let Some(found) = found {
             return found.marked(marks);
         }
-        self.fail_at(message::no_attribute(&value, marks, name, span), of)
+        self.fail_at(span, || message::no_attribute(&value, marks, name, span), of)
     }
 
     fn index(&mut self, value: &Value, key: &Value, span: Span, of: Target<'_>) -> Value {
@@ -101,15 +101,23 @@ impl Evaluation<'_> {
             Ok(found) if key_marks.is_empty() || !self.scope.keeps_marks() => found,
             Ok(found) => found.marked(key_marks),
             Err(problem) => {
-                let error = message::no_element(&value, marks, &key, key_marks, &problem, span);
-                self.fail_at(error, of)
+                let error = || message::no_element(&value, marks, &key, key_marks, &problem, span);
+                self.fail_at(span, error, of)
             }
         }
     }
 
     /// Records an error with a note that describes the operand.
-    fn fail_at(&mut self, error: Diagnostic, (base, steps): Target<'_>) -> Value {
-        let error = self.with_path_value(error, base, steps);
+    fn fail_at(
+        &mut self,
+        span: Span,
+        error: impl FnOnce() -> Diagnostic,
+        (base, steps): Target<'_>,
+    ) -> Value {
+        if self.discards_errors {
+            return self.fail(message::discarded(span));
+        }
+        let error = self.with_path_value(error(), base, steps);
         self.fail(error)
     }
 }

@@ -54,6 +54,8 @@ pub(crate) struct Evaluation<'e> {
     /// The output of all templates in progress.
     buffer: String,
     errors: Errors,
+    /// Whether `try` or `can` will discard the errors, so that they need no helpful message.
+    discards_errors: bool,
     budget: Budget,
     /// The number of enclosing evaluations.
     depth: u32,
@@ -72,6 +74,7 @@ impl<'e> Evaluation<'e> {
             arguments: SmallVec::new(),
             buffer: String::new(),
             errors: Errors::default(),
+            discards_errors: false,
             budget,
             depth: 0,
             trace: scope.trace(),

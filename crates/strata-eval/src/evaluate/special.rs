@@ -43,6 +43,14 @@ impl Evaluation<'_> {
     /// it makes the result unknown.
     fn try_each(&mut self, site: &Call, arguments: &[Argument]) -> Value {
         let before = self.errors.mark();
+        // Usually some argument succeeds. If none does, a second round collects the messages.
+        if !self.discards_errors {
+            let value = self.discarding_errors(|inner| inner.try_each(site, arguments));
+            if !self.errors.since(before) || self.errors.is_exhausted() {
+                return value;
+            }
+            self.errors.forget(before);
+        }
         let mut failures = Vec::new();
         for argument in arguments {
             let value = self.argument_value(argument);
@@ -70,12 +78,19 @@ impl Evaluation<'_> {
 
     fn can(&mut self, argument: &Argument) -> Value {
         let before = self.errors.mark();
-        let value = self.argument_value(argument);
+        let value = self.discarding_errors(|inner| inner.argument_value(argument));
         if self.errors.since(before) {
             self.errors.forget(before);
             return Value::bool(false);
         }
         if value.is_wholly_known() { Value::bool(true) } else { Value::unknown_of(Type::Bool) }
+    }
+
+    fn discarding_errors(&mut self, evaluate: impl FnOnce(&mut Self) -> Value) -> Value {
+        let outer = std::mem::replace(&mut self.discards_errors, true);
+        let value = evaluate(self);
+        self.discards_errors = outer;
+        value
     }
 
     fn convert_to(&mut self, function: &Function, site: &Call, argument: &Argument) -> Value {

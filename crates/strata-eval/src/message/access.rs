@@ -53,6 +53,11 @@ pub(crate) fn unknown_variable(
     }
 }
 
+/// Stands for the error of a step where `try` or `can` discards it.
+pub(crate) fn discarded(span: Span) -> Diagnostic {
+    error("hcl-invalid-index", "the value has no such part", span)
+}
+
 /// Maps a YAML, Python, Ruby or JavaScript constant to its HCL spelling.
 fn constant(name: &str) -> Option<&'static str> {
     Some(match name.to_ascii_lowercase().as_str() {
