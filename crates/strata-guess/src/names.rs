@@ -3,6 +3,10 @@
 //! A name is read as words. The last one says what the value is, so `db_password` is a secret and
 //! `password_min_length` is not. Words such as `value` and `hash` only say in what form it comes.
 
+use std::sync::LazyLock;
+
+use aho_corasick::AhoCorasick;
+
 /// How sure the names are. [`Place::hides`](crate::Place::hides) says which values each level hides.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord)]
 pub(crate) enum Level {
@@ -241,19 +245,15 @@ pub fn is_suspect_path(path: &str) -> bool {
 }
 
 pub(crate) fn has_stem(name: &str) -> bool {
-    let bytes = name.as_bytes();
-    for (at, byte) in bytes.iter().enumerate() {
-        let starts_here = |stem: &&str| {
-            stem.as_bytes()[0] == byte.to_ascii_lowercase()
-                && bytes
-                    .get(at..at + stem.len())
-                    .is_some_and(|it| it.eq_ignore_ascii_case(stem.as_bytes()))
-        };
-        if STEMS.iter().any(starts_here) {
-            return true;
-        }
-    }
-    false
+    static ANY_STEM: LazyLock<AhoCorasick> = LazyLock::new(|| {
+        let mut builder = AhoCorasick::builder();
+        builder
+            .ascii_case_insensitive(true)
+            .prefilter(false)
+            .build(STEMS)
+            .expect("the stems are few")
+    });
+    ANY_STEM.is_match(name)
 }
 
 pub(crate) fn is_listed(list: &str, word: &str) -> bool {
