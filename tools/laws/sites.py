@@ -40,6 +40,7 @@ SITES = {
         "shop/values-live.yaml": f"replicas: {OLD}\n",
     },
 }
+KEYS = {"hiera": "port", "project": "workers", "stacks": "size", "settings": "replicas"}
 SITE_FILES = {
     "hiera": '[site]\nconfig = "hiera.yaml"\nfacts = "facts"\n',
     "project": '[site]\ndata-hierarchy = "layers/hierarchy.yaml"\nfacts = "facts"\n',
@@ -98,10 +99,14 @@ def law(rng: random.Random, scratch: Path) -> list[str]:
     sites = make_sites(rng)
     files = {name: text for site in sites for name, text in site.files().items()}
     foreign = {}
+    like_layers = set()
     for name in rng.sample(FOREIGN_DATA + FOREIGN_OTHER + EXEMPT, 5):
         path = rng.choice(["", "ops/", *(site.directory for site in sites)]) + name
         foreign[path] = name
-        files[path] = f"number: {OLD}\n"
+        key = rng.choice(["number", KEYS[rng.choice(sites).kind]])
+        files[path] = f"{key}: {OLD}\n"
+        if name in FOREIGN_DATA and (key != "number" or name.startswith("group_vars")):
+            like_layers.add(path)
     changeable = sorted(name for name, text in files.items() if OLD in text)
     changes = {name: str(7001 + at) for at, name in enumerate(rng.sample(changeable, rng.randint(1, 4)))}
 
@@ -132,7 +137,7 @@ def law(rng: random.Random, scratch: Path) -> list[str]:
             events.add("not read")
 
     named = tuple(site.directory for site in sites if site.has_site_file)
-    is_doubted = any(foreign[path] in FOREIGN_DATA for path in not_read)
+    is_doubted = bool(like_layers & not_read)
     # An inner tree cannot rule out that the Puppet code around it is one of its modules.
     is_doubted |= any(path in not_compared for path in foreign.keys() & changes.keys())
     expected = 4 if changes.keys() - foreign.keys() else 1 if is_doubted else 0

@@ -6,9 +6,9 @@ use strata_diagnostics::{Diagnostics, SourceFile, Span, did_you_mean};
 use strata_eval::Scope;
 use strata_value::{Entry, Key, Map, Marks, Origin, Step, Type, Value};
 
-use crate::causes::Origins;
 use crate::explain::assignments;
 use crate::located::{located, origin, span_in};
+use crate::origins::Origins;
 use crate::run::Run;
 use crate::state::{Kind, Node};
 use crate::unknown::described;

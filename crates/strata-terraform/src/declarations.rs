@@ -57,6 +57,8 @@ pub(crate) struct Declarations {
     pub(crate) paths: Vec<String>,
     /// The valid files, each with whether it overrides the others.
     pub(crate) texts: Vec<(Arc<SourceFile>, bool)>,
+    /// The files that do not parse.
+    pub(crate) broken: Vec<Arc<SourceFile>>,
     /// Whether it says where its state is.
     pub(crate) has_backend: bool,
     /// Whether it configures a provider.
@@ -93,7 +95,8 @@ impl Declarations {
             for name in names.iter().filter(is_due) {
                 reader.found.paths.push(path::join(directory, name));
                 let read = source(files, &path::join(directory, name), sources).and_then(|file| {
-                    with_body(&file, |body| reader.file(&body, &file, overrides))?;
+                    with_body(&file, |body| reader.file(&body, &file, overrides))
+                        .inspect_err(|_| reader.found.broken.push(Arc::clone(&file)))?;
                     reader.found.texts.push((file, overrides));
                     Ok(())
                 });

@@ -9,7 +9,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use strata_value::{Path, Step, Value};
 
 use crate::Item;
-use crate::causes::Origins;
+use crate::origins::Origins;
 
 /// An unknown value that may differ.
 #[derive(Clone, Debug)]

@@ -1,18 +1,17 @@
 //! Compiled expressions, and what they refer to.
 
-use std::collections::HashMap;
 use std::ops::Range;
 use std::sync::{Arc, OnceLock};
 
 use strata_diagnostics::{Diagnostics, SourceFile, Span};
-use strata_eval::static_analysis::{self as read, MapKey, StepKind};
+use strata_eval::static_analysis::{self as read, StepKind};
 use strata_eval::{Program, Scope};
 use strata_syntax::{Tree, ast, schema};
-use strata_value::{Key, Kind, Step, Value};
+use strata_value::{Key, Step, Value};
 
 use crate::digest;
 use crate::functions::namespaced;
-use crate::located::origin;
+use crate::part::{Part, choosing_ranges};
 use crate::review::{Calls, Wording};
 
 /// An expression that is ready to be evaluated, in a module or outside one.
@@ -23,8 +22,10 @@ pub struct Expression {
     pub(crate) references: Vec<Reference>,
     /// The functions with `::` in their names that it may call.
     pub(crate) namespaced: Vec<String>,
-    parts: Part,
-    /// The text of `parts.range`.
+    pub(crate) whole: Part,
+    /// See [`choosing_ranges`].
+    choosing: Vec<Range<usize>>,
+    /// The text of `whole.range`.
     source: Box<str>,
     pub(crate) is_json: bool,
     shape: OnceLock<u64>,
@@ -40,15 +41,6 @@ pub(crate) struct Reference {
     pub(crate) steps: Vec<Step>,
     pub(crate) span: Span,
     range: Range<usize>,
-}
-
-/// An expression, with its elements if it is a list or an object in brackets.
-#[derive(Clone, Debug, Default)]
-struct Part {
-    range: Range<usize>,
-    elements: Vec<(Step, Part)>,
-    code: OnceLock<Arc<Code>>,
-    wording: OnceLock<Arc<Wording>>,
 }
 
 /// The text of a part of an expression.
@@ -68,7 +60,9 @@ impl Expression {
             span: file.span(traversal.range.clone()),
             range: traversal.range,
         });
-        let source = file.text().get(syntax.range()).filter(|it| it.contains("::"));
+        let text = file.text().get(syntax.range()).unwrap_or_default();
+        let has_choice = ["?", "%{", " if "].iter().any(|sign| text.contains(sign));
+        let source = Some(text).filter(|it| it.contains("::"));
         let is_separator = |c: char| !c.is_alphanumeric() && !matches!(c, '_' | '-' | ':');
         let words = source
             .unwrap_or_default()
@@ -79,8 +73,14 @@ impl Expression {
             span: file.span(syntax.range()),
             references: references.collect(),
             namespaced: words.filter(|word| word.contains("::")).map(str::to_owned).collect(),
-            parts: Part::of(syntax),
-            source: file.text().get(syntax.range()).unwrap_or_default().into(),
+            whole: Part::of(syntax, file),
+            choosing: match syntax {
+                schema::Expression::Native(native) => choosing_ranges(native.node()),
+                // The templates in its strings are not at hand, so any of them may choose.
+                schema::Expression::Json(_) if has_choice => vec![syntax.range()],
+                schema::Expression::Json(_) => Vec::new(),
+            },
+            source: text.into(),
             is_json: matches!(syntax, schema::Expression::Json(_)),
             calls: OnceLock::new(),
             shape: OnceLock::new(),
@@ -94,14 +94,15 @@ impl Expression {
         if let Some(expression) = nodes.find_map(ast::Expression::cast) {
             Self::new(schema::Expression::Native(expression), file)
         } else {
-            let (references, namespaced, parts, source) = Default::default();
+            let (references, namespaced, whole, source) = Default::default();
             let (program, span) = (Program::of_tree(tree, file), file.span(0..0));
             Self {
                 program,
                 span,
                 references,
                 namespaced,
-                parts,
+                whole,
+                choosing: Vec::new(),
                 source,
                 is_json: false,
                 calls: OnceLock::new(),
@@ -133,7 +134,16 @@ impl Expression {
         &'e self,
         path: &'e [Step],
     ) -> impl Iterator<Item = (&'e Reference, &'e [Step])> {
-        let (part, path) = self.part_at(path);
+        let (part, path) = self.whole.at(path);
+        self.references_in(part, path)
+    }
+
+    /// Like [`Self::references_at`], for one of its parts, and the path that is left there.
+    pub(crate) fn references_in<'e>(
+        &'e self,
+        part: &'e Part,
+        path: &'e [Step],
+    ) -> impl Iterator<Item = (&'e Reference, &'e [Step])> {
         let within = self.references.iter().filter(|it| part.range.contains(&it.range.start));
         within.map(move |it| (it, if it.range == part.range { path } else { &[] }))
     }
@@ -149,15 +159,19 @@ impl Expression {
 
     /// Returns the code that the value at `path` comes from.
     pub(crate) fn code_at(&self, path: &[Step]) -> &Arc<Code> {
-        self.part_at(path).0.code.get_or_init(|| {
-            let text = self.source_at(path);
+        self.code_of(self.whole.at(path).0)
+    }
+
+    pub(crate) fn code_of<'p>(&self, part: &'p Part) -> &'p Arc<Code> {
+        part.code.get_or_init(|| {
+            let text = self.text_in(&part.range);
             Arc::new(Code { text: text.into(), digest: digest::of_code(text) })
         })
     }
 
     /// Says how that code puts its strings together.
     pub(crate) fn wording_at(&self, path: &[Step]) -> &Wording {
-        self.part_at(path).0.wording.get_or_init(|| Arc::new(Wording::of(self, path)))
+        self.whole.at(path).0.wording.get_or_init(|| Arc::new(Wording::of(self, path)))
     }
 
     pub(crate) fn calls(&self) -> &Calls {
@@ -174,40 +188,36 @@ impl Expression {
 
     /// Returns the text that the value at `path` comes from.
     pub(crate) fn source_at(&self, path: &[Step]) -> &str {
-        let (part, _) = self.part_at(path);
-        let start = self.parts.range.start;
-        &self.source[part.range.start - start..part.range.end - start]
+        self.text_in(&self.whole.at(path).0.range)
+    }
+
+    fn text_in(&self, range: &Range<usize>) -> &str {
+        let start = self.whole.range.start;
+        &self.source[range.start - start..range.end - start]
     }
 
     /// Returns the location of that text.
     pub(crate) fn span_at(&self, path: &[Step]) -> Span {
-        let (part, _) = self.part_at(path);
+        let (part, _) = self.whole.at(path);
         if self.span.is_none() {
             return self.span;
         }
-        let start = self.span.start + (part.range.start - self.parts.range.start) as u32;
+        let start = self.span.start + (part.range.start - self.whole.range.start) as u32;
         Span::new(start, start + part.range.len() as u32)
     }
 
     pub(crate) fn source_of(&self, reference: &Reference) -> &str {
-        let start = self.parts.range.start;
-        &self.source[reference.range.start - start..reference.range.end - start]
+        self.text_in(&reference.range)
     }
 
     /// Returns the text that follows a reference, such as `[each.key].id`.
     pub(crate) fn source_after(&self, reference: &Reference) -> &str {
-        self.source.get(reference.range.end - self.parts.range.start..).unwrap_or_default()
+        self.source.get(reference.range.end - self.whole.range.start..).unwrap_or_default()
     }
 
-    /// Follows a path into brackets as far as they are written out, and returns the rest of the path.
-    fn part_at<'p>(&self, mut path: &'p [Step]) -> (&Part, &'p [Step]) {
-        let mut part = &self.parts;
-        while let Some((step, rest)) = path.split_first()
-            && let Some((_, element)) = part.elements.iter().rfind(|(it, _)| it == step)
-        {
-            (part, path) = (element, rest);
-        }
-        (part, path)
+    /// Whether the value of one of its references chooses the result, as it does in a condition.
+    pub(crate) fn chooses_by(&self, reference: &Reference) -> bool {
+        self.choosing.iter().any(|range| range.contains(&reference.range.start))
     }
 }
 
@@ -218,48 +228,13 @@ impl Reference {
     }
 }
 
-impl Part {
-    fn of(syntax: schema::Expression<'_>) -> Self {
-        let list = read::list(syntax).unwrap_or_default().into_iter().enumerate();
-        let list = list.map(|(at, element)| (Step::from(at), element));
-        let map = read::map(syntax).unwrap_or_default().into_iter().filter_map(|pair| {
-            let name = match pair.key {
-                MapKey::Native(item) => Key::new(item.key()?.node().text().trim_matches('"')),
-                MapKey::Json(property) => Key::new(&property.name()),
-            };
-            Some((Step::Key(name), pair.value))
-        });
-        let elements = list.chain(map).map(|(step, element)| (step, Self::of(element))).collect();
-        Self { range: syntax.range(), elements, ..Self::default() }
-    }
-
-    /// The parser's limit on nesting bounds the recursion.
-    fn locate(&self, value: &Value, file: &SourceFile) -> Value {
-        let parts: HashMap<_, _> = self.elements.iter().map(|(step, it)| (*step, it)).collect();
-        let inner = |step: Step, value: &Value| match parts.get(&step) {
-            Some(part) => part.locate(value, file),
-            None => value.clone(),
-        };
-        let rebuilt = match value.kind() {
-            Kind::Tuple(all) => Value::tuple(
-                all.iter().enumerate().map(|(at, it)| inner(at.into(), it)).collect::<Vec<_>>(),
-            ),
-            Kind::Object(map) => {
-                Value::object(map.map_values(|_, it| inner(Step::Key(it.key), &it.value)))
-            }
-            _ => value.clone(),
-        };
-        rebuilt.at(origin(file.span(self.range.clone())))
-    }
-}
-
 /// Gives the value of a constant, and each part that is written in brackets, its origin.
 pub(crate) fn with_origins(
     value: &Value,
     syntax: schema::Expression<'_>,
     file: &SourceFile,
 ) -> Value {
-    Part::of(syntax).locate(value, file)
+    Part::of(syntax, file).locate(value, file)
 }
 
 fn encoded(syntax: schema::Expression<'_>) -> Option<schema::Expression<'_>> {

@@ -7,11 +7,11 @@ use strata_eval::{Scope, secrets};
 use strata_value::{Key, Kind as ValueKind, Map, Marks, Step, Value};
 
 use crate::blocks::{Block, Body, Nested};
-use crate::causes::{Origins, Visit};
 use crate::explain::{assignments, declaration};
 use crate::instances::{Instance, InstanceKey, collected, iterator};
 use crate::links::part_of;
 use crate::located::{located, origin, span_in};
+use crate::origins::{Origins, Visit};
 use crate::run::Run;
 use crate::state::{Kind, Node, Place};
 use crate::terragrunt::Handover;
@@ -68,9 +68,21 @@ impl Item {
         own.flat_map(|(_, origins)| &origins.blocks).map(|(address, _)| address.as_str())
     }
 
-    /// Whether the code behind the unknown value at a path may compare values, and so choose by an unknown one.
+    /// Whether the unknown value at a path is chosen by another, as in a condition.
     pub fn has_condition_behind(&self, path: &[Step]) -> bool {
-        self.unknowns.iter().any(|(own, origins)| own == path && origins.may_compare())
+        self.unknowns.iter().any(|(own, origins)| own == path && origins.is_chosen)
+    }
+
+    /// Lists the addresses that a sketch may show for one cause of the unknown value at a path.
+    ///
+    /// Those are its own, and those of the variables that bring it into the module.
+    pub fn names_of<'i>(&'i self, path: &[Step], cause: &'i Cause) -> Vec<&'i str> {
+        let mut names = vec![cause.address.as_str()];
+        for (_, origins) in self.unknowns.iter().filter(|(own, _)| own == path) {
+            let own = origins.variables.iter().filter(|(address, _)| *address == cause.address);
+            names.extend(own.map(|(_, variable)| variable.as_str()));
+        }
+        names
     }
 
     /// Whether the code behind the unknown value at a path may put known text around it.
@@ -236,7 +248,9 @@ impl<'c> Run<'c, '_> {
         let mut item = Item::new(self.state.address(node), ItemKind::Value, span, value);
         for path in item.value.as_ref().map_or_default(unknown_paths) {
             let origins = match definition.clone() {
-                Some((place, expression)) => Origins::of(view, [(place, expression, path.clone())]),
+                Some((place, expression)) => {
+                    Origins::of(view, self.scope, [(place, expression, path.clone())])
+                }
                 None => Origins::of_variable(view, node, &path, span),
             };
             item.unknowns.push((path, origins));
@@ -353,7 +367,7 @@ impl<'c> Run<'c, '_> {
         let mut item = Item::new(self.state.address(node), ItemKind::Block, block.span, value);
         item.address = format!("{}{}", item.block, instance.key);
         for path in item.value.as_ref().map_or_default(unknown_paths) {
-            let origins = Origins::of(self.view(), arguments.starts(&path));
+            let origins = Origins::of(self.view(), self.scope, arguments.starts(&path));
             item.unknowns.push((path, origins));
         }
         (item, arguments.written)

@@ -11,10 +11,16 @@
 //! `local.web` at the path `id` links to the node of `web` at the path `id`. That links to
 //! `aws_instance.web.id`, but not to `var.zone`.
 
+use std::sync::{Arc, PoisonError};
+
+use strata_diagnostics::SourceFile;
+use strata_eval::Scope;
+use strata_syntax::Parsed;
 use strata_value::{Step, Value};
 
 use crate::Expression;
 use crate::expression::Reference;
+use crate::functions::text_of_file;
 use crate::resolve::{Object, Target};
 use crate::state::{Kind, Node, Place, View};
 
@@ -35,8 +41,17 @@ impl<'c> View<'c> {
         expression: &'e Expression,
         path: &'e [Step],
     ) -> Vec<(Link<'c>, &'e Reference)> {
+        self.links_of(place, expression.references_at(path))
+    }
+
+    /// Like [`Self::links`], for some references, each with the path into its value.
+    pub(crate) fn links_of<'e>(
+        self,
+        place: &Place<'_>,
+        references: impl Iterator<Item = (&'e Reference, &'e [Step])>,
+    ) -> Vec<(Link<'c>, &'e Reference)> {
         let mut links = Vec::new();
-        for (reference, rest) in expression.references_at(path) {
+        for (reference, rest) in references {
             let steps = [&reference.steps[..], rest].concat();
             let mut add = |link| links.push((link, reference));
             if let Some(value) = place.names.get(reference.root) {
@@ -60,6 +75,35 @@ impl<'c> View<'c> {
             }
         }
         links
+    }
+
+    /// Evaluates a piece of an expression that has been evaluated.
+    pub(crate) fn value_of(
+        self,
+        scope: &Scope<'_>,
+        place: &Place<'_>,
+        piece: &Expression,
+    ) -> Option<Value> {
+        piece.evaluate(&scope.isolated(self.names(place, piece, &|_| None))).ok()
+    }
+
+    /// Compiles the template whose `path` is a known expression. Returns `None` if it cannot be read.
+    pub(crate) fn template(
+        self,
+        scope: &Scope<'_>,
+        place: &Place<'_>,
+        path: &Expression,
+    ) -> Option<Arc<Expression>> {
+        let path = self.value_of(scope, place, path)?;
+        let path = path.as_str()?;
+        let compile = || {
+            let parsed =
+                Parsed::template(SourceFile::new("", text_of_file(scope, path)?.as_str()?));
+            let is_valid = parsed.errors().is_empty();
+            is_valid.then(|| Arc::new(Expression::of_tree(&parsed, parsed.file())))
+        };
+        let mut known = self.state.templates.lock().unwrap_or_else(PoisonError::into_inner);
+        known.entry_ref(path).or_insert_with(compile).clone()
     }
 
     fn links_to_object(self, frame: usize, object: Object<'c>, steps: &[Step]) -> Vec<Link<'c>> {

@@ -2,7 +2,7 @@
 //!
 //! Each instance of a module is a *frame*, and each variable, local, output and block of a frame is a *node*.
 
-use std::sync::{Mutex, PoisonError};
+use std::sync::{Arc, Mutex, PoisonError};
 
 use hashbrown::HashMap;
 use strata_diagnostics::{Diagnostics, Span};
@@ -25,6 +25,8 @@ pub(crate) struct State {
     pub(crate) values: HashMap<Node, Value>,
     /// Those of the parts of the values. Each instance of a block may read the same large map.
     digests: Mutex<HashMap<(Node, Vec<Step>), u64>>,
+    /// The templates behind unknown values, by their paths.
+    pub(crate) templates: Mutex<HashMap<String, Option<Arc<Expression>>>>,
     /// For each node of [`Kind::Instances`] that has a value.
     pub(crate) instances: HashMap<Node, Vec<Instance>>,
     pub(crate) failures: HashMap<Node, Diagnostics>,
@@ -85,6 +87,7 @@ impl Default for State {
             frames: vec![Frame { module: 0, prefix: String::new(), call: None, depth: 0 }],
             values: HashMap::new(),
             digests: Mutex::default(),
+            templates: Mutex::default(),
             instances: HashMap::new(),
             failures: HashMap::new(),
             instance_count: 0,

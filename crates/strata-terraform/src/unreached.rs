@@ -25,7 +25,10 @@ use crate::{Expression, Item, Module, digest, review};
 
 /// Some blocks of a root module, which are the same in two versions if their functions read the same files.
 #[derive(Clone, Debug, Default)]
-pub struct Unreached(Arc<HashSet<String>>);
+pub struct Unreached {
+    addresses: Arc<HashSet<String>>,
+    has_all_blocks: bool,
+}
 
 /// A variable, a local or the value of a block, in the root module.
 type Name = (Kind, Key);
@@ -48,18 +51,27 @@ impl Module {
         search.add_values();
         search.add_blocks();
         let reached = search.spread();
-        let is_unreached = |address: &&String| {
-            // That of a provider may be the start of another, and that of a resource may look like a value's.
+        // The address of a provider may be the start of another, and that of a resource may look like a value's.
+        let may_be_skipped = |address: &&String| {
             let kind = address.split('.').next().unwrap_or_default();
-            (kind.contains('_') || matches!(kind, "data" | "module"))
-                && !reached.contains(&(Kind::Call, Key::new(address)))
+            kind.contains('_') || matches!(kind, "data" | "module")
         };
-        let addresses = new.modules[0].declarations.blocks().by_address.keys();
-        Unreached(Arc::new(addresses.filter(is_unreached).cloned().collect()))
+        let is_reached = |address: &String| reached.contains(&(Kind::Call, Key::new(address)));
+        let blocks = new.modules[0].declarations.blocks().by_address.keys();
+        let unreached = blocks.clone().filter(may_be_skipped).filter(|it| !is_reached(it));
+        Unreached {
+            addresses: Arc::new(unreached.cloned().collect()),
+            has_all_blocks: !blocks.clone().any(is_reached),
+        }
     }
 }
 
 impl Unreached {
+    /// Whether the change reaches no block of the newer version.
+    pub const fn has_all_blocks(&self) -> bool {
+        self.has_all_blocks
+    }
+
     /// Copies the items of these blocks from the evaluation that has them.
     pub fn items_in<'i>(&'i self, items: &'i [Item]) -> impl Iterator<Item = Item> + 'i {
         items.iter().filter(|it| self.has(&it.address)).cloned()
@@ -69,18 +81,20 @@ impl Unreached {
     pub(crate) fn has(&self, address: &str) -> bool {
         let names = if address.starts_with("data.") { 3 } else { 2 };
         let end = address.match_indices(['.', '[']).nth(names - 1).map(|(at, _)| at);
-        self.0.contains(&address[..end.unwrap_or(address.len())])
+        self.addresses.contains(&address[..end.unwrap_or(address.len())])
     }
 }
 
-/// Terragrunt generates files, which functions may read. And the errors of a malformed block are not in its items.
+/// Functions may read the files that Terragrunt generates. And the errors of a malformed block are not in its items.
 fn are_comparable(old: &Configuration, new: &Configuration) -> bool {
     let constant = |it: &Configuration, name| it.modules[0].names.get(Key::new(name)).cloned();
-    let is_plain = |it: &Configuration| {
-        it.unit.is_none() && review::malformed_blocks(&it.modules[0].declarations).is_empty()
-    };
+    let is_plain =
+        |it: &Configuration| review::malformed_blocks(&it.modules[0].declarations).is_empty();
+    let handed_over =
+        |it: &Configuration| it.unit.as_ref().map(|it| (it.generated, it.has_unread_code));
     old.home == new.home
         && old.given == new.given
+        && handed_over(old) == handed_over(new)
         && old.has_chosen_workspace == new.has_chosen_workspace
         && ["path", "terraform"].into_iter().all(|it| constant(old, it) == constant(new, it))
         && is_plain(old)

@@ -4,25 +4,29 @@ use std::collections::BTreeSet;
 use std::path::{Path, PathBuf};
 
 use strata_files::path::PathExt as _;
-use strata_repository::{DiffRequest, Listing, Repository, Select, Settings, real};
-use strata_site::diff::{Diff, FileClass};
+use strata_repository::{
+    DiffRequest, Listing, Repository, Select, Settings, Sides, SiteDiff, real,
+};
+use strata_site::diff::FileClass;
 
+use crate::diff::Review;
+use crate::likeness::ReadData;
 use crate::{Options, Sites, Workspace};
 
 impl Sites {
-    /// Leaves in the first diff the changed files that no site reads, and clears them in the others.
+    /// Leaves in one diff the changed files that no site reads, and clears them in the others. Returns those files.
     ///
-    /// Data among them rules out an all-clear, until a site file ignores it. `request` has the revisions of the diffs.
-    pub(crate) fn join_accounts<'d>(
+    /// That diff is the one of the review with the worst news. A file that could be a layer rules out its all-clear,
+    /// until a site file ignores it. `others` are the diffs that are not shown, and `request` has their revisions.
+    pub(crate) fn join_accounts(
         &self,
-        mut diffs: impl Iterator<Item = &'d mut Diff>,
+        review: &mut Review<'_>,
+        others: &[SiteDiff],
         request: &DiffRequest<'_>,
-    ) {
-        let Some(first) = diffs.next() else { return };
-        let mut not_read = std::mem::take(&mut first.not_read);
-        for other in diffs {
-            not_read = &not_read & &std::mem::take(&mut other.not_read);
-        }
+    ) -> BTreeSet<String> {
+        let mut lists: Vec<_> = others.iter().map(|it| it.diff.not_read.clone()).collect();
+        lists.extend(review.diffs.iter_mut().map(|(_, it)| std::mem::take(&mut it.diff.not_read)));
+        let mut not_read = lists.into_iter().reduce(|one, next| &one & &next).unwrap_or_default();
         let root = self.selected[0].repository().map_or_default(|found| found.root);
         self.settings.remove_ignored(&mut not_read, &root);
         for site in &self.selected {
@@ -32,20 +36,32 @@ impl Sites {
         // Comparing the hosts that the user has left out takes time, so do it only for the status.
         let has_data =
             |names: &BTreeSet<String>| names.iter().any(|name| self.is_data(name, &root));
+        let mut data = BTreeSet::new();
         if has_data(&not_read) {
+            let mut read = ReadData::default();
+            review.diffs.iter().map(|(_, it)| it).chain(others).for_each(|it| read.add(it));
+            review.failures.iter().for_each(|(site, _)| read.add_unopened(site));
             for site in self.without_selection() {
                 site.settings.remove_ignored(&mut not_read, &root);
                 if has_data(&not_read) {
-                    site.remove_own_files(&mut not_read, &root, request);
+                    site.remove_own_files(&mut not_read, &root, request, &mut read);
+                }
+            }
+            let sides = Sides::open(&self.selected[0], request).ok();
+            for name in not_read.iter().filter(|name| self.is_data(name, &root)) {
+                if sides.as_ref().is_none_or(|sides| read.resembles(name, sides)) {
+                    data.insert(name.clone());
                 }
             }
         }
-        first.unread_data =
-            not_read.iter().filter(|name| self.is_data(name, &root)).cloned().collect();
-        first.not_read = not_read;
+        if let Some((_, worst)) = review.diffs.iter_mut().min_by_key(|(_, it)| it.diff.rank()) {
+            worst.diff.unread_data = data;
+            worst.diff.not_read.clone_from(&not_read);
+        }
+        not_read
     }
 
-    /// Whether a changed file that no site reads may reach a host all the same. `name` starts at `root`.
+    /// Whether a changed file is data in the scope of the command. `name` starts at `root`.
     fn is_data(&self, name: &str, root: &Path) -> bool {
         let path = root.join(name);
         // A site that was deleted is not in the list, so nothing has compared it.
@@ -106,22 +122,25 @@ impl Sites {
 
 impl Workspace {
     /// Whether it is below an inner site file, and no file there is among those that a diff has not read.
-    pub(crate) fn is_untouched_in(&self, diff: &Diff) -> bool {
+    pub(crate) fn is_untouched_by(&self, not_read: &BTreeSet<String>) -> bool {
         let (Some(label), Ok(repository)) =
             (&self.label, Repository::around(self.settings.home(), &self.settings))
         else {
             return false;
         };
         let home = real(label);
-        !diff.not_read.iter().any(|name| repository.root.join(name).starts_with(&home))
+        !not_read.iter().any(|name| repository.root.join(name).starts_with(&home))
     }
 
     /// Removes the changed files that this site reads in either revision. Their `names` start at `root`.
+    ///
+    /// It also adds what the site reads to `read`.
     fn remove_own_files(
         &self,
         names: &mut BTreeSet<String>,
         root: &Path,
         request: &DiffRequest<'_>,
+        read: &mut ReadData,
     ) {
         let for_files = DiffRequest {
             revisions: request.revisions,
@@ -131,6 +150,7 @@ impl Workspace {
             ..DiffRequest::new(request.audience)
         };
         if let Ok(result) = self.diff(&for_files) {
+            read.add(&result);
             return names.retain(|name| result.diff.not_read.contains(name));
         }
         // The errors concern hosts that the user has not asked about.

@@ -23,6 +23,7 @@ pub mod draft;
 mod find;
 mod follow;
 mod joined;
+mod likeness;
 pub mod lookup;
 mod select;
 mod test;

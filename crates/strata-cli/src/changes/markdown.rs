@@ -15,7 +15,7 @@ use super::lines;
 use crate::output::brief::{Brief, count, width};
 use crate::output::host_names::HostNames;
 use crate::output::junit::escape;
-use crate::output::markdown::escape_markup;
+use crate::output::markdown::with_code;
 use crate::report::one_line;
 use crate::terminal;
 
@@ -75,7 +75,7 @@ pub(super) fn comment(
 
 /// Writes one layout within `limit`. It leaves out the last lines to fit, and counts them.
 fn draft(layout: &Layout, notes: &str, brief: Brief<'_>, limit: usize) -> Draft {
-    let mut out = format!("**{}**\n", escape_markup(&layout.headline));
+    let mut out = format!("**{}**\n", with_code(&layout.headline));
     let mut room = Room(limit.saturating_sub(length(&out) + length(CUT_NOTICE)));
     // The notes come last, but get their room first.
     let notes = if room.try_take(notes) { notes } else { "" };

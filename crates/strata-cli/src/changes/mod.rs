@@ -1,7 +1,7 @@
 //! Prints the result of `strata diff` and `strata bundle diff`, as text, Markdown or JSON.
 //!
-//! A repository may have several *sites*, each with a diff of its own. All but the first are *further* sites.
-//! A site is *clear* if everything in it was compared, and nothing changes.
+//! A repository may have several *sites*, each with a diff of its own. A site is *clear* if everything in it was
+//! compared, and nothing changes.
 
 mod json;
 mod lines;
@@ -22,7 +22,7 @@ use strata_workspace::Workspace;
 
 use crate::global::Global;
 use crate::output::brief::{Brief, width};
-use crate::report::{Failure, Report, Status, one_line};
+use crate::report::{Failure, Report, Status};
 use crate::terminal::{self, Lines};
 use notes::ClosingNotes;
 
@@ -132,8 +132,7 @@ pub(crate) fn print_sites(
     if options.is_json() && !all.is_empty() {
         return print_as_json(&all, options, global, report);
     }
-    let [first, further @ ..] = &all[..] else { return Ok(Status::Success) };
-    print_sites_for_people(first, further, options, global, report)
+    print_sites_for_people(&all, options, global, report)
 }
 
 pub(crate) const fn status_of(verdict: Verdict) -> Status {
@@ -164,16 +163,18 @@ fn print_as_json(
     Ok(status)
 }
 
-/// Prints the first site, and each further site that is not clear, with empty lines between them.
+/// Prints each site that is not clear, with empty lines between them. If all are clear, the first says so.
 fn print_sites_for_people(
-    first: &PrintableDiff<'_>,
-    further: &[PrintableDiff<'_>],
+    all: &[PrintableDiff<'_>],
     options: FormatOptions,
     global: Global,
     report: &Report,
 ) -> Result<Status, Failure> {
-    let mut shown = vec![first];
-    shown.extend(further.iter().filter(|site| !site.is_clear()));
+    let Some(first) = all.first() else { return Ok(Status::Success) };
+    let mut shown: Vec<_> = all.iter().filter(|site| !site.is_clear()).collect();
+    if shown.is_empty() || global.verbose && first.is_clear() {
+        shown.push(first);
+    }
     // The first line must have the worst news.
     shown.sort_by_key(|site| site.diff.rank());
     let options = options.shared_by(shown.len());
@@ -220,7 +221,9 @@ impl<'a> PrintableDiff<'a> {
     }
 
     fn is_clear(&self) -> bool {
-        self.status() == Status::Success && self.diff.unread.is_empty()
+        self.status() == Status::Success
+            && self.diff.unread.is_empty()
+            && self.diff.not_read.is_empty()
     }
 
     fn notes_of_command(&self) -> Vec<Note> {
@@ -266,6 +269,7 @@ impl<'a> PrintableDiff<'a> {
         let mut layout_options = self.layout;
         layout_options.columns = width();
         layout_options.max_lines = max_lines;
+        layout_options.quotes_names = options.format == Format::Markdown;
         if options.stat {
             layout_options.extent = Extent::Names;
         } else if global.verbose {
@@ -275,7 +279,7 @@ impl<'a> PrintableDiff<'a> {
         if let Some(site) = self.site
             && let Some(label) = site.label.as_deref()
         {
-            layout.headline = format!("{}: {}", one_line(label), layout.headline);
+            layout.headline = format!("{}: {}", layout_options.name(label), layout.headline);
         }
         layout
     }

@@ -158,7 +158,7 @@ fn prefix(message: &Diagnostic, sources: &SourceMap) -> String {
 /// the diff has found nothing. The headline says if the hosts are samples.
 pub(super) fn is_worth_showing(note: &Note, layout: &Layout) -> bool {
     match note.topic {
-        Topic::Samples => false,
+        Topic::Samples | Topic::Guess => false,
         Topic::Background => layout.blocks.is_empty(),
         _ => true,
     }

@@ -14,6 +14,19 @@ pub(crate) fn escape_markup(text: &str) -> String {
     escaped
 }
 
+/// Writes a message with its `quoted` names as code (section 6.3). A name with a backtick leaves all of it text.
+pub(crate) fn with_code(message: &str) -> String {
+    let parts: Vec<_> = message.split('`').collect();
+    if parts.len().is_multiple_of(2) || message.contains("``") {
+        return escape_markup(message);
+    }
+    let mut text = String::new();
+    for (position, part) in parts.into_iter().enumerate() {
+        text += &if position % 2 == 1 { format!("`{part}`") } else { escape_markup(part) };
+    }
+    text
+}
+
 /// Writes a name for the cell of a table (section 4.10).
 pub(crate) fn text_in_cell(text: &str) -> String {
     escape_markup(&one_line(text)).replace('|', "\\|")

@@ -90,7 +90,7 @@ fn a_guess_does_not_choose_between_two_readings() {
     site.says(0, &lookup("image.name"), "shop");
     site.says(0, &lookup("replicas"), "1");
     assert!(!site.expect(4, "strata lint").contains("redundant"));
-    let text = site.expect(4, "put values-live-canary.yaml '{}'; strata diff");
+    let text = site.expect(4, "put values-live-canary.yaml '{}'; strata diff --verbose");
     assert!(
         text.contains("may change") && text.contains("1 → 3") && text.contains("init --stacked"),
         "{text}"

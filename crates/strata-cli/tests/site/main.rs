@@ -9,6 +9,7 @@ mod ansible_plays;
 mod ansible_reach;
 mod backends;
 mod between_stacks;
+mod certain;
 mod consumers;
 mod diff;
 mod editor;

@@ -87,7 +87,9 @@ fn a_default_of_get_env_clears_no_other_branch() {
         r#"unit live/web 'inputs = { size = startswith(get_env("TIER", "small"), "l") ? 9 : 1 }'"#,
     );
     has(&site.diff_after(4, "sed -i s/9/7/ live/web/*"), "it depends on `TIER`");
-    has(&site.diff_after(4, "sed -i s/1/2/ live/web/*"), "the default of `get_env` for `TIER`");
+    let verbose = "sed -i s/1/2/ live/web/*; strata diff --verbose";
+    site.says(4, verbose, "the default of `get_env` for `TIER`");
+    site.run("git checkout -q .");
     let listed =
         r#"put strata.toml '[[stack]]' 'directory = "live/web"' 'env = { TIER = "large" }'"#;
     site.run(&format!("{listed}; commit; sed -i s/9/7/ live/web/*"));
@@ -389,7 +391,7 @@ fn an_upgrade_shows_what_changes_in_a_module_from_git() {
     assert!(text.contains("strata fetch modules") && !text.contains("terraform_data"), "{text}");
     assert!(!text.contains("orchid"), "{text}");
     site.says(0, "strata fetch modules", "next: got ");
-    let text = site.expect(4, "mv ~/parts ~/gone; strata diff");
+    let text = site.expect(4, "mv ~/parts ~/gone; strata diff --verbose");
     has(&text, "+ module.app.terraform_data.rule");
     has(&text, "+ terraform_data.rule");
     has(&text, "next as ");
@@ -448,11 +450,18 @@ fn a_unit_that_loads_on_neither_side_may_change_only_with_its_inputs() {
 }
 
 #[test]
-fn a_unit_that_does_not_parse_may_read_anything_but_prose() {
+fn a_unit_that_does_not_parse_may_read_what_it_names() {
     needs!("git");
-    let site = units("unit live/web 'inputs = {'");
+    let site = units(
+        r#"put live/zones.yaml 'a: 1'; put shared/sizes.yaml 'a: 1'
+        unit live/web 'inputs = {' 'a = file(find_in_parent_folders("zones.yaml"))' \
+            'b = file("${get_repo_root()}/shared/sizes.yaml")'"#,
+    );
     site.diff_after(0, "echo more >README.md; git add -A");
-    assert_eq!(site.to_plan_after("sed -i s/1/2/ test/stage.yaml"), ["live/web", "test/db"]);
+    assert_eq!(site.to_plan_after("sed -i s/1/2/ test/stage.yaml"), ["test/db"]);
+    for file in ["live/zones.yaml", "shared/sizes.yaml"] {
+        assert_eq!(site.to_plan_after(&format!("put {file} 'a: 2'")), ["live/web"]);
+    }
 }
 
 #[test]
@@ -699,7 +708,7 @@ fn a_config_that_git_ignores_puts_no_other_file_in_doubt() {
         r#"put .gitignore account.hcl; put notes.yaml 'a: 1'
         unit live/web 'inputs = read_terragrunt_config(find_in_parent_folders("account.hcl")).locals'"#,
     );
-    let text = site.expect(1, "put notes.yaml 'a: 2'; strata diff");
+    let text = site.expect(0, "put notes.yaml 'a: 2'; strata diff");
     assert!(!text.contains("may read"), "{text}");
     site.says(
         4,

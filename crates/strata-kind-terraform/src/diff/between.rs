@@ -3,7 +3,7 @@
 //! These errors stop a pull request, so each check follows two rules. It reports only what the change brings, and it
 //! reports nothing that rests on an unknown value. `readers` has the check of outputs.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 use std::sync::{Arc, OnceLock};
 
 use strata_diagnostics::Diagnostic;
@@ -16,6 +16,7 @@ use strata_terraform::stacks::StackDefinition;
 use strata_terraform::{Footprint, is_ignored_and_absent};
 
 use super::boundaries::StackBoundary;
+use super::changed::Way;
 use super::outcome::StackOutcome;
 use super::pair::DiffContext;
 use super::pairing::PairedStack;
@@ -52,13 +53,13 @@ impl<'b> BetweenStacks<'b> {
     /// Checks the `affected` stacks and the readers of their outputs, and adds the errors to their outcomes.
     pub(super) fn add_errors(
         &self,
-        affected: &BTreeSet<&str>,
+        affected: &BTreeMap<&str, Way>,
         footprints: &[Option<Footprint>],
         outcomes: &mut [StackOutcome],
     ) {
         let mut losing_outputs = BTreeSet::new();
         for paired in self.all {
-            if affected.contains(paired.name) && self.loses_output(paired) {
+            if affected.contains_key(paired.name) && self.loses_output(paired) {
                 losing_outputs.extend(paired.stacks.new.map(|stack| self.absolute(stack)));
             }
         }
@@ -66,7 +67,7 @@ impl<'b> BetweenStacks<'b> {
             let mut dependencies = footprints[position].iter().flat_map(|unit| &unit.outputs);
             let may_miss_output = (self.reads_states[position] && !losing_outputs.is_empty())
                 || dependencies.any(|(directory, _)| losing_outputs.contains(directory));
-            if affected.contains(paired.name) || may_miss_output {
+            if affected.contains_key(paired.name) || may_miss_output {
                 self.add_findings(self.findings(paired), &mut outcomes[position]);
             }
         }

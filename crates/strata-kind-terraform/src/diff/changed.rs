@@ -3,7 +3,7 @@
 //! A survey finds the [`Reach`] of each stack in the text of its files: the directories of its modules, the files that
 //! Terragrunt reads for it, and the paths that it may name. A stack is evaluated only if that leads to a changed file.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 use std::path::Path;
 
 use strata_files::OldAndNew;
@@ -28,6 +28,14 @@ pub(super) struct ChangedPath<'c> {
     pub absolute: &'c str,
     /// Its own path and those that lead to it through links, from the top of the repository.
     pub aliases: Vec<String>,
+}
+
+/// How a change may reach a stack.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(super) enum Way {
+    /// Only through its variables, and what else Terragrunt gives it. Its modules can read no changed file.
+    Inputs,
+    Any,
 }
 
 impl<'c> ChangedPaths<'c> {
@@ -61,15 +69,12 @@ impl<'c> ChangedPaths<'c> {
 
     /// Whether a changed file belongs to a stack, or is in one of its directories.
     pub(super) fn touches(&self, stack: &StackDefinition, reach: &Reach) -> bool {
-        for own in reach.directories.iter().chain(&reach.files).chain(&stack.var_files) {
-            for changed in self.all() {
-                // A changed link or submodule may also be above a directory.
-                if below(own, changed).is_some() || below(changed, own).is_some() {
-                    return true;
-                }
-            }
-        }
-        false
+        self.touches_any(reach.directories.iter().chain(&reach.files).chain(&stack.var_files))
+    }
+
+    fn touches_any<'p>(&self, mut paths: impl Iterator<Item = &'p String>) -> bool {
+        // A changed link or submodule may also be above a directory.
+        paths.any(|own| self.all().any(|it| below(own, it).is_some() || below(it, own).is_some()))
     }
 
     /// Names the stacks that the change may reach. `reaches` is in the order of `all`.
@@ -81,59 +86,52 @@ impl<'c> ChangedPaths<'c> {
         reaches: &[ReachBySide],
         module_directories: &BTreeSet<String>,
         new_survey: &Survey<'_>,
-    ) -> BTreeSet<&'p str> {
-        let data_files = self.data_files();
+    ) -> BTreeMap<&'p str, Way> {
+        let (data, others): (Vec<_>, Vec<_>) = self.all().partition(|path| is_data(path));
         // A file in no stack's directory is there to be shared, so any stack that reads files may read it.
-        let has_shared_data = data_files.iter().any(|file| !is_in_any(module_directories, file));
+        let has_shared_data = data.iter().any(|file| !is_in_any(module_directories, file));
 
         let with_reaches: Vec<_> = all.iter().zip(reaches).collect();
-        let answers = parallel::map(&with_reaches, |(paired, reaches)| {
-            let OldAndNew { old: Some(old), new: Some(new) } = paired.stacks else { return true };
+        let ways = parallel::map(&with_reaches, |(paired, reaches)| {
             let OldAndNew { old: Some(old_reach), new: Some(new_reach) } = reaches else {
-                return true;
+                return Some(Way::Any);
             };
-            if old != new
-                || self.is_reached_by_code(old, old_reach)
-                || self.is_reached_by_code(new, new_reach)
-            {
-                return true;
-            }
-            if data_files.is_empty() || !new_reach.reads_files {
-                return false;
+            let Some(stack) = paired.stacks.new.filter(|new| paired.stacks.old == Some(new)) else {
+                return Some(Way::Any);
+            };
+            if self.is_reached_by_code(old_reach) || self.is_reached_by_code(new_reach) {
+                return Some(Way::Any);
             }
             // The files that lead to the first changed one are equal in both revisions, so check only the new one.
-            has_shared_data || new_survey.may_name_in_data(new, new_reach, &data_files)
+            let is_reached_by_data = new_reach.reads_files
+                && (has_shared_data && !new_reach.is_broken
+                    || new_survey.may_name_in_data(stack, new_reach, &data, &others));
+            if is_reached_by_data {
+                Some(Way::Any)
+            } else if [old_reach, new_reach].iter().any(|it| self.reaches_inputs(stack, it)) {
+                Some(Way::Inputs)
+            } else {
+                None
+            }
         });
-
-        let mut names = BTreeSet::new();
-        for (paired, is_reached) in all.iter().zip(answers) {
-            if is_reached {
-                names.insert(paired.name);
-            }
-        }
-        names
+        all.iter().zip(ways).filter_map(|(paired, way)| Some((paired.name, way?))).collect()
     }
 
-    /// Lists the changed files that a function such as `file` may read: all but code, variables and documents.
-    fn data_files(&self) -> Vec<&str> {
-        let mut files = Vec::new();
-        for path in self.all() {
-            if !is_incidental(Path::new(path)) && !is_terraform_file(path) && !defines_units(path) {
-                files.push(path);
-            }
-        }
-        files
+    /// Whether the code of a stack shows a way from its modules to a changed file.
+    fn is_reached_by_code(&self, reach: &Reach) -> bool {
+        self.all().any(|changed| reach.may_name(changed))
+            || self.touches_any(reach.directories.iter().chain(&reach.passed))
     }
 
-    /// Whether the code of a stack shows a way to a changed file.
-    fn is_reached_by_code(&self, stack: &StackDefinition, reach: &Reach) -> bool {
-        for changed in self.all() {
-            if reach.may_name(changed)
-                || may_read_unseen(&reach.unseen, &path::join(self.top, changed), self.top)
-            {
-                return true;
-            }
-        }
+    /// Whether a changed file has variables of a stack, or Terragrunt may read it for them.
+    fn reaches_inputs(&self, stack: &StackDefinition, reach: &Reach) -> bool {
+        let mut absolute = self.all().map(|changed| path::join(self.top, changed));
         self.touches(stack, reach)
+            || absolute.any(|changed| may_read_unseen(&reach.unseen, &changed, self.top))
     }
+}
+
+/// Whether a file is meant for a function such as `file`. Code, variables and documents are not.
+fn is_data(path: &str) -> bool {
+    !is_incidental(Path::new(path)) && !is_terraform_file(path) && !defines_units(path)
 }

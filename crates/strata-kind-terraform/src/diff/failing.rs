@@ -29,7 +29,7 @@ impl StackPair<'_> {
         };
         let sides = self.evaluate(recipes);
         let OldAndNew { old: Ok(old), new: Ok(new) } = sides else {
-            // A file that does not parse may name any other.
+            // A file does not parse, and may name a changed one.
             return self.changes_only_prose().then(StackOutcome::default);
         };
         let exists = OldAndNew { old: true, new: true };

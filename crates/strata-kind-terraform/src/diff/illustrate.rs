@@ -5,7 +5,8 @@
 //! *stand-in*, as in `${aws_s3_bucket.logs.arn}/*`.
 //!
 //! So a doubt shows the sketch of each side. Where the sketches are equal or fail, a statement with other code shows
-//! that code. The doubt stays, unless the sketches have the same stand-ins in a text that differs.
+//! that code. An unknown value that both sides have is only a symbol: if the text around it differs, the change is
+//! certain.
 
 use std::cell::LazyCell;
 use std::collections::BTreeSet;
@@ -16,7 +17,7 @@ use strata_site::State;
 use strata_site::diff::{Change, Kind, Role};
 use strata_terraform::{Item, exact_numbers};
 use strata_value::opaque::addresses_in_placeholder;
-use strata_value::{Path, Step, Value};
+use strata_value::{Marks, Path, Step, Value};
 
 use super::addresses::{ShownPaths, by_address, path_in};
 use super::compare::{CodeDoubt, StackComparer, StackDifferences};
@@ -149,7 +150,10 @@ struct SketchedItem<'i> {
 /// The sketches of one part of an item's value.
 struct SketchedPart<'i> {
     steps: &'i [Step],
-    values: OldAndNew<&'i Value>,
+    /// They have no marks.
+    values: OldAndNew<Value>,
+    /// Whether the value has a secret on some side.
+    is_secret: bool,
 }
 
 /// The strings of a sketch, split into their stand-ins and the rest.
@@ -161,23 +165,28 @@ struct SketchedText {
 
 impl SketchedText {
     /// `causes` are the addresses of the unknown values. Any other `${…}` is text, as in a shell script.
-    fn of(value: &Value, causes: &BTreeSet<&str>) -> Self {
+    fn of(value: &Value, causes: &[String]) -> Self {
         let mut text = Self::default();
         for (_, leaf) in value.leaves() {
             let mut rest = leaf.as_str().unwrap_or_default();
             while let Some((before, inside)) = rest.split_once("${") {
                 text.known.push_str(before);
                 rest = inside;
-                if causes.iter().any(|cause| inside.starts_with(cause))
-                    && let Some((name, after)) = inside.split_once('}')
-                {
-                    text.stand_ins.insert(name.to_owned());
+                let Some((name, after)) = inside.split_once('}') else { continue };
+                let name = with_dots(name);
+                if causes.iter().any(|cause| name.starts_with(cause)) {
+                    text.stand_ins.insert(name);
                     rest = after;
                 }
             }
             text.known.push_str(rest);
         }
         text
+    }
+
+    /// Whether it has fewer characters than another, whatever the stand-ins are.
+    fn is_shorter_than(&self, other: &Self) -> bool {
+        self.known.len() < other.known.len() && self.stand_ins.is_subset(&other.stand_ins)
     }
 }
 
@@ -208,9 +217,15 @@ fn compare_sketches(sides: &OldAndNew<EvaluatedSide>, comparer: &StackComparer<'
             }
             let Some(part) = item.part_around(steps) else { continue };
             compared_paths.push(part.steps);
-            let states = part.values.map(|value| State::Value(exact_numbers(value)));
+            let is_certain = item.differs_in_known_text(&part);
+            if part.is_secret && !is_certain {
+                continue;
+            }
+            let marks = if part.is_secret { Marks::SENSITIVE } else { Marks::NONE };
+            let states =
+                part.values.as_ref().map(|it| State::Value(exact_numbers(it).marked(marks)));
             let mut differences = doubts_between(new, part.steps, &states, comparer);
-            if item.differs_in_known_text(&part) {
+            if is_certain {
                 for change in &mut differences {
                     change.edit.doubt = None;
                 }
@@ -229,6 +244,7 @@ impl<'i> SketchedItem<'i> {
         for (depth, step) in steps.iter().enumerate() {
             if matches!(step, Step::Index(_))
                 && let Some(list) = self.part_at(&steps[..depth])
+                && !list.is_secret
             {
                 return Some(list);
             }
@@ -236,45 +252,61 @@ impl<'i> SketchedItem<'i> {
         self.part_at(steps)
     }
 
-    /// Whether a part changes whatever its unknown values are: they are the same, and the text around them is not.
+    /// Whether a part changes whatever its unknown values are.
     ///
-    /// Each unknown value must show in the text. Otherwise it may decide a condition, which the sketch can get wrong.
+    /// Each of those must show in the text, and choose nothing. Otherwise the sketch may have taken a wrong branch.
     fn differs_in_known_text(&self, part: &SketchedPart<'_>) -> bool {
-        let mut causes = BTreeSet::new();
-        for item in self.planned {
-            // The instance itself may not exist.
-            if item.address.contains("[*]") {
-                return false;
-            }
-            for steps in item.unknown_paths().filter(|steps| steps.starts_with(part.steps)) {
-                if item.causes(steps).is_empty() || item.has_condition_behind(steps) {
-                    return false;
-                }
-                causes.extend(item.causes(steps).iter().map(|cause| cause.address.as_str()));
-            }
-        }
-        let texts = part.values.map(|value| SketchedText::of(value, &causes));
-        let is_shown =
-            |cause: &&str| texts.new.stand_ins.iter().any(|name| name.starts_with(cause));
-        causes.iter().all(is_shown)
-            && texts.old.stand_ins == texts.new.stand_ins
-            && texts.old.known != texts.new.known
+        let texts = OldAndNew::from_fn(|side| {
+            let causes = names_of_causes(self.planned[side], part.steps)?;
+            let text = SketchedText::of(&part.values[side], &causes.concat());
+            let is_shown = |name: &String| text.stand_ins.iter().any(|it| it.starts_with(name));
+            causes.iter().all(|names| names.iter().any(is_shown)).then_some(text)
+        });
+        let OldAndNew { old: Some(old), new: Some(new) } = texts else { return false };
+        old.stand_ins == new.stand_ins && old.known != new.known
+            || old.is_shorter_than(&new)
+            || new.is_shorter_than(&old)
     }
 
-    /// Returns both sketches at a path, unless the value has a secret or a sketch is incomplete.
+    /// Returns both sketches at a path, unless one is incomplete.
     fn part_at(&self, steps: &'i [Step]) -> Option<SketchedPart<'i>> {
+        let mut is_secret = false;
         for item in self.planned {
-            if value_at(item, steps)?.contains_marks() {
-                return None;
-            }
+            is_secret |= value_at(item, steps)?.contains_marks();
         }
-        let old = value_at(self.sketched.old?, steps)?;
-        let new = value_at(self.sketched.new?, steps)?;
+        let (old, old_marks) = value_at(self.sketched.old?, steps)?.unmark_deep();
+        let (new, new_marks) = value_at(self.sketched.new?, steps)?.unmark_deep();
         if old.contains_unknown() || new.contains_unknown() {
             return None;
         }
-        Some(SketchedPart { steps, values: OldAndNew { old, new } })
+        is_secret |= !(old_marks | new_marks).is_empty();
+        Some(SketchedPart { steps, values: OldAndNew { old, new }, is_secret })
     }
+}
+
+/// Lists the [names](Item::names_of) of each cause of the unknown values at or below a path.
+///
+/// Returns `None` if a sketch cannot show what they do.
+fn names_of_causes(item: &Item, outer: &[Step]) -> Option<Vec<Vec<String>>> {
+    // The instance itself may not exist.
+    if item.address.contains("[*]") {
+        return None;
+    }
+    let mut names = Vec::new();
+    for steps in item.unknown_paths().filter(|steps| steps.starts_with(outer)) {
+        if item.causes(steps).is_empty() || item.has_condition_behind(steps) {
+            return None;
+        }
+        for cause in item.causes(steps) {
+            names.push(item.names_of(steps, cause).into_iter().map(with_dots).collect());
+        }
+    }
+    Some(names)
+}
+
+/// Spells all steps of an address alike: `web["a"].id` becomes `web.a.id`.
+fn with_dots(address: &str) -> String {
+    address.replace('[', ".").replace([']', '"'], "")
 }
 
 /// Sketches the arguments of the added items whose placeholders say little.

@@ -6,7 +6,7 @@
 use std::collections::BTreeSet;
 
 use strata_site::State;
-use strata_site::diff::{Change, Kind, Ledger, WHOLE_HOST};
+use strata_site::diff::{Change, DoubtSource, Kind, Ledger, WHOLE_HOST};
 use strata_site::secrets::SecretTexts;
 
 use super::verdicts::FileVerdicts;
@@ -48,6 +48,14 @@ impl StackOutcome {
     pub(super) fn add_doubt(&mut self, reason: &str) {
         if !self.needs_plan() {
             self.changes.planned.push(Change::doubtful(WHOLE_HOST, WHOLE_HOST, reason, None));
+        }
+    }
+
+    /// Like [`Self::add_doubt`], because the stack reads an output of the stack `source`.
+    pub(super) fn inherit_doubt(&mut self, source: &str) {
+        if !self.needs_plan() {
+            self.add_doubt(&format!("it reads an output of `{source}` that may change"));
+            self.changes.planned[0].doubt_source = DoubtSource::OtherStack;
         }
     }
 

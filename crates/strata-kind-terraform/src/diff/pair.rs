@@ -21,6 +21,7 @@ use strata_value::Value;
 
 use super::account::{FileAccount, FoundChanges, StackPaths};
 use super::boundaries::Boundaries;
+use super::changed::Way;
 use super::compare::{StackComparer, StackDifferences};
 use super::hiding::{self, SecretInputs};
 use super::moved::changes_of_move;
@@ -84,7 +85,7 @@ impl StackPair<'_> {
         EvaluatedSide::evaluate_both(recipes, Some(context.revisions), &context.site.settings)
     }
 
-    pub(super) fn compare(&self) -> StackOutcome {
+    pub(super) fn compare(&self, way: Way) -> StackOutcome {
         let mut exists = OldAndNew::default();
         let recipes = || {
             let recipes = self.recipes();
@@ -92,7 +93,9 @@ impl StackPair<'_> {
             recipes
         };
         let failed = |errors: &Diagnostics| State::failed(errors, self.context.sources);
-        let evaluated = self.evaluate(recipes);
+        let settings = &self.context.site.settings;
+        let revisions = Some(self.context.revisions);
+        let evaluated = EvaluatedSide::evaluate_reached(recipes, revisions, settings, way);
         let sides = match (evaluated.old, evaluated.new) {
             (Ok(_), Ok(_)) if exists.old && !exists.new => {
                 return StackOutcome::of_whole_stack(Kind::Removed, State::Missing, State::Missing);
@@ -135,6 +138,13 @@ impl StackPair<'_> {
         if !outcome.needs_plan() {
             self.add_other_environments(&mut outcome, &sides, exists);
             self.add_blocks_that_defaults_turn_off(&mut outcome, &sides);
+        }
+        if sides.new.lacks_blocks {
+            // Only the blocks show which inputs are used as secrets.
+            if outcome.needs_plan() || hiding::may_show_secret(&outcome.changes) {
+                return self.compare(Way::Any);
+            }
+            outcome.secrets = None;
         }
         outcome
     }
@@ -195,7 +205,10 @@ impl StackPair<'_> {
         sides: &OldAndNew<EvaluatedSide>,
         exists: OldAndNew<bool>,
     ) {
-        let Some(other_sides) = EvaluatedSide::in_any_environment(sides) else { return };
+        let Some(other_sides) = EvaluatedSide::in_any_environment(sides, self.context.revisions)
+        else {
+            return;
+        };
         let mut assumed = BTreeSet::new();
         for unit in all_units(sides) {
             assumed.extend(&unit.assumed);

@@ -56,6 +56,8 @@ pub(crate) struct Plan {
     pub loaded: BTreeSet<PathBuf>,
     /// The files and directories that functions have looked at.
     pub looked_at: BTreeSet<PathBuf>,
+    /// The same, without those that only Terragrunt has looked at.
+    pub read_by_modules: BTreeSet<PathBuf>,
     /// The calls of modules from git or a registry.
     pub remote_calls: Vec<RemoteCall>,
     /// The files and variables that Terragrunt has read, if the stack is one of its units.
@@ -232,6 +234,7 @@ impl LoadedModule {
             self.module.review(&Scope::new().with_functions(&self.functions).keeping_marks());
         let directories = self.module.directories();
         let looked_at = self.host.looked_at.lock().unwrap_or_else(PoisonError::into_inner);
+        let looked_at = self.host.absolute(&*looked_at);
         Plan {
             items,
             review,
@@ -240,7 +243,8 @@ impl LoadedModule {
             root_directory: self.host.absolute(directories.first()),
             directories: self.host.absolute(&directories),
             loaded: self.host.absolute(&self.module.files()),
-            looked_at: self.host.absolute(&*looked_at),
+            read_by_modules: looked_at.clone(),
+            looked_at,
             remote_calls: self.module.remote_calls().to_vec(),
             unit: None,
             has_unread_code: false,

@@ -40,9 +40,7 @@ impl BetweenStacks<'_> {
             let Some(reader) = self.boundary(DiffSide::New, paired) else { continue };
             for (source, boundary) in &sources {
                 if reads_changing_output(&reader, boundary, &outcomes[*source]) {
-                    let name = self.all[*source].name;
-                    let reason = format!("it reads an output of `{name}` that may change");
-                    outcomes[position].add_doubt(&reason);
+                    outcomes[position].inherit_doubt(self.all[*source].name);
                     has_new_doubts = true;
                 }
             }

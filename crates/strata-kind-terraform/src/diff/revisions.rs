@@ -14,7 +14,7 @@ use std::sync::Arc;
 
 use strata_diagnostics::{Diagnostic, Diagnostics, SourceMap, first_of};
 use strata_files::{DiffSide, Disk, OldAndNew, path};
-use strata_repository::diff::Plans;
+use strata_repository::diff::{Plans, SiteInputs};
 use strata_repository::{DiffRequest, Select, Sides, SiteDiff, with_notes};
 use strata_site::diff::{Ledger, Verdict};
 use strata_site::parallel;
@@ -26,13 +26,13 @@ use super::ASSUMED;
 use super::account::StackPaths;
 use super::between::BetweenStacks;
 use super::boundaries::Boundaries;
-use super::changed::ChangedPaths;
+use super::changed::{ChangedPaths, Way};
 use super::coverage::{CombinedReach, StackCoverage};
 use super::hiding::{self, SecretInputs};
 use super::moved::follow_moves;
 use super::outcome::StackOutcome;
 use super::pair::{DiffContext, StackPair};
-use super::pairing::{PairedStack, pair_by_name, selected_among};
+use super::pairing::{PairedStack, ReachBySide, pair_by_name, selected_among};
 use super::parsed::ParsedRevisions;
 use super::tools::{Plan, PlanTool};
 use super::unseen::{ChangedVariableFile, doubt_readers_of_open_files, doubt_readers_of_outputs};
@@ -237,7 +237,31 @@ impl SurveyedRevisions<'_> {
             self.add_commands(&to_plan, &selected, &mut plans);
         }
         let names = names.into_iter().map(str::to_owned).collect();
-        Ok(SiteDiff { notes: notes.into_iter().collect(), plans, ..SiteDiff::new(diff, names) })
+        let notes = notes.into_iter().collect();
+        Ok(SiteDiff { notes, plans, inputs: self.inputs(&reaches), ..SiteDiff::new(diff, names) })
+    }
+
+    /// Lists the directories that have code or variables, and the variables of the root modules.
+    fn inputs(&self, reaches: &[ReachBySide]) -> SiteInputs {
+        let mut directories = BTreeSet::new();
+        for reach in reaches.iter().flatten().flatten() {
+            directories.extend(reach.directories.iter().map(String::as_str));
+        }
+        let mut inputs = SiteInputs::default();
+        for stack in self.found.iter().flat_map(|found| &found.stacks) {
+            directories.insert(&stack.directory);
+            directories.extend(stack.var_files.iter().map(|file| path::parent(file)));
+        }
+        for directory in directories {
+            inputs
+                .directories
+                .insert(path::join(&self.context.revisions.changes.root, directory).into());
+        }
+        for stack in &self.found.new.stacks {
+            let variables = self.surveys.new.variables(&stack.directory);
+            inputs.keys.extend(variables.map(|(name, _)| name.to_owned()));
+        }
+        inputs
     }
 
     /// Adds a command for each of the selected stacks at the positions `to_plan`.
@@ -258,25 +282,27 @@ impl SurveyedRevisions<'_> {
     fn compare_stacks(
         &self,
         selected: &[PairedStack<'_>],
-        affected: &BTreeSet<&str>,
+        affected: &BTreeMap<&str, Way>,
         has_readers_of_states: bool,
     ) -> Vec<StackOutcome> {
         parallel::map_deep(self.all, |paired| {
             let is_selected = selected.iter().any(|other| other.name == paired.name);
             // A stack that is not selected may have an output for one that is.
             let is_needed = is_selected || has_readers_of_states || self.is_unit(paired);
-            if is_needed && affected.contains(paired.name) {
-                StackPair { context: self.context, stacks: paired.stacks }.compare()
-            } else {
-                StackOutcome::default()
-            }
+            let stack = StackPair { context: self.context, stacks: paired.stacks };
+            let way = affected.get(paired.name).filter(|_| is_needed);
+            way.map_or_default(|way| stack.compare(*way))
         })
     }
 
     /// Hides in each stack what any other uses as a secret, whether or not that one is selected.
     ///
     /// A changed value reaches all stacks that have it. A new stack also shows values that have not changed.
-    fn hide_secrets_of_others(&self, affected: &BTreeSet<&str>, outcomes: &mut [StackOutcome]) {
+    fn hide_secrets_of_others(
+        &self,
+        affected: &BTreeMap<&str, Way>,
+        outcomes: &mut [StackOutcome],
+    ) {
         let mut showing = Vec::new();
         let mut known_secrets = Vec::new();
         for (paired, outcome) in self.all.iter().zip(outcomes) {
@@ -288,7 +314,7 @@ impl SurveyedRevisions<'_> {
         let has_new_stack = showing.iter().any(|(paired, _)| paired.stacks.old.is_none());
         let of_stacks = parallel::map_deep(&known_secrets, |(paired, known)| {
             let has_reader = showing.iter().any(|(other, _)| other.name != paired.name);
-            if !has_reader || !(has_new_stack || affected.contains(paired.name)) {
+            if !has_reader || !(has_new_stack || affected.contains_key(paired.name)) {
                 return SecretTexts::default();
             }
             match known {
@@ -462,16 +488,18 @@ impl Assumptions {
                 "the local module where an unknown condition chooses the `source`".to_owned(),
             );
         }
+        let mut notes = self.modules.diagnostics();
+        let hint = "to set variables, give each `[[stack]]` in `strata.toml` an `env`";
+        if !phrases.is_empty() {
+            let message = format!("assumed {}", phrases.join(", and "));
+            notes.push(Diagnostic::info(ASSUMED, message).hint(hint));
+        }
+        // This one is about the changed files, so it shows without `--verbose`.
         if !self.files_of_twins.is_empty() {
             let files = first_of(&self.files_of_twins);
-            phrases.push(format!("no use of {files} in {}", first_of(&self.units_with_twins)));
-        }
-        let mut notes = self.modules.diagnostics();
-        if !phrases.is_empty() {
-            let note = Diagnostic::info(ASSUMED, format!("assumed {}", phrases.join(", and ")));
-            notes.push(
-                note.hint("to set variables, give each `[[stack]]` in `strata.toml` an `env`"),
-            );
+            let message =
+                format!("assumed no use of {files} in {}", first_of(&self.units_with_twins));
+            notes.push(Diagnostic::info("diff-unread", message).hint(hint));
         }
         notes
     }

@@ -4,7 +4,7 @@
 //!
 //! * Both enter only the installed or fetched modules that both have. Otherwise, all of a module would seem to come or go.
 //! * The new side is evaluated first. To save time, the old side borrows from it the items of the blocks that no
-//!   difference can reach.
+//!   difference can reach. If that holds for every block, neither side evaluates any.
 
 use std::collections::BTreeSet;
 use std::path::Path;
@@ -19,6 +19,7 @@ use strata_terraform::stacks::OpenStack;
 use strata_terraform::{Footprint, Item, Purpose, Unreached};
 use strata_value::{SecretLine, SecretTrail, Value};
 
+use super::changed::Way;
 use super::paths::aliases;
 use super::plan::{LoadRecipe, Plan};
 
@@ -36,6 +37,8 @@ pub(crate) struct EvaluatedSide {
     ///
     /// They are listed only if a module is left out because one of the sides cannot enter it.
     pub secret_variables: BTreeSet<String>,
+    /// Whether its blocks are left out, because no difference can reach one.
+    pub lacks_blocks: bool,
     recipe: Option<LoadRecipe>,
     /// Follows the guessed secrets of both sides.
     trail: Option<SecretTrail>,
@@ -60,14 +63,25 @@ impl EvaluatedSide {
         revisions: Option<&Sides>,
         settings: &Settings,
     ) -> OldAndNew<Result<Self, Diagnostics>> {
+        Self::evaluate_reached(recipes, revisions, settings, Way::Any)
+    }
+
+    /// Like [`Self::evaluate_both`], but the sides may [lack their blocks](Self::lacks_blocks).
+    pub(super) fn evaluate_reached(
+        recipes: impl FnOnce() -> OldAndNew<SideRecipe>,
+        revisions: Option<&Sides>,
+        settings: &Settings,
+        way: Way,
+    ) -> OldAndNew<Result<Self, Diagnostics>> {
         let trail = trail_of(settings.guesses(), &[]);
-        let sides = follow(&trail, || Self::of_recipes(recipes(), revisions));
+        let sides = follow(&trail, || Self::of_recipes(recipes(), revisions, way));
         sides.map(|side| Ok(Self { trail: Some(trail.clone()), ..side? }))
     }
 
     fn of_recipes(
         mut recipes: OldAndNew<SideRecipe>,
         revisions: Option<&Sides>,
+        way: Way,
     ) -> OldAndNew<Result<Self, Diagnostics>> {
         let mut installed_in_both = Vec::new();
         if let OldAndNew { old: Some(Ok(old)), new: Some(Ok(new)) } = &recipes {
@@ -87,26 +101,54 @@ impl EvaluatedSide {
                 None => Vec::new(),
             };
         }
+        Self::of_comparable_recipes(recipes, revisions, way)
+    }
 
+    fn of_comparable_recipes(
+        recipes: OldAndNew<SideRecipe>,
+        revisions: Option<&Sides>,
+        way: Way,
+    ) -> OldAndNew<Result<Self, Diagnostics>> {
         let opaque = modules_to_leave_out(&recipes);
+        if way == Way::Inputs
+            && opaque.is_none()
+            && let Some(sides) = Self::without_blocks(&recipes)
+        {
+            return sides;
+        }
         let new = Self::evaluate_without(recipes.new, opaque.as_ref(), None);
         let lender = new.as_ref().ok().filter(|new| new.may_lend_items(revisions));
         let old = Self::evaluate_without(recipes.old, opaque.as_ref(), lender);
         OldAndNew { old, new }
     }
 
+    /// Evaluates only the variables, the locals and the outputs. Returns `None` if a difference can reach a block.
+    fn without_blocks(
+        recipes: &OldAndNew<SideRecipe>,
+    ) -> Option<OldAndNew<Result<Self, Diagnostics>>> {
+        let OldAndNew { old: Some(Ok(old)), new: Some(Ok(new)) } = recipes else { return None };
+        let unreached = new.load().ok()?.module.unreached_since(&old.load().ok()?.module);
+        if !unreached.has_all_blocks() {
+            return None;
+        }
+        Some(OldAndNew { old, new }.map(|recipe| {
+            let mut recipe = recipe.clone();
+            recipe.inputs.skipped = unreached.clone();
+            Ok(Self { lacks_blocks: true, ..Self::evaluate(recipe, None)? })
+        }))
+    }
+
     /// Evaluates both sides again without the defaults of `get_env`. Returns `None` if they took no default.
     pub(super) fn in_any_environment(
         sides: &OldAndNew<Self>,
+        revisions: &Sides,
     ) -> Option<OldAndNew<Result<Self, Diagnostics>>> {
         if all_units(sides).all(|unit| unit.assumed.is_empty()) {
             return None;
         }
         let recipes = sides.as_ref().map(Self::recipe_for_any_environment);
-        let opaque = modules_to_leave_out(&recipes);
-        let new = Self::evaluate_without(recipes.new, opaque.as_ref(), None);
-        let old = Self::evaluate_without(recipes.old, opaque.as_ref(), None);
-        Some(OldAndNew { old, new })
+        let way = if sides.new.lacks_blocks { Way::Inputs } else { Way::Any };
+        Some(Self::of_comparable_recipes(recipes, Some(revisions), way))
     }
 
     fn recipe_for_any_environment(&self) -> SideRecipe {
@@ -181,7 +223,7 @@ impl EvaluatedSide {
         for path in &revisions.changes.changed {
             for alias in aliases(Path::new(path), &revisions.changes) {
                 let is_on_both_sides = self.plan.loaded.contains(&alias) && old_files.exists(path);
-                for looked_at in self.plans().flat_map(|plan| &plan.looked_at) {
+                for looked_at in self.plans().flat_map(|plan| &plan.read_by_modules) {
                     // A function that lists a directory sees whether a file is there.
                     let may_change_listing = !is_on_both_sides && alias.starts_with(looked_at);
                     if may_change_listing || looked_at.starts_with(&alias) {

@@ -216,9 +216,7 @@ pub(super) fn doubt_readers_of_outputs(
                 && may_share_environment(&all[reader], &all[source])
                 && reads_changing_output(reader_unit, source_unit, &outcomes[source])
             {
-                let name = all[source].name;
-                outcomes[reader]
-                    .add_doubt(&format!("it reads an output of `{name}` that may change"));
+                outcomes[reader].inherit_doubt(all[source].name);
                 pending.push(reader);
             }
         }

@@ -6,15 +6,17 @@
 
 mod between;
 mod host_files;
+mod moved;
 mod opened;
 mod request;
 mod sides;
 
 use std::collections::BTreeSet;
+use std::path::PathBuf;
 use std::sync::Arc;
 
 use strata_diagnostics::{Diagnostic, Diagnostics, Report};
-use strata_files::OldAndNew;
+use strata_files::{Changes, OldAndNew, path};
 use strata_site::AnyFleet;
 use strata_site::diff::Diff;
 use strata_site::diff::layout::LayoutOptions;
@@ -37,11 +39,21 @@ pub struct SiteDiff {
     pub pair: Option<OldAndNew<String>>,
     /// The two sides, if they are fleets. For two hosts, both are the same.
     pub fleets: Option<OldAndNew<Arc<dyn AnyFleet>>>,
+    /// What the site reads, if it has no fleets to say so.
+    pub inputs: SiteInputs,
     /// What there is to say besides the notes of the diff.
     pub notes: Vec<Diagnostic>,
     /// The messages from reading the inputs.
     pub warnings: Vec<Report>,
     pub plans: Plans,
+}
+
+/// The places and the names of what a site reads.
+#[derive(Default)]
+pub struct SiteInputs {
+    /// They are absolute, and have no links.
+    pub directories: BTreeSet<PathBuf>,
+    pub keys: BTreeSet<String>,
 }
 
 /// How to see a change with the kind's own program, for `--to-plan`.
@@ -69,17 +81,30 @@ impl OpenSite {
         let mut result = if let Some(names) = request.between {
             self.kind.compare_between(self, names, request)?
         } else {
-            let sides = Sides::open(self, request)?;
-            let result = self.kind.compare_revisions(self, &sides, request);
-            // If git has failed, files only seemed missing or broken.
-            sides.check()?;
-            result?
+            self.compare_revisions(request)?
         };
         // `--reveal` shows only suspected secrets, so the copies of declared ones must be found.
         if request.audience == Audience::Published || self.settings.reveals_suspected_secrets {
             result.hide_with_filter_of(&self.settings);
         }
         result.warnings.extend(self.take_warnings());
+        Ok(result)
+    }
+
+    fn compare_revisions(&self, request: &DiffRequest<'_>) -> Result<SiteDiff, Diagnostics> {
+        let in_git = Sides::open(self, request)?;
+        let moved = in_git.after_move_of(self)?;
+        let sides = moved.as_ref().unwrap_or(&in_git);
+        let result = self.kind.compare_revisions(self, sides, request);
+        // If git has failed, files only seemed missing or broken.
+        in_git.check()?;
+        sides.check()?;
+        let mut result = result?;
+        if moved.is_some() {
+            // A file that the move has left behind seems to be deleted, which matters only if the site read it.
+            let Changes { root, changed, .. } = &*in_git.changes;
+            result.diff.not_read.retain(|name| changed.contains(&path::join(root, name)));
+        }
         Ok(result)
     }
 }
@@ -91,6 +116,7 @@ impl SiteDiff {
             names,
             pair: None,
             fleets: None,
+            inputs: SiteInputs::default(),
             notes: Vec::new(),
             warnings: Vec::new(),
             plans: Plans::default(),

@@ -69,6 +69,19 @@ impl OpenedRevisions {
 }
 
 impl RevisionPair {
+    /// Opens a pair in which the old revision has a moved directory in its new place too.
+    pub(super) fn after_move(
+        root: &Path,
+        versions: [Version; 2],
+        installed: &[String],
+        directory: &OldAndNew<PathBuf>,
+    ) -> Result<Self, Diagnostics> {
+        let opened = Revision::compare(root, &versions, installed);
+        let ([mut old, new], mut changes) = opened.map_err(|error| revision_error(&error))?;
+        old.follow_move(&directory.old, &directory.new, &new, &mut changes);
+        Ok(Self::new(versions, [old, new], changes))
+    }
+
     fn open(
         root: &Path,
         versions: [Version; 2],
@@ -76,12 +89,16 @@ impl RevisionPair {
     ) -> Result<Self, Diagnostics> {
         let opened = Revision::compare(root, &versions, installed);
         let (revisions, changes) = opened.map_err(|error| revision_error(&error))?;
-        Ok(Self {
+        Ok(Self::new(versions, revisions, changes))
+    }
+
+    fn new(versions: [Version; 2], revisions: [Revision; 2], changes: Changes) -> Self {
+        Self {
             versions,
             revisions: OldAndNew::from(revisions).map(Arc::new),
             changes: Arc::new(changes),
             shared: Arc::default(),
-        })
+        }
     }
 }
 

@@ -32,9 +32,22 @@ impl Sides {
     pub fn open(site: &OpenSite, request: &DiffRequest<'_>) -> Result<Self, Diagnostics> {
         let root = site.repository()?.root;
         let own = OpenedRevisions::default();
-        let RevisionPair { versions, revisions, changes, shared } =
-            request.opened.unwrap_or(&own).of(&root, request, &site.kind.installed(site))?;
-        Ok(Self {
+        let installed = site.kind.installed(site);
+        Ok(Self::of_pair(site, request.opened.unwrap_or(&own).of(&root, request, &installed)?))
+    }
+
+    /// If git has moved the site, opens the revisions again as if the old one had it in the new place.
+    pub(super) fn after_move_of(&self, site: &OpenSite) -> Result<Option<Self>, Diagnostics> {
+        let Some(directory) = self.move_of(site) else { return Ok(None) };
+        let root = Path::new(&self.changes.root);
+        let installed = site.kind.installed(site);
+        let pair = RevisionPair::after_move(root, self.versions.clone(), &installed, &directory)?;
+        Ok(Some(Self::of_pair(site, pair)))
+    }
+
+    fn of_pair(site: &OpenSite, pair: RevisionPair) -> Self {
+        let RevisionPair { versions, revisions, changes, shared } = pair;
+        Self {
             names: versions.each_ref().map(name_of).into(),
             settings: revisions.as_ref().map(|revision| site.settings.in_version(&**revision)),
             revisions,
@@ -42,7 +55,7 @@ impl Sides {
             shared,
             versions,
             failure: OnceLock::new(),
-        })
+        }
     }
 
     pub fn files(&self) -> OldAndNew<Arc<dyn Files>> {

@@ -60,6 +60,8 @@ pub enum DoubtSource {
     BlindSpot,
     /// Another doubt, from which this one only follows.
     OtherDoubt,
+    /// Another stack, whose output the host reads.
+    OtherStack,
     /// The hosts that fit a sample, and differ from its typical host.
     UntypicalHosts,
 }

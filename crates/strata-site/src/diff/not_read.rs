@@ -9,6 +9,8 @@ use super::{Diff, is_document};
 // Each row of the table is a list of words.
 const DATA: &str = "cfg conf csv cue env eyaml hcl hocon ini json json5 jsonc jsonnet libsonnet \
     nomad properties sls tf tfvars tofu toml xml yaml yml";
+/// Only Terraform, Terragrunt and Hiera have these.
+const ALWAYS_INPUT: &str = "eyaml hcl tf tfvars tofu";
 /// These may follow the extension of data, as in `values.yaml.j2`.
 const TEMPLATES: &str = "enc epp erb gotmpl in j2 jinja jinja2 template tftpl tmpl tpl";
 /// Ansible takes any file in these for data.
@@ -67,6 +69,13 @@ impl FileClass {
         } else {
             Self::Other
         }
+    }
+
+    /// Whether the path of a data file says that it configures hosts, wherever it is and whatever it has.
+    pub fn is_always_input(path: &str) -> bool {
+        let (directory, name) = path.rsplit_once('/').unwrap_or(("", path));
+        name.split('.').skip(1).any(|extension| has(ALWAYS_INPUT, extension))
+            || directory.split('/').any(|name| has(DATA_DIRECTORIES, name))
     }
 
     /// Whether a directory belongs to tests, documentation or examples.

@@ -46,7 +46,7 @@ impl Edit {
     }
 
     /// Whether a host is new or retired.
-    pub(crate) fn is_of_presence(&self) -> bool {
+    pub fn is_of_presence(&self) -> bool {
         self.key == WHOLE_HOST && self.is_one_sided()
     }
 

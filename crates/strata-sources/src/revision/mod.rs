@@ -5,6 +5,7 @@ mod error;
 pub mod git;
 mod history;
 mod line_endings;
+mod moved;
 mod objects;
 mod work_tree;
 
@@ -80,12 +81,15 @@ enum Node {
     Link(Blob),
     /// A tracked file that is the same on the disk.
     Unchanged,
+    /// Such a file, which the disk has at this other path. See [`Revision::follow_move`].
+    LeftBehind(PathBuf),
     /// A submodule that is the same on the disk.
     UnchangedDirectory,
     /// Whatever the disk has at this path and below it.
     OnDisk,
 }
 
+#[derive(Clone)]
 struct Blob {
     objects: Arc<Objects>,
     id: String,
@@ -324,6 +328,9 @@ impl Files for Revision {
                     }
                     (contents, _) => Ok(contents),
                 }
+            }
+            Some((_, Node::LeftBehind(file))) => {
+                Files::read(&Disk::unconfined(), &file.slashed(), limit)
             }
             Some(_) => Err(SourceError::Directory { path: path.to_owned() }.into()),
             None => Ok(None),

@@ -65,8 +65,12 @@ impl Context {
     /// Resolves a path in the module, and checks that functions may look there.
     pub(super) fn allowed(&self, path: &str) -> Result<String, FunctionError> {
         let path = path::join(&self.directory, path);
-        if self.host.may_read(&path) {
-            return if self.host.is_unavailable(&path) { Err(unavailable()) } else { Ok(path) };
+        let may_read = self.host.may_read(&path);
+        if self.host.is_unavailable(&path) {
+            return Err(unavailable());
+        }
+        if may_read {
+            return Ok(path);
         }
         Err(FunctionError::argument(0, "the path leads out of the module")
             .code(FunctionError::REFUSED)

@@ -118,6 +118,15 @@ pub(crate) fn json_text(value: &Value) -> Value {
     CALL.evaluate(&scope).unwrap_or_else(|_| Value::dynamic())
 }
 
+/// Reads a file through the function `file` of a scope, which knows where functions may look.
+pub(crate) fn text_of_file(scope: &Scope<'_>, path: &str) -> Option<Value> {
+    static CALL: LazyLock<Expression> = LazyLock::new(|| {
+        let parsed = Parsed::expression(SourceFile::new("", "file(path)"));
+        Expression::of_tree(&parsed, parsed.file())
+    });
+    CALL.evaluate(&scope.isolated(Map::from_iter([(Key::new("path"), Value::text(path))]))).ok()
+}
+
 /// Whether a function belongs to a provider that would have to run.
 pub(crate) fn is_provided(name: &str) -> bool {
     name.starts_with("provider::") && !name.starts_with("provider::terraform::")

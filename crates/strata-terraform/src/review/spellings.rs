@@ -8,13 +8,12 @@ use std::collections::BTreeSet;
 use std::sync::Arc;
 
 use hashbrown::HashMap;
-use strata_diagnostics::SourceFile;
-use strata_syntax::Parsed;
-use strata_value::{Key, Step, Value};
+use strata_value::{Step, Value};
 
 use super::spelling_set::Spellings;
 use super::{Calls, Wording};
 use crate::Expression;
+use crate::functions::text_of_file;
 use crate::links::{Link, part_of};
 use crate::run::Run;
 use crate::state::{Node, Place};
@@ -89,15 +88,8 @@ impl<'r, 'c, 's> Speller<'r, 'c, 's> {
         }
     }
 
-    /// Reads a template through `file`, which knows where functions may look.
     fn template(&mut self, path: &str) -> Arc<Calls> {
-        let read = || {
-            let call = Parsed::expression(SourceFile::new("", "file(path)"));
-            let names = [(Key::new("path"), Value::text(path))].into_iter().collect();
-            let text =
-                Expression::of_tree(&call, call.file()).evaluate(&self.run.scope.isolated(names));
-            Some(Calls::of_template(text.ok()?.as_str()?))
-        };
+        let read = || Some(Calls::of_template(text_of_file(self.run.scope, path)?.as_str()?));
         let known = self.memo.templates.entry_ref(path);
         Arc::clone(known.or_insert_with(|| Arc::new(read().unwrap_or_default())))
     }

@@ -19,27 +19,39 @@ const MAX_ENTRIES: usize = 500;
 
 impl Survey<'_> {
     /// Whether the data or the templates of a stack may name one of some paths outside its directories.
-    pub fn may_name_in_data(&self, stack: &StackDefinition, reach: &Reach, paths: &[&str]) -> bool {
-        // Code can cut an absolute path instead of adding `..`, and Terragrunt has functions for any directory.
-        if self.is_unit(stack) || self.may_have_absolute_path(reach) {
+    ///
+    /// An exit that may lead anywhere counts only for `data`. It is hardly meant for one of the `others`, such as code.
+    pub fn may_name_in_data(
+        &self,
+        stack: &StackDefinition,
+        reach: &Reach,
+        data: &[&str],
+        others: &[&str],
+    ) -> bool {
+        // Code can cut an absolute path, instead of adding `..` to it.
+        if !data.is_empty() && self.may_have_absolute_path(reach) {
             return true;
         }
         let mut exits = reach.exits.clone();
+        exits.extend(&reach.passed_exits);
         for text in stack.vars.iter().chain(stack.environment.values()) {
             exits.extend(&Exits::of(text));
         }
         // These are positions in `other_files`.
         let mut unread: BTreeSet<usize> = (0..self.listing.other_files.len()).collect();
         loop {
-            if paths.iter().any(|path| exits.may_lead_to(path)) {
+            let known = exits.without_any_path();
+            if data.iter().any(|path| exits.may_lead_to(path))
+                || others.iter().any(|path| known.may_lead_to(path))
+            {
                 return true;
             }
             let mut reached = Vec::new();
             for &position in &unread {
                 let path = &self.listing.other_files[position];
-                let is_own =
-                    reach.directories.iter().any(|directory| below(directory, path).is_some());
-                if is_own || (!exits.is_empty() && exits.may_lead_to(path)) {
+                let mut directories = reach.directories.iter().chain(&reach.passed);
+                let is_own = directories.any(|directory| below(directory, path).is_some());
+                if is_own || (!known.is_empty() && known.may_lead_to(path)) {
                     reached.push(position);
                 }
             }
@@ -70,7 +82,7 @@ impl Survey<'_> {
                 let Some(path) = pending.pop() else { return exits };
                 if let Ok(Some(bytes)) = self.files.read(&path, u64::MAX) {
                     // Terraform's functions refuse a text that is not UTF-8.
-                    exits.extend(&exits_of_text(std::str::from_utf8(&bytes).unwrap_or_default()));
+                    exits.extend(&Exits::of_data(std::str::from_utf8(&bytes).unwrap_or_default()));
                 } else if let Ok(Some(names)) = self.files.list(&path, Entries::All) {
                     pending.extend(names.iter().map(|name| path::join(&path, name)));
                 } else {
@@ -82,14 +94,4 @@ impl Survey<'_> {
             exits
         })
     }
-}
-
-/// Finds the exits of a file. A template that computes directories may name any path.
-fn exits_of_text(text: &str) -> Exits {
-    let mut exits = Exits::of(text);
-    let may_be_template = text.contains("${") || text.contains("%{");
-    if may_be_template && (text.contains("dirname(") || text.contains("abspath(")) {
-        exits.allow_any_path();
-    }
-    exits
 }

@@ -23,6 +23,7 @@
 
 mod alignment;
 mod atlantis;
+mod broken;
 mod environments;
 mod indirect;
 mod labels;

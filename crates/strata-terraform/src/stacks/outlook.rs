@@ -10,6 +10,7 @@ use std::collections::BTreeSet;
 use strata_eval::Scope;
 use strata_value::Value;
 
+use super::broken;
 use crate::declarations::Declarations;
 use crate::early;
 
@@ -54,7 +55,10 @@ impl ModuleTextScan {
                 outlook.local_sources.push(source);
             }
         }
-        for (file, _) in &declared.texts {
+        for file in &declared.broken {
+            outlook.local_sources.extend(broken::local_sources(file.text()));
+        }
+        for file in declared.texts.iter().map(|(file, _)| file).chain(&declared.broken) {
             let text = file.text();
             // A `..` in the source of a local module is not an exit, because that module is part of the stack.
             outlook.exits.add_where(text, |offset| {
@@ -81,6 +85,20 @@ impl Exits {
         let mut exits = Self::default();
         exits.add_where(text, |_| true);
         exits
+    }
+
+    /// Finds the exits in a file or a value. A template that computes directories may name any path.
+    pub(super) fn of_data(text: &str) -> Self {
+        let mut exits = Self::of(text);
+        let may_be_template = text.contains("${") || text.contains("%{");
+        if may_be_template && (text.contains("dirname(") || text.contains("abspath(")) {
+            exits.allow_any_path();
+        }
+        exits
+    }
+
+    pub(super) fn without_any_path(&self) -> Self {
+        Self(self.0.iter().filter(|exit| !exit.is_empty()).cloned().collect())
     }
 
     /// Adds the exit that may lead anywhere.

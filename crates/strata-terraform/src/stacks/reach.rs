@@ -16,6 +16,8 @@ pub struct Reach {
     pub directories: BTreeSet<String>,
     /// The files and directories that Terragrunt reads or looks for.
     pub files: BTreeSet<String>,
+    /// Those among them that the module may read too: the directory of the unit, and the paths in its inputs.
+    pub passed: BTreeSet<String>,
     /// See [`Footprint::unseen`](crate::Footprint::unseen).
     pub unseen: BTreeSet<Mention>,
     /// Whether the stack may name a path outside its directories, for example with `..`.
@@ -24,8 +26,12 @@ pub struct Reach {
     pub reads_files: bool,
     /// Whether the stack may have a `terraform_remote_state`.
     pub reads_states: bool,
+    /// Whether a file of the stack has an error that keeps it from loading.
+    pub is_broken: bool,
     pub(super) uses_workspace: bool,
     pub(super) exits: Exits,
+    /// The exits in the values and the files that Terragrunt gives the module.
+    pub(super) passed_exits: Exits,
 }
 
 impl Reach {
@@ -55,10 +61,7 @@ impl Survey<'_> {
                 continue;
             };
             pending.extend(&module.calls);
-            // A broken file may have any call.
-            if !module.errors.is_empty() {
-                reach.exits.allow_any_path();
-            }
+            reach.is_broken |= !module.errors.is_empty();
             let outlook = ModuleTextScan::of(&module.declared);
             reach.exits.extend(&outlook.exits);
             reach.reads_files |= outlook.reads_files;

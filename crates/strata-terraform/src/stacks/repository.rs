@@ -80,6 +80,10 @@ impl RepositoryHost {
         let top = path::join(&working_directory, &files.identity(&repository.top));
         Self { files, working_directory, top, environment: BTreeMap::new() }
     }
+
+    fn real(&self, path: &str) -> String {
+        path::join(&self.working_directory, &self.files.identity(path))
+    }
 }
 
 impl Host for RepositoryHost {
@@ -88,14 +92,16 @@ impl Host for RepositoryHost {
     }
 
     fn may_read(&self, path: &str) -> bool {
-        let real = path::join(&self.working_directory, &self.files.identity(path));
+        let real = self.real(path);
         let Some(from_top) = below(&self.top, &real) else { return false };
         from_top.split('/').all(|name| name != ".git")
     }
 
+    /// Only the machine that plans has the files outside the repository.
     fn is_unavailable(&self, path: &str) -> bool {
         let absolute = path::join(&self.working_directory, path);
-        crate::is_ignored_and_absent(&*self.files, &self.top, &absolute)
+        below(&self.top, &self.real(path)).is_none()
+            || crate::is_ignored_and_absent(&*self.files, &self.top, &absolute)
     }
 
     fn working_directory(&self) -> String {

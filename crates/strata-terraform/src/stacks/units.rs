@@ -8,6 +8,7 @@ use std::sync::Arc;
 
 use strata_files::path::{self, below};
 
+use super::outlook::Exits;
 use super::survey::SurveyedModule;
 use super::{Reach, RepositoryHost, StackDefinition, Survey};
 use crate::terragrunt::{
@@ -172,17 +173,30 @@ impl Survey<'_> {
     pub(super) fn reach_of_unit(&self, stack: &StackDefinition, reach: &mut Reach) -> Vec<String> {
         let top = self.absolute_top();
         let mut modules = BTreeSet::new();
-        for env_fallback in [EnvFallback::Default, EnvFallback::Unknown] {
+        for mut env_fallback in [EnvFallback::Default, EnvFallback::Unknown] {
+            if self.checkout.unit(stack, env_fallback).fails() {
+                env_fallback = EnvFallback::Tolerant;
+            }
             let unit = self.checkout.unit(stack, env_fallback);
             let footprint = &unit.footprint;
             let mut named = unit.paths_in_inputs(&top);
+            reach.passed.extend(named.iter().filter_map(|path| from_top(&top, path)));
+            for text in unit.passed_texts() {
+                reach.passed_exits.extend(&Exits::of_data(&text));
+                // Code can cut an absolute path, instead of adding `..` to it.
+                if text.contains(&top) {
+                    reach.passed_exits.allow_any_path();
+                }
+            }
             named.extend(unit.dependency_files().into_iter().map(|(file, _)| file));
             for path in footprint.loaded.iter().chain(&footprint.looked_at).chain(&named) {
                 reach.files.extend(from_top(&top, path));
             }
             reach.unseen.extend(footprint.unseen.iter().cloned());
             if unit.fails() {
-                reach.exits.allow_any_path();
+                let loaded = footprint.loaded.iter().filter_map(|file| from_top(&top, file));
+                self.add_names_of_unit(&stack.directory, &Vec::from_iter(loaded), reach);
+                reach.is_broken = true;
             }
             modules.extend(self.module_of(stack, env_fallback));
             if let Some(Generation { template: Some(template), .. }) = &footprint.generation
@@ -191,6 +205,7 @@ impl Survey<'_> {
                 if self.modules.contains_key(template.as_str()) {
                     modules.insert(template.clone());
                 }
+                reach.passed.insert(template.clone());
                 reach.files.insert(template);
             }
             // If the unit has taken no default, the second round would give the same result.
@@ -199,6 +214,7 @@ impl Survey<'_> {
             }
         }
         reach.files.insert(stack.directory.clone());
+        reach.passed.insert(stack.directory.clone());
         // The unit's own directory is a module only if it has code.
         if self.modules.contains_key(stack.directory.as_str()) {
             modules.insert(stack.directory.clone());

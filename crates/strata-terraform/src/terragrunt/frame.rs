@@ -28,6 +28,7 @@ use crate::review::ANY;
 /// The name and the expression of a local.
 type Local = (Key, AttributeCode);
 
+#[derive(Clone)]
 pub(super) struct Frame {
     pub session: Arc<Session>,
     pub file: Arc<TerragruntFile>,
@@ -183,7 +184,7 @@ impl Frame {
     pub(super) fn blocks(&self, blocks: &[Block]) -> Result<Map, Diagnostics> {
         let mut entries: Vec<(Key, Value)> = Vec::new();
         for block in blocks {
-            let members = self.with_partial_contents(self.body(&block.body)?, &block.contents)?;
+            let members = self.with_partial_contents(self.body(&block.body)?, &block.contents);
             let mut value = Value::object(members).at(origin(block.span));
             if let Some(label) = block.label {
                 // The last entry of a type has all its labels so far, and wins in the map.
@@ -198,33 +199,23 @@ impl Frame {
     }
 
     /// Adds the known code and the unknown parts to a `generate` block whose `contents` is unknown, if it can.
-    fn with_partial_contents(
-        &self,
-        block: Map,
-        parts: &[TemplatePart],
-    ) -> Result<Map, Diagnostics> {
+    fn with_partial_contents(&self, block: Map, parts: &[TemplatePart]) -> Map {
         let contents = block.get(Key::new("contents"));
         let Some(unknown) = contents.filter(|contents| contents.contains_unknown()) else {
-            return Ok(block);
+            return block;
         };
-        let mut values = Vec::new();
-        for part in parts {
-            values.push(match part {
-                TemplatePart::Text(text) => Value::string(text.as_str()),
-                TemplatePart::Interpolation(code) => self.value(code)?,
-            });
-        }
         let path = block.get(Key::new("path")).and_then(Value::as_str);
         let is_code =
             path.is_some_and(|path| [".tf", ".tofu"].iter().any(|end| path.ends_with(end)));
-        if parts.is_empty() || !is_code {
-            return Ok(block);
+        let mut values = Vec::new();
+        if parts.is_empty() || !is_code || self.add_parts(parts, &mut values).is_none() {
+            return block;
         }
-        let Some(code) = generated_text::joined(&values) else { return Ok(block) };
+        let Some(code) = generated_text::joined(&values) else { return block };
         values.retain(Value::contains_unknown);
         let added = [(KNOWN_CODE, code), (UNKNOWN_PARTS, Value::tuple(values))];
         let added = added.map(|(name, value)| (Key::new(name), value.at(unknown.origin())));
-        Ok(cloned_entries(&block).chain(added).collect())
+        cloned_entries(&block).chain(added).collect()
     }
 
     /// Returns the path of a branch, with [`ANY`] for its unknown part. Returns `None` if it is null.
@@ -256,7 +247,7 @@ impl Frame {
     }
 
     /// Evaluates an attribute, and gives the result its origins and traces.
-    fn value(&self, code: &AttributeCode) -> Result<Value, Diagnostics> {
+    pub(super) fn value(&self, code: &AttributeCode) -> Result<Value, Diagnostics> {
         if let Some(layers) = self.merge_arguments(code)? {
             let traces = &mut self.session.notes().traces;
             let merged = Merger { strategy: Strategy::Shallow, traces }.layers(&layers)?;

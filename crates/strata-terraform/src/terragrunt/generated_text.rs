@@ -9,9 +9,12 @@
 
 use strata_diagnostics::SourceFile;
 use strata_syntax::{SyntaxKind, ast, lex, parse_body};
-use strata_value::Value;
+use strata_value::{Type, Value, convert};
 
 use super::code::AttributeCode;
+use super::frame::Frame;
+use super::member;
+use crate::items::iterators;
 
 /// The member of a block that has the code with the calls.
 pub(super) const KNOWN_CODE: &str = "known_code";
@@ -33,21 +36,71 @@ const STATIC_ARGUMENTS: [&str; 5] = ["alias", "default", "required_version", "so
 pub(super) enum TemplatePart {
     Text(String),
     Interpolation(Box<AttributeCode>),
+    If { condition: Box<AttributeCode>, then: Vec<Self>, otherwise: Vec<Self> },
+    For { key: Option<String>, value: String, collection: Box<AttributeCode>, body: Vec<Self> },
 }
 
 impl TemplatePart {
-    /// Splits a template. Returns nothing for other code, and for a template with a directive.
+    /// Splits a template. Returns nothing for other code.
     pub(super) fn all_of(syntax: ast::Expression<'_>, file: &SourceFile) -> Vec<Self> {
         let ast::Expression::Template(template) = syntax else { return Vec::new() };
-        let parts = template.parts().map(|part| match part {
-            ast::Part::Text(text) => Some(Self::Text(text.value().into_owned())),
-            ast::Part::Interpolation(interpolation) => {
-                let code = AttributeCode::new(interpolation.expression()?, file);
-                Some(Self::Interpolation(Box::new(code)))
+        Self::list(&mut template.parts(), file).unwrap_or_default()
+    }
+
+    fn list(
+        parts: &mut dyn Iterator<Item = ast::Part<'_>>,
+        file: &SourceFile,
+    ) -> Option<Vec<Self>> {
+        parts.map(|part| Self::of(part, file)).collect()
+    }
+
+    /// The parser's limit on nesting bounds the recursion.
+    fn of(part: ast::Part<'_>, file: &SourceFile) -> Option<Self> {
+        let code = |syntax: Option<_>| Some(Box::new(AttributeCode::new(syntax?, file)));
+        Some(match part {
+            ast::Part::Text(text) => Self::Text(text.value().into_owned()),
+            ast::Part::Interpolation(it) => Self::Interpolation(code(it.expression())?),
+            ast::Part::If(it) => Self::If {
+                condition: code(it.condition())?,
+                then: Self::list(&mut it.then_parts(), file)?,
+                otherwise: Self::list(&mut it.else_parts(), file)?,
+            },
+            ast::Part::For(it) => Self::For {
+                key: it.names()?.key.map(|name| name.text().to_owned()),
+                value: it.names()?.value.text().to_owned(),
+                collection: code(it.collection())?,
+                body: Self::list(&mut it.parts(), file)?,
+            },
+        })
+    }
+}
+
+impl Frame {
+    /// Adds the values of the parts that a template writes. Returns `None` if a directive is unknown.
+    pub(super) fn add_parts(&self, parts: &[TemplatePart], values: &mut Vec<Value>) -> Option<()> {
+        for part in parts {
+            match part {
+                TemplatePart::Text(text) => values.push(Value::string(text.as_str())),
+                TemplatePart::Interpolation(code) => values.push(self.value(code).ok()?),
+                TemplatePart::If { condition, then, otherwise } => {
+                    let holds =
+                        convert(&self.value(condition).ok()?, &Type::Bool).ok()?.as_bool()?;
+                    self.add_parts(if holds { then } else { otherwise }, values)?;
+                }
+                TemplatePart::For { key, value, collection, body } => {
+                    let all = iterators(&self.value(collection).ok()?, &collection.expression);
+                    for iterator in all.ok()?? {
+                        let mut inner = self.clone();
+                        if let Some(key) = key {
+                            inner.define(key, member(&iterator, "key")?.clone());
+                        }
+                        inner.define(value, member(&iterator, "value")?.clone());
+                        inner.add_parts(body, values)?;
+                    }
+                }
             }
-            ast::Part::If(_) | ast::Part::For(_) => None,
-        });
-        parts.collect::<Option<_>>().unwrap_or_default()
+        }
+        Some(())
     }
 }
 
@@ -57,7 +110,7 @@ pub(super) fn joined(parts: &[Value]) -> Option<Value> {
     for part in parts {
         let (part, _) = part.unmark();
         if part.is_known() {
-            marked += strata_value::convert(&part, &strata_value::Type::String).ok()?.as_str()?;
+            marked += convert(&part, &Type::String).ok()?.as_str()?;
         } else {
             marked += MARKER;
         }

@@ -25,6 +25,8 @@ pub(crate) struct Handover {
     pub arguments: Vec<Argument>,
     /// The settings that show nowhere in the module, such as the backend and the hooks.
     pub settings: Value,
+    /// Digests the blocks that generate files.
+    pub generated: u64,
     /// The `terragrunt.hcl` of the unit.
     pub file: Arc<SourceFile>,
     /// The locals of that file, each with the location of its expression.
@@ -74,7 +76,9 @@ impl Unit {
             }
         }
         let generation = self.footprint.generation.as_ref();
+        let generated = config.settings.get(Key::new("generate"));
         let mut handover = Handover {
+            generated: generated.map_or(0, |blocks| traces.of(blocks).identity),
             inputs: config.inputs.known.clone(),
             other_inputs: config.inputs.unknown_rest.clone(),
             layers: config.layers.clone(),

@@ -238,6 +238,19 @@ impl Unit {
         paths
     }
 
+    /// Lists the strings that the module gets: those of the inputs, the generated files and the extra arguments.
+    pub(crate) fn passed_texts(&self) -> Vec<String> {
+        let Ok(config) = &self.config else { return Vec::new() };
+        let inputs = config.inputs.known.iter().map(|input| &input.value);
+        let generated = config.settings.get(Key::new("generate"));
+        let mut texts = Vec::new();
+        for value in inputs.chain(generated).chain(config.terraform_blocks("extra_arguments")) {
+            let (value, _) = value.unmark_deep();
+            texts.extend(value.leaves().filter_map(|(_, leaf)| Some(leaf.as_str()?.to_owned())));
+        }
+        texts
+    }
+
     /// Fails if a chain of dependencies leads back to this unit. `unit_in` evaluates the unit in a directory.
     pub(crate) fn check_cycle(
         &self,

@@ -76,10 +76,9 @@ impl Sites {
             }
         }
 
-        let results = review.diffs.iter_mut().map(|(_, result)| result).chain(&mut lacking_keys);
-        self.join_accounts(results.map(|result| &mut result.diff), &request);
-        if let Some((_, first)) = review.diffs.first() {
-            review.failures.retain(|(site, _)| !site.is_untouched_in(&first.diff));
+        let not_read = self.join_accounts(&mut review, &lacking_keys, &request);
+        if !review.diffs.is_empty() {
+            review.failures.retain(|(site, _)| !site.is_untouched_by(&not_read));
         }
         if review.failures.is_empty() {
             let results: Vec<_> = review.results().chain(&lacking_keys).collect();

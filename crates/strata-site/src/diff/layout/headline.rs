@@ -5,7 +5,7 @@
 
 use std::collections::BTreeSet;
 
-use strata_diagnostics::{count, one_line, thousands};
+use strata_diagnostics::{count, thousands};
 use strata_files::OldAndNew;
 
 use super::largest_gap::{data_of_missing_modules, first_and_more, largest_gap};
@@ -238,7 +238,7 @@ fn answer_for_hosts(diff: &Diff) -> String {
 
 /// Says how many differences there are between two named sides.
 fn answer_for_pair(diff: &Diff, names: OldAndNew<&str>, options: &LayoutOptions<'_>) -> String {
-    let both = format!("{} and {}", one_line(names.old), one_line(names.new));
+    let both = format!("{} and {}", options.name(names.old), options.name(names.new));
     let as_samples = if diff.has_samples { ", as samples" } else { "" };
     let changes = differences(diff);
     if changes.is_empty() && diff.is_conclusive() {

@@ -45,6 +45,7 @@ mod subjects;
 mod values;
 mod whole_resource;
 
+use strata_diagnostics::one_line;
 use strata_files::OldAndNew;
 
 use super::outline::Note;
@@ -64,6 +65,8 @@ pub struct LayoutOptions<'o> {
     pub are_peers: bool,
     /// The fleet and the IDs of two compared hosts, for looking up their facts.
     pub facts: Option<(&'o dyn AnyFleet, OldAndNew<HostId>)>,
+    /// Whether the headline has the names of sites and hosts in backticks, as it has those of files.
+    pub quotes_names: bool,
     /// How much to say about a change.
     pub extent: Extent,
     /// The number of columns that a line may take.
@@ -176,6 +179,7 @@ impl LayoutOptions<'_> {
             pair: None,
             are_peers: false,
             facts: None,
+            quotes_names: false,
             extent: Extent::Brief,
             columns: 100,
             max_lines: usize::MAX,
@@ -191,6 +195,11 @@ impl LayoutOptions<'_> {
     /// Whether the diff is one of Terraform stacks. See [`About::has_plans`].
     pub fn has_plans(&self) -> bool {
         self.compared == Compared::Stacks
+    }
+
+    /// Writes the name of a site or a host for the headline.
+    pub fn name(&self, name: &str) -> String {
+        if self.quotes_names { format!("`{}`", one_line(name)) } else { one_line(name) }
     }
 
     /// Whether its keys are addresses such as `var.size`, whose dots need no quotes.

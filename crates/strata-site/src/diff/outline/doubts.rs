@@ -1,7 +1,7 @@
 //! Joins the doubts that have one cause, so that an outline explains the cause once.
 //!
 //! A *doubt* is the reason why a change is not certain. All missing modules count as one cause, and so
-//! do all unknown facts. Other doubts have one cause if their texts are equal.
+//! do all unknown facts, and all other stacks. Other doubts have one cause if their texts are equal.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -28,6 +28,7 @@ pub struct SharedDoubt<'d> {
 enum Cause<'d> {
     MissingModules,
     UnknownFacts,
+    OtherStacks,
     Other(&'d str),
 }
 
@@ -132,6 +133,7 @@ fn cause_of(change: &Change) -> Option<Cause<'_>> {
     Some(match change.missing_input {
         Some(MissingInput::Module(_)) => Cause::MissingModules,
         Some(MissingInput::Fact(_)) => Cause::UnknownFacts,
+        None if change.doubt_source == DoubtSource::OtherStack => Cause::OtherStacks,
         None => Cause::Other(reason),
     })
 }
@@ -142,8 +144,11 @@ fn cause_of(change: &Change) -> Option<Cause<'_>> {
 pub(super) fn explanation(changes: &[&Change]) -> String {
     let first = changes[0];
     let mut reason = first.edit.doubt.clone().unwrap_or_default();
-    let Some(first_input) = &first.missing_input else { return reason };
     let have_one_reason = changes.iter().all(|change| change.edit.doubt == first.edit.doubt);
+    if first.doubt_source == DoubtSource::OtherStack && !have_one_reason {
+        return "each reads an output of another stack that may change".to_owned();
+    }
+    let Some(first_input) = &first.missing_input else { return reason };
     if !have_one_reason {
         reason = missing_inputs_in_words(first_input, changes);
     }

@@ -37,6 +37,8 @@ pub enum Topic {
     NoEffect,
     /// How Strata has read the site. Every run would repeat it.
     Background,
+    /// Which sites Strata has guessed. Only `--verbose` shows it.
+    Guess,
 }
 
 /// Notes, split by whether they fit.
@@ -135,7 +137,8 @@ impl From<Diagnostic> for Note {
         let topic = match diagnostic.code {
             "site-no-facts" => Topic::Samples,
             "diff-not-compared" | "hiera-unknown-level" => Topic::Omission,
-            "diff-assumed" | "site-host-list" => Topic::Warning,
+            "site-host-list" => Topic::Warning,
+            "site-found" if diagnostic.severity == Severity::Note => Topic::Guess,
             "diff-unread" => Topic::NoEffect,
             "hiera-datadir" => Topic::Background,
             _ if diagnostic.severity == Severity::Note => Topic::Background,

@@ -4,13 +4,13 @@ use std::collections::BTreeSet;
 use std::hash::Hash;
 
 use hashbrown::HashSet;
-use strata_diagnostics::Span;
+use strata_diagnostics::{Diagnostics, Span};
 use strata_value::{Key, Marks, Value};
 
 use super::{Position, Presence, Walk};
 use crate::blocks::{Block, Text};
-use crate::causes::Origins;
 use crate::links::{Link, part_of};
+use crate::origins::Origins;
 use crate::resolve::Target;
 use crate::review::mentions::{ArgumentKind, names_path, paths_in};
 use crate::review::spelling_set::Spellings;
@@ -142,7 +142,12 @@ impl<'c> Walk<'c, '_> {
         expression: &Expression,
         is_value: bool,
     ) -> Option<Value> {
-        let result = self.run.evaluate(&at.place, expression);
+        // A name such as `tags` in `ignore_changes` is no value, and its error needs no message.
+        let result = if is_value || self.run.view().resolves(&at.place, expression) {
+            self.run.evaluate(&at.place, expression)
+        } else {
+            Err(Diagnostics::new())
+        };
         let is_present = at.presence != Presence::Absent;
         let is_open = self.has_open_input(at, expression)
             || !result.as_ref().is_ok_and(|it| !(is_present && it.contains_unknown()));
@@ -276,7 +281,8 @@ impl<'c> Walk<'c, '_> {
     }
 
     fn waits_for_provider(&self, place: &Place<'c>, expression: &Expression) -> bool {
-        let origins = Origins::of(self.run.view(), [(place.clone(), expression, Vec::new())]);
+        let origins =
+            Origins::of(self.run.view(), self.run.scope, [(place.clone(), expression, Vec::new())]);
         origins.causes.iter().any(|it| it.source != Source::Variable)
     }
 

@@ -209,7 +209,15 @@ impl HostPair<'_> {
     }
 
     pub(super) fn add_errors_of_new_host(&mut self) {
-        if let Some((ErrorTrend::Starts, error)) = first_changed_tolerated_error(self.catalogs) {
+        let catalog = &self.catalogs.new.catalog;
+        // A name in code that was there before is no new typo. The server has that module.
+        let only_lacks_module = |error: &Diagnostic| {
+            let location = Location::at(span_of(error).start, &self.catalogs.new.sources);
+            is_of_unlisted_code(error, catalog)
+                && location.is_some_and(|it| !self.comparison.changed_code.contains(&&*it.file))
+        };
+        let errors = catalog.tolerated_errors.iter().filter(|error| !only_lacks_module(error));
+        if let Some(error) = errors.min_by_key(|error| is_of_unlisted_code(error, catalog)) {
             self.add_likely_failure(error);
         }
         self.add_refusals();

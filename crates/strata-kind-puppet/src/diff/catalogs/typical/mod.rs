@@ -68,6 +68,8 @@ pub(super) struct TypicalComparison<'t> {
     footprint: OnceLock<Option<Footprint>>,
     /// The errors of the old side, each as the doubt that it would be if it were new, and whether a named host has it.
     old_errors: Mutex<BTreeMap<String, bool>>,
+    /// Those among them that only name a module which is not installed.
+    errors_of_modules: Mutex<HashSet<String>>,
     /// The classes of the named hosts that compile on the new side.
     working_classes: Mutex<HashSet<String>>,
     /// Whether a sample is left out although it probably reaches the change.
@@ -89,6 +91,7 @@ impl<'t> TypicalComparison<'t> {
             name_branches: NameBranches::find(fleets.new, &changed_code, found),
             changed_code,
             old_errors: Mutex::default(),
+            errors_of_modules: Mutex::default(),
             working_classes: Mutex::default(),
             has_skipped: AtomicBool::default(),
             uses: fleets.new.parts.iter().map(|_| OnceLock::new()).collect(),
@@ -173,7 +176,19 @@ impl<'t> TypicalComparison<'t> {
     /// For example, a new node of a role inherits the errors that come from the assumptions about that role.
     /// A made-up host lacks the data of a real one, so its errors excuse no named host.
     fn excuse_old_errors(&self, found: &mut Differences) {
+        let mut new_hosts = HashSet::new();
+        for group in found.resources.iter().flatten() {
+            if group.changes.iter().any(|change| change.edit.is_of_presence()) {
+                new_hosts.extend(group.hosts.iter().copied());
+            }
+        }
         for group in found.resources.iter_mut().flatten() {
+            if group.hosts.iter().all(|host| new_hosts.contains(host)) {
+                let known = lock(&self.errors_of_modules);
+                group
+                    .changes
+                    .retain(|it| it.edit.doubt.as_ref().is_none_or(|it| !known.contains(it)));
+            }
             let is_named = group
                 .hosts
                 .iter()
@@ -186,6 +201,9 @@ impl<'t> TypicalComparison<'t> {
                     change.risk = change.risk.min(Risk::MayFail);
                 }
             }
+        }
+        if let Some(groups) = &mut found.resources {
+            groups.retain(|group| !group.changes.is_empty());
         }
     }
 
@@ -222,6 +240,9 @@ impl<'t> TypicalComparison<'t> {
             let is_of_any_host = is_of_unlisted_code(error, catalogs.old);
             *lock(&self.old_errors).entry(ErrorTrend::Starts.doubt(error)).or_default() |=
                 is_named || is_of_any_host;
+            if is_of_any_host {
+                lock(&self.errors_of_modules).insert(ErrorTrend::Starts.doubt(error));
+            }
         }
         if is_named && !catalogs.new.has_failed_statement {
             let classes = catalogs.new.classes.iter().map(|class| class.name.clone());
