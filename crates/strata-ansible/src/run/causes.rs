@@ -113,6 +113,7 @@ impl<'p> Comparison<'p> {
         let mut files: Vec<_> =
             trace.records.iter().flat_map(|it| &it.changed_files).cloned().collect();
         let mut names = Vec::new();
+        let reads_changed_file = !files.is_empty();
         let identity = own.summary(*position).identity;
         let twin =
             suspects[side.other()].iter().find(|it| other.summary(**it).identity == identity);
@@ -129,6 +130,10 @@ impl<'p> Comparison<'p> {
                     names.push(format!("hostvars[…].{}", crate::shape::shown(&question.name)));
                 }
                 None if keys.contains(&question.name) => {}
+                // The file explains the difference. Beside it, this name would read as a change.
+                None if reads_changed_file
+                    && is_unknown(&question.answer)
+                    && is_unknown(answer) => {}
                 None if written_in.is_empty() => names.push(crate::shape::shown(&question.name)),
                 None => files.extend(written_in),
             }
@@ -224,13 +229,15 @@ impl<'p> Comparison<'p> {
 /// For example, an encrypted file may define `port`. After its removal, `port | default(80)` is known, but may be the same.
 fn are_vague(answers: &[(&Question, Binding)], keys: &BTreeSet<String>) -> bool {
     for (question, other) in answers {
-        let is_unknown =
-            matches!(question.answer, Binding::Unknown(_)) || matches!(other, Binding::Unknown(_));
-        if !is_unknown || keys.contains(&question.name) {
+        if !(is_unknown(&question.answer) || is_unknown(other)) || keys.contains(&question.name) {
             return false;
         }
     }
     !answers.is_empty()
+}
+
+const fn is_unknown(answer: &Binding) -> bool {
+    matches!(answer, Binding::Unknown(_))
 }
 
 /// Lists the identities of the changed files in which the values of an answer are written.

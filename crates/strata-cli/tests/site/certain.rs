@@ -173,3 +173,29 @@ fn a_new_host_does_not_fail_for_a_module_that_the_server_has() {
         assert_eq!(text.contains("may fail"), may_fail, "{text}");
     }
 }
+
+#[test]
+fn a_name_that_equals_a_directory_is_no_path() {
+    let Some(site) = repository(
+        r#"put main.tf 'module "platform" { source = "./platform" }' \
+            'resource "a_group" "main" { name = "platform" }' 'variable "size" { default = 1 }'
+        put platform/main.tf 'resource "a_key" "main" {}'; put platform/README.md one
+        put terraform.tfvars.example 'size = 2'"#,
+    ) else {
+        return;
+    };
+    let edits =
+        "echo two >>platform/README.md; echo '# x' >>platform/main.tf; sed -i s/2/3/ *.example";
+    has(&site.diff_after(0, edits), "no differences");
+    site.run("sed -i 's/name =/source_dir =/' main.tf; commit");
+    has(&site.diff_after(1, "echo three >>platform/README.md"), "README.md` was not compared");
+}
+
+#[test]
+fn a_change_leaves_harmless_files_out_of_the_first_line() {
+    let setup = format!("{}\nput docker/requirements.txt one", stack_with("\"one\""));
+    let Some(site) = repository(&setup) else { return };
+    let text = site.diff_after(4, "sed -i s/one/two/ app/main.tf docker/requirements.txt");
+    assert_eq!(first_line(&text), "1 of 1 stack changes");
+    has(&text, "not read  docker/requirements.txt");
+}

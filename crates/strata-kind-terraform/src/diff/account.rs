@@ -280,7 +280,8 @@ impl<'a> FileAccount<'a> {
                 return Ok(Evidence::NoInput);
             }
         }
-        if self.may_set_variables(file) {
+        let is_example = has_extension(Path::new(file.path), &["example", "sample"]);
+        if !is_example && self.may_set_variables(file) {
             return Err(gaps::VARIABLE_FILE);
         }
         if file.aliases.iter().all(|alias| self.is_incidental(alias) || self.is_test_of_site(alias))

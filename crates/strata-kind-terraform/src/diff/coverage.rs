@@ -18,8 +18,8 @@ use super::hidden_directories;
 use super::pair::DiffContext;
 use super::pairing::ReachBySide;
 use super::paths::{
-    defines_units, is_absent_submodule, is_incidental, is_terraform_file,
-    is_terraform_or_terragrunt_file,
+    CODE_SUFFIXES, defines_units, has_suffix, is_absent_submodule, is_incidental,
+    is_terraform_file, is_terraform_or_terragrunt_file,
 };
 use super::unseen::may_read_unseen;
 use super::wrappers::WrapperFiles;
@@ -157,6 +157,9 @@ impl StackCoverage<'_> {
             // The unit in that directory has judged the file.
         } else if self.is_module(directory) {
             ledger.add_gap(Gap::UNCALLED_MODULE, directory);
+            if has_suffix(path, &CODE_SUFFIXES) {
+                ledger.mark_read(absolute);
+            }
         } else if is_terraform_file(path)
             && !self.is_var_file_of_a_stack(absolute)
             && !may_read_unseen(&self.reach.unseen, absolute, self.changed.top)

@@ -406,7 +406,7 @@ fn code_at(spans: &[Span], sources: &SourceMap) -> Option<Value> {
     for span in spans {
         let (file, range) = sources.resolve(*span)?;
         let code = strata_terraform::without_comments(file.text().get(range)?);
-        for line in code.lines() {
+        for line in code.lines().filter(|line| !line.trim().is_empty()) {
             lines.push(line.trim_end().to_owned());
         }
     }

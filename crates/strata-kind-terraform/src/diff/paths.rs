@@ -38,7 +38,7 @@ pub(super) fn aliases(path: &Path, changes: &Changes) -> Vec<PathBuf> {
     aliases
 }
 
-/// Whether a file is a document, is a test in Go, or belongs to another tool, given its relative path.
+/// Whether a file is a document, an example or a test in Go, or belongs to another tool, given its relative path.
 ///
 /// Hidden files belong to other tools, except `.terraform` and the lock file, which chooses the providers.
 pub(super) fn is_incidental(path: &Path) -> bool {
@@ -48,7 +48,7 @@ pub(super) fn is_incidental(path: &Path) -> bool {
     is_hidden
         || is_document(path)
         || path.ends_with(Settings::FILE_NAME)
-        || has_extension(path, &["md"])
+        || has_extension(path, &["md", "example", "sample"])
         || path.to_string_lossy().ends_with("_test.go")
 }
 

@@ -92,6 +92,7 @@ impl Mention {
 pub(super) enum ArgumentKind {
     Command,
     WorkingDirectory,
+    LocalPath,
     Other,
 }
 
@@ -100,6 +101,7 @@ impl ArgumentKind {
         match name {
             "command" => Self::Command,
             "working_dir" => Self::WorkingDirectory,
+            _ if names_path(name) => Self::LocalPath,
             _ => Self::Other,
         }
     }
@@ -129,7 +131,10 @@ pub(super) fn paths_in(kind: ArgumentKind, text: &str) -> Vec<String> {
             None => !part.is_empty() && !part.contains('\n'),
         };
         // A program that only learns of a directory may read any file there, but hardly takes them all.
-        let is_vague = kind == ArgumentKind::WorkingDirectory || !is_command && part != text;
+        // And `name = "platform"` is hardly about the module in `platform/`.
+        let is_vague = kind == ArgumentKind::WorkingDirectory
+            || !is_command && part != text
+            || kind == ArgumentKind::Other && !part.contains(['/', '.']);
         if is_path && is_vague && !part.contains(ANY) {
             paths.push(format!("{part}/{ANY}"));
         } else if is_path {

@@ -20,10 +20,11 @@ pub(super) fn largest_gap(diff: &Diff) -> Option<String> {
     }
     // The last of the largest wins, so the least telling ones come first.
     let mut clauses = Vec::new();
-    if !diff.not_read.is_empty() {
+    // A file that is no data seldom reaches a host, so it is news only where nothing else is.
+    if !diff.unread_data.is_empty() || !diff.not_read.is_empty() && diff.affected_hosts() == [0, 0]
+    {
         let names = if diff.unread_data.is_empty() { &diff.not_read } else { &diff.unread_data };
         let verb = if names.len() == 1 { "was" } else { "were" };
-        // A file that is no data seldom reaches a host.
         clauses
             .push((diff.unread_data.len(), format!("{} {verb} not read", first_and_more(names))));
     }
