@@ -58,7 +58,9 @@ PATTERNS = {
 # These fit every kind, which `<_>` stands for.
 ANY = """(<b> ? <_> : <_>) | try(<_>, <_>) | coalesce(<z>, <_>) | element([<_>, <_>], <i>) | lookup(<m>, "a", <_>) | one([<_>])
     | (<l>)[<i>] | (<m>).a | jsondecode(jsonencode(<_>)) | yamldecode(yamlencode(<_>)) | sensitive(<_>) | nonsensitive(<_>)
-    | ephemeralasnull(<_>) | regex(<re>, <s>) | yamldecode(file(<file>)) | lookup(<m>, <s>)"""
+    | ephemeralasnull(<_>) | regex(<re>, <s>) | yamldecode(file(<file>)) | lookup(<m>, <s>) | assumenotnull(<_>)
+    | assumeequal(<_>, <_>) | assumestringprefix(<s>, <s>) | assumelistlength(<l>, <u>, <u>) | assumesetlengthmin(<l>, <u>)
+    | assumemaplengthmax(<m>, <u>) | convert(<a>, list(string)) | convert(<m>, object({ a = optional(number, 80) }))"""
 # Each type with its kind, and values as `-var` and the environment give them.
 TYPES = [
     ("", "s", ["eu", "[1]", "007"]),

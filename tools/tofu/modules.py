@@ -98,7 +98,7 @@ class Module:
     def resource(self, name):
         lines = [f"input = {self.value()}"] + self.pick([[], [], ["count = 2"], ["for_each = toset(var.zones)"]])
         lifecycle = self.some(
-            "create_before_destroy = true", self.condition("precondition"), self.condition("postcondition"),
+            "create_before_destroy = true", self.pick(["destroy = false", 'prevent_destroy = var.name == "live"']), self.condition("precondition"), self.condition("postcondition"),
             "ignore_changes = " + self.pick(["all", "[input]", '[input["a"], triggers_replace]']),
             *[f"replace_triggered_by = [{it}]" for it in self.resources[-1:]],
         )

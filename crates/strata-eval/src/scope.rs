@@ -2,6 +2,7 @@
 
 use std::sync::atomic::AtomicBool;
 
+use strata_diagnostics::is_near_miss;
 use strata_value::{Key, Map, Value};
 
 use crate::{Function, Functions, TemplateTrace};
@@ -100,6 +101,15 @@ impl<'p> Scope<'p> {
     /// Looks up a function, starting in this scope and moving outward.
     pub fn function(&self, name: Key) -> Option<&Function> {
         self.scopes().find_map(|scope| scope.functions?.get(name))
+    }
+
+    /// Returns the [fallback](Functions::set_fallback) for a name that no table has.
+    pub(crate) fn fallback_for(&self, name: Key) -> Option<&Function> {
+        let fallback = self.scopes().find_map(|scope| scope.functions?.fallback.as_ref())?;
+        let name = name.as_str()?;
+        let is_type = matches!(name, "list" | "set" | "map" | "object" | "tuple" | "optional");
+        let is_misspelled = self.function_names().iter().any(|known| is_near_miss(name, known));
+        (!is_type && !is_misspelled).then_some(fallback)
     }
 
     /// Returns whether this scope or a visible ancestor has a variable table.

@@ -161,7 +161,8 @@ fn read(checkout: Checkout, reading: &Reading, hosts: &[Facts]) -> Table {
         // The root modules of stacks differ in their variables.
         host_rules.push(data.as_ref().map_or_default(|data| HostRules {
             declared: Some(data.variables.iter().map(|variable| variable.name).collect()),
-            computed: data.unknown_in_code.clone(),
+            computed: data.unknown.clone(),
+            may_declare_more: data.has_unread_code,
             ..HostRules::default()
         }));
         stacks.dropped.push(data.as_ref().map_or_default(|stack| stack.dropped.clone()));

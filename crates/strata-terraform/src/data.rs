@@ -25,8 +25,10 @@ pub struct Data {
     pub values: Result<Map, Diagnostics>,
     /// The members of values that their types do not have. Terraform drops them without a word.
     pub dropped: Vec<DroppedMember>,
-    /// The locals and arguments that [`Module::data_with_code`] leaves out, because they are unknown as a whole.
-    pub unknown_in_code: Vec<Key>,
+    /// The keys that `values` lacks because they are unknown as a whole.
+    pub unknown: Vec<Key>,
+    /// Whether code that Strata has not read may declare further keys.
+    pub has_unread_code: bool,
 }
 
 /// A file that sets variables, or that has their defaults.
@@ -90,6 +92,8 @@ impl Module {
         let mut values = Vec::new();
         let mut errors = Diagnostics::new();
         let mut dropped = Vec::new();
+        let mut unknown = Vec::new();
+        let unit = self.configuration.unit.as_ref();
         let undeclared = Variable::new(Span::NONE);
         for name in self.configuration.variables.keys() {
             let variable = declared.get(name).unwrap_or(&undeclared);
@@ -98,6 +102,13 @@ impl Module {
             variables.push(DeclaredVariable { name, origin: origin(variable.span), is_secret });
             for written in files.iter().filter_map(|it| it.values.get(name)) {
                 add_dropped(name, written, variable.ty(), &mut dropped);
+            }
+            let is_passed = |file: &VariableFile| {
+                file.kind == VariableFile::KINDS[3] && file.values.get(name).is_some()
+            };
+            if unit.is_some_and(|it| it.has_unread_variables) && !files.iter().any(is_passed) {
+                unknown.push(name);
+                continue;
             }
             let node = Node { frame: 0, kind: Kind::Variable, name };
             let result = run.node(node);
@@ -134,7 +145,8 @@ impl Module {
             }
         }
         let values = if errors.is_empty() { Ok(Map::from_iter(values)) } else { Err(errors) };
-        Data { files, variables, values, dropped, unknown_in_code: Vec::new() }
+        let has_unread_code = unit.is_some_and(|it| it.has_unread_code);
+        Data { files, variables, values, dropped, unknown, has_unread_code }
     }
 
     /// Lists the files of the root module that have defaults.

@@ -4,17 +4,18 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::sync::{Arc, OnceLock};
 
 use strata_diagnostics::{Diagnostic, Diagnostics, SourceFile, SourceMap, Span};
+use strata_eval::type_expression::TypeExpression;
 use strata_files::{Entries, FileError, Files, path};
 use strata_syntax::Parsed;
 use strata_syntax::schema::{Block, Body, Schema, SchemaError};
-use strata_value::Marks;
+use strata_value::{Marks, Value};
 
 use crate::blocks::{Blocks, members};
 use crate::resolve::ObjectIndex;
 use crate::review::Malformed;
 use crate::stacks::ModuleTextScan;
-use crate::variable::{Variable, constant};
-use crate::{Expression, Source, secrets};
+use crate::variable::{Variable, conform, constant, read_type};
+use crate::{Expression, Source, digest, secrets};
 
 /// Whether a directory has configuration files.
 pub fn has_module(files: &dyn Files, directory: &str) -> bool {
@@ -75,6 +76,22 @@ pub(crate) struct Declarations {
 pub(crate) struct Output {
     pub(crate) marks: Marks,
     pub(crate) value: Option<Expression>,
+    ty: Option<TypeExpression>,
+    /// The digest of the type as it is written, or zero.
+    pub(crate) type_code: u64,
+}
+
+impl Output {
+    /// Gives the result of its expression its type and its marks.
+    pub(crate) fn finish(&self, value: &Value) -> Result<Value, Diagnostics> {
+        conform(value, self.ty.as_ref()).map(|it| it.marked(self.marks)).map_err(|error| {
+            // The path to the problem has the keys of maps, which may be secrets.
+            let message =
+                format!("the value does not fit the output's `type`: {}", error.problem());
+            let span = self.value.as_ref().map_or(Span::NONE, |it| it.span);
+            Diagnostic::error("module-declaration", message).at(span, "").into()
+        })
+    }
 }
 
 impl Declarations {
@@ -194,8 +211,14 @@ impl Reader {
     fn output(&mut self, block: &Block<'_>, file: &SourceFile) {
         let Some(label) = block.labels.first() else { return };
         let output = self.found.outputs.entry(label.value.to_string()).or_default();
-        let schema = Schema::new().optional("value").optional("sensitive").optional("ephemeral");
+        let names = ["value", "type", "sensitive", "ephemeral"];
+        let schema = names.into_iter().fold(Schema::new(), Schema::optional);
         for attribute in block.body.partial_content(&schema).0.attributes {
+            if attribute.name == "type" {
+                output.ty = attribute.expression.and_then(|it| read_type(it, file).ok());
+                output.type_code = digest::of_code(&file.text()[attribute.range]);
+                continue;
+            }
             let Some(mark) = secrets::mark_of_flag(&attribute.name) else {
                 output.value = attribute.expression.map(|it| Expression::new(it, file));
                 continue;

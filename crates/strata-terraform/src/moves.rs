@@ -13,6 +13,8 @@ pub struct Moves {
     moved: Vec<[String; 2]>,
     /// What leaves the state, but is not destroyed.
     forgotten: Vec<String>,
+    /// The resources that have `destroy = false`.
+    kept: Vec<String>,
     imported: Vec<String>,
 }
 
@@ -38,6 +40,13 @@ impl Module {
                 let destroys = member(&block, "lifecycle").and_then(|it| member(it, "destroy"));
                 if destroys.and_then(Value::as_bool) != Some(true) {
                     moves.forgotten.extend(address(&block, "from"));
+                }
+            }
+            for text in texts.values() {
+                let destroys = text.written.as_ref().and_then(|it| member(it, "destroy"));
+                if let (Some(owner), Some(false)) = (&text.owner, destroys.and_then(Value::as_bool))
+                {
+                    moves.kept.push(format!("{}{owner}", frame.prefix));
                 }
             }
         }
@@ -83,6 +92,11 @@ impl Moves {
     /// Whether a `removed` block keeps the object at an address from being destroyed.
     pub fn forgets(&self, address: &str) -> bool {
         self.forgotten.iter().any(|start| rest_after(start, address).is_some())
+    }
+
+    /// Whether the object at an address belongs to a resource with `destroy = false`.
+    pub fn keeps(&self, address: &str) -> bool {
+        self.kept.iter().any(|start| rest_after(start, address).is_some())
     }
 
     /// Whether an `import` block without `for_each` names an address.

@@ -189,8 +189,8 @@ impl<'c, 's> Run<'c, 's> {
             Kind::Local => Ok(assigned.map_or(Value::NULL, |it| it.value)),
             // The attribute of a missing output is an error where it is used, which `try` can catch.
             Kind::Output => {
-                let marks = declared.outputs.get(node.text()).map_or_default(|it| it.marks);
-                Ok(assigned.map_or(Value::NULL, |it| it.value).marked(marks))
+                let value = assigned.map_or(Value::NULL, |it| it.value);
+                declared.outputs.get(node.text()).map_or(Ok(Value::NULL), |it| it.finish(&value))
             }
             Kind::Instances => self.expand(node, assigned.map(|it| it.value)),
             Kind::Call => Ok(self.view().outputs(node)),

@@ -25,7 +25,7 @@ impl Module {
             .settings_in_code(scope)
             .into_iter()
             .partition(|entry| entry.value.unmark().0.is_known());
-        data.unknown_in_code.extend(unknown.iter().map(|entry| entry.key));
+        data.unknown.extend(unknown.iter().map(|entry| entry.key));
         let secrets = secret_leaves(variables.iter().chain(&settings));
         for Entry { key, key_origin, value } in &mut settings {
             let plain = value.unmark_deep().0;

@@ -4,7 +4,7 @@ use strata_diagnostics::{Diagnostic, Diagnostics, SourceFile, Span};
 use strata_eval::type_expression::{self, Mode, TypeExpression, type_string};
 use strata_eval::{Compiler, Scope, static_analysis};
 use strata_syntax::schema::{self, Body, Schema};
-use strata_value::{Marks, Type, Value, convert};
+use strata_value::{ConvertError, Marks, Type, Value, convert};
 
 use crate::declarations::diagnostics;
 use crate::expression::{all, with_origins};
@@ -130,9 +130,7 @@ impl Variable {
         if value.is_null() && !self.is_nullable {
             return Err(invalid("it must not be null".to_owned()).hint("set a value").into());
         }
-        let defaults = self.ty.as_ref().and_then(|it| it.defaults.as_ref());
-        let complete = defaults.map_or_else(|| value.clone(), |defaults| defaults.apply(value));
-        convert(&complete, ty).map(|value| value.marked(self.marks)).map_err(|error| {
+        conform(value, self.ty.as_ref()).map(|value| value.marked(self.marks)).map_err(|error| {
             // The path to the problem has the keys of maps.
             let is_secret = !self.marks.is_empty() || value.contains_marks();
             let invalid =
@@ -151,7 +149,13 @@ impl Variable {
     }
 }
 
-fn read_type(
+/// Fills in the optional attributes of a type, and converts a value to it.
+pub(crate) fn conform(value: &Value, ty: Option<&TypeExpression>) -> Result<Value, ConvertError> {
+    let Some(TypeExpression { ty, defaults }) = ty else { return Ok(value.clone()) };
+    convert(&defaults.as_ref().map_or_else(|| value.clone(), |it| it.apply(value)), ty)
+}
+
+pub(crate) fn read_type(
     expression: schema::Expression<'_>,
     file: &SourceFile,
 ) -> Result<TypeExpression, Diagnostics> {

@@ -135,7 +135,7 @@ fn the_gate_checks_between_units() {
     }
     for change in [
         &mock(merge),
-        r#"unit live/new 'dependency "a" {' 'config_path = "../gone"' 'skip_outputs = true' '}' 'inputs = { zone = "b" }'"#,
+        r#"unit live/new 'dependency "a" {' 'config_path = "../gone"' 'enabled = false' '}' 'inputs = { zone = "b" }'"#,
         "sed -i s/size/cores/ modules/web/main.tf live/db/*.hcl",
         // One variable goes and an unrelated one comes.
         r#"sed -i 's/"size"/"name"/; s/cpus = var.size/name = var.name/' modules/web/main.tf"#,

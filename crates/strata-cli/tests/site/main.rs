@@ -33,6 +33,7 @@ mod output;
 mod puppet8;
 mod puppet_work;
 mod refusals;
+mod releases;
 mod review;
 mod secrets;
 mod settings;

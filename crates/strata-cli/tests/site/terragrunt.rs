@@ -292,7 +292,7 @@ fn a_stack_file_stands_for_the_units_that_strata_cannot_list() {
         &site.diff_after(4, "sed -i 's|../stacks/shop|${get_repo_root()}/live|' live/*.hcl"),
         "nest too deeply",
     );
-    let unsupported = r"sed -i 's/^path.*/&\nautoinclude {}/' live/*.hcl";
+    let unsupported = "echo 'fleet {}' >>live/terragrunt.stack.hcl";
     assert_eq!(site.to_plan_after(unsupported), ["live"]);
     site.run(&format!("{unsupported}; commit; echo 7 >units/db/spare.txt"));
     site.says(0, "strata diff --to-plan", "cd live && terragrunt run --all plan)");

@@ -14,7 +14,8 @@ use crate::{Function, FunctionError, ParameterType};
 impl<'e> Evaluation<'e> {
     pub(super) fn call(&mut self, id: InstructionId, at: u32) -> Value {
         let site = *self.code.call(at);
-        let Some(function) = self.scope.function(site.name) else {
+        let known = self.scope.function(site.name);
+        let Some(function) = known.or_else(|| self.scope.fallback_for(site.name)) else {
             return self.fail(message::unknown_function(self.scope, &site, self.code.span(id)));
         };
         if let Function::Builtin(builtin) = function

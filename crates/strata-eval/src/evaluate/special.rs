@@ -25,7 +25,9 @@ impl Evaluation<'_> {
         match special {
             Special::Try => self.try_each(site, arguments),
             Special::Can => self.can(&arguments[0]),
-            Special::Convert => self.convert_to(function, site, &arguments[0]),
+            Special::Convert | Special::ConvertWithDefaults => {
+                self.convert_to(special, function, site, &arguments[0])
+            }
             Special::TemplateString => {
                 self.template_string(function, site, &arguments[0], &arguments[1])
             }
@@ -93,18 +95,30 @@ impl Evaluation<'_> {
         value
     }
 
-    fn convert_to(&mut self, function: &Function, site: &Call, argument: &Argument) -> Value {
+    fn convert_to(
+        &mut self,
+        special: Special,
+        function: &Function,
+        site: &Call,
+        argument: &Argument,
+    ) -> Value {
         let before = self.errors.mark();
         let value = self.argument_value(argument);
-        let ty = match self.code.type_argument(site) {
-            Some(Ok(ty)) => ty,
-            Some(Err(errors)) => {
+        let Some(written) = self.code.type_argument(site) else { return Value::dynamic() };
+        let has_defaults = matches!(special, Special::ConvertWithDefaults);
+        let target = if has_defaults {
+            written.with_defaults.as_ref().map(|it| (&it.ty, it.defaults.as_ref()))
+        } else {
+            written.plain.as_ref().map(|ty| (ty, None))
+        };
+        let (ty, defaults) = match target {
+            Ok(target) => target,
+            Err(errors) => {
                 for error in errors {
                     self.errors.push(error.clone());
                 }
                 return Value::dynamic();
             }
-            None => return Value::dynamic(),
         };
         if self.errors.since(before) {
             return Value::dynamic();
@@ -113,9 +127,10 @@ impl Evaluation<'_> {
         // unknown value. As in Go HCL, a known value must have even the optional
         // attributes.
         let (bare, marks) = value.unmark_deep();
+        let bare = defaults.map_or_else(|| bare.clone(), |defaults| defaults.apply(&bare));
         let converted = convert(&bare, ty).and_then(|result| match result.ty() {
             of if !bare.is_known() => Ok(Value::unknown_of(of)),
-            of if ty.has_optional() => convert(&bare, &of),
+            of if ty.has_optional() && !has_defaults => convert(&bare, &of),
             _ => Ok(result),
         });
         match converted {

@@ -51,6 +51,8 @@ pub enum Special {
     Can,
     /// `convert` converts its first argument to the type in its second.
     Convert,
+    /// Terraform's `convert` also fills in the optional attributes.
+    ConvertWithDefaults,
     /// `templatestring` evaluates a string as a template.
     TemplateString,
 }

@@ -84,6 +84,7 @@ impl Function {
 #[derive(Clone, Debug, Default)]
 pub struct Functions {
     by_name: HashMap<Key, Function>,
+    pub(crate) fallback: Option<Function>,
 }
 
 impl Functions {
@@ -95,6 +96,11 @@ impl Functions {
     /// Adds a function, replacing any with the same name.
     pub fn insert(&mut self, name: &str, function: Function) {
         self.by_name.insert(Key::new(name), function);
+    }
+
+    /// Sets the function for all other names, except those that look like a misspelling of a known one.
+    pub fn set_fallback(&mut self, function: Function) {
+        self.fallback = Some(function);
     }
 
     /// Looks up a function by name.

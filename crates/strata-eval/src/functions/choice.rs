@@ -95,6 +95,15 @@ fn coalesce_lists(args: &[Value]) -> Result<Value, FunctionError> {
     Err(FunctionError::new("all lists are empty").hint("add a default as the last argument"))
 }
 
+pub(super) const CONVERT_PARAMETERS: &[Parameter<'static>] = &[
+    Parameter::new("value", ParameterType::Any, "The value to convert."),
+    Parameter::new(
+        "type",
+        ParameterType::Any,
+        "A type such as `string`, `list(number)` or `object({…})`.",
+    ),
+];
+
 /// From Go HCL's `ext/tryfunc` and `ext/typeexpr`.
 pub(super) const REFERENCE: &[Builtin] = &[
     Builtin::new(
@@ -106,14 +115,7 @@ pub(super) const REFERENCE: &[Builtin] = &[
     Builtin::new(
         "convert",
         "Converts a value to a type, for example `convert(\"5\", number)`.",
-        &[
-            Parameter::new("value", ParameterType::Any, "The value to convert."),
-            Parameter::new(
-                "type",
-                ParameterType::Any,
-                "A type such as `string`, `list(number)` or `object({…})`.",
-            ),
-        ],
+        CONVERT_PARAMETERS,
         Body::Special(Special::Convert),
     )
     .nullable(),

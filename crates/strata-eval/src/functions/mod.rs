@@ -75,7 +75,7 @@ pub fn standard() -> &'static Functions {
     TABLE.get_or_init(|| REFERENCE.iter().chain(TERRAFORM).copied().flatten().collect())
 }
 
-/// Returns the [`standard`] functions, but with Terraform's versions of `coalesce`, `contains`,
+/// Returns the [`standard`] functions, but with Terraform's versions of `coalesce`, `convert`,
 /// `index`, `length`, `lookup` and `replace`.
 pub fn terraform() -> &'static Functions {
     static TABLE: OnceLock<Functions> = OnceLock::new();

@@ -1,17 +1,18 @@
 //! Terraform's versions of functions that behave differently in go-cty.
 //!
-//! They follow Terraform 1.11: "Built-in Functions", `internal/lang/funcs/collection.go` and
+//! They follow Terraform 1.16: "Built-in Functions", `internal/lang/funcs/collection.go` and
 //! `string.go`.
 
 use strata_value::{Kind, Type, Value};
 
 use super::access::element_count;
 use super::argument::text;
-use super::choice::{VALUES, common_type, first_value};
+use super::choice::{CONVERT_PARAMETERS, VALUES, common_type, first_value};
 use super::elements::{not_a_sequence, sequence};
-use super::lookup::{contains, lookup, lookup_type};
+use super::lookup::{lookup, lookup_type};
 use super::regex::regex_replace;
 use super::{join, string::strlen};
+use crate::function::Special;
 use crate::{Body, Builtin, FunctionError, Parameter, ParameterType};
 
 const LIST: Parameter<'static> =
@@ -28,11 +29,12 @@ pub(super) const TABLE: &[Builtin] = &[
     )
     .variadic(VALUES),
     Builtin::new(
-        "contains",
-        "Returns whether a list, tuple or set contains a value.",
-        &[LIST, VALUE],
-        Body::Fixed(ParameterType::Bool, contains),
-    ),
+        "convert",
+        "Converts a value to a type, for example `convert(\"5\", number)`.",
+        CONVERT_PARAMETERS,
+        Body::Special(Special::ConvertWithDefaults),
+    )
+    .nullable(),
     Builtin::new(
         "index",
         "Returns the index of the first element equal to a value.",

@@ -4,6 +4,7 @@ use strata_diagnostics::{Diagnostic, Span};
 use strata_value::{Key, Type, Value};
 
 use super::{Binary, Unary};
+use crate::type_expression::TypeExpression;
 
 /// An index into the instructions of [`Code`].
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -136,7 +137,7 @@ pub(crate) struct Code {
     pub(super) calls: Vec<Call>,
     pub(super) broken: Vec<Vec<Diagnostic>>,
     /// The type arguments of `convert` calls.
-    pub(super) types: Vec<Result<Type, Vec<Diagnostic>>>,
+    pub(super) types: Vec<TypeArgument>,
     /// The maximum number of live local variables.
     pub(super) locals: u32,
     /// The maximum nesting depth of expressions.
@@ -206,7 +207,7 @@ impl Code {
         &self.calls[at as usize]
     }
 
-    pub(crate) fn type_argument(&self, call: &Call) -> Option<&Result<Type, Vec<Diagnostic>>> {
+    pub(crate) fn type_argument(&self, call: &Call) -> Option<&TypeArgument> {
         call.ty.map(|at| &self.types[at as usize])
     }
 
@@ -217,6 +218,13 @@ impl Code {
     pub(crate) fn locals(&self) -> usize {
         self.locals as usize
     }
+}
+
+/// The second argument of `convert`, in both of its dialects.
+#[derive(Clone, Debug)]
+pub(crate) struct TypeArgument {
+    pub(crate) plain: Result<Type, Vec<Diagnostic>>,
+    pub(crate) with_defaults: Result<TypeExpression, Vec<Diagnostic>>,
 }
 
 #[cfg(test)]

@@ -5,9 +5,10 @@ use std::sync::Arc;
 
 use strata_diagnostics::{Diagnostic, SourceFile, Span};
 use strata_syntax::{SyntaxKind, Tree, ast, schema};
-use strata_value::{Key, Type, Value};
+use strata_value::{Key, Value};
 
 use super::Program;
+use super::code::TypeArgument;
 use super::code::{Call, Code, For, Instruction, InstructionId, List, Operations, Pairs};
 use crate::message;
 use crate::type_expression::{Mode, read_native};
@@ -269,8 +270,10 @@ impl<'f> Compiler<'f> {
         Instruction::Call(self.code.calls.len() as u32 - 1)
     }
 
-    fn type_argument(&self, argument: ast::Expression<'_>) -> Result<Type, Vec<Diagnostic>> {
-        read_native(argument, Mode::Constraint, &|range| self.span(range)).map(|read| read.ty)
+    fn type_argument(&self, argument: ast::Expression<'_>) -> TypeArgument {
+        let read = |mode| read_native(argument, mode, &|range| self.span(range));
+        let plain = read(Mode::Constraint).map(|read| read.ty);
+        TypeArgument { plain, with_defaults: read(Mode::Defaults) }
     }
 
     pub(super) fn push(&mut self, node: Instruction, span: Span) -> InstructionId {

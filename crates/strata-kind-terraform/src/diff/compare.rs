@@ -218,7 +218,8 @@ impl StackComparer<'_> {
                 doubt_renamed_references(&mut changes, old_item, item, &moved_blocks);
             }
             if self.compares_revisions() && item.has_objects {
-                fates::add(&mut changes, address, &old_items, new_plan);
+                let plans = OldAndNew { old: old_plan, new: new_plan };
+                fates::add(&mut changes, address, &old_items, plans);
             }
             found.changes.extend(changes);
         }

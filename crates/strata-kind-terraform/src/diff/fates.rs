@@ -20,12 +20,23 @@ use super::side::EvaluatedSide;
 pub(super) const UNKNOWN_INSTANCES: &str = "the instances are known only after apply";
 
 /// Gives the removal or the addition of the whole item at `address` its fate, or a doubt.
-pub(super) fn add(changes: &mut [Change], address: &str, old_items: &[Item], new: &Plan) {
+pub(super) fn add(
+    changes: &mut [Change],
+    address: &str,
+    old_items: &[Item],
+    plans: OldAndNew<&Plan>,
+) {
+    let new = plans.new;
     for Change { edit, .. } in changes {
         if edit.path != address {
             continue;
         }
         match edit.kind {
+            Kind::Removed if new.moves.keeps(address) => edit.fate = Some(ResourceFate::Forgotten),
+            Kind::Removed if plans.old.moves.keeps(address) && !new.moves.forgets(address) => {
+                edit.doubt =
+                    Some("it had `destroy = false`, which only OpenTofu remembers".to_owned());
+            }
             Kind::Removed => add_to_removal(edit, address, new),
             Kind::Added if new.moves.imports(address) => edit.fate = Some(ResourceFate::Imported),
             Kind::Added if old_items.iter().any(|old| may_be_same(&old.address, address)) => {
@@ -62,10 +73,16 @@ pub(super) fn refusals(
     }
     let module = LazyCell::new(|| new.module());
     let mut refusals = Vec::new();
-    for (block, addresses) in destroyed_by_block {
-        if let Some(module) = &*module
-            && let Some(span) = module.prevents_destroy(&block)
-        {
+    for (block, mut addresses) in destroyed_by_block {
+        let constant = module.as_ref().and_then(|module| module.prevents_destroy(&block));
+        let computed = |address: &String| {
+            let resource = address.strip_suffix(']').and_then(|it| it.rsplit_once('['));
+            new.plan.protected.get(resource.map_or(address.as_str(), |(start, _)| start)).copied()
+        };
+        if constant.is_none() {
+            addresses.retain(|address| computed(address).is_some());
+        }
+        if let Some(span) = constant.or_else(|| computed(addresses.first()?)) {
             let first = &addresses[0];
             let subject = match addresses.len() - 1 {
                 0 => format!("`{first}` has"),

@@ -3,10 +3,11 @@
 //! A [`LoadRecipe`] says where the code and the variables are. Loading it gives a [`LoadedModule`], and evaluating
 //! that gives a [`Plan`]. A comparison keeps the recipe, because it evaluates a side again with other options.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 use std::path::PathBuf;
 use std::sync::{Arc, Mutex, OnceLock, PoisonError};
 
+use strata_diagnostics::Span;
 use strata_diagnostics::{Diagnostics, SourceMap, Work};
 use strata_eval::{Functions, Scope};
 use strata_files::{Files, path};
@@ -54,6 +55,8 @@ pub(crate) struct Plan {
     pub directories: BTreeSet<PathBuf>,
     /// The files of code and variables.
     pub loaded: BTreeSet<PathBuf>,
+    /// See [`Module::computed_protections`].
+    pub protected: BTreeMap<String, Span>,
     /// The files and directories that functions have looked at.
     pub looked_at: BTreeSet<PathBuf>,
     /// The same, without those that only Terragrunt has looked at.
@@ -230,8 +233,9 @@ impl LoadedModule {
     fn into_plan(mut self) -> Plan {
         let items = self.items();
         let moves = self.module.moves();
-        let review =
-            self.module.review(&Scope::new().with_functions(&self.functions).keeping_marks());
+        let scope = Scope::new().with_functions(&self.functions).keeping_marks();
+        let protected = self.module.computed_protections(&scope);
+        let review = self.module.review(&scope);
         let directories = self.module.directories();
         let looked_at = self.host.looked_at.lock().unwrap_or_else(PoisonError::into_inner);
         let looked_at = self.host.absolute(&*looked_at);
@@ -239,6 +243,7 @@ impl LoadedModule {
             items,
             review,
             moves,
+            protected,
             warnings: self.module.warnings().clone(),
             root_directory: self.host.absolute(directories.first()),
             directories: self.host.absolute(&directories),

@@ -71,7 +71,9 @@ impl BetweenStacks<'_> {
         for paired in &sources {
             let source = self.boundary(DiffSide::New, paired)?;
             // Generated code that is unknown may declare an output, but hardly one that has just left the module.
-            let is_sure = !source.has_unread_code || self.has_output(DiffSide::Old, paired, name);
+            // Likewise, a state that is only likely may be another one, but hardly if it has just lost the output.
+            let is_sure = !source.has_unread_code && is_surely_read(read, &source)
+                || self.has_output(DiffSide::Old, paired, name);
             let is_missing = source.has_module && is_sure && !source.outputs.contains(name);
             if !is_missing || !read.is_required(!source.outputs.is_empty(), self.context.sources) {
                 return None;
@@ -103,6 +105,8 @@ impl BetweenStacks<'_> {
     }
 
     /// Lists the stacks that a read is known to lead to. Several may share a directory or a backend.
+    ///
+    /// If no backend is known to be the one, those with the same key count. The rest may come from a backend file.
     fn sources_of(&self, side: DiffSide, read: &OutputRead) -> Vec<&PairedStack<'_>> {
         let mut sources = Vec::new();
         match &read.source {
@@ -114,8 +118,12 @@ impl BetweenStacks<'_> {
                 }
             }
             OutputSource::State(state) => {
-                for (paired, boundary) in self.all_boundaries(side) {
-                    if boundary.state.likeness_of_places(state) == Likeness::Same {
+                let all = self.all_boundaries(side);
+                let is_sure = all.iter().any(|(_, boundary)| is_surely_read(read, boundary));
+                for (paired, boundary) in all {
+                    if is_surely_read(read, boundary)
+                        || !is_sure && state.is_likely(&boundary.state)
+                    {
                         sources.push(*paired);
                     }
                 }
@@ -127,6 +135,13 @@ impl BetweenStacks<'_> {
     /// Returns the absolute path of a stack's directory.
     pub(super) fn absolute(&self, stack: &StackDefinition) -> String {
         path::join(&self.context.revisions.changes.root, &stack.directory)
+    }
+}
+
+fn is_surely_read(read: &OutputRead, source: &StackBoundary) -> bool {
+    match &read.source {
+        OutputSource::Unit(_) => true,
+        OutputSource::State(state) => source.state.likeness_of_places(state) == Likeness::Same,
     }
 }
 

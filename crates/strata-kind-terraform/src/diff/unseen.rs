@@ -239,6 +239,10 @@ fn reads_changing_output(
     reader.outputs.iter().any(|(directory, output)| {
         let is_source = *directory == source.directory
             || (is_whole_stack && below(&source.directory, directory).is_some());
+        // A dependency on a stack file has the outputs of each unit under the name of that unit.
+        let is_in_stack = source.generation.is_some()
+            && below(directory, &source.directory).is_some_and(|rest| !rest.is_empty());
         is_source && source_outcome.may_change_output(output.as_deref())
+            || is_in_stack && source_outcome.may_change_any_output()
     })
 }

@@ -23,7 +23,7 @@ impl LayeredFleet {
                 variant.state = variant.state.map(|value| self.marked_for(host, key, value));
             }
         }
-        if self.rules_of(host).computed.contains(&key.root()) {
+        if self.rules_of(host).is_computed(key.root()) {
             doubts.push(Doubt::of(Cause::Computed));
         }
         doubts

@@ -52,6 +52,8 @@ pub struct HostRules {
     pub declared: Option<HashSet<Key>>,
     /// The root keys that have a value, although only a run can tell it.
     pub computed: Vec<Key>,
+    /// Whether code that Strata has not read may declare further root keys.
+    pub may_declare_more: bool,
     /// Its files that hide even their keys.
     pub sealed_files: Vec<String>,
     /// Its values if it has further layers.
@@ -92,12 +94,18 @@ impl HostRules {
     pub(super) const NONE: &Self = &Self {
         declared: None,
         computed: Vec::new(),
+        may_declare_more: false,
         sealed_files: Vec::new(),
         alternatives: Vec::new(),
         has_own_merge: false,
         merges_lists_by_position: false,
         reads_alike: None,
     };
+
+    /// Whether only a run can tell the value of a root key, or whether it has one.
+    pub fn is_computed(&self, key: Key) -> bool {
+        self.computed.contains(&key) || self.may_declare_more && !self.declares(key)
+    }
 
     pub fn declares(&self, key: Key) -> bool {
         self.declared.as_ref().is_none_or(|all| all.contains(&key))

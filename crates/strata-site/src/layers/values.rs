@@ -110,9 +110,7 @@ impl LayeredFleet {
     pub(crate) fn state(&self, host: HostId, key: &LookupKey) -> State {
         match self.value(host, key) {
             Ok(Some(value)) => State::Value(self.marked_for(host, key, &value)),
-            Ok(None) if self.rules_of(host).computed.contains(&self.own_key(key).root()) => {
-                State::Unknown
-            }
+            Ok(None) if self.rules_of(host).is_computed(self.own_key(key).root()) => State::Unknown,
             Ok(None) => State::Missing,
             Err(errors) => State::failed(&errors, &self.sources),
         }
@@ -134,7 +132,7 @@ impl LayeredFleet {
         let sharing = by_columns(&hosts, [self.table.result_of.clone()]);
         let reasons = sharing.iter().map(|hosts| match self.result(hosts[0]) {
             Ok(values) => {
-                let is_unknown = self.rules_of(hosts[0]).computed.contains(&key);
+                let is_unknown = self.rules_of(hosts[0]).is_computed(key);
                 Ok((values.get(key), self.chain(hosts[0], key), is_unknown))
             }
             Err(_) => Err(hosts[0]),

@@ -17,6 +17,7 @@ use strata_value::{Key, Value};
 
 use crate::declarations::Declarations;
 use crate::run::Run;
+use crate::state::Place;
 use crate::{Footprint, Module, early};
 pub(crate) use reads::Fallback;
 pub use reads::{OutputRead, OutputSource};
@@ -130,6 +131,33 @@ impl Module {
         let lifecycle = module.declarations.blocks().texts.get(&format!("{rest}.lifecycle"))?;
         let is_protected = member(lifecycle.written.as_ref()?, "prevent_destroy")?.as_bool()?;
         is_protected.then_some(lifecycle.span)
+    }
+
+    /// Lists the resources whose `prevent_destroy` is computed and true, with the keys of the calls around them.
+    ///
+    /// Call [`Self::items`] first, which finds the instances of the modules.
+    pub fn computed_protections(&mut self, scope: &Scope<'_>) -> BTreeMap<String, Span> {
+        let mut run = Run::new(&self.configuration, &mut self.state, scope);
+        let mut protected = BTreeMap::new();
+        for frame in 0..run.state.frames.len() {
+            for text in
+                run.state.module(run.configuration, frame).declarations.blocks().texts.values()
+            {
+                let mut flags = text.expressions.iter();
+                if let Some((_, flag)) =
+                    flags.rfind(|(name, _)| *name == Key::new("prevent_destroy"))
+                    && let Some(owner) = &text.owner
+                    && !flag.references.is_empty()
+                    && run
+                        .evaluate(&Place::of(frame), flag)
+                        .is_ok_and(|it| it.as_bool() == Some(true))
+                {
+                    protected
+                        .insert(format!("{}{owner}", run.state.frames[frame].prefix), text.span);
+                }
+            }
+        }
+        protected
     }
 
     /// Lists the calls whose constant, local source has no module.

@@ -1,5 +1,6 @@
-//! The functions of Terraform 1.11 and OpenTofu 1.11 that `strata_eval` leaves out.
+//! The functions of Terraform and OpenTofu that `strata_eval` leaves out.
 
+mod assume;
 mod decoders;
 mod files;
 mod fileset;
@@ -19,7 +20,7 @@ use crate::{Expression, Host};
 /// The functions that are the same for all modules.
 static PURE: LazyLock<Functions> = LazyLock::new(|| {
     let mut functions = strata_eval::functions::terraform().clone();
-    for builtin in pure::TABLE {
+    for builtin in pure::TABLE.iter().chain(assume::TABLE) {
         functions.insert(builtin.name, Function::Builtin(builtin));
     }
     decoders::define(&mut functions);
@@ -49,6 +50,8 @@ pub fn functions(host: Arc<dyn Host>, directory: &str, sources: Arc<SourceMap>) 
             for name in ["timestamp", "plantimestamp", "uuid", "bcrypt"] {
                 table.functions.insert(name, Function::Builtin(&pure::PROVIDED));
             }
+            // A later release may have any function, which must not fail a comparison.
+            table.functions.set_fallback(Function::Builtin(&pure::PROVIDED));
         }
         table.functions
     })

@@ -1,8 +1,11 @@
 //! Finds the errors in the form of blocks, which evaluation passes over but Terraform refuses.
+//!
+//! A later release may have further blocks and arguments. So a name that Strata does not know is an error only if it
+//! is a near miss of a known one. Otherwise its code counts as a whole, and a change to it is a doubt.
 
 use std::collections::BTreeSet;
 
-use strata_diagnostics::{Diagnostic, Diagnostics, SourceFile, Span};
+use strata_diagnostics::{Diagnostic, Diagnostics, SourceFile, Span, is_near_miss};
 use strata_eval::static_analysis::keyword;
 use strata_syntax::schema::{Block, Body, Schema};
 use strata_syntax::{ast, is_identifier};
@@ -11,7 +14,7 @@ use strata_value::{Type, convert};
 use crate::blocks::{self, EVALUATED, UNEVALUATED, address, members};
 use crate::declarations::{Declarations, diagnostics, with_body};
 use crate::digest;
-use crate::variable::constant;
+use crate::variable::{constant, read_type};
 
 /// A call uses these names itself (Terraform, "Declaring an input variable").
 const RESERVED: [&str; 9] = [
@@ -26,7 +29,29 @@ const RESERVED: [&str; 9] = [
     "provider",
 ];
 
-/// A block with errors.
+const TOP_LEVEL: [&str; 15] = [
+    "action",
+    "check",
+    "data",
+    "ephemeral",
+    "import",
+    "language",
+    "locals",
+    "module",
+    "moved",
+    "output",
+    "provider",
+    "removed",
+    "resource",
+    "terraform",
+    "variable",
+];
+
+/// The members that only a variable or only an output has.
+const OF_VALUES: [&str; 7] =
+    ["const", "default", "depends_on", "nullable", "precondition", "validation", "value"];
+
+/// A block with errors, or with members that Strata does not know.
 #[derive(Debug)]
 pub(crate) struct Malformed {
     pub(super) address: String,
@@ -50,7 +75,7 @@ fn of_files(declared: &Declarations) -> Vec<Malformed> {
         let of_file = with_body(file, |body| {
             let (content, _, errors) = body.partial_content(&schema);
             for block in &content.blocks {
-                let mut check = Check { file, overrides: *overrides, errors: Diagnostics::new() };
+                let mut check = Check::new(file, *overrides);
                 let address = address(block, file);
                 check.header(block, &address, seen.insert(address.clone()));
                 check.contents(block);
@@ -60,9 +85,12 @@ fn of_files(declared: &Declarations) -> Vec<Malformed> {
                         .map(|it| digest::of_code(&file.text()[it.range]));
                     let code = digest::of(code.collect::<Vec<_>>());
                     all.push(Malformed { address, code, errors: check.errors });
+                } else if !check.unknown_code.is_empty() {
+                    let code = digest::of(check.unknown_code);
+                    all.push(Malformed { address, code, errors: check.errors });
                 }
             }
-            let mut check = Check { file, overrides: *overrides, errors: Diagnostics::new() };
+            let mut check = Check::new(file, *overrides);
             check.errors.extend(diagnostics(&errors, file));
             check.top_level(&body);
             check.errors
@@ -85,7 +113,8 @@ pub(crate) fn of_call(
     let mut all = Vec::new();
     for (name, expression) in &call.body.arguments {
         let name = name.to_string();
-        let is_own = name == "source" || name == "version" && is_installed;
+        let is_own = matches!(&*name, "source" | "ignore_nested_deprecations")
+            || name == "version" && is_installed;
         if !is_own && !child.variables.contains_key(&name) {
             let error = Diagnostic::error(
                 "module-undeclared",
@@ -112,9 +141,15 @@ struct Check<'f> {
     file: &'f SourceFile,
     overrides: bool,
     errors: Diagnostics,
+    /// The digests of the members that Strata does not know.
+    unknown_code: Vec<u64>,
 }
 
-impl Check<'_> {
+impl<'f> Check<'f> {
+    fn new(file: &'f SourceFile, overrides: bool) -> Self {
+        Self { file, overrides, errors: Diagnostics::new(), unknown_code: Vec::new() }
+    }
+
     fn top_level(&mut self, body: &Body<'_>) {
         for attribute in body.native().into_iter().flat_map(ast::Body::attributes) {
             self.refuse(
@@ -124,6 +159,13 @@ impl Check<'_> {
             );
         }
         for member in members(body) {
+            if !TOP_LEVEL.contains(&&*member.name)
+                && let Some(known) = TOP_LEVEL.iter().find(|it| is_near_miss(&member.name, it))
+            {
+                let span =
+                    self.file.span(member.range.start..member.range.start + member.name.len());
+                self.refuse(span, &member.name, &format!("is a misspelling of `{known}`"));
+            }
             if self.overrides && matches!(&*member.name, "moved" | "import" | "removed" | "check") {
                 self.refuse(
                     self.file.span(member.range),
@@ -153,7 +195,7 @@ impl Check<'_> {
 
     fn contents(&mut self, block: &Block<'_>) {
         let own = match &*block.block_type {
-            "variable" => ["type", "default", "nullable"]
+            "variable" => ["default", "nullable", "const"]
                 .into_iter()
                 .fold(Schema::new(), Schema::optional)
                 .block("validation", [""; 0]),
@@ -164,8 +206,22 @@ impl Check<'_> {
                 .block("precondition", [""; 0]),
             _ => return self.arguments(block),
         };
-        let shared = ["description", "deprecated", "sensitive", "ephemeral"];
-        let (content, errors) = block.body.content(&shared.into_iter().fold(own, Schema::optional));
+        let shared = ["type", "description", "deprecated", "sensitive", "ephemeral"];
+        let mut schema = shared.into_iter().fold(own, Schema::optional);
+        let known = shared.iter().chain(&OF_VALUES);
+        let all_members = members(&block.body);
+        for member in &all_members {
+            let name = member.name.as_str();
+            if name == "//" || known.clone().any(|it| *it == name || is_near_miss(name, it)) {
+                continue;
+            }
+            self.unknown_code.push(digest::of_code(&self.file.text()[member.range.clone()]));
+            schema = match member.body {
+                Some(_) => schema.block(name, member.labels.iter().map(String::as_str)),
+                None => schema.optional(name),
+            };
+        }
+        let (content, errors) = block.body.content(&schema);
         self.errors.extend(diagnostics(&errors, self.file));
         if self.overrides {
             for inner in &content.blocks {
@@ -180,6 +236,11 @@ impl Check<'_> {
             let (ty, problem) = match &*attribute.name {
                 "description" | "deprecated" => (Type::String, "must be a constant string"),
                 "sensitive" | "ephemeral" => (Type::Bool, "must be `true` or `false`"),
+                "type" if block.block_type == "output" => {
+                    let read = attribute.expression.map(|it| read_type(it, self.file));
+                    self.errors.extend(read.and_then(Result::err).into_iter().flatten());
+                    continue;
+                }
                 _ => continue,
             };
             let written = attribute.expression.and_then(|it| constant(it, self.file).ok());

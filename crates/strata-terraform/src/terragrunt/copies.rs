@@ -9,6 +9,7 @@ use strata_files::path::{self, below};
 use strata_files::{Contents, Entries, FileError, Files};
 use strata_value::Value;
 
+use super::autoinclude::Autoinclude;
 use super::resolved;
 use super::stack_file::STACK_DIRECTORY;
 
@@ -22,6 +23,7 @@ pub(crate) struct Copies {
     by_path: BTreeMap<String, Original>,
     /// The variable `values` of each component, by its absolute path.
     values: BTreeMap<String, Value>,
+    autoincludes: BTreeMap<String, Autoinclude>,
 }
 
 /// The file or directory that a copy comes from.
@@ -44,7 +46,8 @@ pub(super) struct OriginalPackage {
 impl Copies {
     pub(super) fn new(base: Arc<dyn Files>) -> Self {
         let start = path::join("/", &base.identity("."));
-        Self { base, start, by_path: BTreeMap::new(), values: BTreeMap::new() }
+        let (by_path, values, autoincludes) = Default::default();
+        Self { base, start, by_path, values, autoincludes }
     }
 
     pub(super) fn add(&mut self, directory: &str, original: Original) {
@@ -53,6 +56,14 @@ impl Copies {
 
     pub(super) fn set_values(&mut self, directory: &str, values: Value) {
         self.values.insert(resolved(&self.start, directory), values);
+    }
+
+    pub(super) fn set_autoinclude(&mut self, directory: &str, block: Autoinclude) {
+        self.autoincludes.insert(resolved(&self.start, directory), block);
+    }
+
+    pub(super) fn autoinclude_in(&self, directory: &str) -> Option<&Autoinclude> {
+        self.autoincludes.get(&resolved(&self.start, directory))
     }
 
     pub(super) fn values_in(&self, directory: &str) -> Option<Value> {

@@ -14,9 +14,13 @@ use crate::configuration::object;
 use crate::traces::Trace;
 use crate::{Cause, Source};
 
-/// An evaluated `dependency` block.
+/// The only member of an expanded block, which has its instances by their keys.
+pub(super) const INSTANCES: &str = "instances";
+
+/// An evaluated `dependency` block, or one instance of it.
 pub(super) struct DependencyBlock<'s> {
     name: Key,
+    instance: Option<Key>,
     pub block: &'s Value,
     /// The `config_path`, made absolute. It may also name a file, unless that is `terragrunt.hcl`.
     pub directory: String,
@@ -38,18 +42,24 @@ impl DependencyBlock<'_> {
 pub(super) fn enabled<'s>(settings: &'s Map, start: &str) -> Vec<DependencyBlock<'s>> {
     let mut dependencies = Vec::new();
     for entry in entries_of(settings.get(Key::new("dependency"))) {
-        let block = &entry.value;
-        if !is_disabled(block)
-            && let Some(path) = string_member(block, "config_path")
-        {
-            dependencies.push(DependencyBlock {
-                name: entry.key,
-                block,
-                directory: directory_of(start, path),
-            });
+        for (instance, block) in instances_of(&entry.value) {
+            if !is_disabled(block)
+                && let Some(path) = string_member(block, "config_path")
+            {
+                let directory = directory_of(start, path);
+                dependencies.push(DependencyBlock { name: entry.key, instance, block, directory });
+            }
         }
     }
     dependencies
+}
+
+/// Lists the known instances of a block with their keys. One without `expansion` is its own instance.
+pub(super) fn instances_of(block: &Value) -> Vec<(Option<Key>, &Value)> {
+    match member(block, INSTANCES) {
+        Some(all) => entries_of(Some(all)).iter().map(|it| (Some(it.key), &it.value)).collect(),
+        None => vec![(None, block)],
+    }
 }
 
 /// Lists the known paths of the `dependencies` block, which orders units without reading their outputs.
@@ -59,7 +69,8 @@ pub(super) fn only_ordering<'s>(settings: &'s Map, start: &str) -> Vec<Dependenc
     let Some(paths) = member(block, "paths").and_then(Value::as_seq) else { return Vec::new() };
     let mut dependencies = Vec::new();
     for path in paths.iter().filter_map(Value::as_str) {
-        dependencies.push(DependencyBlock { name, block, directory: directory_of(start, path) });
+        let directory = directory_of(start, path);
+        dependencies.push(DependencyBlock { name, instance: None, block, directory });
     }
     dependencies
 }
@@ -82,14 +93,22 @@ pub(super) fn variable(session: &Session, settings: &Map) -> Value {
     let Some(blocks) = settings.get(Key::new("dependency")).and_then(Value::as_map) else {
         return Value::object(Map::default());
     };
-    Value::object(blocks.map_values(|_, entry| with_outputs(session, entry)))
+    Value::object(blocks.map_values(|_, entry| {
+        let name = entry.key.to_string();
+        let Some(all) = member(&entry.value, INSTANCES) else {
+            return with_outputs(session, &name, &entry.value);
+        };
+        let Some(instances) = all.as_map() else { return all.clone() };
+        let of_instance =
+            |it: &Entry| with_outputs(session, &format!("{name}.{}", it.key), &it.value);
+        Value::object(instances.map_values(|_, instance| of_instance(instance)))
+    }))
 }
 
 /// Returns the attributes of a block, with the `outputs` and the `inputs` of the other unit.
-fn with_outputs(session: &Session, entry: &Entry) -> Value {
-    let block = &entry.value;
+fn with_outputs(session: &Session, name: &str, block: &Value) -> Value {
     let traces = &mut session.notes().traces;
-    let address = format!("dependency.{}.outputs", entry.key);
+    let address = format!("dependency.{name}.outputs");
     let cause = Cause { source: Source::Name, address, span: span_of(block) };
     // Mocks apply only while the other unit has no outputs, so the path alone identifies the outputs.
     // But a setting that is unknown may turn the mocks on, and then the whole block matters.
@@ -111,10 +130,7 @@ fn with_outputs(session: &Session, entry: &Entry) -> Value {
 /// Notes the outputs of other units that the file of a frame reads.
 pub(super) fn note_outputs(frame: &Frame, blocks: &Map, start: &str) {
     for DependencyBlock { block, directory, .. } in enabled(blocks, start) {
-        let may_be_disabled = member(block, "enabled").is_some_and(|flag| !flag.is_known());
-        let may_skip =
-            member(block, "skip_outputs").is_some_and(|flag| flag.as_bool() != Some(false));
-        if may_be_disabled || may_skip {
+        if member(block, "enabled").is_some_and(|flag| !flag.is_known()) {
             frame.session.notes().footprint.optional_dependencies.insert(directory);
         }
     }
@@ -125,10 +141,14 @@ pub(super) fn note_outputs(frame: &Frame, blocks: &Map, start: &str) {
         }
         // A full reference is `dependency.NAME.outputs.OUTPUT`. A part that is missing may be any.
         let name = reference.name(0);
-        let is_output = reference.name(1) == Some(Key::new("outputs"));
-        let output = if is_output { reference.name(2) } else { None };
         for dependency in &dependencies {
-            if name.is_none() || name == Some(dependency.name) {
+            // The key of an instance comes after the name.
+            let keys = usize::from(dependency.instance.is_some());
+            let key = reference.steps.get(1).map(|step| Key::new(&step.to_string()));
+            let is_other = dependency.instance.zip(key).is_some_and(|(own, key)| own != key);
+            let is_output = reference.name(1 + keys) == Some(Key::new("outputs"));
+            let output = if is_output { reference.name(2 + keys) } else { None };
+            if name.is_none() || name == Some(dependency.name) && !is_other {
                 let read = (dependency.directory.clone(), output.as_ref().map(Key::to_string));
                 let footprint = &mut frame.session.notes().footprint;
                 footprint.outputs.insert(read);

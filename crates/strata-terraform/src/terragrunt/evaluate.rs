@@ -4,6 +4,7 @@
 //! 2. The locals of each include, and then the locals of the file, which can use an exposed include.
 //! 3. The `dependency` blocks of all files, merged. Every file sees all of them.
 //! 4. Everything else in each include, and then in the file. The results merge from the last include to the first.
+//! 5. The autoinclude, which wins over all. Its `dependency` blocks already count in step 3.
 
 use std::sync::Arc;
 
@@ -16,7 +17,7 @@ use super::functions::FunctionContext;
 use super::include::{self, Include, IncludeLocation};
 use super::merge::{Merger, PartialObject, Strategy};
 use super::session::Session;
-use super::{cloned_entries, dependency, entries_of, member};
+use super::{autoinclude, cloned_entries, dependency, entries_of, member};
 
 /// An evaluated file of Terragrunt.
 #[derive(Clone, Debug, Default)]
@@ -50,7 +51,14 @@ pub(super) fn config(session: &Arc<Session>, path: &str) -> Result<Config, Diagn
     let locals = own_frame.locals()?;
 
     // Step 3: the dependencies.
-    let dependency_blocks = merged_dependency_blocks(&own_frame, &includes)?;
+    let autoinclude = autoinclude::frame(session, directory)?;
+    let mut dependency_blocks = merged_dependency_blocks(&own_frame, &includes)?;
+    if let Some(frame) = &autoinclude {
+        let upper = frame.blocks(&frame.file.dependencies)?;
+        let traces = &mut session.notes().traces;
+        let mut merger = Merger { strategy: Strategy::Shallow, traces };
+        dependency_blocks = merger.settings(&dependency_blocks, &upper)?;
+    }
     let has_unknown_include = includes.iter().any(|include| include.frame.is_none());
     let dependencies = if has_unknown_include {
         Value::dynamic()
@@ -69,14 +77,26 @@ pub(super) fn config(session: &Arc<Session>, path: &str) -> Result<Config, Diagn
         dependency::note_outputs(frame, &dependency_blocks, directory);
     }
     own_frame.define("include", include::variable(session, &includes));
-    own_frame.define("dependency", dependencies);
+    own_frame.define("dependency", dependencies.clone());
     dependency::note_outputs(&own_frame, &dependency_blocks, directory);
 
     let mut config = inputs_and_settings(&own_frame, locals)?;
     for include in includes.into_iter().rev() {
         include.merge_into(&mut config, session)?;
     }
+    if let Some(mut frame) = autoinclude {
+        frame.define("dependency", dependencies);
+        dependency::note_outputs(&frame, &dependency_blocks, directory);
+        config = under_autoinclude(config, &frame)?;
+    }
     Ok(Config { has_unknown_include, ..config })
+}
+
+/// Merges the autoinclude of a frame over a unit.
+pub(super) fn under_autoinclude(lower: Config, frame: &Frame) -> Result<Config, Diagnostics> {
+    let mut config = inputs_and_settings(frame, lower.locals.clone())?;
+    config.merge_over(lower, Strategy::Shallow, &frame.session)?;
+    Ok(config)
 }
 
 /// Evaluates the file at `path` as the only include of the session's unit, which has nothing else.
@@ -119,13 +139,17 @@ pub(super) fn config_as_value(session: &Arc<Session>, path: &str) -> Result<Valu
 pub(super) fn inputs_and_settings(frame: &Frame, locals: Map) -> Result<Config, Diagnostics> {
     let file = &frame.file;
     let input_layers = frame.inputs()?;
-    let settings = frame.body(&file.settings)?;
+    let settings = frame.settings()?;
     let dependencies = frame.blocks(&file.dependencies)?;
     let settings = cloned_entries(&settings).chain(cloned_entries(&dependencies)).collect();
-    let inputs = {
+    let mut inputs = {
         let traces = &mut frame.session.notes().traces;
         Merger { strategy: Strategy::Shallow, traces }.layers(&input_layers)?
     };
+    // This experiment of Terragrunt sets inputs too.
+    if let Some(block) = Map::get(&settings, Key::new("variables")) {
+        inputs.unknown_rest.get_or_insert_with(|| block.clone());
+    }
     let mut config = Config { locals, inputs, settings, ..Config::default() };
     for layer in input_layers {
         config.layers.push((Arc::clone(&file.source), layer.known));
@@ -154,6 +178,23 @@ fn possible_sources(frame: &Frame) -> Vec<String> {
 }
 
 impl Config {
+    /// Merges another file under this one, which keeps its locals.
+    pub(super) fn merge_over(
+        &mut self,
+        lower: Self,
+        strategy: Strategy,
+        session: &Session,
+    ) -> Result<(), Diagnostics> {
+        if self.source().is_none() {
+            self.possible_sources = lower.possible_sources;
+        }
+        let mut merger = Merger { strategy, traces: &mut session.notes().traces };
+        self.inputs = merger.inputs(&lower.inputs, &self.inputs)?;
+        self.settings = merger.settings(&lower.settings, &self.settings)?;
+        self.layers.splice(..0, lower.layers);
+        Ok(())
+    }
+
     /// Returns the `source` in the `terraform` block.
     pub(super) fn source(&self) -> Option<&Value> {
         self.in_terraform_block("source")
@@ -167,7 +208,7 @@ impl Config {
         entries_of(self.in_terraform_block(kind)).iter().map(|entry| &entry.value)
     }
 
-    fn in_terraform_block(&self, name: &str) -> Option<&Value> {
+    pub(super) fn in_terraform_block(&self, name: &str) -> Option<&Value> {
         member(self.settings.get(Key::new("terraform"))?, name)
     }
 

@@ -5,7 +5,7 @@
 
 use std::sync::Arc;
 
-use strata_diagnostics::{Diagnostic, Diagnostics, SourceFile, Span, did_you_mean};
+use strata_diagnostics::{Diagnostic, Diagnostics, SourceFile, Span, is_near_miss};
 use strata_syntax::{ast, schema};
 use strata_value::Key;
 
@@ -14,6 +14,7 @@ use super::code::{AttributeCode, PathBranch};
 use super::generated_text::TemplatePart;
 use crate::blocks::{Member, members};
 use crate::declarations::with_body;
+use crate::digest;
 use crate::expression::Reference;
 
 /// The attributes at the top level, including some that only versions before 1.0 have.
@@ -66,6 +67,8 @@ pub(crate) struct TerragruntFile {
     pub(super) inputs: Option<AttributeCode>,
     /// All other attributes and blocks.
     pub(super) settings: Body,
+    /// The members at the top level that a later release may have, each with its location and the digest of its code.
+    pub(super) unknown: Vec<(Key, Span, u64)>,
 }
 
 #[derive(Debug, Default)]
@@ -84,22 +87,35 @@ pub(super) struct Block {
     pub path_branches: Vec<PathBranch>,
     /// The parts of the `contents` of a `generate` block.
     pub contents: Vec<TemplatePart>,
+    /// The `expansion` block in it, which `body` lacks.
+    pub expansion: Option<Body>,
+    /// The `autoinclude` block in it, which `body` lacks.
+    pub autoinclude: Option<Arc<TerragruntFile>>,
 }
 
 impl TerragruntFile {
     pub(crate) fn read(source: Arc<SourceFile>) -> Result<Self, Diagnostics> {
         // Only the module says which inputs are secrets.
         source.hide_values();
-        let mut settings = with_body(&source, |body| {
+        with_body(&source, |body| {
             if body.native().is_none() {
                 let message =
                     format!("Strata cannot read Terragrunt's JSON in `{}`", source.name());
                 return Err(error(message).hint("write it in the native syntax").into());
             }
-            let members = members(&body);
-            check_top_level(&members, &source)?;
-            Ok::<_, Diagnostics>(Body::read(members, &source))
-        })??;
+            Self::of_members(members(&body), &source)
+        })?
+    }
+
+    /// Compiles the members of a file, or of an `autoinclude` block.
+    fn of_members(all: Vec<Member<'_>>, source: &Arc<SourceFile>) -> Result<Self, Diagnostics> {
+        check_top_level(&all, source)?;
+        let mut unknown = Vec::new();
+        for member in all.iter().filter(|member| !is_known(&member.name, source)) {
+            let code = digest::of_code(&source.text()[member.range.clone()]);
+            unknown.push((Key::new(&member.name), span_of_name(member, source), code));
+        }
+        let mut settings = Body::read(all, source)?;
         let includes = settings.take_blocks("include");
         let dependencies = settings.take_blocks("dependency");
         let locals = match settings.take_blocks("locals").pop() {
@@ -107,7 +123,8 @@ impl TerragruntFile {
             None => Vec::new(),
         };
         let inputs = settings.take_attribute("inputs");
-        Ok(Self { source, includes, locals, dependencies, inputs, settings })
+        let source = Arc::clone(source);
+        Ok(Self { source, includes, locals, dependencies, inputs, settings, unknown })
     }
 
     /// Lists the references to variables in the whole file.
@@ -124,6 +141,7 @@ impl TerragruntFile {
         let mut pending = vec![&self.settings];
         for block in self.includes.iter().chain(&self.dependencies) {
             pending.push(&block.body);
+            pending.extend(&block.expansion);
         }
         while let Some(body) = pending.pop() {
             for (_, code) in &body.attributes {
@@ -131,6 +149,8 @@ impl TerragruntFile {
             }
             for block in &body.blocks {
                 pending.push(&block.body);
+                pending.extend(&block.expansion);
+                all.extend(block.autoinclude.iter().flat_map(|inner| inner.all_code()));
             }
         }
         all
@@ -148,13 +168,22 @@ impl TerragruntFile {
 
 impl Body {
     /// Compiles the members of a body. The parser's limit on nesting bounds the recursion.
-    fn read(own_members: Vec<Member<'_>>, file: &SourceFile) -> Self {
+    fn read(own_members: Vec<Member<'_>>, file: &Arc<SourceFile>) -> Result<Self, Diagnostics> {
         let mut body = Self::default();
         for member in own_members {
             if let Some(schema::Expression::Native(syntax)) = member.expression {
                 body.attributes.push((Key::new(&member.name), AttributeCode::new(syntax, file)));
             }
-            let Some(inner_members) = member.body.as_ref().map(members) else { continue };
+            let Some(mut inner_members) = member.body.as_ref().map(members) else { continue };
+            let mut take_block = |kind: &str| {
+                let mut blocks =
+                    inner_members.extract_if(.., |it| it.name == kind && it.body.is_some());
+                blocks.next().and_then(|block| block.body.as_ref().map(members))
+            };
+            let expansion =
+                take_block("expansion").map(|inner| Self::read(inner, file)).transpose()?;
+            let autoinclude =
+                take_block("autoinclude").map(|it| TerragruntFile::of_members(it, file));
             let path_branches = path_branches(&member.name, &inner_members, file);
             let contents = expression_of("contents", &inner_members)
                 .map(|syntax| TemplatePart::all_of(syntax, file));
@@ -163,11 +192,13 @@ impl Body {
                 kind: Key::new(&member.name),
                 label: member.labels.first().map(|label| Key::new(label)),
                 span: span_of_name(&member, file),
-                body: Self::read(inner_members, file),
+                body: Self::read(inner_members, file)?,
                 path_branches,
+                expansion,
+                autoinclude: autoinclude.transpose()?.map(Arc::new),
             });
         }
-        body
+        Ok(body)
     }
 
     fn take_blocks(&mut self, kind: &str) -> Vec<Block> {
@@ -202,18 +233,22 @@ pub(super) fn error(message: impl Into<String>) -> Diagnostic {
     Diagnostic::error("module-terragrunt", message)
 }
 
-/// Checks that Terragrunt knows each member at the top level of a file, and that none is repeated.
+fn is_known(name: &str, file: &SourceFile) -> bool {
+    is_terragrunt_setting(name)
+        || file.name().ends_with(STACK_FILE) && matches!(name, "stack" | "unit")
+}
+
+/// Checks that no member at the top level of a file is misspelled or repeated.
 fn check_top_level(members: &[Member<'_>], file: &SourceFile) -> Result<(), Diagnostics> {
-    let is_stack_file = file.name().ends_with(STACK_FILE);
     for (position, member) in members.iter().enumerate() {
         let name = member.name.as_str();
         let is_block = member.body.is_some();
-        let may_be_block = SINGLE_BLOCKS.contains(&name)
-            || NAMED_BLOCKS.contains(&name)
-            || (is_stack_file && matches!(name, "stack" | "unit"));
         let may_be_attribute = ATTRIBUTES.contains(&name);
-        let (problem, hint) = if !may_be_block && !may_be_attribute {
-            ("is no setting of Terragrunt", hint_for_unknown_name(name))
+        let may_be_block = !may_be_attribute || matches!(name, "generate" | "remote_state");
+        let (problem, hint) = if !is_known(name, file) {
+            let mut known = ATTRIBUTES.into_iter().chain(SINGLE_BLOCKS).chain(NAMED_BLOCKS);
+            let Some(similar) = known.find(|known| is_near_miss(name, known)) else { continue };
+            ("is no setting of Terragrunt", format!("did you mean `{similar}`?"))
         } else if is_block && !may_be_block {
             ("is not a block", format!("write `{name} = …`"))
         } else if !is_block && !may_be_attribute {
@@ -227,14 +262,6 @@ fn check_top_level(members: &[Member<'_>], file: &SourceFile) -> Result<(), Diag
         return Err(error(format!("`{name}` {problem}")).at(span, "").hint(hint).into());
     }
     Ok(())
-}
-
-fn hint_for_unknown_name(name: &str) -> String {
-    let known = ATTRIBUTES.into_iter().chain(SINGLE_BLOCKS).chain(NAMED_BLOCKS);
-    match did_you_mean(name, known) {
-        Some(similar) => format!("did you mean `{similar}`?"),
-        None => "move it into `locals`".to_owned(),
-    }
 }
 
 fn repeats(member: &Member<'_>, earlier: &[Member<'_>]) -> bool {

@@ -10,7 +10,9 @@ use strata_eval::{Functions, Scope};
 use strata_files::{Files as _, path};
 use strata_value::{Key, Kind, Map, Value};
 
+use super::autoinclude::Autoinclude;
 use super::code::{AttributeCode, FileRead, PathBranch, READ_CONFIG};
+use super::dependency::INSTANCES;
 use super::file::{Block, Body, TerragruntFile, error};
 use super::functions::{self, FunctionContext};
 use super::generated_text::{self, KNOWN_CODE, TemplatePart, UNKNOWN_PARTS};
@@ -20,10 +22,12 @@ use super::probe::{Selection, has_marker};
 use super::session::Session;
 use super::tracer::Tracer;
 use super::{EnvFallback, cloned_entries, entries_of, resolved};
-use crate::MentionKind;
+use crate::configuration::object;
 use crate::expression::Reference;
 use crate::located::origin;
 use crate::review::ANY;
+use crate::traces::Trace;
+use crate::{Cause, MentionKind, Source, digest};
 
 /// The name and the expression of a local.
 type Local = (Key, AttributeCode);
@@ -48,23 +52,39 @@ pub(super) struct Frame {
 impl Frame {
     /// Loads the file at `path`.
     pub(super) fn new(path: &str, context: FunctionContext) -> Result<Self, Diagnostics> {
-        let FunctionContext { session, directory, includes } = context;
-        let file = session.file(path)?;
+        let file = context.session.file(path)?;
         // An option on the command line can change a feature.
         let mut variables = vec![(Key::new("feature"), Value::dynamic())];
         if file.needs_values() {
-            variables.push((Key::new("values"), session.values_in(path::parent(path))?));
+            let values = context.session.values_in(path::parent(path))?;
+            variables.push((Key::new("values"), with_declared_defaults(values, &file)));
         }
-        Ok(Self {
+        Ok(Self::of_code(file, path::parent(path).to_owned(), Map::from_iter(variables), context))
+    }
+
+    pub(super) fn of_code(
+        file: Arc<TerragruntFile>,
+        file_directory: String,
+        variables: Map,
+        context: FunctionContext,
+    ) -> Self {
+        let FunctionContext { session, directory, includes } = context;
+        Self {
             file,
-            file_directory: path::parent(path).to_owned(),
+            file_directory,
             terraform_functions: OnceCell::new(),
             terragrunt_functions: OnceCell::new(),
-            variables: Map::from_iter(variables),
+            variables,
             session,
             terragrunt_directory: directory,
             includes,
-        })
+        }
+    }
+
+    /// Keeps the variables for an `autoinclude` block of its file.
+    pub(super) fn autoinclude(&self, body: Arc<TerragruntFile>) -> Autoinclude {
+        let directory = self.file_directory.clone();
+        Autoinclude { body, directory, variables: self.variables.clone() }
     }
 
     pub(super) fn set_includes(&mut self, includes: Vec<IncludeLocation>) {
@@ -166,14 +186,51 @@ impl Frame {
 
     /// Evaluates the attributes and the blocks of a body. An attribute that is null is left out.
     pub(super) fn body(&self, body: &Body) -> Result<Map, Diagnostics> {
+        self.members(body, &|_| true)
+    }
+
+    fn members(&self, body: &Body, is_wanted: &dyn Fn(Key) -> bool) -> Result<Map, Diagnostics> {
         let mut entries = Vec::new();
-        for (name, code) in &body.attributes {
+        for (name, code) in body.attributes.iter().filter(|(name, _)| is_wanted(*name)) {
             let value = self.value(code)?;
             if !value.is_null() {
                 entries.push((*name, value));
             }
         }
-        entries.extend(cloned_entries(&self.blocks(&body.blocks)?));
+        let blocks = body.blocks.iter().filter(|block| is_wanted(block.kind));
+        entries.extend(cloned_entries(&self.blocks(blocks)?));
+        Ok(Map::from_iter(entries))
+    }
+
+    /// Evaluates one attribute of a block. Returns `None` if it is missing or null.
+    pub(super) fn attribute(
+        &self,
+        block: &Block,
+        name: &str,
+    ) -> Result<Option<Value>, Diagnostics> {
+        let found = block.body.attributes.iter().find(|(own, _)| *own == Key::new(name));
+        let value = found.map(|(_, code)| self.value(code)).transpose()?;
+        Ok(value.filter(|value| !value.is_null()))
+    }
+
+    /// Evaluates the settings of the file. One that Strata does not know is an unknown value.
+    pub(super) fn settings(&self) -> Result<Map, Diagnostics> {
+        let TerragruntFile { settings, unknown, .. } = &*self.file;
+        let is_known = |name: Key| unknown.iter().all(|(other, ..)| *other != name);
+        let mut entries = Vec::from_iter(cloned_entries(&self.members(settings, &is_known)?));
+        for &(name, span, _) in unknown {
+            let codes = unknown.iter().filter(|(other, ..)| *other == name).map(|(.., code)| code);
+            let mut trace =
+                Trace { identity: digest::of(Vec::from_iter(codes)), causes: Vec::new() };
+            trace.causes.push(Cause { source: Source::Name, address: name.to_string(), span });
+            let traces = &mut self.session.notes().traces;
+            // Its code may read any variable.
+            trace.identity = digest::of((
+                trace.identity,
+                traces.of(&Value::object(self.variables.clone())).identity,
+            ));
+            entries.push((name, traces.attach(Value::dynamic(), origin(span), trace)));
+        }
         Ok(Map::from_iter(entries))
     }
 
@@ -181,11 +238,20 @@ impl Frame {
     /// `a = { x = {}, y = {} }`.
     ///
     /// The parser's limit on nesting bounds the recursion.
-    pub(super) fn blocks(&self, blocks: &[Block]) -> Result<Map, Diagnostics> {
+    pub(super) fn blocks<'b>(
+        &self,
+        blocks: impl IntoIterator<Item = &'b Block>,
+    ) -> Result<Map, Diagnostics> {
         let mut entries: Vec<(Key, Value)> = Vec::new();
         for block in blocks {
-            let members = self.with_partial_contents(self.body(&block.body)?, &block.contents);
-            let mut value = Value::object(members).at(origin(block.span));
+            let mut value = self.for_instances(block, |frame| {
+                let members =
+                    frame.with_partial_contents(frame.body(&block.body)?, &block.contents);
+                Ok(Value::object(members).at(origin(block.span)))
+            })?;
+            if block.expansion.is_some() {
+                value = object([(INSTANCES, value)]).at(origin(block.span));
+            }
             if let Some(label) = block.label {
                 // The last entry of a type has all its labels so far, and wins in the map.
                 let earlier = entries.iter().rfind(|(kind, _)| *kind == block.kind);
@@ -389,6 +455,23 @@ impl Frame {
             }
         }
     }
+}
+
+/// Adds the defaults that the `value` blocks in the `values` block of a file declare.
+fn with_declared_defaults(values: Value, file: &TerragruntFile) -> Value {
+    let outer = file.settings.blocks.iter().find(|block| block.kind == Key::new("values"));
+    let (Some(outer), Some(given)) = (outer, values.as_map()) else { return values };
+    let mut entries = Vec::from_iter(cloned_entries(given));
+    for block in &outer.body.blocks {
+        let default = block.body.attributes.iter().find(|(name, _)| *name == Key::new("default"));
+        if let (Some(name), Some((_, code))) = (block.label, default)
+            && given.get(name).is_none_or(Value::is_null)
+        {
+            let value = code.expression.evaluate(&Scope::new());
+            entries.push((name, value.unwrap_or_else(|_| Value::dynamic())));
+        }
+    }
+    Value::object(Map::from_iter(entries))
 }
 
 /// Whether a local needs none of the locals that are still pending.

@@ -127,6 +127,13 @@ pub(super) fn may_write_unknown_code(config: &Config) -> bool {
     enabled_blocks(config).any(|entry| may_be_unknown_code(&entry.value))
 }
 
+/// Whether a block that is not fully known may write a file of variables.
+pub(super) fn may_write_unknown_variables(config: &Config) -> bool {
+    let may_set =
+        |block: &Value| !is_known(block) && string_member(block, "path").is_none_or(sets_variables);
+    enabled_blocks(config).any(|entry| may_set(&entry.value))
+}
+
 fn may_be_unknown_code(block: &Value) -> bool {
     !is_known(block) && string_member(block, "path").is_none_or(is_loaded_by_terraform)
 }
@@ -181,8 +188,10 @@ fn has_signature(contents: &[u8]) -> bool {
 /// Whether Terraform automatically loads a file with this path in the module.
 fn is_loaded_by_terraform(path: &str) -> bool {
     let name = path.trim_start_matches("./");
-    let without_json = name.trim_end_matches(".json");
-    let sets_variables =
-        without_json == "terraform.tfvars" || without_json.ends_with(".auto.tfvars");
-    !name.contains('/') && (stem(name).is_some() || sets_variables)
+    !name.contains('/') && stem(name).is_some() || sets_variables(path)
+}
+
+fn sets_variables(path: &str) -> bool {
+    let name = path.trim_start_matches("./").trim_end_matches(".json");
+    !name.contains('/') && (name == "terraform.tfvars" || name.ends_with(".auto.tfvars"))
 }

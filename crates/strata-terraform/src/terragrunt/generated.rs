@@ -8,13 +8,14 @@ use std::sync::Arc;
 use strata_diagnostics::Diagnostics;
 use strata_files::Files as _;
 use strata_files::path::{self, below};
+use strata_value::{Key, Step, Value};
 
 use super::evaluate::{self, Config};
 use super::merge::{Merger, PartialObject, Strategy};
 use super::parsed::UnitKey;
 use super::session::Session;
 use super::stack_file::{Component, ComponentState, Expansion};
-use super::{Footprint, ModuleOfUnit, Unit, resolved};
+use super::{Footprint, ModuleOfUnit, Unit, autoinclude, dependency, resolved};
 use crate::review::ANY;
 use crate::stacks::Checkout;
 use crate::{Mention, MentionKind, RemoteCall};
@@ -111,8 +112,27 @@ fn config_of_values(session: &Arc<Session>, component: &Component) -> Result<Con
     if let Ok(file) = &component.file {
         config.layers.push((Arc::clone(&file.source), values.known.clone()));
     }
-    let mut merger = Merger { strategy: Strategy::Shallow, traces: &mut session.notes().traces };
-    config.inputs = merger.inputs(&config.inputs, &values)?;
+    config.inputs = Merger { strategy: Strategy::Shallow, traces: &mut session.notes().traces }
+        .inputs(&config.inputs, &values)?;
+    let directory = &session.unit_directory;
+    if !component.is_stack
+        && let Some(mut frame) = autoinclude::frame(session, directory)?
+    {
+        let blocks = frame.blocks(&frame.file.dependencies)?;
+        // The template may have further dependencies.
+        let own = dependency::variable(session, &blocks);
+        let is_own = |name: Option<Key>| name.is_none_or(|it| own.step(Step::Key(it)).is_some());
+        let mut reads = frame.file.references().filter(|it| it.root == Key::new("dependency"));
+        let has_all = reads.all(|reference| is_own(reference.name(0)));
+        drop(reads);
+        frame.define("dependency", if has_all { own } else { Value::dynamic() });
+        dependency::note_outputs(&frame, &blocks, directory);
+        config = evaluate::under_autoinclude(config, &frame)?;
+        // It may also read any output of these.
+        for dependency in dependency::unmocked(&blocks, directory) {
+            session.notes().footprint.outputs.insert((dependency.directory, None));
+        }
+    }
     Ok(Config { has_unknown_include: true, ..config })
 }
 

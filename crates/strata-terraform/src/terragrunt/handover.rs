@@ -9,7 +9,7 @@ use strata_value::{Key, Map, Value};
 
 use super::evaluate::Config;
 use super::extra_arguments::{self, Argument};
-use super::{Unit, cloned_entries, entries_of, generate, member};
+use super::{Unit, cloned_entries, dependency, entries_of, generate, member};
 use crate::RemoteCall;
 use crate::traces::Traces;
 
@@ -34,6 +34,8 @@ pub(crate) struct Handover {
     pub traces: Traces,
     /// Whether the module has code that Strata has not read. That code may declare and use any variable.
     pub has_unread_code: bool,
+    /// Whether the unit generates a file of variables whose contents are unknown.
+    pub has_unread_variables: bool,
     /// The remote sources of the module and of the templates.
     pub calls: Vec<RemoteCall>,
 }
@@ -89,6 +91,7 @@ impl Unit {
             locals,
             traces,
             has_unread_code: config.has_unknown_include || generate::may_write_unknown_code(config),
+            has_unread_variables: generate::may_write_unknown_variables(config),
             calls: generation.map_or_default(|generation| generation.calls.clone()),
         };
         if let Some(source) = &self.template_source {
@@ -113,8 +116,8 @@ fn shown_settings(config: &Config) -> Value {
             // Keep only the paths. Mocks and similar settings matter only through the inputs.
             (Some("dependency"), Some(blocks)) => {
                 let mut paths = Vec::new();
-                for block in blocks {
-                    paths.extend(member(&block.value, "config_path").cloned());
+                for (_, block) in blocks.iter().flat_map(|it| dependency::instances_of(&it.value)) {
+                    paths.extend(member(block, "config_path").cloned());
                 }
                 settings.push((entry.key, Value::tuple(paths)));
             }

@@ -11,7 +11,7 @@ use super::evaluate::{Config, inputs_and_settings};
 use super::file::{Block, error};
 use super::frame::Frame;
 use super::functions::FunctionContext;
-use super::merge::{Merger, Strategy};
+use super::merge::Strategy;
 use super::session::Session;
 use super::{EnvFallback, bool_member, dependency, member, resolved, string_member};
 use crate::configuration::object;
@@ -128,14 +128,7 @@ impl Include {
         session: &Session,
     ) -> Result<(), Diagnostics> {
         let Some(strategy) = self.strategy else { return Ok(()) };
-        if upper.source().is_none() {
-            upper.possible_sources = self.config.possible_sources;
-        }
-        let mut merger = Merger { strategy, traces: &mut session.notes().traces };
-        upper.inputs = merger.inputs(&self.config.inputs, &upper.inputs)?;
-        upper.settings = merger.settings(&self.config.settings, &upper.settings)?;
-        upper.layers.splice(..0, self.config.layers);
-        Ok(())
+        upper.merge_over(self.config, strategy, session)
     }
 
     fn to_value(&self, session: &Session) -> Value {

@@ -1,18 +1,20 @@
 //! Evaluates a *unit* of Terragrunt: a directory whose `terragrunt.hcl` names a module and gives it inputs.
 //!
 //! 1. `file` and `code` compile each file, and `parsed` caches the result.
-//! 2. `evaluate` follows the steps of Terragrunt, with help from `include`, `dependency` and `merge`.
+//! 2. `evaluate` follows the steps of Terragrunt, with help from `include`, `autoinclude`, `dependency` and `merge`.
 //!    A `frame` evaluates the expressions of one file, and calls the `functions`. The `tracer` gives
 //!    each value its origin, and the `session` records what was read.
 //! 3. `handover` turns the result into what the module gets, with `generate` and `extra_arguments`.
 //!
-//! `stack_file` lists the units of a `terragrunt.stack.hcl`. `copies` has their files, and `generated` evaluates them.
+//! `stack_file` and `declaration` list the units of a `terragrunt.stack.hcl`. `copies` has their files, and `generated` evaluates them.
 //! `probe` finds the values that a unit expects in its environment variables.
 //!
 //! Strata runs no command and asks no cloud. Such results are unknown, as are the outputs of other units.
 
+mod autoinclude;
 mod code;
 mod copies;
+mod declaration;
 mod dependency;
 mod evaluate;
 mod extra_arguments;
@@ -24,6 +26,7 @@ mod generated;
 mod generated_text;
 mod handover;
 mod include;
+mod instances;
 mod merge;
 mod parsed;
 mod probe;
@@ -42,7 +45,7 @@ use strata_value::{Entry, Key, Map, Origin, Value};
 use crate::review::ANY;
 use crate::stacks::Checkout;
 use crate::traces::Traces;
-use crate::{Mention, MentionKind, RemoteSource};
+use crate::{Mention, MentionKind, Package, RemoteSource};
 pub(crate) use copies::Copies;
 use dependency::DependencyBlock;
 use evaluate::Config;
@@ -102,7 +105,7 @@ pub struct Footprint {
     pub(crate) defaults: BTreeMap<String, BTreeSet<Option<String>>>,
     /// The references to single outputs among them.
     pub(crate) named_reads: Vec<crate::boundary::OutputRead>,
-    /// The directories of the dependencies that may be disabled or set `skip_outputs`. They need not exist.
+    /// The directories of the dependencies that may be disabled. They need not exist.
     pub(crate) optional_dependencies: BTreeSet<String>,
     /// The variable files that git ignores and that are missing, as `extra_arguments` names them.
     pub(crate) ignored_var_files: BTreeSet<String>,
@@ -346,10 +349,26 @@ fn module_of(config: &Config, session: &Session) -> ModuleOfUnit {
         };
     };
     let (source, _) = source.unmark();
-    if source.is_known() {
-        module_at(source.as_str().unwrap_or("."), session)
-    } else {
-        guess_module(&config.possible_sources, session)
+    if !source.is_known() {
+        return guess_module(&config.possible_sources, session);
+    }
+    let source = source.as_str().unwrap_or(".");
+    let starts_at_original = config.in_terraform_block("update_source_with_cas");
+    match (module_at(source, session), &session.copies) {
+        (ModuleOfUnit::Remote(mut remote), _) => {
+            if let Package::Registry { constraint, .. } = &mut remote.package
+                && let Some(version) = config.in_terraform_block("version")
+            {
+                let Some(version) = version.as_str() else { return ModuleOfUnit::Unknown };
+                version.trim().clone_into(constraint);
+            }
+            ModuleOfUnit::Remote(remote)
+        }
+        (_, Some(copies)) if starts_at_original.and_then(Value::as_bool) == Some(true) => {
+            let original = copies.local_original(&session.user_path(&session.unit_directory));
+            original.map_or(ModuleOfUnit::Unknown, |it| ModuleOfUnit::Local(resolved(&it, source)))
+        }
+        (local, _) => local,
     }
 }
 

@@ -19,12 +19,13 @@ use strata_files::path::{self, below};
 use strata_value::{Key, Map, Value};
 
 use super::copies::{Copies, Original, OriginalPackage};
-use super::file::{Block, TerragruntFile, error};
+use super::declaration::{self, BlockInFrame, Declaration, invalid, is_component};
+use super::file::{Block, TerragruntFile};
 use super::frame::Frame;
 use super::functions::FunctionContext;
 use super::parsed::UnitKey;
 use super::session::{Session, SessionNotes};
-use super::{EnvFallback, UNIT_FILE, bool_member, member, resolved};
+use super::{EnvFallback, UNIT_FILE, VALUES_FILE, autoinclude, resolved};
 use crate::limits::{MAX_COMPONENTS, MAX_STACK_DEPTH};
 use crate::stacks::Checkout;
 use crate::{RemoteCall, RemoteSource, digest};
@@ -35,9 +36,6 @@ pub(crate) const STACK_FILE: &str = "terragrunt.stack.hcl";
 ///
 /// It is also the [place](RemoteCall::place) of a remote template.
 pub(crate) const STACK_DIRECTORY: &str = ".terragrunt-stack";
-
-/// The attributes of a `unit` or a `stack` that Strata cannot follow. Terragrunt ignores those that it does not know.
-const UNSUPPORTED_ATTRIBUTES: [&str; 2] = ["enabled", "update_source_with_cas"];
 
 /// Everything that one stack file of the repository generates.
 pub(crate) struct Expansion {
@@ -78,15 +76,6 @@ pub(super) enum ComponentState {
     Missing(String),
     /// It is a stack whose file has errors.
     Fails(Diagnostics),
-}
-
-/// An evaluated `unit` or `stack` block.
-struct Declaration {
-    is_stack: bool,
-    /// The absolute path of the copy.
-    destination: String,
-    source: Value,
-    values: Value,
 }
 
 struct Expander<'e> {
@@ -136,7 +125,8 @@ impl Expansion {
             return None;
         }
         let file = parsed.terragrunt.file(&path, &**files, &path, sources);
-        if file.as_ref().is_ok_and(|file| file.needs_values()) {
+        let has_values = files.exists(&repository.locate(&path::join(&key.directory, VALUES_FILE)));
+        if !has_values && file.as_ref().is_ok_and(|file| file.needs_values()) {
             return None;
         }
         let outermost = Component {
@@ -187,14 +177,16 @@ impl Expander<'_> {
         let notes = Arc::clone(&stack.notes);
         self.components.insert(directory, stack);
 
-        for Declaration { is_stack, destination, source, values } in declarations {
+        for declaration in declarations {
+            let Declaration { is_stack, destination, source, values, autoinclude, .. } =
+                declaration;
             let Some(from_top) = below(&session.machine.top, &destination) else { continue };
             let directory = path::join(".", from_top);
             let mut component = Component {
                 is_stack,
                 state: ComponentState::Unread,
                 source: Some(source),
-                values,
+                values: values.clone().unwrap_or_else(|| Value::object(Map::default())),
                 template: None,
                 call: None,
                 outer_calls: outer_calls.clone(),
@@ -202,8 +194,15 @@ impl Expander<'_> {
                 notes: Arc::clone(&notes),
             };
             let destination = session.user_path(&destination);
-            self.copies.set_values(&destination, component.values.clone());
-            if let Some(original) = self.find_template(&mut component, &session) {
+            if let Some(values) = values {
+                self.copies.set_values(&destination, values);
+            }
+            if let Some(block) = autoinclude {
+                self.copies.set_autoinclude(&destination, block);
+            }
+            let original =
+                self.find_template(&mut component, &session, declaration.starts_at_original);
+            if let Some(original) = original {
                 component.state = ComponentState::Read;
                 self.copies.add(&destination, original);
                 component.template = self.copies.local_original(&destination);
@@ -226,38 +225,42 @@ impl Expander<'_> {
         let context = FunctionContext::new(session, directory, Vec::new());
         let mut frame = Frame::new(&resolved(directory, STACK_FILE), context)?;
         let file = Arc::clone(&frame.file);
-        if !is_supported(&file) {
+        // An include or a block that Strata does not know may add any component.
+        let is_foreign = |block: &Block| !is_component(block) && block.kind != Key::new("values");
+        if file.has_includes() || file.settings.blocks.iter().any(is_foreign) {
             return Ok(None);
         }
         frame.locals()?;
-        // They have the generated paths of the components, as in `unit.shop.path`.
-        frame.define("unit", Value::dynamic());
-        frame.define("stack", Value::dynamic());
-        let mut declarations: Vec<Declaration> = Vec::new();
-        for block in &file.settings.blocks {
-            if depth == MAX_STACK_DEPTH || self.components.len() > MAX_COMPONENTS {
-                let hint = "check that no stack has itself as its `source`";
-                return Err(invalid(block, "the stacks nest too deeply, or are too large", hint));
-            }
-            let Some(declaration) = Declaration::of(block, &frame, directory)? else {
-                return Ok(None);
-            };
-            if declarations.iter().any(|earlier| earlier.destination == declaration.destination) {
-                return Err(invalid(block, "two blocks have this `path`", "change one of them"));
-            }
-            declarations.push(declaration);
+        let outer = autoinclude::frame(session, directory)?;
+        let blocks = blocks_of(&frame, outer.as_ref());
+        if let Some((block, _)) = blocks.first()
+            && (depth == MAX_STACK_DEPTH || self.components.len() > MAX_COMPONENTS)
+        {
+            let hint = "check that no stack has itself as its `source`";
+            return Err(invalid(block, "the stacks nest too deeply, or are too large", hint));
         }
-        Ok(Some(declarations))
+        let frame = declaration::with_paths(&frame, &blocks, directory)?;
+        declaration::of_blocks(&blocks_of(&frame, outer.as_ref()), directory)
     }
 
     /// Looks for the directory that a component copies. Notes in the component what it finds instead.
-    fn find_template(&self, component: &mut Component, session: &Session) -> Option<Original> {
+    fn find_template(
+        &self,
+        component: &mut Component,
+        session: &Session,
+        starts_at_original: bool,
+    ) -> Option<Original> {
         let (source, _) = component.source.as_ref()?.unmark();
         let source = source.as_str()?;
         let name = if component.is_stack { STACK_FILE } else { UNIT_FILE };
         if let Some(source) = RemoteSource::of_unit(source) {
             let call = RemoteCall { place: STACK_DIRECTORY.to_owned(), source, read: None };
             return self.find_fetched(component.call.insert(call), name);
+        }
+        if starts_at_original
+            && let Some(stack) = self.copies.original(&session.user_path(&session.unit_directory))
+        {
+            return Some(Original { path: path::join(&stack.path, source), ..stack });
         }
         let directory = resolved(&session.unit_directory, source);
         below(&session.machine.top, &directory)?;
@@ -289,55 +292,14 @@ impl Expander<'_> {
     }
 }
 
-impl Declaration {
-    /// Evaluates a block of the stack file in `directory`. Returns `None` if its destination is unknown.
-    fn of(block: &Block, frame: &Frame, directory: &str) -> Result<Option<Self>, Diagnostics> {
-        let attributes = Value::object(frame.body(&block.body)?);
-        let (Some(source), Some(path)) =
-            (member(&attributes, "source"), member(&attributes, "path"))
-        else {
-            return Err(invalid(block, "the block lacks `source` or `path`", "set both"));
-        };
-        let has_unknown_place =
-            member(&attributes, "no_dot_terragrunt_stack").is_some_and(Value::contains_unknown);
-        let (Some(path), false) = (path.as_str(), has_unknown_place) else { return Ok(None) };
-
-        let parent = if bool_member(&attributes, "no_dot_terragrunt_stack") == Some(true) {
-            directory.to_owned()
-        } else {
-            resolved(directory, STACK_DIRECTORY)
-        };
-        let destination = resolved(&parent, path);
-        if path::is_absolute(path) || below(&parent, &destination).is_none() {
-            let hint = "write a relative path without `..`";
-            return Err(invalid(block, "the `path` leads out of the stack", hint));
-        }
-        let values = member(&attributes, "values").cloned();
-        Ok(Some(Self {
-            is_stack: block.kind == Key::new("stack"),
-            destination,
-            source: source.clone(),
-            values: values.unwrap_or_else(|| Value::object(Map::default())),
-        }))
-    }
-}
-
-/// Whether a stack file has only `locals`, and `unit` and `stack` blocks that Strata can follow.
-fn is_supported(file: &TerragruntFile) -> bool {
-    let is_component = |name: Key| matches!(name.as_str(), Some("unit" | "stack"));
-    for block in &file.settings.blocks {
-        if !is_component(block.kind) || !block.body.blocks.is_empty() {
-            return false;
-        }
-        for (name, _) in &block.body.attributes {
-            if UNSUPPORTED_ATTRIBUTES.contains(&name.as_str().unwrap_or_default()) {
-                return false;
-            }
+/// Lists the components of a stack file. Those of the `autoinclude` around it replace the ones with their names.
+fn blocks_of<'f>(own: &'f Frame, outer: Option<&'f Frame>) -> Vec<BlockInFrame<'f>> {
+    let mut blocks: Vec<BlockInFrame<'f>> = Vec::new();
+    for frame in [own].into_iter().chain(outer) {
+        for block in frame.file.settings.blocks.iter().filter(|block| is_component(block)) {
+            blocks.retain(|(other, _)| (other.kind, other.label) != (block.kind, block.label));
+            blocks.push((block, frame));
         }
     }
-    !file.has_includes()
-}
-
-fn invalid(block: &Block, message: &str, hint: &str) -> Diagnostics {
-    error(message).at(block.span, "").hint(hint).into()
+    blocks
 }

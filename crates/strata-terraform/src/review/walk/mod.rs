@@ -100,7 +100,7 @@ impl<'c> Walk<'c, '_> {
         for block in form::of_module(declared) {
             let statement = self.review.statement(&at.member(&block.address).address, Span::NONE);
             statement.observe(block.code);
-            statement.fail(&block.errors, true);
+            statement.fail(&block.errors, !block.errors.is_empty());
         }
         for (name, variable) in &declared.variables {
             self.variable(&at.member(&format!("var.{name}")), name, variable);
@@ -193,6 +193,13 @@ impl<'c> Walk<'c, '_> {
     fn output(&mut self, at: &Position<'c>, output: &'c Output) {
         let Some(expression) = &output.value else { return };
         let value = self.expression(at, expression).unwrap_or_else(Value::dynamic);
+        if output.type_code != 0 {
+            self.observe(at, expression.span, output.type_code);
+            if let Err(errors) = output.finish(&value) {
+                let is_certain = at.presence == Presence::Certain;
+                self.review.statement(&at.address, expression.span).fail(&errors, is_certain);
+            }
+        }
         // The caller of a child sees an output's value, unless the instances of the call are unknown.
         if at.place.frame == 0 || at.presence != Presence::Certain {
             self.observe_value(at, expression.span, &value);
