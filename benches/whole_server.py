@@ -1,8 +1,8 @@
 #!/usr/bin/env python3
 """Measures the first run on a new host: 24 small packages beside `apt-get`, and a whole server beside its peers.
 
-    benches/servers.py packages [TURNS]   default: 3
-    benches/servers.py server [TURNS]     default: 1
+    benches/whole_server.py packages [TURNS]   default: 3
+    benches/whole_server.py server [TURNS]     default: 1
 
 Each program gets a new host with systemd in a lab of tools/fleet, and the packages from a local directory. It prints the
 least wall time, and a wrong result fails the run. Needs root, the tree of `.ci/tree`, `ansible-playbook` and `pyinfra`.
