@@ -146,7 +146,7 @@ def of_helm(directory: Path, environment: str) -> Answer:
 
     answer = Answer()
     result = attempt(directory, *command)
-    if result.returncode != 0 and (directory / "values.schema.json").exists():
+    if result.returncode != 0 and "schema" in result.stderr:
         answer.violation_of_schema = result.stderr.strip()
         result = attempt(directory, *command, "--skip-schema-validation")
     if result.returncode != 0:

@@ -45,6 +45,10 @@ pub(crate) struct SettingsForm {
     pub doubts: Vec<HostDoubts>,
 }
 
+pub(crate) fn doubts_of(fleet: &LayeredFleet, host: HostId) -> &HostDoubts {
+    &fleet.form::<SettingsForm>().expect("the fleet has plain settings").doubts[host as usize]
+}
+
 impl Form for SettingsForm {
     fn key_for(&self, written: &str) -> Option<String> {
         self.loose_keys.spell(written)

@@ -1,15 +1,18 @@
 //! The files of Helm that a guess cannot place.
 //!
-//! `values-west.yaml` may be a layer below `values-west-canary.yaml`, and `values-common.yaml` one below all others.
-//! Or each is an environment that stands alone. Only the deployment knows, so a guess takes the second reading, and
-//! doubts each value on which the first one differs.
+//! `values-west.yaml` and `values-batch.yaml` may be layers below `values-west-batch.yaml`, and `values-common.yaml`
+//! one below all others. Or each is an environment that stands alone. A *stray* such as `extra-values.yaml` is in no
+//! environment, and may go on top of any nearby. Only the deployment knows, so a guess leaves such files out, and
+//! doubts each value that they would change.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
-use strata_files::path;
+use strata_files::{Entries, Files, path};
 use strata_lookup::Facts;
 
+use crate::conventions::helm;
 use crate::environments::guess::{USUAL_ENVIRONMENTS, stem};
+use crate::environments::ignored::WithoutIgnored;
 use crate::files_of_environment;
 
 /// The names of the files that may be below all others, lowest first.
@@ -19,9 +22,24 @@ const SHARED: [&str; 4] = ["global", "base", "shared", "common"];
 pub(crate) const SETTLING: &str =
     "run `strata init --stacked` if such files are layers below the others, or else `strata init`";
 
-/// The guessed environments of Helm, by the directory and the name of their own file. Each has its files from that on.
-#[derive(Default)]
-pub(crate) struct Neighbors<'h>(BTreeMap<(&'h str, &'h str), Vec<&'h str>>);
+/// The files around the guessed environments of Helm.
+pub(crate) struct Neighbors<'h> {
+    files: &'h dyn Files,
+    /// The environments by the directory and the name of their own file. Each has its files from that on.
+    named: BTreeMap<(&'h str, &'h str), Vec<&'h str>>,
+    /// The files of all environments.
+    placed: BTreeSet<String>,
+    /// By their directory.
+    strays: BTreeMap<String, Vec<String>>,
+}
+
+/// Some files that an environment may have too.
+pub(crate) struct PossibleLayers {
+    pub files: Vec<String>,
+    /// Where they go among the files of the environment.
+    pub position: usize,
+    pub is_stray: bool,
+}
 
 pub(crate) fn is_shared(name: &str) -> bool {
     SHARED.contains(&name)
@@ -30,9 +48,15 @@ pub(crate) fn is_shared(name: &str) -> bool {
 /// Lists the names of the environments that may be below one, lowest first.
 pub(crate) fn names_below(name: &str) -> Vec<&str> {
     let mut names: Vec<_> = SHARED.into_iter().take_while(|shared| *shared != name).collect();
-    for (end, _) in name.match_indices(['-', '.', '_']) {
-        if !is_shared(&name[..end]) {
-            names.push(&name[..end]);
+    // Each run of words, with the single words first.
+    let ends: Vec<_> = name.match_indices(['-', '.', '_']).map(|(end, _)| end).collect();
+    for words in 1..=ends.len() {
+        for first in 0..=ends.len() + 1 - words {
+            let start = first.checked_sub(1).map_or(0, |before| ends[before] + 1);
+            let end = ends.get(first + words - 1).copied().unwrap_or(name.len());
+            if !names.contains(&&name[start..end]) {
+                names.push(&name[start..end]);
+            }
         }
     }
     names
@@ -55,30 +79,66 @@ pub(crate) fn own_file<'f>(files: &[&'f str]) -> Option<(usize, &'f str)> {
 }
 
 impl<'h> Neighbors<'h> {
-    pub(crate) fn among(hosts: impl Iterator<Item = &'h Facts>) -> Self {
-        let mut neighbors = Self::default();
+    pub(crate) fn among(hosts: impl Iterator<Item = &'h Facts>, files: &'h dyn Files) -> Self {
+        let mut named = BTreeMap::new();
+        let mut placed = BTreeSet::new();
         for host in hosts {
-            let files = files_of_environment(host);
-            if let Some((position, name)) = own_file(&files) {
-                neighbors
-                    .0
-                    .insert((path::parent(files[position]), name), files[position..].to_vec());
+            let paths = files_of_environment(host);
+            if let Some((position, name)) = own_file(&paths) {
+                named.insert((path::parent(paths[position]), name), paths[position..].to_vec());
             }
+            placed.extend(paths.into_iter().map(path::clean));
         }
-        neighbors
+        Self { files, named, placed, strays: BTreeMap::new() }
     }
 
-    /// Lists the sets of files that may be right below an environment's own: those of each neighbor, and all together.
-    pub(crate) fn sets_below(&self, files: &[&'h str]) -> Vec<Vec<&'h str>> {
-        let Some((position, name)) = own_file(files) else { return Vec::new() };
-        let directory = path::parent(files[position]);
-        let mut sets = Vec::new();
-        for lower in names_below(name) {
-            sets.extend(self.0.get(&(directory, lower)).cloned());
+    /// Lists each neighbor that may be right below an environment's own file, then all together, and then each stray.
+    pub(crate) fn possible_layers(&mut self, paths: &[&'h str]) -> Vec<PossibleLayers> {
+        let mut all = Vec::new();
+        if let Some((position, name)) = own_file(paths) {
+            let directory = path::parent(paths[position]);
+            let mut sets = Vec::new();
+            for lower in names_below(name) {
+                sets.extend(self.named.get(&(directory, lower)).cloned());
+            }
+            if sets.len() > 1 {
+                sets.push(sets.concat());
+            }
+            for set in sets {
+                let files = set.into_iter().map(str::to_owned).collect();
+                all.push(PossibleLayers { files, position, is_stray: false });
+            }
         }
-        if sets.len() > 1 {
-            sets.push(sets.concat());
+
+        let mut directories: BTreeSet<_> = paths.iter().map(|file| path::parent(file)).collect();
+        directories.extend(paths.last().map(|own| path::parent(path::parent(own))));
+        for directory in directories {
+            for file in self.strays_in(directory) {
+                let files = vec![file.clone()];
+                all.push(PossibleLayers { files, position: paths.len(), is_stray: true });
+            }
         }
-        sets
+        all
+    }
+
+    fn strays_in(&mut self, directory: &str) -> &[String] {
+        self.strays.entry(directory.to_owned()).or_insert_with(|| {
+            let names = self.files.list(directory, Entries::Files).ok().flatten();
+            let mut strays = Vec::new();
+            for name in names.unwrap_or_default() {
+                let file = path::join(directory, &name);
+                let is_placed = self.placed.contains(&path::clean(&file))
+                    || helm::chart_of(&file, self.files).is_some();
+                if helm::is_values_file(&name) && !name.starts_with('.') && !is_placed {
+                    strays.push(file);
+                }
+            }
+            // Most directories have none, and need not wait for git.
+            if !strays.is_empty() {
+                let visible = WithoutIgnored::new(self.files, directory);
+                strays.retain(|file| visible.exists(file));
+            }
+            strays
+        })
     }
 }

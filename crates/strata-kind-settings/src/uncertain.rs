@@ -1,15 +1,17 @@
-//! The doubts about plain settings: placeholders that only a run can fill, and files that a guess cannot place.
+//! The doubts about plain settings: values that only a run can compute, subcharts that the repository lacks, and
+//! files that a guess cannot place.
 
 use std::collections::BTreeSet;
 
 use strata_diagnostics::{Diagnostic, first_of, one_line};
-use strata_lookup::{LookupKey, Reference};
+use strata_lookup::{LookupKey, Reference, Segment};
 use strata_site::layers::LayeredFleet;
 use strata_site::model::source::span;
 use strata_site::{Doubt, HostId};
-use strata_value::{Map, Value};
+use strata_value::{Map, Origin, Path, Step, Value};
 
 use crate::conventions::Placeholder;
+use crate::conventions::helm::values::Subchart;
 use crate::stacking::SETTLING;
 
 /// What is not sure about one environment.
@@ -19,9 +21,20 @@ pub(crate) struct HostDoubts {
     pub placeholders: Vec<Placeholder>,
     /// The contents of the files that its [alternatives](LayeredFleet::alternatives) add.
     pub possible_layers: Vec<Map>,
+    /// The dependencies of its chart that are enabled.
+    pub subcharts: Vec<Subchart>,
+    /// The leaves of its values that Ruby computes.
+    pub computed: Vec<(Path, Origin)>,
 }
 
 impl HostDoubts {
+    pub(crate) fn has_any(&self) -> bool {
+        !self.placeholders.is_empty()
+            || !self.possible_layers.is_empty()
+            || !self.computed.is_empty()
+            || self.subcharts.iter().any(|subchart| subchart.chart().is_none())
+    }
+
     /// Lists the placeholders that any part of a value needs.
     fn placeholders_in(&self, value: &Value) -> Vec<&Placeholder> {
         if self.placeholders.is_empty() {
@@ -40,10 +53,8 @@ impl HostDoubts {
     }
 
     pub(crate) fn about(&self, fleet: &LayeredFleet, host: HostId, key: &LookupKey) -> Vec<Doubt> {
-        let alternatives = fleet.alternatives(host);
-        let is_sure = self.placeholders.is_empty() && alternatives.is_empty();
         let mut doubts = Vec::new();
-        let (false, Ok(values)) = (is_sure, fleet.result(host)) else { return doubts };
+        let (true, Ok(values)) = (self.has_any(), fleet.result(host)) else { return doubts };
         let value_in = |values| fleet.value_in(host, values, key).ok().flatten();
         let value = value_in(values);
         for placeholder in value.iter().flat_map(|value| self.placeholders_in(value)) {
@@ -51,11 +62,29 @@ impl HostDoubts {
                 doubts.push(unfilled(placeholder, key));
             }
         }
-        // The last alternative has all files, so the first that differs names the fewest.
-        if let Some(other) = alternatives.iter().find(|other| value_in(&other.values) != value) {
+        if let Some((_, origin)) =
+            self.computed.iter().find(|(path, _)| overlaps(path.steps(), key))
+        {
+            doubts.push(of_ruby(*origin, key));
+        }
+        // Any other value replaces the defaults, whatever they are.
+        if value
+            .as_ref()
+            .is_none_or(|it| it.as_map().is_some() || it.is_null() && !it.contains_marks())
+        {
+            for subchart in &self.subcharts {
+                if subchart.unknown_paths().iter().any(|path| overlaps(path.steps(), key)) {
+                    doubts.push(of_absent(subchart, key));
+                }
+            }
+        }
+        // Single files come before their combination, so the first that differs names the fewest.
+        if let Some(other) =
+            fleet.alternatives(host).iter().find(|other| value_in(&other.values) != value)
+        {
             let files = first_of(&other.files);
             let message = format!(
-                "`{}` is different if the environment is on top of {files}",
+                "`{}` is different if the environment also gets {files}",
                 one_line(key.as_str())
             );
             let mut error = Diagnostic::error(Doubt::AMBIGUOUS, message).hint(SETTLING);
@@ -87,4 +116,33 @@ fn unfilled(placeholder: &Placeholder, key: &LookupKey) -> Doubt {
     let message = format!("`{}` is unknown: only a run can fill `{cause}`", one_line(key.as_str()));
     let error = Diagnostic::error(Doubt::UNKNOWN, message).at(span(placeholder.asked_at), "");
     Doubt::of_run(cause, error)
+}
+
+fn of_ruby(origin: Origin, key: &LookupKey) -> Doubt {
+    let message =
+        format!("`{}` is unknown: Ruby computes it when Rails starts", one_line(key.as_str()));
+    let error = Diagnostic::error(Doubt::UNKNOWN, message).at(span(origin), "");
+    Doubt::of_run("Ruby".to_owned(), error)
+}
+
+fn of_absent(subchart: &Subchart, key: &LookupKey) -> Doubt {
+    let cause = format!("the defaults of `{}`", one_line(&subchart.dependency.name));
+    let message = format!("`{}` is unknown: the repository lacks {cause}", one_line(key.as_str()));
+    let error = Diagnostic::error(Doubt::UNKNOWN, message)
+        .at(span(subchart.dependency.origin.unwrap_or_default()), "")
+        .hint("run `helm dependency build`");
+    Doubt::of_run(cause, error)
+}
+
+/// Whether a key is at a path, below it or above it.
+fn overlaps(path: &[Step], key: &LookupKey) -> bool {
+    let segments = key.segments().iter().map(|segment| match segment {
+        Segment::Name(name) => name.to_string(),
+        Segment::Number(number) => number.to_string(),
+    });
+    let names = std::iter::once(key.root().to_string()).chain(segments);
+    path.iter().zip(names).all(|(step, name)| match step {
+        Step::Key(key) => key.to_string() == name,
+        Step::Index(index) => index.to_string() == name,
+    })
 }

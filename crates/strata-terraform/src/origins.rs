@@ -220,7 +220,9 @@ impl<'c> Search<'c, '_> {
             Origins::of_variable(self.view, node, &path, span);
         identity.hash(&mut self.hasher);
         self.found.variables.extend(variables);
-        causes.into_iter().for_each(|cause| self.add(cause));
+        for cause in causes {
+            self.add(cause);
+        }
         true
     }
 

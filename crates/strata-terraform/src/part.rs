@@ -146,13 +146,13 @@ pub(crate) fn choosing_ranges(code: NodeRef<'_>) -> Vec<Range<usize>> {
     for node in code.descendants() {
         match (ast::Expression::cast(node), ast::Part::cast(node)) {
             (Some(ast::Expression::Binary(_) | ast::Expression::Unary(_)), _) => {
-                choosing.push(node)
+                choosing.push(node);
             }
             (Some(ast::Expression::Conditional(it)), _) => {
                 choosing.extend(it.condition().map(ast::Expression::node));
             }
             (_, Some(ast::Part::If(it))) => {
-                choosing.extend(it.condition().map(ast::Expression::node))
+                choosing.extend(it.condition().map(ast::Expression::node));
             }
             (Some(ast::Expression::For(it)), _) => {
                 choosing.extend(it.condition().map(ast::Expression::node));

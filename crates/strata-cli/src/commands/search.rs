@@ -7,7 +7,9 @@ use clap::ValueEnum;
 use strata_diagnostics::{Diagnostic, Diagnostics, SourceMap};
 use strata_repository::Settings;
 use strata_site::records::{self, list, record};
-use strata_site::search::{FoundValue, ValueIndex, ValueReach, Words, find_keys, find_readers};
+use strata_site::search::{
+    FoundValue, ValueIndex, ValueReach, Words, find_keys, find_readers, unplaced_files,
+};
 use strata_site::{AnyFleet, Location, host_label};
 use strata_value::Value;
 use strata_workspace::JoinedFields;
@@ -77,7 +79,9 @@ pub(crate) fn run(
             fields.add(Some(&site.0), matches.fields());
             fields.add(Some(&site.0), [("sites", list([site.record()]))]);
         }
-        report.show(&not_searched(&index), &SourceMap::default());
+        let mut notes = not_searched(&index);
+        notes.extend(matches.note_on_guess());
+        report.show(&notes, &SourceMap::default());
         if !(matches.keys.is_empty()
             && matches.values.is_empty()
             && matches.hosts.is_empty()
@@ -136,6 +140,17 @@ impl<'f> Matches<'f> {
             values: index.find(words, usize::MAX).1,
             hosts: names(words.best(fleet.names().into_iter().map(host_label))),
         }
+    }
+
+    fn note_on_guess(&self) -> Option<Diagnostic> {
+        let keys = self.keys.iter().copied().chain(self.values.iter().map(|found| found.key));
+        let files = unplaced_files(self.fleet, &keys.collect());
+        if files.is_empty() {
+            return None;
+        }
+        let message = format!("some environments may also get the values of {}", first_of(files));
+        let hint = "save the environments with `strata init`, and correct their files";
+        Some(Diagnostic::info("search-incomplete", message).hint(hint))
     }
 
     fn text(&self, global: Global) -> String {

@@ -22,7 +22,11 @@ pub(crate) fn with_code(message: &str) -> String {
     }
     let mut text = String::new();
     for (position, part) in parts.into_iter().enumerate() {
-        text += &if position % 2 == 1 { format!("`{part}`") } else { escape_markup(part) };
+        if position % 2 == 1 {
+            text.extend(["`", part, "`"]);
+        } else {
+            text += &escape_markup(part);
+        }
     }
     text
 }

@@ -266,7 +266,10 @@ fn the_gate_stops_the_edits_after_which_sops_fails() {
         );
         assert_eq!(verdict.contains("broken"), is_broken, "{edit}");
         let text = site.expect(if is_broken { 4 } else { 0 }, GATE);
-        assert!(text.contains("sops-edited") == is_broken && !text.contains("lantern"), "{text}");
+        assert!(
+            text.contains("`sops` cannot decrypt") == is_broken && !text.contains("lantern"),
+            "{text}"
+        );
     }
 }
 
@@ -302,4 +305,155 @@ fn the_key_of_jwt_is_not_published() {
     let text =
         site.expect(4, "sed -i 's/orchid/amber/; s/name/date/' appsettings.json; strata diff");
     assert!(text.contains("date") && !text.contains("lantern"), "{text}");
+}
+
+const SUBCHART: &str =
+    "put Chart.yaml 'name: shop' 'dependencies: [{name: db, alias: main, condition: main.enabled}]'
+    put values.yaml 'global: {zone: a}' 'main: {size: 20, limits: null}'
+    put values-live.yaml 'main: {size: 50}'
+    put charts/db/Chart.yaml 'name: db'
+    put charts/db/values.yaml 'port: 5432' 'limits: {memory: 64Mi}'";
+
+#[test]
+fn subcharts_are_the_lowest_layers() {
+    let Some(site) = repository(&[], SUBCHART) else { return };
+    let lookup = |key| format!("strata lookup {key} --hosts --quiet");
+    site.says(0, &lookup("main.port"), "5432  charts/db/values.yaml:1");
+    site.says(0, &lookup("main.global.zone"), "values.yaml:1");
+    for (change, wanted) in [
+        ("sed -i 's/, limits: null//' values.yaml", "+ main.limits"),
+        ("sed -i s/5432/1/ charts/db/values.yaml", "~ main.port  5432 → 1"),
+        ("sed -i 's/50/50, enabled: false/' values-live.yaml", "- main.port"),
+    ] {
+        let text = site.expect(4, &format!("{RESET}; {change}; strata diff"));
+        assert!(text.contains(wanted) && !text.contains("not compared"), "{text}");
+    }
+    let schema = r#"put charts/db/values.schema.json '{"properties": {"size": {"maximum": 30}}}'"#;
+    site.refuses(schema, "`main.size` does not fit");
+    site.refuses("put values-live.yaml 'main: false'", "Helm needs a map for the subchart `main`");
+    site.run(&format!("{RESET}; tar czf charts/db-1.tgz -C charts db; rm -r charts/db"));
+    site.says(0, &lookup("main.port"), "5432");
+}
+
+#[test]
+fn the_defaults_of_an_absent_subchart_are_unknown() {
+    let Some(site) = repository(&[], &format!("{SUBCHART}; rm -r charts")) else { return };
+    site.says(0, "strata lookup main.size -E live", "50");
+    for key in ["main", "main.port"] {
+        site.says(1, &format!("strata lookup {key} -E live"), "lacks the defaults of `db`");
+    }
+    site.says(1, "strata lookup --all -E live", "value-unknown");
+    site.accepts(r#"put values.schema.json '{"properties": {"main": {"required": ["port"]}}}'"#);
+}
+
+#[test]
+fn a_schema_of_helm_has_the_patterns_of_go() {
+    let with = |pattern| {
+        format!(
+            r#"put values.schema.json '{{"properties": {{"image": {{"properties": {{"tag": {{"pattern": "{pattern}"}}}}}}}}}}'"#
+        )
+    };
+    let Some(site) = repository(&[], &format!("{CHART}; {}", with(r"\\A[[:lower:]]\\z"))) else {
+        return;
+    };
+    site.accepts("put values-live.yaml 'image: {tag: b}'");
+    site.refuses("put values-live.yaml 'image: {tag: B}'", r#"does not match "\A[[:lower:]]\z""#);
+    site.refuses(&with("(?!x)"), "Helm refuses the pattern");
+    let change = format!("commit; sed -i s/3/4/ values-live.yaml; {GATE}");
+    site.says(0, &change, "schemas that Strata cannot use in full: `values.schema.json`");
+}
+
+#[test]
+fn what_ruby_computes_for_rails_is_unknown() {
+    let script = r#"put config/settings.yml 'host: <%= ENV.fetch("HOST") { "a: b" } %>:80' 'ports: !ruby/range 1..5' \
+        '<% if Rails.env.test? %>' 'mail: no' '<% else %>' 'mail: yes' '<% end %>' 'db: {name: shop, pool: <%= 2 * 4 %>}'
+        put config/settings/live.yml 'host: shop'
+        put config/settings/test.yml 'more: 1'"#;
+    let Some(site) = repository(&[], script) else { return };
+    site.says(
+        1,
+        "strata lookup host -E test --format raw",
+        r#"<%= ENV.fetch("HOST") { "a: b" } %>:80"#,
+    );
+    for key in ["ports", "mail", "db", "db.pool"] {
+        site.says(1, &format!("strata lookup {key} -E live"), "Ruby computes it");
+    }
+    site.says(0, "strata lookup host -E live", "shop");
+    site.says(0, "strata lookup db.name -E live", "shop");
+    site.expect(0, "strata lint");
+}
+
+#[test]
+fn the_gate_stops_a_placeholder_that_names_its_own_key() {
+    let Some(site) = repository(&[], SPRING) else { return };
+    let with = |line| format!("{RESET}; put application-prod.properties '{line}'; {GATE}");
+    site.says(4, &with("db.host=${db.host}"), "`${db.host}` refers to itself");
+    site.says(4, &with("pool=${pool:5}"), "`${pool}` refers to itself");
+    site.expect(0, &with("db.host=${DB_HOST}"));
+    site.expect(0, &with("PORT=${PORT}"));
+}
+
+#[test]
+fn the_gate_checks_files_of_sops_that_no_site_has() {
+    let script = format!(
+        r#"{CHART}; age-keygen -o ~/key
+        put k8s/a.yaml 'user: shop' --- 'pass: orchid'
+        put k8s/b.json '{{"user": "shop",' '"pass": "orchid"}}'
+        put k8s/c.env user=shop pass=orchid
+        put k8s/d.ini '[db]' user=shop pass=orchid
+        for file in k8s/*; do sops encrypt --age "$(age-keygen -y ~/key)" --in-place "$file"; done"#
+    );
+    let Some(site) = repository(&["sops", "age-keygen"], &script) else { return };
+    for name in ["a.yaml", "b.json", "c.env", "d.ini"] {
+        for (edit, is_broken) in [
+            ("sed -i s/pass/word/", true),
+            ("sed -i /user/d", true),
+            (r"sed -i '/pass/s/ENC\[.*\]/lantern/'", true),
+            (r#"sed -i -E '/mac"? *[:=]/d'"#, true),
+            ("SOPS_AGE_KEY_FILE=~/key sops rotate --in-place", false),
+        ] {
+            site.run(&format!("{RESET}; {edit} k8s/{name}"));
+            let decrypt = format!(
+                "SOPS_AGE_KEY_FILE=~/key sops decrypt k8s/{name} >/dev/null 2>&1 || echo broken"
+            );
+            assert_eq!(site.expect(0, &decrypt).contains("broken"), is_broken, "{edit} {name}");
+            let text = site.expect(if is_broken { 4 } else { 0 }, GATE);
+            assert!(
+                text.contains("`sops` cannot decrypt") == is_broken && !text.contains("lantern"),
+                "{text}"
+            );
+        }
+    }
+    site.says(
+        4,
+        &format!("{RESET}; git mv k8s/a.yaml k8s/e.yaml; sed -i s/user/name/ k8s/e.yaml; {GATE}"),
+        "another name",
+    );
+}
+
+#[test]
+fn a_guess_names_each_other_file_that_may_set_a_value() {
+    let script = "put shop/values.yaml 'disk: fast' 'zone: none'
+        put shop/values-batch.yaml 'disk: cheap'
+        put shop/values-eu-batch-2.yaml 'zone: eu'
+        put other-values.yaml 'unrelated: 1'";
+    let Some(site) = repository(&[], script) else { return };
+    site.says(1, "strata lookup disk -E eu-batch-2", "also gets `shop/values-batch.yaml`");
+    site.says(0, "strata lookup --all -E batch", "cheap");
+    site.run("put shop/extra-values.yaml 'zone: west'; commit");
+    site.says(1, "strata lookup zone -E batch", "also gets `shop/extra-values.yaml`");
+    site.says(0, "strata lookup disk -E batch", "cheap");
+    site.says(0, "strata search zone", "also get the values of `shop/extra-values.yaml`");
+    site.says(
+        1,
+        "put tests/a.yaml '- expect: {zone: none}'; strata test tests/a.yaml -E batch",
+        "extra-values.yaml",
+    );
+    site.says(
+        4,
+        &format!("{RESET}; sed -i s/west/east/ shop/extra-values.yaml; strata diff"),
+        "if it also gets",
+    );
+    site.run("git rm -qf --cached shop/extra-values.yaml; put .gitignore 'extra-*'");
+    site.says(0, "strata lookup zone -E batch", "none");
 }

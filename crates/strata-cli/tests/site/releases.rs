@@ -1,4 +1,4 @@
-//! The newest features of Terraform, OpenTofu and Terragrunt, and those that no release has yet.
+//! The newest features of Terraform, `tofu` and Terragrunt, and those that no release has yet.
 //!
 //! `tools/laws/stack_files.py` and `tools/tofu` ask the real programs.
 

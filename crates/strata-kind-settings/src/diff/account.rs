@@ -12,23 +12,28 @@ use strata_files::path::{self, PathExt as _};
 use strata_files::{Changes, DiffSide, Files, OldAndNew};
 use strata_repository::{Settings, real};
 use strata_site::diff::{Evidence, Gap, Ledger, is_document};
+use strata_site::layers::LayeredFleet;
 
 use super::pairing::EnvironmentPair;
+use crate::conventions::helm::{self, values::Subchart};
 use crate::diff::gaps;
 use crate::environments::PlainSite;
+use crate::fleet::doubts_of;
 use crate::refusals::schema::schema_of;
 
 /// The changed files, with the facts needed to classify them. All paths are identities, as in [`Changes`].
 pub(super) struct ChangedFiles<'a> {
     files: &'a OldAndNew<Arc<dyn Files>>,
     changes: &'a Changes,
-    /// The files and schemas of all environments, selected or not. For a link, this has both its own path and its target.
+    /// The files and schemas of all environments, selected or not, and of the subcharts and possible layers of the
+    /// selected ones. For a link, this has both its own path and its target.
     layers: BTreeSet<String>,
 }
 
 impl<'a> ChangedFiles<'a> {
     pub(super) fn new(
         pairs: &[EnvironmentPair],
+        fleets: OldAndNew<&LayeredFleet>,
         files: &'a OldAndNew<Arc<dyn Files>>,
         changes: &'a Changes,
     ) -> Self {
@@ -40,6 +45,15 @@ impl<'a> ChangedFiles<'a> {
                 paths.extend(pair.layers[side].iter().flatten().cloned());
                 paths.extend(schema_of(&pair.host, &**revision));
             }
+            let fleet = fleets[side];
+            for host in fleet.all_hosts() {
+                paths.extend(fleet.alternatives(host).iter().flat_map(|it| it.files.clone()));
+                for chart in doubts_of(fleet, host).subcharts.iter().filter_map(Subchart::chart) {
+                    let sources = chart.file.iter().chain(&chart.schema);
+                    paths.extend(sources.map(|source| source.name().to_owned()));
+                }
+            }
+            paths.retain(|path| !helm::is_in_archive(path));
             for layer in &paths {
                 // Resolving only the directory gives the path of a link itself.
                 let name = layer.rsplit('/').next().unwrap_or(layer);

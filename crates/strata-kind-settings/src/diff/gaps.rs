@@ -19,3 +19,12 @@ pub(crate) const SPELLING: Gap = Gap {
     help: "put strings in quotes; `strata lint` says more",
     headline: NOT_COMPARED,
 };
+
+/// Schemas that are not valid, or that refer to other documents, while the values for them change.
+pub(crate) const SCHEMA: Gap = Gap {
+    rank: 35,
+    name: "schema",
+    subject: "the changed values with schemas that Strata cannot use in full",
+    help: "`strata lint` says why",
+    headline: ["{} was not checked in full", "{} were not checked in full"],
+};

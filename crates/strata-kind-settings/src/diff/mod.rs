@@ -1,7 +1,7 @@
 //! Compares two states of plain settings.
 
 mod account;
-mod gaps;
+pub(crate) mod gaps;
 pub(crate) mod pairing;
 pub(crate) mod revisions;
 
@@ -28,7 +28,7 @@ fn diff(
     let comparison = LayerComparison { one_sided, ..LayerComparison::new(fleets, None) };
     let keys = comparison.compare_keys(is_wanted, ledger.value_paths);
     if is_wanted.is_none() {
-        keys.add(crate::refusals::new_failures(&comparison));
+        keys.add(crate::refusals::new_failures(&comparison, &mut ledger));
     }
     comparison.settle(ledger, keys.finish())
 }

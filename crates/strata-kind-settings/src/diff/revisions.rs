@@ -22,7 +22,6 @@ use crate::environments::base_alone::contents;
 use crate::environments::guess::Base;
 use crate::environments::{EnvironmentTable, PlainSite};
 use crate::parsed::ParsedFiles;
-use crate::refusals::schema::schema_of;
 use crate::settings::EnvironmentTables;
 use crate::{files_of_environment, host_of_environment, stacking};
 
@@ -55,7 +54,7 @@ impl PlainSite {
         pairs.extend(self.changed_bases(bases, &pairs, &files));
         let mut chosen = select(pairs.iter().map(|pair| pair.host.clone()).collect())?;
         if self.tables.is_empty() {
-            chosen.retain(|host| !is_idle_chart(host, &files));
+            chosen.retain(|host| !is_idle_chart(host, &files, &sides.changes));
         }
 
         let compared = ComparedHosts::new(&chosen, &pairs, &*files.old);
@@ -64,12 +63,12 @@ impl PlainSite {
 
         let names: Vec<_> = chosen.iter().map(host_name).collect();
         let mut ledger = sides.ledger(&names, request);
-        ChangedFiles::new(&pairs, &files, &sides.changes).account_for_all(
+        let fleets = OldAndNew { old: &*old, new: &*new };
+        ChangedFiles::new(&pairs, fleets, &files, &sides.changes).account_for_all(
             self,
             settings,
             &mut ledger,
         );
-        let fleets = OldAndNew { old: &*old, new: &*new };
         let diff = super::diff(fleets, &compared.one_sided, ledger, request.wanted_keys());
         let mut notes = Vec::new();
         if diff
@@ -152,17 +151,19 @@ fn tables_in(sides: &Sides, side: DiffSide) -> Vec<EnvironmentTable> {
     sides.settings[side].as_ref().map_or_default(EnvironmentTables::of)
 }
 
-/// Whether a guessed environment is only a chart's defaults, and neither those nor their schema change.
+/// Whether a guessed environment is only a chart's defaults, and no file changes that has values or a schema for it.
 ///
 /// Its real values are somewhere else, so it must not count among the environments that stay as they are.
-fn is_idle_chart(host: &Facts, files: &OldAndNew<Arc<dyn Files>>) -> bool {
+fn is_idle_chart(host: &Facts, files: &OldAndNew<Arc<dyn Files>>, changes: &Changes) -> bool {
     let [base] = files_of_environment(host)[..] else { return false };
-    let is_same = |path: &str| contents(path, &*files.old) == contents(path, &*files.new);
-    let mut schemas =
-        [&files.old, &files.new].into_iter().filter_map(|side| schema_of(host, &**side));
-    helm::chart_of(base, &*files.new).is_some()
-        && is_same(base)
-        && schemas.all(|schema| is_same(&schema))
+    let Some(chart) = helm::chart_of(base, &*files.new) else { return false };
+    let chart = files.new.identity(chart);
+    let is_of_values = |path: &String| {
+        let has_values = helm::is_values_file(path) || path.ends_with(helm::SCHEMA_FILE);
+        has_values && Path::new(path).starts_with(&chart)
+    };
+    contents(base, &*files.old) == contents(base, &*files.new)
+        && !changes.changed.iter().any(is_of_values)
 }
 
 fn is_in_either(file: &str, revisions: &OldAndNew<Arc<dyn Files>>) -> bool {

@@ -8,7 +8,7 @@ use strata_files::path::{self, PathExt as _};
 use strata_files::{Contents, Entries, FileError, Files};
 use strata_sources::Revision;
 
-pub(super) struct WithoutIgnored<'f> {
+pub(crate) struct WithoutIgnored<'f> {
     files: &'f dyn Files,
     /// The ignored files and directories, with the paths that they have in `files`.
     ignored: BTreeSet<String>,
@@ -16,7 +16,7 @@ pub(super) struct WithoutIgnored<'f> {
 
 impl<'f> WithoutIgnored<'f> {
     /// Asks git about the files below `top`. Outside a repository, none is ignored.
-    pub(super) fn new(files: &'f dyn Files, top: &str) -> Self {
+    pub(crate) fn new(files: &'f dyn Files, top: &str) -> Self {
         let mut ignored = BTreeSet::new();
         for name in Revision::ignored(top.as_ref()).unwrap_or_default() {
             ignored.insert(path::clean(&path::join(top, &name.slashed())));

@@ -13,7 +13,7 @@ mod draft;
 mod encrypted;
 pub(crate) mod guess;
 pub(crate) mod helmfile;
-mod ignored;
+pub(crate) mod ignored;
 mod incomplete;
 mod listed;
 mod pattern;

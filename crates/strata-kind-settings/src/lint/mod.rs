@@ -62,7 +62,7 @@ fn check(fleet: &LayeredFleet, form: &SettingsForm) -> Vec<Diagnostic> {
 
 fn in_file(fleet: &LayeredFleet, id: LayerId, warnings: &Diagnostics) -> Vec<Diagnostic> {
     let layer = &fleet.table.layers[id];
-    let Some(file) = &layer.source else { return Vec::new() };
+    let (Some(file), false) = (&layer.source, fleet.is_code(layer)) else { return Vec::new() };
     // The other frameworks show their own reading in each value. In a chart, a template may hide it.
     let is_for_helm = convention_of_layer(fleet, id) == Some(Convention::Helm);
     let is_plain_yaml = is_yaml(file) && (is_for_helm || convention_of_layer(fleet, id).is_none());
@@ -91,17 +91,24 @@ fn in_overrides(
     choices: &[Choice],
     possible_layers: &[Map],
 ) -> Vec<(LayerId, Diagnostic)> {
+    let ids = choices.iter().filter_map(Choice::layer);
+    let (of_subcharts, own): (Vec<_>, _) =
+        ids.partition(|id| fleet.is_code(&fleet.table.layers[*id]));
+    // A value that repeats a subchart's default stays when that chart gets another version.
+    let mut possible_layers = possible_layers.to_vec();
+    possible_layers.extend(of_subcharts.iter().map(|id| fleet.table.layers[*id].values.clone()));
+
     let mut findings = Vec::new();
     let mut merged = Map::default();
     let mut lower = Vec::new();
-    for id in choices.iter().filter_map(Choice::layer) {
+    for id in own {
         let layer = &fleet.table.layers[id];
         let Some(file) = &layer.source else { break };
         if !merged.is_empty() {
             let has_anchors = file.text().contains('&') && is_yaml(file);
             let mut overrides = Overrides {
                 layer,
-                possible_layers,
+                possible_layers: &possible_layers,
                 can_replace_maps: fleet.table.layers[id].is_whole_file,
                 outline: if has_anchors { Outline::new(file.text()) } else { Outline::default() },
                 mentions: Mentions::new(&lower, &*fleet.files),
@@ -123,7 +130,7 @@ fn in_overrides(
 /// The walk through one file.
 struct Overrides<'o> {
     layer: &'o Layer,
-    /// The files that a guess cannot place, and that may be below this one.
+    /// The defaults of subcharts, and the files that a guess cannot place.
     possible_layers: &'o [Map],
     /// Among properties, the keys of a map stay beside a value that has its name.
     can_replace_maps: bool,

@@ -12,6 +12,8 @@ use strata_site::model::source::span;
 use strata_site::model::state::is_among;
 use strata_value::{Key, Map, Origin, Step, Value};
 
+use crate::file;
+
 const METADATA: &str = "sops";
 
 /// A file of `sops`, as it is written.
@@ -39,16 +41,23 @@ pub(super) fn errors_in(layer: &Layer) -> Vec<Diagnostic> {
     layer.source.as_deref().and_then(EncryptedFile::read).map_or_default(|file| file.errors())
 }
 
-/// Lists the errors that a change adds.
-pub(super) fn new_errors(old: Option<&Layer>, new: &Layer) -> Vec<Diagnostic> {
-    let old = old.and_then(|layer| layer.source.as_deref());
-    let Some(new) = new.source.as_deref() else { return Vec::new() };
-    if old.is_some_and(|old| old.text() == new.text()) {
+/// Whether a text has values that `sops` has encrypted.
+pub fn is_encrypted(text: &str) -> bool {
+    sops::may_be_encrypted(text)
+}
+
+/// Lists the errors that a change adds to a file of `sops`.
+pub fn new_sops_errors(old: Option<&SourceFile>, new: &SourceFile) -> Vec<Diagnostic> {
+    if !is_encrypted(new.text()) || old.is_some_and(|old| old.text() == new.text()) {
         return Vec::new();
     }
-    let Some(new) = EncryptedFile::read(new) else { return Vec::new() };
+    let old = old.and_then(EncryptedFile::read);
+    let Some(new) = EncryptedFile::read(new) else {
+        let reason = "its syntax is broken, or its section `sops` is missing";
+        return Vec::from_iter(old.map(|_| error(reason, Origin::at(new.base()))));
+    };
     let mut errors = new.errors();
-    if let Some(old) = old.and_then(EncryptedFile::read) {
+    if let Some(old) = old {
         let known = old.errors();
         errors.retain(|error| !is_among(error, &known));
         errors.extend(new.moved_value(&old).or_else(|| new.stale_mac(&old)));
@@ -76,7 +85,20 @@ impl EncryptedFile {
         if !sops::may_be_encrypted(file.text()) {
             return None;
         }
-        Self::of(shared::read(file).ok()?.0)
+        if let Some(of_lines) = Self::of(variables_in(file)) {
+            return Some(of_lines);
+        }
+        // All documents share one `mac`, and `sops` takes the metadata of the first.
+        let mut whole: Option<Self> = None;
+        for document in file::documents(file, file.text()) {
+            let values = shared::read(&document).ok()?.0;
+            match &mut whole {
+                Some(whole) => whole.scalars.extend(scalars_in(values)),
+                None if values.is_empty() => {}
+                None => whole = Some(Self::of(values)?),
+            }
+        }
+        whole
     }
 
     fn of(values: Map) -> Option<Self> {
@@ -84,27 +106,7 @@ impl EncryptedFile {
             return None;
         }
         let metadata = values.get(Key::new(METADATA))?.as_map()?.clone();
-        let mut scalars = Vec::new();
-        for (path, value) in Value::map(values).leaves() {
-            let mut names = Vec::new();
-            for step in path.steps() {
-                if let Step::Key(key) = step {
-                    names.push(key.to_string());
-                }
-            }
-            // `sops` leaves these as they are, and they add nothing to the digest.
-            let is_empty = value.is_null()
-                || value.as_str() == Some("")
-                || value.as_map().is_some()
-                || value.as_seq().is_some();
-            if !is_empty
-                && !sops::is_comment(value)
-                && names.first().is_some_and(|root| root != METADATA)
-            {
-                scalars.push(Scalar { names, value: value.clone() });
-            }
-        }
-        Some(Self { metadata, scalars })
+        Some(Self { metadata, scalars: scalars_in(values) })
     }
 
     fn setting(&self, name: &str) -> Option<&Value> {
@@ -125,6 +127,13 @@ impl EncryptedFile {
     }
 
     fn errors(&self) -> Vec<Diagnostic> {
+        if self
+            .setting("mac")
+            .is_none_or(|mac| sops::ciphertext(mac).is_none_or(|it| !is_complete(it)))
+        {
+            let start = self.metadata.iter().next().map_or_default(|first| first.key_origin);
+            return vec![error("its `mac` is missing or damaged", start)];
+        }
         let Some(rule) = self.rule() else { return Vec::new() };
         let mut errors = Vec::new();
         for scalar in &self.scalars {
@@ -171,8 +180,9 @@ impl EncryptedFile {
     }
 
     fn digested(&self) -> Vec<&Value> {
-        let only_encrypted =
-            self.setting("mac_only_encrypted").and_then(Value::as_bool) == Some(true);
+        let only_encrypted = self
+            .setting("mac_only_encrypted")
+            .is_some_and(|it| it.as_bool() == Some(true) || it.as_str() == Some("true"));
         let values = self.scalars.iter().map(|scalar| &scalar.value);
         values.filter(|value| !only_encrypted || sops::ciphertext(value).is_some()).collect()
     }
@@ -183,6 +193,65 @@ impl Scalar {
         let name = strata_diagnostics::one_line(&self.names.join("."));
         error(&format!("`{name}` {problem}"), self.value.origin())
     }
+}
+
+fn scalars_in(values: Map) -> Vec<Scalar> {
+    let mut scalars = Vec::new();
+    for (path, value) in Value::map(values).leaves() {
+        let mut names = Vec::new();
+        for step in path.steps() {
+            if let Step::Key(key) = step {
+                names.push(key.to_string());
+            }
+        }
+        // `sops` leaves these as they are, and they add nothing to the digest.
+        let is_empty = value.is_null()
+            || value.as_str() == Some("")
+            || value.as_map().is_some()
+            || value.as_seq().is_some();
+        if !is_empty
+            && !sops::is_comment(value)
+            && names.first().is_some_and(|root| root != METADATA)
+        {
+            scalars.push(Scalar { names, value: value.clone() });
+        }
+    }
+    scalars
+}
+
+/// Reads a file as lines of `name=value`, which is the form of `.env` and INI. The former has `sops_mac` for `sops.mac`.
+fn variables_in(file: &SourceFile) -> Map {
+    let mut sections: Vec<(&str, Vec<(Key, Value)>)> =
+        vec![(METADATA, Vec::new()), ("", Vec::new())];
+    let mut start = file.base();
+    for line in file.text().split_inclusive('\n') {
+        let origin = Origin::at(start);
+        start += line.len() as u32;
+        let line = line.trim();
+        if let Some(name) = line.strip_prefix('[').and_then(|rest| rest.strip_suffix(']')) {
+            sections.push((name, Vec::new()));
+        } else if let Some((name, value)) =
+            line.split_once('=').filter(|_| !line.starts_with(['#', ';']))
+        {
+            let last = sections.len() - 1;
+            let (position, name) = match name.strip_prefix("sops_") {
+                Some(setting) if sections[last].0.is_empty() => (0, setting),
+                _ if sections[last].0 == METADATA => (0, name),
+                _ => (last, name),
+            };
+            sections[position]
+                .1
+                .push((Key::new(name.trim()), Value::string(value.trim()).at(origin)));
+        }
+    }
+    let mut values = Vec::new();
+    for (name, members) in sections.into_iter().filter(|(_, members)| !members.is_empty()) {
+        match name {
+            "" => values.extend(members),
+            _ => values.push((Key::new(name), Value::map(Map::from_iter(members)))),
+        }
+    }
+    values.into_iter().collect()
 }
 
 fn is_complete(fields: &str) -> bool {

@@ -83,10 +83,7 @@ impl OpenSite {
         } else {
             self.compare_revisions(request)?
         };
-        // `--reveal` shows only suspected secrets, so the copies of declared ones must be found.
-        if request.audience == Audience::Published || self.settings.reveals_suspected_secrets {
-            result.hide_with_filter_of(&self.settings);
-        }
+        result.hide_for(request.audience, &self.settings);
         result.warnings.extend(self.take_warnings());
         Ok(result)
     }
@@ -153,9 +150,11 @@ impl SiteDiff {
     }
 
     /// Hides every copy of a secret that the fleets know. A kind without fleets has done that itself.
-    fn hide_with_filter_of(&mut self, settings: &Settings) {
+    pub fn hide_for(&mut self, audience: Audience, settings: &Settings) {
         let Some(fleets) = &self.fleets else { return };
-        if self.diff.is_empty() && self.diff.remainders.is_empty() {
+        // `--reveal` shows only suspected secrets, so the copies of declared ones must be found.
+        let needs_filter = audience == Audience::Published || settings.reveals_suspected_secrets;
+        if !needs_filter || self.diff.is_empty() && self.diff.remainders.is_empty() {
             return;
         }
         let mut filter = PublishingFilter::new(settings.guesses());

@@ -18,13 +18,12 @@ impl Sides {
         if site.about().has_plans {
             return None;
         }
-        let (home, main) = match site.settings.file() {
-            Some(file) => (real(site.settings.home()), real(file)),
-            None => {
-                let home = real(site.home().ok()?);
-                let main = site.kind().inputs().first().map_or_else(|| home.clone(), real);
-                (home, main)
-            }
+        let (home, main) = if let Some(file) = site.settings.file() {
+            (real(site.settings.home()), real(file))
+        } else {
+            let home = real(site.home().ok()?);
+            let main = site.kind().inputs().first().map_or_else(|| home.clone(), real);
+            (home, main)
         };
         let exists = |path: &Path| self.revisions.as_ref().map(|it| it.exists(&path.slashed()));
         if exists(&main) != (OldAndNew { old: false, new: true }) {

@@ -95,15 +95,21 @@ impl AnyFleet for LayeredFleet {
         }
         let layers = self.table.layers.iter().zip(&self.readers);
         let read = layers.filter(|(_, readers)| !readers.is_empty());
-        read.flat_map(|(layer, _)| &layer.values).map(super::name_of).collect()
+        // A framework may make a key that no layer has.
+        let results = self.table.results.iter().flatten().filter(|_| self.has_free_keys());
+        read.map(|(layer, _)| &layer.values).chain(results).flatten().map(super::name_of).collect()
     }
 
     fn keys_of(&self, host: HostId) -> Vec<&LookupKey> {
         if self.table.rules.is_evaluated {
             return self.keys_to_print(host);
         }
-        let is_own =
-            |key: &&LookupKey| self.has_catalogs() || !self.chain(host, key.root()).is_empty();
+        let result = self.result(host).as_ref().ok().filter(|_| self.has_free_keys());
+        let is_own = |key: &&LookupKey| {
+            self.has_catalogs()
+                || !self.chain(host, key.root()).is_empty()
+                || result.is_some_and(|values| values.get(key.root()).is_some())
+        };
         self.keys.values().map(|key| &key.name).filter(is_own).collect()
     }
 

@@ -72,11 +72,10 @@ impl AnyFile for File<'_> {
 
     fn is_base(&self) -> bool {
         let is_own = |layer: LayerId| self.layers.contains(&layer);
+        let start = self.fleet.table.levels.iter().take_while(|level| level.is_code).count();
         let is_lowest_of_several = |host: HostId| {
-            let Some((lowest, higher)) = self.fleet.table.choices[host as usize].split_first()
-            else {
-                return false;
-            };
+            let choices = &self.fleet.table.choices[host as usize][start..];
+            let Some((lowest, higher)) = choices.split_first() else { return false };
             lowest.layer().is_some_and(is_own)
                 && higher.iter().filter_map(Choice::layer).any(|layer| !is_own(layer))
         };

@@ -38,20 +38,20 @@ impl Revision {
             moves.push((source.slashed().into_owned(), target.slashed().into_owned()));
         }
 
-        let mut changed = BTreeSet::from_iter(std::mem::take(&mut changes.changed));
+        let mut differing = BTreeSet::from_iter(std::mem::take(&mut changes.changed));
         for (source, _) in &moves {
             if !new.exists(source) {
-                changed.remove(source);
+                differing.remove(source);
             }
         }
         for (_, target) in moves {
             let [before, after] = [&*self, new].map(|side| side.read(&target, MAX_FILE_BYTES));
             if matches!((before, after), (Ok(Some(before)), Ok(Some(after))) if *before == *after) {
-                changed.remove(&target);
+                differing.remove(&target);
             } else {
-                changed.insert(target);
+                differing.insert(target);
             }
         }
-        changes.changed.extend(changed);
+        changes.changed.extend(differing);
     }
 }

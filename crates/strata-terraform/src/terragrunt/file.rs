@@ -94,16 +94,16 @@ pub(super) struct Block {
 }
 
 impl TerragruntFile {
-    pub(crate) fn read(source: Arc<SourceFile>) -> Result<Self, Diagnostics> {
+    pub(crate) fn read(source: &Arc<SourceFile>) -> Result<Self, Diagnostics> {
         // Only the module says which inputs are secrets.
         source.hide_values();
-        with_body(&source, |body| {
+        with_body(source, |body| {
             if body.native().is_none() {
                 let message =
                     format!("Strata cannot read Terragrunt's JSON in `{}`", source.name());
                 return Err(error(message).hint("write it in the native syntax").into());
             }
-            Self::of_members(members(&body), &source)
+            Self::of_members(members(&body), source)
         })?
     }
 

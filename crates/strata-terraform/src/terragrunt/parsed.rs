@@ -87,7 +87,7 @@ impl ParsedUnits {
         sources: &SourceMap,
     ) -> Result<Arc<TerragruntFile>, Diagnostics> {
         self.files.get_or_init(key.to_owned(), || {
-            TerragruntFile::read(source(files, path, sources)?).map(Arc::new)
+            TerragruntFile::read(&source(files, path, sources)?).map(Arc::new)
         })
     }
 

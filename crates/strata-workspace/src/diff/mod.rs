@@ -1,5 +1,6 @@
 //! The diff of a whole repository: each site compares itself, and one account names the files that none has read.
 
+mod encrypted;
 mod keys;
 mod plans;
 
@@ -76,6 +77,9 @@ impl Sites {
             }
         }
 
+        if keys.globs.is_empty() && keys.paths.is_empty() {
+            self.check_encrypted_files(&mut review, &request);
+        }
         let not_read = self.join_accounts(&mut review, &lacking_keys, &request);
         if !review.diffs.is_empty() {
             review.failures.retain(|(site, _)| !site.is_untouched_by(&not_read));

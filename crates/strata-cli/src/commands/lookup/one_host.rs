@@ -179,8 +179,8 @@ impl Printer<'_> {
 
         let mut parts = Vec::from_iter(options.as_ref().map(|(text, _)| text.clone()));
         for (key, explanation) in explained {
-            let explainer = Explainer { fleet, host: 0, key, sources, global: self.global };
-            let mut text = explainer.text(explanation, self.args.detail());
+            let writer = Explainer { fleet, host: 0, key, sources, global: self.global };
+            let mut text = writer.text(explanation, self.args.detail());
             if let Some(fleet) = fleet.filter(|_| !self.args.all) {
                 text.push_str(&variables::text(fleet, 0, self.global.verbose));
             }

@@ -7,10 +7,11 @@ use std::io;
 use std::path::PathBuf;
 use std::sync::Arc;
 
-use strata_diagnostics::Diagnostic;
+use strata_diagnostics::{Diagnostic, Diagnostics};
 use strata_kind_project::compile;
 use strata_repository::Settings;
 use strata_site::AnyFleet;
+use strata_site::layers::LayeredFleet;
 use strata_site::test::{Test, Verdict};
 use strata_workspace::{TestOptions, Tested};
 
@@ -21,6 +22,9 @@ use crate::output::brief::{Brief, count};
 use crate::report::{Failure, Report, Status, one_line};
 use crate::terminal::{self, Lines};
 use output::{Format, Results};
+
+/// The most reasons that a note gives for unfinished tests.
+const MAX_REASONS: usize = 3;
 
 /// Check that hosts get the values you rely on
 ///
@@ -117,14 +121,35 @@ fn status_of(verdicts: &[Verdict]) -> Status {
     }
 }
 
+/// Says why the values that some tests read are unknown, if the fleet is a table of layers.
+fn reasons_of_layers(tests: &[&Test], fleet: &dyn AnyFleet) -> Diagnostics {
+    let mut reasons = Diagnostics::new();
+    let Some(fleet) = fleet.downcast::<LayeredFleet>() else { return reasons };
+    for key in tests.iter().flat_map(|test| test.keys()) {
+        for host in fleet.all_hosts() {
+            for reason in fleet.reasons(host, key) {
+                reasons.push_once(reason);
+            }
+            if reasons.len() >= MAX_REASONS {
+                return reasons;
+            }
+        }
+    }
+    reasons
+}
+
 fn unfinished(tests: &[&Test], fleet: &dyn AnyFleet) -> Diagnostic {
     let message = format!("cannot finish {}", count(tests.len(), "test"));
     let mut note = strata_site::fleet::note_of_unknown(message, &[fleet]);
     let is_of_catalogs = tests.iter().all(|test| test.keys().next().is_none());
+    let reasons = reasons_of_layers(tests, fleet);
     if is_of_catalogs {
         note.notes =
             vec!["the result depends on an opaque value, such as a missing module".to_owned()];
         note.hint = Some("`strata catalog --node HOST` shows it".to_owned());
+    } else if let Some(first) = reasons.iter().next() {
+        note.notes = reasons.iter().map(|it| it.message.clone()).collect();
+        note.hint.clone_from(&first.hint);
     } else if fleet.has_samples() && fleet.caveats(&[]).level_flags.is_empty() {
         note.notes = vec!["no sample has the variables that decide it".to_owned()];
         note = note.hint(if fleet.caveats(&[]).is_of_module {

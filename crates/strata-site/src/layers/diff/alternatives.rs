@@ -50,7 +50,7 @@ impl<'f> LayerComparison<'f> {
         for (files, values) in alternatives {
             let OldAndNew { old, new } = values.map(|values| self.state_in(values, key, is_secret));
             let others = Edit::between_at(key.as_str(), paths, &old, &new);
-            let condition = format!("it is on top of {}", first_of(files));
+            let condition = format!("it also gets {}", first_of(files));
             let known: hashbrown::HashSet<_> = others.iter().collect();
             for (edit, shown) in edits.iter().zip(&mut all) {
                 if !known.contains(edit) {
