@@ -72,4 +72,14 @@ impl Kind for SettingsKind {
         let guess = site.description(&bases);
         Ok(Some(FoundSite { guess, ..FoundSite::new(site, tree) }))
     }
+
+    /// A repository that has nothing but files of `sops` needs the gate too. It is a site without environments.
+    fn find_last(
+        &self,
+        search: &Search<'_>,
+        tree: TreeOptions,
+    ) -> Result<Option<FoundSite>, Diagnostics> {
+        let top = search.directory_of_sops().filter(|_| search.earlier.is_empty());
+        Ok(top.map(|top| FoundSite::new(PlainSite::new(&top, Vec::new()), tree)))
+    }
 }

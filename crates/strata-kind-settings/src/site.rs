@@ -6,7 +6,7 @@ use std::collections::BTreeSet;
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
-use strata_diagnostics::Diagnostics;
+use strata_diagnostics::{Diagnostics, SourceMap};
 use strata_files::path::{self, PathExt as _};
 use strata_files::{Files, OldAndNew};
 use strata_lookup::Facts;
@@ -17,7 +17,8 @@ use strata_repository::{
 use strata_site::About;
 use strata_site::layers::{LayeredFleet, Reading};
 
-use crate::conventions::helm::CHART_FILE;
+use crate::conventions::helm::chart::{dependencies_of, files_of};
+use crate::conventions::helm::{CHART_FILE, chart_of};
 use crate::environments::{PlainSite, in_environment};
 use crate::parsed::ParsedFiles;
 use crate::{ABOUT, files_of_environment};
@@ -77,7 +78,12 @@ impl SiteKind for PlainSite {
     fn reads(&self, site: &OpenSite, paths: &[PathBuf]) -> Vec<PathBuf> {
         let Ok(hosts) = site.hosts() else { return Vec::new() };
         let names: BTreeSet<_> = hosts.all.iter().flat_map(files_of_environment).collect();
-        let own: BTreeSet<_> = names.into_iter().map(|name| site.files().identity(name)).collect();
+        let mut own: BTreeSet<_> = names.iter().map(|name| site.files().identity(name)).collect();
+        for chart in names.iter().filter_map(|name| chart_of(name, site.files())) {
+            let dependencies = dependencies_of(chart, site.files(), &SourceMap::default());
+            let files = files_of(dependencies.as_deref().unwrap_or_default());
+            own.extend(files.into_iter().map(|name| site.files().identity(name)));
+        }
         let is_own = |path: &&PathBuf| own.contains(&site.files().identity(&path.slashed()));
         paths.iter().filter(is_own).cloned().collect()
     }

@@ -457,3 +457,37 @@ fn a_guess_names_each_other_file_that_may_set_a_value() {
     site.run("git rm -qf --cached shop/extra-values.yaml; put .gitignore 'extra-*'");
     site.says(0, "strata lookup zone -E batch", "none");
 }
+
+#[test]
+fn a_chart_alone_follows_a_subchart_elsewhere() {
+    let script =
+        "put app/Chart.yaml 'name: app' 'dependencies: [{name: lib, repository: file://../lib}]'
+        put app/values.yaml 'replicas: 1'
+        put lib/Chart.yaml 'name: lib'
+        put lib/values.yaml 'size: 1'
+        put deploy/envs/eu-values.yaml 'replicas: 8'";
+    let Some(site) = repository(&[], script) else { return };
+    site.says(4, "cd app; put ../lib/values.yaml 'size: 2'; strata diff", "~ lib.size  1 → 2");
+    site.expect(4, &format!("cd app; put ../lib/values.yaml 'size: ['; {GATE}"));
+    site.says(
+        1,
+        &format!("{RESET}; sed -i s/8/9/ deploy/envs/eu-values.yaml; strata diff"),
+        "not read",
+    );
+}
+
+#[test]
+fn a_repository_with_only_files_of_sops_has_the_gate() {
+    let script = r#"age-keygen -o ~/key; put .sops.yaml "creation_rules: [{age: $(age-keygen -y ~/key)}]"
+        put apps/db.sops.yaml 'user: shop' 'pass: orchid'; sops encrypt --in-place apps/db.sops.yaml"#;
+    let Some(site) = repository(&["sops", "age-keygen"], script) else { return };
+    site.expect(
+        0,
+        &format!("SOPS_AGE_KEY_FILE=~/key sops rotate --in-place apps/db.sops.yaml; {GATE}"),
+    );
+    site.says(
+        4,
+        &format!("{RESET}; sed -i s/^user/name/ apps/db.sops.yaml; {GATE}"),
+        "another name",
+    );
+}

@@ -7,9 +7,10 @@ use std::collections::BTreeSet;
 use std::path::Path;
 use std::sync::Arc;
 
-use strata_diagnostics::{Diagnostic, Diagnostics};
+use strata_diagnostics::{Diagnostic, Diagnostics, SourceMap};
 use strata_files::{Changes, DiffSide, Files, OldAndNew};
 use strata_lookup::Facts;
+use strata_repository::diff::SiteInputs;
 use strata_repository::{DiffRequest, Settings, Sides, SiteDiff};
 use strata_site::diff::Kind;
 use strata_site::layers::{LayeredFleet, Reading};
@@ -18,12 +19,13 @@ use strata_site::{HostId, host_name};
 use super::account::ChangedFiles;
 use super::pairing::{EnvironmentIndex, EnvironmentPair, layers_of, pair_environments};
 use crate::conventions::helm;
+use crate::conventions::helm::chart::{dependencies_of, files_of};
 use crate::environments::base_alone::contents;
-use crate::environments::guess::Base;
+use crate::environments::guess::{Base, root_keys};
 use crate::environments::{EnvironmentTable, PlainSite};
 use crate::parsed::ParsedFiles;
 use crate::settings::EnvironmentTables;
-use crate::{files_of_environment, host_of_environment, stacking};
+use crate::{Convention, files_of_environment, host_of_environment, stacking};
 
 /// Selects the environments to compare among those of both revisions.
 type Selector<'s> = &'s dyn Fn(Vec<Facts>) -> Result<Vec<Facts>, Diagnostics>;
@@ -53,8 +55,21 @@ impl PlainSite {
         let mut pairs = pair_environments(&old_hosts, &new_hosts, &files);
         pairs.extend(self.changed_bases(bases, &pairs, &files));
         let mut chosen = select(pairs.iter().map(|pair| pair.host.clone()).collect())?;
+        let mut inputs = SiteInputs::default();
         if self.tables.is_empty() {
-            chosen.retain(|host| !is_idle_chart(host, &files, &sides.changes));
+            let changed: Vec<_> =
+                sides.changes.changed.iter().filter(|it| has_values(it)).collect();
+            for idle in chosen.extract_if(.., |host| is_idle_chart(host, &files, &changed)) {
+                // A changed file that nothing reads may still be for this chart.
+                if !changed.is_empty() {
+                    inputs.keys.extend(root_keys(
+                        &*files.new,
+                        ".",
+                        &layers_of(&idle),
+                        Some(Convention::Helm),
+                    ));
+                }
+            }
         }
 
         let compared = ComparedHosts::new(&chosen, &pairs, &*files.old);
@@ -81,7 +96,7 @@ impl PlainSite {
                 format!("the guess cannot place some `values` files; {}", stacking::SETTLING);
             notes.push(Diagnostic::info("diff-assumed", message));
         }
-        Ok(SiteDiff { notes, ..SiteDiff::of_fleets(diff, OldAndNew { old, new }) })
+        Ok(SiteDiff { notes, inputs, ..SiteDiff::of_fleets(diff, OldAndNew { old, new }) })
     }
 
     /// Reads the compared environments in each revision. The old one takes the unchanged files from the new one.
@@ -154,16 +169,25 @@ fn tables_in(sides: &Sides, side: DiffSide) -> Vec<EnvironmentTable> {
 /// Whether a guessed environment is only a chart's defaults, and no file changes that has values or a schema for it.
 ///
 /// Its real values are somewhere else, so it must not count among the environments that stay as they are.
-fn is_idle_chart(host: &Facts, files: &OldAndNew<Arc<dyn Files>>, changes: &Changes) -> bool {
+fn is_idle_chart(host: &Facts, files: &OldAndNew<Arc<dyn Files>>, changed: &[&String]) -> bool {
     let [base] = files_of_environment(host)[..] else { return false };
     let Some(chart) = helm::chart_of(base, &*files.new) else { return false };
-    let chart = files.new.identity(chart);
-    let is_of_values = |path: &String| {
-        let has_values = helm::is_values_file(path) || path.ends_with(helm::SCHEMA_FILE);
-        has_values && Path::new(path).starts_with(&chart)
+    if contents(base, &*files.old) != contents(base, &*files.new) {
+        return false;
+    }
+    let identity = files.new.identity(chart);
+    if changed.is_empty() || changed.iter().any(|path| Path::new(path).starts_with(&identity)) {
+        return changed.is_empty();
+    }
+    // A subchart may be anywhere. If one is broken, the diff must show that.
+    let Ok(dependencies) = dependencies_of(chart, &*files.new, &SourceMap::default()) else {
+        return false;
     };
-    contents(base, &*files.old) == contents(base, &*files.new)
-        && !changes.changed.iter().any(is_of_values)
+    !files_of(&dependencies).iter().any(|file| changed.contains(&&files.new.identity(file)))
+}
+
+fn has_values(path: &str) -> bool {
+    helm::is_values_file(path) || path.ends_with(helm::SCHEMA_FILE)
 }
 
 fn is_in_either(file: &str, revisions: &OldAndNew<Arc<dyn Files>>) -> bool {

@@ -411,7 +411,7 @@ pub(super) fn is_broken(
 }
 
 /// Lists the root keys of some files.
-pub(super) fn root_keys(
+pub(crate) fn root_keys(
     files: &dyn Files,
     top: &str,
     paths: &[String],

@@ -129,6 +129,12 @@ impl Search<'_> {
         !matches!(Unnamed::below(self.settings.home(), self.kinds), Ok(None))
     }
 
+    /// Finds the nearest directory with the rules of `sops`, unless there is a site that no site file names.
+    pub fn directory_of_sops(&self) -> Option<PathBuf> {
+        let found = self.directories().into_iter().find(|it| it.join(".sops.yaml").is_file());
+        found.filter(|_| !self.has_unnamed_site())
+    }
+
     /// Lists where to look, nearest first. Without a site file, that goes up to the earlier sites, or else to the top.
     pub fn directories(&self) -> Vec<PathBuf> {
         let mut all = vec![self.settings.home().to_owned()];

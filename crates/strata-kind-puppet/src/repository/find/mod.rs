@@ -99,7 +99,10 @@ impl Kind for PuppetKind {
         let here = &search.settings.directory;
         let result = match Found::search(here, true, search.listing) {
             Err(several) if !search.has_unnamed_site() => Err(several),
-            _ => code::below(here).ok_or_else(|| nothing_in(here, search)),
+            _ => match code::below(here) {
+                None if search.directory_of_sops().is_some() => return Ok(None),
+                found => found.ok_or_else(|| nothing_in(here, search)),
+            },
         };
         Ok(Some(site_of(TreeSetup::of(tree, search.settings)?, Some(result))))
     }

@@ -79,6 +79,16 @@ pub(crate) fn dependencies_of(
     Reader { sources, subcharts: 0 }.dependencies(directory, files)
 }
 
+/// Lists the files with the defaults and the schemas of some dependencies, at any depth.
+pub(crate) fn files_of(dependencies: &[Dependency]) -> Vec<&str> {
+    let mut paths = Vec::new();
+    for chart in dependencies.iter().filter_map(|it| it.chart.as_deref()) {
+        paths.extend(chart.file.iter().chain(&chart.schema).map(|source| source.name()));
+        paths.extend(files_of(&chart.dependencies));
+    }
+    paths
+}
+
 impl Reader<'_> {
     fn chart(&mut self, directory: &str, files: &dyn Files) -> Result<Arc<Chart>, Diagnostics> {
         self.subcharts += 1;
