@@ -253,6 +253,18 @@ async function search(page, text) {
   await page.keyboard.insertText(text);
 }
 
+const withChart = (site) => {
+  site.write("chart/values.yaml", "replicas: 1");
+  site.write("chart/values-live.yaml", "replicas: 2");
+  return [];
+};
+
+inBrowser("a suggestion names its site", { serve: withChart, isInSample: true }, async (page, site, open) => {
+  await open("/");
+  await search(page, "replicas");
+  await shows(page, "#matches a", "key · settings");
+});
+
 inBrowser("a search finds where an address is used", {}, async (page, site, open) => {
   site.write("data/common-proxy.yaml", "proxy:\n  upstreams: [198.51.100.7]");
   await open("/");

@@ -4,8 +4,7 @@ import assert from "node:assert/strict";
 import { execFileSync } from "node:child_process";
 import fs from "node:fs";
 import { describe, test } from "node:test";
-import { setTimeout } from "node:timers/promises";
-import { Example, HANG_MS, strata } from "./harness.mjs";
+import { Example, HANG_MS, load, strata } from "./harness.mjs";
 import { OpenApi } from "./openapi.mjs";
 
 const BASE_PATH = "/tools/strata";
@@ -24,20 +23,11 @@ const WITHOUT_SITE_FILE = { document: "web01.json", hierarchy: "facts.json" };
 const ENTITIES = { "&amp;": "&", "&lt;": "<", "&gt;": ">", "&quot;": '"' };
 const unescaped = (html) => html.replace(/&\w+;/g, (entity) => ENTITIES[entity]);
 
-/** Returns a page once it is complete. */
-async function load(url) {
-  for (;;) {
-    const response = await fetch(url);
-    const text = await response.text();
-    if (response.status !== 202 && !text.includes("data-pending")) return { status: response.status, text };
-    await setTimeout(20);
-  }
-}
-
 /** Returns each page by its address, and the address of a page with each link. */
-async function crawl(start) {
+async function crawl(start, further) {
   const pages = new Map();
-  const links = new Map([[start, start]]);
+  const links = new Map([[start, start], ...further.map((link) => [link, start])]);
+  const newHosts = new Map();
   for (const [link, source] of links) {
     const address = link.split("#")[0];
     if (pages.has(address)) continue;
@@ -47,15 +37,17 @@ async function crawl(start) {
     for (const [, target] of text.matchAll(/ href="([^"]*)"/g)) {
       const next = new URL(unescaped(target), address).href;
       assert.ok(next.startsWith(start), `${address} links to ${next}`);
-      if (!isRepetition(next)) links.getOrInsert(next, address);
+      if (!isRepetition(next, newHosts)) links.getOrInsert(next, address);
     }
   }
   return { pages, links };
 }
 
-/** A new host has all the pages of its model again, and a link to a further new host. */
-function isRepetition(link) {
-  return /\/hosts\/[^/]*like:[^/]*\/./.test(link) || /=[^&]*like:/.test(link);
+/** A new host has all the pages of its model again, so the crawl takes only the first one of each form. */
+function isRepetition(link, newHosts) {
+  const name = decodeURIComponent(link).match(/(?:\/hosts\/|[?&]\w+=)([^/&]*?(like:|=|\(new\))[^/&?#]*)/);
+  if (!name || name[1].includes("==")) return false;
+  return newHosts.getOrInsert(name[2], name[1]) !== name[1] || link.includes("/compare/");
 }
 
 /** Gives the comparison of revisions something to link to. */
@@ -82,7 +74,7 @@ function checkLine(site, link, page) {
 async function checkApi(site, document, address) {
   const [, prefix, rest] = address.slice(site.url.length).match(/^(\/sites\/[^/]+)?(.*)$/);
   const template = document.templateOf(`/api${rest.split("?")[0]}`);
-  const isForm = /^\/(compare\/hosts|new-host)/.test(rest) && !/[?&](b|model)=/.test(rest);
+  const isForm = /^\/(compare\/hosts|new-host)/.test(rest) && !/[?&](b|model|name|facts)=/.test(rest);
   if (!template || isForm) return [];
   const response = await fetch(`${site.url}${prefix ?? ""}/api${rest}`);
   assert.equal(response.status, 200, response.url);
@@ -102,7 +94,10 @@ describe("no link is dead", { concurrency: 2 }, () => {
         }
         changeNumbers(site);
         await site.serve("--base-path", BASE_PATH);
-        const { pages, links } = await crawl(`${site.url}/`);
+        // Only the form makes a host that has just a name.
+        const hasNewHosts = (await load(`${site.url}/`)).text.includes("/new-host");
+        const { pages, links } = await crawl(`${site.url}/`, hasNewHosts ? [`${site.url}/new-host?name=mail7`] : []);
+        assert.equal(hasNewHosts, [...pages.keys()].some((address) => /\/hosts\/mail7.*\/keys\//.test(address)));
         const toLines = [...links.keys()].filter((link) => link.includes("#L"));
         assert.ok(toLines.length > 0);
         for (const link of toLines) checkLine(site, link, pages.get(link.split("#")[0]));

@@ -6,6 +6,7 @@ import fs from "node:fs";
 import os from "node:os";
 import path from "node:path";
 import { createInterface } from "node:readline";
+import { setTimeout } from "node:timers/promises";
 import { chromium } from "playwright-core";
 
 export const project = path.resolve(import.meta.dirname, "../..");
@@ -88,6 +89,16 @@ export class Site extends Example {
       }
     }
     super("site", files);
+  }
+}
+
+/** Returns a page once it is complete. */
+export async function load(url) {
+  for (;;) {
+    const response = await fetch(url);
+    const text = await response.text();
+    if (response.status !== 202 && !text.includes("data-pending")) return { status: response.status, text };
+    await setTimeout(20);
   }
 }
 

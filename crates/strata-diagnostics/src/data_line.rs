@@ -20,7 +20,6 @@ pub(crate) struct DataLine {
 
 impl DataLine {
     /// Masks a line for a source excerpt.
-    #[cfg(any(feature = "terminal", test))]
     pub(crate) fn of(line: &str) -> Self {
         Self::with(line, false)
     }

@@ -262,6 +262,11 @@ impl SourceFile {
         if self.hides_values() { DataLine::in_help(line).text.into() } else { line.into() }
     }
 
+    /// Returns a 1-based line with its values masked, whatever the file is. A private file has none to show.
+    pub fn masked_line(&self, number: usize) -> Option<String> {
+        Some(DataLine::of(self.line(number).filter(|_| !self.is_private())?).text)
+    }
+
     /// Returns the file's contents.
     pub fn text(&self) -> &Arc<str> {
         &self.text

@@ -4,7 +4,7 @@
 //! in how many files of each kind they have, so there are as many levels of a kind as any stack needs.
 
 use std::collections::BTreeSet;
-use std::sync::Arc;
+use std::sync::{Arc, OnceLock};
 
 use hashbrown::{HashMap, HashSet};
 use strata_codec::yaml::Flavor;
@@ -75,6 +75,14 @@ pub(crate) struct Stacks {
     wants_settings_in_code: bool,
     /// For each host.
     pub dropped: Vec<Vec<DroppedMember>>,
+    /// For each host, its unknown variables, locals and calls by their addresses. Finding them takes an evaluation.
+    unknown_items: Vec<OnceLock<HashMap<String, UnknownItem>>>,
+}
+
+struct UnknownItem {
+    span: Span,
+    /// The addresses of what it depends on.
+    causes: BTreeSet<String>,
 }
 
 /// Returns a stack as a host, whose facts are `directory`, `var_files`, `vars`, `workspace` and `env`. Their paths start at the
@@ -124,6 +132,7 @@ fn read(checkout: Checkout, reading: &Reading, hosts: &[Facts]) -> Table {
         checkout,
         wants_settings_in_code: reading.wants_settings_in_code,
         dropped: Vec::new(),
+        unknown_items: hosts.iter().map(|_| OnceLock::new()).collect(),
     };
     let read = if reading.wants_settings_in_code { Module::data_with_code } else { Module::data };
     let all = parallel::map(hosts, |host| stacks.evaluate(host, read));
@@ -156,6 +165,9 @@ fn read(checkout: Checkout, reading: &Reading, hosts: &[Facts]) -> Table {
                 ..RootKey::new(variable.name)
             });
             key.is_secret |= variable.is_secret;
+        }
+        for name in data.iter().flat_map(|stack| &stack.unknown) {
+            keys.entry(*name).or_insert_with(|| RootKey::new(*name));
         }
         choices.push(own);
         // The root modules of stacks differ in their variables.
@@ -232,6 +244,23 @@ impl Stacks {
         let mut module = Module::load(&*host, &directory, &inputs, &checkout.sources)?;
         let functions = functions(host, &directory, checkout.sources);
         Ok(ask(&mut module, &Scope::new().with_functions(&functions).keeping_marks()))
+    }
+
+    fn unknown_items(&self, host: &Facts) -> HashMap<String, UnknownItem> {
+        let mut all = HashMap::new();
+        for item in self.evaluate(host, Module::items).unwrap_or_default() {
+            for path in item.unknown_paths() {
+                let causes = item.causes(path);
+                // The argument of a call is a key too.
+                let argument = path.first().map(|step| format!("{}.{step}", item.address));
+                for address in argument.into_iter().chain([item.address.clone()]) {
+                    let new = UnknownItem { span: item.span, causes: BTreeSet::new() };
+                    let names = causes.iter().map(|it| crate::test::without_passwords(&it.address));
+                    all.entry(address).or_insert(new).causes.extend(names);
+                }
+            }
+        }
+        all
     }
 
     /// Lists the paths into locals and arguments that a stack computes from the plain value of an encrypted key, or copies into one.
@@ -330,20 +359,16 @@ impl Form for Stacks {
     ) -> Option<Diagnostic> {
         let root = key.root().to_string();
         let address = (fleet as &dyn AnyFleet).path_of_key(&root);
-        let items = self.evaluate(&fleet.hosts[host as usize], Module::items).unwrap_or_default();
-        let item = items.iter().find(|item| item.address == address);
-        let mut causes = BTreeSet::new();
-        if let Some(item) = item {
-            for cause in item.unknown_paths().flat_map(|path| item.causes(path)) {
-                causes.insert(crate::test::without_passwords(&cause.address));
+        let find = || self.unknown_items(&fleet.hosts[host as usize]);
+        let item = self.unknown_items[host as usize].get_or_init(find).get(&address);
+        let why = match item.map(|item| &item.causes).filter(|causes| !causes.is_empty()) {
+            Some(causes) if causes.contains(&address) => {
+                "it has no default, and no file sets it".to_owned()
             }
-        }
-        let message = if causes.is_empty() {
-            format!("`{address}` is unknown: it depends on a value that only a run can tell")
-        } else {
-            format!("`{address}` is unknown: it depends on {}", first_of(&causes))
+            Some(causes) => format!("it depends on {}", first_of(causes)),
+            None => "it depends on a value that only a run can tell".to_owned(),
         };
-        let error = Diagnostic::error(Doubt::UNKNOWN, message)
+        let error = Diagnostic::error(Doubt::UNKNOWN, format!("`{address}` is unknown: {why}"))
             .at(item.map_or(Span::NONE, |item| item.span), "")
             .note("Strata runs no provider and reads no state");
         Some(error.hide_source())

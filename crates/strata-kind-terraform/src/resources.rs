@@ -1,18 +1,19 @@
 //! The resources of one stack, with their arguments.
 
+use std::collections::BTreeSet;
 use std::sync::Arc;
 
-use strata_diagnostics::Diagnostics;
+use strata_diagnostics::{Diagnostics, one_line};
 use strata_files::OldAndNew;
 use strata_repository::OpenSite;
 use strata_site::diff::{Change, Diff};
-use strata_site::model::PlannedResource;
+use strata_site::model::{PlannedResource, PlannedResources};
 use strata_site::{Location, State};
 use strata_terraform::stacks::StackDefinition;
 
 use crate::diff::compare::state_of;
 use crate::diff::hiding::{self, SecretInputs};
-use crate::diff::plan::LoadRecipe;
+use crate::diff::plan::{LoadRecipe, Plan};
 use crate::diff::side::EvaluatedSide;
 use crate::stacks::StackSite;
 
@@ -22,7 +23,7 @@ impl StackSite {
         &self,
         site: &OpenSite,
         stack: &StackDefinition,
-    ) -> Result<Vec<PlannedResource>, Diagnostics> {
+    ) -> Result<PlannedResources, Diagnostics> {
         let files = &site.working_tree();
         let sources = site.sources();
         let checkout = self.checkout(files, &Arc::default(), sources);
@@ -50,6 +51,27 @@ impl StackSite {
                 arguments: change.edit.new,
             });
         }
-        Ok(resources)
+        Ok(PlannedResources { resources, gaps: gaps_of(&sides.new.plan) })
     }
+}
+
+fn gaps_of(plan: &Plan) -> Vec<String> {
+    let generation = plan.unit.as_ref().and_then(|unit| unit.generation.as_ref());
+    let calls = plan.remote_calls.iter().chain(generation.iter().flat_map(|it| &it.calls));
+    let unread: BTreeSet<_> = calls
+        .filter(|call| call.read.is_none())
+        .map(|call| call.source.package.to_string())
+        .collect();
+    let mut gaps = Vec::new();
+    for package in unread {
+        let name = one_line(&package);
+        gaps.push(format!("the resources of `{name}` are unknown; run `strata fetch modules`"));
+    }
+    if gaps.is_empty() && plan.has_unread_code {
+        gaps.push(
+            "some resources are unknown, because Strata cannot read all code of the unit"
+                .to_owned(),
+        );
+    }
+    gaps
 }

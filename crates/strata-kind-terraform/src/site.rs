@@ -16,7 +16,7 @@ use strata_repository::{
 };
 use strata_site::About;
 use strata_site::layers::{LayeredFleet, Reading};
-use strata_site::model::PlannedResource;
+use strata_site::model::PlannedResources;
 use strata_terraform::stacks::Checkout;
 
 use crate::diff::paths::is_terraform_or_terragrunt_file;
@@ -70,7 +70,7 @@ impl SiteKind for StackSite {
         &self,
         site: &OpenSite,
         host: &Facts,
-    ) -> Result<Vec<PlannedResource>, Diagnostics> {
+    ) -> Result<PlannedResources, Diagnostics> {
         self.resources_of(site, &stack_of_host(host, &self.repository))
     }
 

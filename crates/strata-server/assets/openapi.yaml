@@ -240,7 +240,7 @@ components:
     q: {name: q, in: query, schema: *string, description: "Words that a name must contain, in any order and letter case."}
     node: {name: node, in: query, schema: *string, description: "Host names or globs, separated by spaces."}
     where: {name: where, in: query, schema: *string, description: "An Expr condition over `facts`, `trusted`, `name` and `environment`."}
-    merge: {name: merge, in: query, schema: {type: string, enum: [first, unique, hash, deep]}, description: "Overrides the merge of the code, and `lookup_options`."}
+    merge: {name: merge, in: query, schema: {type: string, enum: [first, unique, hash, deep, own]}, description: "Overrides the merge of the code, and `lookup_options`. `own` takes the latter."}
     from: {name: from, in: query, schema: *string, description: "The old git revision; by default `HEAD`."}
     to: {name: to, in: query, schema: *string, description: The new git revision; by default the working tree.}
     page: {name: page, in: query, schema: {type: integer, minimum: 1, maximum: 1000000, default: 1}}
@@ -611,8 +611,9 @@ components:
           items: &match
             type: object
             description: Only a match of the kind `value` has `key`, `path`, `location` and `value`. It lacks `value` if a key inside the value matches.
-            required: [kind, name, host, page]
+            required: [site, kind, name, host, page]
             properties:
+              site: *string
               kind: *kind
               name: *string
               host: *optional_string
@@ -625,7 +626,7 @@ components:
               hosts: {type: integer, description: The hosts that get the value.}
               undecided: {type: integer, description: The hosts for which that is unknown.}
         readers: {type: array, items: {type: object, additionalProperties: true}, description: "The code that reads a key, as in `strata search --format json`."}
-        not_searched: {type: array, items: *string, description: The other sites that cannot be read.}
+        not_searched: {type: array, items: *string, description: The files and the other sites that cannot be read.}
         in_other_sites: {type: array, items: *match, description: "Only in a repository with several sites."}
     HdmEnvironment: {type: object, required: [name, in_use], properties: {name: *string, in_use: {type: boolean}}}
     HdmLevel:

@@ -112,7 +112,9 @@ const [field, matches] = [search.elements.q, $("#matches")];
 async function find(parameters) {
   const answer = await fetch(`${root}/api/search?${new URLSearchParams(parameters)}`);
   const found = await answer.json();
-  return [...(found.matches ?? []), ...(found.in_other_sites ?? [])];
+  const all = [...(found.matches ?? []), ...(found.in_other_sites ?? [])];
+  // The only site needs no name.
+  return found.in_other_sites ? all : all.map(({ site, ...rest }) => rest);
 }
 
 /** Puts the page of all matches before the first value, because whoever looks for a value wants each place. */
@@ -126,10 +128,11 @@ function withAllValues(found) {
 
 function show(found) {
   matches.replaceChildren(
-    ...withAllValues(found).map(({ kind, name, host, page, location }, at) => {
+    ...withAllValues(found).map(({ site, kind, name, host, page, location }, at) => {
       const option = create("a", { href: page, id: `match-${at}`, role: "option", tabIndex: -1 });
       const place = location ? `${location.file}:${location.line}` : kind.replace("-", " ");
-      const about = create("span", { className: "soft", textContent: host ? `on ${host}` : place });
+      const words = [host ? `on ${host}` : place, site].filter(Boolean);
+      const about = create("span", { className: "soft", textContent: words.join(" · ") });
       option.append(create("span", { className: "mono", textContent: name }), " ", about);
       return option;
     }),

@@ -55,6 +55,8 @@ impl Access {
     }
 
     /// Answers only the user who runs the server. Unless the system [can tell](crate::can_identify_clients), that is nobody.
+    ///
+    /// With a [token in the path](Self::with_path_token), it also answers anybody who has that.
     #[must_use]
     pub const fn for_owner(mut self) -> Self {
         self.is_for_owner = true;
@@ -104,6 +106,11 @@ impl Access {
         proof(&digest(token), challenge)
     }
 
+    /// Whether a connection of another user may send a request that gets an answer.
+    pub(crate) const fn may_admit_others(&self) -> bool {
+        !self.is_for_owner || matches!(self.token, Token::InPath(_))
+    }
+
     /// Refuses a request that another web site has caused, whether or not it has the token.
     pub(crate) fn check_origin(&self, request: &Request) -> Result<(), Problem> {
         self.check_host(request)?;
@@ -148,6 +155,9 @@ impl Access {
                 let given = path.split('/').nth(1).unwrap_or_default();
                 if digest(given) == wanted {
                     return Ok(&path[..=given.len()]);
+                }
+                if request.is_from_owner() {
+                    return Ok("");
                 }
                 // With status 401, a browser would ask for a password.
                 let message = "only the user who started this explorer can read it";

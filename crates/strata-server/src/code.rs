@@ -61,7 +61,10 @@ impl Snapshot {
             self.has_read(path)
         } else if self.fleet.about().is_plain() {
             // Ansible copies the `files` of a role to hosts, so they may be anything.
-            self.has_read(path) && !is_in("files")
+            let has_variables = (is_in("group_vars") || is_in("host_vars"))
+                && has_extension(path, &["yml", "yaml"])
+                && self.is_inside_site(path);
+            (self.has_read(path) || has_variables) && !is_in("files")
         } else {
             !self.fleet.about().has_classes && site.is_main_file(Path::new(path))
         };

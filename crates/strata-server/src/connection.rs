@@ -16,6 +16,7 @@ use tokio::sync::Semaphore;
 use tokio::time::{sleep, timeout};
 
 use crate::problem::Problem;
+use crate::request::FromOwner;
 use crate::socket::Socket;
 use crate::{Explorer, Response, limits, peer};
 
@@ -67,9 +68,15 @@ async fn accept(listener: tokio::net::TcpListener, explorer: Arc<Explorer>) {
 async fn serve(mut stream: TcpStream, explorer: Arc<Explorer>) -> io::Result<()> {
     stream.set_nodelay(true)?;
     let (own, client) = (stream.local_addr()?, stream.peer_addr()?);
-    let is_admitted = !explorer.access.is_for_owner
-        || tokio::task::spawn_blocking(move || peer::is_same_user(own, client)).await?;
-    let service = service_fn(move |request| answer(request, Arc::clone(&explorer), is_admitted));
+    let is_owner = explorer.access.is_for_owner
+        && tokio::task::spawn_blocking(move || peer::is_same_user(own, client)).await?;
+    let is_admitted = is_owner || explorer.access.may_admit_others();
+    let service = service_fn(move |mut request: http::Request<Incoming>| {
+        if is_owner {
+            request.extensions_mut().insert(FromOwner);
+        }
+        answer(request, Arc::clone(&explorer), is_admitted)
+    });
     // After an error, `hyper` has sent what there was to say.
     let _ = http1::Builder::new()
         .timer(TokioTimer::new())

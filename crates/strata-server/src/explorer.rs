@@ -92,9 +92,9 @@ impl Explorer {
         }))
     }
 
-    /// Shows the current list of sites, and asks to `read` each by its position. Without `changed` paths, it reads only the new ones.
+    /// Shows the current list of sites, and asks to `read` each by its position.
     ///
-    /// They must be all that a [`Watcher`](strata_repository::Watcher) of [`Self::paths`] reported since the last call.
+    /// The `changed` paths must be all that a [`Watcher`](strata_repository::Watcher) of [`Self::paths`] reported since the last call.
     pub fn update(
         &self,
         sites: &Sites,
@@ -113,10 +113,6 @@ impl Explorer {
             };
             served.push(known.clone());
             let state = known.live.current();
-            let has_new_name = state.site.title() != site.name();
-            if changed.is_empty() && state.error.is_none() && !has_new_name {
-                continue;
-            }
             let snapshot = read(position).and_then(|checkout| {
                 // Git runs only if its references have changed. After an error, some changes were missed.
                 let history = match state.error {

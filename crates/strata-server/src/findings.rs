@@ -4,8 +4,8 @@ use std::collections::{BTreeMap, HashSet};
 
 use strata_diagnostics::{Diagnostic, Diagnostics, Format, Report, Severity, SourceMap, count};
 use strata_repository::lint::Linted;
-use strata_site::Location;
 use strata_site::lint::Rule;
+use strata_site::{Line, Location};
 
 use crate::Checkout;
 use crate::problem::Problem;
@@ -18,6 +18,8 @@ pub(crate) struct Finding {
     pub key: Option<String>,
     /// The primary location first, each with its label.
     pub locations: Vec<(Location, String)>,
+    /// The line of the primary location, without its values.
+    pub line: Option<Line>,
     pub notes: Vec<String>,
     pub hint: Option<String>,
     /// The record of `strata lint --format json`.
@@ -58,6 +60,13 @@ pub(crate) fn counts<'f>(findings: impl Iterator<Item = &'f Finding>) -> Vec<(Se
     counts.map(|(severity, number)| (severity, count(number, severity.name()))).collect()
 }
 
+/// Lists the lines of some findings in one file, in their order there.
+pub(crate) fn lines_of<'f>(findings: impl Iterator<Item = &'f Finding>) -> Vec<Line> {
+    let lines = findings.filter_map(|finding| finding.line.as_ref());
+    let by_number: BTreeMap<_, _> = lines.map(|line| (line.number, &line.text)).collect();
+    by_number.into_iter().map(|(number, text)| Line { number, text: text.clone() }).collect()
+}
+
 impl Finding {
     /// Takes the messages of a file that cannot be read. `lint` reports them under the rule `syntax`.
     pub(crate) fn of_broken_file(report: &Report) -> Vec<Self> {
@@ -79,6 +88,12 @@ impl Finding {
                 locations.push((location, label.message.to_string()));
             }
         }
+        let primary = diagnostic.primary.as_ref().filter(|_| !locations.is_empty());
+        let line = primary.and_then(|label| sources.file_at(label.span.start)).map(|file| {
+            let number = locations[0].0.line;
+            let text = file.masked_line(number).filter(|_| !diagnostic.hide_source);
+            Line { number, text: text.unwrap_or_else(|| "…".to_owned()) }
+        });
         let mut json = String::new();
         Diagnostics::from(diagnostic.clone()).render(sources, Format::Json, false, &mut json);
         Self {
@@ -87,6 +102,7 @@ impl Finding {
             message: diagnostic.message.clone(),
             key: diagnostic.path.clone(),
             locations,
+            line,
             notes: diagnostic.notes.clone(),
             hint: diagnostic.hint.clone(),
             json,

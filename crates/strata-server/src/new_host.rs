@@ -25,15 +25,21 @@ const LIKE: &str = "like:";
 const FIXED_SPACE: &str = "\u{a0}";
 /// The length of a new host's description. A longer one is an error.
 const MAX_BYTES: usize = 500;
+/// Tells a new host that has only a name from a misspelled one.
+const NEW: &str = "(new)";
 
 /// Returns the name that the form describes, unless it is empty.
-pub(crate) fn name_in_form(address: &Address) -> Option<String> {
+pub(crate) fn name_in_form(site: &Snapshot, address: &Address) -> Option<String> {
     let model = address.get("model").map(like);
     let words: Vec<_> = [address.get("name"), model.as_deref(), address.get("facts")]
         .into_iter()
         .flatten()
         .collect();
-    (!words.is_empty()).then(|| words.join(" "))
+    let name = words.join(" ");
+    if is_description(&name) || site.find_host(&name).is_some() {
+        return Some(name);
+    }
+    (!name.is_empty()).then(|| format!("{name} {NEW}"))
 }
 
 fn like(model: &str) -> String {
@@ -62,7 +68,7 @@ pub(crate) fn with_added_facts(site: &Snapshot, address: &Address) -> Address {
 
 /// Whether a name describes a new host.
 pub(crate) fn is_description(name: &str) -> bool {
-    name.contains('=') || name.contains(LIKE)
+    name.contains('=') || name.contains(LIKE) || name.ends_with(NEW)
 }
 
 /// Adds the new host that an address names, if there is one.
@@ -75,7 +81,7 @@ pub(crate) fn edition_for<'e>(
         site.find_host(name).is_none() && (is_description(name) || moved(site, name).is_some())
     };
     let name = match &address.route {
-        Route::NewHost => name_in_form(address).filter(|name| site.find_host(name).is_none()),
+        Route::NewHost => name_in_form(site, address).filter(|name| site.find_host(name).is_none()),
         Route::Host(name) | Route::Key(name, _) | Route::Catalog(name) => {
             Some(name.as_str()).filter(is_new).map(str::to_owned)
         }
@@ -138,12 +144,13 @@ pub(crate) fn parse(description: &str) -> Result<NewHost, Problem> {
         ));
     }
     let mut new = NewHost::default();
-    for word in description.split_ascii_whitespace().flat_map(facts_in) {
+    for word in &terms_of(description) {
         if let Some(model) = word.strip_prefix(LIKE) {
             new.like = Some(model.replace(FIXED_SPACE, " "));
         } else if let Some((name, value)) = word.split_once('=') {
             let name = short_name(name);
-            for member in value.split(',') {
+            let value = value.trim_matches(['"', '\'']);
+            for member in value.split([',', ' ']) {
                 plain(member)?;
             }
             // A name stays in memory permanently, and one that no file has changes nothing.
@@ -171,6 +178,23 @@ pub(crate) fn parse(description: &str) -> Result<NewHost, Problem> {
         }
     }
     Ok(new)
+}
+
+/// Splits a description. A word after a fact belongs to its value, as in `memory=32 GiB`.
+fn terms_of(description: &str) -> Vec<String> {
+    let mut terms: Vec<String> = Vec::new();
+    for word in description.split_ascii_whitespace().filter(|word| *word != NEW).flat_map(facts_in)
+    {
+        match terms.last_mut() {
+            Some(fact)
+                if fact.contains('=') && !fact.starts_with(LIKE) && !is_description(word) =>
+            {
+                fact.extend([" ", word]);
+            }
+            _ => terms.push(word.to_owned()),
+        }
+    }
+    terms
 }
 
 /// Splits `role=db,services=a,b` before each further name, because the label of a sample has such commas.

@@ -10,6 +10,10 @@ use crate::problem::Problem;
 /// A `GET` or `HEAD` within the limits. It has no `Debug`, because a header may hold the token.
 pub(crate) struct Request(Parts);
 
+/// Marks a request of the user who runs the server.
+#[derive(Clone, Copy)]
+pub(crate) struct FromOwner;
+
 impl Request {
     pub(crate) fn new(head: Parts) -> Result<Self, Problem> {
         // `hyper` does not keep the bytes, so the size is that of the head written out again.
@@ -35,6 +39,10 @@ impl Request {
             return Err(problem.with_status(StatusCode::PAYLOAD_TOO_LARGE));
         }
         Ok(Self(head))
+    }
+
+    pub(crate) fn is_from_owner(&self) -> bool {
+        self.0.extensions.get::<FromOwner>().is_some()
     }
 
     pub(crate) fn path(&self) -> &str {

@@ -7,7 +7,7 @@ use std::sync::atomic::AtomicBool;
 use strata_files::OldAndNew;
 use strata_hiera::LookupKey;
 use strata_repository::SiteDiff;
-use strata_site::model::PlannedResource;
+use strata_site::model::PlannedResources;
 use strata_site::search::ValueIndex;
 use strata_site::table::{TableOptions, ValueTable};
 use strata_site::{HostId, Location, Row, State};
@@ -39,7 +39,7 @@ pub(crate) struct SlowResults {
 }
 
 /// The resources of a stack. The error is a [`State::Failed`].
-pub(crate) type Plan = Result<Vec<PlannedResource>, State>;
+pub(crate) type Plan = Result<PlannedResources, State>;
 
 #[derive(PartialEq)]
 struct RowsQuestion {

@@ -7,12 +7,12 @@ use strata_eval::Scope;
 use strata_value::{Entry, Key, Map, Marks, Origin, Step, Type, Value};
 
 use crate::explain::assignments;
-use crate::located::{located, origin, span_in};
+use crate::located::{located, origin};
 use crate::origins::Origins;
 use crate::run::Run;
 use crate::state::{Kind, Node};
 use crate::unknown::described;
-use crate::variable::Variable;
+use crate::variable::{Assigned, Variable};
 use crate::{Module, replace_unknown};
 
 /// The result of [`Module::data`]. It holds secrets in plain text, so it has no `Debug`.
@@ -113,13 +113,16 @@ impl Module {
             let node = Node { frame: 0, kind: Kind::Variable, name };
             let result = run.node(node);
             let Some(winner) = assignments(run.view(), node, Marks::NONE).into_iter().next() else {
+                unknown.push(name);
                 continue;
             };
             match result {
                 Ok(value) => {
-                    let written = winner.value.unwrap_or(Value::NULL);
+                    let written =
+                        Assigned { value: winner.value.unwrap_or(Value::NULL), span: winner.span };
                     let (plain, marks) = value.unmark();
-                    let plain = located(&plain, &|path| span_in(&written, path, winner.span));
+                    let plain =
+                        located(&plain, &|path| variable.layout.span_at(&plain, &written, path));
                     let plain = replace_unknown(&plain, &mut |path, unknown| {
                         let causes =
                             Origins::of_variable(run.view(), node, path, winner.span).causes;

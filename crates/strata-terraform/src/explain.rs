@@ -110,16 +110,22 @@ impl Listing<'_> {
 
     fn add_value(&mut self, node: Node, path: &[Step], depth: usize, marks: Marks) {
         let View { configuration, state } = self.view;
-        let Some((value, taken)) = state.values.get(&node).map(|it| part_of(it, path)) else {
-            return;
-        };
+        let Some(whole) = state.values.get(&node) else { return };
+        let (value, taken) = part_of(whole, path);
         let path = &path[..taken];
         let marks = marks | value.marks();
         let definition = state.definition(configuration, node);
         let is_new = self.visited.insert((node, path.to_vec()));
         let mut assignments = assignments(self.view, node, marks | value.all_marks());
-        for Assignment { span, value, .. } in &mut assignments {
-            *span = value.as_ref().map_or(*span, |it| span_in(it, path, *span));
+        let variable = self.view.module(node.frame).declarations.variables.get(node.text());
+        for (position, Assignment { span, value, .. }) in assignments.iter_mut().enumerate() {
+            let Some(value) = value.clone() else { continue };
+            *span = match variable.filter(|_| position == 0) {
+                Some(variable) => {
+                    variable.layout.span_at(whole, &Assigned { value, span: *span }, path)
+                }
+                None => span_in(&value, path, *span),
+            };
         }
         let span = match (&definition, assignments.first()) {
             (Some((_, expression)), _) => expression.span_at(path),

@@ -81,6 +81,7 @@ pub mod stacks;
 mod state;
 mod terragrunt;
 mod traces;
+mod type_layout;
 mod unknown;
 mod unreached;
 mod variable;

@@ -1,11 +1,9 @@
 //! Replaces unknown values with what they are.
 
-use strata_value::opaque::AFTER_APPLY;
+use strata_value::opaque::{AFTER_APPLY, UNSET, is_placeholder};
 use strata_value::{Kind, Seq, Step, Value};
 
 use crate::{Cause, Source};
-
-const START_OF_UNSET: &str = "(no value: set ";
 
 /// Replaces each unknown value with the result of `replace` for its path.
 pub fn replace_unknown(value: &Value, replace: &mut dyn FnMut(&[Step], &Value) -> Value) -> Value {
@@ -49,7 +47,7 @@ fn walk(
 pub fn unset_placeholder(causes: &[Cause]) -> Option<String> {
     let is_unset = !causes.is_empty() && causes.iter().all(|it| it.source == Source::Variable);
     let names: Vec<_> = causes.iter().map(|it| it.address.as_str()).collect();
-    is_unset.then(|| format!("{START_OF_UNSET}{})", names.join(", ")))
+    is_unset.then(|| format!("{UNSET}{})", names.join(", ")))
 }
 
 impl Cause {
@@ -57,7 +55,7 @@ impl Cause {
     pub fn has_placeholder_in(value: &Value) -> bool {
         let value = value.unmark_deep().0;
         let mut texts = value.leaves().filter_map(|(_, leaf)| leaf.as_str());
-        texts.any(|text| text.starts_with(AFTER_APPLY) || text.starts_with(START_OF_UNSET))
+        texts.any(is_placeholder)
     }
 }
 

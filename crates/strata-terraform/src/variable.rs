@@ -8,12 +8,14 @@ use strata_value::{ConvertError, Marks, Type, Value, convert};
 
 use crate::declarations::diagnostics;
 use crate::expression::{all, with_origins};
+use crate::type_layout::TypeLayout;
 use crate::{Expression, digest, secrets};
 
 #[derive(Debug)]
 pub(crate) struct Variable {
     pub(crate) span: Span,
     ty: Option<TypeExpression>,
+    pub(crate) layout: TypeLayout,
     pub(crate) default: Option<Assigned>,
     /// The digest of the type as it is written, with the defaults of optional attributes.
     pub(crate) type_code: u64,
@@ -37,8 +39,8 @@ pub(crate) struct Validation {
 
 impl Variable {
     pub(crate) fn new(span: Span) -> Self {
-        let (ty, default, marks, validations) = Default::default();
-        Self { span, ty, type_code: 0, default, is_nullable: true, marks, validations }
+        let (ty, layout, default, marks, validations) = Default::default();
+        Self { span, ty, layout, type_code: 0, default, is_nullable: true, marks, validations }
     }
 
     /// Takes the arguments that a block sets, so an override keeps the others.
@@ -70,6 +72,7 @@ impl Variable {
     ) -> Result<(), Diagnostics> {
         if name == "type" {
             self.ty = Some(read_type(expression, file)?);
+            self.layout = TypeLayout::of(expression, file);
             self.type_code = digest::of_code(&file.text()[expression.range()]);
             return Ok(());
         }

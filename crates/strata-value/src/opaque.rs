@@ -15,6 +15,14 @@ pub const IDENTITY_DIGITS: usize = 16;
 /// Starts the placeholder for an unknown value of Terraform. Its console has the same words.
 pub const AFTER_APPLY: &str = "(known after apply";
 
+/// Starts that placeholder if only variables without a value keep it from being known.
+pub const UNSET: &str = "(no value: set ";
+
+/// Whether a string stands for an unknown value of Terraform.
+pub fn is_placeholder(text: &str) -> bool {
+    text.starts_with(AFTER_APPLY) || text.starts_with(UNSET)
+}
+
 /// Returns the reason and the identity of the usual text, which is nothing but one opaque part.
 pub fn only_part(text: &str) -> Option<(&str, &str)> {
     let marker = text.strip_prefix(OPEN)?.strip_suffix(CLOSE).filter(|it| it.is_ascii())?;

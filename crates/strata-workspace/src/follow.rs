@@ -34,7 +34,7 @@ impl Sites {
 
     /// Looks for sites that were added or removed. Returns whether the list has changed.
     ///
-    /// The other sites keep what they have read. If the search fails, all sites stay, and report their own errors.
+    /// If so, all sites start afresh, because each leaves some files to the others. If the search fails, all sites stay, and report their own errors.
     pub fn search_again(&mut self, options: &Options) -> bool {
         if self.searched_directory(options).is_none() {
             return false;
@@ -43,24 +43,25 @@ impl Sites {
         let Ok(found) = settings.and_then(|settings| Self::find(&settings, options)) else {
             return false;
         };
-        let labels =
-            |sites: &Self| Vec::from_iter(sites.selected.iter().map(|site| site.label.clone()));
-        let old_order = labels(self);
         let mut known = std::mem::replace(self, found).selected;
-        let mut has_new_site = false;
-        for new in std::mem::take(&mut self.selected) {
-            let kept: Vec<_> = known.extract_if(.., |old| old.is_still(&new)).collect();
-            if kept.is_empty() {
-                has_new_site = true;
-                self.selected.push(new);
-                continue;
-            }
-            for mut old in kept {
-                old.shares_label = new.shares_label;
-                self.selected.push(old);
-            }
+        // One site file that does not parse may stand for several known sites.
+        let same_in_new = |old: &Workspace| self.selected.iter().position(|new| old.is_still(new));
+        let mut positions: Vec<_> = known.iter().map(same_in_new).collect();
+        positions.dedup();
+        if positions.into_iter().eq((0..self.selected.len()).map(Some)) {
+            self.selected = known;
+            return false;
         }
-        has_new_site || !known.is_empty() || labels(self) != old_order
+        for new in std::mem::take(&mut self.selected) {
+            // Such a site reports the error itself, above what it has read before.
+            let kept: Vec<_> =
+                known.extract_if(.., |old| new.is_broken() && old.is_still(&new)).collect();
+            if kept.is_empty() {
+                self.selected.push(new);
+            }
+            self.selected.extend(kept);
+        }
+        true
     }
 
     /// Returns the current state of all sites, which later changes leave alone.
@@ -87,11 +88,16 @@ impl Sites {
 }
 
 impl Workspace {
+    fn is_broken(&self) -> bool {
+        self.of_kind::<Broken>().is_some()
+    }
+
     /// Whether a new search has found this site again. A site file that no longer parses has no kind.
     fn is_still(&self, found: &Self) -> bool {
-        let is_broken = |site: &Self| site.of_kind::<Broken>().is_some();
         let has_same_kind = self.about().name == found.about().name;
-        let has_lost_kind = is_broken(found) && found.settings.file().is_none();
-        self.label == found.label && !is_broken(self) && (has_same_kind || has_lost_kind)
+        let has_lost_kind = found.is_broken() && found.settings.file().is_none();
+        let has_same_errors = || self.home().err() == found.home().err();
+        self.label == found.label
+            && if self.is_broken() { has_same_errors() } else { has_same_kind || has_lost_kind }
     }
 }

@@ -18,6 +18,11 @@ fn over_sockets() {
 }
 
 #[test]
+fn answers_that_are_easy_to_get_wrong() {
+    node_test("answers", true);
+}
+
+#[test]
 fn the_links_of_each_example_work() {
     node_test("crawl", strata_testing::is_long());
 }

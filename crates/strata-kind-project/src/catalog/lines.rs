@@ -3,6 +3,7 @@
 use strata_manifest::{Step, TemplatePiece};
 use strata_site::model::reason::Reason;
 use strata_site::model::{ExplainedLine, Location};
+use strata_site::secrets::scalar_text;
 use strata_value::{Key, Path, Value};
 
 use super::{Compiled, CompiledResource};
@@ -10,6 +11,8 @@ use super::{Compiled, CompiledResource};
 /// A piece of a template, and the part of its text that is in one line.
 struct Fragment<'f> {
     piece: &'f TemplatePiece,
+    /// All that the piece has written.
+    whole: &'f str,
     text: &'f str,
     /// The number of line breaks in the piece before it.
     breaks_before: usize,
@@ -25,8 +28,8 @@ impl Compiled<'_> {
     ) -> Option<Vec<ExplainedLine>> {
         let text = value.as_str().filter(|text| text.contains('\n'))?;
         let trace = self.trace.get_or_init(|| self.inspection.trace_templates());
-        let pieces = trace.pieces_of(text).unwrap_or_default();
         let steps = self.steps(resource, Some(attribute));
+        let pieces = trace.pieces_of(text).unwrap_or_else(|| one_piece(text, &steps));
 
         let mut fragments = fragments_of(text, &pieces).into_iter();
         let mut lines = Vec::new();
@@ -40,8 +43,8 @@ impl Compiled<'_> {
                 }
             }
             let mut reasons = Vec::new();
-            for input in own.iter().flat_map(|fragment| &fragment.piece.inputs) {
-                for reason in self.reasons_for(input, &steps) {
+            for fragment in &own {
+                for reason in self.reasons_for(fragment, &steps) {
                     if !reasons.contains(&reason) {
                         reasons.push(reason);
                     }
@@ -61,15 +64,14 @@ impl Compiled<'_> {
     }
 
     /// Finds the keys and the facts among the `steps` of a derivation that have reached a template as they are.
-    fn reasons_for(&self, input: &Value, steps: &[Step]) -> Vec<Reason> {
+    fn reasons_for(&self, fragment: &Fragment<'_>, steps: &[Step]) -> Vec<Reason> {
+        let inputs = fragment.inputs();
         let mut reasons = Vec::new();
         for step in steps {
             let Some(whole) = &step.value else { continue };
             let is_fact = step.name.split('.').next() == Some("facts");
             for (path, leaf) in whole.leaves() {
-                let is_same =
-                    |(_, part): (_, &Value)| part == leaf && part.origin() == leaf.origin();
-                if !input.leaves().any(is_same) {
+                if !inputs.iter().any(|part| *part == leaf && part.origin() == leaf.origin()) {
                     continue;
                 }
                 if let Some(start) = &step.input {
@@ -83,19 +85,61 @@ impl Compiled<'_> {
         reasons
     }
 
-    fn line_of(&self, Fragment { piece, text, breaks_before }: &Fragment<'_>) -> Option<Location> {
+    fn line_of(
+        &self,
+        Fragment { piece, whole, breaks_before, .. }: &Fragment<'_>,
+    ) -> Option<Location> {
         let file = piece.file.clone().or_else(|| self.fleet.sources.file_at(piece.span.start))?;
-        let start = file.line_at(piece.span.start.checked_sub(file.base())?);
-        let end = file.line_at(piece.span.end.checked_sub(file.base())?);
-        let mut line = start;
+        let start = piece.span.start.checked_sub(file.base())?;
+        let end = piece.span.end.checked_sub(file.base())?;
+        let mut line = file.line_at(start);
         if piece.inputs.is_empty() {
-            // `~` drops line breaks of the source, and `\n` in quotes adds some to the result.
-            let has_text =
-                |number: &usize| file.line(*number).is_some_and(|line| line.contains(text.trim()));
-            line = (start + breaks_before..=end).find(has_text).unwrap_or(start);
+            let (before, source) = file.text().split_at_checked(start as usize)?;
+            if before.ends_with("~}") {
+                line += leading_breaks(source).saturating_sub(leading_breaks(whole));
+            }
+            // In quotes, `\n` adds line breaks that the source lacks.
+            line = file.line_at(end).min(line + breaks_before);
         }
         Some(Location { file: file.name().to_owned(), line })
     }
+}
+
+impl Fragment<'_> {
+    /// Lists the leaves that it was made from. A function that writes several lines has only some of its inputs in each.
+    fn inputs(&self) -> Vec<&Value> {
+        let all = self.piece.inputs.iter().flat_map(Value::leaves);
+        let mut leaves: Vec<_> = all.map(|(_, leaf)| leaf).collect();
+        if self.text != self.whole {
+            leaves.retain(|leaf| shows(self.text, leaf));
+        }
+        leaves
+    }
+}
+
+/// Whether a line has a scalar as a word of its own, or is one of its lines.
+fn shows(line: &str, leaf: &Value) -> bool {
+    let Some(text) = scalar_text(leaf).filter(|text| !text.is_empty()) else { return false };
+    if text.contains('\n') {
+        return text.lines().any(|own| own.trim() == line.trim());
+    }
+    let is_of_word = |c: char| c.is_alphanumeric() || "._-".contains(c);
+    line.match_indices(&*text).any(|(at, _)| {
+        !line[..at].ends_with(is_of_word)
+            && !line[at + text.len()..].starts_with(char::is_alphanumeric)
+    })
+}
+
+/// Counts the line breaks in the white space at the start of a text.
+fn leading_breaks(text: &str) -> usize {
+    text[..text.len() - text.trim_start().len()].matches('\n').count()
+}
+
+/// Treats a text that no template has written as the result of its attribute's expression, with all that this reads.
+fn one_piece(text: &str, steps: &[Step]) -> Vec<TemplatePiece> {
+    let Some(&span) = steps.first().and_then(|step| step.spans.first()) else { return Vec::new() };
+    let inputs = steps.iter().filter_map(|step| step.value.clone()).collect();
+    vec![TemplatePiece { length: text.len(), span, file: None, inputs }]
 }
 
 /// Divides the pieces of a text at its line breaks.
@@ -104,7 +148,7 @@ fn fragments_of<'f>(mut text: &'f str, pieces: &'f [TemplatePiece]) -> Vec<Fragm
     for piece in pieces {
         let Some((own, rest)) = text.split_at_checked(piece.length) else { break };
         for (breaks_before, text) in own.split_inclusive('\n').enumerate() {
-            fragments.push(Fragment { piece, text, breaks_before });
+            fragments.push(Fragment { piece, whole: own, text, breaks_before });
         }
         text = rest;
     }

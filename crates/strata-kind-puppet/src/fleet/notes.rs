@@ -90,6 +90,6 @@ fn note_for(explanation: &Explanation, find: impl FnOnce() -> Option<Call>) -> O
         format!("`{}` in {} merges this key with `{strategy}`", call.function, call.location);
     Some(
         Diagnostic::info("lookup-merged-by-code", message)
-            .hint("pass `--merge code` to get that value"),
+            .hint(format!("this value has the merge `{}`; pass `--merge code` for that of the call, which the explorer shows", explanation.strategy)),
     )
 }

@@ -9,6 +9,19 @@ use strata_value::{Entry, Key, Map, Step, Value};
 /// The hosts that show what a fact usually is.
 const MAX_COMPARED: usize = 100;
 
+/// The facts that Facter gives as booleans or numbers. This list counts only if no host has the fact.
+const OF_FACTER: [&str; 9] = [
+    "fips_enabled",
+    "is_virtual",
+    "memory.system.total_bytes",
+    "os.selinux.enabled",
+    "os.selinux.enforced",
+    "physicalprocessorcount",
+    "processorcount",
+    "processors.count",
+    "processors.physicalcount",
+];
+
 /// Describes a host that is not among those of a site.
 #[derive(Clone, Debug, Default)]
 pub struct NewHost {
@@ -142,8 +155,8 @@ fn keys_of(steps: &[Step]) -> Option<Vec<Key>> {
     Some(keys)
 }
 
-/// Splits the value of a fact at its commas, if other hosts have a list there.
-fn shaped_like(facts: &Map, hosts: &[Facts]) -> Map {
+/// Gives each string among some facts the type that other hosts have there. A list is written with commas.
+pub(super) fn shaped_like(facts: &Map, hosts: &[Facts]) -> Map {
     fn shaped(value: &Value, path: &[Key], hosts: &[Facts]) -> Value {
         if let Some(map) = value.as_map() {
             let inner =
@@ -151,14 +164,38 @@ fn shaped_like(facts: &Map, hosts: &[Facts]) -> Map {
             return Value::map(map.map_values(inner));
         }
         let usual = hosts.iter().take(MAX_COMPARED).find_map(|host| fact_at(host, path));
-        match value.as_str() {
-            Some(text) if usual.is_some_and(|usual| usual.as_seq().is_some()) => {
-                Value::list(text.split_terminator(',').map(Value::string).collect::<Vec<_>>())
-            }
+        match (value.as_str(), usual) {
+            (Some(text), Some(usual)) => typed_like(text, &usual),
+            (Some(text), None) if OF_FACTER.contains(&&*dotted(path)) => scalar_in(text),
             _ => value.clone(),
         }
     }
     facts.map_values(|_, entry| shaped(&entry.value, &[entry.key], hosts))
+}
+
+fn typed_like(text: &str, usual: &Value) -> Value {
+    if let Some(members) = usual.as_seq() {
+        let typed = |text| typed_like(text, members.first().unwrap_or(&Value::NULL));
+        return Value::list(text.split_terminator(',').map(typed).collect::<Vec<_>>());
+    }
+    let scalar = scalar_in(text);
+    let fits = |has_type: fn(&Value) -> bool| has_type(usual) && has_type(&scalar);
+    if fits(|it| it.as_bool().is_some()) || fits(|it| it.as_number().is_some()) {
+        scalar
+    } else {
+        Value::string(text)
+    }
+}
+
+/// Reads a boolean or a number. Any other text is a string.
+fn scalar_in(text: &str) -> Value {
+    let parsed = strata_value::json::parse(text).ok();
+    let scalar = parsed.filter(|it| it.as_bool().is_some() || it.as_number().is_some());
+    scalar.unwrap_or_else(|| Value::string(text))
+}
+
+fn dotted(path: &[Key]) -> String {
+    Vec::from_iter(path.iter().map(Key::to_string)).join(".")
 }
 
 fn fact_at(host: &Facts, path: &[Key]) -> Option<Value> {

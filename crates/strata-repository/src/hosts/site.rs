@@ -13,7 +13,7 @@ use strata_value::{Key, Map, Value};
 
 use super::classifier::{self, classify};
 use super::fleet::belongs;
-use super::new_host::{NewHost, merged, overridden};
+use super::new_host::{NewHost, merged, overridden, shaped_like};
 use super::{FactsFiles, Place, Reader, natural_order};
 use crate::OpenSite;
 
@@ -300,7 +300,8 @@ impl OpenSite {
         if self.describes_new_host(&hosts) {
             return Ok(hosts);
         }
-        hosts.into_iter().map(|host| overridden(host, &self.options.overrides)).collect()
+        let overrides = shaped_like(&self.options.overrides, &hosts);
+        hosts.into_iter().map(|host| overridden(host, &overrides)).collect()
     }
 
     /// Adds what `--scope` says.

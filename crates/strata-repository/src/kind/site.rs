@@ -9,7 +9,7 @@ use strata_files::{DecryptSops, Files, OldAndNew};
 use strata_lookup::{Dialect, Facts};
 use strata_site::layers::diff::diff_pair;
 use strata_site::layers::{LayeredFleet, Reading};
-use strata_site::model::PlannedResource;
+use strata_site::model::PlannedResources;
 use strata_site::{About, AnyFleet, lint};
 
 use crate::lint::{LintOptions, Linted};
@@ -91,8 +91,8 @@ pub trait SiteKind: HostSource + Editor + Follower + Any + Send + Sync {
         &self,
         _site: &OpenSite,
         _host: &Facts,
-    ) -> Result<Vec<PlannedResource>, Diagnostics> {
-        Ok(Vec::new())
+    ) -> Result<PlannedResources, Diagnostics> {
+        Ok(PlannedResources::default())
     }
 
     /// The rules for dotted keys.

@@ -3,6 +3,7 @@
 use maud::{Html, html};
 use strata_site::Error;
 
+use super::links::link_to_line;
 use super::{location, prose};
 use crate::Route;
 use crate::findings::Finding;
@@ -15,7 +16,7 @@ pub(crate) fn finding(site: &Snapshot, finding: &Finding) -> Html {
         div.finding {
             p { span class=(severity) { (severity) } " " (prose(&finding.message)) }
             @for (nth, (at, label)) in finding.locations.iter().enumerate() {
-                p.soft { (location(Some(site), at, nth == 0)) " " (prose(label)) }
+                p.soft { @if nth == 0 { (link_to_line(at, true)) } @else { (location(Some(site), at, false)) } " " (prose(label)) }
             }
             @for note in &finding.notes { p.soft { (prose(note)) } }
             @if let Some(hint) = &finding.hint { p { span.soft { "help: " } (prose(hint)) } }

@@ -14,15 +14,20 @@ const SHOWN: usize = 3;
 ///
 /// With `is_row`, the arrow keys stop at the link.
 pub(crate) fn location(site: Option<&Snapshot>, at: &Location, is_row: bool) -> Html {
-    let (directory, name) = at.file.split_at(at.file.rfind('/').map_or(0, |slash| slash + 1));
-    let text = html! { span.directory { (directory) } span.name { span { (name) } ":" (at.line) } };
-    html! {
-        @if site.is_some_and(|site| site.has_page_of_file(&at.file)) {
-            a.at data-row[is_row] href=(line_address(at)) { (text) }
-        } @else {
-            span.at { (text) }
-        }
+    if site.is_some_and(|site| site.has_page_of_file(&at.file)) {
+        link_to_line(at, is_row)
+    } else {
+        html! { span.at { (file_and_line(at)) } }
     }
+}
+
+pub(super) fn link_to_line(at: &Location, is_row: bool) -> Html {
+    html! { a.at data-row[is_row] href=(line_address(at)) { (file_and_line(at)) } }
+}
+
+fn file_and_line(at: &Location) -> Html {
+    let (directory, name) = at.file.split_at(at.file.rfind('/').map_or(0, |slash| slash + 1));
+    html! { span.directory { (directory) } span.name { span { (name) } ":" (at.line) } }
 }
 
 /// Like [`location`], below a line that names the same file.

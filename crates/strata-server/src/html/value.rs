@@ -5,6 +5,7 @@ use strata_codec::yaml::write_value_lines;
 use strata_files::OldAndNew;
 use strata_site::diff::layout::shortened_pair;
 use strata_site::diff::{Edit, Kind};
+use strata_site::model::spreadsheet::{UNKNOWN, is_unknown, with_unknown_parts};
 use strata_site::records::{self, SENSITIVE, redacted_as};
 use strata_site::{HostId, Location, State};
 use strata_value::{Marks, Origin, Value};
@@ -113,13 +114,16 @@ pub(crate) fn state(state: &State) -> Html {
     match state {
         State::Value(value) => brief(value),
         State::Missing => html! { span.soft { "not set" } },
-        State::Unknown => html! { span.soft { "unknown" } },
+        State::Unknown => html! { span.soft { (UNKNOWN) } },
         State::Failed(error) => html! { span.error { "fails: " } (prose(&error.message)) },
     }
 }
 
 pub(crate) fn brief(value: &Value) -> Html {
-    let (text, is_cut) = one_line(value);
+    if is_unknown(value) {
+        return state(&State::Unknown);
+    }
+    let (text, is_cut) = one_line(&with_unknown_parts(value));
     html! { code.soft[!value.marks().is_empty()] { (text) @if is_cut { "…" } } }
 }
 

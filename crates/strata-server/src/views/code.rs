@@ -1,14 +1,15 @@
-//! One file of code, such as a manifest, a playbook or a template.
+//! One file of code, such as a manifest, a playbook or a template. Any other file with a finding has such a page too.
 
 use maud::html;
 use strata_site::Line;
 use strata_site::records::{list, record};
 use strata_value::Value;
 
-use super::file::{line_record, listing};
+use super::file::{ONLY_FINDINGS, line_record, listing};
 use super::paging::Paging;
 use super::{Context, LINES_PER_PAGE, View};
 use crate::Route;
+use crate::findings::{Finding, lines_of};
 use crate::html::{self, Page, count};
 use crate::problem::Problem;
 
@@ -17,6 +18,8 @@ pub(super) struct CodeView<'c> {
     path: &'c str,
     /// The lines of this page.
     lines: Vec<Line>,
+    /// Otherwise it has only the lines of findings, because Strata cannot tell which of its values are secrets.
+    is_whole: bool,
     paging: Paging,
 }
 
@@ -27,20 +30,38 @@ impl<'c> CodeView<'c> {
         if site.fleet.file(path).is_some() {
             return Ok(None);
         }
-        let Some(mut lines) = site.code(path) else { return Ok(None) };
-        let paging = Paging::new(context, lines.len(), LINES_PER_PAGE)?;
-        Ok(Some(Self { context, path, lines: lines.drain(paging.range()).collect(), paging }))
+        let code = site.code(path);
+        let is_whole = code.is_some();
+        let mut lines = code.unwrap_or_else(|| lines_of(findings_in(context, path)));
+        if !is_whole && lines.is_empty() {
+            let may_get_finding =
+                !context.edition.is_linted && site.checkout.site.files().exists(path);
+            return if may_get_finding {
+                Err(Problem::pending("Strata is checking the data"))
+            } else {
+                Ok(None)
+            };
+        }
+        let paging =
+            Paging::new(context, lines.last().map_or(0, |last| last.number), LINES_PER_PAGE)?;
+        lines.retain(|line| paging.range().contains(&(line.number - 1)));
+        Ok(Some(Self { context, path, lines, is_whole, paging }))
     }
+}
+
+fn findings_in<'c>(
+    context: Context<'c>,
+    path: &'c str,
+) -> impl Iterator<Item = &'c Finding> + Clone {
+    context.findings().filter(move |finding| finding.location().is_some_and(|at| at.file == path))
 }
 
 impl View for CodeView<'_> {
     fn page(&self) -> Page {
-        let findings = self.context.findings();
-        let findings =
-            findings.filter(|finding| finding.location().is_some_and(|at| at.file == self.path));
+        let findings = findings_in(self.context, self.path);
         let main = html! {
             h1.mono { (html::wrapping(self.path)) }
-            p.sub { (count(self.paging.total, "line")) }
+            p.sub { @if self.is_whole { (count(self.paging.total, "line")) } @else { (ONLY_FINDINGS) } }
             @if !self.lines.is_empty() { (listing(self.path, &self.lines, |_| html! {})) }
             (self.paging.links(self.context.address))
             (super::findings::excerpt(self.context.site(), findings, &Route::Findings.with("file", self.path)))

@@ -9,9 +9,10 @@ use strata_repository::SiteDiff;
 use strata_site::HostId;
 use strata_site::diff::layout::LayoutOptions;
 use strata_site::diff::{Change, Diff, Group, Verdict, WHOLE_HOST};
+use strata_site::paths::parts_of;
 use strata_site::records::{self, Field, list, record};
 use strata_site::search::Words;
-use strata_value::Value;
+use strata_value::{Value, written_path};
 use strata_workspace::JoinedFields;
 
 use super::compare_form::form;
@@ -236,12 +237,23 @@ pub(super) fn list_of_set(context: Context<'_>, position: usize) -> Address {
 pub(super) fn matches(change: &Change, words: &Words) -> bool {
     let edit = &change.edit;
     // A change of the whole host concerns every key, so no filter hides it.
-    if edit.key == WHOLE_HOST || words.matches(&edit.path) || words.matches(&edit.key) {
+    let printed = edit.printed_path(true);
+    if edit.key == WHOLE_HOST
+        || [&printed, &edit.path, &edit.key].iter().any(|it| words.matches(it))
+    {
         return true;
     }
-    let mut leaves = edit.old.value().into_iter().chain(edit.new.value()).flat_map(Value::leaves);
+    let mut values = edit.old.value().into_iter().chain(edit.new.value());
     edit.cause.as_ref().is_some_and(|key| words.matches(key))
-        || leaves.any(|(inside, _)| words.matches(&format!("{}.{inside}", edit.path)))
+        || values.any(|value| has_path(&printed, value, words))
+}
+
+/// Whether a path into a value has the words. A member of a list goes by its name, also if it is the whole value.
+fn has_path(start: &str, value: &Value, words: &Words) -> bool {
+    let name = written_path::name_of(value).and_then(|entry| entry.value.as_str());
+    words.matches(start)
+        || name.is_some_and(|name| words.matches(&format!("{start}[{name}]")))
+        || parts_of(value).into_iter().any(|(name, part)| has_path(&name.after(start), part, words))
 }
 
 /// Lists the groups in the order of the API.

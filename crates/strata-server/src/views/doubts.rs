@@ -5,7 +5,7 @@ use std::sync::Arc;
 
 use maud::{Html, html};
 use strata_hiera::LookupKey;
-use strata_site::model::spreadsheet::Cell;
+use strata_site::model::spreadsheet::{Cell, UNKNOWN, is_unknown};
 use strata_site::model::{Cause, Doubt, Variant};
 use strata_site::records::{self, Field, list, record};
 use strata_site::{Error, HostId, Row, State};
@@ -43,7 +43,7 @@ impl Doubts {
         Self { depends_on: row.depends_on.clone(), ..Self::of(site, row.hosts[0], key, None) }
     }
 
-    /// Like [`Self::of`], for one value of many. It does not evaluate a stack to explain a placeholder.
+    /// Like [`Self::of`], for one value of many. It asks for reasons only if there is a doubt.
     pub(super) fn in_list(
         site: &Snapshot,
         host: HostId,
@@ -63,7 +63,7 @@ impl Doubts {
         let Ok(asked) = site.fleet.ask(key, merge.into()) else { return Self::default() };
         let doubts = asked.doubts(host);
         let mut found = Self { host, depends_on: Doubt::subjects(&doubts), ..Self::default() };
-        if found.depends_on.is_empty() && !wants_all_reasons {
+        if doubts.is_empty() && !wants_all_reasons {
             return found;
         }
         for doubt in doubts {
@@ -101,7 +101,7 @@ impl Doubts {
             } @else if self.reasons.is_empty() {
                 (value) (html::depends_on(&self.depends_on))
             } @else {
-                span.warning { "unknown" } @if state.value().is_some() { " " (value) }
+                span.warning { (UNKNOWN) } @if state.value().is_some_and(|it| !is_unknown(it)) { " " (value) }
             }
             (self.reasons_html(site))
         }

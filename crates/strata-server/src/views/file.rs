@@ -12,12 +12,14 @@ use super::paging::Paging;
 use super::selection::{HostSet, host_page};
 use super::{Context, View};
 use crate::Route;
-use crate::findings::Finding;
+use crate::findings::{Finding, lines_of};
 use crate::html::{self, Page, count, thousands};
 use crate::problem::Problem;
 
 /// Links to a line depend on it.
 pub(crate) const LINES_PER_PAGE: usize = 500;
+
+pub(super) const ONLY_FINDINGS: &str = "The file may have secrets, so this shows only the lines of its findings, without their values.";
 
 pub(super) struct FileView<'c> {
     context: Context<'c>,
@@ -155,7 +157,8 @@ impl View for FileView<'_> {
             } @else if !level.is_known {
                 p.empty { "Strata cannot run " code { (level.function) } ", so it cannot tell which parts of this file are secret." }
             } @else if !self.errors.is_empty() {
-                p.empty { "The text is hidden until the error is fixed, because it may have secrets." }
+                (listing(path, &lines_of(self.errors.iter()), |_| html! {}))
+                p.empty { (ONLY_FINDINGS) }
             }
             (self.paging.links(self.context.address))
             (super::findings::excerpt(site, findings, &Route::Findings.with("file", path)))

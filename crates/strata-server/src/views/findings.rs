@@ -95,8 +95,10 @@ impl<'c> FindingList<'c> {
     /// Says "2 errors, 1 note".
     fn summary(&self) -> String {
         let edition = self.context.edition;
+        let all = self.context.findings().count();
         match in_words(self.found.iter().map(|(_, finding)| *finding)) {
             Some(words) => words,
+            None if all > 0 => format!("the filter leaves out {}", count(all, "finding")),
             None if edition.error.is_some() => "not checked".to_owned(),
             None if edition.states.len() > 1 => format!("none in {}", edition.site.title()),
             None => "no findings".to_owned(),

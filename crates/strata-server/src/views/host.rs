@@ -5,8 +5,8 @@ use std::sync::Arc;
 
 use maud::{Html, html};
 use strata_hiera::Layer;
-use strata_site::model::PlannedResource;
 use strata_site::model::spreadsheet::Cell;
+use strata_site::model::{PlannedResource, PlannedResources};
 use strata_site::records::{self, list, number, record};
 use strata_site::{Error, HostId, LevelOfHost, Location, Place, State, host_label};
 use strata_value::Value;
@@ -101,8 +101,12 @@ impl<'c> HostView<'c> {
     /// Lists the resources of a stack that pass the filter.
     fn found_resources(&self) -> Vec<&PlannedResource> {
         let words = self.context.words();
-        let all = self.plan.iter().flatten().flat_map(|plan| plan.iter().flatten());
+        let all = self.planned().into_iter().flat_map(|plan| &plan.resources);
         all.filter(|resource| words.matches(&resource.address)).collect()
+    }
+
+    fn planned(&self) -> Option<&PlannedResources> {
+        self.plan.as_ref()?.as_deref().ok()?.as_ref().ok()
     }
 
     fn resources(&self) -> Html {
@@ -132,6 +136,7 @@ impl<'c> HostView<'c> {
                     p.more.soft { "and " (thousands(found.len() - MAX_RESOURCES)) " more; the filter finds them" }
                 }
             }
+            @if let Some(plan) = self.planned() { (super::planned::gaps(plan)) }
         }
     }
 
@@ -320,6 +325,14 @@ impl View for HostView<'_> {
                 arguments.into(),
                 Cell::joined(location),
                 Cell::default(),
+            ]);
+        }
+        for gap in self.planned().into_iter().flat_map(|plan| &plan.gaps) {
+            table.push([
+                Cell::default(),
+                Cell::from(&State::Unknown),
+                Cell::default(),
+                gap.as_str().into(),
             ]);
         }
         Some(table)

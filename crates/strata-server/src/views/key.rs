@@ -288,6 +288,7 @@ impl View for KeyView<'_> {
             p.sub { (self.summary()) (history::link(site, &self.root, &self.key, Some(self.host))) }
             (environments::choice(self.context, self.host, |host| Route::Key(host, name.to_owned())))
             (self.answer(&mut colors))
+            (values::note_of_merge(self.context, self.merging_call.as_ref(), self.route(name)))
             // Code computes such a value, so no level can have it.
             @if self.state != State::Unknown || !self.doubts.is_unknown() {
                 (self.details())

@@ -189,6 +189,9 @@ impl<'c> Context<'c> {
 
     /// The strategy that overrides `lookup_options`: that of the address, or else that of the code.
     fn merge(self, key: &LookupKey) -> Result<Option<Value>, Problem> {
+        if self.get("merge") == Some(OWN_MERGE) {
+            return Ok(None);
+        }
         let given = self.address.word("merge", &STRATEGIES)?.map(Value::string);
         Ok(given.or_else(|| self.site().merging_call(key)?.merge))
     }
@@ -204,3 +207,6 @@ impl<'c> Context<'c> {
 }
 
 const STRATEGIES: [&str; 4] = ["first", "unique", "hash", "deep"];
+
+/// Asks for the merge of `lookup_options`, whatever the code does.
+const OWN_MERGE: &str = "own";

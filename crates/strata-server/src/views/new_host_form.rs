@@ -31,7 +31,7 @@ pub(super) struct NewHostView<'c> {
 
 impl<'c> NewHostView<'c> {
     pub(super) fn new(context: Context<'c>) -> Result<Self, Problem> {
-        let host = match name_in_form(context.address) {
+        let host = match name_in_form(context.site(), context.address) {
             Some(name) => Some(HostView::new(context, &name)?),
             None if context.is_api() => {
                 return Err(Problem::invalid(

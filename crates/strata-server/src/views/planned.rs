@@ -4,8 +4,8 @@ use std::sync::Arc;
 
 use maud::{Html, html};
 use strata_site::diff::subject::type_of;
-use strata_site::model::PlannedResource;
 use strata_site::model::reason::optional;
+use strata_site::model::{PlannedResource, PlannedResources};
 use strata_site::records::{self, list, record};
 use strata_site::{HostId, State};
 use strata_value::{Map, Value};
@@ -31,7 +31,7 @@ impl<'c> PlanView<'c> {
         let plan = context.site().plan(host)?;
         let words = context.words();
         let mut found = Vec::new();
-        for (position, resource) in plan.iter().flatten().enumerate() {
+        for (position, resource) in plan.iter().flat_map(|all| &all.resources).enumerate() {
             if words.matches(&resource.address) {
                 found.push(position);
             }
@@ -41,7 +41,7 @@ impl<'c> PlanView<'c> {
     }
 
     fn resources(&self) -> impl Iterator<Item = &PlannedResource> {
-        self.plan.iter().flat_map(|all| self.shown.iter().map(|position| &all[*position]))
+        self.plan.iter().flat_map(|all| self.shown.iter().map(|position| &all.resources[*position]))
     }
 
     fn resource(&self, PlannedResource { address, location, arguments }: &PlannedResource) -> Html {
@@ -68,7 +68,9 @@ impl View for PlanView<'_> {
         let name = site.name(self.host);
         let main = match &*self.plan {
             Ok(all) => html! {
-                (heading(self.context, name, "resource", self.paging.total, all.len()))
+                @let noun = if all.gaps.is_empty() { "resource" } else { "known resource" };
+                (heading(self.context, name, noun, self.paging.total, all.resources.len()))
+                (gaps(all))
                 @for resource in self.resources() { (self.resource(resource)) }
                 (self.paging.links(self.context.address))
             },
@@ -81,9 +83,15 @@ impl View for PlanView<'_> {
         let name = self.context.site().name(self.host);
         let mut fields = head_fields(name, &self.paging, (*self.plan).as_ref().err());
         let resources = list(self.resources().map(resource_record));
-        fields.extend([("classes", list([])), ("resources", resources), ("gaps", list([]))]);
+        let gaps = self.plan.iter().flat_map(|all| &all.gaps);
+        let gaps = gaps.map(|gap| record([("reason", Value::string(gap))]));
+        fields.extend([("classes", list([])), ("resources", resources), ("gaps", list(gaps))]);
         record(fields)
     }
+}
+
+pub(super) fn gaps(plan: &PlannedResources) -> Html {
+    html! { @for gap in &plan.gaps { p.warning { (html::prose(gap)) } } }
 }
 
 /// Shows a block, a map or a text with several lines as YAML.

@@ -34,7 +34,7 @@ pub(super) struct Search<'c> {
     /// For its own site, and then for each other one.
     found: Vec<Found>,
     /// The other sites that cannot be read.
-    not_searched: Vec<String>,
+    unread_sites: Vec<String>,
 }
 
 /// The matches of one site, ready to be shown. It has only the fields for a page, or only those for the API.
@@ -44,6 +44,8 @@ struct Found {
     html: Option<Html>,
     records: Vec<Value>,
     readers: Vec<Value>,
+    /// The files that could not be read.
+    unread_files: Vec<String>,
 }
 
 /// What one site has.
@@ -60,7 +62,7 @@ struct SiteMatches<'c> {
 struct FoundValues {
     total: usize,
     shown: Vec<(FoundValue, ValueReach)>,
-    unread_files: usize,
+    unread_files: Vec<String>,
     unresolved_keys: usize,
 }
 
@@ -99,16 +101,20 @@ impl<'c> Search<'c> {
     pub(super) fn new(context: Context<'c>) -> Result<Self, Problem> {
         let host = context.get("host").map(|name| context.site().host(name)).transpose()?;
         let mut found = vec![SiteMatches::new(context, host)?.into_found()];
-        let mut not_searched = Vec::new();
+        let mut unread_sites = Vec::new();
         for edition in context.edition.of_other_sites() {
             if edition.error.is_some() {
-                not_searched.push(edition.site.title());
+                unread_sites.push(edition.site.title());
             } else {
                 let matches = SiteMatches::new(Context { edition: &edition, ..context }, None)?;
                 found.push(matches.into_found());
             }
         }
-        Ok(Self { context, found, not_searched })
+        Ok(Self { context, found, unread_sites })
+    }
+
+    fn not_searched(&self) -> impl Iterator<Item = &String> {
+        self.unread_sites.iter().chain(self.found.iter().flat_map(|found| &found.unread_files))
     }
 }
 
@@ -200,19 +206,20 @@ impl Match<'_> {
 
 impl SiteMatches<'_> {
     fn into_found(self) -> Found {
+        let unread_files = self.values.as_ref().map_or_default(|it| it.unread_files.clone());
         if self.context.is_api() {
             let reader = |(key, location): &(String, Location)| {
                 record([("key", Value::string(key)), ("location", records::location(location))])
             };
             let readers = self.readers.iter().map(reader).collect();
-            return Found { records: self.records(), readers, ..Found::default() };
+            return Found { records: self.records(), readers, unread_files, ..Found::default() };
         }
         let html = if self.is_empty() {
             None
         } else {
             Some(html::in_site(self.context.edition, self.html()))
         };
-        Found { title: self.context.site().title(), html, ..Found::default() }
+        Found { title: self.context.site().title(), html, unread_files, ..Found::default() }
     }
 
     fn is_empty(&self) -> bool {
@@ -249,6 +256,7 @@ impl SiteMatches<'_> {
     fn records(&self) -> Vec<Value> {
         let fields = |kind: Kind, name: &str, host: Option<&str>, page: String| -> Vec<Field> {
             vec![
+                ("site", Value::string(self.context.site().title())),
                 ("kind", Value::string(kind.name())),
                 ("name", Value::string(name)),
                 ("host", host.map_or(Value::NULL, Value::string)),
@@ -284,7 +292,7 @@ impl View for Search<'_> {
             @if is_empty && self.context.get("q").is_some() {
                 p.empty { "No key, value, host or file matches. Secrets, facts and code are not searched." }
             }
-            @for title in &self.not_searched { p.elsewhere.error { (title) " cannot be read, and was not searched" } }
+            @for name in self.not_searched() { p.elsewhere.error { (name) " cannot be read, and was not searched" } }
             @for (position, found) in self.found.iter().enumerate() {
                 @if let Some(matches) = &found.html {
                     @if position > 0 { h2.group { "In " (found.title) } }
@@ -304,8 +312,8 @@ impl View for Search<'_> {
                 list(others.iter().flat_map(|found| found.records.clone())),
             ));
         }
-        if !self.not_searched.is_empty() {
-            fields.push(("not_searched", list(self.not_searched.iter().map(Value::string))));
+        if self.not_searched().next().is_some() {
+            fields.push(("not_searched", list(self.not_searched().map(Value::string))));
         }
         fields.push(("readers", list(self.found.iter().flat_map(|found| found.readers.clone()))));
         record(fields)
@@ -321,7 +329,7 @@ impl FoundValues {
         let (total, found) = index.find(words, limit);
         let reaches = ValueReach::of_all(&*context.site().fleet, &found);
         let shown = found.into_iter().zip(reaches).collect();
-        let unread_files = index.unread_files().len();
+        let unread_files = index.unread_files().iter().map(ToString::to_string).collect();
         Ok(Self { total, shown, unread_files, unresolved_keys: index.unresolved_keys().len() })
     }
 
@@ -348,7 +356,6 @@ impl FoundValues {
                 } }
             }
             @if self.total > self.shown.len() && self.shown.len() < PAGE_ITEMS { p.more { a href=(more) { "More values" } } }
-            @if self.unread_files > 0 { p.more.soft { "Strata cannot read " (count(self.unread_files, "file")) ", and did not search there." } }
             @if self.unresolved_keys > 0 { p.more.soft { "The tokens in " (count(self.unresolved_keys, "key")) " were not replaced, because the site has too many hosts." } }
         }
     }

@@ -2,7 +2,6 @@
 //!
 //! A map with a single entry shares its line, so `db: {host: x}` is the one line `db.host`.
 
-use std::collections::BTreeSet;
 use std::ops::Range;
 
 use maud::{Html, html};
@@ -56,12 +55,9 @@ impl<'c> ValueTree<'c> {
             let state = asked.state(host);
             let path = fleet.path_of_key(key.as_str());
             // For a sample, only the lines of a page are asked.
-            let causes = if fleet.has_samples() {
-                BTreeSet::new()
-            } else {
-                Doubt::subjects(&asked.doubts(host))
-            };
-            let is_doubted = !causes.is_empty();
+            let doubts = if fleet.has_samples() { Vec::new() } else { asked.doubts(host) };
+            let causes = Doubt::subjects(&doubts);
+            let is_doubted = !doubts.is_empty();
             let line = TreeLine { key, path, parent_length: 0, depth: 0, leaf: None, is_doubted };
             match state.value() {
                 Some(value) if !causes.contains(Doubt::OF_SCOPE) => {
@@ -147,7 +143,12 @@ impl<'c> ValueTree<'c> {
                 tr data-depth=(depth.min(MAX_DEPTH)) {
                     td { a.mono data-row href=(route) { (html::wrapping_path(name.trim_start_matches('.'))) } }
                     td { @if has_values { (line.value_html(context, host)) } }
-                    td { (line.origin_html(context, host)) }
+                    td {
+                        (line.origin_html(context, host))
+                        @if line.depth == 0 && let Some(call) = site.merging_call(line.key) {
+                            p.soft { "merged " (call.strategy().unwrap_or_default()) " by code" }
+                        }
+                    }
                 }
             });
         }

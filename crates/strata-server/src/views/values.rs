@@ -14,7 +14,7 @@ use strata_value::Value;
 use super::doubts::Doubts;
 use super::paging::Paging;
 use super::selection::{FILTERS, HostSet, by_name_and_facts, filter};
-use super::{Context, View, history, parameter};
+use super::{Context, OWN_MERGE, View, history, parameter};
 use crate::Route;
 use crate::csv::Table;
 use crate::html::{self, Page, count, thousands};
@@ -73,7 +73,8 @@ impl View for ValueList<'_> {
         let summary = html! {
             (summary(&self.rows, context.site().noun()))
             @if let Some(nodes) = context.get("node") { ", among " code { (nodes) } }
-            @if let Some(strategy) = context.get("merge") { ", merged " b { (strategy) } }
+            @if context.get("merge") == Some(OWN_MERGE) { ", without the merge of the code" }
+            @else if let Some(strategy) = context.get("merge") { ", merged " b { (strategy) } }
             @else if let Some(call) = &self.merging_call {
                 ", merged " b { (call.strategy().unwrap_or_default()) } " by " (html::location(Some(context.site()), &call.location, false))
             }
@@ -88,6 +89,7 @@ impl View for ValueList<'_> {
         let page = form(context, self.name, &summary);
         let main = html! {
             (page.main)
+            (note_of_merge(context, self.merging_call.as_ref(), Route::Values(self.name.into())))
             @if self.parameter.is_some() { dl.about.above { (parameter::terms(context.site(), self.parameter.as_ref())) } }
             (table(context, &self.key, rows.iter(), first.unwrap_or(&State::Missing), None, self.hosts))
             (self.paging.links(context.address))
@@ -121,6 +123,20 @@ impl View for ValueList<'_> {
             }
         }
         Some(table)
+    }
+}
+
+/// Says that a page shows what the code gets, and links to what a plain `lookup` gives.
+pub(super) fn note_of_merge(context: Context<'_>, call: Option<&Call>, route: Route) -> Html {
+    html! {
+        @if let Some(call) = call.filter(|_| context.get("merge").is_none()) {
+            p.soft {
+                "This is the value that " code { (call.function) } " gets in "
+                (html::location(Some(context.site()), &call.location, false))
+                (html::prose(". `strata lookup` shows it with `--merge code`, and otherwise "))
+                a href=(route.with("merge", OWN_MERGE)) { "without that merge" } "."
+            }
+        }
     }
 }
 

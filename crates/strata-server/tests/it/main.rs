@@ -5,6 +5,7 @@ mod answers;
 mod catalogs;
 mod hdm;
 mod laws;
+mod origins;
 mod panics;
 mod secrets;
 mod sites;

@@ -1,29 +1,40 @@
 //! A repository with several sites.
 
+use std::collections::BTreeSet;
 use std::fs;
+use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
+use proptest::prelude::*;
+use proptest::test_runner::Config;
 use strata_diagnostics::SourceMap;
 use strata_server::{Access, Checkout, Explorer};
 use strata_workspace::{Options, Sites, load_settings};
 
 use super::{api, get};
 
-fn mixed(top: &std::path::Path) -> Arc<Explorer> {
-    for (name, text) in [
-        ("hiera.yaml", "{version: 5, hierarchy: [{name: Common, path: common.yaml}]}"),
-        ("data/common.yaml", "motd: hello"),
-        ("facts/web1.yaml", "role: web"),
-        ("shop/values.yaml", "replicas: 1"),
-        ("shop/values-live.yaml", "replicas: 3"),
-    ] {
-        fs::create_dir_all(top.join(name).parent().unwrap()).unwrap();
-        fs::write(top.join(name), text).unwrap();
-    }
+fn mixed(top: &Path) -> Arc<Explorer> {
+    write_all(
+        top,
+        &[
+            ("hiera.yaml", "{version: 5, hierarchy: [{name: Common, path: common.yaml}]}"),
+            ("data/common.yaml", "motd: hello"),
+            ("facts/web1.yaml", "role: web"),
+            ("shop/values.yaml", "replicas: 1"),
+            ("shop/values-live.yaml", "replicas: 3"),
+        ],
+    );
     explorer_of(top)
 }
 
-fn explorer_of(top: &std::path::Path) -> Arc<Explorer> {
+pub(crate) fn write_all(top: &Path, files: &[(&str, &str)]) {
+    for (name, text) in files {
+        fs::create_dir_all(top.join(name).parent().unwrap()).unwrap();
+        fs::write(top.join(name), text).unwrap();
+    }
+}
+
+pub(crate) fn explorer_of(top: &Path) -> Arc<Explorer> {
     let settings = load_settings(top, &SourceMap::default()).unwrap();
     let sites = Sites::find(&settings, &Options::default()).unwrap();
     Explorer::of_sites(&sites, Access::loopback(), |site| Checkout::of(site)).unwrap()
@@ -150,4 +161,102 @@ fn the_page_of_a_toml_layer_has_its_text_and_no_secret() {
     assert_eq!(api(&explorer, 200, &target)["lines"], expected);
     let page = get(&explorer, &target);
     assert!(page.status() == 200 && !page.body().contains("hunter"));
+}
+
+/// The files of a site of each kind, and of one that does not open.
+const SITES: [&[(&str, &str)]; 7] = [
+    &[
+        ("hiera.yaml", "{version: 5, hierarchy: [{name: Common, path: common.yaml}]}"),
+        ("data/common.yaml", "{motd: a, motd: b}"),
+        ("facts/web1.yaml", "role: web"),
+    ],
+    &[("values.yaml", "size: 1"), ("values-live.yaml", "size: 1")],
+    &[("main.tf", "variable size { default = 1 }"), ("terraform.tfvars", "sise = 2")],
+    &[("strata.toml", "[[settings]]\nname = 'live'\nfiles = ['app.yaml']"), ("app.yaml", "a: 1")],
+    &[("strata.toml", "[[stack]]\ndirectory = '.'"), ("main.tf", "variable size { default = 1 }")],
+    &[("strata.toml", "[ansible.inventories]\nlive = ['hosts']"), ("hosts", "db1")],
+    &[("strata.toml", "[[settings")],
+];
+
+#[derive(Clone, Debug)]
+enum SiteChange {
+    Add(&'static str, usize),
+    Move(&'static str, &'static str),
+    Remove(&'static str),
+}
+
+impl SiteChange {
+    fn any() -> impl Strategy<Value = Self> {
+        let place = || prop::sample::select(&["one", "two", "three"][..]);
+        prop_oneof![
+            2 => (place(), 0..SITES.len()).prop_map(|(place, site)| Self::Add(place, site)),
+            1 => (place(), place()).prop_map(|(from, to)| Self::Move(from, to)),
+            1 => place().prop_map(Self::Remove),
+        ]
+    }
+
+    /// Returns the paths that a watcher would report.
+    fn apply(&self, top: &Path) -> Vec<PathBuf> {
+        let (Self::Add(place, _) | Self::Move(_, place) | Self::Remove(place)) = self;
+        let mut changed = vec![top.join(place)];
+        if changed[0].exists() {
+            fs::remove_dir_all(&changed[0]).unwrap();
+        }
+        match self {
+            Self::Add(_, site) => write_all(&changed[0], SITES[*site]),
+            Self::Move(from, _) if top.join(from).exists() => {
+                fs::rename(top.join(from), &changed[0]).unwrap();
+                changed.push(top.join(from));
+            }
+            _ => {}
+        }
+        changed
+    }
+}
+
+/// Takes the steps of `strata serve`.
+fn reload(explorer: &Explorer, sites: &mut Sites, changed: &BTreeSet<PathBuf>) {
+    let mut applied = sites.apply(changed);
+    explorer.update(sites, changed, |at| {
+        std::mem::replace(&mut applied[at], Ok(()))?;
+        Checkout::of(&sites.selected[at])
+    });
+}
+
+/// Returns the address of each tab, with its hosts and its findings.
+fn tabs(explorer: &Explorer) -> Vec<[String; 3]> {
+    let mut all = Vec::new();
+    for site in api(explorer, 200, "/site")["sites"].as_array().unwrap() {
+        let page = site["page"].as_str().unwrap();
+        let answer = |path: &str| get(explorer, &format!("/api{page}{path}")).body().to_owned();
+        // A site that breaks keeps its address, so that its open pages stay.
+        let is_broken = answer("hosts").starts_with(r#"{"error""#);
+        let tab = if is_broken { &site["site"] } else { site };
+        all.push([tab.to_string(), answer("hosts"), answer("findings")]);
+    }
+    all
+}
+
+proptest! {
+    #![proptest_config(Config { cases: strata_testing::cases(400), failure_persistence: None, ..Config::default() })]
+
+    #[test]
+    fn the_tabs_are_those_of_a_fresh_server(
+        batches in prop::collection::vec(prop::collection::vec(SiteChange::any(), 1..3), 1..5),
+    ) {
+        let top = tempfile::tempdir().unwrap();
+        write_all(top.path(), SITES[0]);
+        let options = Options::default();
+        let settings = load_settings(top.path(), &SourceMap::default()).unwrap();
+        let mut sites = Sites::find(&settings, &options).unwrap();
+        let explorer = Explorer::of_sites(&sites, Access::loopback(), |site| Checkout::of(site)).unwrap();
+        for batch in batches {
+            let changed = batch.iter().flat_map(|change| change.apply(top.path())).collect();
+            reload(&explorer, &mut sites, &changed);
+            if sites.search_again(&options) {
+                reload(&explorer, &mut sites, &BTreeSet::new());
+            }
+            prop_assert_eq!(tabs(&explorer), tabs(&explorer_of(top.path())));
+        }
+    }
 }

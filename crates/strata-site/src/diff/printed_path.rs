@@ -47,6 +47,11 @@ pub(crate) enum Members {
 }
 
 impl Edit {
+    /// Writes the whole path as a diff shows it, such as `env[LOG_LEVEL].value`.
+    pub fn printed_path(&self, has_addresses: bool) -> String {
+        self.printed_key(has_addresses) + &self.printed_steps(Members::ByName).concat()
+    }
+
     /// Writes the key as the start of a path. An address of Terraform is a path already.
     pub(crate) fn printed_key(&self, has_addresses: bool) -> String {
         let is_pattern = self.key == WHOLE_HOST || self.key.ends_with("::*");

@@ -108,6 +108,7 @@ impl AnyFleet for LayeredFleet {
         let is_own = |key: &&LookupKey| {
             self.has_catalogs()
                 || !self.chain(host, key.root()).is_empty()
+                || self.rules_of(host).computed.contains(&key.root())
                 || result.is_some_and(|values| values.get(key.root()).is_some())
         };
         self.keys.values().map(|key| &key.name).filter(is_own).collect()

@@ -27,7 +27,7 @@ pub use doubt::{Cause, Doubt, HostAnswer, Variant};
 pub use hosts::{HostId, host_label};
 pub use lines::{ExplainedLine, WrittenFile};
 pub use marks::Ciphertext;
-pub use planned::PlannedResource;
+pub use planned::{PlannedResource, PlannedResources};
 pub use resource_glob::ResourceGlob;
 pub use row::Row;
 pub use sample::Sample;

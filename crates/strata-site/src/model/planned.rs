@@ -2,6 +2,14 @@
 
 use super::{Location, State};
 
+/// What a stack would manage.
+#[derive(Default)]
+pub struct PlannedResources {
+    pub resources: Vec<PlannedResource>,
+    /// Says why there may be more, such as a module that was not fetched.
+    pub gaps: Vec<String>,
+}
+
 /// One instance of a resource of a stack.
 pub struct PlannedResource {
     /// Such as `module.net.aws_subnet.all["a"]`.

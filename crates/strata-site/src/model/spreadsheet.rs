@@ -2,10 +2,25 @@
 
 use std::io::{self, Write};
 
+use strata_value::Value;
+use strata_value::opaque::is_placeholder;
+
 use super::State;
+use super::marks::replace_leaves;
 use super::records::{SENSITIVE, json};
 
-const UNKNOWN: &str = "(unknown)";
+/// What a table has for a value that Strata cannot know.
+pub const UNKNOWN: &str = "(unknown)";
+
+/// Whether a value only stands for one that Terraform computes.
+pub fn is_unknown(value: &Value) -> bool {
+    value.as_str().is_some_and(is_placeholder)
+}
+
+/// Writes such parts of a value as a table does.
+pub fn with_unknown_parts(value: &Value) -> Value {
+    replace_leaves(value, |leaf| is_unknown(leaf).then(|| Value::string(UNKNOWN)))
+}
 
 /// The text of one cell, which no spreadsheet runs or reads as another value.
 #[derive(Clone, Default)]
@@ -37,7 +52,9 @@ impl Cell {
     /// Writes the result of a lookup. If it `is_in_doubt`, a mark comes before what Strata has instead.
     pub fn of_result(state: &State, is_in_doubt: bool) -> Self {
         match state {
-            State::Value(_) if is_in_doubt => Self(format!("{UNKNOWN} {}", Self::from(state).0)),
+            State::Value(value) if is_in_doubt && !is_unknown(value) => {
+                Self(format!("{UNKNOWN} {}", Self::from(state).0))
+            }
             State::Missing if is_in_doubt => Self(UNKNOWN.to_owned()),
             _ => Self::from(state),
         }
@@ -60,7 +77,8 @@ impl From<&str> for Cell {
 impl From<&State> for Cell {
     fn from(state: &State) -> Self {
         let value = match state {
-            State::Value(value) if value.marks().is_empty() => value,
+            State::Value(value) if is_unknown(value) => return Self(UNKNOWN.to_owned()),
+            State::Value(value) if value.marks().is_empty() => &with_unknown_parts(value),
             State::Value(_) => return Self(SENSITIVE.to_owned()),
             State::Missing => return Self::default(),
             State::Unknown => return Self(UNKNOWN.to_owned()),

@@ -12,6 +12,7 @@ use strata_value::{Origin, Step, Value};
 use super::{Rank, Words};
 use crate::AnyFleet;
 use crate::fleet::listing::{RootValue, line_in};
+use crate::layers::LayeredFleet;
 use crate::model::marks::redacted;
 use crate::model::paths::{PartName, members_of};
 use crate::model::records::{self, Field};
@@ -156,6 +157,13 @@ impl ValueIndex {
                 Some(file) => index.files.push(file),
                 None => index.unread.push(path.to_owned()),
             }
+        }
+        // A stack that does not load has no layers at all.
+        if let Some(layers) = fleet.downcast::<LayeredFleet>() {
+            let errors = layers.all_hosts().into_iter().filter_map(|host| fleet.failure(host));
+            let files: BTreeSet<_> =
+                errors.filter_map(|it| Some(it.location.clone()?.file)).collect();
+            index.unread.extend(files.into_iter().filter(|file| fleet.file(file).is_none()));
         }
         index.add_resolved(fleet);
         index

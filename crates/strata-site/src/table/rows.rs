@@ -12,7 +12,6 @@ use std::sync::Arc;
 use hashbrown::{HashMap, HashSet};
 use strata_diagnostics::SourceMap;
 use strata_lookup::LookupKey;
-use strata_value::opaque::addresses_in_placeholder;
 use strata_value::written_path::{MemberNames, name_of};
 use strata_value::{Key, Marks, Origin, Value};
 
@@ -21,6 +20,7 @@ use crate::model::hosts::{gather, numbered};
 use crate::model::marks::{has_leaf, hidden_if, redacted};
 use crate::model::paths::{PartName, is_list_of_maps, parts_of};
 use crate::model::records::redacted_as;
+use crate::model::spreadsheet::is_unknown;
 use crate::model::{Doubt, HostId, Location, State};
 
 /// Hosts that get the same result for a root key, from the same files.
@@ -78,8 +78,8 @@ pub(super) fn of_key(
     let values: Values<'_> = groups.iter().map(|group| group.state.value()).collect();
     walk.compare(path, &values);
     // A value that Strata cannot evaluate looks alike for all hosts. Samples have so many doubts that no row would tell.
-    let is_unknown = groups.iter().any(|group| !group.depends_on.is_empty());
-    if walk.found.rows.is_empty() && is_unknown && !builder.fleet.has_samples() {
+    let has_doubt = groups.iter().any(|group| !group.depends_on.is_empty());
+    if walk.found.rows.is_empty() && has_doubt && !builder.fleet.has_samples() {
         walk.found = KeyRows::default();
         walk.add_row(path, &values);
     }
@@ -204,9 +204,7 @@ impl KeyWalk<'_> {
     }
 
     fn has_unknown_part(&self, value: &Value) -> bool {
-        let is_placeholder =
-            |leaf: &Value| leaf.as_str().and_then(addresses_in_placeholder).is_some();
-        self.builder.fleet.about().has_placeholders && has_leaf(value, &is_placeholder)
+        self.builder.fleet.about().has_placeholders && has_leaf(value, &is_unknown)
     }
 
     fn provenance(&mut self, host: HostId, state: &State) -> Rc<Provenance> {

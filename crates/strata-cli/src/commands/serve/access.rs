@@ -49,7 +49,7 @@ impl AccessOptions {
         }
         let access = if is_loopback { Access::loopback() } else { Access::network() };
         let access = access.with_names(self.allow_host.iter().cloned());
-        let access = access.below(self.base_path.as_deref().unwrap_or_default());
+        let mut access = access.below(self.base_path.as_deref().unwrap_or_default());
         if let Some(path) = &self.token_file {
             return Ok((access.with_token(&token(path)?), None));
         }
@@ -57,7 +57,10 @@ impl AccessOptions {
             return Ok((access, None));
         }
         if strata_server::can_identify_clients() {
-            return Ok((access.for_owner(), None));
+            access = access.for_owner();
+            if !is_in_wsl() {
+                return Ok((access, None));
+            }
         }
         let token = random_word().map_err(|error| {
             Diagnostic::error("serve-token", format!("cannot make a token: {error}"))
@@ -65,6 +68,12 @@ impl AccessOptions {
         })?;
         Ok((access.with_path_token(&token), Some(token)))
     }
+}
+
+/// There, a browser on Windows connects through a relay, which does not tell its user.
+fn is_in_wsl() -> bool {
+    let release = std::fs::read_to_string("/proc/sys/kernel/osrelease").unwrap_or_default();
+    std::env::var_os("WSL_DISTRO_NAME").is_some() || release.to_lowercase().contains("microsoft")
 }
 
 fn token(path: &Path) -> Result<String, Diagnostics> {

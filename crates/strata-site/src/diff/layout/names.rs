@@ -9,7 +9,6 @@ use super::sign::Sign;
 use super::whole_resource::UNMANAGED;
 use crate::diff::change::Change;
 use crate::diff::edit::{Edit, Kind, WHOLE_HOST};
-use crate::diff::printed_path::Members;
 use crate::diff::{Diff, kind_in_summary};
 
 /// Returns a node for each path and each resource.
@@ -58,8 +57,7 @@ fn path_in_summary(edit: &Edit, options: &LayoutOptions<'_>) -> Option<(String, 
     if options.is_resource(edit) {
         return Some((edit.key.clone(), kind_in_summary(edit)?));
     }
-    let path =
-        edit.printed_key(options.has_addresses()) + &edit.printed_steps(Members::ByName).concat();
+    let path = edit.printed_path(options.has_addresses());
     match edit.kind {
         Kind::Added | Kind::Removed => Some((path, edit.kind)),
         _ => Some((path, kind_in_summary(edit)?)),

@@ -1,5 +1,6 @@
 //! The words of a table, which its text and its Markdown share.
 
+use strata_site::model::spreadsheet::{UNKNOWN, is_unknown, with_unknown_parts};
 use strata_site::table::{TableCell, TableRow, ValueTable};
 use strata_site::{HostId, State, host_label};
 
@@ -71,12 +72,10 @@ fn shared<'n>(mut parts: impl Iterator<Item = Option<&'n str>>) -> Option<&'n st
 /// Writes the whole result of a cell, without its marks.
 pub(super) fn result_text(cell: &TableCell) -> String {
     match &cell.state {
-        State::Value(value) if cell.has_unknown_part && value.depth() == 0 => {
-            "(unknown)".to_owned()
-        }
-        State::Value(value) => brief::text(value),
+        State::Value(value) if is_unknown(value) => UNKNOWN.to_owned(),
+        State::Value(value) => brief::text(&with_unknown_parts(value)),
         State::Missing => MISSING.to_owned(),
-        State::Unknown => "(unknown)".to_owned(),
+        State::Unknown => UNKNOWN.to_owned(),
         State::Failed(_) => "(fails)".to_owned(),
     }
 }
