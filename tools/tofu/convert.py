@@ -152,6 +152,9 @@ def main():
     if not args.directories:
         places = [f"seed {seed}" for seed in range(args.count)]
         sources = [modules.Module(seed).files() for seed in range(args.count)]
+        # In JSON, OpenTofu 1.13 takes only a constant here.
+        computed = 'prevent_destroy = var.name == "live"'
+        sources = [{name: text.replace(computed, "prevent_destroy = false") for name, text in it.items()} for it in sources]
     valid, differences = 0, []
     for first in range(0, len(sources), 50):
         count, problems = compare(args, {f"m{first + at}": it for at, it in enumerate(sources[first : first + 50])})

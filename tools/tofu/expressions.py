@@ -17,7 +17,7 @@ LEAVES = {
     "l": '[] | ["a"] | ["b", "a", "b"] | [1, 2, 3] | ["x", "", null] | [1, "a", true] | [["a"], ["b", "c"]] | toset(["z", "y"]) | '
     'toset([{ n = 2, s = "a" }, { n = 10, s = "a" }, { n = 2, s = "a b" }, { n = 1e10, s = "" }]) | toset([[], [0.5], [1, 2], [1]])',
     "m": '{} | { a = 1 } | { a = "x", b = "y" } | { b = [1], c = { d = null } } | tomap({ a = 1, "k/v" = 2 })',
-    "z": "null | terraform_data.one.id | terraform_data.many[0].output | module.child.out | data.terraform_remote_state.s.outputs",
+    "z": "null | terraform_data.one.output | terraform_data.many[0].output | module.child.out | data.terraform_remote_state.s.outputs",
     "cidr": '"10.0.0.0/8" | "192.168.1.7/24" | "172.16.0.0/12" | "fd00:fd12:3456::/48" | "10.1.2.3/32" | "010.0.0.0/16" | "10.0.0.0"',
     "time": '"2024-02-29T23:59:59Z" | "1999-12-31T12:00:00+05:30" | "2021-01-01T00:00:00.5-08:00" | "2021-01-01"',
     "re": '"[a-z]+" | "(\\\\w)(\\\\w)?" | "(?P<x>\\\\d+)" | "^$" | "(?i)W.B" | "\\\\." | "(" | "\\\\pL"',
@@ -80,7 +80,7 @@ TYPES = [
 INNER = 'variable "in" {}\noutput "out" { value = [var.in, path.module] }\n'
 FILES = {
     "notes.txt": "first\r\nzweite Größe\n", ".hidden": "", "data/a.json": '{"a": [1, 2.50]}', "data/b.yaml": "a: yes\nb: 0x10\n",
-    "data/deep/c.bin": "\udcff\0", "child/notes.txt": "of the child\n", "child/inner/main.tf": INNER, "child/main.tf": 'output "out" {\n  value = terraform_data.x.id\n}\nresource "terraform_data" "x" {}\n',
+    "data/deep/c.bin": "\udcff\0", "child/notes.txt": "of the child\n", "child/inner/main.tf": INNER, "child/main.tf": 'output "out" {\n  value = terraform_data.x.output\n}\nresource "terraform_data" "x" {}\n',
     "outer.tftpl": '%{ for it in items ~}\n${name}: ${templatefile("inner.tftpl", { a = it })}\n%{ endfor ~}\n', "inner.tftpl": "${a}",
 }
 FIXED = """resource "terraform_data" "one" {}
