@@ -195,7 +195,7 @@ def main():
             follow_times(client, site)
             load(port, site, list(kinds.values()), options.users, options.seconds)
             peak = re.search(r'VmHWM:\s*(\d+)', Path(f'/proc/{pid}/status').read_text())
-            row('peak memory', int(peak[1]) * 1024 / 1e6, 'MB', 500)
+            row('peak memory', int(peak[1]) * 1024 / 1e6, 'MB', 300)
 
 
 if __name__ == '__main__':

@@ -7,6 +7,8 @@
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::{Arc, Mutex, OnceLock};
 
+use strata_site::parallel;
+
 use crate::lock;
 use crate::problem::Problem;
 
@@ -19,7 +21,7 @@ type ResultCell<T> = Arc<OnceLock<Result<T, Problem>>>;
 pub(crate) struct Background<Q, T> {
     /// Questions and their results, the one that was asked last at the end.
     results: Mutex<Vec<(Q, ResultCell<T>)>>,
-    /// One question is answered at a time. Snapshots share this, because work goes on after a change.
+    /// One question is answered at a time. Snapshots share this, because work takes a moment to stop after a change.
     is_running: &'static AtomicBool,
 }
 
@@ -46,9 +48,17 @@ impl<Q: PartialEq, T: Clone + Send + Sync + 'static> Background<Q, T> {
             return None;
         }
         let cell = ResultCell::default();
-        let own = Arc::clone(&cell);
+        let own = Arc::downgrade(&cell);
         let started = crate::spawn(move || {
-            own.get_or_init(|| Problem::catch(work));
+            // After a change of the files, nobody can ask for the result any more.
+            let watched = own.clone();
+            let is_dropped = move || watched.strong_count() == 0;
+            let result = Problem::catch(|| Ok(parallel::interruptible(is_dropped, work)));
+            if let (Some(cell), Some(result)) =
+                (own.upgrade(), result.unwrap_or_else(|it| Some(Err(it))))
+            {
+                cell.get_or_init(|| result);
+            }
             is_running.store(false, Ordering::Relaxed);
         });
         if started.is_err() {

@@ -6,9 +6,10 @@ use std::sync::atomic::AtomicBool;
 use strata_diagnostics::Report;
 use strata_files::OldAndNew;
 use strata_repository::{DiffRequest, SiteDiff, revision_error};
-use strata_site::HostId;
 use strata_site::secrets::Audience;
+use strata_site::{AnyFleet, HostId};
 use strata_sources::RevisionError;
+use strata_workspace::Sites;
 use strata_workspace::diff::Keys;
 
 use crate::background::Background;
@@ -31,12 +32,6 @@ impl Reviews {
     }
 }
 
-impl Review {
-    pub(crate) fn of(&self, edition: &Edition) -> Result<Arc<SiteDiff>, Problem> {
-        self.0[edition.position].clone()
-    }
-}
-
 impl Edition {
     /// Compares git revisions for all sites. Without `to`, the new side is the working tree.
     pub(crate) fn review(&self, from: &str, to: Option<&str>) -> Result<Arc<Review>, Problem> {
@@ -44,24 +39,37 @@ impl Edition {
             return Err(revision_error(&RevisionError::NoRepository(".".into())).into());
         }
         let revisions: Vec<_> = [from].into_iter().chain(to).map(str::to_owned).collect();
-        let edition = self.clone();
+        // The work must not keep the state alive that has its result, or a change could not stop it.
+        let repository = Arc::downgrade(&self.repository);
+        let fleets: Vec<_> =
+            self.states.iter().map(|state| Arc::clone(&state.site.fleet)).collect();
         let own = revisions.clone();
-        let work = move || Ok(Arc::new(edition.compare_revisions(&own)));
+        let work = move || {
+            let sites = repository.upgrade().ok_or_else(Problem::busy)?.sites.apart();
+            Ok(Arc::new(Review::new(&sites, &fleets, &own)))
+        };
         let result = self.repository.reviews.0.poll(revisions, work);
         result.unwrap_or_else(|| Err(Problem::pending("Strata is comparing the revisions")))
     }
+}
 
-    fn compare_revisions(&self, revisions: &[String]) -> Review {
-        let sites = self.repository.sites.apart();
+impl Review {
+    pub(crate) fn of(&self, edition: &Edition) -> Result<Arc<SiteDiff>, Problem> {
+        self.0[edition.position].clone()
+    }
+
+    /// `fleets` has the current one of each site.
+    fn new(sites: &Sites, fleets: &[Arc<dyn AnyFleet>], revisions: &[String]) -> Self {
         let request = DiffRequest { revisions, ..DiffRequest::new(Audience::Published) };
         let mut review = sites.diff(request, Keys::default(), &|_, _, compare| compare());
 
         let mut results = Vec::new();
-        for (served, state) in self.repository.served.iter().zip(&*self.states) {
-            if let Some(at) = review.diffs.iter().position(|(site, _)| id_of(site) == served.id) {
+        for (served, fleet) in sites.selected.iter().zip(fleets) {
+            if let Some(at) = review.diffs.iter().position(|(site, _)| id_of(site) == id_of(served))
+            {
                 let (_, mut result) = review.diffs.swap_remove(at);
                 // An earlier revision may have in plain text what is a secret today.
-                state.site.fleet.hide_secrets_in(&mut result.diff);
+                fleet.hide_secrets_in(&mut result.diff);
                 // The pages need only the names, and the fleets are large.
                 if let Some(fleets) = result.fleets.take() {
                     result.names = host_names(fleets.new.hosts());
@@ -71,13 +79,13 @@ impl Edition {
                 continue;
             }
             // The failure of the first site may have ended the review.
-            let own_failure = review.failures.iter().find(|(site, _)| id_of(site) == served.id);
+            let own_failure = review.failures.iter().find(|(site, _)| id_of(site) == id_of(served));
             results.push(Err(match own_failure.or(review.failures.first()) {
                 Some((site, errors)) => Report::new(errors.clone(), site.sources()).into(),
                 None => Problem::untouched(),
             }));
         }
-        Review(results)
+        Self(results)
     }
 }
 

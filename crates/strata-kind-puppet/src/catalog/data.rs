@@ -595,4 +595,9 @@ impl Scope for CallerScope<'_> {
     fn top_variable(&self, name: &str, path: &[Segment]) -> Option<Value> {
         self.get(name, path, true)
     }
+
+    /// A suggestion must not count as a read of all facts, and must not build them.
+    fn names_in(&self, reference: &str) -> Vec<&str> {
+        self.facts.scope().names_in(reference)
+    }
 }

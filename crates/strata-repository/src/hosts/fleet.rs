@@ -22,15 +22,16 @@ const MAX_REPORTED_FILES: usize = 10;
 /// The hosts of the facts files that were read without a message, by the path of the file.
 #[derive(Default)]
 pub(crate) struct FactsFiles {
-    known: Mutex<HashMap<PathBuf, KnownFile>>,
+    known: Mutex<HashMap<Arc<Path>, KnownFile>>,
     /// The number of files in the latest read of a directory, and of those that it has finished.
     wanted: AtomicUsize,
     finished: AtomicUsize,
 }
 
+/// Each state of a server has a copy of all of them, so that must be cheap.
 #[derive(Clone)]
 struct KnownFile {
-    hosts: Vec<Facts>,
+    hosts: Arc<[Facts]>,
     is_link: bool,
 }
 
@@ -80,12 +81,12 @@ impl FactsFiles {
     fn read_inventory(&self, reader: Reader<'_>, path: &Path) -> (Vec<Facts>, Diagnostics) {
         let mut known = self.known();
         if let Some(file) = known.get(path) {
-            return (file.hosts.clone(), Diagnostics::new());
+            return (file.hosts.to_vec(), Diagnostics::new());
         }
         let (hosts, messages) = read_file(reader, path, None);
         if messages.is_empty() {
-            let file = KnownFile { hosts: hosts.clone(), is_link: path.is_symlink() };
-            known.insert(path.to_owned(), file);
+            let file = KnownFile { hosts: hosts[..].into(), is_link: path.is_symlink() };
+            known.insert(path.into(), file);
         }
         (hosts, messages)
     }
@@ -96,7 +97,7 @@ impl FactsFiles {
             Err(errors) => return (Vec::new(), errors),
         };
         let mut known = self.known();
-        let new: Vec<_> = files.iter().filter(|file| !known.contains_key(&file.path)).collect();
+        let new: Vec<_> = files.iter().filter(|file| !known.contains_key(&*file.path)).collect();
         let quiet_reader = reader.without_locations();
         self.finished.store(0, Ordering::Relaxed);
         self.wanted.store(new.len(), Ordering::Relaxed);
@@ -107,18 +108,21 @@ impl FactsFiles {
         });
         let mut troubled = Vec::new();
         for (file, (hosts, messages)) in new.into_iter().zip(results) {
-            known.insert(file.path.clone(), KnownFile { hosts, is_link: file.is_link });
+            known.insert(
+                (*file.path).into(),
+                KnownFile { hosts: hosts.into(), is_link: file.is_link },
+            );
             if !messages.is_empty() {
                 troubled.push((file, messages));
             }
         }
         let mut all = Vec::with_capacity(files.len());
-        for file in files.iter().filter_map(|file| known.get(&file.path)) {
+        for file in files.iter().filter_map(|file| known.get(&*file.path)) {
             all.extend_from_slice(&file.hosts);
         }
         // The next read must report these files again.
         for (file, _) in &troubled {
-            known.remove(&file.path);
+            known.remove(&*file.path);
         }
         let mut messages = Diagnostics::new();
         messages.extend(located(reader, troubled));
@@ -126,7 +130,7 @@ impl FactsFiles {
         (all, messages)
     }
 
-    fn known(&self) -> MutexGuard<'_, HashMap<PathBuf, KnownFile>> {
+    fn known(&self) -> MutexGuard<'_, HashMap<Arc<Path>, KnownFile>> {
         self.known.lock().unwrap_or_else(PoisonError::into_inner)
     }
 }

@@ -190,6 +190,8 @@ impl FactSource for DeferredFacts {
             }
             Known::Nothing => (path, self.read_again(name, path)),
         };
+        // Doubling would waste megabytes in a large fleet.
+        built.reserve_exact(1);
         built.push(BuiltFact { name, path: path.into(), value: value.clone() });
         value
     }

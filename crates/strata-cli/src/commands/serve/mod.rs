@@ -106,6 +106,9 @@ impl<'r> Server<'r> {
             report.errors(errors.diagnostics(), errors.sources())
         };
 
+        // By default, the allocator keeps freed memory for a second. A busy server would hold twice what it uses.
+        mimalloc::option_set(mimalloc::sys::mi_option_purge_delay, 0);
+
         // A port that is in use should fail before a large site is read.
         let listener = TcpListener::bind(addresses).map_err(refused)?;
         let address = reachable(listener.local_addr().map_err(refused)?);
