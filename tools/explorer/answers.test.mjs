@@ -65,10 +65,14 @@ const TYPED_FACTS = {
   "manifests/site.pp": `notify { "\${$facts['is_virtual'] =~ Boolean} \${$facts['processors']['count'] + 1} \${$facts['memory']} \${$facts['zip'] =~ String}": }`,
 };
 
-onExample("a new host has facts of the usual types", "site", TYPED_FACTS, async ({ api }) => {
+onExample("a new host has facts of the usual types", "site", TYPED_FACTS, async ({ site, api }) => {
   const facts = "is_virtual=false processors.count=8 memory=32 GiB zip=20";
   const { name } = await api(`/new-host?${new URLSearchParams({ model: "vm1", facts })}`);
   assert.match(JSON.stringify(await api(`/hosts/${encodeURIComponent(name)}/catalog`)), /true 9 32 GiB true/);
+  site.write("manifests/site.pp", TYPED_FACTS["manifests/site.pp"].replace(/.*/, "node /^vm/ { $& }"));
+  const given = ["is_virtual=false", "processors.count=8", "memory=32 GiB", "zip=20"].flatMap((fact) => ["--fact", fact]);
+  const catalog = spawnSync(strata, ["catalog", "--node", "vm9", ...given], { cwd: site.root, env: site.env, encoding: "utf8" });
+  assert.match(catalog.stdout, /true 9 32 GiB true/);
 });
 
 onExample("a new host with only a name has pages", "site", {}, async ({ page }) => {
@@ -98,10 +102,11 @@ onExample("a comparison names a member of a list", "settings", { "config/default
   site.write("config/default.yaml", withLevel("debug"));
   const address = "/compare/revisions?q=LOG_LEVEL";
   assert.match((await page(address)).replace(/<[^>]*>/g, ""), /env\[LOG_LEVEL\].value/);
+  assert.match(await page("/compare/revisions?q=absent"), /The filter leaves out all changes/);
   assert.match(await page(`/csv${address}`), /^env\[LOG_LEVEL\].value,/m);
 });
 
-const BROKEN_VARIABLES = { "shop/env/live.tfvars": '# Live\npassword = = "hunter2"' };
+const BROKEN_VARIABLES = { "shop/env/live.tfvars": '# Live\npassword = my hunter2' };
 
 onExample("a finding in a broken file leads to its line", "stacks", BROKEN_VARIABLES, async ({ page, api }) => {
   const file = await page(linkIn(await page("/findings"), "live.tfvars#L2"));
@@ -112,6 +117,10 @@ onExample("a finding in a broken file leads to its line", "stacks", BROKEN_VARIA
 
 onExample("a finding about an unknown group leads to its file", "ansible", { "group_vars/wbe.yml": "port: 80" }, async ({ page }) => {
   assert.match(await page(linkIn(await page("/findings"), "wbe.yml#L1")), /id="L1".*port/);
+});
+
+onExample("a broken file of variables shows no value", "ansible", { "group_vars/live.yml": "a: 1\npassword:hunter2\n" }, async ({ page }) => {
+  assert.doesNotMatch(await page("/files/group_vars/live.yml"), /hunter2/);
 });
 
 const MERGED_BY_CODE = {

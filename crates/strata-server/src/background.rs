@@ -53,10 +53,10 @@ impl<Q: PartialEq, T: Clone + Send + Sync + 'static> Background<Q, T> {
             // After a change of the files, nobody can ask for the result any more.
             let watched = own.clone();
             let is_dropped = move || watched.strong_count() == 0;
-            let result = Problem::catch(|| Ok(parallel::interruptible(is_dropped, work)));
-            if let (Some(cell), Some(result)) =
-                (own.upgrade(), result.unwrap_or_else(|it| Some(Err(it))))
-            {
+            let result = Problem::catch(|| {
+                parallel::interruptible(is_dropped, work).ok_or_else(Problem::busy)?
+            });
+            if let Some(cell) = own.upgrade() {
                 cell.get_or_init(|| result);
             }
             is_running.store(false, Ordering::Relaxed);

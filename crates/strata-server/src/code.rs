@@ -30,6 +30,10 @@ impl Snapshot {
     /// Returns the lines of a file of code without its secrets, or `None` if it has no page.
     pub(crate) fn code(&self, path: &str) -> Option<Vec<Line>> {
         let text = if self.is_code(path) { self.text_of(path)? } else { return None };
+        // In broken YAML, nothing tells a key from a secret.
+        if has_extension(path, &["yaml", "yml"]) && !path.contains("templates/") {
+            strata_codec::yaml::layout(&text)?;
+        }
         Some(self.code_secrets().listing(&text))
     }
 
@@ -71,7 +75,7 @@ impl Snapshot {
         is_allowed && site.files().exists(path) && !Path::new(path).is_dir()
     }
 
-    fn is_inside_site(&self, path: &str) -> bool {
+    pub(crate) fn is_inside_site(&self, path: &str) -> bool {
         let path = real(path);
         let is_plain = path.components().all(|part| part != std::path::Component::ParentDir);
         is_plain && self.directories().iter().any(|directory| path.starts_with(directory))

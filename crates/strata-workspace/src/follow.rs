@@ -34,7 +34,8 @@ impl Sites {
 
     /// Looks for sites that were added or removed. Returns whether the list has changed.
     ///
-    /// If so, all sites start afresh, because each leaves some files to the others. If the search fails, all sites stay, and report their own errors.
+    /// If so, all sites start afresh, because each leaves some files to the others.
+    /// If the search fails, all sites stay, and report their own errors.
     pub fn search_again(&mut self, options: &Options) -> bool {
         if self.searched_directory(options).is_none() {
             return false;

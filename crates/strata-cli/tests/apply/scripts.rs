@@ -179,7 +179,7 @@ fn each_module_of_the_library_has_a_valid_example() {
           name   = "reports"
         }"#;
     let host = Host::folder();
-    host.write("/m/shop/main.hcl", &format!("{examples}{assumed}\n"));
+    host.write("/m/shop/main.hcl", format!("{examples}{assumed}\n"));
     host.write("/m/shop/keys/git.pub", "ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAIA\n");
     host.write("/m/web1.yaml", "role: web\n");
     host.write("/m/passwords.yaml", "shop_password: one\nwiki_password: two\n");

@@ -25,7 +25,9 @@ pub(crate) fn unknown_variable(
         let found = error("hcl-variables-not-allowed", "variables are not allowed here", span);
         return match constant(&text).filter(|_| is_whole) {
             Some(constant) => found.hint(format!("write `{constant}`")),
-            None => in_quotes(found.note(format!("`{name}` is read as a variable"))),
+            // This is data, in which the word may be a secret.
+            None if is_whole => found.hint("for a string, put the word in quotes"),
+            None => found,
         };
     }
     let found = error("hcl-unknown-variable", format!("unknown variable `{name}`"), span);

@@ -85,8 +85,10 @@ impl EncryptedFile {
         if !sops::may_be_encrypted(file.text()) {
             return None;
         }
-        if let Some(of_lines) = Self::of(variables_in(file)) {
-            return Some(of_lines);
+        let starts_metadata =
+            |line: &str| line.starts_with("sops_version=") || line.trim_end() == "[sops]";
+        if file.text().lines().any(starts_metadata) {
+            return Self::of(variables_in(file));
         }
         // All documents share one `mac`, and `sops` takes the metadata of the first.
         let mut whole: Option<Self> = None;

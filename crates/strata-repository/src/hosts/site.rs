@@ -182,6 +182,16 @@ impl OpenSite {
         Ok(host)
     }
 
+    /// Returns the facts of `--fact`, with the types that the saved hosts have.
+    pub fn typed_overrides(&self) -> Map {
+        if self.options.overrides.is_empty() {
+            return Map::default();
+        }
+        // The host in question is not among them, so their errors do not matter.
+        let (hosts, _) = self.saved_hosts(None).unwrap_or_default();
+        shaped_like(&self.options.overrides, &hosts)
+    }
+
     /// Then `--fact` is for the new host only.
     fn describes_new_host(&self, hosts: &[Facts]) -> bool {
         let is_new = |name| full_name(name, hosts.iter().map(host_name)).is_none();

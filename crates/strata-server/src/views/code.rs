@@ -34,8 +34,9 @@ impl<'c> CodeView<'c> {
         let is_whole = code.is_some();
         let mut lines = code.unwrap_or_else(|| lines_of(findings_in(context, path)));
         if !is_whole && lines.is_empty() {
-            let may_get_finding =
-                !context.edition.is_linted && site.checkout.site.files().exists(path);
+            let may_get_finding = !context.edition.is_linted
+                && site.is_inside_site(path)
+                && site.checkout.site.files().exists(path);
             return if may_get_finding {
                 Err(Problem::pending("Strata is checking the data"))
             } else {

@@ -1,7 +1,7 @@
 //! A comparison as a table: a row for each change, and then one for each line that the page has besides.
 
 use strata_repository::SiteDiff;
-use strata_site::diff::{Change, Diff};
+use strata_site::diff::Change;
 use strata_site::model::spreadsheet::Cell;
 use strata_site::{HostId, records};
 
@@ -30,13 +30,13 @@ pub(super) fn table(context: Context<'_>, result: &SiteDiff, sides: [&str; 2]) -
             if part == Part::NoEffect {
                 remarks.push("no effect".to_owned());
             }
-            table.push(row(diff, change, &remarks, names_of(&group.hosts)));
+            table.push(row(context, change, &remarks, names_of(&group.hosts)));
         }
     }
     for remainder in &diff.remainders {
         let remark = [format!("{}: {}", remainder.title(), remainder.subject)];
         for change in remainder.changes.iter().filter(|change| matches(change, &words)) {
-            table.push(row(diff, change, &remark, Cell::default()));
+            table.push(row(context, change, &remark, Cell::default()));
         }
     }
 
@@ -63,12 +63,12 @@ pub(super) fn table(context: Context<'_>, result: &SiteDiff, sides: [&str; 2]) -
     table
 }
 
-fn row(diff: &Diff, change: &Change, remarks: &[String], hosts: Cell) -> [Cell; 7] {
+fn row(context: Context<'_>, change: &Change, remarks: &[String], hosts: Cell) -> [Cell; 7] {
     let edit = &change.edit;
     let locations =
         if change.new_locations.is_empty() { &change.old_locations } else { &change.new_locations };
     [
-        edit.printed_path(diff.has_stacks).as_str().into(),
+        edit.printed_path(context.site().fleet.about().has_plans).as_str().into(),
         cell_of_fact(Some(records::kind(edit.kind))),
         Cell::from(&edit.old),
         Cell::from(&edit.new),

@@ -45,6 +45,9 @@ impl ComparisonPage<'_> {
         html! {
             (self.verdict(&layout))
             (elsewhere)
+            @if lines.is_empty() && !self.result.diff.is_empty() && self.context.get("q").is_some() {
+                p.empty { "The filter leaves out all changes." }
+            }
             @for run in lines[paging.range()].chunk_by(|a, b| a.0 == b.0) {
                 @let block = &layout.blocks[run[0].0];
                 @let position = sets.iter().position(|it| **it == block.hosts);

@@ -17,7 +17,8 @@ impl Tree {
         let span_of = |start: u32, end: u32| file.span(start as usize..end as usize);
         let mut diagnostics = Vec::new();
         for error in self.errors() {
-            diagnostics.push(error.diagnostic(self.text(), &span_of));
+            let cx = Context { error: *error, text: self.text(), is_data: file.hides_values() };
+            diagnostics.push(cx.diagnostic(&span_of));
         }
         noting_limit(diagnostics, self.errors().len())
     }
@@ -42,13 +43,7 @@ impl SyntaxError {
     /// `span_of` maps a byte range of `text` to a span, so that errors in embedded source can point
     /// into the enclosing file.
     pub fn diagnostic(&self, text: &str, span_of: &dyn Fn(u32, u32) -> Span) -> Diagnostic {
-        let cx = Context { error: *self, text };
-        let message = tokens::message(&cx)
-            .or_else(|| bodies::message(&cx))
-            .or_else(|| expressions::message(&cx))
-            .or_else(|| templates::message(&cx))
-            .unwrap_or_else(|| Wording::new("invalid syntax"));
-        message.into_diagnostic(self, span_of)
+        Context { error: *self, text, is_data: false }.diagnostic(span_of)
     }
 }
 
@@ -119,9 +114,20 @@ impl Wording {
 struct Context<'t> {
     error: SyntaxError,
     text: &'t str,
+    /// In a data file, a word without quotes may be a secret.
+    is_data: bool,
 }
 
 impl<'t> Context<'t> {
+    fn diagnostic(&self, span_of: &dyn Fn(u32, u32) -> Span) -> Diagnostic {
+        let message = tokens::message(self)
+            .or_else(|| bodies::message(self))
+            .or_else(|| expressions::message(self))
+            .or_else(|| templates::message(self))
+            .unwrap_or_else(|| Wording::new("invalid syntax"));
+        message.into_diagnostic(&self.error, span_of)
+    }
+
     /// Returns the source at the primary location.
     fn here(&self) -> &'t str {
         self.text.get(self.error.start as usize..self.error.end as usize).unwrap_or_default()
@@ -143,11 +149,11 @@ impl<'t> Context<'t> {
     }
 
     fn found(&self) -> String {
-        describe(self.here())
+        describe(self.here(), self.is_data)
     }
 
     fn found_related(&self) -> String {
-        describe(self.related())
+        describe(self.related(), self.is_data)
     }
 
     fn replaced(&self, text: &'static str) -> Vec<Replacement> {
@@ -156,7 +162,7 @@ impl<'t> Context<'t> {
 }
 
 /// Describes a token without quoting the contents of strings or numbers.
-fn describe(token: &str) -> String {
+fn describe(token: &str, is_data: bool) -> String {
     match token.chars().next() {
         None => "the end of the file".to_owned(),
         Some('\n' | '\r' | '#') => "the end of the line".to_owned(),
@@ -164,6 +170,7 @@ fn describe(token: &str) -> String {
         Some('0'..='9') => "a number".to_owned(),
         Some('<') if token.len() > 2 => "a heredoc".to_owned(),
         Some('/') if token.len() > 1 => "the end of the line".to_owned(),
+        Some(first) if is_data && (first.is_alphabetic() || first == '_') => "a word".to_owned(),
         Some(_) if token.chars().count() > 40 || token.contains('\n') => "this".to_owned(),
         Some(_) => format!("`{token}`"),
     }

@@ -70,7 +70,7 @@ impl PuppetSite<'_> {
         sample: Sample,
         mut warnings: Diagnostics,
     ) -> Result<OneHost, Diagnostics> {
-        let hosts = vec![sample.with_facts(&self.options.overrides).host()];
+        let hosts = vec![sample.with_facts(&self.typed_overrides()).host()];
         Ok((self.classified(hosts, &mut warnings)?.swap_remove(0), warnings))
     }
 
