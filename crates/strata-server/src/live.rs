@@ -110,10 +110,14 @@ impl Live {
     fn lint_until_current(&self) {
         let mut is_current = false;
         while !is_current {
-            let site = self.current().site;
-            let findings = findings::despite_panic(|| findings::lint(&site.checkout));
+            // A change frees the rest of the snapshot at once.
+            let (site, checkout) = {
+                let site = self.current().site;
+                (Arc::downgrade(&site), site.checkout.clone())
+            };
+            let findings = findings::despite_panic(|| findings::lint(&checkout));
             self.publish(|state| {
-                is_current = Arc::ptr_eq(&site, &state.site);
+                is_current = site.ptr_eq(&Arc::downgrade(&state.site));
                 state.findings = Some(findings.into());
                 state.is_linted = is_current;
                 state.is_linting = !is_current;
