@@ -92,7 +92,7 @@ onExample("each line of a rendered file has its own origin", "webstack", {}, asy
 
 onExample("a search and a filter say what they leave out", "site", { "data/roles/db.yaml": "a: [" }, async ({ page, api }) => {
   assert.deepEqual((await api("/search?q=absent")).not_searched, ["data/roles/db.yaml"]);
-  assert.match(await page("/search?q=absent"), /db.yaml cannot be read/);
+  assert.match(await page("/search?q=absent"), /db.yaml was not searched/);
   assert.match(await page("/findings?q=absent"), /the filter leaves out \d+ finding/);
 });
 
@@ -115,7 +115,8 @@ onExample("a finding in a broken file leads to its line", "stacks", BROKEN_VARIA
   assert.deepEqual((await api("/search?q=absent")).not_searched, ["shop/env/live.tfvars"]);
 });
 
-onExample("a finding about an unknown group leads to its file", "ansible", { "group_vars/wbe.yml": "port: 80" }, async ({ page }) => {
+onExample("a finding about an unknown group leads to its file", "ansible", { "group_vars/wbe.yml": "port: 80" }, async ({ page, api }) => {
+  assert.deepEqual((await api("/search?q=port")).not_searched, ["group_vars/wbe.yml"]);
   assert.match(await page(linkIn(await page("/findings"), "wbe.yml#L1")), /id="L1".*port/);
 });
 

@@ -76,6 +76,14 @@ impl Project {
     }
 
     fn unread_files(&self) -> Vec<Diagnostic> {
+        let located = |(file, finding): (String, Diagnostic)| {
+            finding.at(self.layers.store.sources.add_private(file, "".into()).span(0..0), "")
+        };
+        self.files_without_owner().into_iter().map(located).collect()
+    }
+
+    /// Lists the files of variables for a group or a host that no inventory has, each with a finding that says so.
+    pub fn files_without_owner(&self) -> Vec<(String, Diagnostic)> {
         let store = &self.layers.store;
         let mut findings = Vec::new();
         let directories: BTreeSet<_> = self
@@ -115,16 +123,9 @@ impl Project {
                         Some(close) => format!("did you mean `{close}`?"),
                         None => format!("remove the file, or add the {noun} to an inventory"),
                     };
-                    let start =
-                        store.sources.add_private(store.files.display(file), "".into()).span(0..0);
-                    findings.push(
-                        Diagnostic::warning(
-                            "ansible-unread",
-                            format!("there is no {noun} `{name}`"),
-                        )
-                        .at(start, "")
-                        .hint(hint),
-                    );
+                    let message = format!("there is no {noun} `{name}`");
+                    let finding = Diagnostic::warning("ansible-unread", message).hint(hint);
+                    findings.push((store.files.display(file), finding));
                 }
             }
         }

@@ -99,6 +99,8 @@ impl Snapshot {
             pair: Some(&pair),
             ..DiffRequest::new(Audience::Published)
         };
-        Ok(site.diff(&request).map_err(|errors| Report::new(errors, site.sources()))?)
+        let result = site.diff(&request).map_err(|errors| Report::new(errors, site.sources()))?;
+        // Its fleet has a copy of all data, and a page can take the facts from the snapshot.
+        Ok(SiteDiff { fleets: None, warnings: Vec::new(), ..result })
     }
 }

@@ -212,6 +212,10 @@ impl AnsibleForm {
 }
 
 impl Form for AnsibleForm {
+    fn skipped_files(&self) -> Vec<String> {
+        self.project.files_without_owner().into_iter().map(|(file, _)| file).collect()
+    }
+
     fn find(&self, host: HostId, key: &LookupKey) -> Result<Found, Diagnostics> {
         self.values_of(host).map_or(Ok(Found::default()), |values| self.find_in(values, key))
     }

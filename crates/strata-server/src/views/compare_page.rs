@@ -68,6 +68,7 @@ impl ComparisonPage<'_> {
         let is_wanted = |change: &Change| matches(change, &words);
         let site = &self.context.site().checkout.site;
         let mut options = self.result.layout_options(site, self.hosts.is_some());
+        options.facts = self.hosts.map(|hosts| (&*self.context.site().fleet, hosts));
         options.columns = if self.hosts.is_some() { WIDE_COLUMNS } else { COLUMNS };
         options.max_lines = MAX_LINES;
         options.is_wanted = &is_wanted;

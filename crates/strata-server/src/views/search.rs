@@ -292,7 +292,7 @@ impl View for Search<'_> {
             @if is_empty && self.context.get("q").is_some() {
                 p.empty { "No key, value, host or file matches. Secrets, facts and code are not searched." }
             }
-            @for name in self.not_searched() { p.elsewhere.error { (name) " cannot be read, and was not searched" } }
+            @for name in self.not_searched() { p.elsewhere.error { (name) " was not searched; its findings say why" } }
             @for (position, found) in self.found.iter().enumerate() {
                 @if let Some(matches) = &found.html {
                     @if position > 0 { h2.group { "In " (found.title) } }

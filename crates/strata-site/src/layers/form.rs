@@ -52,6 +52,11 @@ pub trait Form: Any + Send + Sync {
         None
     }
 
+    /// Lists the data files that are meant for no host, and that the table lacks.
+    fn skipped_files(&self) -> Vec<String> {
+        Vec::new()
+    }
+
     // Code.
 
     /// Evaluates a variable or a local, for each instance of its module.

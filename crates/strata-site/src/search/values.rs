@@ -164,6 +164,7 @@ impl ValueIndex {
             let files: BTreeSet<_> =
                 errors.filter_map(|it| Some(it.location.clone()?.file)).collect();
             index.unread.extend(files.into_iter().filter(|file| fleet.file(file).is_none()));
+            index.unread.extend(layers.table.form.skipped_files());
         }
         index.add_resolved(fleet);
         index
@@ -210,7 +211,7 @@ impl ValueIndex {
         &self.unresolved
     }
 
-    /// Lists the files that are broken, or that only a custom function can read.
+    /// Lists the files that are broken, that are meant for no host, or that only a custom function can read.
     pub fn unread_files(&self) -> &[String] {
         &self.unread
     }
