@@ -27,6 +27,9 @@ const LINGER: Duration = Duration::from_secs(1);
 /// request between the two gets a message.
 const SLACK: usize = 3;
 
+/// Pages take turns for this many threads, because each thread keeps most of a megabyte.
+static THREADS: Semaphore = Semaphore::const_new(2 * limits::COMPUTED);
+
 /// Answers the connections of a listener, in the background, until the process ends.
 pub fn listen(listener: TcpListener, explorer: Arc<Explorer>) -> io::Result<()> {
     let runtime = tokio::runtime::Builder::new_current_thread()
@@ -68,8 +71,10 @@ async fn accept(listener: tokio::net::TcpListener, explorer: Arc<Explorer>) {
 async fn serve(mut stream: TcpStream, explorer: Arc<Explorer>) -> io::Result<()> {
     stream.set_nodelay(true)?;
     let (own, client) = (stream.local_addr()?, stream.peer_addr()?);
-    let is_owner = explorer.access.is_for_owner
-        && tokio::task::spawn_blocking(move || peer::is_same_user(own, client)).await?;
+    let is_owner = explorer.access.is_for_owner && {
+        let _turn = THREADS.acquire().await;
+        tokio::task::spawn_blocking(move || peer::is_same_user(own, client)).await?
+    };
     let is_admitted = is_owner || explorer.access.may_admit_others();
     let service = service_fn(move |mut request: http::Request<Incoming>| {
         if is_owner {
@@ -107,6 +112,13 @@ async fn answer(
     }
     let (head, _body) = request.into_parts();
     let version = head.version;
+    // A program may wait long for a change or a result, and must not hold up the pages meanwhile.
+    let may_wait = head.uri.path().split('/').any(|segment| matches!(segment, "api" | "csv"));
+    let turn =
+        if may_wait { None } else { Some(timeout(limits::WAITING_TIME, THREADS.acquire()).await) };
+    if let Some(Err(_)) = turn {
+        return Ok(Response::error(&Problem::busy()).into_http());
+    }
     let response = tokio::task::spawn_blocking(move || explorer.answer(head)).await;
     let mut response =
         response.unwrap_or_else(|_| Response::error(&Problem::internal())).into_http();
