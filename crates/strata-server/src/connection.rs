@@ -4,7 +4,7 @@ use std::convert::Infallible;
 use std::io;
 use std::net::TcpListener;
 use std::sync::Arc;
-use std::time::Duration;
+use std::time::{Duration, Instant};
 
 use hyper::body::Incoming;
 use hyper::server::conn::http1;
@@ -112,6 +112,7 @@ async fn answer(
     }
     let (head, _body) = request.into_parts();
     let version = head.version;
+    let start = Instant::now();
     // A program may wait long for a change or a result, and must not hold up the pages meanwhile.
     let may_wait = head.uri.path().split('/').any(|segment| matches!(segment, "api" | "csv"));
     let turn =
@@ -120,8 +121,9 @@ async fn answer(
         return Ok(Response::error(&Problem::busy()).into_http());
     }
     let response = tokio::task::spawn_blocking(move || explorer.answer(head)).await;
-    let mut response =
-        response.unwrap_or_else(|_| Response::error(&Problem::internal())).into_http();
+    let mut response = response.unwrap_or_else(|_| Response::error(&Problem::internal()));
+    response.time = start.elapsed();
+    let mut response = response.into_http();
     // Otherwise `hyper` adds `keep-alive` to the `Connection: close` for HTTP/1.0.
     *response.version_mut() = version;
     Ok(response)
