@@ -28,5 +28,5 @@ pub use find::SettingsKind;
 use fleet::{ABOUT, fleet_of, host_of_environment};
 pub use fleet::{files_of_environment, merge_settings};
 use lint::lint;
-pub use refusals::sops::{is_encrypted, new_sops_errors};
+pub use refusals::sops::{new_sops_errors, read_encrypted};
 pub use settings::EnvironmentTables;

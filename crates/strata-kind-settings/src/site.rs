@@ -10,6 +10,7 @@ use strata_diagnostics::{Diagnostics, SourceMap};
 use strata_files::path::{self, PathExt as _};
 use strata_files::{Files, OldAndNew};
 use strata_lookup::Facts;
+use strata_repository::lint::{LintOptions, Linted, layers};
 use strata_repository::{
     DiffRequest, Draft, Editor, Follower, HostSource, LayerChecks, OpenSite, Sides, SiteDiff,
     SiteKind,
@@ -20,6 +21,7 @@ use strata_site::layers::{LayeredFleet, Reading};
 use crate::conventions::helm::chart::{dependencies_of, files_of};
 use crate::conventions::helm::{CHART_FILE, chart_of};
 use crate::environments::{PlainSite, in_environment};
+use crate::lint::{encrypted, lint_with};
 use crate::parsed::ParsedFiles;
 use crate::{ABOUT, files_of_environment};
 
@@ -65,6 +67,13 @@ impl SiteKind for PlainSite {
         hosts: &Arc<[Facts]>,
     ) -> Result<LayeredFleet, Diagnostics> {
         Ok(crate::fleet_of(reading, hosts, self.tables.is_empty(), &mut ParsedFiles::default()))
+    }
+
+    fn lint(&self, site: &OpenSite, options: &LintOptions) -> Result<Linted, Diagnostics> {
+        let is_narrowed = site.environment().is_some() || site.options.selects_hosts();
+        let sops_files =
+            if is_narrowed { Vec::new() } else { encrypted::files_in(self.directory()) };
+        layers::lint(site, options, &|fleet, settings| lint_with(&sops_files, fleet, settings))
     }
 
     fn layer_checks(&self) -> LayerChecks {
@@ -122,7 +131,12 @@ impl HostSource for PlainSite {
     }
 
     fn hint_for_hosts(&self, _: &OpenSite) -> Result<String, Diagnostics> {
-        Ok("check the `files` under `[[settings]]` in `strata.toml`".to_owned())
+        let hint = if self.tables.is_empty() {
+            "name the files of your settings, as in `strata init base.yaml '{environment}.yaml'`"
+        } else {
+            "check the `files` under `[[settings]]` in `strata.toml`"
+        };
+        Ok(hint.to_owned())
     }
 }
 

@@ -491,3 +491,22 @@ fn a_repository_with_only_files_of_sops_has_the_gate() {
         "another name",
     );
 }
+
+#[test]
+fn lint_checks_files_of_sops_that_no_environment_reads() {
+    let script = r#"age-keygen -o ~/key; put .sops.yaml "creation_rules: [{age: $(age-keygen -y ~/key)}]"
+        put apps/db.yaml 'pass: orchid'; put apps/db.env 'PASS=orchid'; put apps/db.json '{"pass": "orchid"}'
+        for file in apps/*; do sops encrypt --in-place $file; done"#;
+    let Some(site) = repository(&["sops", "age-keygen"], script) else { return };
+    site.says(0, "strata lint", "checked 3 data files");
+    for edit in [
+        "sed -i '1i token: tulip' apps/db.yaml",
+        "sed -i '1i TOKEN=tulip' apps/db.env",
+        r#"sed -i '1a "token": "tulip",' apps/db.json"#,
+        "sed -i '1i token: tulip' apps/db.yaml; put values.yaml 'a: 1'; put values-live.yaml 'a: 2'",
+    ] {
+        site.says(4, &format!("{RESET}; {edit}; strata lint"), "is not encrypted");
+        site.says(4, "strata lint --since HEAD", "is not encrypted");
+        assert!(!site.expect(4, "strata lint").contains("tulip"));
+    }
+}

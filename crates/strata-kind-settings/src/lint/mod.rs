@@ -1,5 +1,6 @@
 //! The rules for plain settings. Each file is checked by itself, and against the files below it.
 
+pub(crate) mod encrypted;
 pub(crate) mod fix;
 mod misspelled;
 mod scalars;
@@ -25,6 +26,15 @@ use misspelled::{MAX_KEYS, Mentions};
 
 /// Checks the files of all environments.
 pub(crate) fn lint(fleet: &LayeredFleet, settings: &Settings) -> Report {
+    lint_with(&[], fleet, settings)
+}
+
+/// Like [`lint`], but it also checks some files of `sops`.
+pub(crate) fn lint_with(
+    sops_files: &[String],
+    fleet: &LayeredFleet,
+    settings: &Settings,
+) -> Report {
     let mut lint = LayerLint::of_hosts(fleet, settings, None);
     lint.keeps_layer = fix::of_profile;
     lint.keeps_entry = fix::of_other_readers;
@@ -33,7 +43,10 @@ pub(crate) fn lint(fleet: &LayeredFleet, settings: &Settings) -> Report {
         lint.report.findings.extend(check(fleet, form));
         refusals::add_findings(fleet, &mut lint.report);
     }
-    lint.finish()
+    let further_files = encrypted::check(sops_files, fleet, &mut lint.report);
+    let mut report = lint.finish();
+    report.files += further_files;
+    report
 }
 
 fn check(fleet: &LayeredFleet, form: &SettingsForm) -> Vec<Diagnostic> {

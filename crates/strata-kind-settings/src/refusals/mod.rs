@@ -29,7 +29,7 @@ use schema::Schemas;
 /// Adds the findings about schemas and encrypted files.
 pub(crate) fn add_findings(fleet: &LayeredFleet, report: &mut Report) {
     for layer in &fleet.table.layers {
-        let errors = sops::errors_in(layer).into_iter();
+        let errors = layer.source.as_deref().map_or_default(sops::errors_in).into_iter();
         report.findings.extend(errors.map(|error| Rule::DamagedSecret.adopt(error)));
     }
     let mut schemas = Schemas::new(fleet);

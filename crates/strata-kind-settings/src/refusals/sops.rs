@@ -3,11 +3,13 @@
 //! `sops` binds each encrypted value to the names that lead to it. Its `mac` is a digest of all values in their
 //! order, and is bound to `lastmodified`. So a renamed key breaks its values, and any changed value needs a new `mac`.
 
+use std::sync::Arc;
+
 use hashbrown::HashMap;
 use regex::Regex;
-use strata_diagnostics::{Diagnostic, SourceFile};
+use strata_diagnostics::{Diagnostic, SourceFile, SourceMap};
+use strata_files::Files;
 use strata_settings::shared::{self, sops};
-use strata_site::layers::Layer;
 use strata_site::model::source::span;
 use strata_site::model::state::is_among;
 use strata_value::{Key, Map, Origin, Step, Value};
@@ -37,18 +39,25 @@ struct EncryptionRule {
 }
 
 /// Lists the errors that one version of a file shows.
-pub(super) fn errors_in(layer: &Layer) -> Vec<Diagnostic> {
-    layer.source.as_deref().and_then(EncryptedFile::read).map_or_default(|file| file.errors())
+pub(crate) fn errors_in(source: &SourceFile) -> Vec<Diagnostic> {
+    EncryptedFile::read(source).map_or_default(|file| file.errors())
 }
 
-/// Whether a text has values that `sops` has encrypted.
-pub fn is_encrypted(text: &str) -> bool {
-    sops::may_be_encrypted(text)
+/// Reads a file if it has values that `sops` has encrypted. Messages call it by `name`.
+pub fn read_encrypted(
+    path: &str,
+    name: &str,
+    files: &dyn Files,
+    sources: &SourceMap,
+) -> Option<Arc<SourceFile>> {
+    let contents = files.read(path, strata_codec::Limits::BYTES as u64).ok()??;
+    let text = strata_codec::decode(name, contents.into_vec()).ok()?;
+    sops::may_be_encrypted(&text).then(|| sources.add(name, text))
 }
 
 /// Lists the errors that a change adds to a file of `sops`.
 pub fn new_sops_errors(old: Option<&SourceFile>, new: &SourceFile) -> Vec<Diagnostic> {
-    if !is_encrypted(new.text()) || old.is_some_and(|old| old.text() == new.text()) {
+    if !sops::may_be_encrypted(new.text()) || old.is_some_and(|old| old.text() == new.text()) {
         return Vec::new();
     }
     let old = old.and_then(EncryptedFile::read);

@@ -2,12 +2,10 @@
 
 use std::cell::LazyCell;
 use std::path::Path;
-use std::sync::Arc;
 
-use strata_diagnostics::{SourceFile, SourceMap};
-use strata_files::Files;
+use strata_diagnostics::SourceMap;
 use strata_files::path::PathExt as _;
-use strata_kind_settings::{is_encrypted, new_sops_errors};
+use strata_kind_settings::{new_sops_errors, read_encrypted};
 use strata_repository::{DiffRequest, Sides, real};
 use strata_site::diff::change::host_fails;
 use strata_site::diff::ledger::from_root;
@@ -59,15 +57,4 @@ impl Review<'_> {
         let mut locations = failing.filter_map(|change| change.edit.new.error()?.location.as_ref());
         locations.any(|location| real(&location.file) == path)
     }
-}
-
-fn read_encrypted(
-    path: &str,
-    name: &str,
-    files: &dyn Files,
-    sources: &SourceMap,
-) -> Option<Arc<SourceFile>> {
-    let contents = files.read(path, strata_codec::Limits::BYTES as u64).ok()??;
-    let text = strata_codec::decode(name, contents.into_vec()).ok()?;
-    is_encrypted(&text).then(|| sources.add(name, text))
 }
