@@ -4,8 +4,8 @@ use std::path::PathBuf;
 
 use strata_codec::Limits;
 use strata_diagnostics::{Diagnostic, Diagnostics};
-use strata_facts::merged;
 use strata_repository::Select;
+use strata_repository::hosts::new_host::{merged, shaped_like};
 use strata_site::model::hosts::short_name;
 use strata_value::{Key, Map, Value};
 use strata_workspace::Options;
@@ -90,14 +90,23 @@ impl FactOptions {
         !self.fact.is_empty()
     }
 
+    pub(crate) fn as_strings(&self) -> Result<Map, Diagnostics> {
+        nested(&self.fact, Map::default())
+    }
+
+    /// Merges them over the facts of a host, with the types of those that they replace.
     pub(crate) fn over(&self, facts: Map) -> Result<Map, Diagnostics> {
-        nested(&self.fact, facts)
+        if !self.is_given() {
+            return Ok(facts);
+        }
+        let typed = shaped_like(&self.as_strings()?, &[facts.clone().into()]);
+        merged(&facts, &typed)
     }
 }
 
 /// Merges words like `os.family=Debian` over `facts`. Dots nest, and values are strings.
 pub(crate) fn nested(words: &[String], facts: Map) -> Result<Map, Diagnostics> {
-    let mut all = Value::map(facts);
+    let mut all = facts;
     for word in words {
         let fact =
             word.split_once(['=', ':']).filter(|(name, _)| name.split('.').all(|n| !n.is_empty()));
@@ -111,12 +120,9 @@ pub(crate) fn nested(words: &[String], facts: Map) -> Result<Map, Diagnostics> {
         let fact = name.rsplit('.').fold(Value::string(value), |value, name| {
             Value::map([(Key::new(name), value)].into_iter().collect::<Map>())
         });
-        all = merged(&all, &fact).map_err(|why| {
-            let message = format!("cannot apply `--fact`: {why}");
-            Diagnostic::error("usage", message).hint("use fewer dots in the name")
-        })?;
+        all = merged(&all, fact.as_map().expect("a fact has a name"))?;
     }
-    Ok(all.as_map().cloned().unwrap_or_default())
+    Ok(all)
 }
 
 #[cold]

@@ -12,7 +12,6 @@ use strata_kind_project::{EnvironmentFact, find_facts};
 use strata_manifest::Failure;
 use strata_repository::hosts::{is_fleet, is_one_host, new_host_note, skipped_files};
 use strata_repository::{Select, Settings};
-use strata_value::Map;
 
 use crate::hosts::{FactOptions, SelectOptions};
 use crate::report::Report;
@@ -224,6 +223,7 @@ impl HostArgs {
             return Ok(false);
         };
         self.notes.push(note);
+        self.note_facts_of(site);
         self.is_new = true;
         Ok(true)
     }
@@ -241,7 +241,7 @@ impl HostArgs {
     pub(crate) fn finder(&self) -> Result<HostFinder, Failure> {
         Ok(HostFinder {
             select: self.select(),
-            overrides: self.given.over(Map::default()).map_err(Failure::of_configuration)?,
+            overrides: self.given.as_strings().map_err(Failure::of_configuration)?,
             site_facts: self.site_facts.clone(),
             environment_fact: self.environment_fact.clone(),
         })

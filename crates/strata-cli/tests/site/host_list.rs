@@ -124,3 +124,19 @@ fn a_key_around_the_hosts_is_an_error() {
         site.says(0, &script, "the hosts must be at the top level");
     }
 }
+
+#[test]
+fn a_given_fact_has_the_type_of_the_listed_one() {
+    let site = site_without_list();
+    site.run(
+        r#"echo 'web1: {role: web, tls: true}' >strata-hosts.yaml
+        echo 'notify { "tls is ${type($facts[tls], generalized)}": }' >manifests/site.pp"#,
+    );
+    for host in ["web1", "'web*'"] {
+        site.says(
+            0,
+            &format!("strata catalog --node {host} --fact tls=false 'Notify*'"),
+            "tls is Boolean",
+        );
+    }
+}

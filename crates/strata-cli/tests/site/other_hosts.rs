@@ -147,3 +147,22 @@ fn a_copy_has_its_own_name_and_the_role_of_its_model() {
     );
     assert_eq!(site.run("strata lookup port --like web --quiet"), "2\n");
 }
+
+#[test]
+fn a_given_fact_has_the_type_of_the_saved_ones_in_a_bundle_too() {
+    let Some(site) = cluster() else { return };
+    site.run(
+        r#"for file in facts/*; do echo 'tls: true' >>$file; done
+        put extra.hcl 'resource "file" "probe" {' 'path = "/probe"' \
+          'content = "tls is ${jsonencode(facts.tls)}"' '}'"#,
+    );
+    for host in ["--node lb1", "--node web9 --fact role=web --fact address=192.0.2.9"] {
+        for value in ["false", "False", "no"] {
+            let options = format!("{host} --fact tls={value}");
+            site.says(0, &format!("strata catalog {options} file.probe --verbose"), "tls is false");
+            let compile =
+                format!("strata compile . {options} --replace --out ~/bundle; tar -xOf ~/bundle");
+            site.run(&format!("{compile} | grep -q 'tls is false'"));
+        }
+    }
+}

@@ -8,7 +8,7 @@ use strata_diagnostics::{Diagnostic, Diagnostics, SourceMap};
 use strata_facts::with_facter_names;
 use strata_files::path::PathExt as _;
 use strata_manifest::{Failure, check_facts, limits};
-use strata_repository::hosts::new_host::merged;
+use strata_repository::hosts::new_host::{MAX_COMPARED, merged, shaped_like};
 use strata_repository::hosts::{self, HostFile, Place, Reader, hiera_facts};
 use strata_repository::{Select, input};
 use strata_value::{Key, Map, Value};
@@ -74,7 +74,25 @@ impl HostFinder {
     /// Returns a host that has no other facts than the overrides.
     pub fn without_facts(&self) -> ProjectHost {
         let name = self.select.name().map(str::to_owned);
-        self.host(strata_facts::Host { name, ..strata_facts::Host::default() }, "--fact".as_ref())
+        let empty = strata_facts::Host { name, ..strata_facts::Host::default() };
+        ProjectHost { overrides: self.typed_overrides(), ..self.host(empty, "--fact".as_ref()) }
+    }
+
+    /// Returns the overrides with the types that the site's hosts have.
+    pub(super) fn typed_overrides(&self) -> Map {
+        if self.overrides.is_empty() {
+            return Map::default();
+        }
+        // The host in question is not among them, so their errors do not matter.
+        let sources = &SourceMap::default();
+        let saved = self.site_facts.as_ref().and_then(|from| self.listed(from, sources).ok());
+        let mut usual = Vec::new();
+        for host in saved.iter().flatten().take(MAX_COMPARED) {
+            if let Ok((_, host)) = host.as_written(reader(sources).without_locations()) {
+                usual.push(hiera_facts(host));
+            }
+        }
+        shaped_like(&self.overrides, &usual)
     }
 
     /// Returns the selected hosts of a directory or an inventory file.
@@ -197,7 +215,8 @@ impl ProjectHost {
         let (source, host) = self.as_written(reader)?;
         let mut facts = with_facter_names(&host.facts);
         if !self.overrides.is_empty() {
-            facts = merged(&facts, &self.overrides)?;
+            let typed = shaped_like(&self.overrides, &[facts.clone().into()]);
+            facts = merged(&facts, &typed)?;
         }
         Ok((source, strata_facts::Host { facts, ..host }))
     }

@@ -60,7 +60,7 @@ impl HostFinder {
             if hosts.iter().all(|host| host.name != name) {
                 let facts =
                     HostFacts::Read { source: name.clone(), host: strata_facts::Host::default() };
-                hosts.push(ProjectHost { name, facts, overrides: self.overrides.clone() });
+                hosts.push(ProjectHost { name, facts, overrides: self.typed_overrides() });
             }
         }
         Ok(hosts)

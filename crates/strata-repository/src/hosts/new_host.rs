@@ -7,7 +7,7 @@ use strata_site::{Sample, Selection, host_label, host_name};
 use strata_value::{Entry, Key, Map, Step, Value};
 
 /// The hosts that show what a fact usually is.
-const MAX_COMPARED: usize = 100;
+pub const MAX_COMPARED: usize = 100;
 
 /// The facts that Facter gives as booleans or numbers. This list counts only if no host has the fact.
 const OF_FACTER: [&str; 9] = [
@@ -156,7 +156,7 @@ fn keys_of(steps: &[Step]) -> Option<Vec<Key>> {
 }
 
 /// Gives each string among some facts the type that other hosts have there. A list is written with commas.
-pub(super) fn shaped_like(facts: &Map, hosts: &[Facts]) -> Map {
+pub fn shaped_like(facts: &Map, hosts: &[Facts]) -> Map {
     fn shaped(value: &Value, path: &[Key], hosts: &[Facts]) -> Value {
         if let Some(map) = value.as_map() {
             let inner =
@@ -179,19 +179,21 @@ fn typed_like(text: &str, usual: &Value) -> Value {
         return Value::list(text.split_terminator(',').map(typed).collect::<Vec<_>>());
     }
     let scalar = scalar_in(text);
-    let fits = |has_type: fn(&Value) -> bool| has_type(usual) && has_type(&scalar);
-    if fits(|it| it.as_bool().is_some()) || fits(|it| it.as_number().is_some()) {
-        scalar
-    } else {
-        Value::string(text)
-    }
+    let are_booleans = usual.as_bool().is_some() && scalar.as_bool().is_some();
+    let are_numbers = usual.as_number().is_some() && scalar.as_number().is_some();
+    if are_booleans || are_numbers { scalar } else { Value::string(text) }
 }
 
-/// Reads a boolean or a number. Any other text is a string.
+/// Reads a number, or a boolean as YAML 1.1 spells it. Any other text is a string.
 fn scalar_in(text: &str) -> Value {
-    let parsed = strata_value::json::parse(text).ok();
-    let scalar = parsed.filter(|it| it.as_bool().is_some() || it.as_number().is_some());
-    scalar.unwrap_or_else(|| Value::string(text))
+    match text.to_ascii_lowercase().as_str() {
+        "true" | "yes" | "on" => Value::bool(true),
+        "false" | "no" | "off" => Value::bool(false),
+        _ => match strata_value::json::parse(text) {
+            Ok(number) if number.as_number().is_some() => number,
+            _ => Value::string(text),
+        },
+    }
 }
 
 fn dotted(path: &[Key]) -> String {

@@ -7,6 +7,7 @@ use strata_site::fleet::variable::{Source, Variable};
 use strata_site::{AnyFleet, DEFAULT_ENVIRONMENT, Sample, host_label};
 use strata_value::Key;
 
+use super::samples::host_with;
 use crate::repository::PuppetSite;
 use crate::samples;
 
@@ -47,11 +48,11 @@ impl PuppetSite<'_> {
                 let message = format!("`{name}` stands for `{full}`, which the data names");
                 warnings.push(Diagnostic::info(NO_FACTS, message));
             }
-            return self.host_of_sample(sample, warnings);
+            return self.host_of_sample(&sample, warnings);
         }
         self.check_name(name)?;
         match unlisted {
-            Some(sample) => self.host_of_sample(sample, warnings),
+            Some(sample) => self.host_of_sample(&sample, warnings),
             None => self.completed_one(Facts::default().with_name(name), warnings),
         }
     }
@@ -67,10 +68,10 @@ impl PuppetSite<'_> {
 
     fn host_of_sample(
         &self,
-        sample: Sample,
+        sample: &Sample,
         mut warnings: Diagnostics,
     ) -> Result<OneHost, Diagnostics> {
-        let hosts = vec![sample.with_facts(&self.typed_overrides()).host()];
+        let hosts = vec![host_with(&self.typed_overrides(), sample)];
         Ok((self.classified(hosts, &mut warnings)?.swap_remove(0), warnings))
     }
 

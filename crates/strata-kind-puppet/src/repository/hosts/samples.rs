@@ -5,6 +5,7 @@ use std::sync::Arc;
 use strata_diagnostics::{Diagnostic, Diagnostics};
 use strata_files::path::PathExt as _;
 use strata_hiera::Facts;
+use strata_repository::hosts::new_host::shaped_like;
 use strata_repository::hosts::{NO_FACTS, SiteHosts, natural_order, sample_named};
 use strata_site::{DEFAULT_ENVIRONMENT, Sample, host_label};
 use strata_value::Map;
@@ -55,8 +56,8 @@ impl PuppetSite<'_> {
         let name = self.options.select.name();
         let is_for_new = self.options.like.is_some()
             || name.is_some_and(|name| sample_named(samples, name).is_none());
-        let overrides = if is_for_new { &Map::default() } else { &self.options.overrides };
-        let hosts = samples.iter().map(|sample| sample.clone().with_facts(overrides).host());
+        let overrides = if is_for_new { Map::default() } else { self.typed_overrides() };
+        let hosts = samples.iter().map(|sample| host_with(&overrides, sample));
         Ok(self.classified(hosts.collect(), warnings)?.into())
     }
 
@@ -77,11 +78,8 @@ impl PuppetSite<'_> {
         let fits = |sample: &&Sample| {
             self.options.select.name().is_some() || !sample.contradicts(overrides)
         };
-        let hosts = samples
-            .iter()
-            .filter(fits)
-            .map(|sample| sample.clone().with_facts(overrides).host())
-            .collect();
+        let typed = if is_for_new { Map::default() } else { self.typed_overrides() };
+        let hosts = samples.iter().filter(fits).map(|sample| host_with(&typed, sample)).collect();
         let mut warnings = Diagnostics::new();
         let hosts = self.with_scope(hosts, &mut warnings)?;
         self.warn(warnings);
@@ -139,4 +137,13 @@ impl PuppetSite<'_> {
         }
         Ok(())
     }
+}
+
+/// Returns the host of a sample with the facts of `--fact`, which get the types of those that they replace.
+pub(super) fn host_with(overrides: &Map, sample: &Sample) -> Facts {
+    let own = sample.host();
+    if overrides.is_empty() {
+        return own;
+    }
+    sample.clone().with_facts(&shaped_like(overrides, &[own])).host()
 }
