@@ -120,9 +120,19 @@ onExample("a finding about an unknown group leads to its file", "ansible", { "gr
   assert.match(await page(linkIn(await page("/findings"), "wbe.yml#L1")), /id="L1".*port/);
 });
 
-onExample("a broken file of variables shows no value", "ansible", { "group_vars/live.yml": "a: 1\npassword:hunter2\n" }, async ({ page }) => {
-  assert.doesNotMatch(await page("/files/group_vars/live.yml"), /hunter2/);
-});
+const UNREAD_VARIABLES = {
+  "group_vars/live.yml": "a: 1\npassword:hunter2\n",
+  "group_vars/web.json": '{"password":\n "hunter2",\n',
+  "group_vars/db/vars": 'password: "\n  hunter2\n',
+  "roles/database/defaults/main.yml": 'password: "\n  hunter2\n',
+  "group_vars/wbe.yml": "api_key: {a: hunter2}\npassword:\n  hunter2\n",
+};
+
+for (const [file, text] of Object.entries(UNREAD_VARIABLES)) {
+  onExample(`${file} is not read, so its page shows no secret`, "ansible", { [file]: text }, async ({ page }) => {
+    assert.doesNotMatch(await page(linkIn(await page("/findings"), `${file}#L`)), /hunter2/);
+  });
+}
 
 const MERGED_BY_CODE = {
   "manifests/site.pp": "$all = lookup('extras', {merge => unique})",
@@ -148,7 +158,7 @@ onExample("under WSL, the printed address admits whoever has it", "site", {}, as
   assert.equal(statusForOtherUser(`${site.url}/api/hosts`), "200");
   assert.equal(statusForOtherUser(bare), "403");
   assert.equal((await fetch(bare)).status, 200);
-}, { env: { WSL_DISTRO_NAME: "Debian" }, skip: process.getuid() !== 0 });
+}, { env: { WSL_DISTRO_NAME: "Debian" }, skip: process.getuid() !== 0 && "only root can ask as another user" });
 
 describe("the answers", { concurrency: 2 }, () => {
   for (const { name, run, skip } of tests) test(name, { skip, timeout: 2 * HANG_MS }, run);

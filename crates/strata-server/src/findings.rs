@@ -67,6 +67,14 @@ pub(crate) fn lines_of<'f>(findings: impl Iterator<Item = &'f Finding>) -> Vec<L
     by_number.into_iter().map(|(number, text)| Line { number, text: text.clone() }).collect()
 }
 
+/// Returns the line of a message, as far as the message itself may show it.
+fn line_of(diagnostic: &Diagnostic, sources: &SourceMap) -> Option<Line> {
+    let start = diagnostic.primary.as_ref()?.span.start;
+    let number = Location::at(start, sources)?.line;
+    let text = sources.file_at(start)?.masked_line(number).filter(|_| !diagnostic.hide_source);
+    Some(Line { number, text: text.unwrap_or_else(|| "…".to_owned()) })
+}
+
 impl Finding {
     /// Takes the messages of a file that cannot be read. `lint` reports them under the rule `syntax`.
     pub(crate) fn of_broken_file(report: &Report) -> Vec<Self> {
@@ -88,12 +96,6 @@ impl Finding {
                 locations.push((location, label.message.to_string()));
             }
         }
-        let primary = diagnostic.primary.as_ref().filter(|_| !locations.is_empty());
-        let line = primary.and_then(|label| sources.file_at(label.span.start)).map(|file| {
-            let number = locations[0].0.line;
-            let text = file.masked_line(number).filter(|_| !diagnostic.hide_source);
-            Line { number, text: text.unwrap_or_else(|| "…".to_owned()) }
-        });
         let mut json = String::new();
         Diagnostics::from(diagnostic.clone()).render(sources, Format::Json, false, &mut json);
         Self {
@@ -102,7 +104,7 @@ impl Finding {
             message: diagnostic.message.clone(),
             key: diagnostic.path.clone(),
             locations,
-            line,
+            line: line_of(diagnostic, sources),
             notes: diagnostic.notes.clone(),
             hint: diagnostic.hint.clone(),
             json,

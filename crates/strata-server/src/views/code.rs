@@ -43,6 +43,12 @@ impl<'c> CodeView<'c> {
                 Ok(None)
             };
         }
+        if !is_whole {
+            // The variables come first, so that they replace a line that a finding hides.
+            lines.splice(..0, site.variables_in(path));
+            lines.sort_by_key(|line| line.number);
+            lines.dedup_by_key(|line| line.number);
+        }
         let paging =
             Paging::new(context, lines.last().map_or(0, |last| last.number), LINES_PER_PAGE)?;
         lines.retain(|line| paging.range().contains(&(line.number - 1)));

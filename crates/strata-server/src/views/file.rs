@@ -19,7 +19,8 @@ use crate::problem::Problem;
 /// Links to a line depend on it.
 pub(crate) const LINES_PER_PAGE: usize = 500;
 
-pub(super) const ONLY_FINDINGS: &str = "The file may have secrets, so this shows only the lines of its findings, without their values.";
+pub(super) const ONLY_FINDINGS: &str =
+    "The file may have secrets, so this shows only some lines, without their values.";
 
 pub(super) struct FileView<'c> {
     context: Context<'c>,

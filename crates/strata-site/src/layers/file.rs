@@ -159,6 +159,10 @@ impl AnyFile for File<'_> {
             line: self.line_of(entry),
             value: self.fleet.as_written(entry),
         };
+        // In a broken file, nothing tells a key from a secret.
+        if self.first().errors.has_errors() {
+            return None;
+        }
         let text = self.first().source.as_deref()?;
         Some(Contents { text, values: self.entries().map(value).collect() })
     }
