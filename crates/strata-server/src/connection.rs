@@ -115,11 +115,13 @@ async fn answer(
     let start = Instant::now();
     // A program may wait long for a change or a result, and must not hold up the pages meanwhile.
     let may_wait = head.uri.path().split('/').any(|segment| matches!(segment, "api" | "csv"));
-    let turn =
-        if may_wait { None } else { Some(timeout(limits::WAITING_TIME, THREADS.acquire()).await) };
-    if let Some(Err(_)) = turn {
+    let _turn = if may_wait {
+        None
+    } else if let Ok(turn) = timeout(limits::WAITING_TIME, THREADS.acquire()).await {
+        Some(turn)
+    } else {
         return Ok(Response::error(&Problem::busy()).into_http());
-    }
+    };
     let response = tokio::task::spawn_blocking(move || explorer.answer(head)).await;
     let mut response = response.unwrap_or_else(|_| Response::error(&Problem::internal()));
     response.time = start.elapsed();

@@ -110,11 +110,11 @@ impl Live {
     fn lint_until_current(&self) {
         let mut is_current = false;
         while !is_current {
-            // A change frees the rest of the snapshot at once.
-            let (site, checkout) = {
-                let site = self.current().site;
-                (Arc::downgrade(&site), site.checkout.clone())
-            };
+            // Lint keeps only the checkout, so that a change frees the rest of the snapshot at once.
+            let snapshot = self.current().site;
+            let checkout = snapshot.checkout.clone();
+            let site = Arc::downgrade(&snapshot);
+            drop(snapshot);
             let findings = findings::despite_panic(|| findings::lint(&checkout));
             self.publish(|state| {
                 is_current = site.ptr_eq(&Arc::downgrade(&state.site));

@@ -65,17 +65,17 @@ impl TypeLayout {
             };
             let own = own.map(|it| it.unmark().0);
             let (inner, default) = layout.step(step);
-            (written, span) = match (own, default) {
-                (None, Some(default)) => (default.value.clone(), default.span),
-                (Some(own), Some(default)) if own.is_null() && !default.value.is_null() => {
-                    (default.value.clone(), default.span)
-                }
-                (Some(own), _) => {
-                    let span = own.origin().address().map_or(span, Span::at);
-                    (own, span)
-                }
-                (None, None) => break,
-            };
+            if let Some(default) = default
+                && takes_default(own.as_ref(), &default.value)
+            {
+                written = default.value.clone();
+                span = default.span;
+            } else if let Some(own) = own {
+                span = own.origin().address().map_or(span, Span::at);
+                written = own;
+            } else {
+                break;
+            }
             layout = inner;
             result = part;
         }
@@ -108,6 +108,14 @@ impl Member {
             layout: TypeLayout::of(pair.value, file),
             default,
         })
+    }
+}
+
+/// A written null asks for the default of an optional attribute too.
+fn takes_default(written: Option<&Value>, default: &Value) -> bool {
+    match written {
+        None => true,
+        Some(written) => written.is_null() && !default.is_null(),
     }
 }
 

@@ -124,10 +124,15 @@ fn shows(line: &str, leaf: &Value) -> bool {
         return text.lines().any(|own| own.trim() == line.trim());
     }
     let is_of_word = |c: char| c.is_alphanumeric() || "._-".contains(c);
-    line.match_indices(&*text).any(|(at, _)| {
-        !line[..at].ends_with(is_of_word)
-            && !line[at + text.len()..].starts_with(char::is_alphanumeric)
-    })
+    for (start, _) in line.match_indices(&*text) {
+        let before = &line[..start];
+        // A suffix may follow, as in `web1.example.com` or `nginx.service`.
+        let after = &line[start + text.len()..];
+        if !before.ends_with(is_of_word) && !after.starts_with(char::is_alphanumeric) {
+            return true;
+        }
+    }
+    false
 }
 
 /// Counts the line breaks in the white space at the start of a text.

@@ -88,8 +88,10 @@ fn note_for(explanation: &Explanation, find: impl FnOnce() -> Option<Call>) -> O
     let strategy = call.strategy().filter(|strategy| *strategy != explanation.strategy)?;
     let message =
         format!("`{}` in {} merges this key with `{strategy}`", call.function, call.location);
-    Some(
-        Diagnostic::info("lookup-merged-by-code", message)
-            .hint(format!("this value has the merge `{}`; pass `--merge code` for that of the call, which the explorer shows", explanation.strategy)),
-    )
+    let hint = format!(
+        "this value has the merge `{}`; pass `--merge code` for that of the call, which the \
+         explorer shows",
+        explanation.strategy
+    );
+    Some(Diagnostic::info("lookup-merged-by-code", message).hint(hint))
 }

@@ -175,9 +175,12 @@ fn is_idle_chart(host: &Facts, files: &OldAndNew<Arc<dyn Files>>, changed: &[&St
     if contents(base, &*files.old) != contents(base, &*files.new) {
         return false;
     }
+    if changed.is_empty() {
+        return true;
+    }
     let identity = files.new.identity(chart);
-    if changed.is_empty() || changed.iter().any(|path| Path::new(path).starts_with(&identity)) {
-        return changed.is_empty();
+    if changed.iter().any(|path| Path::new(path).starts_with(&identity)) {
+        return false;
     }
     // A subchart may be anywhere. If one is broken, the diff must show that.
     let Ok(dependencies) = dependencies_of(chart, &*files.new, &SourceMap::default()) else {

@@ -237,10 +237,11 @@ pub(super) fn list_of_set(context: Context<'_>, position: usize) -> Address {
 pub(super) fn matches(change: &Change, words: &Words) -> bool {
     let edit = &change.edit;
     // A change of the whole host concerns every key, so no filter hides it.
+    if edit.key == WHOLE_HOST {
+        return true;
+    }
     let printed = edit.printed_path(true);
-    if edit.key == WHOLE_HOST
-        || [&printed, &edit.path, &edit.key].iter().any(|it| words.matches(it))
-    {
+    if words.matches(&printed) || words.matches(&edit.path) || words.matches(&edit.key) {
         return true;
     }
     let mut values = edit.old.value().into_iter().chain(edit.new.value());

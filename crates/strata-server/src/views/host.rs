@@ -106,7 +106,10 @@ impl<'c> HostView<'c> {
     }
 
     fn planned(&self) -> Option<&PlannedResources> {
-        self.plan.as_ref()?.as_deref().ok()?.as_ref().ok()
+        match self.plan.as_ref()?.as_deref() {
+            Ok(Ok(planned)) => Some(planned),
+            _ => None,
+        }
     }
 
     fn resources(&self) -> Html {
