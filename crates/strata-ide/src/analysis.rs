@@ -11,7 +11,7 @@ use strata_workspace::{Change, Options, Workspace};
 
 use crate::kind::FileKind;
 use crate::repair::{Repair, Syntax};
-use crate::request::Request;
+use crate::request::{Names, Request};
 use crate::sites::{SiteId, Sites, inputs_of};
 use crate::{
     Completions, Finding, Fix, Hint, Hover, Place, Rendering, SymbolKind, findings, hcl, puppet,
@@ -105,7 +105,7 @@ impl Analysis {
 
     /// Finds where the name at an offset is defined. From a parameter or a variable itself, it finds the data that sets it.
     pub fn definition(&mut self, path: &Path, offset: usize) -> Vec<Place> {
-        let places = self.ask(path, |request| match Names::of(request) {
+        let places = self.ask(path, |request| match request.names() {
             Names::Hcl => hcl::definition(request, offset),
             Names::Puppet => puppet::definition(request, offset),
             Names::Settings => settings::definition(request, offset),
@@ -120,7 +120,7 @@ impl Analysis {
         offset: usize,
         is_cancelled: &dyn Fn() -> bool,
     ) -> Vec<(Place, bool)> {
-        let mut all = self.ask(path, |request| match Names::of(request) {
+        let mut all = self.ask(path, |request| match request.names() {
             Names::Hcl => hcl::references(request, offset, is_cancelled),
             Names::Puppet => puppet::references(request, offset, is_cancelled),
             Names::Settings => settings::references(request, offset),
@@ -133,7 +133,7 @@ impl Analysis {
 
     /// Describes the name at an offset.
     pub fn hover(&mut self, path: &Path, offset: usize) -> Option<Hover> {
-        let hover = self.ask(path, |request| match Names::of(request) {
+        let hover = self.ask(path, |request| match request.names() {
             Names::Hcl => hcl::hover(request, offset),
             Names::Puppet => puppet::hover(request, offset),
             Names::Settings => settings::hover(request, offset),
@@ -144,7 +144,7 @@ impl Analysis {
 
     /// Lists the names that are valid at an offset.
     pub fn completions(&mut self, path: &Path, offset: usize) -> Completions {
-        let found = self.ask(path, |request| match Names::of(request) {
+        let found = self.ask(path, |request| match request.names() {
             Names::Hcl => hcl::completions(request, offset),
             Names::Puppet => puppet::completions(request, offset),
             Names::Settings => settings::completions(request, offset),
@@ -165,7 +165,7 @@ impl Analysis {
         let text = text.to_ascii_lowercase();
         let mut all = Vec::new();
         for path in by_site.values() {
-            all.extend(self.ask(path, |request| match Names::of(request) {
+            all.extend(self.ask(path, |request| match request.names() {
                 Names::Hcl => hcl::search(request, &text),
                 Names::Puppet => puppet::search(request, &text),
                 Names::Settings => Vec::new(),
@@ -246,24 +246,6 @@ impl Analysis {
             }
         }
         places
-    }
-}
-
-/// Says whose names a file has. The keys of a project's layer are variables of HCL.
-enum Names {
-    Hcl,
-    Puppet,
-    Settings,
-}
-
-impl Names {
-    fn of(request: &Request<'_>) -> Self {
-        match request.workspace.map(|workspace| workspace.about()) {
-            _ if request.kind.is_hcl() => Self::Hcl,
-            Some(about) if about.is_plain() => Self::Settings,
-            Some(about) if !about.has_classes => Self::Hcl,
-            _ => Self::Puppet,
-        }
     }
 }
 

@@ -28,7 +28,23 @@ pub(crate) struct Request<'r> {
     pub workspace: Option<&'r Workspace>,
 }
 
+/// Says whose names a file has. The keys of a project's layer are variables of HCL.
+pub(crate) enum Names {
+    Hcl,
+    Puppet,
+    Settings,
+}
+
 impl<'r> Request<'r> {
+    pub(crate) fn names(&self) -> Names {
+        match self.workspace.map(|workspace| workspace.about()) {
+            _ if self.kind.is_hcl() => Names::Hcl,
+            Some(about) if about.is_plain => Names::Settings,
+            Some(about) if !about.has_classes => Names::Hcl,
+            _ => Names::Puppet,
+        }
+    }
+
     /// The path as the files of a workspace name it.
     pub(crate) fn identity(&self) -> String {
         self.path.slashed().into_owned()
@@ -42,7 +58,7 @@ impl<'r> Request<'r> {
     /// The judge of all that an answer quotes.
     pub(crate) fn disclosure(&self) -> Disclosure<'r> {
         let set_aside = self.repairs.iter().map(|it| &it.set_aside).collect();
-        Disclosure::new(self.workspace, self.identity(), set_aside)
+        Disclosure::new(self.workspace, self.tree(), self.identity(), set_aside)
     }
 
     /// The workspace, if it is that of a Hiera tree.

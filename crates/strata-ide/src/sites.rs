@@ -90,8 +90,7 @@ impl Sites {
 
     /// Opens the site of plain data that has a file, if there is one.
     fn open_plain(&mut self, root: &Path, file: &Path) -> Option<SiteId> {
-        let mut kinds =
-            KINDS.iter().map(|kind| kind.usage().about).filter(|about| about.is_plain());
+        let mut kinds = KINDS.iter().map(|kind| kind.usage().about).filter(|about| about.is_plain);
         kinds.find_map(|about| {
             self.open(root, Reading::Kind(about.name)).filter(|id| self.workspaces[*id].reads(file))
         })
@@ -119,7 +118,7 @@ impl Sites {
     }
 
     fn are_all_found_again(&self) -> bool {
-        let identity = |site: &Workspace| (site.about().name, site.kind().inputs());
+        let identity = |site: &Workspace| (site.kind_name(), site.description.inputs.clone());
         #[expect(clippy::iter_over_hash_type, reason = "the order does not matter")]
         for ((root, reading), id) in &self.known {
             let Some(id) = id else { continue };

@@ -26,6 +26,7 @@ impl Kind for AnsibleKind {
             signs: "`ansible.cfg`, `group_vars` or `roles` of Ansible",
             options: &[
                 "--assume-missing",
+                "--data-only",
                 "--environment",
                 "--extra-vars",
                 "--facts",

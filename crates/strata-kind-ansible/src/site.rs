@@ -9,10 +9,9 @@ use strata_files::OldAndNew;
 use strata_files::path::PathExt as _;
 use strata_lookup::Facts;
 use strata_repository::{
-    DiffRequest, Draft, Editor, Follower, HostSource, LayerChecks, OpenSite, Sides, SiteDiff,
-    SiteKind, reading,
+    Description, DiffRequest, Draft, Editor, Follower, HostSource, LayerChecks, OpenSite, Sides,
+    SiteDiff, SiteKind, reading,
 };
-use strata_site::About;
 use strata_site::layers::{LayeredFleet, Reading};
 use strata_site::secrets::trail_of;
 
@@ -74,8 +73,8 @@ impl AnsibleSite {
 }
 
 impl SiteKind for AnsibleSite {
-    fn about(&self) -> &'static About {
-        ABOUT
+    fn description(&self) -> Description {
+        Description { checks: LayerChecks::of(crate::lint), ..Description::of(ABOUT) }
     }
 
     fn home(&self) -> Result<PathBuf, Diagnostics> {
@@ -99,10 +98,6 @@ impl SiteKind for AnsibleSite {
         request: &DiffRequest<'_>,
     ) -> Result<SiteDiff, Diagnostics> {
         site.compare_pair_with(names, request, crate::diff::diff_pair)
-    }
-
-    fn layer_checks(&self) -> LayerChecks {
-        LayerChecks::of(crate::lint)
     }
 
     fn layers(

@@ -26,11 +26,10 @@ use crate::check;
 pub(super) const ABOUT: &About = &About {
     name: "project",
     title: "the CCM document",
-    has_facts: true,
     flavor: Flavor::Goccy,
     terms: Terms::Document,
     instead_of_catalog: "`strata plan` shows the resources of a CCM manifest",
-    ..About::PLAIN
+    ..About::WITH_FACTS
 };
 
 pub(crate) struct DocumentForm {

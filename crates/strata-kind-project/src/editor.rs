@@ -73,8 +73,13 @@ impl HclModules for ProjectSite {
         names.into_iter().flatten().filter(|name| is_module_file(name)).collect()
     }
 
-    fn has_only_variables(&self, site: &OpenSite) -> bool {
-        site.layers_around(Path::new(".")).is_ok_and(|fleet| fleet.errors().is_some())
+    fn fleet_for(
+        &self,
+        site: &OpenSite,
+        directory: &str,
+    ) -> Result<Option<Arc<LayeredFleet>>, Diagnostics> {
+        let fleet = site.layers_around(directory.as_ref())?;
+        Ok(fleet.errors().is_none().then_some(fleet))
     }
 }
 

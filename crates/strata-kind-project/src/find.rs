@@ -35,7 +35,14 @@ impl Kind for ProjectKind {
         &Usage {
             about: ABOUT,
             signs: "layered project or CCM document that a `strata.toml` names",
-            options: &["--data-hierarchy", "--environment", "--fact", "--facts", "--like"],
+            options: &[
+                "--data-hierarchy",
+                "--data-only",
+                "--environment",
+                "--fact",
+                "--facts",
+                "--like",
+            ],
             instead_of_options: "it is only for a Hiera tree; remove it, or name a tree with `--config`",
             tables: &["group"],
             site_settings: SITE_SETTINGS,

@@ -50,11 +50,10 @@ struct Layers<'l> {
 pub const ABOUT: &About = &About {
     name: "project",
     title: "the project",
-    has_facts: true,
-    has_variables: true,
     flavor: Flavor::Strict,
-    resource_example: Some("service.nginx"),
-    ..About::PLAIN
+    contents: Some("resources"),
+    resource_syntax: Some(crate::test::RESOURCE_SYNTAX),
+    ..About::WITH_FACTS
 };
 
 const RULES: Rules =

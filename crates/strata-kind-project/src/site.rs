@@ -11,11 +11,11 @@ use strata_lookup::Facts;
 use strata_repository::lint::{LintOptions, Linted, layers};
 use strata_repository::settings::{quoted, site_table};
 use strata_repository::{
-    DiffRequest, Draft, Follower, HostSource, LayerChecks, OpenSite, Sides, SiteDiff, SiteKind,
-    literals, real,
+    Description, DiffRequest, Draft, Follower, HostSource, LayerChecks, OpenSite, Sides, SiteDiff,
+    SiteKind, literals, real,
 };
 use strata_site::layers::{LayeredFleet, Reading};
-use strata_site::{About, AnyFleet, parallel};
+use strata_site::{AnyFleet, parallel};
 
 use crate::compile::{check_prune, unique_name};
 use crate::lint::refusals::listing_errors;
@@ -31,6 +31,18 @@ pub(crate) struct ProjectSite {
 }
 
 impl ProjectSite {
+    /// Lists the manifest or the document, then the root module and the directory of the layers.
+    pub(crate) fn inputs(&self) -> Vec<PathBuf> {
+        let Some(file) = self.project.file().map(Path::new) else {
+            return Vec::from_iter(self.configuration().map(PathBuf::from));
+        };
+        let mut paths = vec![file.to_owned()];
+        if let Some(configuration) = self.configuration() {
+            paths.extend([configuration.into(), file.with_file_name(".")]);
+        }
+        paths
+    }
+
     /// The directory of the root module, unless it is a document.
     pub(crate) fn configuration(&self) -> Option<&str> {
         match &self.project {
@@ -42,8 +54,16 @@ impl ProjectSite {
 }
 
 impl SiteKind for ProjectSite {
-    fn about(&self) -> &'static About {
-        self.project.about()
+    fn description(&self) -> Description {
+        Description {
+            about: self.project.about(),
+            inputs: self.inputs(),
+            checks: LayerChecks::of(|fleet, settings| lint(fleet, settings, Depth::Values)),
+            in_environments: Some(|settings, hosts| {
+                let fact = EnvironmentFact::of(settings);
+                parallel::map(hosts, |host| fact.applied_to(host.clone()))
+            }),
+        }
     }
 
     fn home(&self) -> Result<PathBuf, Diagnostics> {
@@ -77,10 +97,6 @@ impl SiteKind for ProjectSite {
         Ok(self.project.fleet(&project_reading(site, reading.clone()), hosts))
     }
 
-    fn layer_checks(&self) -> LayerChecks {
-        LayerChecks::of(|fleet, settings| lint(fleet, settings, Depth::Values))
-    }
-
     fn lint(&self, site: &OpenSite, options: &LintOptions) -> Result<Linted, Diagnostics> {
         check_prune(&site.settings, self.configuration())?;
         let is_for_all = !site.options.selects_hosts();
@@ -105,17 +121,6 @@ impl SiteKind for ProjectSite {
         }
         let layers = paths.iter().filter(|path| own.contains(*path)).cloned();
         layers.chain(literals::named_in_modules(site, paths)).collect()
-    }
-
-    fn inputs(&self) -> Vec<PathBuf> {
-        let Some(file) = self.project.file().map(Path::new) else {
-            return Vec::from_iter(self.configuration().map(PathBuf::from));
-        };
-        let mut paths = vec![file.to_owned()];
-        if let Some(configuration) = self.configuration() {
-            paths.extend([configuration.into(), file.with_file_name(".")]);
-        }
-        paths
     }
 
     fn draft(&self, site: &OpenSite) -> Result<Option<Draft>, Diagnostics> {
@@ -166,15 +171,6 @@ impl HostSource for ProjectSite {
 
     fn hint_for_hosts(&self, site: &OpenSite) -> Result<String, Diagnostics> {
         site.hint_for_facts("save `strata facts`")
-    }
-
-    fn has_environment_fact(&self) -> bool {
-        true
-    }
-
-    fn assign_environments(&self, site: &OpenSite, hosts: &mut Vec<Facts>) {
-        let fact = EnvironmentFact::of(&site.settings);
-        *hosts = parallel::map(hosts, |host| fact.applied_to(host.clone()));
     }
 }
 

@@ -3,12 +3,23 @@
 use strata_apply::{defaults_of, with_health_check_defaults};
 use strata_diagnostics::Diagnostics;
 use strata_site::layers::LayeredFleet;
+use strata_site::model::ResourceSyntax;
 use strata_site::test::catalog::{BlankCatalog, FoundResource, FoundResources, TestedCatalog};
 use strata_site::{HostId, ResourceGlob};
 use strata_value::Value;
 
 use crate::catalog::{
     Compiled, CompiledResource, DEPENDS_ON, OUTPUT, OUTPUT_VALUE, compile, configuration_of,
+};
+
+/// The id of a resource starts with `TYPE.` or `module.`.
+pub(crate) const RESOURCE_SYNTAX: ResourceSyntax = ResourceSyntax {
+    example: "service.nginx",
+    id_of: |text| {
+        let (start, _) = text.split_once('.')?;
+        (!start.contains('[') && start != "resource").then(|| text.to_owned())
+    },
+    id_of_class: None,
 };
 
 pub(crate) fn catalog(

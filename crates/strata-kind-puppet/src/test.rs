@@ -3,6 +3,7 @@
 use strata_diagnostics::{Diagnostics, is_near_miss};
 use strata_puppet::Environment;
 use strata_puppet::catalog::{Resource, forms};
+use strata_site::model::ResourceSyntax;
 use strata_site::model::marks::hidden_if;
 use strata_site::test::catalog::{FoundResource, FoundResources, TestedCatalog};
 use strata_site::{HostId, ResourceGlob};
@@ -12,6 +13,20 @@ use crate::Fleet;
 use crate::catalog::{HostCatalog, hides_classes};
 
 const TITLE: &str = "title";
+
+pub(crate) const RESOURCE_SYNTAX: ResourceSyntax = ResourceSyntax {
+    example: "Service[nginx]",
+    id_of: reference,
+    id_of_class: Some(|name| format!("Class[{}]", name.trim_start_matches("::"))),
+};
+
+/// Reads `File['/etc/motd']` or `File[/etc/motd]`, and returns the latter.
+fn reference(text: &str) -> Option<String> {
+    let (ty, title) = text.strip_suffix(']')?.split_once('[')?;
+    let unquoted = |quote| title.strip_circumfix(quote, quote);
+    let title = unquoted('\'').or_else(|| unquoted('"')).unwrap_or(title);
+    (!ty.is_empty() && !title.is_empty()).then(|| format!("{ty}[{title}]"))
+}
 
 pub(crate) struct TestedHost<'f> {
     pub fleet: &'f Fleet,

@@ -22,7 +22,7 @@ impl Kind for SettingsKind {
         &Usage {
             about: ABOUT,
             signs: "`values.yaml` or `config/default.yaml` with files for environments",
-            options: &["--environment"],
+            options: &["--data-only", "--environment"],
             instead_of_options: "select an environment with `--environment`; it needs no facts",
             tables: &["settings"],
             site_settings: &[],

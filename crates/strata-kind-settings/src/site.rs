@@ -12,10 +12,9 @@ use strata_files::{Files, OldAndNew};
 use strata_lookup::Facts;
 use strata_repository::lint::{LintOptions, Linted, layers};
 use strata_repository::{
-    DiffRequest, Draft, Editor, Follower, HostSource, LayerChecks, OpenSite, Sides, SiteDiff,
-    SiteKind,
+    Description, DiffRequest, Draft, Editor, Follower, HostSource, LayerChecks, OpenSite, Sides,
+    SiteDiff, SiteKind,
 };
-use strata_site::About;
 use strata_site::layers::{LayeredFleet, Reading};
 
 use crate::conventions::helm::chart::{dependencies_of, files_of};
@@ -26,8 +25,12 @@ use crate::parsed::ParsedFiles;
 use crate::{ABOUT, files_of_environment};
 
 impl SiteKind for PlainSite {
-    fn about(&self) -> &'static About {
-        ABOUT
+    fn description(&self) -> Description {
+        Description {
+            inputs: vec![self.directory().into()],
+            checks: LayerChecks { check: crate::lint, is_own_code: is_of_chart, has_host_in },
+            ..Description::of(ABOUT)
+        }
     }
 
     fn home(&self) -> Result<PathBuf, Diagnostics> {
@@ -74,14 +77,6 @@ impl SiteKind for PlainSite {
         let sops_files =
             if is_narrowed { Vec::new() } else { encrypted::files_in(self.directory()) };
         layers::lint(site, options, &|fleet, settings| lint_with(&sops_files, fleet, settings))
-    }
-
-    fn layer_checks(&self) -> LayerChecks {
-        LayerChecks { check: crate::lint, is_own_code: is_of_chart, has_host_in }
-    }
-
-    fn inputs(&self) -> Vec<PathBuf> {
-        vec![self.directory().into()]
     }
 
     fn reads(&self, site: &OpenSite, paths: &[PathBuf]) -> Vec<PathBuf> {

@@ -11,7 +11,8 @@ use strata_files::Entries;
 use strata_files::path::{self, PathExt as _, below};
 use strata_lookup::Facts;
 use strata_repository::{Editor, HclModules, OpenSite};
-use strata_site::{AnyFleet, parallel};
+use strata_site::layers::LayeredFleet;
+use strata_site::parallel;
 use strata_terraform::stacks::Listing;
 
 use crate::stack_of_host;
@@ -86,27 +87,14 @@ impl HclModules for StackSite {
         &self,
         site: &OpenSite,
         directory: &str,
-    ) -> Result<Arc<dyn AnyFleet>, Diagnostics> {
+    ) -> Result<Option<Arc<LayeredFleet>>, Diagnostics> {
         let mut hosts = self.stacks_of(site, directory)?;
         if hosts.is_empty() {
             hosts = self.stacks_calling(site, directory)?;
         }
         let mut reading = site.reading();
         reading.wants_settings_in_code = false;
-        Ok(Arc::new(self.fleet_of(site, &reading, &hosts.into())))
-    }
-
-    fn fleet_of_shared_file(&self, site: &OpenSite, file: &str) -> Option<Arc<dyn AnyFleet>> {
-        let roots = self.root_modules_of(site, file.as_ref());
-        if roots.len() < 2 {
-            return None;
-        }
-        let mut hosts = site.hosts().ok()?.all.to_vec();
-        hosts.retain(|host| {
-            let stack = stack_of_host(host, &self.repository);
-            roots.contains(&self.repository.locate(&stack.directory))
-        });
-        Some(Arc::new(self.fleet_of(site, &site.reading(), &hosts.into())))
+        Ok(Some(Arc::new(self.fleet_of(site, &reading, &hosts.into()))))
     }
 }
 

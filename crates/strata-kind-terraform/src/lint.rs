@@ -33,7 +33,8 @@ pub(crate) fn lint(fleet: &LayeredFleet, settings: &Settings) -> Report {
         findings.retain(|finding| stacks.are_listed() || finding.code != Rule::NeverWins.code());
         findings.extend(check(fleet, stacks));
     }
-    lint.finish()
+    // Terraform checks the type of every value, so there is no share to report.
+    Report { values: 0, typed_values: 0, ..lint.finish() }
 }
 
 fn check(fleet: &LayeredFleet, stacks: &Stacks) -> Vec<Diagnostic> {

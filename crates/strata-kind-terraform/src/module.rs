@@ -9,28 +9,30 @@ use strata_files::OldAndNew;
 use strata_files::path::{self, PathExt as _};
 use strata_lookup::Facts;
 use strata_repository::{
-    DiffRequest, Editor, Follower, FoundSite, HostSource, OpenSite, Options, Settings, Sides,
-    SiteDiff, SiteKind, TreeOptions,
+    Description, DiffRequest, Editor, Follower, FoundSite, HostSource, Kind as _, OpenSite,
+    Options, Settings, Sides, SiteDiff, SiteKind, TreeOptions,
 };
-use strata_site::About;
 use strata_site::diff::Verdict;
 
-use crate::ABOUT;
 use crate::settings::StackSettings;
 use crate::stack::{Stack, StackComparison};
 use crate::stacks::StackSite;
+use crate::{ABOUT, TerraformKind};
 
 impl Stack {
     /// Returns the stack as a site, for a diff.
     pub fn into_site(self, settings: Settings) -> OpenSite {
+        let sources = Arc::clone(&self.sources);
         let found = FoundSite::new(self, TreeOptions::default());
-        OpenSite::new(found, settings, Options::default(), Options::default())
+        let usage = TerraformKind.usage();
+        OpenSite::new(usage, found, settings, Options::default(), Options::default())
+            .with_sources(sources)
     }
 }
 
 impl SiteKind for Stack {
-    fn about(&self) -> &'static About {
-        ABOUT
+    fn description(&self) -> Description {
+        Description::of(ABOUT)
     }
 
     fn home(&self) -> Result<PathBuf, Diagnostics> {
@@ -75,11 +77,7 @@ impl HostSource for Stack {
 
 impl Editor for Stack {}
 
-impl Follower for Stack {
-    fn sources(&self) -> Option<&Arc<SourceMap>> {
-        Some(&self.sources)
-    }
-}
+impl Follower for Stack {}
 
 /// Whether the user is in a module, and the revisions have no stack but that, without variable files.
 pub fn is_one_module(site: &OpenSite, request: &DiffRequest<'_>) -> bool {

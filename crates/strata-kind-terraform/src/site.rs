@@ -11,12 +11,10 @@ use strata_diagnostics::{Diagnostic, Diagnostics, count};
 use strata_files::OldAndNew;
 use strata_lookup::Facts;
 use strata_repository::{
-    ChangeReach, DiffRequest, Draft, Follower, HostSource, LayerChecks, OpenSite, Sides, SiteDiff,
-    SiteKind, literals, real,
+    ChangeReach, Description, DiffRequest, Draft, Follower, HostSource, LayerChecks, OpenSite,
+    Planner, Sides, SiteDiff, SiteKind, literals, real,
 };
-use strata_site::About;
 use strata_site::layers::{LayeredFleet, Reading};
-use strata_site::model::PlannedResources;
 use strata_terraform::stacks::Checkout;
 
 use crate::diff::paths::is_terraform_or_terragrunt_file;
@@ -27,8 +25,15 @@ use crate::stacks::{FoundStacks, StackSite};
 use crate::{ABOUT, fleet, host_of_stack, stack_of_host};
 
 impl SiteKind for StackSite {
-    fn about(&self) -> &'static About {
-        ABOUT
+    fn description(&self) -> Description {
+        Description {
+            inputs: vec![PathBuf::from(&self.repository.top)],
+            checks: LayerChecks {
+                is_own_code: is_terraform_or_terragrunt_file,
+                ..LayerChecks::of(crate::lint)
+            },
+            ..Description::of(ABOUT)
+        }
     }
 
     fn home(&self) -> Result<PathBuf, Diagnostics> {
@@ -66,20 +71,11 @@ impl SiteKind for StackSite {
         Ok(self.fleet_of(site, reading, hosts))
     }
 
-    fn planned_resources(
-        &self,
-        site: &OpenSite,
-        host: &Facts,
-    ) -> Result<PlannedResources, Diagnostics> {
-        self.resources_of(site, &stack_of_host(host, &self.repository))
-    }
-
-    fn layer_checks(&self) -> LayerChecks {
-        LayerChecks { is_own_code: is_terraform_or_terragrunt_file, ..LayerChecks::of(crate::lint) }
-    }
-
-    fn inputs(&self) -> Vec<PathBuf> {
-        vec![PathBuf::from(&self.repository.top)]
+    fn planner(&self) -> Option<Planner> {
+        Some(|site, host| {
+            let stacks = Self::of(site)?;
+            stacks.resources_of(site, &stack_of_host(host, &stacks.repository))
+        })
     }
 
     fn reads(&self, site: &OpenSite, paths: &[PathBuf]) -> Vec<PathBuf> {

@@ -3,6 +3,7 @@
 use strata_diagnostics::Diagnostics;
 use strata_site::diff::subject::type_of;
 use strata_site::layers::{LayeredFleet, of_hcl};
+use strata_site::model::ResourceSyntax;
 use strata_site::secrets::content;
 use strata_site::test::catalog::{FoundResource, FoundResources, TestedCatalog};
 use strata_site::{Location, ResourceGlob};
@@ -11,6 +12,12 @@ use strata_value::{Key, Map, Value};
 
 /// Stands in an address for instances whose number is unknown.
 const ANY_INSTANCE: &str = "[*]";
+
+pub(crate) const RESOURCE_SYNTAX: ResourceSyntax = ResourceSyntax {
+    example: "aws_vpc.main",
+    id_of: |text| text.contains('.').then(|| text.to_owned()),
+    id_of_class: None,
+};
 
 pub(crate) struct TestedStack<'f> {
     fleet: &'f LayeredFleet,

@@ -43,15 +43,18 @@ pub trait Follower {
         Vec::new()
     }
 
-    /// The working tree, if the kind adds files to it.
-    fn files(&self) -> Option<&Arc<dyn Files>> {
+    /// Returns the files and the sources of a kind that keeps its own.
+    fn store(&self) -> Option<OwnStore<'_>> {
         None
     }
+}
 
-    /// The files that were read, if the kind has its own store for them.
-    fn sources(&self) -> Option<&Arc<SourceMap>> {
-        None
-    }
+/// The result of [`Follower::store`].
+pub struct OwnStore<'k> {
+    /// The working tree, with the files that the kind adds, such as fetched modules.
+    pub files: &'k dyn Files,
+    /// The files that were read.
+    pub sources: &'k Arc<SourceMap>,
 }
 
 /// What some changes reach.
@@ -117,6 +120,8 @@ impl OpenSite {
         self.options = found.options;
         self.settings = found.settings;
         self.guess = found.guess;
+        self.usage = found.usage;
+        self.description = found.description;
         self.kind = found.kind;
         self.has_old_settings = false;
         self.forget(ChangeReach::everything());
@@ -128,19 +133,12 @@ impl OpenSite {
         let mut paths = vec![Settings::path_in(&self.settings.directory)];
         // If the site is missing, reading it says so.
         paths.extend(self.home());
-        paths.extend(self.kind.inputs());
+        paths.extend_from_slice(&self.description.inputs);
         paths.extend(self.options.tree.environments());
         paths.extend(self.facts_path().ok().filter(|facts| !is_stream(facts)));
         paths.extend(self.options.classified.iter().chain(&self.options.scope).cloned());
         paths.extend(self.kind.watched(self));
         paths
-    }
-
-    /// Whether the hosts may differ after some changes.
-    pub fn has_new_hosts(&self, reach: &ChangeReach) -> bool {
-        // A pipe cannot be read again, so its hosts stay. Without facts, any file may make a host.
-        let is_pipe = self.options.facts.as_deref().is_some_and(is_stream);
-        !is_pipe && (reach.hosts || reach.all_facts || !self.about().has_facts)
     }
 
     /// Returns the paths that have changed.

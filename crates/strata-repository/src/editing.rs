@@ -1,5 +1,6 @@
 //! The questions of an editor, which asks about one file after each [change](OpenSite::follow).
 
+use std::collections::BTreeSet;
 use std::path::Path;
 use std::sync::Arc;
 
@@ -61,24 +62,12 @@ pub trait HclModules {
         source: &str,
     ) -> Option<String>;
 
-    /// Returns the hosts with which to evaluate the names of a module.
+    /// Returns the hosts with which to evaluate the names of a module, or `None` if errors in the code prevent that.
     fn fleet_for(
         &self,
         site: &OpenSite,
         directory: &str,
-    ) -> Result<Arc<dyn AnyFleet>, Diagnostics> {
-        site.fleet_around(directory.as_ref())
-    }
-
-    /// Returns the hosts of all root modules that read a variable file, if there are several.
-    fn fleet_of_shared_file(&self, _site: &OpenSite, _file: &str) -> Option<Arc<dyn AnyFleet>> {
-        None
-    }
-
-    /// Whether errors in the code leave a fleet with only its variables.
-    fn has_only_variables(&self, _site: &OpenSite) -> bool {
-        false
-    }
+    ) -> Result<Option<Arc<LayeredFleet>>, Diagnostics>;
 }
 
 impl OpenSite {
@@ -109,6 +98,22 @@ impl OpenSite {
         self.fleet_around(directory.as_ref()).ok()
     }
 
+    /// Returns the hosts of all root modules that read a variable file, if there are several such modules.
+    pub fn fleet_of_shared_file(&self, file: &str) -> Option<Arc<dyn AnyFleet>> {
+        let roots = self.root_modules_of(file.as_ref());
+        if roots.len() < 2 {
+            return None;
+        }
+        let mut names = BTreeSet::new();
+        for root in roots {
+            let hosts = self.kind.hosts_around(self, root.as_ref()).ok()??;
+            names.extend(hosts.into_iter().map(|host| host.name));
+        }
+        let mut hosts = self.hosts().ok()?.all.to_vec();
+        hosts.retain(|host| names.contains(&host.name));
+        Some(Arc::new(self.kind.layers(self, &self.reading(), &hosts.into()).ok()?))
+    }
+
     /// Lists the paths of the files of the HCL module in a directory.
     pub fn module_files(&self, directory: &str) -> Vec<String> {
         let Some(modules) = self.kind.modules() else { return Vec::new() };
@@ -128,7 +133,7 @@ impl OpenSite {
     }
 
     pub fn findings_in_layer(&self, fleet: &LayeredFleet, path: &Path) -> Vec<Diagnostic> {
-        let mut findings = (self.kind().layer_checks().check)(fleet, &self.settings.lint).findings;
+        let mut findings = (self.description.checks.check)(fleet, &self.settings.lint).findings;
         // Without the rest of the configuration, every variable looks unused.
         findings.retain(|finding| finding.code != Rule::UnusedKey.code());
         self.only_in(path, findings)

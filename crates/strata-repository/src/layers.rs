@@ -56,19 +56,8 @@ impl OpenSite {
     pub fn reading(&self) -> Reading {
         let mut reading = reading(&self.working_tree(), self.sources());
         reading.secrets = Some(self.settings.secrets().clone());
-        // A site with facts has no rule for `sops`, and may need this reading to find its hosts.
-        if !self.about().has_facts {
-            reading.site_hosts = self.site_hosts().unwrap_or_default();
-        }
+        reading.site_hosts = self.hosts_for_sops().unwrap_or_default();
         reading
-    }
-
-    /// Lists all hosts, whatever the options select.
-    fn site_hosts(&self) -> Result<Arc<[Facts]>, Diagnostics> {
-        match self.kind().hosts_of_all_environments(self)? {
-            Some(hosts) => Ok(hosts.into()),
-            None => Ok(Arc::clone(&self.hosts()?.all)),
-        }
     }
 }
 

@@ -24,11 +24,11 @@ mod repository;
 pub mod settings;
 mod watch;
 
-pub use changes::{Change, ChangeReach, Follower};
+pub use changes::{Change, ChangeReach, Follower, OwnStore};
 pub use diff::{DiffRequest, Sides, SiteDiff};
 pub use editing::{Editor, HclModules};
-pub use hosts::source::HostSource;
-pub use kind::site::{Draft, LayerChecks, SiteKind};
+pub use hosts::source::{HostSource, SampleHosts};
+pub use kind::site::{Description, Draft, LayerChecks, Planner, SiteKind};
 pub use kind::{FoundSite, Kind, Kinds, Search, Unnamed, Usage, no_site};
 pub use layers::reading;
 pub use listing::{Directory, Listing, Walk};

@@ -16,7 +16,10 @@ use crate::changes::OldTexts;
 use crate::hosts::{FactsFiles, SiteHosts};
 use crate::lint::{LintOptions, Linted};
 use crate::overlay::Overlay;
-use crate::{ChangeReach, FoundSite, Options, Repository, Select, Settings, SiteKind, real};
+use crate::{
+    ChangeReach, Description, FoundSite, Options, Repository, Select, Settings, SiteKind, Usage,
+    real,
+};
 
 /// A site on the disk.
 ///
@@ -34,6 +37,9 @@ pub struct OpenSite {
     pub shares_label: bool,
     /// Names the site if it is a guess, such as "Terraform stacks".
     pub guess: Option<String>,
+    /// The options and the settings that its kind takes.
+    pub usage: &'static Usage,
+    pub description: Description,
     pub(crate) kind: Arc<dyn SiteKind>,
     pub(crate) overlay: Arc<Overlay>,
     pub(crate) sources: Arc<SourceMap>,
@@ -51,13 +57,19 @@ pub struct OpenSite {
 
 impl OpenSite {
     /// Opens what a search has found. `hosts` are the `given` options, with the facts that the site file names.
-    pub fn new(found: FoundSite, settings: Settings, given: Options, hosts: Options) -> Self {
-        let mut options = Options { tree: found.tree, ..hosts };
-        if found.site.has_environment_fact() {
-            options.select =
-                options.select.in_environment(options.tree.environment.take().as_deref());
+    pub fn new(
+        usage: &'static Usage,
+        found: FoundSite,
+        settings: Settings,
+        given: Options,
+        hosts: Options,
+    ) -> Self {
+        let options = Options { tree: found.tree, ..hosts };
+        let mut site = Self::unread(usage, found.site, settings, given, options);
+        if site.description.in_environments.is_some() {
+            let Options { select, tree, .. } = &mut site.options;
+            *select = std::mem::take(select).in_environment(tree.environment.take().as_deref());
         }
-        let mut site = Self::unread(found.site, settings, given, options);
         site.guess = found.guess;
         site.renew_kind(&mut ChangeReach::everything());
         site.warn(found.warnings);
@@ -67,7 +79,7 @@ impl OpenSite {
     /// Returns the current state with its hosts, which later changes leave alone.
     #[must_use]
     pub fn snapshot(&self) -> Self {
-        let Self { kind, settings, given, options, .. } = self;
+        let Self { usage, kind, settings, given, options, .. } = self;
         let mut snapshot = Self {
             label: self.label.clone(),
             shares_label: self.shares_label,
@@ -77,7 +89,13 @@ impl OpenSite {
             hosts: self.hosts.clone(),
             facts_files: self.facts_files.without(&BTreeSet::new()),
             is_guess_told: self.is_guess_told,
-            ..Self::unread(Arc::clone(kind), settings.clone(), given.clone(), options.clone())
+            ..Self::unread(
+                usage,
+                Arc::clone(kind),
+                settings.clone(),
+                given.clone(),
+                options.clone(),
+            )
         };
         snapshot.renew_kind(&mut ChangeReach::default());
         snapshot
@@ -88,14 +106,21 @@ impl OpenSite {
     pub fn apart(&self) -> Self {
         let mut copy = self.snapshot();
         // The store of a kind has each text only once.
-        if self.kind.sources().is_none() {
+        if self.kind.store().is_none() {
             copy.sources = Arc::default();
             copy.renew_kind(&mut ChangeReach { all_files: true, ..ChangeReach::default() });
         }
         copy
     }
 
+    /// Gives it the sources that already have some of its files.
+    #[must_use]
+    pub fn with_sources(self, sources: Arc<SourceMap>) -> Self {
+        Self { sources, ..self }
+    }
+
     fn unread(
+        usage: &'static Usage,
         kind: Arc<dyn SiteKind>,
         settings: Settings,
         given: Options,
@@ -108,6 +133,8 @@ impl OpenSite {
             label: None,
             shares_label: false,
             guess: None,
+            usage,
+            description: kind.description(),
             kind,
             overlay: Arc::default(),
             sources: Arc::default(),
@@ -131,12 +158,22 @@ impl OpenSite {
     }
 
     pub fn about(&self) -> &'static About {
-        self.kind.about()
+        self.description.about
+    }
+
+    /// The name of its kind in JSON and in [`TreeOptions::kind`](crate::TreeOptions::kind), such as `stacks`.
+    pub fn kind_name(&self) -> &'static str {
+        self.about().name
+    }
+
+    /// Names the kind, if its directory is not enough to select the site. A directory has only one site with facts.
+    pub fn kind_to_select(&self) -> Option<&'static str> {
+        if self.about().has_facts { None } else { Some(self.kind_name()) }
     }
 
     /// Tells it from the other sites of the repository, by its label or else by its kind.
     pub fn name(&self) -> String {
-        let kind = self.about().name;
+        let kind = self.kind_name();
         match &self.label {
             Some(label) if self.shares_label => format!("{label}:{kind}"),
             Some(label) => label.clone(),
@@ -154,10 +191,10 @@ impl OpenSite {
 
     /// Returns the option that selects it.
     pub fn option(&self) -> String {
-        match self.label.as_deref() {
-            Some(label) if self.about().has_facts => format!("-C {}", one_line(label)),
-            Some(label) => format!("-C {} --{}", one_line(label), self.about().name),
-            None => format!("--{}", self.about().name),
+        match (self.label.as_deref(), self.kind_to_select()) {
+            (Some(label), None) => format!("-C {}", one_line(label)),
+            (Some(label), Some(kind)) => format!("-C {} --{kind}", one_line(label)),
+            (None, _) => format!("--{}", self.kind_name()),
         }
     }
 
@@ -165,7 +202,7 @@ impl OpenSite {
     pub fn record(&self) -> Value {
         record([
             ("site", Value::string(self.name())),
-            ("kind", Value::string(self.about().name)),
+            ("kind", Value::string(self.kind_name())),
             ("directory", self.label.as_ref().map_or(Value::NULL, Value::string)),
         ])
     }
@@ -187,7 +224,7 @@ impl OpenSite {
 
     /// The files as the site sees them: with unsaved texts, and with fetched modules in their places.
     pub fn files(&self) -> &dyn Files {
-        self.kind.files().map_or(&*self.overlay, |files| &**files)
+        self.kind.store().map_or(&*self.overlay, |store| store.files)
     }
 
     /// The disk with the unsaved texts.
@@ -197,7 +234,7 @@ impl OpenSite {
 
     /// The files that were read from the working tree.
     pub fn sources(&self) -> &Arc<SourceMap> {
-        self.kind.sources().unwrap_or(&self.sources)
+        self.kind.store().map_or(&self.sources, |store| store.sources)
     }
 
     /// Whether a file may be one of the site's data.
@@ -207,7 +244,7 @@ impl OpenSite {
 
     /// Whether a file lists the site's layers, as a manifest or a document does.
     pub fn is_main_file(&self, file: &Path) -> bool {
-        self.kind.inputs().first().is_some_and(|main| real(main) == real(file))
+        self.description.inputs.first().is_some_and(|main| real(main) == real(file))
     }
 
     /// Replaces the selection. Call it before the first question.

@@ -6,14 +6,14 @@ use std::time::SystemTime;
 
 use sha2::{Digest as _, Sha256};
 use strata_diagnostics::{Diagnostics, Report};
-use strata_hiera::Facts;
+use strata_hiera::{Facts, Layer};
 use strata_kind_puppet::Fleet;
 use strata_kind_puppet::repository::PuppetSite;
 use strata_repository::hosts::new_host::{NewHost, in_environment};
 use strata_repository::lint::{LintOptions, Linted};
 use strata_repository::{OpenSite, reading, real, unlocated};
-use strata_site::AnyFleet;
 use strata_site::layers::LayeredFleet;
+use strata_site::{AnyFleet, HostId};
 use strata_value::Value;
 
 /// A site with its selected hosts, which later changes leave alone.
@@ -47,7 +47,7 @@ impl Checkout {
         let options = &site.options;
         let tree = &options.tree;
         let mut paths = vec![site.facts_path()?, site.home()?];
-        paths.extend(site.kind().inputs());
+        paths.extend_from_slice(&site.description.inputs);
         paths.extend(site.kind().installed(site).into_iter().map(PathBuf::from));
         let named = [
             &tree.config,
@@ -115,6 +115,40 @@ impl Checkout {
         }
     }
 
+    /// Fails if a `hiera.yaml` of the site itself is invalid.
+    pub(crate) fn check_hierarchies(&self) -> Result<(), Report> {
+        for tree in self.fleet.iter().flat_map(|fleet| fleet.trees()) {
+            for layer in [Layer::Global, Layer::Environment] {
+                tree.levels(&layer).map_err(|errors| Report::new(errors, tree.sources()))?;
+            }
+        }
+        Ok(())
+    }
+
+    /// Lists the directories in which a Hiera tree looks for modules and data.
+    pub(crate) fn directories_of_trees(&self) -> Vec<PathBuf> {
+        let mut paths = Vec::new();
+        let Some(fleet) = &self.fleet else { return paths };
+        for (tree, hosts) in fleet.trees().zip(fleet.hosts_of_trees()) {
+            paths.extend(tree.layout().module_path.iter().map(PathBuf::from));
+            for resolved in fleet.levels_of(hosts[0]) {
+                let (datadir, _) = resolved.level.datadir();
+                paths.extend(fixed_start(datadir).map(PathBuf::from));
+            }
+        }
+        paths
+    }
+
+    /// Returns the most specific file of Puppet data that a host reads.
+    pub(crate) fn first_file(&self, host: HostId) -> Option<String> {
+        let fleet = self.fleet.as_ref()?;
+        let mut levels = fleet.levels_of(host);
+        levels.retain(|it| !it.level.layer().is_module());
+        // A file of secrets may come first, but all hosts read it.
+        levels.sort_by_key(|it| it.level.tokens().variables.is_empty());
+        levels.into_iter().flat_map(|it| it.paths).find(|path| fleet.file(path).is_some())
+    }
+
     /// Runs `strata lint`. A site with several trees has a result for each environment with hosts.
     pub(crate) fn lint(&self) -> Result<Vec<Linted>, Report> {
         let site = self.site.apart();
@@ -165,4 +199,15 @@ impl Checkout {
         let reading = reading(&self.site.working_tree(), &Arc::default());
         self.site.kind().layers(&self.site, &reading, hosts).map_err(unlocated)
     }
+}
+
+/// Returns the directories before the first token, which are the same for all hosts.
+///
+/// For `data/zone-%{facts.zone}`, that is `data`.
+fn fixed_start(datadir: &str) -> Option<&str> {
+    let fixed = match datadir.split_once("%{") {
+        Some((before_token, _)) => before_token.rsplit_once('/')?.0,
+        None => datadir,
+    };
+    if fixed.is_empty() { None } else { Some(fixed) }
 }

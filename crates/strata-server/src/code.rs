@@ -87,11 +87,11 @@ impl Snapshot {
                 self.has_read(path) || self.is_inside_site(path)
             } else if has_extension(path, &SHARED_LANGUAGES) {
                 self.has_read(path)
-            } else if self.fleet.about().is_plain() {
+            } else if self.fleet.about().is_plain {
                 // Ansible copies the `files` of a role to hosts, so they may be anything.
                 self.has_read(path) && !is_in(path, "files")
             } else {
-                !self.fleet.about().has_classes && site.is_main_file(Path::new(path))
+                site.is_main_file(Path::new(path))
             };
         is_allowed && site.files().exists(path) && !Path::new(path).is_dir()
     }

@@ -180,8 +180,7 @@ impl Explorer {
         let candidates = repository.named(target.name);
         let has_subject = |position: &&usize| match target.address {
             Some(address) => states[**position].site.has_subject_of(address),
-            // Foreman asks only for Puppet's data.
-            None => states[**position].site.fleet.about().has_classes,
+            None => crate::hdm::answers_for(&states[**position].site),
         };
         let found = match &candidates[..] {
             [only] => Some(only),

@@ -17,6 +17,11 @@ use strata_value::{Marks, Value};
 use crate::problem::Problem;
 use crate::snapshot::Snapshot;
 
+/// Whether a site has the data that Foreman asks for.
+pub(crate) fn answers_for(site: &Snapshot) -> bool {
+    site.fleet.about().has_classes
+}
+
 /// `segments` are those after `/api/v1`.
 pub(crate) fn answer(site: &Snapshot, segments: &[String]) -> Result<Value, Problem> {
     let Some(fleet) = site.fleet.downcast::<Fleet>() else {

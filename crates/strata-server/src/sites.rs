@@ -47,7 +47,7 @@ pub(crate) struct Edition {
 
 /// Names a site by its directory and its kind, which no other site changes.
 pub(crate) fn id_of(site: &OpenSite) -> String {
-    let kind = site.about().name;
+    let kind = site.kind_name();
     site.label.as_ref().map_or_else(|| kind.to_owned(), |label| format!("{label}:{kind}"))
 }
 
@@ -111,7 +111,7 @@ impl Snapshot {
             Route::Values(key) | Route::History(key) => self.has_page_for(key),
             Route::File(path) => self.fleet.file(path).is_some() || self.has_read(path),
             Route::CompareHosts => address.get("a").is_some_and(has_host),
-            Route::NewHost => self.fleet.about().has_facts,
+            Route::NewHost => self.takes_new_hosts(),
             _ => {
                 address.get("like").is_some_and(has_host)
                     || address.get("file").is_some_and(|path| self.fleet.file(path).is_some())

@@ -75,17 +75,17 @@ impl Snapshot {
         })
     }
 
-    /// Evaluates the resources of a stack.
-    pub(crate) fn plan(self: &Arc<Self>, host: HostId) -> Result<Arc<Plan>, Problem> {
+    /// Evaluates the resources of a host, if the site has plans.
+    pub(crate) fn plan(self: &Arc<Self>, host: HostId) -> Option<Result<Arc<Plan>, Problem>> {
+        let planner = self.checkout.site.kind().planner()?;
         let snapshot = Arc::clone(self);
         let work = move || {
             let site = snapshot.checkout.site.apart();
-            let found =
-                site.kind().planned_resources(&site, &snapshot.checkout.hosts[host as usize]);
+            let found = planner(&site, &snapshot.checkout.hosts[host as usize]);
             Ok(Arc::new(found.map_err(|errors| State::failed(&errors, site.sources()))))
         };
         let result = self.slow.plans.poll(host, work);
-        result.unwrap_or_else(|| Err(Problem::pending("Strata is evaluating the resources")))
+        Some(result.unwrap_or_else(|| Err(Problem::pending("Strata is evaluating the resources"))))
     }
 
     /// Returns the index for a search of values. Only the first search makes it.

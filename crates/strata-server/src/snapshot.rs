@@ -5,8 +5,7 @@ use std::path::PathBuf;
 use std::sync::{Arc, Mutex, OnceLock};
 
 use strata_diagnostics::{Diagnostics, Report, did_you_mean, full_name, is_short_for};
-use strata_hiera::{Facts, Layer, LookupKey, Terms};
-use strata_kind_puppet::Fleet;
+use strata_hiera::{Facts, LookupKey, Terms};
 use strata_repository::{OpenSite, reading, real};
 use strata_site::layers::{LayeredFleet, Table};
 use strata_site::records::SENSITIVE;
@@ -58,11 +57,7 @@ impl Snapshot {
     /// Without a `history` that is known to be current, it runs git.
     pub(crate) fn new(checkout: Checkout, history: Option<History>) -> Result<Self, Report> {
         let fleet = checkout.fleet()?;
-        for tree in fleet.downcast::<Fleet>().into_iter().flat_map(Fleet::trees) {
-            for layer in [Layer::Global, Layer::Environment] {
-                tree.levels(&layer).map_err(|errors| Report::new(errors, tree.sources()))?;
-            }
-        }
+        checkout.check_hierarchies()?;
         // This reads the Puppet code, which the first page would otherwise wait for.
         fleet.is_secret(&LookupKey::root_only(""));
         Ok(Self::of_fleet(checkout, fleet, history))
@@ -155,7 +150,12 @@ impl Snapshot {
 
     /// Whether the environment of a host says more than its name does.
     pub(crate) fn has_several_environments(&self) -> bool {
-        self.environments.len() > 1 && self.fleet.about().has_facts
+        self.environments.len() > 1 && self.fleet.shows_environments()
+    }
+
+    /// Whether a user can describe a further host by its facts.
+    pub(crate) fn takes_new_hosts(&self) -> bool {
+        self.checkout.site.usage.takes("--like")
     }
 
     /// What a level searches.
@@ -262,16 +262,6 @@ impl Snapshot {
     /// Returns the call in Puppet code that asks for a merge of a key.
     pub(crate) fn merging_call(&self, key: &LookupKey) -> Option<Call> {
         self.fleet.merging_call(key)
-    }
-
-    /// Returns the most specific file of Puppet data that a host reads.
-    pub(crate) fn first_file(&self, host: HostId) -> Option<String> {
-        let fleet = self.fleet.downcast::<Fleet>()?;
-        let mut levels = fleet.levels_of(host);
-        levels.retain(|it| !it.level.layer().is_module());
-        // A file of secrets may come first, but all hosts read it.
-        levels.sort_by_key(|it| it.level.tokens().variables.is_empty());
-        levels.into_iter().flat_map(|it| it.paths).find(|path| fleet.file(path).is_some())
     }
 
     pub(crate) fn has_key(&self, root: &str) -> bool {

@@ -3,7 +3,6 @@
 use std::collections::BTreeSet;
 use std::path::{Path, PathBuf};
 
-use strata_kind_puppet::Fleet;
 use strata_sources::History;
 
 use crate::Checkout;
@@ -20,14 +19,7 @@ impl Snapshot {
         paths.extend(self.history.iter().flat_map(references));
         // These add `hiera.yaml` and the code. Some may be gone, which costs only a needless watch.
         paths.extend(self.fleet.source_maps().iter().flat_map(|it| it.names()).map(PathBuf::from));
-        let Some(fleet) = self.fleet.downcast::<Fleet>() else { return paths };
-        for (tree, hosts) in fleet.trees().zip(fleet.hosts_of_trees()) {
-            paths.extend(tree.layout().module_path.iter().map(PathBuf::from));
-            for resolved in fleet.levels_of(hosts[0]) {
-                let (datadir, _) = resolved.level.datadir();
-                paths.extend(fixed_start(datadir).map(PathBuf::from));
-            }
-        }
+        paths.extend(self.checkout.directories_of_trees());
         paths
     }
 
@@ -58,15 +50,4 @@ fn references(history: &History) -> Vec<PathBuf> {
     let mut references = history.references.clone();
     references.extend(tables.filter(|table| table.exists()));
     references
-}
-
-/// Returns the directories before the first token, which are the same for all hosts.
-///
-/// For `data/zone-%{facts.zone}`, that is `data`.
-fn fixed_start(datadir: &str) -> Option<&str> {
-    let fixed = match datadir.split_once("%{") {
-        Some((before_token, _)) => before_token.rsplit_once('/')?.0,
-        None => datadir,
-    };
-    if fixed.is_empty() { None } else { Some(fixed) }
 }

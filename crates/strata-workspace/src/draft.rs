@@ -7,10 +7,10 @@ use std::sync::Arc;
 
 use strata_diagnostics::{Diagnostics, SourceFile};
 use strata_repository::settings::{KindSettings, common_settings, facts_in, quoted};
-use strata_repository::{Draft, Listing, Options, Settings, Unnamed, no_site, real};
+use strata_repository::{Draft, Options, Settings, no_site, real};
 use strata_site::diff::is_document;
 
-use crate::find::sites_below;
+use crate::find::sites_for_site_file;
 use crate::{KINDS, Sites, Workspace};
 
 /// The paths and texts of the settings that an empty directory gets.
@@ -86,22 +86,12 @@ fn drafts(
     options: &Options,
     given: Option<Arc<dyn KindSettings>>,
 ) -> Result<Vec<Draft>, Diagnostics> {
-    let listing = Listing::default();
     let mut settings = Settings::without_file(KINDS, directory);
     settings.facts = facts_in(directory).map(|name| directory.join(name));
     if let Some(given) = given {
         settings = settings.with(given);
     }
-    let mut sites = sites_below(&settings, options, &listing);
-    // A Hiera tree comes first, because its data may look like anything. No search finds a project.
-    if !sites.first().is_some_and(|site| site.about().has_facts && site.home().is_ok())
-        && let Some(unnamed) = Unnamed::below(directory, KINDS)?
-    {
-        settings = settings.with(unnamed.settings);
-        sites = sites_below(&settings, options, &listing);
-        // A site file has room for one site with facts.
-        sites.dedup_by(|later, first| later.about().has_facts && first.about().has_facts);
-    }
+    let sites = sites_for_site_file(&mut settings, options)?;
     let mut drafts = Vec::new();
     for site in &sites {
         drafts.extend(site.kind().draft(site)?);

@@ -13,10 +13,11 @@ use strata_files::path::{PathExt as _, clean};
 use strata_lookup::Facts;
 use strata_repository::hosts::{SELECTION, environment_of, is_stream, nearest};
 use strata_repository::{
-    DiffRequest, Editor, Follower, FoundSite, HostSource, Kind, Listing, OpenSite, Options, Search,
-    Settings, Sides, SiteDiff, SiteKind, TreeOptions, Usage, no_site, real, settings, with_notes,
+    Description, DiffRequest, Editor, Follower, FoundSite, HostSource, Kind, Listing, OpenSite,
+    Options, Search, Settings, Sides, SiteDiff, SiteKind, TreeOptions, Unnamed, Usage, no_site,
+    real, settings, with_notes,
 };
-use strata_site::{About, DEFAULT_ENVIRONMENT};
+use strata_site::DEFAULT_ENVIRONMENT;
 
 use crate::{KINDS, Workspace};
 
@@ -64,7 +65,7 @@ impl Sites {
         let mut sites = finder.around(settings, &is_enough);
         let scope = real(scope_of(settings, &sites));
         if let Some(name) = given.tree.kind {
-            sites.retain(|site| site.about().name == name);
+            sites.retain(|site| site.kind_name() == name);
             if sites.is_empty() {
                 return Err(no_site_of(name).into());
             }
@@ -76,7 +77,7 @@ impl Sites {
 
         // The site that has taken the options comes first.
         let Some(taker) = sites.iter().position(|site| is_meant(site, given)) else {
-            let refusal = sites.first().and_then(|site| usage_of(site).refusal(given));
+            let refusal = sites.first().and_then(|site| site.usage.refusal(given));
             return Err(refusal.unwrap_or_else(|| no_site(KINDS)).into());
         };
         sites[..=taker].rotate_right(1);
@@ -106,13 +107,28 @@ impl From<Workspace> for Sites {
     }
 }
 
-/// Finds the sites at and below a directory, as if it had a site file.
-pub(crate) fn sites_below(
-    settings: &Settings,
+/// Finds the sites that a new site file would have in the directory of the `settings`.
+///
+/// If one of them counts only once a site file names it, the `settings` get that name.
+pub(crate) fn sites_for_site_file(
+    settings: &mut Settings,
     given: &Options,
-    listing: &Listing,
-) -> Vec<OpenSite> {
-    Finder { given, listing, are_options_taken: false }.below(settings)
+) -> Result<Vec<OpenSite>, Diagnostics> {
+    let listing = Listing::default();
+    let below = |settings: &Settings| {
+        Finder { given, listing: &listing, are_options_taken: false }.below(settings)
+    };
+    let mut sites = below(settings);
+    // A Hiera tree comes first, because its data may look like anything. No search finds a project.
+    if !sites.first().is_some_and(|site| site.about().has_facts && site.home().is_ok())
+        && let Some(unnamed) = Unnamed::below(&settings.directory, KINDS)?
+    {
+        *settings = settings.clone().with(unnamed.settings);
+        sites = below(settings);
+        // A site file has room for one site with facts.
+        sites.dedup_by(|later, first| later.about().has_facts && first.about().has_facts);
+    }
+    Ok(sites)
 }
 
 impl Finder<'_> {
@@ -138,8 +154,8 @@ impl Finder<'_> {
             sites = self.inner(&top);
         }
         sites.sort_by_key(|site| {
-            let at = KINDS.iter().position(|kind| kind.usage().about.name == site.about().name);
-            let is_guessed = usage_of(site).is_guessed && site.of_kind::<Broken>().is_none();
+            let at = KINDS.iter().position(|kind| kind.usage().kind_name() == site.kind_name());
+            let is_guessed = site.usage.is_guessed && site.of_kind::<Broken>().is_none();
             (site.label.is_some() && !is_guessed, at)
         });
         sites
@@ -165,10 +181,8 @@ impl Finder<'_> {
                     self.below(&settings)
                 }
                 Err(errors) => {
-                    let broken = Broken {
-                        about: KINDS[0].usage().about,
-                        errors: with_notes(errors, &sources),
-                    };
+                    let broken =
+                        Broken { usage: KINDS[0].usage(), errors: with_notes(errors, &sources) };
                     vec![
                         broken.open(&Settings::without_file(KINDS, &directory), Options::default()),
                     ]
@@ -195,7 +209,7 @@ impl Finder<'_> {
         earlier: &mut Vec<OpenSite>,
     ) {
         let usage = kind.usage();
-        let is_chosen = self.given.tree.kind.is_none_or(|name| name == usage.about.name);
+        let is_chosen = self.given.tree.kind.is_none_or(|name| name == usage.kind_name());
         let takes_options =
             is_chosen && !self.are_options_taken && usage.refusal(self.given).is_none();
         let given =
@@ -203,25 +217,26 @@ impl Finder<'_> {
         let search = Search { kinds: KINDS, settings, listing: self.listing, earlier, may_go_up };
         let Some(found) = find(kind, &search, given.tree.clone()).transpose() else { return };
         self.are_options_taken |= takes_options;
-        let site = found.and_then(|found| open(found, &search, &given));
-        earlier.push(
-            site.unwrap_or_else(|errors| {
-                Broken { about: usage.about, errors }.open(settings, given)
-            }),
-        );
+        let site = found.and_then(|found| open(usage, found, &search, &given));
+        earlier.push(site.unwrap_or_else(|errors| Broken { usage, errors }.open(settings, given)));
     }
 }
 
-fn open(found: FoundSite, search: &Search<'_>, given: &Options) -> Result<OpenSite, Diagnostics> {
+fn open(
+    usage: &'static Usage,
+    found: FoundSite,
+    search: &Search<'_>,
+    given: &Options,
+) -> Result<OpenSite, Diagnostics> {
     require_named_files(&found, given, search.settings)?;
     // The facts of a site file are for the site that it names.
     let has_own_facts =
         search.earlier.iter().any(|site| site.about().has_facts) && !given.tree.names_tree();
     let mut options = given.clone();
-    if found.site.about().has_facts && !has_own_facts {
+    if usage.about.has_facts && !has_own_facts {
         options = options.with_facts_of(search.settings)?;
     }
-    let site = OpenSite::new(found, search.settings.clone(), given.clone(), options);
+    let site = OpenSite::new(usage, found, search.settings.clone(), given.clone(), options);
     site.add_warnings(unmatched_environment(&site).map(Report::from));
     Ok(site)
 }
@@ -252,17 +267,9 @@ fn unmatched_environment(site: &OpenSite) -> Option<Diagnostic> {
     Some(Diagnostic::warning(SELECTION, message).hint(nearest(name, &Vec::from_iter(known))))
 }
 
-fn usage_named(name: &str) -> Option<&'static Usage> {
-    KINDS.iter().map(|kind| kind.usage()).find(|usage| usage.about.name == name)
-}
-
-fn usage_of(site: &OpenSite) -> &'static Usage {
-    usage_named(site.about().name).expect("one of the kinds has found it")
-}
-
 /// Whether a site is of the chosen kind, and has taken the options.
 pub(crate) fn is_meant(site: &OpenSite, given: &Options) -> bool {
-    given.tree.kind.is_none_or(|name| name == site.about().name)
+    given.tree.kind.is_none_or(|name| name == site.kind_name())
         && site.given.given().eq(given.given())
 }
 
@@ -274,7 +281,7 @@ fn require_named_files(
 ) -> Result<(), Diagnostics> {
     let Some(file) = settings.file().filter(|_| !given.names_one_site()) else { return Ok(()) };
     let mut paths = Vec::from_iter(found.site.home());
-    paths.extend(found.site.inputs().into_iter().take(1));
+    paths.extend(found.site.description().inputs.into_iter().take(1));
     let message = if let Some(path) = paths.iter().find(|path| !real(path).exists()) {
         format!("`{}` does not exist", path.slashed())
     } else if let Some(path) = &found.tree.environmentpath
@@ -305,27 +312,29 @@ fn scope_of(settings: &Settings, sites: &[OpenSite]) -> PathBuf {
 }
 
 fn no_site_of(name: &str) -> Diagnostic {
-    let signs = usage_named(name).map_or(name, |usage| usage.signs);
+    let usage = KINDS.iter().map(|kind| kind.usage()).find(|usage| usage.kind_name() == name);
+    let signs = usage.map_or(name, |usage| usage.signs);
     let hint = format!("run Strata at the top of the repository, or remove `--{name}`");
     Diagnostic::error("usage", format!("there is no {signs} here")).hint(hint)
 }
 
 /// A site that does not open. It gives these errors for each question.
 pub(crate) struct Broken {
-    about: &'static About,
+    usage: &'static Usage,
     errors: Diagnostics,
 }
 
 impl Broken {
     fn open(self, settings: &Settings, given: Options) -> OpenSite {
+        let usage = self.usage;
         let found = FoundSite::new(self, TreeOptions::default());
-        OpenSite::new(found, settings.clone(), given, Options::default())
+        OpenSite::new(usage, found, settings.clone(), given, Options::default())
     }
 }
 
 impl SiteKind for Broken {
-    fn about(&self) -> &'static About {
-        self.about
+    fn description(&self) -> Description {
+        Description::of(self.usage.about)
     }
 
     fn home(&self) -> Result<PathBuf, Diagnostics> {

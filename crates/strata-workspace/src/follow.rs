@@ -21,7 +21,7 @@ impl Sites {
     /// Tells each site about some changed files. After a change of the site file, each stays of its kind.
     pub fn apply(&mut self, saved: &BTreeSet<PathBuf>) -> Vec<Result<(), Report>> {
         let follow = |site: &mut Workspace| {
-            let kind = site.about().name;
+            let kind = site.kind_name();
             site.follow(saved.iter().cloned().map(Change::Saved), |settings, mut options| {
                 if !options.names_one_site() {
                     options.tree.kind = Some(kind);
@@ -95,7 +95,7 @@ impl Workspace {
 
     /// Whether a new search has found this site again. A site file that no longer parses has no kind.
     fn is_still(&self, found: &Self) -> bool {
-        let has_same_kind = self.about().name == found.about().name;
+        let has_same_kind = self.kind_name() == found.kind_name();
         let has_lost_kind = found.is_broken() && found.settings.file().is_none();
         let has_same_errors = || self.home().err() == found.home().err();
         self.label == found.label

@@ -199,16 +199,22 @@ impl Workspace {
     /// Opens this site again, with options that it must all take.
     fn with_all_of(&self, given: &Options) -> Result<Self, Diagnostics> {
         let mut given = given.clone();
-        given.tree.kind = Some(self.about().name);
+        given.tree.kind = Some(self.kind_name());
         let mut site = Self::find(&self.settings, &given)?;
         site.label.clone_from(&self.label);
         site.shares_label = self.shares_label;
         Ok(site)
     }
 
+    /// Whether a table of the user's own site file, such as `[[stack]]`, describes the site.
+    pub(crate) fn is_listed_in_site_file(&self) -> bool {
+        self.label.is_none() && self.guess.is_none() && !self.about().has_facts
+    }
+
     /// With one Hiera tree, any name is an environment.
     fn takes_environment(&self, name: &str) -> bool {
-        let takes_any = self.about().has_samples && !self.options.tree.has_environments();
+        let takes_any =
+            self.about().default_environment.is_some() && !self.options.tree.has_environments();
         self.given.tree.environment.is_some() && (takes_any || self.has_environment(name))
     }
 

@@ -239,7 +239,7 @@ impl<'a> PrintableDiff<'a> {
     ) -> Result<Status, Failure> {
         // A diff without resources has only changed keys, which are never cut.
         let has_resources =
-            self.diff.has_catalogs || self.site.is_none_or(|site| site.about().has_plans);
+            self.diff.has_catalogs || self.layout.has_plans() || self.site.is_none();
         let max_lines = if has_resources { MAX_LINES } else { usize::MAX };
         let layout = self.lay_out(options, global, max_lines);
 

@@ -6,7 +6,7 @@ use clap::ValueEnum;
 use strata_repository::Settings;
 use strata_site::model::hosts::short_name;
 use strata_site::records::{self, list, record};
-use strata_site::{AnyFleet, DEFAULT_ENVIRONMENT, HostId, host_label};
+use strata_site::{AnyFleet, HostId, host_label};
 use strata_value::Value;
 use strata_workspace::with_site;
 
@@ -112,7 +112,7 @@ impl Table<'_> {
             let Some(value) = self.fleet.variable(host, variable) else { continue };
             let text = match (value.as_str(), value.as_seq()) {
                 (Some(text), _) => one_line(text),
-                (_, Some(files)) if !self.fleet.about().has_facts => {
+                (_, Some(files)) if self.fleet.about().host_variables.contains(variable) => {
                     one_line(&files.iter().filter_map(Value::as_str).collect::<Vec<_>>().join(","))
                 }
                 _ => brief.value(&value),
@@ -123,11 +123,12 @@ impl Table<'_> {
                 facts.push(fact);
             }
         }
-        if let Some(environment) = self.fleet.host_environment(host) {
-            let about = self.fleet.about();
-            let is_default = about.has_samples && environment == DEFAULT_ENVIRONMENT;
+        if let Some(environment) = self.fleet.host_environment(host)
+            && self.fleet.shows_environments()
+            && self.fleet.about().default_environment != Some(environment)
+        {
             let fact = format!("environment={}", one_line(environment));
-            if about.has_facts && !is_default && !facts.contains(&fact) {
+            if !facts.contains(&fact) {
                 facts.push(fact);
             }
         }

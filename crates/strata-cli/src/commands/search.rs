@@ -7,9 +7,7 @@ use clap::ValueEnum;
 use strata_diagnostics::{Diagnostic, Diagnostics, SourceMap};
 use strata_repository::Settings;
 use strata_site::records::{self, list, record};
-use strata_site::search::{
-    FoundValue, ValueIndex, ValueReach, Words, find_keys, find_readers, unplaced_files,
-};
+use strata_site::search::{FoundValue, ValueIndex, ValueReach, Words, find_keys, find_readers};
 use strata_site::{AnyFleet, Location, host_label};
 use strata_value::Value;
 use strata_workspace::JoinedFields;
@@ -144,7 +142,7 @@ impl<'f> Matches<'f> {
 
     fn note_on_guess(&self) -> Option<Diagnostic> {
         let keys = self.keys.iter().copied().chain(self.values.iter().map(|found| found.key));
-        let files = unplaced_files(self.fleet, &keys.collect());
+        let files = self.fleet.unplaced_files(&keys.collect());
         if files.is_empty() {
             return None;
         }

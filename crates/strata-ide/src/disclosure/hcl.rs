@@ -2,9 +2,8 @@
 
 use std::borrow::Cow;
 
-use strata_repository::{HclModules, input};
+use strata_repository::input;
 use strata_site::Row;
-use strata_site::layers::LayeredFleet;
 use strata_site::records::SENSITIVE;
 use strata_site::secrets::without_texts;
 use strata_syntax::schema::{Body, Schema};
@@ -43,10 +42,8 @@ impl Disclosure<'_> {
         members: &[&str],
     ) -> ShownVariable {
         let HclVariable { directory, file, name, ty, default, description } = variable;
-        let fleet = self.with_modules().and_then(|(site, modules)| {
-            modules
-                .fleet_of_shared_file(site, &self.open_file)
-                .or_else(|| site.fleet_of_root(directory))
+        let fleet = self.workspace.and_then(|site| {
+            site.fleet_of_shared_file(&self.open_file).or_else(|| site.fleet_of_root(directory))
         });
         let values = match fleet {
             Some(fleet) => self.look_up(fleet, name, members),
@@ -102,25 +99,18 @@ impl Disclosure<'_> {
     }
 
     fn evaluate(&self, directory: &str, kind: &str, name: &str) -> ShownValues {
-        let Some((site, modules)) = self.with_modules() else { return ShownValues::None };
-        let Ok(fleet) = modules.fleet_for(site, directory) else {
-            return ShownValues::None;
+        let Some(site) = self.workspace else { return ShownValues::None };
+        let fleet = match site.kind().modules().map(|modules| modules.fleet_for(site, directory)) {
+            Some(Ok(Some(fleet))) => fleet,
+            Some(Ok(None)) => return ShownValues::InvalidCode,
+            Some(Err(_)) | None => return ShownValues::None,
         };
-        let Some(layered) = fleet.downcast::<LayeredFleet>() else { return ShownValues::None };
-        if modules.has_only_variables(site) {
-            return ShownValues::InvalidCode;
-        }
-        match layered.rows_of_name(directory, &format!("{kind}.{name}"), self.judge()) {
+        match fleet.rows_of_name(directory, &format!("{kind}.{name}"), self.judge()) {
             Some(rows) => {
                 ShownValues::Rows(ShownRows::new(fleet, self.without_guesses(name, rows)))
             }
             None => ShownValues::TooManyHosts,
         }
-    }
-
-    fn with_modules(&self) -> Option<(&Workspace, &dyn HclModules)> {
-        let site = self.workspace?;
-        Some((site, site.kind().modules()?))
     }
 }
 

@@ -12,6 +12,7 @@ mod values;
 
 use std::sync::LazyLock;
 
+use strata_kind_puppet::repository::PuppetSite;
 use strata_repository::Settings;
 use strata_site::secrets::Secrets;
 pub(crate) use strata_site::secrets::without_values as shown_puppet_type;
@@ -25,6 +26,7 @@ pub(crate) use values::{ShownRows, ShownValues};
 /// Judges the answers to one question.
 pub(crate) struct Disclosure<'w> {
     workspace: Option<&'w Workspace>,
+    tree: Option<PuppetSite<'w>>,
     open_file: String,
     set_aside: Vec<&'w SetAside>,
 }
@@ -44,10 +46,11 @@ impl<'w> Disclosure<'w> {
     /// Without a workspace, only names and the text itself tell a secret.
     pub(crate) const fn new(
         workspace: Option<&'w Workspace>,
+        tree: Option<PuppetSite<'w>>,
         open_file: String,
         set_aside: Vec<&'w SetAside>,
     ) -> Self {
-        Self { workspace, open_file, set_aside }
+        Self { workspace, tree, open_file, set_aside }
     }
 
     /// Whether a file is on the screen anyway.

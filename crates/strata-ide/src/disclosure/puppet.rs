@@ -2,7 +2,6 @@
 
 use std::ops::Range;
 
-use strata_kind_puppet::repository::PuppetSite;
 use strata_kind_puppet::{CodeIndex, Site};
 use strata_puppet::symbols::{FileSymbols, Scope, ScopeKind, ScopeParameter};
 use strata_site::records::{SENSITIVE, json};
@@ -154,7 +153,7 @@ impl Disclosure<'_> {
     }
 
     fn site(&self) -> Option<&Site> {
-        PuppetSite::of(self.workspace?).ok()?.index().ok()
+        self.tree?.index().ok()
     }
 }
 

@@ -28,8 +28,7 @@ pub(crate) use files::{distinct_files, hide_secrets_by_content};
 pub(crate) const ABOUT: &About = &About {
     name: "ansible",
     title: "the Ansible inventory",
-    contents: "rendered files",
-    always_has_contents: true,
+    contents: Some("rendered files"),
     decrypts: false,
     flavor: Flavor::PyYaml,
     host_variables: &["facts.groups"],

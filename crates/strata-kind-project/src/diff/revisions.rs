@@ -9,7 +9,7 @@ use strata_files::{Changes, DiffSide, OldAndNew};
 use strata_lookup::Facts;
 use strata_manifest::Failure;
 use strata_repository::{
-    DiffRequest, OpenSite, Settings, Sides, SiteDiff, SiteKind as _, reading, real, with_notes,
+    DiffRequest, OpenSite, Settings, Sides, SiteDiff, reading, real, with_notes,
 };
 use strata_site::AnyFleet;
 use strata_site::diff::{Gap, Ledger};

@@ -6,7 +6,6 @@ mod resources;
 use std::collections::BTreeSet;
 
 use strata_diagnostics::{Diagnostic, Severity, Span, did_you_mean};
-use strata_site::AnyFleet as _;
 use strata_site::layers::lint::{LayerLint, ResourceCheck};
 use strata_site::layers::{Choice, Layer, LayeredFleet};
 use strata_site::lint::{Report, Rule, Settings, location};

@@ -3,12 +3,12 @@
 mod environment;
 pub(crate) mod groups;
 
-use std::path::{Path, PathBuf};
+use std::path::PathBuf;
 
 use strata_diagnostics::Diagnostics;
 use strata_files::path::{PathExt as _, join};
+use strata_repository::Settings;
 use strata_repository::settings::{KindSettings, SettingsChange, SettingsReader, Toml};
-use strata_repository::{Settings, real};
 
 use crate::Project;
 pub use environment::EnvironmentFact;
@@ -40,17 +40,11 @@ pub(crate) struct ProjectSettings {
 }
 
 impl KindSettings for ProjectSettings {
-    fn names_site(&self) -> bool {
-        self.project.is_some()
-    }
-
-    fn names(&self, path: &Path) -> bool {
+    fn site_paths(&self) -> Vec<&str> {
         match &self.project {
-            Some(Project::Manifest { configuration, manifest }) => {
-                real(configuration) == path || real(manifest) == path
-            }
-            Some(Project::Document { path: document, .. }) => real(document) == path,
-            None => false,
+            Some(Project::Manifest { configuration, manifest }) => vec![configuration, manifest],
+            Some(Project::Document { path, .. }) => vec![path],
+            None => Vec::new(),
         }
     }
 

@@ -13,7 +13,7 @@ use strata_site::fleet::listing::Contents;
 use strata_site::fleet::variable::Variable;
 use strata_site::model::{About, Error, HostId, Location};
 use strata_site::secrets::PublishingFilter;
-use strata_site::test::catalog::TestedCatalog;
+use strata_site::test::catalog::TestedCatalogs;
 use strata_site::{
     AnyFile, AnyFleet, Call, Caveats, DEFAULT_ENVIRONMENT, Fate, LevelName, LevelOfHost, Line,
     Parameter, Place, Row,
@@ -24,19 +24,20 @@ use super::{File, Fleet, HostLevel};
 use crate::missing_modules_warning;
 use crate::question::{FleetQuestion, Merge};
 use crate::secrets::published::add_fleet;
+use crate::test::TestedHost;
 
 impl Fleet {
     /// Describes a Hiera tree.
     pub const ABOUT: &About = &About {
         name: "hiera",
         title: "the Hiera tree",
-        has_facts: true,
-        has_samples: true,
+        default_environment: Some(DEFAULT_ENVIRONMENT),
         has_classes: true,
         flavor: Flavor::Psych,
         terms: Terms::Hiera,
-        contents: "classes and resources",
-        resource_example: Some("Service[nginx]"),
+        contents: Some("classes and resources"),
+        resource_syntax: Some(crate::test::RESOURCE_SYNTAX),
+        retired_key: "profile::legacy",
         test_examples: "\
 #   where: facts.role == \"web\"            the hosts; by default, all
 #   expect: {profile::web::port: 443}     exact values
@@ -44,7 +45,7 @@ impl Fleet {
 #   assert:                               Expr conditions
 #     - len(lookup(\"ntp::servers\")) >= 2
 ",
-        ..About::PLAIN
+        ..About::WITH_FACTS
     };
 
     pub(crate) fn any(&self) -> &dyn AnyFleet {
@@ -146,12 +147,15 @@ impl AnyFleet for Fleet {
         self.definitions(key)
     }
 
-    fn has_catalogs(&self) -> bool {
-        self.has_catalogs()
+    fn contents(&self) -> Option<&'static str> {
+        if self.has_catalogs() { Self::ABOUT.contents } else { None }
     }
 
-    fn tested_catalog(&self, host: HostId) -> Result<Box<dyn TestedCatalog + '_>, Diagnostics> {
-        Ok(Box::new(crate::test::TestedHost { fleet: self, host, catalog: self.catalog(host)? }))
+    fn tested_catalogs(&self) -> TestedCatalogs<'_> {
+        self.prepare_catalogs();
+        Box::new(|host| {
+            Ok(Box::new(TestedHost { fleet: self, host, catalog: self.catalog(host)? }))
+        })
     }
 
     fn add_secrets(&self, filter: &mut PublishingFilter) {
@@ -168,10 +172,6 @@ impl AnyFleet for Fleet {
 
     fn merging_call(&self, key: &LookupKey) -> Option<Call> {
         self.merging_call(key)
-    }
-
-    fn prepare_catalogs(&self) {
-        self.prepare_catalogs();
     }
 
     fn has_samples(&self) -> bool {

@@ -16,10 +16,8 @@ use std::collections::BTreeSet;
 use std::path::{Path, PathBuf};
 use std::sync::{Arc, OnceLock};
 
-use strata_diagnostics::SourceMap;
-use strata_files::Files;
 use strata_files::path::PathExt as _;
-use strata_repository::{ChangeReach, Follower, OpenSite, SiteKind, real};
+use strata_repository::{ChangeReach, Follower, OpenSite, OwnStore, SiteKind, real};
 
 use super::modules::Modules;
 use super::{HieraSite, Index, Version};
@@ -51,12 +49,8 @@ impl Follower for HieraSite {
         site.fetched_hosts_path().into_iter().chain(site.host_list_path()).collect()
     }
 
-    fn files(&self) -> Option<&Arc<dyn Files>> {
-        Some(&self.version.files)
-    }
-
-    fn sources(&self) -> Option<&Arc<SourceMap>> {
-        Some(self.version.store.sources())
+    fn store(&self) -> Option<OwnStore<'_>> {
+        Some(OwnStore { files: &*self.version.files, sources: self.version.store.sources() })
     }
 }
 

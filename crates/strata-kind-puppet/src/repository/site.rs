@@ -9,16 +9,18 @@ use strata_files::{DecryptSops, OldAndNew};
 use strata_hiera::{Dialect, Facts};
 use strata_repository::lint::{LintOptions, Linted};
 use strata_repository::lookup::{HostAnswers, LookupRequest};
-use strata_repository::{DiffRequest, Draft, OpenSite, Sides, SiteDiff, SiteKind, real};
+use strata_repository::{
+    Description, DiffRequest, Draft, OpenSite, Sides, SiteDiff, SiteKind, real,
+};
 use strata_secrets::HieraEyaml;
-use strata_site::{About, AnyFleet};
+use strata_site::AnyFleet;
 
 use super::{HieraSite, PuppetSite, Version, draft, layout, lint, lookup};
 use crate::{Builder, Fleet};
 
 impl SiteKind for HieraSite {
-    fn about(&self) -> &'static About {
-        Fleet::ABOUT
+    fn description(&self) -> Description {
+        Description::of(Fleet::ABOUT)
     }
 
     fn home(&self) -> Result<PathBuf, Diagnostics> {

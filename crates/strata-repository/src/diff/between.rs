@@ -65,10 +65,10 @@ impl OpenSite {
         found.min_by_key(|host| environment_of(host) != preferred).cloned().ok_or_else(|| {
             let names: Vec<_> = hosts.iter().map(host_name).collect();
             let error = self.with_noun(Selection::default()).unmatched(name, &names);
-            if !self.about().has_facts {
-                return error.into();
+            match self.about().between_note {
+                Some(note) => error.note(note).into(),
+                None => error.into(),
             }
-            error.note("`--between` takes two hosts or two environments").into()
         })
     }
 }

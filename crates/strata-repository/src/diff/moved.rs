@@ -22,7 +22,7 @@ impl Sides {
             (real(site.settings.home()), real(file))
         } else {
             let home = real(site.home().ok()?);
-            let main = site.kind().inputs().first().map_or_else(|| home.clone(), real);
+            let main = site.description.inputs.first().map_or_else(|| home.clone(), real);
             (home, main)
         };
         let exists = |path: &Path| self.revisions.as_ref().map(|it| it.exists(&path.slashed()));

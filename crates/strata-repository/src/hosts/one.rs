@@ -61,15 +61,9 @@ impl OpenSite {
         }
     }
 
-    /// Returns the one host that the options describe. It is never a sample: a variable that it lacks is undefined.
-    ///
-    /// `option` is what needs a single host, for the error if several are selected.
+    /// See [`HostSource::one_host`](crate::HostSource::one_host).
     pub fn one_host(&self, option: &str) -> Result<OneHost, Diagnostics> {
-        let (host, warnings) = match self.host_with_facts(option)? {
-            Some(found) => found,
-            None => self.kind.host_without_facts(self)?,
-        };
-        Ok((self.kind.without_unknowns(self, host), warnings))
+        self.kind.one_host(self, option)
     }
 
     /// Returns the one host of a selection or of `--facts`, or `None` if the options give at most a name.
@@ -100,14 +94,20 @@ impl OpenSite {
     }
 
     /// Fails for a name without facts that is probably a slip. It would silently get the defaults.
-    pub fn check_name(&self, name: &str) -> Result<(), Diagnostics> {
+    ///
+    /// `is_host` gets the known names, and says whether this further name is a host all the same.
+    pub fn check_name(
+        &self,
+        name: &str,
+        is_host: impl FnOnce(&[String]) -> bool,
+    ) -> Result<(), Diagnostics> {
         if name.contains('=') {
             // No host has such a name, so it is meant as a sample's.
             let names = self.host_names()?;
             let names: Vec<_> = names.iter().map(String::as_str).collect();
             return Err(self.selection()?.unmatched(name, &names).into());
         }
-        match self.unclear_name(name).or_else(|| self.unmatched_node(name)) {
+        match self.unclear_name(name).or_else(|| self.unmatched_node(name, is_host)) {
             Some(error) => Err(error.into()),
             None => Ok(()),
         }
@@ -136,7 +136,11 @@ impl OpenSite {
     }
 
     /// Returns an error if nothing describes the host of `--node`, which has neither facts nor a sample.
-    fn unmatched_node(&self, name: &str) -> Option<Diagnostic> {
+    fn unmatched_node(
+        &self,
+        name: &str,
+        is_host: impl FnOnce(&[String]) -> bool,
+    ) -> Option<Diagnostic> {
         // With `--fact`, the user describes a new host.
         let classified = self.options.classified.as_deref();
         if !self.options.overrides.is_empty()
@@ -159,7 +163,7 @@ impl OpenSite {
                 .filter(|label| !label.contains(['=', ' ', ':']))
                 .map(String::from),
         );
-        if self.kind.answers_for(self, name, &known) {
+        if is_host(&known) {
             return None;
         }
         let message =

@@ -14,8 +14,8 @@ use strata_value::{Key, Map, Value};
 use super::classifier::{self, classify};
 use super::fleet::belongs;
 use super::new_host::{NewHost, merged, overridden, shaped_like};
-use super::{FactsFiles, Place, Reader, natural_order};
-use crate::OpenSite;
+use super::{FactsFiles, Place, Reader, is_stream, natural_order};
+use crate::{ChangeReach, OpenSite};
 
 /// The errors of a directory that is empty or holds something other than facts.
 const NOT_HOSTS: [&str; 2] = ["manifest-hosts", "facts-host"];
@@ -80,8 +80,37 @@ impl OpenSite {
         match self.hosts()? {
             SiteHosts { new: Some(new), .. } => Ok([new.clone()].into()),
             SiteHosts { all, samples, .. } if samples.is_empty() => self.selected(all),
-            SiteHosts { samples, .. } => self.kind.selected_samples(self, samples),
+            SiteHosts { samples, .. } => self.selected_samples(samples),
         }
+    }
+
+    /// Returns the selected hosts among those of some samples.
+    pub fn selected_samples(&self, samples: &[Sample]) -> Result<Arc<[Facts]>, Diagnostics> {
+        let hosts = self.kind.hosts_of_samples(self, samples)?;
+        self.selected(&hosts.all).map_err(|errors| {
+            let mut explained = Diagnostics::new();
+            explained.extend(errors.into_iter().map(|error| error.note(&hosts.note)));
+            explained
+        })
+    }
+
+    /// Lists all hosts whatever the options select, so that a key which `sops` encrypts for any of them is a secret.
+    pub(crate) fn hosts_for_sops(&self) -> Result<Arc<[Facts]>, Diagnostics> {
+        // A site with facts has no such rule, and may need its layers to find its hosts.
+        if self.about().has_facts {
+            return Ok(Arc::default());
+        }
+        match self.kind.hosts_of_all_environments(self)? {
+            Some(hosts) => Ok(hosts.into()),
+            None => Ok(Arc::clone(&self.hosts()?.all)),
+        }
+    }
+
+    /// Whether the hosts may differ after some changes.
+    pub fn has_new_hosts(&self, reach: &ChangeReach) -> bool {
+        // A pipe cannot be read again, so its hosts stay. Without facts, any file may make a host.
+        let is_pipe = self.options.facts.as_deref().is_some_and(is_stream);
+        !is_pipe && (reach.hosts || reach.all_facts || !self.about().has_facts)
     }
 
     /// Reads the files of facts. Without a default directory for them, there are no hosts.
@@ -243,7 +272,9 @@ impl OpenSite {
         }
         hosts.sort_by_cached_key(|host| natural_order(host_name(host)));
         let mut hosts = self.completed(hosts, &mut messages)?;
-        self.kind.assign_environments(self, &mut hosts);
+        if let Some(in_environments) = self.description.in_environments {
+            hosts = in_environments(&self.settings, &hosts);
+        }
         hosts.retain(|host| belongs(host.environment.as_deref(), environment));
         Ok((hosts, messages))
     }
@@ -267,7 +298,8 @@ impl OpenSite {
 
     /// The environment of the hosts that name none. Only Puppet has one.
     pub fn default_environment(&self) -> Option<&str> {
-        self.about().has_samples.then(|| self.environment().unwrap_or(DEFAULT_ENVIRONMENT))
+        let default = self.about().default_environment?;
+        Some(self.environment().unwrap_or(default))
     }
 
     /// The environment whose hosts alone count. With one tree, all hosts do.

@@ -11,7 +11,14 @@ use strata_site::Sample;
 use super::{OneHost, SiteHosts};
 use crate::OpenSite;
 
-/// The hosts of a site. The last part is only for a kind that [makes up samples](strata_site::About::has_samples).
+/// The result of [`HostSource::hosts_of_samples`].
+pub struct SampleHosts {
+    pub all: Arc<[Facts]>,
+    /// Says where they come from, for the error if a selection matches none.
+    pub note: String,
+}
+
+/// The hosts of a site. The last part is only for a kind that makes up samples if it has no facts.
 pub trait HostSource {
     /// Reads the hosts, with the messages about their files or about a guess. An `environment` may spare it some.
     fn read_hosts(
@@ -23,25 +30,22 @@ pub trait HostSource {
     /// Says how to get hosts.
     fn hint_for_hosts(&self, site: &OpenSite) -> Result<String, Diagnostics>;
 
-    /// Returns the host that has at most a name, and the facts of the command line.
-    fn host_without_facts(&self, site: &OpenSite) -> Result<OneHost, Diagnostics> {
+    /// Returns the one host that the options describe. It is never a sample: a variable that it lacks is undefined.
+    ///
+    /// `option` is the option that needs a single host, for the error if several are selected.
+    fn one_host(&self, site: &OpenSite, option: &str) -> Result<OneHost, Diagnostics> {
+        if let Some((host, warnings)) = site.host_with_facts(option)? {
+            return Ok((host.without_unknowns(), warnings));
+        }
         let mut host = Facts::default();
         if let Some(name) = site.options.select.name() {
-            site.check_name(name)?;
+            site.check_name(name, |_| false)?;
             host = host.with_name(name);
         }
         site.completed_one(host, Diagnostics::new())
     }
 
     // Environments.
-
-    /// Whether a fact gives each host its environment, so that `--environment` only selects hosts.
-    fn has_environment_fact(&self) -> bool {
-        false
-    }
-
-    /// Puts hosts into the environments that their complete facts name.
-    fn assign_environments(&self, _site: &OpenSite, _hosts: &mut Vec<Facts>) {}
 
     /// Lists the names that `--environment` can have.
     fn environments(&self, site: &OpenSite) -> Vec<String> {
@@ -85,26 +89,7 @@ pub trait HostSource {
         &self,
         site: &OpenSite,
         _samples: &[Sample],
-    ) -> Result<Arc<[Facts]>, Diagnostics> {
+    ) -> Result<SampleHosts, Diagnostics> {
         Err(site.no_hosts()?.into())
-    }
-
-    /// Returns the selected ones of those hosts.
-    fn selected_samples(
-        &self,
-        site: &OpenSite,
-        samples: &[Sample],
-    ) -> Result<Arc<[Facts]>, Diagnostics> {
-        site.selected(&self.hosts_of_samples(site, samples)?)
-    }
-
-    /// Whether a name that is not among the `known` ones is a host all the same.
-    fn answers_for(&self, _site: &OpenSite, _name: &str, _known: &[String]) -> bool {
-        false
-    }
-
-    /// Turns a sample into a host whose unknown variables are undefined.
-    fn without_unknowns(&self, _site: &OpenSite, host: Facts) -> Facts {
-        host.without_unknowns()
     }
 }

@@ -54,7 +54,7 @@ pub struct Usage {
     pub about: &'static About,
     /// What Strata looks for, to say that there is none.
     pub signs: &'static str,
-    /// The [options](Options::given) that it takes.
+    /// The options that it takes, among those that not every kind does. Most are [`Options::given`].
     pub options: &'static [&'static str],
     /// The help for any other option.
     pub instead_of_options: &'static str,
@@ -98,6 +98,11 @@ pub struct Unnamed {
 }
 
 impl Usage {
+    /// See [`OpenSite::kind_name`].
+    pub const fn kind_name(&self) -> &'static str {
+        self.about.name
+    }
+
     pub fn takes(&self, option: &str) -> bool {
         self.options.contains(&option)
     }

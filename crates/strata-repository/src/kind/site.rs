@@ -14,7 +14,7 @@ use strata_site::{About, AnyFleet, lint};
 
 use crate::lint::{LintOptions, Linted};
 use crate::lookup::{HostAnswers, LookupRequest};
-use crate::{DiffRequest, Editor, Follower, HostSource, OpenSite, Sides, SiteDiff};
+use crate::{DiffRequest, Editor, Follower, HostSource, OpenSite, Settings, Sides, SiteDiff};
 
 /// A site that was found. The defaults are for one whose fleet is a [`LayeredFleet`].
 ///
@@ -22,7 +22,8 @@ use crate::{DiffRequest, Editor, Follower, HostSource, OpenSite, Sides, SiteDiff
 pub trait SiteKind: HostSource + Editor + Follower + Any + Send + Sync {
     // What it consists of.
 
-    fn about(&self) -> &'static About;
+    /// Returns the facts about the site that stay the same until it is found again.
+    fn description(&self) -> Description;
 
     /// The directory that has its facts and its tests.
     fn home(&self) -> Result<PathBuf, Diagnostics>;
@@ -30,11 +31,6 @@ pub trait SiteKind: HostSource + Editor + Follower + Any + Send + Sync {
     /// Returns where `facts` or `tests` is by default.
     fn beside(&self, name: &str) -> Result<PathBuf, Diagnostics> {
         Ok(self.home()?.join(name))
-    }
-
-    /// Lists the files and directories that it reads, besides its home. The first is its main one.
-    fn inputs(&self) -> Vec<PathBuf> {
-        Vec::new()
     }
 
     /// Lists the directories whose untracked entries are installed, and so belong to every revision.
@@ -57,11 +53,11 @@ pub trait SiteKind: HostSource + Editor + Follower + Any + Send + Sync {
     /// Reads the layers of some hosts.
     fn layers(
         &self,
-        _site: &OpenSite,
+        site: &OpenSite,
         _reading: &Reading,
         _hosts: &Arc<[Facts]>,
     ) -> Result<LayeredFleet, Diagnostics> {
-        Err(Diagnostic::error("usage", format!("{} has no layers", self.about().title)).into())
+        Err(Diagnostic::error("usage", format!("{} has no layers", site.about().title)).into())
     }
 
     /// Returns the fleet of some hosts, or else of the selected ones. With `sops`, it decrypts all that the user has a key for.
@@ -86,13 +82,9 @@ pub trait SiteKind: HostSource + Editor + Follower + Any + Send + Sync {
         site.look_up_in_layers(host, request)
     }
 
-    /// Lists the resources that a plan of a host would have, if the kind [has plans](About::has_plans).
-    fn planned_resources(
-        &self,
-        _site: &OpenSite,
-        _host: &Facts,
-    ) -> Result<PlannedResources, Diagnostics> {
-        Ok(PlannedResources::default())
+    /// Returns the function that lists the resources of a host's plan, if the kind has plans.
+    fn planner(&self) -> Option<Planner> {
+        None
     }
 
     /// The rules for dotted keys.
@@ -123,15 +115,36 @@ pub trait SiteKind: HostSource + Editor + Follower + Any + Send + Sync {
     // What is wrong with it.
 
     fn lint(&self, site: &OpenSite, options: &LintOptions) -> Result<Linted, Diagnostics> {
-        crate::lint::layers::lint(site, options, &self.layer_checks().check)
+        crate::lint::layers::lint(site, options, &site.description.checks.check)
     }
+}
 
-    fn layer_checks(&self) -> LayerChecks {
-        LayerChecks::of(|_, _| lint::Report::default())
+/// See [`SiteKind::planner`].
+pub type Planner = fn(&OpenSite, &Facts) -> Result<PlannedResources, Diagnostics>;
+
+/// The result of [`SiteKind::description`].
+#[derive(Clone)]
+pub struct Description {
+    pub about: &'static About,
+    /// The files and directories that the site reads, besides its home. The first is its main one.
+    pub inputs: Vec<PathBuf>,
+    pub checks: LayerChecks,
+    /// Puts hosts into the environments that one of their facts names. With it, `--environment` only selects hosts.
+    pub in_environments: Option<InEnvironments>,
+}
+
+type InEnvironments = fn(&Settings, &[Facts]) -> Vec<Facts>;
+
+impl Description {
+    /// For a site without inputs and checks.
+    pub const fn of(about: &'static About) -> Self {
+        let checks = LayerChecks::of(|_, _| lint::Report::default());
+        Self { about, inputs: Vec::new(), checks, in_environments: None }
     }
 }
 
 /// How to lint and to fix the fleet from [`SiteKind::layers`].
+#[derive(Clone, Copy)]
 pub struct LayerChecks {
     pub check: fn(&LayeredFleet, &lint::Settings) -> lint::Report,
     /// Whether a [real](crate::real) path is code that gets the merged values, although lint may not read it.

@@ -73,7 +73,7 @@ pub(super) fn plan_layers(linter: &LayerLinter<'_>) -> Result<(Fixes, CheckedLay
     let mut read: BTreeSet<_> = checked.fleet.by_file.keys().map(real).collect();
     read.extend(checked.fleet.source_map().names().into_iter().map(real));
     let is_own =
-        |path: &Path| read.contains(path) || (linter.site.kind().layer_checks().is_own_code)(path);
+        |path: &Path| read.contains(path) || (linter.site.description.checks.is_own_code)(path);
     let mut mentions = Mentions::new(linter.site, &linter.repository, &is_own);
     let mut findings = 0;
     for _ in 0..MAX_ROUNDS {

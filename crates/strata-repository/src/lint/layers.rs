@@ -49,7 +49,7 @@ pub fn lint(
         return Err(Diagnostic::error("usage", "`--upgrade` needs a Puppet environment").into());
     }
     let home = site.home()?;
-    let mut inputs = site.kind().inputs();
+    let mut inputs = site.description.inputs.clone();
     inputs.push(home.clone());
     let config = real(&inputs[0]);
     let filter = Filter::new(site, options, vec![config.clone()])?;
@@ -181,7 +181,7 @@ impl LayerLinter<'_> {
         let site = self.site;
         // An older revision or the index may lack a host of the working tree.
         let mut hosts = hosts.to_vec();
-        hosts.retain(|host| (site.kind.layer_checks().has_host_in)(site, host, &*reading.files));
+        hosts.retain(|host| (site.description.checks.has_host_in)(site, host, &*reading.files));
         site.kind.layers(site, reading, &hosts.into())
     }
 

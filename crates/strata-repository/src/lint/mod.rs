@@ -82,7 +82,7 @@ impl LintedHosts {
         let selected = match site.new_host(&all, &samples)? {
             Some(new) => [new].into(),
             None if samples.is_empty() => site.selected(&all)?,
-            None => site.kind.selected_samples(site, &samples)?,
+            None => site.selected_samples(&samples)?,
         };
         Ok(Self { all, selected: Some(selected) })
     }

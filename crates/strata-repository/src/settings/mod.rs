@@ -59,14 +59,9 @@ impl Default for SiteSecrets {
 
 /// What a site file says to one kind.
 pub trait KindSettings: Any + Debug + Send + Sync {
-    /// Whether it names a site that leaves no room for another with facts.
-    fn names_site(&self) -> bool {
-        false
-    }
-
-    /// Whether it names a [real](crate::real) path as its site.
-    fn names(&self, _path: &Path) -> bool {
-        false
+    /// Lists the paths of the site that it names, if that leaves no room for another site with facts.
+    fn site_paths(&self) -> Vec<&str> {
+        Vec::new()
     }
 
     /// Says what the `new` site file changes for a site with facts.
@@ -140,7 +135,7 @@ impl Settings {
 
     /// Whether it names a site that leaves no room for another with facts.
     pub fn names_site(&self) -> bool {
-        self.of_kinds.iter().any(|part| part.names_site())
+        self.of_kinds.iter().any(|part| !part.site_paths().is_empty())
     }
 
     pub(crate) fn change_to(&self, new: &Self) -> SettingsChange {

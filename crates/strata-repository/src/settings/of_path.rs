@@ -32,7 +32,7 @@ impl Settings {
 
     fn names(&self, path: &Path) -> bool {
         let path = real(path);
-        self.of_kinds.iter().any(|part| part.names(&path))
+        self.of_kinds.iter().flat_map(|part| part.site_paths()).any(|named| real(named) == path)
     }
 }
 

@@ -26,6 +26,7 @@ pub(super) const MAX_UNFOLDED: usize = 10;
 
 pub(super) struct CatalogView<'c> {
     context: Context<'c>,
+    fleet: &'c Fleet,
     host: HostId,
     /// The error is a [`State::Failed`].
     catalog: Result<HostCatalog, State>,
@@ -35,7 +36,11 @@ pub(super) struct CatalogView<'c> {
 }
 
 impl<'c> CatalogView<'c> {
-    pub(super) fn new(context: Context<'c>, fleet: &Fleet, host: HostId) -> Result<Self, Problem> {
+    pub(super) fn new(
+        context: Context<'c>,
+        fleet: &'c Fleet,
+        host: HostId,
+    ) -> Result<Self, Problem> {
         let catalog = fleet.catalog_or_failure(host);
         let words = context.words();
         let resources = catalog.iter().flat_map(|it| &it.catalog.resources).enumerate();
@@ -51,7 +56,7 @@ impl<'c> CatalogView<'c> {
             found.len(),
             if context.is_api() { RESOURCES } else { FOLDED_RESOURCES },
         )?;
-        Ok(Self { context, host, catalog, shown: found[paging.range()].to_vec(), paging })
+        Ok(Self { context, fleet, host, catalog, shown: found[paging.range()].to_vec(), paging })
     }
 
     fn resources<'s>(&self, catalog: &'s HostCatalog) -> Vec<&'s Resource> {
@@ -70,10 +75,8 @@ impl<'c> CatalogView<'c> {
         };
         // A `Concat` has a `Concat_file`, which shows the file.
         let has_file = resource.ty != "Concat" && resource.parameter("content").is_none();
-        let file = match site.fleet.downcast::<Fleet>() {
-            Some(fleet) if has_file => catalog.file_of(fleet.tree(self.host), resource),
-            _ => None,
-        };
+        let file =
+            if has_file { catalog.file_of(self.fleet.tree(self.host), resource) } else { None };
         let title = html! {
             span {
                 b.mono { (html::wrapping(&resource.reference())) }

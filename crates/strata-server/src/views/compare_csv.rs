@@ -2,6 +2,7 @@
 
 use strata_repository::SiteDiff;
 use strata_site::diff::Change;
+use strata_site::diff::layout::LayoutOptions;
 use strata_site::model::spreadsheet::Cell;
 use strata_site::{HostId, records};
 
@@ -17,6 +18,7 @@ pub(super) fn table(context: Context<'_>, result: &SiteDiff, sides: [&str; 2]) -
     let diff = &result.diff;
     let words = context.words();
     let is_between = result.pair.is_some();
+    let options = result.layout_options(&context.site().checkout.site, is_between);
     let names_of = |hosts: &[HostId]| {
         if is_between {
             return Cell::joined(sides);
@@ -30,13 +32,13 @@ pub(super) fn table(context: Context<'_>, result: &SiteDiff, sides: [&str; 2]) -
             if part == Part::NoEffect {
                 remarks.push("no effect".to_owned());
             }
-            table.push(row(context, change, &remarks, names_of(&group.hosts)));
+            table.push(row(&options, change, &remarks, names_of(&group.hosts)));
         }
     }
     for remainder in &diff.remainders {
         let remark = [format!("{}: {}", remainder.title(), remainder.subject)];
         for change in remainder.changes.iter().filter(|change| matches(change, &words)) {
-            table.push(row(context, change, &remark, Cell::default()));
+            table.push(row(&options, change, &remark, Cell::default()));
         }
     }
 
@@ -58,17 +60,16 @@ pub(super) fn table(context: Context<'_>, result: &SiteDiff, sides: [&str; 2]) -
     for note in result.notes.iter().chain(&diff.notes()) {
         add_note("", &note.message, Cell::default());
     }
-    let options = result.layout_options(&context.site().checkout.site, is_between);
     add_note("", &diff.layout(&options).headline, Cell::default());
     table
 }
 
-fn row(context: Context<'_>, change: &Change, remarks: &[String], hosts: Cell) -> [Cell; 7] {
+fn row(options: &LayoutOptions<'_>, change: &Change, remarks: &[String], hosts: Cell) -> [Cell; 7] {
     let edit = &change.edit;
     let locations =
         if change.new_locations.is_empty() { &change.old_locations } else { &change.new_locations };
     [
-        edit.printed_path(context.site().fleet.about().has_plans).as_str().into(),
+        edit.printed_path(options.has_plans()).as_str().into(),
         cell_of_fact(Some(records::kind(edit.kind))),
         Cell::from(&edit.old),
         Cell::from(&edit.new),

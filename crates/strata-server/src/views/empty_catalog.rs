@@ -18,8 +18,7 @@ pub(super) fn explanation(context: Context<'_>, host: HostId, catalog: &HostCata
     if catalog.catalog.resources.iter().any(|it| it.ty != "Class") {
         return html! {};
     }
-    let fleet = &context.site().fleet;
-    if !fleet.about().has_classes || !fleet.has_catalogs() {
+    if context.site().fleet.contents().is_none() {
         let text = "The site has no main manifest, such as `manifests/site.pp`. If a node classifier chooses the classes, pass `--classified`.";
         return html! { h2 { "Why it is empty" } p { (html::prose(text)) } };
     }

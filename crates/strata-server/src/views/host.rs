@@ -23,7 +23,6 @@ use crate::html::{self, Page, count, thousands};
 use crate::new_host::is_description;
 use crate::problem::Problem;
 use crate::slow::Plan;
-use crate::snapshot::Snapshot;
 
 /// The lines of the tree on one page.
 const TREE_LINES: usize = 300;
@@ -60,12 +59,8 @@ impl<'c> HostView<'c> {
         let failure = fleet.failure(id);
         let levels = fleet.levels(id);
         let site = context.site();
-        let plan = if fleet.about().has_plans && context.form != Form::Json {
-            Some(site.plan(id))
-        } else {
-            None
-        };
         if context.form != Form::Json {
+            let plan = site.plan(id);
             // A page can fill in the resources later, but a download cannot.
             if let Some(Err(problem)) = plan.as_ref().filter(|_| context.is_api()) {
                 return Err(problem.clone());
@@ -95,7 +90,7 @@ impl<'c> HostView<'c> {
             let doubts = Doubts::in_list(site, id, key, merge.as_ref());
             keys.push(KeyRow { key: key.as_str(), state, locations, doubts });
         }
-        Ok(Self { context, id, keys, tree: None, plan, paging, levels, failure })
+        Ok(Self { context, id, keys, tree: None, plan: None, paging, levels, failure })
     }
 
     /// Lists the resources of a stack that pass the filter.
@@ -183,7 +178,8 @@ impl<'c> HostView<'c> {
         let mut variables = fleet.variables();
         variables.retain(|name| fleet.variable(self.id, name).as_ref() != Some(&own_name));
         // The levels below have the files of an environment.
-        variables.retain(|name| *name != "facts.files" || fleet.about().has_facts);
+        variables
+            .retain(|name| *name != "facts.files" || !fleet.about().host_variables.contains(name));
         // `facts.os.family` and `::os.family` are one fact.
         let mut shown = BTreeSet::new();
         variables.retain(|name| {
@@ -245,8 +241,7 @@ impl<'c> HostView<'c> {
     }
 
     fn place(&self, Place { name, file, keys, .. }: &Place) -> Html {
-        // Plain settings nest below a few root keys, so their number says little.
-        let counts_keys = !self.context.site().fleet.about().is_plain();
+        let counts_keys = self.context.site().fleet.counts_root_keys();
         html! {
             @if let Some(path) = file {
                 p { a.mono href=(Route::File(path.clone())) { (html::wrapping(name)) } @if counts_keys { " " span.soft { (count(*keys, "key")) } } }
@@ -267,10 +262,10 @@ impl View for HostView<'_> {
             h1 { (html::wrapping(name)) }
             p.sub {
                 @if tree.found_count < tree.leaf_count { (thousands(tree.found_count)) " of " }
-                (count(tree.leaf_count, "value")) @if site.fleet.about().has_classes { " in " (site.environment(self.id)) } " · "
-                @if let Some(words) = catalog_words(site) { a href=(Route::Catalog(name.into())) { (words) } " · " }
+                (count(tree.leaf_count, "value")) @if site.fleet.about().default_environment.is_some() { " in " (site.environment(self.id)) } " · "
+                @if let Some(words) = site.fleet.contents() { a href=(Route::Catalog(name.into())) { (words) } " · " }
                 a href=(Route::CompareHosts.with("a", name)) { "compare with another " (site.noun()) }
-                @if site.fleet.about().has_facts && !is_description(name) && !host_label(name).contains(' ') { " · " a href=(Route::NewHost.with("model", host_label(name))) { "a new host like this" } }
+                @if site.takes_new_hosts() && !is_description(name) && !host_label(name).contains(' ') { " · " a href=(Route::NewHost.with("model", host_label(name))) { "a new host like this" } }
                 " · " (self.context.csv_link())
             }
             (environments::choice(self.context, self.id, Route::Host))
@@ -280,7 +275,7 @@ impl View for HostView<'_> {
             (self.paging.links(address))
             (self.resources())
         };
-        let column = if site.fleet.about().has_plans { self.side_of_stack() } else { self.side() };
+        let column = if self.plan.is_some() { self.side_of_stack() } else { self.side() };
         Page::new(name, main).beside(column)
     }
 
@@ -340,10 +335,4 @@ impl View for HostView<'_> {
         }
         Some(table)
     }
-}
-
-/// Names what the page of a catalog has, if the kind has such a page.
-fn catalog_words(site: &Snapshot) -> Option<&'static str> {
-    let about = site.fleet.about();
-    (about.always_has_contents || site.fleet.has_catalogs()).then_some(about.contents)
 }

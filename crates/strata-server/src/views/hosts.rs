@@ -78,7 +78,7 @@ impl<'c> HostList<'c> {
         let site = self.context.site();
         let Some(value) = site.fleet.variable(host, variable) else { return false };
         // The files of an environment are all that there is to say about it.
-        (value.as_seq().is_none() || !site.fleet.about().has_facts)
+        (value.as_seq().is_none() || site.fleet.about().host_variables.contains(&variable))
             && value.as_str() != Some(site.name(host))
     }
 
@@ -107,7 +107,7 @@ impl View for HostList<'_> {
             " · " a href=(Route::Keys) { (count(site.keys.len(), "key")) }
             " in " a href=(Route::Files) { (count(site.files.len(), "file")) }
             @if site.host_names.len() > 1 { " · " a href=(Route::Table) { "how they differ" } }
-            @if site.fleet.about().has_facts { " · " a href=(Route::NewHost) { "try a new host" } }
+            @if site.takes_new_hosts() { " · " a href=(Route::NewHost) { "try a new host" } }
             " · " (context.csv_link())
         };
         let page = form(context, &summary);
@@ -129,7 +129,7 @@ impl View for HostList<'_> {
                                 @if has_environments { td { (fact(site, *host, "environment", Some(&Value::string(site.environment(*host))))) } }
                                 @for name in &columns { td { (fact(site, *host, name, site.fleet.variable(*host, name).as_ref())) } }
                                 @if has_samples {
-                                    td { @if let Some(path) = self.context.site().first_file(*host) { (html::file_link(&path)) } }
+                                    td { @if let Some(path) = self.context.site().checkout.first_file(*host) { (html::file_link(&path)) } }
                                     td { (thousands(site.fleet.keys_of(*host).len())) }
                                 }
                             }
@@ -177,7 +177,7 @@ impl View for HostList<'_> {
             ];
             row.extend(variables.iter().map(|name| cell_of_fact(site.fleet.variable(host, name))));
             if has_samples {
-                row.push(Cell::joined(site.first_file(host)));
+                row.push(Cell::joined(site.checkout.first_file(host)));
                 row.push(Cell::count(site.fleet.keys_of(host).len()));
             }
             table.push(row);

@@ -143,8 +143,8 @@ fn catalog_view<'c>(context: Context<'c>, host: HostId) -> Result<Box<dyn View +
     if let Some(puppet) = fleet.downcast() {
         return Ok(Box::new(catalog::CatalogView::new(context, puppet, host)?));
     }
-    if fleet.about().has_plans {
-        return Ok(Box::new(planned::PlanView::new(context, host)?));
+    if let Some(plan) = context.site().plan(host) {
+        return Ok(Box::new(planned::PlanView::new(context, host, plan?)?));
     }
     let layers: &strata_site::layers::LayeredFleet =
         fleet.downcast().expect("each kind but Puppet has a table of layers");

@@ -50,6 +50,7 @@ pub(super) fn neighbors(site: &Snapshot, host: HostId, root: &str) -> Html {
     };
 
     let name = site.name(host);
+    let has_classes = keys.iter().any(|key| !key.class.is_empty());
     html! {
         nav.neighbors aria-label={ "Keys of this " (site.noun()) } {
             a href=(Route::Host(name.into())) {
@@ -58,7 +59,7 @@ pub(super) fn neighbors(site: &Snapshot, host: HostId, root: &str) -> Html {
             @for group in shown.chunk_by(|a, b| a.class == b.class) {
                 @let class = group[0].class;
                 @if !class.is_empty() { h2 { (wrapping(class)) } }
-                @else if site.fleet.about().has_classes { h2 { "without a class" } }
+                @else if has_classes { h2 { "without a class" } }
                 @for key in group {
                     @let route = Route::Key(name.into(), key.whole.into());
                     a href=(route) rel=[relation(key)] aria-current=[(*key == own).then_some("page")] { (key.parameter) }

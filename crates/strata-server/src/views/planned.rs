@@ -27,8 +27,11 @@ pub(super) struct PlanView<'c> {
 }
 
 impl<'c> PlanView<'c> {
-    pub(super) fn new(context: Context<'c>, host: HostId) -> Result<Self, Problem> {
-        let plan = context.site().plan(host)?;
+    pub(super) fn new(
+        context: Context<'c>,
+        host: HostId,
+        plan: Arc<Plan>,
+    ) -> Result<Self, Problem> {
         let words = context.words();
         let mut found = Vec::new();
         for (position, resource) in plan.iter().flat_map(|all| &all.resources).enumerate() {

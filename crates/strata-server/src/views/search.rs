@@ -167,7 +167,7 @@ impl<'c> SiteMatches<'c> {
         // The sort is stable, so among equals, keys stay ahead of hosts and files.
         matches.sort_by_key(|it| it.rank);
         if is_wanted(Kind::NewHost)
-            && site.fleet.about().has_facts
+            && site.takes_new_hosts()
             && is_description(text)
             && new_host::parse(text).is_ok()
             && site.find_host(text).is_none()

@@ -84,12 +84,8 @@ pub(super) fn host_page(name: String) -> Address {
 pub(super) fn filter(context: Context<'_>) -> Html {
     let site = context.site();
     let by_name = format!("Filter the {}s by name", site.noun());
-    let condition = if site.fleet.about().has_facts {
-        "Where, such as facts.role == \"web\""
-    } else {
-        "Where, such as name endsWith \"live\""
-    };
-    crate::html::filter(context.address, &[("q", &by_name), ("where", condition)])
+    let condition = format!("Where, such as {}", site.fleet.about().condition_example);
+    crate::html::filter(context.address, &[("q", &by_name), ("where", &condition)])
 }
 
 /// Applies `q`, and `node` and `where` as the command line does. The hosts are in ascending order.

@@ -20,11 +20,6 @@ pub trait AnyFile: Sync {
     /// Lists the hosts that read the file, in ascending order.
     fn readers(&self) -> Vec<HostId>;
 
-    /// Whether it is the lowest level of hosts that have other files, such as the base of plain settings.
-    fn is_base(&self) -> bool {
-        false
-    }
-
     /// Returns the errors and warnings of reading the file.
     fn messages(&self) -> Report;
 

@@ -17,11 +17,13 @@ use strata_lookup::{Dialect, Explanation, Facts, LookupKey, Query, Terms, Unknow
 use strata_value::{Origin, Value};
 
 use crate::diff::Diff;
+use crate::model::marks::has_leaf;
+use crate::model::spreadsheet::is_unknown;
 use crate::model::{
     About, Cause, Doubt, Error, HostId, Location, Row, SecretInputs, State, host_name,
 };
 use crate::secrets::{PublishingFilter, place_of};
-use crate::test::catalog::TestedCatalog;
+use crate::test::catalog::TestedCatalogs;
 use crate::{AnyFile, LevelOfHost};
 use asked::{Asked, Merging};
 use code::{Call, Parameter};
@@ -84,16 +86,13 @@ pub trait AnyFleet: Any + Send + Sync {
     /// Lists where a root key is written, in the data that some host reads.
     fn definitions(&self, key: &str) -> Vec<Location>;
 
-    /// Lists the lines that read some root keys, if the kind can tell.
-    fn readers_of<'k>(&self, _keys: &[&'k str]) -> Vec<(&'k str, Location)> {
-        Vec::new()
+    /// Names what the hosts have besides their keys, if they have anything.
+    fn contents(&self) -> Option<&'static str> {
+        self.about().contents
     }
 
-    /// Whether hosts have resources besides their keys.
-    fn has_catalogs(&self) -> bool;
-
-    /// Evaluates a host for the tests of its resources.
-    fn tested_catalog(&self, host: HostId) -> Result<Box<dyn TestedCatalog + '_>, Diagnostics>;
+    /// Does the work that all catalogs share, and returns a function that evaluates a host for the tests of its resources.
+    fn tested_catalogs(&self) -> TestedCatalogs<'_>;
 
     /// Shows a filter all values, so that it learns which are secrets.
     fn add_secrets(&self, filter: &mut PublishingFilter);
@@ -118,9 +117,6 @@ pub trait AnyFleet: Any + Send + Sync {
         None
     }
 
-    /// Does the work that all catalogs share, before threads ask for them.
-    fn prepare_catalogs(&self) {}
-
     /// Whether the hosts are made up, because the site has no facts.
     fn has_samples(&self) -> bool {
         false
@@ -129,11 +125,6 @@ pub trait AnyFleet: Any + Send + Sync {
     /// The rules for its dotted keys.
     fn dialect(&self) -> Dialect {
         Dialect::Hiera
-    }
-
-    /// Returns a key as the files have it. For stacks, `var.size` is `size`.
-    fn own_key(&self, key: &LookupKey) -> LookupKey {
-        key.clone()
     }
 
     /// Lists the names of the facts below a path, for any host.
@@ -226,6 +217,16 @@ impl dyn AnyFleet {
     /// Like `noun`, but a sample is simply a host.
     pub fn plain_noun(&self) -> &'static str {
         self.about().noun
+    }
+
+    /// Whether the names of the hosts leave out their environments, so that a list should show those.
+    pub fn shows_environments(&self) -> bool {
+        self.about().has_facts
+    }
+
+    /// Whether a value has a placeholder for something that only a plan can tell.
+    pub(crate) fn has_placeholder_in(&self, value: &Value) -> bool {
+        self.about().has_placeholders && has_leaf(value, &is_unknown)
     }
 
     /// Whether some host has the root of a key.

@@ -12,11 +12,7 @@ impl dyn AnyFleet {
     /// Reads a key or a path that a user has typed. If the text can mean several, it takes one that some host has.
     pub fn typed_key(&self, text: &str) -> Result<LookupKey, Box<Diagnostic>> {
         let key = LookupKey::parse_typed(text, self.dialect(), |key| self.has_value(key))?;
-        // Puppet takes no root key with dots unless it is quoted, so only other kinds do.
-        if self.about().has_classes
-            || self.about().variable_prefix.is_some()
-            || key.segments().is_empty()
-        {
+        if !self.takes_dots_in_root_keys() || key.segments().is_empty() {
             return Ok(key);
         }
         for (end, _) in text.match_indices(['.', '[']).skip(1).chain([(text.len(), "")]) {

@@ -12,7 +12,7 @@ use super::{Choice, Keys, LayeredFleet};
 use crate::fleet::asked::{Asked, Merging};
 use crate::model::{About, Doubt, Error, HostId, Location, State};
 use crate::secrets::PublishingFilter;
-use crate::test::catalog::TestedCatalog;
+use crate::test::catalog::TestedCatalogs;
 use crate::{AnyFile, AnyFleet, LevelName, LevelOfHost, Place};
 
 struct Question<'f> {
@@ -61,8 +61,17 @@ impl LayeredFleet {
         }
     }
 
+    /// Whether hosts have resources besides their keys.
+    pub fn has_catalogs(&self) -> bool {
+        self.table.rules.has_catalogs
+    }
+
     pub(crate) fn has_free_keys(&self) -> bool {
         self.table.rules.keys == Keys::Free
+    }
+
+    fn layered_file(&self, path: &str) -> Option<File<'_>> {
+        Some(File { fleet: self, layers: self.by_file.get(path)? })
     }
 
     pub(super) fn level_name(&self, level: usize) -> LevelName<'_> {
@@ -72,6 +81,80 @@ impl LayeredFleet {
             function: if self.table.rules.keys == Keys::OfDocument { "section" } else { "layer" },
             is_known: true,
         }
+    }
+}
+
+/// The questions that only a table of layers has an answer to. Any other fleet has nothing to add.
+impl dyn AnyFleet {
+    fn layers(&self) -> Option<&LayeredFleet> {
+        self.downcast()
+    }
+
+    /// Returns a key as the files have it. For stacks, `var.size` is `size`.
+    pub fn own_key(&self, key: &LookupKey) -> LookupKey {
+        self.layers().map_or_else(|| key.clone(), |layers| layers.own_key(key).into_owned())
+    }
+
+    /// Whether users may write a root key with dots without quoting it. Puppet and Terraform need the quotes.
+    pub(crate) fn takes_dots_in_root_keys(&self) -> bool {
+        self.layers().is_some_and(|layers| layers.about.variable_prefix.is_none())
+    }
+
+    /// Whether the number of a file's root keys says much. Plain settings nest below a few root keys.
+    pub fn counts_root_keys(&self) -> bool {
+        !self.about().is_plain
+    }
+
+    /// Lists the lines that read some root keys.
+    pub(crate) fn readers_of<'k>(&self, keys: &[&'k str]) -> Vec<(&'k str, Location)> {
+        self.layers().map_or_default(|layers| layers.table.form.readers_of(keys))
+    }
+
+    /// Whether a file is the lowest level of hosts that have other files, such as the base of plain settings.
+    pub(crate) fn is_base(&self, path: &str) -> bool {
+        let file = self.layers().and_then(|layers| layers.layered_file(path));
+        file.is_some_and(|file| file.is_base())
+    }
+
+    /// Lists the files that may have values, but are not among the [`AnyFleet::files`].
+    pub(crate) fn unlisted_files(&self) -> Vec<String> {
+        let Some(layers) = self.layers() else { return Vec::new() };
+        // A stack that does not load has no layers at all.
+        let errors = layers.all_hosts().into_iter().filter_map(|host| self.failure(host));
+        let mut broken: BTreeSet<_> =
+            errors.filter_map(|error| Some(error.location.clone()?.file)).collect();
+        broken.retain(|file| self.file(file).is_none());
+        broken.into_iter().chain(layers.table.form.skipped_files()).collect()
+    }
+
+    /// Lists the files that a guess cannot place, and that would change one of some root keys. Without keys, it lists all.
+    pub fn unplaced_files(&self, keys: &BTreeSet<&str>) -> BTreeSet<&String> {
+        let mut files = BTreeSet::new();
+        let Some(layers) = self.layers() else { return files };
+        for host in layers.all_hosts() {
+            let Ok(values) = layers.result(host) else { continue };
+            for other in layers.alternatives(host) {
+                let differs =
+                    |key: &&str| values.get(Key::new(key)) != other.values.get(Key::new(key));
+                if keys.is_empty() || keys.iter().any(differs) {
+                    files.extend(&other.files);
+                }
+            }
+        }
+        files
+    }
+
+    /// Lists the root keys that a host has or may have, if that takes no evaluation.
+    ///
+    /// Returns `None` for a host that fails, because each of its lookups has a result.
+    pub(crate) fn free_keys_of(&self, host: HostId) -> Option<impl Iterator<Item = Key>> {
+        let layers = self.layers()?;
+        if !layers.has_free_keys() || layers.table.rules.is_evaluated {
+            return None;
+        }
+        let values = layers.result(host).as_ref().ok()?;
+        let possible = layers.alternatives(host).iter().flat_map(|other| &other.values);
+        Some(values.iter().chain(possible).map(|entry| entry.key))
     }
 }
 
@@ -173,7 +256,7 @@ impl AnyFleet for LayeredFleet {
     }
 
     fn variables(&self) -> Vec<&str> {
-        if self.about.is_plain() {
+        if self.about.is_plain {
             return [&variables_of_patterns(&self.hosts), self.about.host_variables].concat();
         }
         if !self.about.has_facts {
@@ -200,7 +283,7 @@ impl AnyFleet for LayeredFleet {
     }
 
     fn file(&self, path: &str) -> Option<Box<dyn AnyFile + '_>> {
-        Some(Box::new(File { fleet: self, layers: self.by_file.get(path)? }))
+        Some(Box::new(self.layered_file(path)?))
     }
 
     fn definitions(&self, key: &str) -> Vec<Location> {
@@ -215,25 +298,15 @@ impl AnyFleet for LayeredFleet {
         all
     }
 
-    fn readers_of<'k>(&self, keys: &[&'k str]) -> Vec<(&'k str, Location)> {
-        self.table.form.readers_of(keys)
-    }
-
-    fn has_catalogs(&self) -> bool {
-        self.table.rules.has_catalogs
-    }
-
-    fn tested_catalog(&self, host: HostId) -> Result<Box<dyn TestedCatalog + '_>, Diagnostics> {
-        self.result(host).as_ref().map_err(Clone::clone)?;
-        self.table.form.tested_catalog(self, host)
+    fn tested_catalogs(&self) -> TestedCatalogs<'_> {
+        Box::new(|host| {
+            self.result(host).as_ref().map_err(Clone::clone)?;
+            self.table.form.tested_catalog(self, host)
+        })
     }
 
     fn add_secrets(&self, filter: &mut PublishingFilter) {
         filter.add_layers(self);
-    }
-
-    fn own_key(&self, key: &LookupKey) -> LookupKey {
-        self.own_key(key).into_owned()
     }
 }
 

@@ -38,6 +38,19 @@ impl<'f> File<'f> {
             && Format::of(text) != Format::Toml
     }
 
+    /// Whether it is the lowest level of a host that has other files too.
+    pub(super) fn is_base(&self) -> bool {
+        let is_own = |layer: LayerId| self.layers.contains(&layer);
+        let start = self.fleet.table.levels.iter().take_while(|level| level.is_code).count();
+        let is_lowest_of_several = |host: HostId| {
+            let choices = &self.fleet.table.choices[host as usize][start..];
+            let Some((lowest, higher)) = choices.split_first() else { return false };
+            lowest.layer().is_some_and(is_own)
+                && higher.iter().filter_map(Choice::layer).any(|layer| !is_own(layer))
+        };
+        self.readers().into_iter().any(is_lowest_of_several)
+    }
+
     fn line_of(&self, entry: &Entry) -> usize {
         self.fleet.location_of(entry).map_or(1, |location| location.line)
     }
@@ -68,18 +81,6 @@ impl AnyFile for File<'_> {
         hosts.sort_unstable();
         hosts.dedup();
         hosts
-    }
-
-    fn is_base(&self) -> bool {
-        let is_own = |layer: LayerId| self.layers.contains(&layer);
-        let start = self.fleet.table.levels.iter().take_while(|level| level.is_code).count();
-        let is_lowest_of_several = |host: HostId| {
-            let choices = &self.fleet.table.choices[host as usize][start..];
-            let Some((lowest, higher)) = choices.split_first() else { return false };
-            lowest.layer().is_some_and(is_own)
-                && higher.iter().filter_map(Choice::layer).any(|layer| !is_own(layer))
-        };
-        self.readers().into_iter().any(is_lowest_of_several)
     }
 
     fn messages(&self) -> Report {

@@ -6,7 +6,6 @@ use strata_guess::Secrets;
 use strata_value::{Marks, SecretTrail, Value};
 
 use super::LayeredFleet;
-use crate::fleet::AnyFleet as _;
 use crate::model::hosts::by_columns;
 use crate::model::marks::{hidden_if, replace_leaves};
 use crate::model::{HostId, Row, State, parallel};

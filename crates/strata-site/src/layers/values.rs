@@ -8,7 +8,6 @@ use strata_merge::{Log, Strategy};
 use strata_value::{Capsule, CapsuleData, Entry, Key, Kind, Map, Marks, Origin, Value};
 
 use super::{LayerId, LayeredFleet, RootKey};
-use crate::fleet::AnyFleet as _;
 use crate::model::hosts::{by_columns, numbered};
 use crate::model::marks::{hidden_if, replace_leaves};
 use crate::model::{HostId, State};

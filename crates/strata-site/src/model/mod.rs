@@ -21,7 +21,7 @@ pub mod spreadsheet;
 pub mod state;
 pub mod text;
 
-pub use about::About;
+pub use about::{About, ResourceSyntax};
 pub use assumption::Assumption;
 pub use doubt::{Cause, Doubt, HostAnswer, Variant};
 pub use hosts::{HostId, host_label};

@@ -8,7 +8,7 @@ mod words;
 use strata_diagnostics::did_you_mean;
 
 pub use keys::{find_keys, find_readers};
-pub use reach::{ValueReach, unplaced_files};
+pub use reach::ValueReach;
 pub use values::{FoundValue, MAX_LOOKUPS, ValueIndex};
 pub use words::{Rank, Words};
 

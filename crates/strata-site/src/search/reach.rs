@@ -3,18 +3,17 @@
 //! A host gets a value if some part of its result starts at the same place of the same file. A higher
 //! level that repeats the value overrides it too.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeMap;
 use std::fmt::Write as _;
 use std::sync::Arc;
 
 use hashbrown::HashMap;
 use strata_diagnostics::{SourceFile, SourceMap, count};
 use strata_lookup::LookupKey;
-use strata_value::{Key, Origin};
+use strata_value::Origin;
 
 use super::FoundValue;
 use crate::AnyFleet;
-use crate::layers::LayeredFleet;
 use crate::model::records::{Field, number};
 use crate::model::{HostId, State, parallel};
 
@@ -77,22 +76,6 @@ impl ValueReach {
         }
         all
     }
-}
-
-/// Lists the files that a guess cannot place, and that would change one of some root keys. Without keys, it lists all.
-pub fn unplaced_files<'f>(fleet: &'f dyn AnyFleet, keys: &BTreeSet<&str>) -> BTreeSet<&'f String> {
-    let mut files = BTreeSet::new();
-    let Some(fleet) = fleet.downcast::<LayeredFleet>() else { return files };
-    for host in fleet.all_hosts() {
-        let Ok(values) = fleet.result(host) else { continue };
-        for other in fleet.alternatives(host) {
-            let differs = |key: &&str| values.get(Key::new(key)) != other.values.get(Key::new(key));
-            if keys.is_empty() || keys.iter().any(differs) {
-                files.extend(&other.files);
-            }
-        }
-    }
-    files
 }
 
 /// `readers` has the hosts of each file, in ascending order.

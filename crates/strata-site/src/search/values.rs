@@ -12,7 +12,6 @@ use strata_value::{Origin, Step, Value};
 use super::{Rank, Words};
 use crate::AnyFleet;
 use crate::fleet::listing::{RootValue, line_in};
-use crate::layers::LayeredFleet;
 use crate::model::marks::redacted;
 use crate::model::paths::{PartName, members_of};
 use crate::model::records::{self, Field};
@@ -158,14 +157,7 @@ impl ValueIndex {
                 None => index.unread.push(path.to_owned()),
             }
         }
-        // A stack that does not load has no layers at all.
-        if let Some(layers) = fleet.downcast::<LayeredFleet>() {
-            let errors = layers.all_hosts().into_iter().filter_map(|host| fleet.failure(host));
-            let files: BTreeSet<_> =
-                errors.filter_map(|it| Some(it.location.clone()?.file)).collect();
-            index.unread.extend(files.into_iter().filter(|file| fleet.file(file).is_none()));
-            index.unread.extend(layers.table.form.skipped_files());
-        }
+        index.unread.extend(fleet.unlisted_files());
         index.add_resolved(fleet);
         index
     }

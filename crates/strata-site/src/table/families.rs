@@ -30,20 +30,14 @@ impl HostFamilies {
         Self { families, alone: Vec::new(), failing }
     }
 
-    /// Hosts with facts are one family. Others are one if their names agree up to the last colon, as
-    /// `api:live` and `api:test` do, or else if they share half of their keys.
+    /// Groups the hosts by [their names](crate::About::family_of), as with `api:live` and `api:test`.
+    /// The remaining hosts are one family if they share half of their keys.
     pub fn of_fleet(fleet: &dyn AnyFleet) -> Self {
         let all = Self::of_selection(fleet, 0..fleet.hosts().len() as HostId);
-        if fleet.about().has_facts {
-            return all;
-        }
         let names = fleet.names();
         let mut by_start: BTreeMap<&str, Vec<HostId>> = BTreeMap::new();
         for &host in all.families.iter().flatten() {
-            let name = names[host as usize];
-            // Settings with one base leave its directory out of the names.
-            let without_colon = if fleet.about().has_plans { name } else { "" };
-            let start = name.rsplit_once(':').map_or(without_colon, |(start, _)| start);
+            let start = (fleet.about().family_of)(names[host as usize]);
             by_start.entry(start).or_default().push(host);
         }
         let (mut families, singles): (Vec<_>, Vec<_>) =

@@ -25,7 +25,6 @@ use strata_value::{Key, Value};
 
 use crate::AnyFleet;
 use crate::fleet::asked::Merging;
-use crate::layers::LayeredFleet;
 use crate::model::hosts::{gather, numbered, numbered_by_sets};
 use crate::model::records::{self, Field};
 use crate::model::{Cause, Doubt, HostAnswer, HostId, Location, State, parallel};
@@ -200,19 +199,15 @@ impl TableCell {
 ///
 /// Returns `None` if that is not known, or if no table is small enough to gain from it.
 fn tables_by_key(fleet: &dyn AnyFleet, tables: &[Vec<HostId>]) -> Option<HashMap<Key, Vec<usize>>> {
-    let fleet = fleet.downcast::<LayeredFleet>()?;
-    let has_small_table = tables.iter().any(|hosts| are_few(hosts.len(), fleet.hosts.len()));
-    if !has_small_table || !fleet.has_free_keys() || fleet.table.rules.is_evaluated {
+    let has_small_table = tables.iter().any(|hosts| are_few(hosts.len(), fleet.hosts().len()));
+    if !has_small_table {
         return None;
     }
     let mut by_key: HashMap<Key, Vec<usize>> = HashMap::new();
     for (position, hosts) in tables.iter().enumerate() {
         for &host in hosts {
-            // A host that fails has each key.
-            let values = fleet.result(host).as_ref().ok()?;
-            let possible = fleet.alternatives(host).iter().flat_map(|other| &other.values);
-            for entry in values.iter().chain(possible) {
-                let positions = by_key.entry(entry.key).or_default();
+            for key in fleet.free_keys_of(host)? {
+                let positions = by_key.entry(key).or_default();
                 if positions.last() != Some(&position) {
                     positions.push(position);
                 }
@@ -354,7 +349,10 @@ fn own_files<'f>(
 ) -> Vec<HashSet<&'f str>> {
     let mut own_files = vec![HashSet::new(); table_count];
     for path in fleet.files() {
-        let Some(file) = fleet.file(path).filter(|file| !file.is_base()) else { continue };
+        let Some(file) = fleet.file(path) else { continue };
+        if fleet.is_base(path) {
+            continue;
+        }
         let mut reader_counts = BTreeMap::<usize, usize>::new();
         for table in file.readers().into_iter().filter_map(|host| table_of[host as usize]) {
             *reader_counts.entry(table).or_default() += 1;

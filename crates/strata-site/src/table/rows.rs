@@ -17,10 +17,9 @@ use strata_value::{Key, Marks, Origin, Value};
 
 use super::{TableBuilder, TableCell, TableRow};
 use crate::model::hosts::{gather, numbered};
-use crate::model::marks::{has_leaf, hidden_if, redacted};
+use crate::model::marks::{hidden_if, redacted};
 use crate::model::paths::{PartName, is_list_of_maps, parts_of};
 use crate::model::records::redacted_as;
-use crate::model::spreadsheet::is_unknown;
 use crate::model::{Doubt, HostId, Location, State};
 
 /// Hosts that get the same result for a root key, from the same files.
@@ -91,7 +90,7 @@ impl KeyWalk<'_> {
     fn compare(&mut self, path: &str, values: &[Option<&Value>]) {
         if let Some(first) = values[0]
             && values.iter().all(|value| *value == Some(first))
-            && !self.has_unknown_part(first)
+            && !self.builder.fleet.has_placeholder_in(first)
             && self
                 .groups
                 .iter()
@@ -164,7 +163,7 @@ impl KeyWalk<'_> {
                     is_inherited: provenances[group].is_inherited,
                     has_unknown_part: state
                         .value()
-                        .is_some_and(|value| self.has_unknown_part(value)),
+                        .is_some_and(|value| self.builder.fleet.has_placeholder_in(value)),
                     // Samples have doubts about nearly all values.
                     is_in_doubt: !doubts[group].is_empty() && !self.builder.fleet.has_samples(),
                     locations: BTreeSet::new(),
@@ -201,10 +200,6 @@ impl KeyWalk<'_> {
         }
         // A list with a secret member still shows its other members.
         redacted(&hidden_if(is_beside_secret && !value.contains_marks(), value))
-    }
-
-    fn has_unknown_part(&self, value: &Value) -> bool {
-        self.builder.fleet.about().has_placeholders && has_leaf(value, &is_unknown)
     }
 
     fn provenance(&mut self, host: HostId, state: &State) -> Rc<Provenance> {

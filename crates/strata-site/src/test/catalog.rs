@@ -10,6 +10,10 @@ use crate::model::{HostId, Location, State};
 use crate::secrets::content;
 use crate::{AnyFleet, ResourceGlob};
 
+/// Evaluates a host of a fleet.
+pub type TestedCatalogs<'f> =
+    Box<dyn Fn(HostId) -> Result<Box<dyn TestedCatalog + 'f>, Diagnostics> + Sync + 'f>;
+
 /// The catalog of one host, as tests see it.
 pub trait TestedCatalog {
     /// Whether a run would accept it. `Ok(false)` is for one that Strata cannot check in full.
@@ -86,11 +90,12 @@ impl TestedCatalog for BlankCatalog {
 /// Evaluates a host, and checks each expectation.
 pub(super) fn check(
     subjects: &Subjects<'_>,
+    catalogs: &TestedCatalogs<'_>,
     host: HostId,
     expectations: &[&Expectation],
 ) -> Vec<Truth> {
     let fleet = subjects.fleet;
-    let catalog = match fleet.tested_catalog(host) {
+    let catalog = match catalogs(host) {
         Ok(catalog) => catalog,
         Err(errors) => return expectations.iter().map(|_| failure(fleet, host, &errors)).collect(),
     };

@@ -10,7 +10,7 @@ use super::expression::{Clause, Expression};
 use super::{Check, Test};
 use crate::ResourceGlob;
 use crate::model::source::{located, span};
-use crate::model::{About, Location};
+use crate::model::{About, Location, ResourceSyntax};
 
 const CODE: Code = "test-file";
 pub(super) const SETTINGS: [&str; 8] =
@@ -59,6 +59,7 @@ impl Reader<'_> {
         };
         let location = self.location(written.origin());
         let errors_before = self.errors.len();
+        let syntax = self.about.resource_syntax.as_ref();
         let mut name = None;
         let mut condition = None;
         let mut checks = Vec::new();
@@ -78,14 +79,18 @@ impl Reader<'_> {
                         checks.extend(self.assertion(item));
                     }
                 }
-                Some("classes") if !self.about.has_classes => {
+                Some("classes")
+                    if let Some(id_of) = syntax.and_then(|syntax| syntax.id_of_class) =>
+                {
+                    checks.extend(self.classes(value, id_of));
+                }
+                Some("classes") => {
                     self.misfit(setting.key_origin, "only Puppet code has classes", "remove them");
                 }
-                Some("resources") if self.about.resource_example.is_none() => {
-                    self.lack_resources(setting.key_origin);
-                }
-                Some("classes") => checks.extend(self.classes(value)),
-                Some("resources") => checks.extend(self.resources(value)),
+                Some("resources") => match syntax {
+                    Some(syntax) => checks.extend(self.resources(value, syntax)),
+                    None => self.lack_resources(setting.key_origin),
+                },
                 Some("compiles") if value.as_bool() == Some(true) => checks
                     .push(Check::Catalog(Expectation::Compiles, self.location(setting.key_origin))),
                 Some("compiles") => self.error(
@@ -111,7 +116,7 @@ impl Reader<'_> {
         if !assertion.reads_resources {
             return Some(Check::Assertion(assertion));
         }
-        if self.about.resource_example.is_none() {
+        if self.about.resource_syntax.is_none() {
             self.lack_resources(written.origin());
         }
         let location = assertion.location.clone();
@@ -158,7 +163,7 @@ impl Reader<'_> {
     }
 
     /// Takes a list of names, or a map that says for each name whether the host has the class.
-    fn classes(&mut self, value: &Value) -> Vec<Check> {
+    fn classes(&mut self, value: &Value, id_of_class: fn(&str) -> String) -> Vec<Check> {
         let mut wanted = Vec::new();
         if let Some(map) = value.as_map() {
             for entry in map {
@@ -180,13 +185,12 @@ impl Reader<'_> {
         }
         let mut checks = Vec::new();
         for (name, is_there, origin) in wanted {
-            let reference = format!("Class[{}]", name.trim_start_matches("::"));
-            checks.extend(self.resource(&reference, is_there.then(Map::default), origin));
+            checks.extend(self.resource(&id_of_class(&name), is_there.then(Map::default), origin));
         }
         checks
     }
 
-    fn resources(&mut self, value: &Value) -> Vec<Check> {
+    fn resources(&mut self, value: &Value, syntax: &ResourceSyntax) -> Vec<Check> {
         let mut checks = Vec::new();
         let Some(entries) = value.as_map() else {
             self.wrong_type(
@@ -197,15 +201,8 @@ impl Reader<'_> {
             return checks;
         };
         for entry in entries {
-            let text = entry.key.to_string();
-            let reference = match self.about {
-                About { has_classes: true, .. } => reference(&text),
-                About { has_plans: true, .. } => text.contains('.').then_some(text),
-                _ => is_id(&text).then_some(text),
-            };
-            let Some(reference) = reference else {
-                let hint =
-                    format!("write it as `{}`", self.about.resource_example.unwrap_or_default());
+            let Some(reference) = (syntax.id_of)(&entry.key.to_string()) else {
+                let hint = format!("write it as `{}`", syntax.example);
                 self.misfit(entry.key_origin, "expected a reference to a resource", &hint);
                 continue;
             };
@@ -309,19 +306,6 @@ impl Reader<'_> {
         let (line, _) = self.file.line_column(self.offset(origin) as u32);
         Location { file: self.file.name().to_owned(), line }
     }
-}
-
-/// Reads `File[/a]`, or `File['/a']` as code has it.
-fn reference(text: &str) -> Option<String> {
-    let (ty, title) = text.strip_suffix(']')?.split_once('[')?;
-    let unquoted = |quote| title.strip_prefix(quote)?.strip_suffix(quote);
-    let title = unquoted('\'').or_else(|| unquoted('"')).unwrap_or(title);
-    (!ty.is_empty() && !title.is_empty()).then(|| format!("{ty}[{title}]"))
-}
-
-/// Whether a text starts as the id of a compiled resource does, with `TYPE.` or `module.`.
-fn is_id(text: &str) -> bool {
-    text.split_once('.').is_some_and(|(start, _)| !start.contains('[') && start != "resource")
 }
 
 /// One item needs no list.

@@ -10,14 +10,13 @@ use crate::secrets::suggests_secret;
 
 /// Returns a commented test file that passes. It expects a value that all hosts share, if there is one.
 pub fn first(about: &About, fleet: Option<&dyn AnyFleet>) -> String {
-    let About { noun, test_examples, .. } = about;
-    let test = if about.has_plans {
-        format!("every {noun} evaluates without an error\n  compiles: true\n")
+    let About { noun, test_examples, retired_key, .. } = about;
+    let test = if let Some(test) = about.first_test {
+        test.to_owned()
     } else if let Some(line) = fleet.and_then(first_shared_line) {
         format!("all {noun}s share this value\n  expect:\n    {line}")
     } else {
-        let class = if about.has_classes { "profile::" } else { "" };
-        format!("retired keys stay retired\n  absent: [{class}legacy]\n")
+        format!("retired keys stay retired\n  absent: [{retired_key}]\n")
     };
     format!(
         "# `strata test` checks these for every {noun}. A test may have:\n#\n{test_examples}\n- name: {test}"

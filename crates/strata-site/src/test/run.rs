@@ -59,11 +59,11 @@ impl dyn AnyFleet {
         if of_hosts.is_empty() {
             return;
         }
-        self.prepare_catalogs();
+        let catalogs = self.tested_catalogs();
         let of_hosts = Vec::from_iter(of_hosts);
         let truths = parallel::map_deep(&of_hosts, |(host, positions)| {
             let expectations: Vec<_> = positions.iter().map(|at| checks[*at].1).collect();
-            catalog::check(subjects, *host, &expectations)
+            catalog::check(subjects, &catalogs, *host, &expectations)
         });
         let mut results: Vec<Vec<_>> = checks.iter().map(|_| Vec::new()).collect();
         for ((host, positions), truths) in of_hosts.iter().zip(truths) {

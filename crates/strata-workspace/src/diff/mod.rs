@@ -50,12 +50,15 @@ impl Sites {
         let mut review = Review::default();
         let all_keys = KeyFilter::new(keys);
         let mut lacking_keys = Vec::new();
-        let are_all_stacks = self.selected.iter().all(|site| site.about().has_plans);
+        let takes_data_only = |site: &Workspace| site.usage.takes("--data-only");
+        let some_site_takes_data_only = self.selected.iter().any(takes_data_only);
         for (position, site) in self.selected.iter().enumerate() {
             let progress = Progress::default();
             let mut request = DiffRequest { progress: Some(&progress), ..request };
-            // The option is for the other sites, and stacks would refuse it.
-            request.is_data_only &= are_all_stacks || !site.about().has_plans;
+            // The option is then meant for the sites that take it. The others would refuse it.
+            if some_site_takes_data_only && !takes_data_only(site) {
+                request.is_data_only = false;
+            }
             let own_keys = KeyFilter::new(keys);
             let mut result = None;
             observer(site, &progress, &mut || {
@@ -118,7 +121,7 @@ impl Sites {
         options.select = Select::default();
         options.tree.environment = None;
         let all = Self::find(&site.settings, &options).ok()?.selected;
-        all.into_iter().find(|other| other.about().name == site.about().name)
+        all.into_iter().find(|other| other.kind_name() == site.kind_name())
     }
 }
 

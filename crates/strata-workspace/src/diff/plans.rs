@@ -5,7 +5,7 @@ use std::path::Path;
 
 use strata_diagnostics::{Diagnostic, Diagnostics, first_of};
 use strata_repository::diff::PlanCommand;
-use strata_repository::{Options, Settings};
+use strata_repository::{Options, Settings, Usage};
 use strata_site::diff::Gap;
 
 use super::Review;
@@ -16,7 +16,7 @@ impl Sites {
     pub fn with_commands(settings: &Settings, options: &Options) -> Result<Self, Diagnostics> {
         let mut all: Option<Self> = None;
         let usages = KINDS.iter().map(|kind| kind.usage()).filter(|usage| usage.has_commands);
-        for name in usages.map(|usage| usage.about.name) {
+        for name in usages.map(Usage::kind_name) {
             if options.tree.kind.is_some_and(|chosen| chosen != name) {
                 continue;
             }

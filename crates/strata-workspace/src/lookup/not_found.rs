@@ -154,7 +154,7 @@ pub(super) fn with_other_sites(
     let all =
         Sites::find(&workspace.settings, &Options::default()).map_or_default(|it| it.selected);
     for site in all.iter().skip(1) {
-        if (site.label.as_deref().is_some() || site.about().name != workspace.about().name)
+        if (site.label.is_some() || site.kind_name() != workspace.kind_name())
             && site.has_one_of(keys)
         {
             error = error.note(format!("to ask {}, pass `{}`", site.title(), site.option()));

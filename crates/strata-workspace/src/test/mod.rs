@@ -15,7 +15,7 @@ use strata_site::secrets::{Audience, PublishingFilter};
 use strata_site::test::{self, Test, Verdict};
 use strata_site::{AnyFleet, HostId};
 
-use crate::{KINDS, Options, Sites, Workspace};
+use crate::{Options, Sites, Workspace};
 use files::{DIRECTORY, Suite, files_in, id};
 
 /// The arguments of `strata test`.
@@ -77,16 +77,16 @@ fn run<'s>(
         if tests.is_empty() && (at > 0 || !owners.is_empty()) {
             continue;
         }
-        // The tests beside a site file may be for any site that it names.
-        let is_named = site.label.is_none() && site.guess.is_none() && !site.about().has_facts;
-        let is_spare =
-            at > 0 && !is_named && tests.iter().all(|test| runs.iter().any(|run| run.has(test)));
+        // The tests beside a site file may be for any site that it lists.
+        let is_spare = at > 0
+            && !site.is_listed_in_site_file()
+            && tests.iter().all(|test| runs.iter().any(|run| run.has(test)));
         match Run::open(site, at < selected, tests, options) {
             Ok(run) => runs.push(run),
             Err(_) if is_spare => {
                 notes.push(not_checked(
                     "the errors in",
-                    site.label.as_deref().unwrap_or(site.about().name),
+                    site.label.as_deref().unwrap_or(site.kind_name()),
                 ));
             }
             Err(errors) => return Err(Report::new(errors, site.sources())),
@@ -155,7 +155,7 @@ impl<'s> Run<'s> {
             Some(new) => (all.iter().cloned().chain([new]).collect(), vec![all.len()]),
             None => {
                 let hosts = if all.is_empty() {
-                    site.kind().hosts_of_samples(site, &samples)?
+                    site.kind().hosts_of_samples(site, &samples)?.all
                 } else {
                     all
                 };
@@ -224,7 +224,7 @@ impl Workspace {
         let about = match &fleet {
             Some(fleet) => fleet.about(),
             // These examples need no hosts.
-            None => KINDS.iter().map(|kind| kind.usage().about).find(|about| about.has_samples)?,
+            None => strata_kind_puppet::Fleet::ABOUT,
         };
         Some((tests.join("site.yaml"), test::first(about, fleet.as_deref())))
     }

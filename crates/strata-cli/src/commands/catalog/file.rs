@@ -13,22 +13,33 @@ use super::{Command, Format, OPERATIONAL};
 use crate::report::{Failure, Status, one_line};
 use crate::terminal::{self, Lines};
 
+pub(super) fn refusal_of_file() -> (Status, Diagnostics) {
+    let error = Diagnostic::error("usage", "`--file` needs one host of Puppet or Ansible");
+    (Status::Invalid, error.hint("pass one `--node`, or name the file's resource instead").into())
+}
+
 impl Command<'_> {
-    pub(super) fn print_file(&self, path: &str) -> Result<(Status, Diagnostics), Failure> {
-        if let Some(fleet) = self.fleet.downcast::<LayeredFleet>().filter(|_| self.names.len() == 1)
-            && let Some(files) =
-                parallel::map_deep(&[0], |host| fleet.written_files(*host)).remove(0)
-        {
-            return match fleet.result(0) {
-                Ok(_) => self.print_written_file(path, &files),
-                Err(errors) => Ok((Status::of_errors(errors, &OPERATIONAL), errors.clone())),
-            };
-        }
-        let Some(fleet) = self.fleet.downcast::<Fleet>().filter(|_| self.names.len() == 1) else {
-            let error = Diagnostic::error("usage", "`--file` needs one host of Puppet or Ansible");
-            let hint = "pass one `--node`, or name the file's resource instead";
-            return Ok((Status::Invalid, error.hint(hint).into()));
+    /// Prints a file that a host of Ansible gets.
+    pub(super) fn print_file_of_layers(
+        &self,
+        fleet: &LayeredFleet,
+        path: &str,
+    ) -> Result<(Status, Diagnostics), Failure> {
+        let Some(files) = parallel::map_deep(&[0], |host| fleet.written_files(*host)).remove(0)
+        else {
+            return Ok(refusal_of_file());
         };
+        match fleet.result(0) {
+            Ok(_) => self.print_written_file(path, &files),
+            Err(errors) => Ok((Status::of_errors(errors, &OPERATIONAL), errors.clone())),
+        }
+    }
+
+    pub(super) fn print_file_of_puppet(
+        &self,
+        fleet: &Fleet,
+        path: &str,
+    ) -> Result<(Status, Diagnostics), Failure> {
         let compiled = match parallel::map_deep(&[0], |host| self.compile(fleet, *host)).remove(0) {
             Ok(compiled) => compiled,
             Err(errors) => return Ok((Status::of_errors(&errors, &OPERATIONAL), errors)),

@@ -19,6 +19,7 @@ use strata_kind_puppet::catalog::forms::Secrets;
 use strata_kind_puppet::catalog::{Catalog, HostCatalog, Resource, reason_of};
 use strata_kind_puppet::repository::PuppetSite;
 use strata_repository::Settings;
+use strata_site::layers::LayeredFleet;
 use strata_site::records::{self, record};
 use strata_site::{AnyFleet, HostId, Location, ResourceGlob, parallel};
 use strata_value::Value;
@@ -119,7 +120,11 @@ fn show_site(
     }
 
     if let Some(path) = &args.file {
-        let (status, messages) = command.print_file(path)?;
+        let (status, messages) = match command.catalogs() {
+            _ if command.names.len() != 1 => file::refusal_of_file(),
+            Catalogs::Puppet(fleet) => command.print_file_of_puppet(fleet, path)?,
+            Catalogs::Layers(fleet) => command.print_file_of_layers(fleet, path)?,
+        };
         report.show(&messages, workspace.sources());
         return Ok(status);
     }
@@ -199,14 +204,26 @@ struct Shown {
     warning: Option<Diagnostic>,
 }
 
+/// The two sources of resources.
+enum Catalogs<'f> {
+    Puppet(&'f Fleet),
+    Layers(&'f LayeredFleet),
+}
+
 impl Command<'_> {
-    fn show(&self, host: HostId) -> Shown {
-        let shown = match self.fleet.downcast() {
-            Some(fleet) => self.of_puppet(fleet, host),
-            None => self.of_layers(
+    fn catalogs(&self) -> Catalogs<'_> {
+        match self.fleet.downcast() {
+            Some(fleet) => Catalogs::Puppet(fleet),
+            None => Catalogs::Layers(
                 self.fleet.downcast().expect("each kind but Puppet has a table of layers"),
-                host,
             ),
+        }
+    }
+
+    fn show(&self, host: HostId) -> Shown {
+        let shown = match self.catalogs() {
+            Catalogs::Puppet(fleet) => self.of_puppet(fleet, host),
+            Catalogs::Layers(fleet) => self.of_layers(fleet, host),
         };
         shown.unwrap_or_else(|errors| Shown {
             text: self.failure(host, &errors),

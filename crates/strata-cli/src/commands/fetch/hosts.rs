@@ -6,7 +6,6 @@ use std::sync::{Mutex, PoisonError};
 use strata_diagnostics::{Diagnostic, count};
 use strata_fetch::FETCH;
 use strata_fetch::hosts::{self, PuppetDb};
-use strata_kind_puppet::repository::PuppetSite;
 use strata_workspace::Workspace;
 
 use super::{Context, Ending};
@@ -55,7 +54,7 @@ pub(super) fn fetch(context: &Context<'_>) -> Result<Ending, Failure> {
         return Ok(Ending::NothingToAsk(error.hint(hint).into()));
     }
     let workspace = context.workspace()?;
-    let read = || PuppetSite::of(&workspace)?.hosts_request();
+    let read = || super::hosts_request(&workspace);
     let mut request = match context.report.while_asking(&workspace, "reading the site", read) {
         Ok(request) => request,
         Err(errors) => {

@@ -14,6 +14,7 @@ use clap::ValueEnum;
 use strata_diagnostics::{Diagnostic, Diagnostics, SourceMap};
 use strata_fetch::{Cache, FETCH};
 use strata_kind_project::Project;
+use strata_kind_puppet::repository::PuppetSite;
 use strata_puppet::dependencies::FILES;
 use strata_repository::Settings;
 use strata_workspace::{Sites, Workspace};
@@ -92,8 +93,7 @@ pub(crate) fn run(
     let own_kind = context.site_without_facts().map(|site| site.about());
     let has_own_stacks = own_kind.is_some_and(|kind| kind.has_plans);
     let if_any = args.modules.if_any && args.part != Some(Part::Hosts);
-    let is_project = Project::named_in(site).is_some()
-        || own_kind.is_some_and(|kind| kind.name == strata_kind_project::ABOUT.name);
+    let is_project = Project::named_in(site).is_some();
     // Any other HCL in a directory may be for any program.
     let may_be_project = !has_own_stacks && (is_project || !if_any);
     if let Some(root_module) = project::root_module(site).filter(|_| may_be_project) {
@@ -153,6 +153,11 @@ pub(crate) fn run(
     Ok(status)
 }
 
+/// Says which facts a site reads. It fails unless the site is a Hiera tree.
+fn hosts_request(site: &Workspace) -> Result<strata_fetch::hosts::Request, Diagnostics> {
+    PuppetSite::of(site)?.hosts_request()
+}
+
 impl Context<'_> {
     /// Opens the site if its own files define its hosts, as with Terraform and Ansible.
     fn site_without_facts(&self) -> Option<Workspace> {
@@ -163,7 +168,13 @@ impl Context<'_> {
 
     fn may_have_puppet_modules(&self) -> bool {
         FILES.iter().any(|name| Path::new(name).exists())
-            || self.workspace().is_ok_and(|site| site.about().has_samples)
+            || self.workspace().is_ok_and(|site| PuppetSite::of(&site).is_ok())
+    }
+
+    /// Lists the directories that may have a Puppetfile.
+    fn module_homes(&self) -> Result<Vec<PathBuf>, Diagnostics> {
+        let site = self.workspace()?;
+        Ok(PuppetSite::of(&site).map_or_else(|_| vec![PathBuf::new()], |tree| tree.module_homes()))
     }
 
     /// Fetches the modules of each site of stacks. Returns `None` if there is none.

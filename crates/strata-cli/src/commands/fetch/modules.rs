@@ -10,7 +10,6 @@ use strata_diagnostics::{Diagnostic, Diagnostics, Severity, count};
 use strata_fetch::FETCH;
 use strata_fetch::modules::{self, Fetched, Servers};
 use strata_files::path::{PathExt as _, clean};
-use strata_kind_puppet::repository::PuppetSite;
 use strata_puppet::dependencies::{
     Dependencies, FILES, Module, PUPPETFILE, Source, puppetfile_error,
 };
@@ -69,10 +68,7 @@ struct Tally {
 
 pub(super) fn fetch(context: &Context<'_>) -> Result<Ending, Failure> {
     let mut homes = Vec::new();
-    let site = context.workspace()?;
-    let candidates =
-        PuppetSite::of(&site).map_or_else(|_| vec![PathBuf::new()], |tree| tree.module_homes());
-    for home in candidates {
+    for home in context.module_homes()? {
         homes.extend(read(&home)?.map(|listed| (home, listed)));
     }
     if homes.is_empty() {

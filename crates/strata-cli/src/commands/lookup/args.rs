@@ -145,7 +145,7 @@ impl Args {
         self.check()?;
         let mut sites = Sites::with_keys(site, &self.plain()?, &self.keys)?.selected;
         if let Some(option) = self.hiera_option() {
-            sites.retain(|site| site.about().has_classes);
+            sites.retain(|site| site.usage.takes(option));
             if sites.is_empty() {
                 return Err(only_for_hiera(&format!("`{option}`")));
             }

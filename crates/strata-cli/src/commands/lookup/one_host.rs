@@ -120,7 +120,7 @@ impl Printer<'_> {
         };
         let value = Value::map(found.iter().map(entry).collect::<Map>());
         let mut screen = Screen::new(self.global, Lines::Verbatim);
-        let is_settings = self.workspace.about().is_plain();
+        let is_settings = self.workspace.about().is_plain;
         let blame = if is_settings { output::settings::blame } else { output::blame::text };
         screen.write_all(blame(&value, &self.host.sources, self.global).as_bytes())?;
         Ok(screen.finish()?)
@@ -145,15 +145,15 @@ impl Printer<'_> {
         // Plain settings read as they do in `merge`.
         let about = self.workspace.about();
         let mut warnings = Diagnostics::new();
-        if about.is_plain() && about.decrypts && marked.contains_marks() && !self.args.reveal {
+        if about.is_plain && about.decrypts && marked.contains_marks() && !self.args.reveal {
             warnings.push(layers::hidden_secrets(marked));
         }
         match self.args.format() {
-            Format::Env if about.is_plain() => {
+            Format::Env if about.is_plain => {
                 let text = output::shell::assignments(shown, "", &mut warnings)?;
                 std::io::stdout().write_all(text.as_bytes())?;
             }
-            Format::Yaml if about.is_plain() => {
+            Format::Yaml if about.is_plain => {
                 output::settings::print_yaml(shown, &self.host.sources, self.global)?;
             }
             format => output::print(shown, format, self.global)?,

@@ -20,9 +20,7 @@ pub(crate) fn run(args: &Args, site: &Settings, report: &Report) -> Result<Statu
     check(args, &workspace)?;
     // One server answers for all hosts of a fleet.
     let mut options = args.plain()?;
-    if !workspace.about().has_facts {
-        options.tree.kind = Some(workspace.about().name);
-    }
+    options.tree.kind = workspace.kind_to_select().or(options.tree.kind);
     if is_fleet(&workspace.facts_path()?) || workspace.options.select.is_broad() {
         options.select = Select::default();
     }

@@ -11,7 +11,8 @@ use strata_diagnostics::{Diagnostic, Diagnostics};
 use strata_kind_project::compile;
 use strata_repository::Settings;
 use strata_site::AnyFleet;
-use strata_site::layers::LayeredFleet;
+use strata_site::HostId;
+use strata_site::fleet::asked::Merging;
 use strata_site::test::{Test, Verdict};
 use strata_workspace::{TestOptions, Tested};
 
@@ -121,13 +122,13 @@ fn status_of(verdicts: &[Verdict]) -> Status {
     }
 }
 
-/// Says why the values that some tests read are unknown, if the fleet is a table of layers.
-fn reasons_of_layers(tests: &[&Test], fleet: &dyn AnyFleet) -> Diagnostics {
+/// Says why the values that some tests read are unknown.
+fn reasons_of_unknown_values(tests: &[&Test], fleet: &dyn AnyFleet) -> Diagnostics {
     let mut reasons = Diagnostics::new();
-    let Some(fleet) = fleet.downcast::<LayeredFleet>() else { return reasons };
     for key in tests.iter().flat_map(|test| test.keys()) {
-        for host in fleet.all_hosts() {
-            for reason in fleet.reasons(host, key) {
+        let Ok(asked) = fleet.ask(key, Merging::OfData) else { continue };
+        for host in 0..fleet.hosts().len() as HostId {
+            for reason in asked.reasons(host) {
                 reasons.push_once(reason);
             }
             if reasons.len() >= MAX_REASONS {
@@ -142,7 +143,7 @@ fn unfinished(tests: &[&Test], fleet: &dyn AnyFleet) -> Diagnostic {
     let message = format!("cannot finish {}", count(tests.len(), "test"));
     let mut note = strata_site::fleet::note_of_unknown(message, &[fleet]);
     let is_of_catalogs = tests.iter().all(|test| test.keys().next().is_none());
-    let reasons = reasons_of_layers(tests, fleet);
+    let reasons = reasons_of_unknown_values(tests, fleet);
     if is_of_catalogs {
         note.notes =
             vec!["the result depends on an opaque value, such as a missing module".to_owned()];

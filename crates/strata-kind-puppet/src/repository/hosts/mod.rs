@@ -14,10 +14,11 @@ use strata_diagnostics::{Diagnostic, Diagnostics, count};
 use strata_files::path::PathExt as _;
 use strata_hiera::Facts;
 use strata_repository::hosts::{OneHost, SiteHosts, environment_of};
-use strata_repository::{HostSource, OpenSite};
+use strata_repository::{HostSource, OpenSite, SampleHosts};
 use strata_site::Sample;
 
 use super::{HieraSite, PuppetSite, layout};
+use crate::samples::HOST_LIST;
 pub(super) use list_pair::ListPair;
 pub(super) use samples::samples_of;
 
@@ -40,8 +41,13 @@ impl HostSource for HieraSite {
         site.hint_for_facts(&format!("{fetch}save `facter --json`"))
     }
 
-    fn host_without_facts(&self, site: &OpenSite) -> Result<OneHost, Diagnostics> {
-        self.within(site).host_by_name(None)
+    fn one_host(&self, site: &OpenSite, option: &str) -> Result<OneHost, Diagnostics> {
+        let site = self.within(site);
+        let (host, warnings) = match site.host_with_facts(option)? {
+            Some(found) => found,
+            None => site.host_by_name(None)?,
+        };
+        Ok((site.without_unknowns(host), warnings))
     }
 
     /// These are the environments that have a `hiera.yaml`, if there is a directory of them.
@@ -73,25 +79,14 @@ impl HostSource for HieraSite {
         &self,
         site: &OpenSite,
         samples: &[Sample],
-    ) -> Result<Arc<[Facts]>, Diagnostics> {
-        self.within(site).hosts_of_samples(samples)
-    }
-
-    fn selected_samples(
-        &self,
-        site: &OpenSite,
-        samples: &[Sample],
-    ) -> Result<Arc<[Facts]>, Diagnostics> {
-        self.within(site).selected_samples(samples)
-    }
-
-    /// A tree that names no host at all gives the same answer for any name.
-    fn answers_for(&self, site: &OpenSite, name: &str, known: &[String]) -> bool {
-        known.is_empty() || self.within(site).is_told_apart_by(name)
-    }
-
-    fn without_unknowns(&self, site: &OpenSite, host: Facts) -> Facts {
-        self.within(site).without_unknowns(host)
+    ) -> Result<SampleHosts, Diagnostics> {
+        let site = self.within(site);
+        let note = if site.has_host_list() {
+            format!("the hosts are those of `{HOST_LIST}`")
+        } else {
+            "there are no facts, so the hosts are samples".to_owned()
+        };
+        Ok(SampleHosts { all: site.hosts_of_samples(samples)?, note })
     }
 }
 

@@ -50,7 +50,8 @@ impl PuppetSite<'_> {
             }
             return self.host_of_sample(&sample, warnings);
         }
-        self.check_name(name)?;
+        // A tree that names no host at all gives the same answer for any name.
+        self.check_name(name, |known| known.is_empty() || self.is_told_apart_by(name))?;
         match unlisted {
             Some(sample) => self.host_of_sample(&sample, warnings),
             None => self.completed_one(Facts::default().with_name(name), warnings),

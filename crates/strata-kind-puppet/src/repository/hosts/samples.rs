@@ -13,7 +13,7 @@ use strata_value::Map;
 use super::list::ListedHost;
 use crate::Fleet;
 use crate::repository::{PuppetSite, TreeSetup, Version, layout};
-use crate::samples::{self, HOST_LIST};
+use crate::samples::{self};
 
 /// Makes the samples that any of the versions names.
 pub(crate) fn samples_of(
@@ -84,20 +84,6 @@ impl PuppetSite<'_> {
         let hosts = self.with_scope(hosts, &mut warnings)?;
         self.warn(warnings);
         Ok(hosts.into())
-    }
-
-    pub(crate) fn selected_samples(&self, samples: &[Sample]) -> Result<Arc<[Facts]>, Diagnostics> {
-        let selected = self.selected(&self.hosts_of_samples(samples)?);
-        selected.map_err(|errors| {
-            let note = if self.has_host_list() {
-                format!("the hosts are those of `{HOST_LIST}`")
-            } else {
-                "there are no facts, so the hosts are samples".to_owned()
-            };
-            let mut explained = Diagnostics::new();
-            explained.extend(errors.into_iter().map(|error| error.note(&note)));
-            explained
-        })
     }
 
     /// Returns a note that the hosts are samples. `message` says so for a site without a list of hosts.

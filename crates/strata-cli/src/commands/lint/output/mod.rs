@@ -85,8 +85,7 @@ fn test_report(sites: &[Findings<'_>], global: Global) -> String {
 /// Says how much of the data has a type, and how to check more.
 fn coverage(result: &Linted) -> String {
     let report = &result.report;
-    // Terraform checks the type of every value.
-    if report.values == 0 || result.about.has_plans {
+    if report.values == 0 {
         return String::new();
     }
     let percent = 100 * report.typed_values / report.values;

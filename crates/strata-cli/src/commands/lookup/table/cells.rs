@@ -35,12 +35,11 @@ impl Headings {
     pub(super) fn new(site: &SiteTables<'_>, table: &ValueTable) -> Self {
         let name = |host: &HostId| host_label(site.names[*host as usize]);
         let start = table.shared_start(&site.names);
-        let domain = shared(table.hosts.iter().map(|host| Some(name(host).split_once('.')?.1)));
+        let domain_of = site.fleet.about().domain_of;
+        let domain = shared(table.hosts.iter().map(|host| domain_of(name(host))));
         let short_name = |host: &HostId| match (start, domain) {
             (Some(start), _) => one_line(&name(host)[start.len() + 1..]),
-            (None, Some(domain)) if site.fleet.about().has_facts => {
-                one_line(&name(host)[..name(host).len() - domain.len() - 1])
-            }
+            (None, Some(domain)) => one_line(&name(host)[..name(host).len() - domain.len() - 1]),
             _ => one_line(name(host)),
         };
 

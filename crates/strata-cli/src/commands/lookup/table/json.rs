@@ -43,7 +43,7 @@ fn of_table(site: &SiteTables<'_>, table: &ValueTable) -> Value {
     }
     let columns = table.columns.iter().map(|hosts| records::hosts(hosts, &site.names));
     let mut fields = vec![
-        ("kind", Value::string(site.fleet.about().name)),
+        ("kind", Value::string(site.site.kind_name())),
         ("directory", site.site.label.as_deref().map_or(Value::NULL, Value::string)),
         ("compared", number(table.value_count)),
         ("columns", list(columns)),
